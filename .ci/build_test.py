@@ -18,7 +18,18 @@ sys.path.insert(0, str(TOP))
 
 from lab.base import testing  # noqa: E402 (the path comes first)
 
-OUTER = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "WERROR", "OPT", "CC", "CFLAGS", "CPPFLAGS", "LDFLAGS", "RAFTLAB_LANG")
+OUTER = (
+    "MAKEFLAGS",
+    "MFLAGS",
+    "MAKELEVEL",
+    "WERROR",
+    "OPT",
+    "CC",
+    "CFLAGS",
+    "CPPFLAGS",
+    "LDFLAGS",
+    "RAFTLAB_LANG",
+)
 
 
 class Case(unittest.TestCase):
@@ -30,8 +41,17 @@ class Case(unittest.TestCase):
 
     def says(self, status, *command, before=None, **env):
         env = {k: v for k, v in os.environ.items() if k not in OUTER} | {"LC_ALL": "C.UTF-8"} | env
-        done = subprocess.run(command, cwd=TOP, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                              preexec_fn=before, timeout=600, check=False)
+        done = subprocess.run(
+            command,
+            cwd=TOP,
+            env=env,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            preexec_fn=before,
+            timeout=600,
+            check=False,
+        )
         self.assertEqual(status, done.returncode, done.stdout)
         return done.stdout
 
@@ -42,8 +62,15 @@ class Case(unittest.TestCase):
 class Flags(Case):
     def test_each_change_rebuilds_once(self):
         settings = []
-        for setting in ("CC=cc", "CC=cc -pipe", "OPT=-O2", "OPT=-O0", "CFLAGS=-DA='\"a  #b\"'",
-                        "CPPFLAGS=-DB", "LDFLAGS=-s"):
+        for setting in (
+            "CC=cc",
+            "CC=cc -pipe",
+            "OPT=-O2",
+            "OPT=-O0",
+            "CFLAGS=-DA='\"a  #b\"'",
+            "CPPFLAGS=-DB",
+            "LDFLAGS=-s",
+        ):
             settings.append(setting)
             self.assertIn(" raft/ids.c", self.make(self.object, *settings), setting)
             self.assertNotIn(" raft/ids.c", self.make(self.object, *settings), setting)
@@ -62,8 +89,14 @@ class Flags(Case):
             return self.make("-n", f"{self.folder}/{goal}", *settings)
 
         def unoptimised(output):
-            lines = [line.split() for line in output.splitlines() if " -c " in line and " -O" in line]
-            return [line[-1] for line in lines if [word for word in line if word.startswith("-O")][-1] == "-O0"]
+            lines = [
+                line.split() for line in output.splitlines() if " -c " in line and " -O" in line
+            ]
+            return [
+                line[-1]
+                for line in lines
+                if [word for word in line if word.startswith("-O")][-1] == "-O0"
+            ]
 
         self.assertIn("raft/raft.c", unoptimised(plan("bin/etcd")))
         for goal in ("optimised/etcd", "libraft.a", "libraft.so"):
@@ -90,7 +123,12 @@ class Help(Case):
         listed = set(re.findall(r"^  (\S+)", output, re.M))
         self.assertLessEqual({"./raftLab_test.sh", "demo", "cluster", "sim", "clean"}, listed)
         makefiles = "".join(path.read_text(encoding="utf-8") for path in TOP.glob("lab/**/*.mk"))
-        refused = {"handout", "deb", "test-all", *re.findall(r'"([\w-]+): this is a handout', makefiles)}
+        refused = {
+            "handout",
+            "deb",
+            "test-all",
+            *re.findall(r'"([\w-]+): this is a handout', makefiles),
+        }
         self.assertEqual(set(), refused & listed)
         self.assertNotRegex(output, r"COURSE=|\.sh start")
 
@@ -102,8 +140,12 @@ class Systems(Case):
         (self.folder / program).chmod(0o755)
         path = f"{self.folder}:{os.environ['PATH']}"
         for command in (["./raftLab_test.sh"], ["./build.sh"], ["make", "test"], ["make"]):
-            self.assertRegex(self.says(2, *command, PATH=path), rf"\A.*RaftLab needs {words}.*container.*\n\Z")
-        self.assertRegex(self.says(2, "./raftLab_test.sh", PATH=path, LC_ALL="zh_CN.UTF-8"), "需要.*容器")
+            self.assertRegex(
+                self.says(2, *command, PATH=path), rf"\A.*RaftLab needs {words}.*container.*\n\Z"
+            )
+        self.assertRegex(
+            self.says(2, "./raftLab_test.sh", PATH=path, LC_ALL="zh_CN.UTF-8"), "需要.*容器"
+        )
         self.make("-n", "install-libraft", PATH=path)
 
     def test_a_mac(self):
@@ -113,7 +155,9 @@ class Systems(Case):
         self.expect_refusal("cc", "sed 1d", r"glibc 2\.34.*musl")
 
     def test_an_old_glibc(self):
-        self.expect_refusal("cc", "sed 's/__GLIBC__/2/; s/__GLIBC_MINOR__/31/'", r"glibc 2\.34.* 2\.31")
+        self.expect_refusal(
+            "cc", "sed 's/__GLIBC__/2/; s/__GLIBC_MINOR__/31/'", r"glibc 2\.34.* 2\.31"
+        )
 
     def test_an_old_python(self):
         self.expect_refusal("python3", "echo Python 3.9.2", r"Python 3\.10.* 3\.9\.2")
@@ -123,14 +167,20 @@ class IgnoredSigchld(Case):
     """A program inherits this from its parent, and then wait() tells nothing about its children."""
 
     def ignoring(self, status, *command):
-        return self.says(status, *command, before=lambda: signal.signal(signal.SIGCHLD, signal.SIG_IGN))
+        return self.says(
+            status, *command, before=lambda: signal.signal(signal.SIGCHLD, signal.SIG_IGN)
+        )
 
     def test_unit_tests_end(self):
         self.assertIn("1 passed, 0 failed", self.ignoring(0, "build/raft_test", "=find_conflict"))
 
     def test_a_wrong_script_fails(self):
-        (self.folder / "wrong.txt").write_text("add-nodes 1\n----\nsomething else\n", encoding="utf-8")
-        self.assertIn("0 passed, 1 failed", self.ignoring(1, "build/datadriven", self.folder / "wrong.txt"))
+        (self.folder / "wrong.txt").write_text(
+            "add-nodes 1\n----\nsomething else\n", encoding="utf-8"
+        )
+        self.assertIn(
+            "0 passed, 1 failed", self.ignoring(1, "build/datadriven", self.folder / "wrong.txt")
+        )
 
 
 if __name__ == "__main__":

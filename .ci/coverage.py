@@ -23,8 +23,17 @@ def export(folder: Path, programs: list[str]) -> str:
     """llvm-cov's JSON for all programs together."""
     merged = folder / "merged.profdata"
     subprocess.run(["llvm-profdata", "merge", "-o", merged, folder / "profiles"], check=True)
-    return subprocess.check_output(["llvm-cov", "export", "-skip-expansions", f"-instr-profile={merged}", programs[0],
-                                    *(f"-object={program}" for program in programs[1:])], text=True)
+    return subprocess.check_output(
+        [
+            "llvm-cov",
+            "export",
+            "-skip-expansions",
+            f"-instr-profile={merged}",
+            programs[0],
+            *(f"-object={program}" for program in programs[1:]),
+        ],
+        text=True,
+    )
 
 
 def branches(exported: str) -> Counter[Branch]:
@@ -33,23 +42,36 @@ def branches(exported: str) -> Counter[Branch]:
     counts: Counter[Branch] = Counter()
     for function in json.loads(exported)["data"][0]["functions"]:
         file = os.path.relpath(function["filenames"][0])
-        for line, column, _, _, if_true, if_false, macro, *_ in function["branches"] if MEASURED.match(file) else ():
+        for line, column, _, _, if_true, if_false, macro, *_ in (
+            function["branches"] if MEASURED.match(file) else ()
+        ):
             if not macro:
-                counts.update({(file, line, column, True): if_true, (file, line, column, False): if_false})
+                counts.update(
+                    {(file, line, column, True): if_true, (file, line, column, False): if_false}
+                )
     return counts
 
 
 def main(folder: Path, programs: list[str]) -> None:
     counts = branches(export(folder, programs))
     unreached = sorted(branch for branch, count in counts.items() if not count)
-    lines = {file: Path(file).read_text(encoding="utf-8").split("\n") for file, *_ in set(unreached)}
+    lines = {
+        file: Path(file).read_text(encoding="utf-8").split("\n") for file, *_ in set(unreached)
+    }
     with open(folder / "unreached.txt", "w", encoding="utf-8") as out:
         for file, line, column, outcome in unreached:
-            print(f"{file}:{line}:{column}: never {str(outcome).lower()}: {lines[file][line - 1].strip()}", file=out)
-    total, missed = (Counter(os.path.dirname(file) for file, *_ in some) for some in (counts, unreached))
+            print(
+                f"{file}:{line}:{column}: never {str(outcome).lower()}: {lines[file][line - 1].strip()}",
+                file=out,
+            )
+    total, missed = (
+        Counter(os.path.dirname(file) for file, *_ in some) for some in (counts, unreached)
+    )
     print(f"{'folder':28} branches unreached  reached")
-    for name, every, lacking in [*((name, total[name], missed[name]) for name in sorted(total)),
-                                 ("all", len(counts), len(unreached))]:
+    for name, every, lacking in [
+        *((name, total[name], missed[name]) for name in sorted(total)),
+        ("all", len(counts), len(unreached)),
+    ]:
         print(f"{name:28} {every:8} {lacking:9} {1 - lacking / every:8.1%}")
     print(f"{folder / 'unreached.txt'} lists the branches that no test reached.")
 

@@ -19,7 +19,9 @@ BASE = ("apt", "mawk")
 
 
 def output(*command: str) -> str:
-    return subprocess.run(command, cwd=TOP, stdout=subprocess.PIPE, text=True, errors="replace", check=True).stdout
+    return subprocess.run(
+        command, cwd=TOP, stdout=subprocess.PIPE, text=True, errors="replace", check=True
+    ).stdout
 
 
 def names(field: str, separator: str) -> list[str]:
@@ -66,7 +68,9 @@ def programs(groups: list[str]) -> dict[str, str]:
 def alternatives_of(name: str) -> list[str]:
     """The programs that update-alternatives can choose from for this name."""
     try:
-        with open(os.path.join("/var/lib/dpkg/alternatives", name), encoding="utf-8", errors="replace") as file:
+        with open(
+            os.path.join("/var/lib/dpkg/alternatives", name), encoding="utf-8", errors="replace"
+        ) as file:
             return file.read().splitlines()[2:]
     except FileNotFoundError:
         return []
@@ -83,7 +87,9 @@ def make_path(folder: str, groups: list[str]) -> bool:
             if "/" not in word and (path := shutil.which(word)):
                 found[word] = os.path.abspath(path)
     if "lint" in groups:  # build.sh accepts any Node.js, so it lists no package once there is one
-        found |= {name: os.path.abspath(path) for name in ("node", "npm") if (path := shutil.which(name))}
+        found |= {
+            name: os.path.abspath(path) for name in ("node", "npm") if (path := shutil.which(name))
+        }
     for name, path in found.items():
         os.symlink(path, os.path.join(folder, name))
     return True

@@ -43,8 +43,16 @@ COMMANDS = {
     ESLINT: [sys.executable, NPM, ESLINT],
     MYPY: [MYPY, "--no-error-summary"],
 }
-SETTINGS = (".clang-format", ".clang-tidy", ".prettierignore", ".prettierrc", "pyproject.toml", ".ci/npm/eslint.config.mjs",
-            ".ci/npm/package-lock.json", ".ci/npm/ruff.mjs")
+SETTINGS = (
+    ".clang-format",
+    ".clang-tidy",
+    ".prettierignore",
+    ".prettierrc",
+    "pyproject.toml",
+    ".ci/npm/eslint.config.mjs",
+    ".ci/npm/package-lock.json",
+    ".ci/npm/ruff.mjs",
+)
 CLEAN = "build/lint/clean"  # a line for each clean check: the digest of its inputs
 FLAGS = os.environ.get("FLAGS", "").split()
 
@@ -80,15 +88,21 @@ def files_of(kinds: tuple[str, ...]) -> list[str]:
     """All files of the tree with these ends of names."""
     found = []
     for folder, folders, names in os.walk("."):
-        folders[:] = [f for f in folders if os.path.join(folder, f) not in NOT_OURS and
-                      not os.path.exists(os.path.join(folder, f, HANDOUT))]
+        folders[:] = [
+            f
+            for f in folders
+            if os.path.join(folder, f) not in NOT_OURS
+            and not os.path.exists(os.path.join(folder, f, HANDOUT))
+        ]
         found += [os.path.normpath(os.path.join(folder, n)) for n in names if n.endswith(kinds)]
     return sorted(found)
 
 
 def sources() -> list[str]:
     """All source files of the tree that a tool can judge."""
-    return [f for f in files_of(KINDS) if not any(fnmatchcase(f, pattern) for pattern in NO_SOURCES)]
+    return [
+        f for f in files_of(KINDS) if not any(fnmatchcase(f, pattern) for pattern in NO_SOURCES)
+    ]
 
 
 def entries(text: str) -> set[str]:
@@ -115,15 +129,21 @@ def check_list(tally: Tally, old: set[str]) -> None:
         print(f"skip {LIST}: students have not all of its files")
         return
     gone = sorted(f for f in old if not os.path.isfile(f))
-    tally.check(f"{LIST} has only files that are there", [f"take it out of the list: {f}" for f in gone])
+    tally.check(
+        f"{LIST} has only files that are there", [f"take it out of the list: {f}" for f in gone]
+    )
 
     commits = git("log", "--format=%H", "--", LIST).split()
     if not commits or git("rev-parse", "--is-shallow-repository").strip() == "true":
         print(f"skip whether {LIST} has grown: git does not have its history here")
         return
     shortest = min((entries(git("show", f"{commit}:{LIST}")) for commit in commits), key=len)
-    grown = [f"it had {len(shortest)} entries and has {len(old)}; mend these files, and take them out of the list:"]
-    tally.check(f"{LIST} has not grown", grown + sorted(old - shortest) if len(old) > len(shortest) else [])
+    grown = [
+        f"it had {len(shortest)} entries and has {len(old)}; mend these files, and take them out of the list:"
+    ]
+    tally.check(
+        f"{LIST} has not grown", grown + sorted(old - shortest) if len(old) > len(shortest) else []
+    )
 
 
 # --- English --------------------------------------------------------------------------------
@@ -149,7 +169,9 @@ def content(path: str) -> bytes:
 def includes(path: str) -> list[str]:
     """The files of the tree that a C file includes directly."""
     folders = [os.path.dirname(path), *(flag[2:] for flag in FLAGS if flag.startswith("-I"))]
-    names = re.findall(r'^\s*#\s*include\s*["<](.*?)[">]', content(path).decode(errors="replace"), re.M)
+    names = re.findall(
+        r'^\s*#\s*include\s*["<](.*?)[">]', content(path).decode(errors="replace"), re.M
+    )
     found = (os.path.normpath(os.path.join(folder, name)) for name in names for folder in folders)
     return list(filter(os.path.isfile, found))
 
@@ -163,8 +185,13 @@ def with_includes(path: str) -> list[str]:
 
 def with_imports(path: str) -> list[str]:
     """A JavaScript file, and the files that it imports directly. ESLint reads their exports."""
-    names = re.findall(r"""^(?:import|})[^"';]*["'](\.[^"']*)["']""", content(path).decode(errors="replace"), re.M)
-    return [path, *filter(os.path.isfile, (os.path.join(os.path.dirname(path), name) for name in names))]
+    names = re.findall(
+        r"""^(?:import|})[^"';]*["'](\.[^"']*)["']""", content(path).decode(errors="replace"), re.M
+    )
+    return [
+        path,
+        *filter(os.path.isfile, (os.path.join(os.path.dirname(path), name) for name in names)),
+    ]
 
 
 def digest(paths: Iterable[str], *more: object) -> str:
@@ -185,7 +212,13 @@ def digest_of_tool(tool: str) -> str:
 
 
 def digest_of_check(tool: str, path: str) -> str:
-    inputs = with_includes(path) if tool == CLANG_TIDY else with_imports(path) if tool == ESLINT else [path]
+    inputs = (
+        with_includes(path)
+        if tool == CLANG_TIDY
+        else with_imports(path)
+        if tool == ESLINT
+        else [path]
+    )
     return digest(inputs, digest_of_tool(tool))
 
 
@@ -236,7 +269,10 @@ def run_tool(tool: str, files: list[str]) -> dict[str, list[str]]:
 def run_tools(tally: Tally, files: list[str]) -> None:
     """Runs the checks that have not been clean with the same inputs before."""
     os.makedirs(os.path.dirname(CLEAN), exist_ok=True)
-    with open(CLEAN, "a+", encoding="ascii") as clean, ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+    with (
+        open(CLEAN, "a+", encoding="ascii") as clean,
+        ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool,
+    ):
         clean.seek(0)
         known = set(clean.read().split())
         digests = {check: digest_of_check(*check) for check in checks(files)}
@@ -258,7 +294,11 @@ def lint(tally: Tally, named: list[str]) -> None:
         check_list(tally, old)
         check_english(tally)
     wrong = layers.findings(named or sources())
-    tally.check("each file uses only its layer and lower ones", wrong and [*wrong, layers.ADVICE], ".ci/layers.py")
+    tally.check(
+        "each file uses only its layer and lower ones",
+        wrong and [*wrong, layers.ADVICE],
+        ".ci/layers.py",
+    )
     retired = [line for path in named or sources() for line in vocabulary.findings(path)]
     tally.check("no name has a retired word", retired, ".ci/vocabulary.py")
     run_tools(tally, named or [f for f in sources() if f not in old])
@@ -273,7 +313,9 @@ def main(named: list[str]) -> int:
     if unknown:
         tally.check("source files are named", [f"there is no such file: {f}" for f in unknown])
     elif missing:
-        tally.check("the tools are installed", [f"they are not: apt-get install {' '.join(missing)}"])
+        tally.check(
+            "the tools are installed", [f"they are not: apt-get install {' '.join(missing)}"]
+        )
     else:
         lint(tally, named)
     print(f"{tally.passed} passed, {tally.failed} failed")

@@ -32,7 +32,9 @@ import declared
 
 LOGS = os.path.join("build", "test")
 PASSED = os.path.join(LOGS, "passed")
-FAILURE = re.compile(r"(FAIL|fail|timeout|crash|panic|exit|leak|memory|forbidden|reference|SURVIVED|ERROR) ")
+FAILURE = re.compile(
+    r"(FAIL|fail|timeout|crash|panic|exit|leak|memory|forbidden|reference|SURVIVED|ERROR) "
+)
 COUNTS = re.compile(r"^(\d+) passed, (\d+) failed", re.M)
 SANITIZED = re.compile(r"/(address|thread)/")  # in the path of a target
 SLOWEST = 5  # so many suites are named at the end
@@ -42,6 +44,7 @@ NICE = ["nice", "-n", "5"]
 
 class Suite(NamedTuple):
     """One line of TEST_SUITES or NICE_SUITES."""
+
     name: str
     command: str
     targets: str = ""  # of make
@@ -93,9 +96,15 @@ class Run:
     def run(self, suite: Suite) -> None:
         """Runs one suite to its end, and counts."""
         start, failures = time.monotonic(), Failures()
-        with open(suite.log, "wb") as log, subprocess.Popen(
-                [*(NICE if suite.nice else []), "sh", "-c", suite.command], stdin=subprocess.DEVNULL,
-                stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
+        with (
+            open(suite.log, "wb") as log,
+            subprocess.Popen(
+                [*(NICE if suite.nice else []), "sh", "-c", suite.command],
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+            ) as process,
+        ):
             assert process.stdout
             while output := os.read(process.stdout.fileno(), 1 << 16):
                 log.write(output)
@@ -117,9 +126,13 @@ class Run:
             failed, shown = failed + 1, []
         failed = failed or len(shown)
         if failed and not shown:
-            self.say("--- %s\nFAIL it ended with status %d and said last:\n     %s\n     again: %s\n" % (
-                suite.name, status, "\n     ".join(output.splitlines()[-25:]), suite.command))
-        skipped = "".join("     %s\n" % line for line in output.splitlines() if re.match("skip", line, re.I))
+            self.say(
+                "--- %s\nFAIL it ended with status %d and said last:\n     %s\n     again: %s\n"
+                % (suite.name, status, "\n     ".join(output.splitlines()[-25:]), suite.command)
+            )
+        skipped = "".join(
+            "     %s\n" % line for line in output.splitlines() if re.match("skip", line, re.I)
+        )
         with self.speaking:
             self.counts[suite.name] = passed, failed
             if failed:
@@ -128,14 +141,19 @@ class Run:
             else:
                 with open(PASSED, "a", encoding="utf-8") as file:
                     file.write("%s\t%d\n" % (suite.name, passed))
-        self.say("%s %s: %d passed, %d failed, %.0f s\n%s" % (
-            "FAILED" if failed else "ok    ", suite.name, passed, failed, seconds, skipped))
+        self.say(
+            "%s %s: %d passed, %d failed, %.0f s\n%s"
+            % ("FAILED" if failed else "ok    ", suite.name, passed, failed, seconds, skipped)
+        )
 
     def sum(self) -> int:
         """The end of it all, and the exit status."""
         used = self.cpu_seconds
         if used:
-            print("\nThe slowest suites, in seconds of processor time (all suites: %.0f):" % sum(used.values()))
+            print(
+                "\nThe slowest suites, in seconds of processor time (all suites: %.0f):"
+                % sum(used.values())
+            )
             for name in sorted(used, key=used.__getitem__, reverse=True)[:SLOWEST]:
                 print("%6.1f %s" % (used[name], name))
         if self.failed:
@@ -175,7 +193,9 @@ def build(make: str, suites: List[Suite]) -> bool:
         goals.setdefault("SAN=" + sanitizer[1] if sanitizer else "", {})[target] = None
     for setting, targets in sorted(goals.items()):
         # Not close_fds: an outer make hands down its job slots as file descriptors.
-        if subprocess.run([*shlex.split(make), "-s", *setting.split(), *targets], close_fds=False).returncode:
+        if subprocess.run(
+            [*shlex.split(make), "-s", *setting.split(), *targets], close_fds=False
+        ).returncode:
             return False
     return True
 
@@ -191,14 +211,31 @@ def passed_before() -> Dict[str, Tuple[int, int]]:
 
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description="Runs the test suites in TEST_SUITES.")
-    parser.add_argument("-j", type=int, default=int(os.environ.get("TEST_JOBS") or 3 + CORES),
-                        metavar="N", help="so many at a time ($TEST_JOBS, or 3 more than there are cores: suites wait)")
-    parser.add_argument("--continue", dest="go_on", action="store_true",
-                        help="without those that passed in a run that was stopped or failed")
-    parser.add_argument("--make", default="make", metavar="COMMAND", help="the command that builds the targets")
-    parser.add_argument("--packages", default="", metavar="GROUPS",
-                        help="on Debian, hide all programs except those of these groups of build.sh")
-    parser.add_argument("words", nargs="*", metavar="WORD", help="only suites with such a word in their names")
+    parser.add_argument(
+        "-j",
+        type=int,
+        default=int(os.environ.get("TEST_JOBS") or 3 + CORES),
+        metavar="N",
+        help="so many at a time ($TEST_JOBS, or 3 more than there are cores: suites wait)",
+    )
+    parser.add_argument(
+        "--continue",
+        dest="go_on",
+        action="store_true",
+        help="without those that passed in a run that was stopped or failed",
+    )
+    parser.add_argument(
+        "--make", default="make", metavar="COMMAND", help="the command that builds the targets"
+    )
+    parser.add_argument(
+        "--packages",
+        default="",
+        metavar="GROUPS",
+        help="on Debian, hide all programs except those of these groups of build.sh",
+    )
+    parser.add_argument(
+        "words", nargs="*", metavar="WORD", help="only suites with such a word in their names"
+    )
     return parser.parse_args()
 
 
@@ -218,8 +255,13 @@ def build_and_run(options: argparse.Namespace) -> int:
     if not build(options.make, suites):
         print("FAIL the build\n0 passed, 1 failed")
         return 1
-    with ThreadPoolExecutor(options.j) as pool, ThreadPoolExecutor(min(options.j, CORES)) as nice_pool:
-        for started in [(nice_pool if suite.nice else pool).submit(run.run, suite) for suite in suites]:
+    with (
+        ThreadPoolExecutor(options.j) as pool,
+        ThreadPoolExecutor(min(options.j, CORES)) as nice_pool,
+    ):
+        for started in [
+            (nice_pool if suite.nice else pool).submit(run.run, suite) for suite in suites
+        ]:
             started.result()
     if os.path.exists(PASSED) and not run.failed:
         os.unlink(PASSED)

@@ -23,26 +23,44 @@ from lab import handout  # noqa: E402 (the path comes first)
 from lab.base import testing  # noqa: E402
 from lab.grader import courses  # noqa: E402
 
-FOLDER = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "raftlab/toolchains")
+FOLDER = pathlib.Path(
+    os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "raftlab/toolchains"
+)
 OLDEST_PYTHON = "python=3.10"  # as lab/requirements.sh says
-PACKAGES = {"newest": ("gcc", "clang", "sysroot_linux-64>=2.34"),
-            "ubuntu-24.04": ("gcc=13", "sysroot_linux-64=2.39"),
-            "oldest": ("gcc=11", "sysroot_linux-64=2.34")}
+PACKAGES = {
+    "newest": ("gcc", "clang", "sysroot_linux-64>=2.34"),
+    "ubuntu-24.04": ("gcc=13", "sysroot_linux-64=2.39"),
+    "oldest": ("gcc=11", "sysroot_linux-64=2.34"),
+}
 SEED, WHOLE, TURNS = int(os.environ.get("SEED") or 1), bool(os.environ.get("WHOLE")), 4
-OUTER = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "BIN_DIR", "GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")
+OUTER = (
+    "MAKEFLAGS",
+    "MFLAGS",
+    "MAKELEVEL",
+    "BIN_DIR",
+    "GIT_DIR",
+    "GIT_INDEX_FILE",
+    "GIT_WORK_TREE",
+)
 # gcc 11 warns so about how it links under make -j, not about the code
 SERIAL_LINK = "using serial compilation"
 # Ubuntu's gcc does this whenever it optimises. Since glibc 2.43, string searches in a const string
 # return const.
-LIKE_UBUNTU = """\
+LIKE_UBUNTU = (
+    """\
 #if defined(__OPTIMIZE__) && !defined(__ASSEMBLER__)
 #undef _FORTIFY_SOURCE
 #define _FORTIFY_SOURCE 3
 #include <string.h>
 #ifndef strchr
 #define KEEP_CONST(s, found) _Generic(1 ? (s) : (void *)1, const void *: (const char *)(found), default: (found))
-""" + "".join(f"#define {name}(s, x) KEEP_CONST(s, {name}(s, x))\n"
-              for name in ("strchr", "strrchr", "strstr", "strpbrk", "strchrnul", "strcasestr")) + "#endif\n#endif\n"
+"""
+    + "".join(
+        f"#define {name}(s, x) KEEP_CONST(s, {name}(s, x))\n"
+        for name in ("strchr", "strrchr", "strstr", "strpbrk", "strchrnul", "strcasestr")
+    )
+    + "#endif\n#endif\n"
+)
 
 
 def fetch() -> str:
@@ -53,8 +71,23 @@ def fetch() -> str:
             continue
         if not program:
             return "there is no micromamba to fetch them with"
-        done = subprocess.run([program, "create", "-y", "-q", "-p", FOLDER / name, "-c", "conda-forge", OLDEST_PYTHON,
-                               *packages], capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [
+                program,
+                "create",
+                "-y",
+                "-q",
+                "-p",
+                FOLDER / name,
+                "-c",
+                "conda-forge",
+                OLDEST_PYTHON,
+                *packages,
+            ],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         if done.returncode:
             return " ".join(done.stderr.split())[-300:] or "they can't be fetched"
     return ""
@@ -66,11 +99,22 @@ class Toolchains(unittest.TestCase):
         self.addCleanup(self.scratch.cleanup)
 
     def says(self, folder, *command):
-        done = subprocess.run(command, cwd=folder, env=self.env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              text=True, check=False)
-        output = "\n".join(line for line in done.stdout.splitlines() if not line.startswith(("  CC ", "make")))
+        done = subprocess.run(
+            command,
+            cwd=folder,
+            env=self.env,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
+        output = "\n".join(
+            line for line in done.stdout.splitlines() if not line.startswith(("  CC ", "make"))
+        )
         self.assertEqual(0, done.returncode, f"{' '.join(command)}\n{output[-4000:]}")
-        warnings = [line for line in output.splitlines() if "warning:" in line and SERIAL_LINK not in line]
+        warnings = [
+            line for line in output.splitlines() if "warning:" in line and SERIAL_LINK not in line
+        ]
         self.assertEqual([], warnings, " ".join(command))
         return output
 
@@ -83,7 +127,8 @@ class Toolchains(unittest.TestCase):
         (scratch / "bin/python3").symlink_to(FOLDER / toolchain / "bin/python3")
         (scratch / "bin/cc").write_text(
             f'#!/bin/sh\nexec "{FOLDER}/{toolchain}/bin/{compiler}" -include "{scratch}/ubuntu.h" {flags} "$@"\n',
-            "utf-8")
+            "utf-8",
+        )
         (scratch / "bin/cc").chmod(0o755)
         self.env = {k: v for k, v in os.environ.items() if k not in OUTER}
         self.env |= {"PATH": f"{scratch}/bin:{os.environ['PATH']}", "CC": "cc", "LC_ALL": "C.UTF-8"}
@@ -115,7 +160,12 @@ class Toolchains(unittest.TestCase):
         """Its glibc may be newer than this machine's, so the programs run with the toolchain's
         own."""
         [loader] = FOLDER.glob("ubuntu-24.04/*/sysroot/lib64/ld-linux*")
-        self.check(2, "ubuntu-24.04", "gcc", flags=f'"-Wl,--dynamic-linker={loader},-rpath,{loader.parent}"')
+        self.check(
+            2,
+            "ubuntu-24.04",
+            "gcc",
+            flags=f'"-Wl,--dynamic-linker={loader},-rpath,{loader.parent}"',
+        )
 
     def test_the_oldest_glibc(self):
         self.check(3, "oldest", "gcc", header="")

@@ -53,14 +53,23 @@ def build_step(name: str, lang: str) -> str:
         test, fails = debugger.choose_test(case, step)
         blank = case.source.blanks[step]
         place = f"{blank.file}:{blank.first if blank.first <= blank.last else blank.ends}"
-        env = {k: v for k, v in case.program.env.items() if os.environ.get(k) != v} | {"RAFTLAB_STUDENT": step}
+        env = {k: v for k, v in case.program.env.items() if os.environ.get(k) != v} | {
+            "RAFTLAB_STUDENT": step
+        }
         OUT.mkdir(parents=True, exist_ok=True)
         (OUT / "test").unlink(missing_ok=True)  # it may still be running
         shutil.copy(case.program.path, OUT / "test")
     bit = 1 << [row.id for row in reference.source.table].index(step)
-    (OUT / "test.gdb").write_text(COMMANDS.format(top=TOP, place=place, bit=bit, test=test) +
-                                  "".join(f"set environment {k}={v}\n" for k, v in env.items()), encoding="utf-8")
-    print(words.say(lang, "gdb-fails" if fails else "gdb-passes", name=blank.name, test=test, place=place))
+    (OUT / "test.gdb").write_text(
+        COMMANDS.format(top=TOP, place=place, bit=bit, test=test)
+        + "".join(f"set environment {k}={v}\n" for k, v in env.items()),
+        encoding="utf-8",
+    )
+    print(
+        words.say(
+            lang, "gdb-fails" if fails else "gdb-passes", name=blank.name, test=test, place=place
+        )
+    )
     return ""
 
 

@@ -25,8 +25,14 @@ ALL = "all of them"  # the row of the flags that all commands share
 
 def says(program: str, *args: str) -> str:
     """What a program prints."""
-    done = subprocess.run([BIN / program, *args], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                          env={"PATH": os.environ["PATH"]}, check=False)
+    done = subprocess.run(
+        [BIN / program, *args],
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        env={"PATH": os.environ["PATH"]},
+        check=False,
+    )
     return done.stdout
 
 
@@ -40,7 +46,10 @@ def client_commands() -> Dict[str, Set[str]]:
     listed = says("etcdctl", "help").split("COMMANDS:\n", 1)[1].split("\n\n", 1)[0]
     names = [re.split(r"\t+", line.strip())[0] for line in listed.splitlines()]
     shared = flags_of(says("etcdctl", "help").split("OPTIONS:\n", 1)[1])
-    return {ALL: shared, **{name: flags_of(says("etcdctl", *name.split(), "-h")) - shared for name in names}}
+    return {
+        ALL: shared,
+        **{name: flags_of(says("etcdctl", *name.split(), "-h")) - shared for name in names},
+    }
 
 
 def utility_commands(*path: str) -> Dict[str, Set[str]]:
@@ -71,20 +80,33 @@ def rows(page: str) -> Iterator[Tuple[List[str], Set[str]]]:
     for line in (ROOT / "Documentation" / page).read_text(encoding="utf-8").splitlines():
         cells = re.fullmatch(r"\| (.*?) \|(?: (.*))? \|", line)
         if cells and re.fullmatch(r"(`--[a-z0-9-]+` ?)*", cells[2] or ""):
-            yield re.findall(r"`([^`]+)`", cells[1]) or [cells[1]], set(FLAG.findall(cells[2] or ""))
+            yield (
+                re.findall(r"`([^`]+)`", cells[1]) or [cells[1]],
+                set(FLAG.findall(cells[2] or "")),
+            )
 
 
 def check_tables(tally: Tally, client: Dict[str, Set[str]]) -> None:
     """The tables have all that there is."""
     told = {name: flags for names, flags in rows("etcdctl.md") for name in names}
-    tally.check(set(told) == set(client), "etcdctl.md has a row for each command",
-                f"not told: {sorted(set(client) - set(told))}", f"not there: {sorted(set(told) - set(client))}")
+    tally.check(
+        set(told) == set(client),
+        "etcdctl.md has a row for each command",
+        f"not told: {sorted(set(client) - set(told))}",
+        f"not there: {sorted(set(told) - set(client))}",
+    )
     for name in sorted(set(told) & set(client)):
-        tally.check(told[name] == client[name], f"etcdctl.md tells the flags of {name}",
-                    f"not told: {sorted(client[name] - told[name])}", f"not there: {sorted(told[name] - client[name])}")
+        tally.check(
+            told[name] == client[name],
+            f"etcdctl.md tells the flags of {name}",
+            f"not told: {sorted(client[name] - told[name])}",
+            f"not there: {sorted(told[name] - client[name])}",
+        )
     flags = set().union(*(flags for _, flags in rows("operating.md")))
     missing = flags_of(says("etcd", "--help")) - flags
-    tally.check(not missing, "operating.md tells the flags of bin/etcd", f"not told: {sorted(missing)}")
+    tally.check(
+        not missing, "operating.md tells the flags of bin/etcd", f"not told: {sorted(missing)}"
+    )
 
 
 def named(page: str) -> Iterator[str]:
@@ -94,7 +116,9 @@ def named(page: str) -> Iterator[str]:
     for block in blocks(page):
         if block.text and block.text[0].startswith("$ "):
             for command, _ in commands(block.text):
-                yield from re.findall(r"(?:bin/|^|\s)(etcd(?:ctl)? [^|;]*)", command.replace("\\\n", " "))
+                yield from re.findall(
+                    r"(?:bin/|^|\s)(etcd(?:ctl)? [^|;]*)", command.replace("\\\n", " ")
+                )
 
 
 def unknown(text: str, client: Dict[str, Set[str]]) -> List[str]:
@@ -103,8 +127,12 @@ def unknown(text: str, client: Dict[str, Set[str]]) -> List[str]:
     own = [name for name in client if re.search(rf"(^| ){name}( |$)", words.split(" -- ")[0])]
     flags = FLAG.findall(words.split(" -- ")[0])
     if own and not text.startswith(("etcd ", "bin/etcd ")):
-        return [f for f in flags if f not in client[ALL] and not any(f in client[name] for name in own)]
-    return [f for f in flags if not any(f in known for known in client.values()) and not server_has(f)]
+        return [
+            f for f in flags if f not in client[ALL] and not any(f in client[name] for name in own)
+        ]
+    return [
+        f for f in flags if not any(f in known for known in client.values()) and not server_has(f)
+    ]
 
 
 def check_names(tally: Tally, page: str, client: Dict[str, Set[str]]) -> None:
@@ -116,9 +144,18 @@ def check_names(tally: Tally, page: str, client: Dict[str, Set[str]]) -> None:
 def check_variables(tally: Tally) -> None:
     """The variables that programs read or set by name; the others stand for flags."""
     sources = [*(ROOT / "client").rglob("*.c"), *(ROOT / "server" / "config").glob("*.c")]
-    there = {v for s in sources if not s.name.endswith("_test.c")
-             for text in re.findall(r'"([^"\n]*)"', s.read_text(encoding="utf-8")) for v in VARIABLE.findall(text)}
-    told = {v for page in PAGES for v in VARIABLE.findall((ROOT / "Documentation" / page).read_text(encoding="utf-8"))}
+    there = {
+        v
+        for s in sources
+        if not s.name.endswith("_test.c")
+        for text in re.findall(r'"([^"\n]*)"', s.read_text(encoding="utf-8"))
+        for v in VARIABLE.findall(text)
+    }
+    told = {
+        v
+        for page in PAGES
+        for v in VARIABLE.findall((ROOT / "Documentation" / page).read_text(encoding="utf-8"))
+    }
     untold = sorted(v for v in there - told if not is_flag(v))
     tally.check(not untold, "each variable is told", *untold)
     for variable in sorted(told - there):

@@ -5,6 +5,7 @@
 passed, M failed".
 
 An example is two or more lines of C that a tab indents. `...` stands for the reader's own code."""
+
 import glob
 import os
 import re
@@ -25,6 +26,7 @@ SIM = "build/libsim.a " + RAFT
 class Example(NamedTuple):
     """The code that an example leaves to its reader. The example becomes the body of a test of
     raft/test/runner.h."""
+
     given: str = ""  # before the test
     before: str = ""  # in the test, before the example
     after: str = ""  # must be true after the example
@@ -33,7 +35,8 @@ class Example(NamedTuple):
 
 
 EXAMPLES = {
-    "raft/raft.h": Example(r"""
+    "raft/raft.h": Example(
+        r"""
         static int ticks, applied;
         static bool next_tick(void) { return ticks++ < 100; }
         static void save(struct raft_memory_storage *ms, const struct raft_ready *rd)
@@ -44,7 +47,9 @@ EXAMPLES = {
         }
         static void send(const struct raft_ready *rd) { (void)rd; }
         static void apply(const struct raft_ready *rd) { applied += rd->committed_entries_len; }
-        """, after="raft_rawnode_basic_status(rn).soft_state.lead == 1 && applied == 2"),
+        """,
+        after="raft_rawnode_basic_status(rn).soft_state.lead == 1 && applied == 2",
+    ),
     "raft/extra/app.h": Example(
         '#include "raft/simulation/replica.h"\n'
         "static void apply(void *state, const struct raft_entry *e) { (void)state, (void)e; }",
@@ -52,7 +57,9 @@ EXAMPLES = {
         struct raft_cluster_options o = {.nodes = 1, .machine = &machine};
         struct raft_replica *replicas = raft_replicas_new(&o);
         struct raft_app *a = raft_replica_program.start(raft_cluster_new(&o), 1, replicas);
-        raft_rawnode_campaign(a->rn);""", "raft_rawnode_basic_status(a->rn).soft_state.lead == 1"),
+        raft_rawnode_campaign(a->rn);""",
+        "raft_rawnode_basic_status(a->rn).soft_state.lead == 1",
+    ),
     "raft/simulation/cluster.h": Example("#include <assert.h>"),
     "raft/simulation/network.h": Example(
         '#include "raft/simulation/rng.h"\nstatic void arrive(void *payload, bool lost) { *(int *)payload += !lost; }',
@@ -61,12 +68,15 @@ EXAMPLES = {
         struct rng rng = {1};
         int from = 1, to = 2, arrived = 0, *payload = &arrived;
         raft_network_init(net, &clock, 2);
-        raft_network_start(net, to);""", "arrived == 1"),
+        raft_network_start(net, to);""",
+        "arrived == 1",
+    ),
     "raft/test/raft_testing.h": Example(),
     "raft/test/raft_testing_network.h": Example(),
     "server/raftstore/cluster_testing.h": Example(
         files=f"server/raftstore/cluster_test.c {RAFT} build/libserver.a -lnghttp2 -lssl -lprotobuf-c -llmdb "
-        "-ljansson -lcrypt -lyaml -lisal -lcrypto -lresolv -lm"),
+        "-ljansson -lcrypt -lyaml -lisal -lcrypto -lresolv -lm"
+    ),
     "lab/cluster/sim.h": Example(files=SIM),
     "lab/runs/missions/missions.h": Example(
         '#include "lab/cluster/sim.h"',
@@ -74,13 +84,20 @@ EXAMPLES = {
         struct sim *sim = sim_new(&o);
         struct sim_action action = {.kind = SIM_CAMPAIGN, .node = 1}, cut = {.kind = SIM_CUT, .node = 2, .peer = 1};
         struct json j = json_to_file(tmpfile());
-        sim_trace_begin(sim_trace_new(), sim);""", "m && ftell(j.sink) > 0", "lab/runs/missions/*.c " + SIM),
+        sim_trace_begin(sim_trace_new(), sim);""",
+        "m && ftell(j.sink) > 0",
+        "lab/runs/missions/*.c " + SIM,
+    ),
     "lab/sim/run/guard.h": Example(
         before="struct run *run = run_new(); struct sim_options options = sim_options_default(); uint64_t seed = 1;",
-        after="run->len > 0 && !run->fatal", files=SIM),
+        after="run->len > 0 && !run->fatal",
+        files=SIM,
+    ),
     "lab/tester/tester.h": Example(
-        'static int toy_next(int n) { return n + 1; }',
-        files="lab/tester/*.c " + " ".join(components.sources("tester-needs")), is_program=True),
+        "static int toy_next(int n) { return n + 1; }",
+        files="lab/tester/*.c " + " ".join(components.sources("tester-needs")),
+        is_program=True,
+    ),
     "raft/json.h": Example(files=SIM),
     "lab/timeline/page.h": Example(
         '#include "lab/timeline/trace_json.h"',
@@ -90,7 +107,10 @@ EXAMPLES = {
         struct sim_trace_page texts = {0};
         FILE *out = tmpfile();
         sim_trace_begin(trace, sim);
-        sim_trace_end(trace, sim);""", "ftell(out) > 0", SIM),
+        sim_trace_end(trace, sim);""",
+        "ftell(out) > 0",
+        SIM,
+    ),
 }
 
 
@@ -113,8 +133,10 @@ def program(header, code, example):
     functions = re.findall(r"^static .*?^}$", code, re.S | re.M)
     for function in functions:
         code = code.replace(function, "")
-    return (f'{head}#include "raft/test/runner.h"\n{"".join(functions)}\n'
-            f"TEST(example)\n{{\n{example.before}\n{code}\nEXPECT({example.after or 'true'});\n}}\n")
+    return (
+        f'{head}#include "raft/test/runner.h"\n{"".join(functions)}\n'
+        f"TEST(example)\n{{\n{example.before}\n{code}\nEXPECT({example.after or 'true'});\n}}\n"
+    )
 
 
 def mistake(header, code, path):
@@ -124,19 +146,42 @@ def mistake(header, code, path):
     example = EXAMPLES[header]
     with open(path + ".c", "w", encoding="utf-8") as file:
         file.write(program(header, code, example))
-    command = f"cc -Wall {'-Werror' * bool(os.environ.get('WERROR'))} " \
-              f"-D_GNU_SOURCE -I. -Ibuild/gen -o {path} {path}.c {example.files}"
-    done = subprocess.run(f"{command} && {path}", shell=True, cwd=TOP, text=True, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, check=False)
-    return done.stdout or "it failed" if done.returncode or "1 passed, 0 failed" not in done.stdout else ""
+    command = (
+        f"cc -Wall {'-Werror' * bool(os.environ.get('WERROR'))} "
+        f"-D_GNU_SOURCE -I. -Ibuild/gen -o {path} {path}.c {example.files}"
+    )
+    done = subprocess.run(
+        f"{command} && {path}",
+        shell=True,
+        cwd=TOP,
+        text=True,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        check=False,
+    )
+    return (
+        done.stdout or "it failed"
+        if done.returncode or "1 passed, 0 failed" not in done.stdout
+        else ""
+    )
 
 
 def main():
     """The exit status."""
-    headers = [name for folder in ("raft", "server", "client", "lab")
-               for name in glob.glob(folder + "/**/*.h", root_dir=TOP, recursive=True)]
-    codes = {header: example_in(header) for header in headers if header in EXAMPLES or example_in(header)}
-    built = {name for example in EXAMPLES.values() for name in example.files.split() if name.startswith("build/")}
+    headers = [
+        name
+        for folder in ("raft", "server", "client", "lab")
+        for name in glob.glob(folder + "/**/*.h", root_dir=TOP, recursive=True)
+    ]
+    codes = {
+        header: example_in(header) for header in headers if header in EXAMPLES or example_in(header)
+    }
+    built = {
+        name
+        for example in EXAMPLES.values()
+        for name in example.files.split()
+        if name.startswith("build/")
+    }
     subprocess.run(["make", "-s", *sorted(built)], cwd=TOP, check=True)
     failed = 0
     with tempfile.TemporaryDirectory(prefix="raftlab-headers.") as scratch:

@@ -3,6 +3,7 @@
 # needs: libraft.a libraft.so
 """Builds raft/example/server_main.c as libraft.md says, and kills its processes. The last line is
 "N passed, M failed"."""
+
 import os
 import pathlib
 import re
@@ -35,7 +36,14 @@ class Cluster:
         for id_ in ids:
             with open(self.home / f"output{id_}", "wb") as output:
                 self.processes[id_] = subprocess.Popen(
-                    [self.home / "server", str(id_), self.home / f"node{id_}", *map(str, self.ports)], stderr=output)
+                    [
+                        self.home / "server",
+                        str(id_),
+                        self.home / f"node{id_}",
+                        *map(str, self.ports),
+                    ],
+                    stderr=output,
+                )
 
     def kill(self, *ids):
         for id_ in ids:
@@ -51,7 +59,9 @@ class Cluster:
         while True:
             assert self.processes[id_].poll() is None, self.output(id_)
             try:
-                with socket.create_connection(("127.0.0.1", self.ports[id_ - 1]), HANG_SECONDS) as client:
+                with socket.create_connection(
+                    ("127.0.0.1", self.ports[id_ - 1]), HANG_SECONDS
+                ) as client:
                     client.sendall(command.encode() + b"\n")
                     return client.makefile().read().strip()
             except ConnectionRefusedError:
@@ -66,7 +76,9 @@ class Cluster:
             time.sleep(0.05)
         self.least += command == "inc"
         self.most += command == "inc"
-        assert self.least <= int(answer) <= self.most, f"{answer} is not from {self.least} to {self.most}"
+        assert self.least <= int(answer) <= self.most, (
+            f"{answer} is not from {self.least} to {self.most}"
+        )
         self.least = int(answer)
 
 
@@ -79,8 +91,11 @@ def each_node_writes_and_reads(cluster):
 
 
 def the_leader_is_killed_and_returns_by_a_snapshot(cluster):
-    _, leader = max((int(term), id_) for id_ in IDS
-                    for term in re.findall(r"became leader at term (\d+)", cluster.output(id_)))
+    _, leader = max(
+        (int(term), id_)
+        for id_ in IDS
+        for term in re.findall(r"became leader at term (\d+)", cluster.output(id_))
+    )
     cluster.kill(leader)
     others = [id_ for id_ in IDS if id_ != leader]
     for i in range(120):
@@ -110,17 +125,28 @@ def a_damaged_log_is_refused(cluster):
         log.seek(8)
         log.write(b"\xff" + first[9:] + first)
     cluster.start(1)
-    assert cluster.processes[1].wait(HANG_SECONDS) == 1 and "the log is damaged at byte 0" in cluster.output(1)
+    assert cluster.processes[1].wait(
+        HANG_SECONDS
+    ) == 1 and "the log is damaged at byte 0" in cluster.output(1)
 
 
 def main():
-    steps = [each_node_writes_and_reads, the_leader_is_killed_and_returns_by_a_snapshot,
-             all_are_killed_in_the_middle_of_a_record, a_damaged_log_is_refused]
+    steps = [
+        each_node_writes_and_reads,
+        the_leader_is_killed_and_returns_by_a_snapshot,
+        all_are_killed_in_the_middle_of_a_record,
+        a_damaged_log_is_refused,
+    ]
     page = (TOP / "Documentation/libraft.md").read_text(encoding="utf-8")
     commands = re.findall(r"^    (make install-libraft .*|cc .*server_main\.c.*)", page, re.M)
     with tempfile.TemporaryDirectory(prefix="raftlab-example.") as home:
-        subprocess.run(["sh", "-ec", "\n".join(commands)], cwd=TOP, env=os.environ | {"HOME": home}, check=True,
-                       stdout=subprocess.DEVNULL)
+        subprocess.run(
+            ["sh", "-ec", "\n".join(commands)],
+            cwd=TOP,
+            env=os.environ | {"HOME": home},
+            check=True,
+            stdout=subprocess.DEVNULL,
+        )
         cluster = Cluster(pathlib.Path(home))
         try:
             for passed, step in enumerate(steps):

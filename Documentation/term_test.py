@@ -37,12 +37,18 @@ def commands(page):
 def check_links(tally):
     page = "lab/pages/playground/page"
     keys = found(r'words\.(?:get|has)\("(\w+)"\)', f"{page}/address.js")
-    values = {"mission": ORDER, "ask": compute.TOPICS, "nodes": ("3", "5"),
-              "show": found(r'name: "([\w-]+)", key:', f"{page}/demos.js")}
+    values = {
+        "mission": ORDER,
+        "ask": compute.TOPICS,
+        "nodes": ("3", "5"),
+        "show": found(r'name: "([\w-]+)", key:', f"{page}/demos.js"),
+    }
     for link in links("term.md"):
         parts = (part.partition("=") for part in link.split("&"))
-        tally.check(all(key in keys and value in values.get(key, [""]) for key, _, value in parts),
-                    f"the playground understands #{link}")
+        tally.check(
+            all(key in keys and value in values.get(key, [""]) for key, _, value in parts),
+            f"the playground understands #{link}",
+        )
 
 
 def parse(target, settings):
@@ -61,8 +67,14 @@ def parse(target, settings):
 
 def check_commands(tally, names):
     for line in commands("term.md"):
-        words = shlex.split(line.replace("$SECRET", "20270131").replace("names.txt", shlex.quote(str(names))))
-        problems = [f"{word} is missing" for word in words if word.startswith("lab/") and not (ROOT / word).exists()]
+        words = shlex.split(
+            line.replace("$SECRET", "20270131").replace("names.txt", shlex.quote(str(names)))
+        )
+        problems = [
+            f"{word} is missing"
+            for word in words
+            if word.startswith("lab/") and not (ROOT / word).exists()
+        ]
         try:
             if words[0] == "make":
                 parse(words[1], words[2:])
@@ -74,7 +86,10 @@ def check_commands(tally, names):
 def main():
     tally = Tally("python3 Documentation/term_test.py")
     for read in (links, commands):
-        tally.check(read("term.md") == read("term.zh.md") != [], f"both languages have the same {read.__name__}")
+        tally.check(
+            read("term.md") == read("term.zh.md") != [],
+            f"both languages have the same {read.__name__}",
+        )
     check_links(tally)
     with tempfile.TemporaryDirectory(prefix="raftlab-term.") as scratch:
         names = pathlib.Path(scratch, "names.txt")

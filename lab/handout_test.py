@@ -40,12 +40,21 @@ class Replacing(unittest.TestCase):
 
     def test_work_that_git_status_does_not_show(self):
         for command, reason in (
-                (": >submissions.tar.gz", "submissions.tar.gz"), ("mkdir build; : >build/notes", "build/"),
-                (f"echo x >>.gitignore; {GIT} commit -qa --amend -m mine", "other commits"),
-                (f"{GIT} branch mine", "branches"), (f"{GIT} remote add origin ../elsewhere", "remote"),
-                ("mkdir -p .git/hooks; : >.git/hooks/mine", "hook"),
-                (f"{GIT} update-index --assume-unchanged .gitignore; echo x >>.gitignore", ".gitignore")):
-            with self.subTest(command), self.assertRaisesRegex(ValueError, f"out is in use .*{reason}"):
+            (": >submissions.tar.gz", "submissions.tar.gz"),
+            ("mkdir build; : >build/notes", "build/"),
+            (f"echo x >>.gitignore; {GIT} commit -qa --amend -m mine", "other commits"),
+            (f"{GIT} branch mine", "branches"),
+            (f"{GIT} remote add origin ../elsewhere", "remote"),
+            ("mkdir -p .git/hooks; : >.git/hooks/mine", "hook"),
+            (
+                f"{GIT} update-index --assume-unchanged .gitignore; echo x >>.gitignore",
+                ".gitignore",
+            ),
+        ):
+            with (
+                self.subTest(command),
+                self.assertRaisesRegex(ValueError, f"out is in use .*{reason}"),
+            ):
                 self.after(command)
 
     def test_another_archive(self):

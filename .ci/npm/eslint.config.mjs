@@ -8,7 +8,13 @@ import js from "@eslint/js";
 // The globals are listed one by one. A browser also has `name`, `event`, `top` and hundreds more,
 // and with those no-undef would miss a variable that nobody declared. Add a global here when you
 // first use it.
-const globals = (names) => Object.fromEntries(names.trim().split(/\s+/).map((name) => [name, "readonly"]));
+const globals = (names) =>
+	Object.fromEntries(
+		names
+			.trim()
+			.split(/\s+/)
+			.map((name) => [name, "readonly"]),
+	);
 const BROWSER = globals(`
 	AbortController AbortSignal Blob BroadcastChannel CSSStyleSheet CanvasRenderingContext2D ClipboardEvent
 	CompressionStream CustomEvent DataTransfer DecompressionStream DragEvent Event EventTarget FormData
@@ -27,27 +33,42 @@ const GENERATED = ["event_words.js", "editor.js", "clang.js", "pyodide.js"];
 const importsExist = {
 	create(context) {
 		const { parser, ecmaVersion } = context.languageOptions;
-		const exportsOf = (path) => parser.parse(readFileSync(path, "utf8"), { ecmaVersion, sourceType: "module" }).body
-			.filter(({ type }) => type === "ExportNamedDeclaration")
-			.flatMap(({ declaration, specifiers }) => (declaration ? declaration.declarations ?? [declaration] : specifiers))
-			.map(({ id, exported }) => (id ?? exported).name);
+		const exportsOf = (path) =>
+			parser
+				.parse(readFileSync(path, "utf8"), { ecmaVersion, sourceType: "module" })
+				.body.filter(({ type }) => type === "ExportNamedDeclaration")
+				.flatMap(({ declaration, specifiers }) =>
+					declaration ? (declaration.declarations ?? [declaration]) : specifiers,
+				)
+				.map(({ id, exported }) => (id ?? exported).name);
 		return {
 			"ImportDeclaration[source.value=/^[.]/]"({ source, specifiers }) {
 				const path = join(dirname(context.filename), source.value);
 				if (!existsSync(path)) {
 					if (!GENERATED.includes(basename(path)))
-						context.report({ node: source, message: `There is no file ${source.value}.` });
+						context.report({
+							node: source,
+							message: `There is no file ${source.value}.`,
+						});
 					return;
 				}
 				let names;
 				try {
 					names = exportsOf(path);
 				} catch (error) {
-					context.report({ node: source, message: `${source.value} does not parse: ${error.message}.` });
+					context.report({
+						node: source,
+						message: `${source.value} does not parse: ${error.message}.`,
+					});
 					return;
 				}
-				for (const node of specifiers.filter(({ imported }) => imported && !names.includes(imported.name)))
-					context.report({ node, message: `${source.value} does not export ${node.imported.name}.` });
+				for (const node of specifiers.filter(
+					({ imported }) => imported && !names.includes(imported.name),
+				))
+					context.report({
+						node,
+						message: `${source.value} does not export ${node.imported.name}.`,
+					});
 			},
 		};
 	},
@@ -74,5 +95,8 @@ export default [
 	// the page.
 	{ files: ["**/*.mjs"], languageOptions: { globals: NODE } },
 	{ files: ["**/*.cjs"], languageOptions: { sourceType: "commonjs", globals: NODE } },
-	{ files: ["**/sw.js"], languageOptions: { globals: globals("clients registration skipWaiting") } },
+	{
+		files: ["**/sw.js"],
+		languageOptions: { globals: globals("clients registration skipWaiting") },
+	},
 ];

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """What bin/etcdctl makes of its server, of files and of other clusters, and how it exits.
 
-    effects_test.py [WORD...]"""
+effects_test.py [WORD...]"""
+
 import os
 import re
 import signal
@@ -10,7 +11,9 @@ import subprocess
 import sys
 from collections.abc import Callable
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test"))
+sys.path.append(
+    os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test")
+)
 import testlib  # noqa: E402
 from ports import free_port  # noqa: E402
 from testlib import Server, equal, until  # noqa: E402
@@ -28,10 +31,20 @@ def ctl(s: Server, *args: str) -> str:
 class Running:
     """An etcdctl that goes on until it is interrupted; a context manager."""
 
-    def __init__(self, s: Server, *args: str, stdin: int = subprocess.DEVNULL,
-                 stderr: int = subprocess.DEVNULL) -> None:
-        self.proc = subprocess.Popen([CTL, "--endpoints", s.url, *args], stdin=stdin, stdout=subprocess.PIPE,
-                                     stderr=stderr, text=True)
+    def __init__(
+        self,
+        s: Server,
+        *args: str,
+        stdin: int = subprocess.DEVNULL,
+        stderr: int = subprocess.DEVNULL,
+    ) -> None:
+        self.proc = subprocess.Popen(
+            [CTL, "--endpoints", s.url, *args],
+            stdin=stdin,
+            stdout=subprocess.PIPE,
+            stderr=stderr,
+            text=True,
+        )
 
     def types(self, line: str) -> None:
         self.proc.stdin.write(line + "\n")
@@ -61,13 +74,24 @@ class Running:
 
 # --- exit status ------------------------------------------------------------------------
 
+
 def test_status_when_an_endpoint_is_dead() -> None:
     """What is done to several endpoints has failed if one of them has."""
     with Server() as s:
         dead = "127.0.0.1:%d" % free_port()
         for command in ("endpoint health", "endpoint status", "endpoint hashkv", "defrag"):
-            p = subprocess.run([CTL, "--endpoints", s.url + "," + dead, "--command-timeout=1s", "--dial-timeout=1s",
-                                *command.split()], capture_output=True, check=False)
+            p = subprocess.run(
+                [
+                    CTL,
+                    "--endpoints",
+                    s.url + "," + dead,
+                    "--command-timeout=1s",
+                    "--dial-timeout=1s",
+                    *command.split(),
+                ],
+                capture_output=True,
+                check=False,
+            )
             equal(1, p.returncode, command)
 
 
@@ -81,6 +105,7 @@ def test_status_of_a_lease_that_is_gone() -> None:
 
 
 # --- users ------------------------------------------------------------------------------
+
 
 def test_password_with_colons() -> None:
     with Server() as s:
@@ -96,6 +121,7 @@ def test_role_of_all_keys() -> None:
 
 
 # --- locks ------------------------------------------------------------------------------
+
 
 def line(s: Server) -> list[str]:
     """The keys of who has the lock l, and who waits for it."""
@@ -115,8 +141,11 @@ def test_lock_that_is_given_up() -> None:
 def test_status_of_a_command_under_a_lock() -> None:
     """It is that of the command, as a shell tells it."""
     with Server() as s:
-        for command, status, error in (("exit 0", 0, ""), ("exit 7", 7, "Error: exit status 7\n"),
-                                       ("kill -9 $$", 137, "Error: signal: killed\n")):
+        for command, status, error in (
+            ("exit 0", 0, ""),
+            ("exit 7", 7, "Error: exit status 7\n"),
+            ("kill -9 $$", 137, "Error: signal: killed\n"),
+        ):
             code, _, err = s.ctl("lock", "l", "--", "sh", "-c", command, binary=CTL)
             equal((status, error), (code, err), command)
         for program, status in (("/no/such", 127), ("no-such-program", 127), (s.dir, 126)):
@@ -132,7 +161,9 @@ def lose_lease(s: Server) -> None:
     ctl(s, "lease", "revoke", line(s)[1][2:])
 
 
-def lost_while_waiting(s: Server, command: list[str], lose: Callable[[Server], None], asleep: bool) -> str:
+def lost_while_waiting(
+    s: Server, command: list[str], lose: Callable[[Server], None], asleep: bool
+) -> str:
     """Returns: what a waiter says at last whose place in the line is lost, awake or asleep."""
     with Running(s, "lock", "l") as holder:
         holder.lines(1)
@@ -153,12 +184,16 @@ def lost_while_waiting(s: Server, command: list[str], lose: Callable[[Server], N
 
 def test_lock_lost_while_waiting() -> None:
     """Who has lost it is not given it."""
-    commands = {"Error: mutex: session is expired": ["lock", "l", "--", "echo", "ran"],
-                "Error: elect: session expired": ["elect", "l", "me"]}
+    commands = {
+        "Error: mutex: session is expired": ["lock", "l", "--", "echo", "ran"],
+        "Error: elect: session expired": ["elect", "l", "me"],
+    }
     with Server() as s:
         for expired, command in commands.items():
             for lose, asleep in (lose_key, False), (lose_lease, True):
-                equal(expired, lost_while_waiting(s, command, lose, asleep), "%s %s" % (lose, asleep))
+                equal(
+                    expired, lost_while_waiting(s, command, lose, asleep), "%s %s" % (lose, asleep)
+                )
 
 
 def compact_behind(s: Server, p: Running, *change: str) -> None:
@@ -180,7 +215,11 @@ def test_lock_compacted_while_waiting() -> None:
             until(lambda: len(line(s)) == 2)
             compact_behind(s, waiter, "put", "a", "1")
             # its watches are there again
-            until(lambda: re.search(r"\netcd_debugging_mvcc_watcher_total [1-9]", s.http("GET", "/metrics")[2]))
+            until(
+                lambda: re.search(
+                    r"\netcd_debugging_mvcc_watcher_total [1-9]", s.http("GET", "/metrics")[2]
+                )
+            )
             equal(2, len(line(s)))
             holder.interrupt()
             equal((0, "ran\n"), waiter.ends())
@@ -200,16 +239,22 @@ def test_lock_lost_while_a_command_runs() -> None:
     with Server(args=testlib.TICKS) as s:
         flag = os.path.join(s.dir, "flag")
         command = "echo runs >%s; while [ -e %s ]; do sleep 0.02; done; exit 3" % (flag, flag)
-        with Running(s, "lock", "--ttl=2", "l", "--", "sh", "-c", command, stderr=subprocess.STDOUT) as p:
+        with Running(
+            s, "lock", "--ttl=2", "l", "--", "sh", "-c", command, stderr=subprocess.STDOUT
+        ) as p:
             until(lambda: os.path.exists(flag))
             for key in line(s):
                 ctl(s, "lease", "revoke", key[2:])
-            equal(["Warning: the lock is lost because its session expired; the command continues"], p.lines(1))
+            equal(
+                ["Warning: the lock is lost because its session expired; the command continues"],
+                p.lines(1),
+            )
             os.unlink(flag)
             equal((3, "Error: exit status 3\n"), p.ends())
 
 
 # --- watches and mirrors ----------------------------------------------------------------
+
 
 def test_watch_while_the_server_starts_again() -> None:
     """Each event is shown once."""
@@ -224,8 +269,10 @@ def test_watch_while_the_server_starts_again() -> None:
 
 def test_watch_reports_progress() -> None:
     """And goes on behind that, where the server starts again."""
-    with Server(args=["--experimental-watch-progress-notify-interval=100ms"]) as s, \
-            Running(s, "watch", "k", "--rev=2", "--progress-notify") as watch:
+    with (
+        Server(args=["--experimental-watch-progress-notify-interval=100ms"]) as s,
+        Running(s, "watch", "k", "--rev=2", "--progress-notify") as watch,
+    ):
         ctl(s, "put", "k", "1")
         until(lambda: watch.lines(1) == ["PUT"])
         equal(["k", "1", "progress notify: 2"], watch.lines(3))
@@ -272,6 +319,7 @@ def test_mirror_below_another_prefix() -> None:
 
 
 # --- snapshots --------------------------------------------------------------------------
+
 
 def test_snapshot_is_for_its_owner() -> None:
     with Server() as s:

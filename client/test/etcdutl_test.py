@@ -3,8 +3,9 @@
 # needs: bin/etcdutl
 """bin/etcdutl, and what it does to the files of bin/etcd.
 
-    BIN_DIR=build/bin client/test/etcdutl_test.py [WORD...]
+BIN_DIR=build/bin client/test/etcdutl_test.py [WORD...]
 """
+
 import bz2
 import contextlib
 import gzip
@@ -16,7 +17,9 @@ import subprocess
 import sys
 import tempfile
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test"))
+sys.path.append(
+    os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test")
+)
 import testlib
 from testlib import BIN, OURS, PATIENCE, Server, equal
 
@@ -27,8 +30,14 @@ BUMPED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "records", "3.
 
 
 def utl(*args):
-    p = subprocess.run([UTL, *args], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                       timeout=PATIENCE, text=True)
+    p = subprocess.run(
+        [UTL, *args],
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        timeout=PATIENCE,
+        text=True,
+    )
     assert "Sanitizer" not in p.stderr and "runtime error" not in p.stderr, p.stderr
     return p.returncode, p.stdout, p.stderr
 
@@ -77,13 +86,24 @@ def hashes(server, rev):
 
 def test_packed_snapshot_is_called_so():
     with scratch() as tmp:
-        for name, pack, undo in (("gzip", gzip.compress, "gzip -d"), ("bzip2", bz2.compress, "bzip2 -d"),
-                                 ("xz", lzma.compress, "xz -d")):
+        for name, pack, undo in (
+            ("gzip", gzip.compress, "gzip -d"),
+            ("bzip2", bz2.compress, "bzip2 -d"),
+            ("xz", lzma.compress, "xz -d"),
+        ):
             with open(tmp("db"), "wb") as f:
                 f.write(pack(b"what was a snapshot" * 99))
             reason = "%s was made by %s, and is not a snapshot yet: unpack it first, with `%s`" % (
-                tmp("db"), name, undo)
-            for command in ("snapshot status", "hashkv", "snapshot restore --skip-hash-check", "snapshot restore"):
+                tmp("db"),
+                name,
+                undo,
+            )
+            for command in (
+                "snapshot status",
+                "hashkv",
+                "snapshot restore --skip-hash-check",
+                "snapshot restore",
+            ):
                 fails(1, reason, *command.split(), tmp("db"))
 
 
@@ -99,11 +119,21 @@ def test_restore_into_what_is_there():
             os.chown(tmp("volume"), 1234, 2345)
         with open(tmp("bad"), "wb") as f:
             f.write(b"no snapshot")
-        fails(1, "invalid database", "snapshot", "restore", tmp("bad"), "--skip-hash-check",
-              "--data-dir", tmp("volume"))
+        fails(
+            1,
+            "invalid database",
+            "snapshot",
+            "restore",
+            tmp("bad"),
+            "--skip-hash-check",
+            "--data-dir",
+            tmp("volume"),
+        )
         equal(["lost+found"], os.listdir(tmp("volume")))
         for args in (["volume"], ["link"], ["third", "--wal-dir", tmp("wal")]):
-            code, _, err = utl("snapshot", "restore", tmp("snap"), "--data-dir", tmp(args[0]), *args[1:])
+            code, _, err = utl(
+                "snapshot", "restore", tmp("snap"), "--data-dir", tmp(args[0]), *args[1:]
+            )
             equal(0, code, err)
             assert "added member" in err, err
         equal("new", os.readlink(tmp("link")))
@@ -112,8 +142,15 @@ def test_restore_into_what_is_there():
         for path, dirs, files in os.walk(tmp("volume/member")):
             for name in [path, *[os.path.join(path, name) for name in dirs + files]]:
                 equal(os.stat(tmp("volume")).st_uid, os.stat(name).st_uid, name)
-        fails(1, 'data-dir "%s" not empty or could not be read' % tmp("volume"),
-              "snapshot", "restore", tmp("snap"), "--data-dir", tmp("volume"))
+        fails(
+            1,
+            'data-dir "%s" not empty or could not be read' % tmp("volume"),
+            "snapshot",
+            "restore",
+            tmp("snap"),
+            "--data-dir",
+            tmp("volume"),
+        )
 
 
 def test_defragmentation_at_the_end_of_a_link():
@@ -165,20 +202,33 @@ def test_formats():
         ctl(s, "snapshot", "save", tmp("snap"))
         h = json.loads(says("hashkv", tmp("snap"), "-w", "json"))["hash"]
         equal("%d, 2, -1\n" % h, says("hashkv", tmp("snap")))
-        equal('"Hash" : %d\n"Hash revision" : 2\n"Compact revision" : -1\n' % h,
-              says("hashkv", tmp("snap"), "-w", "fields"))
+        equal(
+            '"Hash" : %d\n"Hash revision" : 2\n"Compact revision" : -1\n' % h,
+            says("hashkv", tmp("snap"), "-w", "fields"),
+        )
         assert "| HASH REVISION |" in says("-w", "table", "hashkv", tmp("snap"))
         assert "| TOTAL KEYS |" in says("-w", "table", "snapshot", "status", tmp("snap"))
         equal(4, says("snapshot", "status", tmp("snap")).count(","))
         for command in (["hashkv"], ["snapshot", "status"]):
-            fails(4, "protobuf not supported as output format", *command, tmp("snap"), "-w", "protobuf")
+            fails(
+                4,
+                "protobuf not supported as output format",
+                *command,
+                tmp("snap"),
+                "-w",
+                "protobuf",
+            )
             fails(4, "unsupported output format", *command, tmp("snap"), "-w", "nonsense")
 
 
 def watch(server, key, revision):
     """What a watch from there says first; nothing if it is refused."""
-    with subprocess.Popen([CTL, "--endpoints", server.url, "watch", key, "--rev=%d" % revision],
-                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as p:
+    with subprocess.Popen(
+        [CTL, "--endpoints", server.url, "watch", key, "--rev=%d" % revision],
+        stdout=subprocess.PIPE,
+        stderr=subprocess.DEVNULL,
+        text=True,
+    ) as p:
         line = p.stdout.readline()
         p.kill()
     return line
@@ -190,14 +240,26 @@ def test_restore_with_later_revisions():
     with scratch() as tmp, Server(OURS) as s:
         fill(s)
         ctl(s, "snapshot", "save", tmp("snap"))
-        restore = ["snapshot", "restore", tmp("snap"), "--data-dir", tmp("new/data"),
-                   "--initial-cluster=default=" + PEER, "--initial-advertise-peer-urls=" + PEER]
+        restore = [
+            "snapshot",
+            "restore",
+            tmp("snap"),
+            "--data-dir",
+            tmp("new/data"),
+            "--initial-cluster=default=" + PEER,
+            "--initial-advertise-peer-urls=" + PEER,
+        ]
         together = "--bump-revision and --mark-compacted are only possible together"
         fails(128, together, *restore, "--bump-revision=100")
         fails(128, together, *restore, "--mark-compacted")
         os.mkdir(tmp("new"))
-        fails(1, "--bump-revision=9223372036854775807 leaves no revisions to use", *restore, "--mark-compacted",
-              "--bump-revision=9223372036854775807")
+        fails(
+            1,
+            "--bump-revision=9223372036854775807 leaves no revisions to use",
+            *restore,
+            "--mark-compacted",
+            "--bump-revision=9223372036854775807",
+        )
         says(*restore, "--bump-revision=100", "--mark-compacted")
         with Server(OURS, data_dir=tmp("new")) as new:
             equal("a\nthe last\nc\nanother\nd\nvalue\n", ctl(new, "get", "", "--prefix"))
@@ -223,10 +285,20 @@ def test_snapshot_of_an_etcd_with_later_revisions():
             f.write(recorded.read())
         equal("2018143528, 1014, 1013\n", says("hashkv", tmp("snap")))  # as that etcd said
         os.mkdir(tmp("new"))
-        says("snapshot", "restore", tmp("snap"), "--data-dir", tmp("new/data"), "--initial-cluster=default=" + PEER,
-             "--initial-advertise-peer-urls=" + PEER)
+        says(
+            "snapshot",
+            "restore",
+            tmp("snap"),
+            "--data-dir",
+            tmp("new/data"),
+            "--initial-cluster=default=" + PEER,
+            "--initial-advertise-peer-urls=" + PEER,
+        )
         with Server(OURS, data_dir=tmp("new")) as new:
-            equal("k0\nk4\nnew\nz\n", ctl(new, "get", "", "--prefix", "--keys-only").replace("\n\n", "\n"))
+            equal(
+                "k0\nk4\nnew\nz\n",
+                ctl(new, "get", "", "--prefix", "--keys-only").replace("\n\n", "\n"),
+            )
             equal(1015, json.loads(ctl(new, "put", "a", "b", "-w", "json"))["header"]["revision"])
             equal(("", "PUT\n"), (watch(new, "a", 1012), watch(new, "a", 1013)))
 
@@ -238,12 +310,29 @@ def test_data_directories():
         data = s.dir + "/data"
         equal("", says("defrag", "--data-dir", data))
         assert "needs no migration" in says("migrate", "--data-dir", data, "--target-version=3.5")
-        fails(128, 'target version "3.4" not supported. Minimal "3.5"', "migrate", "--data-dir", data,
-              "--target-version=3.4")
-        fails(128, 'wrong target version format, expected "X.Y", got "3.6.0"', "migrate", "--data-dir", data,
-              "--target-version=3.6.0")
-        fails(1, "stat /none/member/snap/db: no such file or directory", "migrate", "--data-dir=/none",
-              "--target-version=3.6")
+        fails(
+            128,
+            'target version "3.4" not supported. Minimal "3.5"',
+            "migrate",
+            "--data-dir",
+            data,
+            "--target-version=3.4",
+        )
+        fails(
+            128,
+            'wrong target version format, expected "X.Y", got "3.6.0"',
+            "migrate",
+            "--data-dir",
+            data,
+            "--target-version=3.6.0",
+        )
+        fails(
+            1,
+            "stat /none/member/snap/db: no such file or directory",
+            "migrate",
+            "--data-dir=/none",
+            "--target-version=3.6",
+        )
         equal(1, utl("defrag", "--data-dir=/none")[0])
         s.start()
         equal("d\nvalue\n", ctl(s, "get", "d"))
@@ -253,15 +342,24 @@ def test_command_line():
     """The forms are those of etcdutl 3.5."""
     code, out, err = utl()
     equal((0, ""), (code, err))
-    equal(["completion", "defrag", "hashkv", "help", "migrate", "snapshot", "version"],
-          [line.split()[0] for line in out.split("Available Commands:\n")[1].split("\n\n")[0].splitlines()])
+    equal(
+        ["completion", "defrag", "hashkv", "help", "migrate", "snapshot", "version"],
+        [
+            line.split()[0]
+            for line in out.split("Available Commands:\n")[1].split("\n\n")[0].splitlines()
+        ],
+    )
     equal(out, says("--help"))
     equal(out, says("help"))
-    assert says("snapshot", "restore", "-h").startswith("Usage:\n  etcdutl snapshot restore <filename> ")
-    for error, *args in (('required flag(s) "data-dir" not set', "defrag"),
-                         ('required flag(s) "data-dir", "target-version" not set', "migrate"),
-                         ("accepts 1 arg(s), received 0", "hashkv"),
-                         ("unknown flag: --bogus", "snapshot", "status", "--bogus")):
+    assert says("snapshot", "restore", "-h").startswith(
+        "Usage:\n  etcdutl snapshot restore <filename> "
+    )
+    for error, *args in (
+        ('required flag(s) "data-dir" not set', "defrag"),
+        ('required flag(s) "data-dir", "target-version" not set', "migrate"),
+        ("accepts 1 arg(s), received 0", "hashkv"),
+        ("unknown flag: --bogus", "snapshot", "status", "--bogus"),
+    ):
         fails(1, error, *args)
         equal("", utl(*args)[1])
     fails(1, 'unknown command "nonsense" for "etcdutl"', "nonsense")
@@ -271,9 +369,16 @@ def test_command_line():
 
 
 def test_completion():
-    script = ('eval "$("$0" completion bash)"; COMP_WORDS=("$0" snapshot s); COMP_CWORD=2; '
-              '_etcdutl; echo "${COMPREPLY[@]}"')
-    equal("status\n", subprocess.run(["bash", "-c", script, UTL], capture_output=True, text=True, check=True).stdout)
+    script = (
+        'eval "$("$0" completion bash)"; COMP_WORDS=("$0" snapshot s); COMP_CWORD=2; '
+        '_etcdutl; echo "${COMPREPLY[@]}"'
+    )
+    equal(
+        "status\n",
+        subprocess.run(
+            ["bash", "-c", script, UTL], capture_output=True, text=True, check=True
+        ).stdout,
+    )
 
 
 if __name__ == "__main__":

@@ -3,8 +3,9 @@
 # make test-all
 """bin/etcdctl behind HAProxy, which ends each stream that is silent for a second.
 
-    BIN_DIR=build/bin client/test/haproxy_test.py [-v] [PART]
+BIN_DIR=build/bin client/test/haproxy_test.py [-v] [PART]
 """
+
 import contextlib
 import os
 import re
@@ -37,9 +38,13 @@ def metric(server, pattern):
 
 def await_new_streams(server):
     """Waits until three programs watch, and have lost their streams three times each on average."""
+
     def streams():
         return metric(server, r'grpc_server_started_total.*"etcdserverpb.Watch".*')
-    testlib.until(lambda: metric(server, "etcd_debugging_mvcc_watcher_total") >= 3, "they do not watch")
+
+    testlib.until(
+        lambda: metric(server, "etcd_debugging_mvcc_watcher_total") >= 3, "they do not watch"
+    )
     goal = streams() + 9
     testlib.until(lambda: streams() >= goal, "they open no new streams", pause=0.2)
 
@@ -58,7 +63,9 @@ def silence():
             stack.callback(server.stop)
         config.write(CONFIG % (port, servers[0].port))
         config.flush()
-        proxy = stack.enter_context(subprocess.Popen(["haproxy", "-db", "-f", config.name], stderr=subprocess.DEVNULL))
+        proxy = stack.enter_context(
+            subprocess.Popen(["haproxy", "-db", "-f", config.name], stderr=subprocess.DEVNULL)
+        )
         stack.callback(proxy.kill)
         for server in servers:
             server.wait()
@@ -72,8 +79,14 @@ def silence():
         behind, direct = "127.0.0.1:%d" % port, servers[0].ep
         holder = start(direct, "lock", "l")
         holder.says(2)
-        watch, mirror, waiter = (start(behind, *args) for args in (
-            ("watch", "k"), ("make-mirror", "--prefix=k", servers[1].ep), ("lock", "l", "--", "echo", "my turn")))
+        watch, mirror, waiter = (
+            start(behind, *args)
+            for args in (
+                ("watch", "k"),
+                ("make-mirror", "--prefix=k", servers[1].ep),
+                ("lock", "l", "--", "echo", "my turn"),
+            )
+        )
         await_new_streams(servers[0])
         start(direct, "put", "k", "new").result()
         await_new_streams(servers[0])
@@ -81,7 +94,10 @@ def silence():
         holder.result()
         got = waiter.result()
         beside.check("lock", got[:2] == (0, b"my turn\n"), repr(got))
-        testlib.until(lambda: start(servers[1].ep, "get", "k").result()[1] == b"k\nnew\n", "nothing is mirrored")
+        testlib.until(
+            lambda: start(servers[1].ep, "get", "k").result()[1] == b"k\nnew\n",
+            "nothing is mirrored",
+        )
         watch.says(3)
         # its count, every 30 seconds
         for program, want in ((watch, b"PUT\nk\nnew\n"), (mirror, rb"(\d\n)*")):

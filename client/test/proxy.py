@@ -4,6 +4,7 @@ side. Tunnel is one of those that HTTPS_PROXY names.
 
 Proxy passes on all HTTP/2 frames as they are, so both sides keep their tables of header fields, and
 puts its own between them."""
+
 import contextlib
 import os
 import socket
@@ -11,7 +12,9 @@ import sys
 import threading
 from typing import BinaryIO, Callable, Dict, List, Optional, Set
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test"))
+sys.path.append(
+    os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test")
+)
 import h2
 
 NO_ERROR, INTERNAL_ERROR, REFUSED_STREAM, CANCEL = 0, 2, 7, 8
@@ -38,8 +41,10 @@ def end_of_data(stream: int) -> bytes:
 def page(status: int) -> Word:
     """A page of HTML, as to a browser. Only for a stream that has not begun."""
     head = h2.header(":status", str(status)) + h2.header("content-type", "text/html")
-    return lambda stream: h2.frame(h2.HEADERS, h2.END_HEADERS, stream, head) + \
-        h2.frame(h2.DATA, h2.END_STREAM, stream, b"<html>Sorry</html>")
+    return lambda stream: (
+        h2.frame(h2.HEADERS, h2.END_HEADERS, stream, head)
+        + h2.frame(h2.DATA, h2.END_STREAM, stream, b"<html>Sorry</html>")
+    )
 
 
 def goaway(_: int) -> bytes:
@@ -66,20 +71,26 @@ class _Connection:
         self.proxy, self.client, self.server = proxy, _Side(client), _Side(server)
         # streams on which the server has said something, and the client may say more
         self.begun: Set[int] = set()
-        self.half: Dict[int, bool] = {} # whether the client has said all, by stream
-        self.ended: Set[int] = set() # by the proxy
+        self.half: Dict[int, bool] = {}  # whether the client has said all, by stream
+        self.ended: Set[int] = set()  # by the proxy
         files = client.makefile("rb"), server.makefile("rb")
         self.server.send(files[0].read(len(h2.PREFACE)))
-        for file, back, to, on_frame in ((files[0], self.client, self.server, self.asked),
-                                     (files[1], self.server, self.client, self.answered)):
-            threading.Thread(target=self.carry, args=(file, back, to, on_frame), daemon=True).start()
+        for file, back, to, on_frame in (
+            (files[0], self.client, self.server, self.asked),
+            (files[1], self.server, self.client, self.answered),
+        ):
+            threading.Thread(
+                target=self.carry, args=(file, back, to, on_frame), daemon=True
+            ).start()
 
-    def carry(self, file: BinaryIO, back: _Side, to: _Side, on_frame: Callable[[int, int, int], None]) -> None:
+    def carry(
+        self, file: BinaryIO, back: _Side, to: _Side, on_frame: Callable[[int, int, int], None]
+    ) -> None:
         with contextlib.suppress(OSError, ValueError):
             while len(head := file.read(9)) == 9:
                 payload = file.read(int.from_bytes(head[:3], "big"))
                 kind, flags, stream = head[3], head[4], int.from_bytes(head[5:], "big")
-                if kind == h2.PING: # each side counts those that come without need
+                if kind == h2.PING:  # each side counts those that come without need
                     back.send(h2.frame(h2.PING, h2.ACK, 0, payload))
                 # (fields of headers are numbered by all that came before)
                 elif kind in (h2.HEADERS, h2.CONTINUATION) or stream not in self.ended:
@@ -121,8 +132,8 @@ class Proxy:
         """port: the server's"""
         self.to = port
         self.connections: List[_Connection] = []
-        self.refusal: Optional[Word] = None # what each new stream gets
-        self.streams = 0 # that were asked for
+        self.refusal: Optional[Word] = None  # what each new stream gets
+        self.streams = 0  # that were asked for
         self.sock = socket.create_server(("127.0.0.1", 0))
         self.ep = "127.0.0.1:%d" % self.sock.getsockname()[1]
         threading.Thread(target=self.accept, daemon=True).start()
@@ -168,7 +179,7 @@ class Tunnel:
 
     def __init__(self, port: int, refusal: str = "") -> None:
         self.to, self.refusal = port, refusal
-        self.asked: List[str] = [] # the heads of the requests
+        self.asked: List[str] = []  # the heads of the requests
         self.sock = socket.create_server(("127.0.0.1", 0))
         self.ep = "127.0.0.1:%d" % self.sock.getsockname()[1]
         threading.Thread(target=self.accept, daemon=True).start()
@@ -176,7 +187,9 @@ class Tunnel:
     def accept(self) -> None:
         with contextlib.suppress(OSError):
             while True:
-                threading.Thread(target=self.serve, args=self.sock.accept()[:1], daemon=True).start()
+                threading.Thread(
+                    target=self.serve, args=self.sock.accept()[:1], daemon=True
+                ).start()
 
     def serve(self, client: socket.socket) -> None:
         head = b""

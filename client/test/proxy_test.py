@@ -5,6 +5,7 @@ a mirror.
 
     BIN_DIR=build/bin client/test/proxy_test.py [-v] [PART]
 """
+
 import os
 import sys
 import tempfile
@@ -13,14 +14,29 @@ import time
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import beside
 import testlib
-from proxy import (CANCEL, INTERNAL_ERROR, NO_ERROR, REFUSED_STREAM, Proxy, end_of_data, goaway, page, reset,
-                   trailer)
+from proxy import (
+    CANCEL,
+    INTERNAL_ERROR,
+    NO_ERROR,
+    REFUSED_STREAM,
+    Proxy,
+    end_of_data,
+    goaway,
+    page,
+    reset,
+    trailer,
+)
 
 # What proxies say in the server's place. The pauses between them grow to a second, so these are not
 # all.
-WORDS = {**{"reset, %d" % code: reset(code) for code in (NO_ERROR, INTERNAL_ERROR, REFUSED_STREAM, CANCEL)},
-         **{"status %d" % code: trailer(code, "upstream timed out") for code in (0, 2, 4, 7, 14)},
-         "no status": end_of_data}
+WORDS = {
+    **{
+        "reset, %d" % code: reset(code)
+        for code in (NO_ERROR, INTERNAL_ERROR, REFUSED_STREAM, CANCEL)
+    },
+    **{"status %d" % code: trailer(code, "upstream timed out") for code in (0, 2, 4, 7, 14)},
+    "no status": end_of_data,
+}
 
 
 def start(proxy, *args, **more):
@@ -37,7 +53,9 @@ class Behind:
 
     def ctl(self, *args):
         """Past the proxy."""
-        code, out, err = beside.run(beside.BIN, [*beside.NO_HURRY, "--endpoints=" + self.server.ep, *args])
+        code, out, err = beside.run(
+            beside.BIN, [*beside.NO_HURRY, "--endpoints=" + self.server.ep, *args]
+        )
         assert code == 0, err
         return out.decode()
 
@@ -59,7 +77,7 @@ def words():
         watch = start(b.proxy, "watch", "a")
         b.streams(1)
         b.ctl("put", "a", "first")
-        watch.says(3) # so it knows from where to go on
+        watch.says(3)  # so it knows from where to go on
         expected = b"PUT\na\nfirst\n"
         for name, word in WORDS.items():
             b.streams(1)
@@ -86,7 +104,7 @@ def outages():
         for key, lines in (("a1", 3), ("a2", 6)):
             b.ctl("put", key, "1")
             for w in (watch, typed):
-                w.says(lines) # so it knows from where to go on
+                w.says(lines)  # so it knows from where to go on
         asked = b.proxy.streams
         b.proxy.refusal = page(503)
         for word in (reset(CANCEL), goaway):
@@ -101,22 +119,32 @@ def outages():
             w.says(12)
             w.proc.terminate()
             got = w.result()
-            events, want = got[1].split(b"PUT\n")[1:], [b"a1\n1\n", b"a2\n1\n", b"a1\n2\n", b"a2\n3\n"]
-            if w is typed: # has a watch for each key, and only what one of them sees has an order
-                events, want = (sorted(some, key=lambda event: event[:2]) for some in (events, want))
+            events, want = (
+                got[1].split(b"PUT\n")[1:],
+                [b"a1\n1\n", b"a2\n1\n", b"a1\n2\n", b"a2\n3\n"],
+            )
+            if w is typed:  # has a watch for each key, and only what one of them sees has an order
+                events, want = (
+                    sorted(some, key=lambda event: event[:2]) for some in (events, want)
+                )
             beside.check("events after outages", events == want, repr(got))
 
 
 def turns():
     """Waiting for a lock or an election outlives its streams, and the command runs once."""
     with Behind() as b:
-        holder = beside.Started(beside.BIN, [*beside.NO_HURRY, "--endpoints=" + b.server.ep, "lock", "--ttl=600", "l"])
+        holder = beside.Started(
+            beside.BIN, [*beside.NO_HURRY, "--endpoints=" + b.server.ep, "lock", "--ttl=600", "l"]
+        )
         holder.says(2)
         waiter = start(b.proxy, "lock", "--ttl=600", "l", "--", "echo", "my turn")
-        b.streams(2) # its lease has one, too
+        b.streams(2)  # its lease has one, too
         first = start(b.proxy, "elect", "e", "first")
         first.says(2)
-        listener, second = start(b.proxy, "elect", "-l", "e"), start(b.proxy, "elect", "e", "second")
+        listener, second = (
+            start(b.proxy, "elect", "-l", "e"),
+            start(b.proxy, "elect", "e", "second"),
+        )
         b.streams(7)
         for word in (reset(CANCEL), trailer(4, "upstream timed out"), end_of_data):
             asked = b.proxy.streams
@@ -182,7 +210,11 @@ def snapshots():
         beside.check("saved", got[0] == 0 and os.listdir(d) == ["saved"], repr(got))
         b.proxy.refusal = page(503)
         got = start(b.proxy, "snapshot", "save", d + "/none").result()
-        beside.check("given up", got[0] == 5 and b"status: 503" in got[2] and os.listdir(d) == ["saved"], repr(got))
+        beside.check(
+            "given up",
+            got[0] == 5 and b"status: 503" in got[2] and os.listdir(d) == ["saved"],
+            repr(got),
+        )
 
 
 def backoff():
@@ -206,13 +238,19 @@ def last_words():
         for name, refusal in (("no such service", page(404)), ("no access", page(403))):
             b.proxy.refusal = refusal
             got = start(b.proxy, "watch", "a").result()
-            beside.check(name, got[0] == 5 and b"watch was canceled (rpc error" in got[2], repr(got))
+            beside.check(
+                name, got[0] == 5 and b"watch was canceled (rpc error" in got[2], repr(got)
+            )
         b.proxy.refusal = None
         watch = start(b.proxy, "watch", "a")
         b.streams(1)
         b.proxy.end(trailer(7, "etcdserver: permission denied"))
         got = watch.result()
-        beside.check("the server's own word", got[0] == 5 and b"(etcdserver: permission denied)" in got[2], repr(got))
+        beside.check(
+            "the server's own word",
+            got[0] == 5 and b"(etcdserver: permission denied)" in got[2],
+            repr(got),
+        )
         watch = start(b.proxy, "--max-recv-bytes=1000", "watch", "a")
         b.streams(1)
         b.ctl("put", "a", "x" * 2000)
@@ -221,4 +259,6 @@ def last_words():
 
 
 if __name__ == "__main__":
-    beside.main((words, outages, turns, leases, mirrors, snapshots, backoff, last_words), pair=False)
+    beside.main(
+        (words, outages, turns, leases, mirrors, snapshots, backoff, last_words), pair=False
+    )

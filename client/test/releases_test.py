@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """bin/etcdctl: commands and options that came with etcd 3.5 and 3.6.
 
-    BIN_DIR=build/bin client/test/releases_test.py [WORD...]
+BIN_DIR=build/bin client/test/releases_test.py [WORD...]
 """
+
 import json
 import os
 import socket
@@ -11,7 +12,7 @@ import sys
 import tempfile
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import beside # finds the modules of server/test/, too
+import beside  # finds the modules of server/test/, too
 import fake_server
 import testlib
 from fake_server import field
@@ -39,16 +40,23 @@ def asked(message, *args):
 
 def test_get_by_revisions():
     with Server(OURS) as s:
-        for key in "abcab": # revisions 2 to 6
+        for key in "abcab":  # revisions 2 to 6
             ctl(s, "put", key, "v")
-        for flags, want in (("--min-mod-rev=5", "ab"), ("--max-mod-rev=5", "ac"),
-                            ("--min-mod-rev=5 --max-mod-rev=5", "a"),
-                            ("--min-create-rev=3", "bc"), ("--max-create-rev=3", "ab"), ("--min-create-rev=-1", "abc"),
-                            ("--min-create-rev=4 --max-mod-rev=3", "")):
+        for flags, want in (
+            ("--min-mod-rev=5", "ab"),
+            ("--max-mod-rev=5", "ac"),
+            ("--min-mod-rev=5 --max-mod-rev=5", "a"),
+            ("--min-create-rev=3", "bc"),
+            ("--max-create-rev=3", "ab"),
+            ("--min-create-rev=-1", "abc"),
+            ("--min-create-rev=4 --max-mod-rev=3", ""),
+        ):
             got = ctl(s, "get", "", "--prefix", "--keys-only", *flags.split())
             equal((0, "".join(k + "\n\n" for k in want), ""), got, flags)
-        equal((4, "", "Error: --min-mod-rev (3) is greater than --max-mod-rev (2)"),
-              ctl(s, "get", "a", "--min-mod-rev=3", "--max-mod-rev=2"))
+        equal(
+            (4, "", "Error: --min-mod-rev (3) is greater than --max-mod-rev (2)"),
+            ctl(s, "get", "a", "--min-mod-rev=3", "--max-mod-rev=2"),
+        )
 
 
 def test_health_on_standard_output():
@@ -57,16 +65,26 @@ def test_health_on_standard_output():
     with Server(OURS) as s:
         code, out, err = s.ctl("--endpoints=" + broken.ep, "endpoint", "health", binary=CTL)
         equal((1, 1), (code, out.count("\n")))
-        assert out.startswith("127.0.0.1:%d is healthy: successfully committed proposal: took = " % s.port), out
-        assert broken.ep + " is unhealthy: failed to commit proposal: " in err and "is healthy" not in err, err
+        assert out.startswith(
+            "127.0.0.1:%d is healthy: successfully committed proposal: took = " % s.port
+        ), out
+        assert (
+            broken.ep + " is unhealthy: failed to commit proposal: " in err
+            and "is healthy" not in err
+        ), err
     broken.stop()
 
 
 def test_added_as_learner():
     member = field(1, 7) + field(3, b"http://a:1")
     for learner, words in ((b"", "added to"), (field(5, 1), "added as learner to")):
-        code, out, _ = asked(HEADER + field(2, member + learner), "member", "add", "m", "--peer-urls=http://a:1")
-        equal((0, "Member                7 %s cluster                5" % words), (code, out.split("\n", 1)[0]))
+        code, out, _ = asked(
+            HEADER + field(2, member + learner), "member", "add", "m", "--peer-urls=http://a:1"
+        )
+        equal(
+            (0, "Member                7 %s cluster                5" % words),
+            (code, out.split("\n", 1)[0]),
+        )
 
 
 def test_count_only():
@@ -75,10 +93,16 @@ def test_count_only():
             ctl(s, "put", key, "v")
         out = ctl(s, "get", "", "--prefix", "--count-only", "-w", "fields")[1]
         assert '"Count" : 3\n' in out and '"Key"' not in out, out
-        equal((128, "", "Error: --count-only is only for `--write-out=fields`"), ctl(s, "get", "a", "--count-only"))
+        equal(
+            (128, "", "Error: --count-only is only for `--write-out=fields`"),
+            ctl(s, "get", "a", "--count-only"),
+        )
         equal(128, ctl(s, "get", "a", "--count-only", "--keys-only")[0])
         # in a transaction, too
-        equal("SUCCESS\n\n\na\n\n", ctl(s, "txn", stdin="\nget a --count-only\nget a --keys-only\n\n\n")[1])
+        equal(
+            "SUCCESS\n\n\na\n\n",
+            ctl(s, "txn", stdin="\nget a --count-only\nget a --keys-only\n\n\n")[1],
+        )
 
 
 def test_del_of_a_range():
@@ -104,7 +128,10 @@ def test_member_list_consistency():
         want = ctl(s, "member", "list")
         for value in "ls":
             equal(want, ctl(s, "member", "list", "--consistency=" + value))
-        equal((4, "", 'Error: unknown consistency flag "x"'), ctl(s, "member", "list", "--consistency=x"))
+        equal(
+            (4, "", 'Error: unknown consistency flag "x"'),
+            ctl(s, "member", "list", "--consistency=x"),
+        )
 
 
 def refusing(status, text, **more):
@@ -121,7 +148,7 @@ def refused(text, *args):
 def test_learner_is_passed_over():
     """By calls that change something, too; alone, it has the last word."""
     no = b"etcdserver: rpc not supported for learner"
-    for status in (b"14", b"9"): # until 3.5, and since
+    for status in (b"14", b"9"):  # until 3.5, and since
         for args, want in (("put a b", "OK\n"), ("get a", ""), ("role list", "")):
             servers = refusing(status, no), fake_server.FakeServer(HEADER)
             both = "--endpoints=" + ",".join(s.ep for s in servers)
@@ -146,36 +173,58 @@ def test_socket_of_a_file():
     with tempfile.TemporaryDirectory(prefix="raftlab-unix-") as where:
         s = fake_server.FakeServer(HEADER, unix=where + "/socket")
         for form in ("unix:%s/socket", "unix://%s/socket"):
-            code, out, err = beside.run(CTL, [*beside.NO_HURRY, "--endpoints=" + form % where, "put", "a", "b"])
+            code, out, err = beside.run(
+                CTL, [*beside.NO_HURRY, "--endpoints=" + form % where, "put", "a", "b"]
+            )
             equal((0, b"OK\n"), (code, out), err)
         s.stop()
 
 
 def test_connect_errors():
     """It says so if it had the time to find out."""
-    with socket.socket() as refuses: # bound, but deaf
+    with socket.socket() as refuses:  # bound, but deaf
         refuses.bind(("127.0.0.1", 0))
         ep = "127.0.0.1:%d" % refuses.getsockname()[1]
-        testlib.until(lambda: ep.encode() + b": connect: connection refused" in beside.run(
-            CTL, ["--endpoints=" + ep, "--command-timeout=1s", "get", "a"])[2])
+        testlib.until(
+            lambda: (
+                ep.encode() + b": connect: connection refused"
+                in beside.run(CTL, ["--endpoints=" + ep, "--command-timeout=1s", "get", "a"])[2]
+            )
+        )
 
 
 def test_auth_status():
     message = HEADER + field(2, 1) + field(3, 7)
-    equal((0, "Authentication Status: true\nAuthRevision: 7\n", ""), asked(message, "auth", "status"))
-    equal({"enabled": True, "authRevision": 7, "header": {"cluster_id": 5, "member_id": 6, "raft_term": 2}},
-          json.loads(asked(message, "auth", "status", "-w", "json")[1]))
+    equal(
+        (0, "Authentication Status: true\nAuthRevision: 7\n", ""), asked(message, "auth", "status")
+    )
+    equal(
+        {
+            "enabled": True,
+            "authRevision": 7,
+            "header": {"cluster_id": 5, "member_id": 6, "raft_term": 2},
+        },
+        json.loads(asked(message, "auth", "status", "-w", "json")[1]),
+    )
     equal(4, asked(message, "auth", "status", "-w", "table")[0])
-    equal((128, "", "Error: auth status command does not accept any arguments"), asked(message, "auth", "status", "x"))
+    equal(
+        (128, "", "Error: auth status command does not accept any arguments"),
+        asked(message, "auth", "status", "x"),
+    )
 
 
 def test_downgrade():
     message = HEADER + field(2, b"3.6.0")
     for command in ("validate 3.5", "enable 3.5", "cancel"):
-        equal((0, "Downgrade %s success, cluster version 3.6.0\n" % command.split()[0], ""),
-              asked(message, "downgrade", *command.split()))
-    for error, *args in (("TARGET_VERSION not provided", "validate"), ("too many arguments", "enable", "3.5", "3.6"),
-                         ("target version not provided", "enable", "")):
+        equal(
+            (0, "Downgrade %s success, cluster version 3.6.0\n" % command.split()[0], ""),
+            asked(message, "downgrade", *command.split()),
+        )
+    for error, *args in (
+        ("TARGET_VERSION not provided", "validate"),
+        ("too many arguments", "enable", "3.5", "3.6"),
+        ("target version not provided", "enable", ""),
+    ):
         equal((128, "", "Error: " + error), asked(message, "downgrade", *args))
 
 
@@ -192,14 +241,35 @@ def test_our_server_answers():
 
 def test_status_of_a_downgrade():
     """New columns stand behind the old ones."""
-    message = (HEADER + field(2, b"3.6.14") + field(3, 20480) + field(4, 6) + field(5, 9) + field(6, 2) + field(7, 9)
-               + field(9, 5120) + field(11, b"3.6.0") + field(12, 2147483648)
-               + field(13, field(1, 1) + field(2, b"3.5.0")))
+    message = (
+        HEADER
+        + field(2, b"3.6.14")
+        + field(3, 20480)
+        + field(4, 6)
+        + field(5, 9)
+        + field(6, 2)
+        + field(7, 9)
+        + field(9, 5120)
+        + field(11, b"3.6.0")
+        + field(12, 2147483648)
+        + field(13, field(1, 1) + field(2, b"3.5.0"))
+    )
     out = asked(message, "endpoint", "status")[1]
-    equal("6, 3.6.14, 20 kB, true, false, 2, 9, 9, , 3.6.0, 5.1 kB, 75%, 2.1 GB, 3.5.0, true\n", out.split(", ", 1)[1])
+    equal(
+        "6, 3.6.14, 20 kB, true, false, 2, 9, 9, , 3.6.0, 5.1 kB, 75%, 2.1 GB, 3.5.0, true\n",
+        out.split(", ", 1)[1],
+    )
     out = asked(message, "endpoint", "status", "-w", "fields")[1]
-    equal(["StorageVersion", "DBSizeInUse", "DBSizeQuota", "DowngradeTargetVersion", "DowngradeEnabled"],
-          [line.split('"')[1] for line in out.split("\n")[-7:-2]])
+    equal(
+        [
+            "StorageVersion",
+            "DBSizeInUse",
+            "DBSizeQuota",
+            "DowngradeTargetVersion",
+            "DowngradeEnabled",
+        ],
+        [line.split('"')[1] for line in out.split("\n")[-7:-2]],
+    )
 
 
 def test_hash_revision():

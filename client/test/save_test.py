@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Where `etcdctl snapshot save` writes to: files, links, pipes, descriptors, standard output.
 
-    save_test.py [WORD...]"""
+save_test.py [WORD...]"""
+
 import contextlib
 import os
 import socket
@@ -13,7 +14,9 @@ import tempfile
 import threading
 from collections.abc import Callable, Iterator
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test"))
+sys.path.append(
+    os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test")
+)
 import testlib  # noqa: E402
 from testlib import Server, equal  # noqa: E402
 
@@ -43,11 +46,18 @@ class Place:
 
     def run(self, path: str, *args: str, **more: object) -> subprocess.CompletedProcess:
         """Runs `snapshot save`, and lets nobody believe that half a file is a whole one."""
-        p = subprocess.run([CTL, "--endpoints", self.server.url, "snapshot", "save", path, *args], cwd=self.dir,
-                           stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, timeout=testlib.PATIENCE,
-                           **{"stdout": subprocess.PIPE, **more})
+        p = subprocess.run(
+            [CTL, "--endpoints", self.server.url, "snapshot", "save", path, *args],
+            cwd=self.dir,
+            stdin=subprocess.DEVNULL,
+            stderr=subprocess.PIPE,
+            timeout=testlib.PATIENCE,
+            **{"stdout": subprocess.PIPE, **more},
+        )
         assert b"Sanitizer" not in p.stderr and b"runtime error" not in p.stderr, p.stderr
-        assert not [name for name in os.listdir(self.dir) if name.endswith(".part")], os.listdir(self.dir)
+        assert not [name for name in os.listdir(self.dir) if name.endswith(".part")], os.listdir(
+            self.dir
+        )
         return p
 
     def saves(self, path: str) -> None:
@@ -80,6 +90,7 @@ def reader_of(path: str) -> Iterator[Callable[[], bytes]]:
     def ended() -> bytes:
         reader.join(testlib.PATIENCE)
         return got[0]
+
     yield ended
 
 
@@ -94,8 +105,10 @@ def test_links_lead_to_the_file() -> None:
         for link, file in (("second", "file"), ("dangling", "sub/new")):
             p.saves(link)
             p.has(p.snapshot, file)
-        equal(["../file", "sub/first", p.path("sub/new")],
-              [os.readlink(p.path(link)) for link in ("sub/first", "second", "dangling")])
+        equal(
+            ["../file", "sub/first", p.path("sub/new")],
+            [os.readlink(p.path(link)) for link in ("sub/first", "second", "dangling")],
+        )
         os.symlink("loop", p.path("loop"))
         p.fails("loop", "loop: too many levels of symbolic links")
 
@@ -168,7 +181,10 @@ def test_file_stays_its_owners() -> None:
         before = os.stat(p.path("file"))
         p.saves("file")
         after = os.stat(p.path("file"))
-        equal((before.st_uid, before.st_gid, before.st_mode), (after.st_uid, after.st_gid, after.st_mode))
+        equal(
+            (before.st_uid, before.st_gid, before.st_mode),
+            (after.st_uid, after.st_gid, after.st_mode),
+        )
         p.has(p.snapshot, "file")
 
 

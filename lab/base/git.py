@@ -9,17 +9,26 @@ from pathlib import Path
 from lab.base.description import TOP
 
 AUTHOR = "raftlab@localhost"  # of the commits that RaftLab makes
-SETTINGS = ("init.defaultBranch=main", "core.autocrlf=false", "core.hooksPath=/dev/null", "commit.gpgSign=false",
-            "merge.verifySignatures=false", "gc.auto=0")
+SETTINGS = (
+    "init.defaultBranch=main",
+    "core.autocrlf=false",
+    "core.hooksPath=/dev/null",
+    "commit.gpgSign=false",
+    "merge.verifySignatures=false",
+    "gc.auto=0",
+)
 
 
-def git(*args: str, folder: str = TOP, env: Mapping[str, str] | None = None,
-        stdin: bytes = b"") -> subprocess.CompletedProcess[bytes]:
+def git(
+    *args: str, folder: str = TOP, env: Mapping[str, str] | None = None, stdin: bytes = b""
+) -> subprocess.CompletedProcess[bytes]:
     """Runs git in a folder, without the variables that a hook may have set for another repository.
     If git is not installed, the status is 127."""
     env = {k: v for k, v in os.environ.items() if not k.startswith("GIT_")} | dict(env or {})
     try:
-        return subprocess.run(["git", *args], cwd=folder, env=env, input=stdin, capture_output=True, check=False)
+        return subprocess.run(
+            ["git", *args], cwd=folder, env=env, input=stdin, capture_output=True, check=False
+        )
     except OSError as error:
         reason = f"git: {error.strerror} (on Debian: apt-get install git)"
         return subprocess.CompletedProcess(args, 127, b"", reason.encode())
@@ -34,20 +43,35 @@ class Repository:
     """The repository of a folder, for commands that must succeed. The user's hooks and line endings
     don't apply. work_tree and index: other ones than the repository's own."""
 
-    def __init__(self, folder: Path, work_tree: Path | None = None, index: Path | None = None) -> None:
+    def __init__(
+        self, folder: Path, work_tree: Path | None = None, index: Path | None = None
+    ) -> None:
         self.folder = work_tree or folder
-        self.env = {"GIT_LITERAL_PATHSPECS": "1"} | {f"GIT_{role}_{field}": value for role in ("AUTHOR", "COMMITTER")
-                                                     for field, value in (("NAME", "RaftLab"), ("EMAIL", AUTHOR))}
+        self.env = {"GIT_LITERAL_PATHSPECS": "1"} | {
+            f"GIT_{role}_{field}": value
+            for role in ("AUTHOR", "COMMITTER")
+            for field, value in (("NAME", "RaftLab"), ("EMAIL", AUTHOR))
+        }
         if work_tree:
-            self.env |= {"GIT_DIR": str(folder.resolve() / ".git"), "GIT_WORK_TREE": str(work_tree.resolve()),
-                         "GIT_INDEX_FILE": str(index)}
+            self.env |= {
+                "GIT_DIR": str(folder.resolve() / ".git"),
+                "GIT_WORK_TREE": str(work_tree.resolve()),
+                "GIT_INDEX_FILE": str(index),
+            }
 
     def run(self, *args: str, stdin: str = "") -> str:
         """The output of git, without its last newline. Raises ValueError with git's message."""
-        done = git(*(word for setting in SETTINGS for word in ("-c", setting)), *args, folder=str(self.folder),
-                   env=self.env, stdin=os.fsencode(stdin))
+        done = git(
+            *(word for setting in SETTINGS for word in ("-c", setting)),
+            *args,
+            folder=str(self.folder),
+            env=self.env,
+            stdin=os.fsencode(stdin),
+        )
         if done.returncode:
-            raise ValueError(f"git {args[0]} failed: {os.fsdecode(done.stdout + done.stderr).strip()}")
+            raise ValueError(
+                f"git {args[0]} failed: {os.fsdecode(done.stdout + done.stderr).strip()}"
+            )
         return os.fsdecode(done.stdout).removesuffix("\n")
 
     def names(self, command: str, *args: str) -> list[str]:

@@ -19,7 +19,10 @@ def update(page: str, parts: str, make: Callable[[str, Path], str]) -> int:
     text, from the parts in that folder. Returns: the exit status."""
     status = 0
     try:
-        for lang, name in (("en", f"Documentation/{page}.md"), ("zh", f"Documentation/{page}.zh.md")):
+        for lang, name in (
+            ("en", f"Documentation/{page}.md"),
+            ("zh", f"Documentation/{page}.zh.md"),
+        ):
             path = Path(TOP, name)
             text = make(lang, path)
             if sys.argv[1:] != ["check"]:
@@ -35,8 +38,10 @@ def update(page: str, parts: str, make: Callable[[str, Path], str]) -> int:
 
 def with_table(lang: str, path: Path) -> str:
     """The page with a row for each course. A course without a line `row` has its title there."""
-    rows = "".join(f"| `{name}` | {course.row.get(lang) or course.title.get(lang, '') + ' | |'} |\n"
-                   for name, course in read_all().items())
+    rows = "".join(
+        f"| `{name}` | {course.row.get(lang) or course.title.get(lang, '') + ' | |'} |\n"
+        for name, course in read_all().items()
+    )
     return ROWS.sub(lambda _: rows, path.read_text(encoding="utf-8"), 1)
 
 

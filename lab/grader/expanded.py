@@ -16,16 +16,23 @@ Lines = list[tuple[int, str]]
 PLACE = re.compile(r'# (\d+) "(.*?)"(?: \d)*')
 
 
-def expand(build: Build, source: Source, given: Source, ids: Sequence[str], scratch: str) -> dict[str, Lines]:
+def expand(
+    build: Build, source: Source, given: Source, ids: Sequence[str], scratch: str
+) -> dict[str, Lines]:
     """{id: preprocessed lines} of these blanks, as far as the preprocessor got. given: the Source
     that was handed out, whose macros apply in the blanks."""
     text = [given.emptied(), "\n"]
     for id_ in ids:
         blank = source.blanks[id_]
         names = rules.macros(blank.macros + blank.body)
-        text += [*(f'#pragma push_macro("{name}")\n' for name in names), blank.macros,
-                 f'#line {blank.first} "blank-{id_}"\n', blank.body, '\n\n#line 1 "between"\n',
-                 *(f'#pragma pop_macro("{name}")\n' for name in names)]
+        text += [
+            *(f'#pragma push_macro("{name}")\n' for name in names),
+            blank.macros,
+            f'#line {blank.first} "blank-{id_}"\n',
+            blank.body,
+            '\n\n#line 1 "between"\n',
+            *(f'#pragma pop_macro("{name}")\n' for name in names),
+        ]
     found: dict[str, Lines] = {}
     file, number = "", 0
     for line in build.preprocess("".join(text), scratch).split("\n"):
@@ -54,9 +61,12 @@ def check(lines: Lines) -> rules.Breach | None:
 
     def line_at(offset: int) -> int:
         return max((number for start, number in starts if start <= offset), default=0)
+
     return rules.check_code(ctokens.tokens(text), line_at)
 
 
 def code(lines: Iterable[tuple[int, str]]) -> list[str]:
     """The tokens of a preprocessed blank."""
-    return [word for _, line in lines if not line.startswith("#pragma ") for word in ctokens.code(line)]
+    return [
+        word for _, line in lines if not line.startswith("#pragma ") for word in ctokens.code(line)
+    ]

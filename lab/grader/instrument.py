@@ -11,10 +11,27 @@ from lab.grader import ctokens
 from lab.grader.blanks import Blank
 
 HEADER = '#include "lab/labkit/line_trace.h"\n'
-TYPES = {"bool": "BOOL", "enum raft_message_type": "MESSAGE_TYPE", "struct raft_message": "MESSAGE",
-         **dict.fromkeys(("int", "long", "long long", "int32_t", "int64_t"), "SIGNED"),
-         **dict.fromkeys(("raft_id", "raft_term", "raft_index", "size_t", "uint32_t", "uint64_t", "unsigned",
-                          "unsigned int", "unsigned long", "unsigned long long"), "UNSIGNED")}
+TYPES = {
+    "bool": "BOOL",
+    "enum raft_message_type": "MESSAGE_TYPE",
+    "struct raft_message": "MESSAGE",
+    **dict.fromkeys(("int", "long", "long long", "int32_t", "int64_t"), "SIGNED"),
+    **dict.fromkeys(
+        (
+            "raft_id",
+            "raft_term",
+            "raft_index",
+            "size_t",
+            "uint32_t",
+            "uint64_t",
+            "unsigned",
+            "unsigned int",
+            "unsigned long",
+            "unsigned long long",
+        ),
+        "UNSIGNED",
+    ),
+}
 DECLARATION = re.compile(rf"(?:(?:const|static) )*({'|'.join(TYPES)}) (\w+) [=;,]")
 OWN = "~"  # begins the name of a variable that the blank declares; "&" begins that of a given one
 CLOSE = "\n\n;} lab_is_complete = true;\n"
@@ -29,8 +46,10 @@ def _variable(number: int, type_: str, name: str, sign: str) -> str:
 def _open(given: Variables) -> str:
     """The code before a blank's text. The cleanup also runs after return, break and goto."""
     added = "".join(_variable(number, *one, "&") + "; " for number, one in enumerate(given))
-    return ("bool lab_is_complete __attribute__((cleanup(lab_lines_leave))) = lab_lines_enter();\n"
-            f"{added}lab_lines_start({len(given)}); {{\n")
+    return (
+        "bool lab_is_complete __attribute__((cleanup(lab_lines_leave))) = lab_lines_enter();\n"
+        f"{added}lab_lines_start({len(given)}); {{\n"
+    )
 
 
 def traced(blank: Blank, given: Variables, by_line: bool = True) -> Blank:

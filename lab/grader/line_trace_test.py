@@ -51,39 +51,81 @@ class Lines(unittest.TestCase):
     def expect(self, cases, lang="en"):
         """cases: {id: (code, the sentence)}. In a sentence, {0} is the place of the blank's first
         line."""
-        for id_, (found, first) in traced({id_: code for id_, (code, _) in cases.items()}, lang).items():
-            wanted = cases[id_][1].format(*(f"raft/raft.c:{first + n}" for n in range(20)), second=first + 1)
+        for id_, (found, first) in traced(
+            {id_: code for id_, (code, _) in cases.items()}, lang
+        ).items():
+            wanted = cases[id_][1].format(
+                *(f"raft/raft.c:{first + n}" for n in range(20)), second=first + 1
+            )
             self.assertEqual(found.trace["text"] or found.failures[0].seen, wanted)
 
     def test_changed(self):
-        self.expect({
-            "e1": (FORMS, "{14} changed election_elapsed from 0 to 4"),
-            "e3": (CANDIDATE + VOTE + RESET, "{4} changed the vote from 3 to nobody"),
-            "e4": ("term = r->term;\nraft_become_candidate(r);\nvote_msg = MSG_VOTE;", "{0} set term to 5; expected 6"),
-            "r2": ("raft_bcast_heartbeat(r);", "{0} sent MsgHeartbeat 1->2 term 4 commit 0, which is not expected")})
+        self.expect(
+            {
+                "e1": (FORMS, "{14} changed election_elapsed from 0 to 4"),
+                "e3": (CANDIDATE + VOTE + RESET, "{4} changed the vote from 3 to nobody"),
+                "e4": (
+                    "term = r->term;\nraft_become_candidate(r);\nvote_msg = MSG_VOTE;",
+                    "{0} set term to 5; expected 6",
+                ),
+                "r2": (
+                    "raft_bcast_heartbeat(r);",
+                    "{0} sent MsgHeartbeat 1->2 term 4 commit 0, which is not expected",
+                ),
+            }
+        )
 
     def test_a_right_line_is_not_named(self):
-        self.expect({
-            "e3": (CANDIDATE + RESET, "no line set the vote to 3: at the end it is nobody"),
-            "e4": ("vote_msg = MSG_VOTE;\nterm = r->term;",
-                   "no line changed the state: it is still follower; expected candidate"),
-            "e1": ("r->election_elapsed++;\nreturn;",
-                   "{1} skips the given code below the blank, which still has work to do"),
-            "e6": ("raft_become_leader(r);", "no line sent MsgApp 1->2 term 4 after 3/2 entries [4/3] commit 0"),
-            "r1": ("es[i].index = li + 1 + i;", "no line changed the given variable es[i].term; expected 4")})
+        self.expect(
+            {
+                "e3": (CANDIDATE + RESET, "no line set the vote to 3: at the end it is nobody"),
+                "e4": (
+                    "vote_msg = MSG_VOTE;\nterm = r->term;",
+                    "no line changed the state: it is still follower; expected candidate",
+                ),
+                "e1": (
+                    "r->election_elapsed++;\nreturn;",
+                    "{1} skips the given code below the blank, which still has work to do",
+                ),
+                "e6": (
+                    "raft_become_leader(r);",
+                    "no line sent MsgApp 1->2 term 4 after 3/2 entries [4/3] commit 0",
+                ),
+                "r1": (
+                    "es[i].index = li + 1 + i;",
+                    "no line changed the given variable es[i].term; expected 4",
+                ),
+            }
+        )
 
     def test_two_lines_share_a_value(self):
-        self.expect({"e3": ("r->term++;\n" + RESET + CANDIDATE + VOTE,
-                            "{0} changed the term from 3 to 4, and then line {second} changed it to 5")})
+        self.expect(
+            {
+                "e3": (
+                    "r->term++;\n" + RESET + CANDIDATE + VOTE,
+                    "{0} changed the term from 3 to 4, and then line {second} changed it to 5",
+                )
+            }
+        )
 
     @unittest.skipUnless(shutil.which("clang"), "needs clang")
     def test_clang_in_chinese(self):
-        with mock.patch.dict(os.environ, CC="clang"), mock.patch("lab.grader.build.BUILD", "build/lab-clang"):
-            self.expect({"e1": (FORMS, "{14} 把 election_elapsed 从“0”改成了“4”"),
-                         "e3": (CANDIDATE + VOTE + RESET, "{4} 把投票从“3”改成了“无”")}, "zh")
+        with (
+            mock.patch.dict(os.environ, CC="clang"),
+            mock.patch("lab.grader.build.BUILD", "build/lab-clang"),
+        ):
+            self.expect(
+                {
+                    "e1": (FORMS, "{14} 把 election_elapsed 从“0”改成了“4”"),
+                    "e3": (CANDIDATE + VOTE + RESET, "{4} 把投票从“3”改成了“无”"),
+                },
+                "zh",
+            )
 
     def test_crash_and_loop(self):
-        found = traced({"e1": "for (;;)\n;", "r3": "r->lead = 1;\n*(volatile int *)0 = 1;\nr->lead = 2;"})
+        found = traced(
+            {"e1": "for (;;)\n;", "r3": "r->lead = 1;\n*(volatile int *)0 = 1;\nr->lead = 2;"}
+        )
         (loop, first), (crash, line) = found["e1"], found["r3"]
         self.assertEqual([step["line"] for step in crash.trace["steps"]][-2:], [line, line + 1])
         self.assertLess(len(loop.trace["steps"]), 250)

@@ -19,8 +19,10 @@ def found(command):
     """A command that sees whether a shell finds the programs of this one; ./build.sh makes those in
     bin/."""
     parts = [part for part in command.split(" && ") if "bin/" not in part]
-    return " && ".join(part if part.startswith("cd ") else f"command -v -- {shlex.quote(shlex.split(part)[0])}"
-                       for part in parts)
+    return " && ".join(
+        part if part.startswith("cd ") else f"command -v -- {shlex.quote(shlex.split(part)[0])}"
+        for part in parts
+    )
 
 
 class Commands(unittest.TestCase):
@@ -34,9 +36,16 @@ class Commands(unittest.TestCase):
         return [line.strip() for line in lines if line.startswith("    ") and line[4] != " "]
 
     def test_from_the_top(self):
-        self.assertEqual(["./build.sh && ./bin/etcd", "./raftLab_test.sh gdb server", "./raftLab_test.sh gdb e6",
-                          "./raftLab_test.sh sim", f"./raftLab_test.sh start {courses.ALL[courses.FIRST].next}"],
-                         self.commands(TOP))
+        self.assertEqual(
+            [
+                "./build.sh && ./bin/etcd",
+                "./raftLab_test.sh gdb server",
+                "./raftLab_test.sh gdb e6",
+                "./raftLab_test.sh sim",
+                f"./raftLab_test.sh start {courses.ALL[courses.FIRST].next}",
+            ],
+            self.commands(TOP),
+        )
         self.assertIn(next_commands.SHOWN_IN_GDB, [step.id for step in read_steps()])
 
     def test_as_they_are_typed(self):
@@ -44,8 +53,13 @@ class Commands(unittest.TestCase):
         with tempfile.TemporaryDirectory(prefix="a b ") as elsewhere:
             for folder in (TOP, f"{TOP}/raft", f"{TOP}/lab/grader", elsewhere):
                 for command in self.commands(folder):
-                    output = subprocess.run(["sh", "-c", found(command)], cwd=folder, check=False, capture_output=True,
-                                          text=True)
+                    output = subprocess.run(
+                        ["sh", "-c", found(command)],
+                        cwd=folder,
+                        check=False,
+                        capture_output=True,
+                        text=True,
+                    )
                     self.assertEqual(0, output.returncode, f"{folder}: {command}")
 
     def test_the_next_course_without_a_clone(self):

@@ -8,7 +8,11 @@ from lab.base.layout import visible
 from lab.grader.steps import Step
 from lab.grader.verdict import Verdict
 
-LABELS = {"made-for": ("made for", "属于"), "changed": ("changed", "改动"), "sentence": ("sentence", "说明")}
+LABELS = {
+    "made-for": ("made for", "属于"),
+    "changed": ("changed", "改动"),
+    "sentence": ("sentence", "说明"),
+}
 
 
 class NotedStep(Step):
@@ -29,7 +33,11 @@ def note_names(table: Iterable[Step]) -> list[str]:
 
 def notes(verdict: Verdict) -> dict[str, str]:
     """Students write them, so control characters are spelled out."""
-    return {name: visible(text) for name, text in verdict.notes.items()} if isinstance(verdict, Noted) else {}
+    return (
+        {name: visible(text) for name, text in verdict.notes.items()}
+        if isinstance(verdict, Noted)
+        else {}
+    )
 
 
 def note_lines(verdict: Verdict, lang: str) -> list[str]:

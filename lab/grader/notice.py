@@ -10,8 +10,12 @@ from lab.grader.blanks import Blank, Source
 
 # Characters that an input method or a word processor writes instead of C's. Unicode maps the
 # full-width ones.
-MEANT = dict(zip("“”„‟‘’–—−×÷≤≥≠→←、。【】《》〈〉·", ['"'] * 4 + ["'"] * 2 + ["-"] * 3 +
-                 "* / <= >= != -> = , . [ ] << >> < > .".split()))
+MEANT = dict(
+    zip(
+        "“”„‟‘’–—−×÷≤≥≠→←、。【】《》〈〉·",
+        ['"'] * 4 + ["'"] * 2 + ["-"] * 3 + "* / <= >= != -> = , . [ ] << >> < > .".split(),
+    )
+)
 MOST = 4  # lines that are named
 
 
@@ -52,8 +56,15 @@ def characters(text: str, first: int, lang: str) -> list[str]:
     for line, chars in list(foreign(text).items())[:MOST]:
         plain = [c for c in map(meant, chars) if c]
         instead = " ".join(say(lang, "blank-character") if c.isspace() else f"'{c}'" for c in plain)
-        told.append(say(lang, "foreign-write" if len(plain) == len(chars) else "foreign", line=first + line,
-                        chars=" ".join(map(_shown, chars)), instead=instead))
+        told.append(
+            say(
+                lang,
+                "foreign-write" if len(plain) == len(chars) else "foreign",
+                line=first + line,
+                chars=" ".join(map(_shown, chars)),
+                instead=instead,
+            )
+        )
     return told
 
 
@@ -79,8 +90,12 @@ def returns(blank: Blank, first: int, lang: str) -> str:
     whole = blank.ends == blank.function_last  # no code follows the blank
     if at < 0 or whole and not more:
         return ""
-    text = say(lang, "return-more" if more else "return-last", line=first + blank.text.count("\n", 0, at),
-               function=blank.function)
+    text = say(
+        lang,
+        "return-more" if more else "return-last",
+        line=first + blank.text.count("\n", 0, at),
+        function=blank.function,
+    )
     return text + (say(lang, "return-stub") if ctokens.code(blank.stub)[:1] == ["return"] else "")
 
 
@@ -91,4 +106,7 @@ def notices(source: Source, id_: str, lang: str) -> str:
         return ""
     # where the opening comment ends
     first = blank.first - (0 if blank.text.split("\n", 1)[0].strip() else 1)
-    return "\n".join(characters(blank.text, first, lang) or [line for line in [returns(blank, first, lang)] if line])
+    return "\n".join(
+        characters(blank.text, first, lang)
+        or [line for line in [returns(blank, first, lang)] if line]
+    )

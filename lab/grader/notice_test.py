@@ -17,17 +17,21 @@ def told(lang="en", **texts):
 
 class Characters(unittest.TestCase):
     def test_what_is_meant(self):
-        for char, plain in zip("；，（）｛｝＝＜＞！＆｜＋－＊／％［］：？．“”‘’、。—−≤≠→\u3000\u00a0\u2003ｘ０",
-                               [*";,(){}=<>!&|+-*/%[]:?.", *'""', *"''", *",.--", "<=", "!=", "->", *"   x0"]):
+        for char, plain in zip(
+            "；，（）｛｝＝＜＞！＆｜＋－＊／％［］：？．“”‘’、。—−≤≠→\u3000\u00a0\u2003ｘ０",
+            [*";,(){}=<>!&|+-*/%[]:?.", *'""', *"''", *",.--", "<=", "!=", "->", *"   x0"],
+        ):
             self.assertEqual(plain, notice.meant(char), f"U+{ord(char):04X}")
         for char in "任期é":
             self.assertIsNone(notice.meant(char))
         self.assertEqual("", notice.meant("\u200b"))
 
     def test_line_and_character(self):
-        output, = told(e1="\n\tx++;\n\tx = x（1）；\n")
-        self.assertEqual("line 8: C does not know '（' '）' '；'; write '(' ')' ';' (is a Chinese input method on?)",
-                         output)
+        (output,) = told(e1="\n\tx++;\n\tx = x（1）；\n")
+        self.assertEqual(
+            "line 8: C does not know '（' '）' '；'; write '(' ')' ';' (is a Chinese input method on?)",
+            output,
+        )
         self.assertIn("第 8 行", told("zh", e1="\n\tx++;\n\tx++；\n")[0])
         self.assertIn("U+00A0 (no-break space); write a space", told(e1="x\u00a0++;")[0])
         self.assertIn("does not know U+200B (zero width space)", told(e1="x\u200b++;")[0])
@@ -41,14 +45,29 @@ class Characters(unittest.TestCase):
 
 class Returns(unittest.TestCase):
     def test_reached_always(self):
-        self.assertRegex(told(e1="\n\treturn x;\n\tx++;\n")[0], r"line 7 leaves first\(\), .* of the blank is never")
-        self.assertRegex(told(e1="x++;\nreturn x;\n")[0], r"leaves first\(\), so the code after the blank is never")
+        self.assertRegex(
+            told(e1="\n\treturn x;\n\tx++;\n")[0],
+            r"line 7 leaves first\(\), .* of the blank is never",
+        )
+        self.assertRegex(
+            told(e1="x++;\nreturn x;\n")[0],
+            r"leaves first\(\), so the code after the blank is never",
+        )
         self.assertRegex(told(e1="if (x) { x++; } return x;")[0], "never reached")
-        self.assertIn("only needed to make the empty blank compile", told(r1="y = x;\n\treturn 0;\n")[0])
+        self.assertIn(
+            "only needed to make the empty blank compile", told(r1="y = x;\n\treturn 0;\n")[0]
+        )
 
     def test_reached_at_times(self):
-        for text in ("if (x) return x;", "if (x) { return x; }", "while (x)\n\treturn x;", "else return 1;", "",
-                     "x++; /* return x; */", "#if 0\nreturn x;\n#endif"):
+        for text in (
+            "if (x) return x;",
+            "if (x) { return x; }",
+            "while (x)\n\treturn x;",
+            "else return 1;",
+            "",
+            "x++; /* return x; */",
+            "#if 0\nreturn x;\n#endif",
+        ):
             self.assertEqual([""], told(e1=text), text)
 
 

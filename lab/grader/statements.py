@@ -35,8 +35,13 @@ def statements(blank: Blank) -> list[Statement]:
     for at in _beginnings(tokens):
         own = _up_to_semicolon(tokens[at:])
         if ACTS.match(" ".join(token.text for token in own)):
-            code = "".join(" " * (before.end < token.start) + token.text for before, token in zip([own[0], *own], own))
-            found.append(Statement(own[0].start, blank.ends - blank.text.count("\n", own[0].start), code))
+            code = "".join(
+                " " * (before.end < token.start) + token.text
+                for before, token in zip([own[0], *own], own)
+            )
+            found.append(
+                Statement(own[0].start, blank.ends - blank.text.count("\n", own[0].start), code)
+            )
     return found
 
 
@@ -69,7 +74,7 @@ def _up_to_semicolon(tokens: list[ctokens.Token]) -> list[ctokens.Token]:
         if depth < 0:
             return []
         if depth == 0 and token.text == ";":
-            return tokens[:at + 1]
+            return tokens[: at + 1]
     return []
 
 
@@ -78,5 +83,5 @@ def with_switches(blank: Blank, some: list[Statement]) -> str:
     text."""
     text = blank.text
     for number, statement in reversed(list(enumerate(some, 1))):
-        text = f"{text[:statement.start]}if ({SWITCH} == {number}) {{}} else {text[statement.start:]}"
+        text = f"{text[: statement.start]}if ({SWITCH} == {number}) {{}} else {text[statement.start :]}"
     return f"\nif ({SWITCH} == {WHOLE}) {{ {blank.stub} }} else {{\n{text}\n\n;}}\n"

@@ -10,22 +10,39 @@ from lab.grader.statements import statements
 
 
 def found(code):
-    return statements(Source(testing.TEXT.replace("\tx++;\n", code + "\n"), testing.TABLE).blanks["e1"])
+    return statements(
+        Source(testing.TEXT.replace("\tx++;\n", code + "\n"), testing.TABLE).blanks["e1"]
+    )
 
 
 class Statements(unittest.TestCase):
     def test_lines_are_those_of_the_file(self):
-        self.assertEqual([(7, "r->a = 1;"), (7, "r->b++;"), (9, "raft_f(r, 2);")],
-                         [(one.line, one.code) for one in found("r->a = 1; r->b++;\n\nraft_f(r, // two\n\t2);")])
+        self.assertEqual(
+            [(7, "r->a = 1;"), (7, "r->b++;"), (9, "raft_f(r, 2);")],
+            [(one.line, one.code) for one in found("r->a = 1; r->b++;\n\nraft_f(r, // two\n\t2);")],
+        )
 
     def test_bodies_are_statements(self):
-        code = "if (raft_a(r)) raft_b(r); else (void)raft_c(r);\nfor (r->i = 0; r->i < 2; r->i++) ++r->d;\n" \
-               "tracker_for_each(t, p) { p->e = (struct s){1}; }\ntracker_for_each(t, p) p->f = (int)g;"
-        self.assertEqual(["raft_b(r);", "(void)raft_c(r);", "++r->d;", "p->e = (struct s){1};", "p->f = (int)g;"],
-                         [one.code for one in found(code)])
+        code = (
+            "if (raft_a(r)) raft_b(r); else (void)raft_c(r);\nfor (r->i = 0; r->i < 2; r->i++) ++r->d;\n"
+            "tracker_for_each(t, p) { p->e = (struct s){1}; }\ntracker_for_each(t, p) p->f = (int)g;"
+        )
+        self.assertEqual(
+            [
+                "raft_b(r);",
+                "(void)raft_c(r);",
+                "++r->d;",
+                "p->e = (struct s){1};",
+                "p->f = (int)g;",
+            ],
+            [one.code for one in found(code)],
+        )
 
     def test_local_variables_keep_their_values(self):
-        self.assertEqual([], found("raft_term t = raft_f(r); t = 1; m.to = 2; int a[] = {r->id}; t = (int)r->term;"))
+        self.assertEqual(
+            [],
+            found("raft_term t = raft_f(r); t = 1; m.to = 2; int a[] = {r->id}; t = (int)r->term;"),
+        )
 
     def test_macros_hide_statements(self):
         self.assertEqual([], found("#if 0\nr->a = 1;\n#endif\nr->b = 1;"))

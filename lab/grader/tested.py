@@ -11,7 +11,8 @@ from dataclasses import dataclass, replace
 
 from lab.base.description import Description
 from lab.base.words import say
-from lab.grader import tester, verdict as v
+from lab.grader import tester
+from lab.grader import verdict as v
 from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
 from lab.grader.course import Course, Sign
@@ -19,8 +20,14 @@ from lab.grader.steps import TOP, Step, read_steps
 from lab.toolchain import native
 
 # Maps the tester's word for a failed test to the result of a Failure.
-RESULTS = {"failed": "fail", "crashed": "crash", "hangs": "timeout", "ended": "exit", "missing": "fail",
-           "forbidden": "forbidden"}
+RESULTS = {
+    "failed": "fail",
+    "crashed": "crash",
+    "hangs": "timeout",
+    "ended": "exit",
+    "missing": "fail",
+    "forbidden": "forbidden",
+}
 
 
 @dataclass(frozen=True)
@@ -50,7 +57,10 @@ class Part(Step):
 def is_untouched(text: str, empty: str) -> bool:
     """Whether a text equals the file `empty`. The comment at the top does not count: it differs
     between releases."""
-    mine, given = (re.sub(r"\A\ufeff?\s*/\*.*?\*/", "", one, flags=re.S).split() for one in (text, read_source(empty)))
+    mine, given = (
+        re.sub(r"\A\ufeff?\s*/\*.*?\*/", "", one, flags=re.S).split()
+        for one in (text, read_source(empty))
+    )
     return mine == given
 
 
@@ -95,7 +105,9 @@ class Tested(Course):
         """The limit of processor time for a file, given the limit for a part."""
         return seconds * (len(self.table) + 1)
 
-    def judge(self, files: dict[str, str], file: str, lang: str, seconds: float = float("inf")) -> v.Verdict:
+    def judge(
+        self, files: dict[str, str], file: str, lang: str, seconds: float = float("inf")
+    ) -> v.Verdict:
         """The Verdict on a submission. A part that exceeds these seconds of processor time gets no
         points. The other parts keep theirs."""
         started = time.monotonic()
@@ -106,12 +118,19 @@ class Tested(Course):
             test = pathlib.Path(scratch) / "test"
             try:
                 tester.link(pathlib.Path(scratch) / self.files[0], test, self.tester)
-                found.steps = {part.id: judge_in_time(part, test, lang, seconds) for part in self.table}
+                found.steps = {
+                    part.id: judge_in_time(part, test, lang, seconds) for part in self.table
+                }
             except tester.Early as error:
-                found.steps = v.all_alike(self.table, v.TAMPERED, reason=say(lang, "tested-early", name=str(error)))
+                found.steps = v.all_alike(
+                    self.table, v.TAMPERED, reason=say(lang, "tested-early", name=str(error))
+                )
             except native.NotBuilt as error:
-                found.steps = v.all_alike(self.table, v.COMPILE_ERROR,
-                                          diagnostics=str(error).replace(scratch + os.sep, ""))
+                found.steps = v.all_alike(
+                    self.table,
+                    v.COMPILE_ERROR,
+                    diagnostics=str(error).replace(scratch + os.sep, ""),
+                )
         found.seconds = time.monotonic() - started
         return found
 
@@ -119,9 +138,15 @@ class Tested(Course):
 def judge_in_time(part: Part, program: pathlib.Path, lang: str, seconds: float) -> v.StepVerdict:
     """Runs the tests of a part."""
     try:
-        return judge_part(part, tester.table(program, part.marker, lang=lang, seconds=seconds, to_the_end=False), lang)
+        return judge_part(
+            part,
+            tester.table(program, part.marker, lang=lang, seconds=seconds, to_the_end=False),
+            lang,
+        )
     except tester.TooLong:
-        return v.StepVerdict(part.id, v.NOT_JUDGED, reason=say(lang, "part-too-long", limit=f"{seconds:g}"))
+        return v.StepVerdict(
+            part.id, v.NOT_JUDGED, reason=say(lang, "part-too-long", limit=f"{seconds:g}")
+        )
 
 
 def judge_part(part: Part, rows: "list", lang: str) -> v.StepVerdict:  # type: ignore[type-arg]
@@ -130,10 +155,17 @@ def judge_part(part: Part, rows: "list", lang: str) -> v.StepVerdict:  # type: i
     bad = [row for row in mine if row.result != "passed"]
     if not bad:
         return v.StepVerdict(part.id, v.PASSED, tests=len(mine))
-    failures = [v.Failure(row.test, RESULTS.get(row.result, "fail"), seen=row.message) for row in bad]
+    failures = [
+        v.Failure(row.test, RESULTS.get(row.result, "fail"), seen=row.message) for row in bad
+    ]
     if all(row.result == "missing" for row in bad):
         return v.StepVerdict(part.id, v.EMPTY, failures, len(mine), reason=bad[0].message)
     first = next(row for row in bad if row.result != "missing")
     key = "tested-rule" if first.rule else "tested-again"
-    return v.StepVerdict(part.id, v.FAILED, sorted(failures, key=lambda f: f.test != first.test), len(mine),
-                         proof=say(lang, key, rule=first.rule, test=first.test, seed=first.seed))
+    return v.StepVerdict(
+        part.id,
+        v.FAILED,
+        sorted(failures, key=lambda f: f.test != first.test),
+        len(mine),
+        proof=say(lang, key, rule=first.rule, test=first.test, seed=first.seed),
+    )

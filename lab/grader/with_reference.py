@@ -31,8 +31,12 @@ def both(path: str) -> str:
         return ""
     names = list(dict.fromkeys(rules.ALWAYS + tuple(rules.headers(source.text))))
     return "".join(
-        [*(f"#include <{name}.h>\n" for name in names), dual(source, source, reference, list(source.blanks)),
-         *places(source)])
+        [
+            *(f"#include <{name}.h>\n" for name in names),
+            dual(source, source, reference, list(source.blanks)),
+            *places(source),
+        ]
+    )
 
 
 def functions(name: str) -> str:
@@ -45,8 +49,13 @@ def functions(name: str) -> str:
         return ""
     if not is_sound(source):
         return ""
-    blanks = sorted((blank for blank in source.blanks.values() if blank.file == name), key=lambda blank: blank.start)
-    text = both_texts(source.parsed[name].text, blanks, source.table, source, reference, list(source.blanks))
+    blanks = sorted(
+        (blank for blank in source.blanks.values() if blank.file == name),
+        key=lambda blank: blank.start,
+    )
+    text = both_texts(
+        source.parsed[name].text, blanks, source.table, source, reference, list(source.blanks)
+    )
     return "".join([text, ids_of(source.table), *places(source)]) if name == RAFT_C else text
 
 
@@ -58,9 +67,17 @@ def is_sound(source: Source) -> bool:
 def places(source: Source) -> list[str]:
     """The facts about the blanks that blame.c needs, in the order of the table."""
     blanks = [source.blanks[step.id] for step in source.table]
-    return ["const char *const lab_blank_names[] = {", *(f'"{blank.name}", ' for blank in blanks), "0};\n",
-            "const char *const lab_blank_files[] = {", *(f'"{blank.file}", ' for blank in blanks), "0};\n",
-            "const int lab_blank_lines[] = {", *(f"{blank.begins}, " for blank in blanks), "0};\n"]
+    return [
+        "const char *const lab_blank_names[] = {",
+        *(f'"{blank.name}", ' for blank in blanks),
+        "0};\n",
+        "const char *const lab_blank_files[] = {",
+        *(f'"{blank.file}", ' for blank in blanks),
+        "0};\n",
+        "const int lab_blank_lines[] = {",
+        *(f"{blank.begins}, " for blank in blanks),
+        "0};\n",
+    ]
 
 
 def main() -> int:

@@ -24,7 +24,9 @@ from lab.hunts import form, runs, seeds
 from lab.hunts.disguise import disguised
 from lab.hunts.variation import varied
 
-LINE = re.compile(r"^[# \t]*hunt *[:：] *([^\s/]+)(?:/(\S+))?/([0-9a-f]{16}(?:[0-9a-f]{8})?)(?!\w)", re.M | re.I)
+LINE = re.compile(
+    r"^[# \t]*hunt *[:：] *([^\s/]+)(?:/(\S+))?/([0-9a-f]{16}(?:[0-9a-f]{8})?)(?!\w)", re.M | re.I
+)
 EXAMPLE_SALT = "db4ffcbb"  # hunts.md shows these sources
 
 
@@ -47,8 +49,9 @@ class Hunt:
     seed: str = ""
 
     def keyed(self, text: str) -> str:
-        return hmac.new(self.seed.encode(), f"{self.student} {self.id} {self.salt} {text}".encode(),
-                        "sha256").hexdigest()
+        return hmac.new(
+            self.seed.encode(), f"{self.student} {self.id} {self.salt} {text}".encode(), "sha256"
+        ).hexdigest()
 
     @functools.cached_property
     def run(self) -> runs.Run:
@@ -75,8 +78,17 @@ class Hunt:
         texts = {name: (runs.TOP / name).read_text(encoding="utf-8") for name in runs.FILES}
         assert mistake.file in texts, f"{mistake.name} is in a file that students do not get"
         step = mistake.name.partition("-")[0]  # the name of a wrong answer begins with its step
-        salt = self.salt if not self.seed else EXAMPLE_SALT if mistake.name == runs.EXAMPLE else self.keyed("sources")
-        return {name: disguised(text, salt, step) for name, text in (texts | {mistake.file: mistake.text}).items()}
+        salt = (
+            self.salt
+            if not self.seed
+            else EXAMPLE_SALT
+            if mistake.name == runs.EXAMPLE
+            else self.keyed("sources")
+        )
+        return {
+            name: disguised(text, salt, step)
+            for name, text in (texts | {mistake.file: mistake.text}).items()
+        }
 
 
 def recognised(text: str) -> Hunt | None:
@@ -86,11 +98,21 @@ def recognised(text: str) -> Hunt | None:
         if code[16:]:
             if digest(name[:-4])[:4] != code[20:]:
                 continue
-            fitting = [seed for seed in seeds.known() if code[16:20] ==
-                       Hunt(student, code[:8], runs.read_runs()[0], unquote(id_), seed).keyed("seed")[:4]]
+            fitting = [
+                seed
+                for seed in seeds.known()
+                if code[16:20]
+                == Hunt(student, code[:8], runs.read_runs()[0], unquote(id_), seed).keyed("seed")[
+                    :4
+                ]
+            ]
             if not fitting:
                 raise LacksSeed
-        for hunt in (Hunt(student, code[:8], run, unquote(id_), seed) for seed in fitting for run in runs.read_runs()):
+        for hunt in (
+            Hunt(student, code[:8], run, unquote(id_), seed)
+            for seed in fitting
+            for run in runs.read_runs()
+        ):
             if hunt.name == name:
                 return hunt
     return None

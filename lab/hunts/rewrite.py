@@ -13,13 +13,45 @@ from dataclasses import dataclass
 from lab.grader import ctokens
 
 # gdb's commands and the README need r, rn and m.
-NAMES = {"l": "lg rlog", "u": "un tail", "ro": "reads rdo", "rd": "ready rdy", "pr": "peer prog", "t": "tk tr",
-         "c": "cfg cf", "i": "k at", "j": "p pos", "n": "count num", "e": "ent entry", "ents": "batch items",
-         "err": "error rc", "resp": "reply answer", "last": "newest end", "index": "idx ix", "id": "ident which",
-         "lo": "low start", "hi": "high stop", "cs": "conf members", "size": "bytes sz", "term": "tm its_term",
-         "st": "now cur", "prev": "before old", "our": "own mine", "their": "other theirs", "in": "inc incoming",
-         "out": "outp res", "q": "needed quorum", "acked": "acks have", "ctx": "context tag", "a": "app slice",
-         "to": "dest target", "v": "val x", "s": "sn snp", "grant": "give agree", "can_vote": "may_vote is_free"}
+NAMES = {
+    "l": "lg rlog",
+    "u": "un tail",
+    "ro": "reads rdo",
+    "rd": "ready rdy",
+    "pr": "peer prog",
+    "t": "tk tr",
+    "c": "cfg cf",
+    "i": "k at",
+    "j": "p pos",
+    "n": "count num",
+    "e": "ent entry",
+    "ents": "batch items",
+    "err": "error rc",
+    "resp": "reply answer",
+    "last": "newest end",
+    "index": "idx ix",
+    "id": "ident which",
+    "lo": "low start",
+    "hi": "high stop",
+    "cs": "conf members",
+    "size": "bytes sz",
+    "term": "tm its_term",
+    "st": "now cur",
+    "prev": "before old",
+    "our": "own mine",
+    "their": "other theirs",
+    "in": "inc incoming",
+    "out": "outp res",
+    "q": "needed quorum",
+    "acked": "acks have",
+    "ctx": "context tag",
+    "a": "app slice",
+    "to": "dest target",
+    "v": "val x",
+    "s": "sn snp",
+    "grant": "give agree",
+    "can_vote": "may_vote is_free",
+}
 MIRRORED = {"<": ">", ">": "<", "<=": ">=", ">=": "<=", "==": "==", "!=": "!="}
 NEGATED = {"<": ">=", ">": "<=", "<=": ">", ">=": "<"}
 LOOSER = {",", ";", "&&", "||", "?", ":", "=", "+=", "-=", "|=", "return"}  # than a comparison
@@ -50,7 +82,7 @@ def rewritten(function: str, reserved: set[str], rng: random.Random) -> str:
             if line.tokens[at] in MIRRORED:
                 turn_comparison(line.tokens, at, rng)
             elif line.tokens[at] == "++" and line.tokens[at + 1] == ";" and rng.random() < 0.5:
-                line.tokens[at:at + 1] = [" ", "+=", " ", "1"]
+                line.tokens[at : at + 1] = [" ", "+=", " ", "1"]
     width = rng.randrange(88, 104)
     text = "".join(wrapped(line, width) for line in lines)
     # the gap that a missing line leaves
@@ -62,11 +94,19 @@ def rewritten(function: str, reserved: set[str], rng: random.Random) -> str:
 
 def lines_of(function: str) -> list[Line]:
     """The lines without comments. A statement of several lines becomes one line."""
-    code = re.sub(r"^[ \t]*\0\n", "", "".join("\0" if token.kind == "comment" else token.text
-                                              for token in ctokens.tokens(function)), flags=re.M).replace("\0", "")
+    code = re.sub(
+        r"^[ \t]*\0\n",
+        "",
+        "".join(
+            "\0" if token.kind == "comment" else token.text for token in ctokens.tokens(function)
+        ),
+        flags=re.M,
+    ).replace("\0", "")
     lines: list[Line] = []
     for text in code.split("\n"):
-        tokens = [" " if token.kind == "space" else token.text for token in ctokens.tokens(text.strip())]
+        tokens = [
+            " " if token.kind == "space" else token.text for token in ctokens.tokens(text.strip())
+        ]
         if not lines or not tokens or text == "{" or is_whole(lines[-1].tokens):
             lines.append(Line(len(text) - len(text.lstrip("\t")), tokens))
         elif tokens[0] == "}" and lines[-1].tokens[-1] == ",":
@@ -79,7 +119,12 @@ def lines_of(function: str) -> list[Line]:
 def is_whole(tokens: list[str]) -> bool:
     if tokens.count("(") != tokens.count(")"):
         return False
-    return not tokens or tokens[-1] in (";", "{", "}", ":", ",", "else") or tokens[-1] == ")" and tokens[0] in CONTROL
+    return (
+        not tokens
+        or tokens[-1] in (";", "{", "}", ":", ",", "else")
+        or tokens[-1] == ")"
+        and tokens[0] in CONTROL
+    )
 
 
 def wrapped(line: Line, width: int) -> str:
@@ -96,7 +141,7 @@ def wrapped(line: Line, width: int) -> str:
             column += len(token)
         at = max(breaks)[-1]
         text += "\t" * tabs + "".join(rest[:at]) + "\n"
-        rest, tabs = rest[at + 1:], line.tabs + 1 + (line.tokens[0] in CONTROL)
+        rest, tabs = rest[at + 1 :], line.tabs + 1 + (line.tokens[0] in CONTROL)
     return text + "\t" * tabs * bool(rest) + "".join(rest) + "\n"
 
 
@@ -121,12 +166,17 @@ def rename(lines: list[Line], reserved: set[str], rng: random.Random) -> None:
 def swap_stores(lines: list[Line], rng: random.Random) -> None:
     """Swaps neighbours such as `r->lead = lead;` and `r->state = RAFT_STATE_FOLLOWER;`."""
     for at in range(1, len(lines) - 1):
-        before, one, other = lines[at - 1:at + 2]
+        before, one, other = lines[at - 1 : at + 2]
         first, second = STORE.fullmatch(one.text), STORE.fullmatch(other.text)
-        if first and second and one.tabs == other.tabs and before.tokens[-1:] not in ([")"], ["else"]):
+        if (
+            first
+            and second
+            and one.tabs == other.tabs
+            and before.tokens[-1:] not in ([")"], ["else"])
+        ):
             fields = [part.rpartition("->")[2] for part in (*first.groups(), *second.groups())]
             if fields[0] not in fields[2:] and fields[2] != fields[1] and rng.random() < 0.5:
-                lines[at:at + 2] = other, one
+                lines[at : at + 2] = other, one
 
 
 def turn_comparison(tokens: list[str], at: int, rng: random.Random) -> None:
@@ -134,12 +184,12 @@ def turn_comparison(tokens: list[str], at: int, rng: random.Random) -> None:
     first, last, drawn = operand_end(tokens, at, -1), operand_end(tokens, at, 1), rng.random()
     if first is None or last is None:
         return
-    left, sign, right = tokens[first:at - 1], tokens[at], tokens[at + 2:last + 1]
+    left, sign, right = tokens[first : at - 1], tokens[at], tokens[at + 2 : last + 1]
     is_constant = len(right) == 1 and not right[0].islower()
     if drawn < (0.2 if is_constant else 0.5):
-        tokens[first:last + 1] = [*right, " ", MIRRORED[sign], " ", *left]
+        tokens[first : last + 1] = [*right, " ", MIRRORED[sign], " ", *left]
     elif drawn > 0.85 and sign in NEGATED and "for" not in tokens:
-        tokens[first:last + 1] = ["!", "(", *left, " ", NEGATED[sign], " ", *right, ")"]
+        tokens[first : last + 1] = ["!", "(", *left, " ", NEGATED[sign], " ", *right, ")"]
 
 
 def operand_end(tokens: list[str], at: int, step: int) -> int | None:

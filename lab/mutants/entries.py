@@ -16,6 +16,7 @@ A field continues in lines that begin with a space. The text begins after the fi
 is kept unchanged up to the next heading, except for one empty line before that heading. A heading
 "=== in raft/log.c" names the file that the following entries are about. Text above the first
 heading is a comment."""
+
 import pathlib
 import re
 from dataclasses import dataclass
@@ -58,7 +59,7 @@ def read_entries(path: pathlib.Path) -> list[Entry]:
             raise BadEntry(f"{path}:{at + 1}: a heading is === NAME or === in FILE")
         if end < len(lines) and not lines[end - 1].strip():
             end -= 1
-        entries.append(read_entry(words[0], path, at + 1, lines[at + 1:end], about))
+        entries.append(read_entry(words[0], path, at + 1, lines[at + 1 : end], about))
     return entries
 
 
@@ -68,7 +69,9 @@ def read_lines(path: pathlib.Path) -> list[str]:
         return list(file)
 
 
-def read_entry(name: str, path: pathlib.Path, line: int, lines: list[str], about: str = "") -> Entry:
+def read_entry(
+    name: str, path: pathlib.Path, line: int, lines: list[str], about: str = ""
+) -> Entry:
     """Parses an entry from the lines below its heading. line: the number of the heading's line."""
     blank = next((at for at, text in enumerate(lines) if not text.strip()), len(lines))
     fields: dict[str, str] = {}
@@ -80,7 +83,7 @@ def read_entry(name: str, path: pathlib.Path, line: int, lines: list[str], about
             fields[list(fields)[-1]] += " " + text.strip()
         else:
             raise BadEntry(f"{path}:{at}: this is not a field; put an empty line before the text")
-    return Entry(name, path, line, about, fields, "".join(lines[blank + 1:]))
+    return Entry(name, path, line, about, fields, "".join(lines[blank + 1 :]))
 
 
 def read_folder(folder: pathlib.Path) -> list[Entry]:

@@ -64,7 +64,9 @@ class Question:
     follow_up: FollowUp | None = None
 
     def __post_init__(self) -> None:
-        assert sum(option.is_right for option in self.options) == 1, f"{self.name} needs one right option"
+        assert sum(option.is_right for option in self.options) == 1, (
+            f"{self.name} needs one right option"
+        )
 
     @property
     def name(self) -> str:
@@ -72,7 +74,9 @@ class Question:
         return f"{self.kind}-{self.seed}"
 
     def to_json(self) -> dict[str, Any]:
-        data = asdict(self, dict_factory=lambda pairs: {KEYS.get(name, name): value for name, value in pairs})
+        data = asdict(
+            self, dict_factory=lambda pairs: {KEYS.get(name, name): value for name, value in pairs}
+        )
         return data | {"name": self.name}
 
     @staticmethod
@@ -82,5 +86,13 @@ class Question:
             return {names.get(key, key): value for key, value in one.items() if key != "name"}
 
         follow_up = FollowUp(**data["follow_up"]) if data.get("follow_up") else None
-        return Question(**fields(data | {"logs": [Log(**log) for log in data["logs"]], "follow_up": follow_up,
-                                         "options": [Option(**fields(option)) for option in data["options"]]}))
+        return Question(
+            **fields(
+                data
+                | {
+                    "logs": [Log(**log) for log in data["logs"]],
+                    "follow_up": follow_up,
+                    "options": [Option(**fields(option)) for option in data["options"]],
+                }
+            )
+        )

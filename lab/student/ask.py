@@ -43,13 +43,24 @@ def main(argv: list[str], lang: str, course: Any) -> int:
     if len(argv) > 1:
         raise UsageError(say(lang, "ask-one"))
     terminal, wanted = Terminal(lang), "".join(argv).lower()
-    step = next((step.id for step in course.table if step.id in course.scenes
-                 and (step.is_called(wanted) or step.id == wanted.partition("-")[0])), None)
+    step = next(
+        (
+            step.id
+            for step in course.table
+            if step.id in course.scenes
+            and (step.is_called(wanted) or step.id == wanted.partition("-")[0])
+        ),
+        None,
+    )
     terminal.waits("ask-prepares")
     try:
         some = about_step(course, step, terminal) if step else pool()
     except (SourceError, NoReference, BuildError) as error:
-        print(error.say(lang, "    ") if isinstance(error, BuildError) else str(error).replace(TOP + os.sep, ""))
+        print(
+            error.say(lang, "    ")
+            if isinstance(error, BuildError)
+            else str(error).replace(TOP + os.sep, "")
+        )
         return 2
     if not some:
         if not step:
@@ -59,7 +70,10 @@ def main(argv: list[str], lang: str, course: Any) -> int:
     if terminal.ask(question):
         if question.run:
             terminal.timeline(question)
-        terminal.report("ask-more", command=next_commands.ask(step or ("" if wanted == question.name else wanted)))
+        terminal.report(
+            "ask-more",
+            command=next_commands.ask(step or ("" if wanted == question.name else wanted)),
+        )
     return 0
 
 
@@ -67,7 +81,9 @@ def usage(lang: str) -> str:
     kinds: dict[str, dict[str, None]] = {}
     for question in pool():
         kinds.setdefault(question.topic, {})[question.kind] = None
-    lines = table([(topic, " ".join(names)) for topic, names in kinds.items()], columns_of(sys.stdout) - 4)
+    lines = table(
+        [(topic, " ".join(names)) for topic, names in kinds.items()], columns_of(sys.stdout) - 4
+    )
     return say(lang, "usage-ask", topics="\n".join("    " + line for line in lines))
 
 
@@ -77,15 +93,26 @@ def usage(lang: str) -> str:
 def matching(some: list[Question], wanted: str, lang: str) -> list[Question]:
     """The questions with this topic, kind or name, or else those whose topic or kind begins with
     it."""
-    found = ([one for one in some if wanted in (one.topic, one.kind, one.name)]
-             or [one for one in some if one.topic.startswith(wanted)]
-             or [one for one in some if one.kind.startswith(wanted)])
+    found = (
+        [one for one in some if wanted in (one.topic, one.kind, one.name)]
+        or [one for one in some if one.topic.startswith(wanted)]
+        or [one for one in some if one.kind.startswith(wanted)]
+    )
     if found:
         return found
     topics = list(dict.fromkeys(one.topic for one in some))
-    near = difflib.get_close_matches(wanted, {name for one in some for name in (one.topic, one.kind, one.name)}, 1)
-    raise UsageError(say(lang, "ask-near" if near else "ask-unknown", name=file_name(wanted), near="".join(near),
-                         topics=" ".join(topics)))
+    near = difflib.get_close_matches(
+        wanted, {name for one in some for name in (one.topic, one.kind, one.name)}, 1
+    )
+    raise UsageError(
+        say(
+            lang,
+            "ask-near" if near else "ask-unknown",
+            name=file_name(wanted),
+            near="".join(near),
+            topics=" ".join(topics),
+        )
+    )
 
 
 def least_recent(some: list[Question]) -> Question:
@@ -112,9 +139,15 @@ def build_of(course: Any, base: str, terminal: "Terminal") -> Build:
 def about_step(course: Any, id_: str, terminal: "Terminal") -> list[Question]:
     """The questions about the student's code in a step. If there are none, prints the reason."""
     build = build_of(course, course.base, terminal)
-    with course.case(course.read(), RAFT_C, course.reference(own=True), terminal.lang, {id_}, build) as case:
+    with course.case(
+        course.read(), RAFT_C, course.reference(own=True), terminal.lang, {id_}, build
+    ) as case:
         if case.verdict().steps[id_].status != PASSED:
-            terminal.report("ask-not-passed", id=id_, command=f"{next_commands.path('raftLab_test.sh')}{GLUE}{id_}")
+            terminal.report(
+                "ask-not-passed",
+                id=id_,
+                command=f"{next_commands.path('raftLab_test.sh')}{GLUE}{id_}",
+            )
             return []
         found = own_question.questions(case, id_, course.scenes[id_])
     if not found:
@@ -138,12 +171,17 @@ def draw(question: Question, course: InRaft, build: Build, lang: str) -> Path:
         texts = [text for name, text in files.items() if os.path.dirname(name) == "raft"]
         objects = {os.path.join(scratch, f"{n}.o"): text for n, text in enumerate(texts)}
         joined, program = os.path.join(scratch, "raft.o"), os.path.join(scratch, "sim")
-        made = [*(build.compile(text, to) for to, text in objects.items()), build.join(list(objects), joined),
-                build.link(joined, program)]
+        made = [
+            *(build.compile(text, to) for to, text in objects.items()),
+            build.join(list(objects), joined),
+            build.link(joined, program),
+        ]
         if not all(one.ok for one in made):
             raise BuildError("sim-fails", next(one.errors for one in made if not one.ok))
         Path(scratch, f"{question.name}.sim").write_text(question.run, encoding="utf-8")
-        _, log = run_limited([program, "--lang", lang, "--replay", f"{question.name}.sim", "--trace", page], scratch)
+        _, log = run_limited(
+            [program, "--lang", lang, "--replay", f"{question.name}.sim", "--trace", page], scratch
+        )
     if not page.exists():
         raise BuildError("sim-fails", log)
     return page
@@ -156,9 +194,15 @@ def log_lines(logs: list[Log], lang: str) -> list[str]:
     """The logs as a table, with a column for each index."""
     first, end = min(log.first for log in logs), max(log.first + len(log.terms) for log in logs)
     rows: list[tuple[str, list[Any]]] = [(say(lang, "ask-index"), list(range(first, end)))]
-    rows += [(log.label[lang], [""] * (log.first - first) + [*map(str, log.terms or "-")]) for log in logs]
+    rows += [
+        (log.label[lang], [""] * (log.first - first) + [*map(str, log.terms or "-")])
+        for log in logs
+    ]
     columns = max(width(label) for label, _ in rows)
-    return [f"    {pad(label, columns)} " + "".join(f"{cell:>3}" for cell in cells) for label, cells in rows]
+    return [
+        f"    {pad(label, columns)} " + "".join(f"{cell:>3}" for cell in cells)
+        for label, cells in rows
+    ]
 
 
 class Terminal:
@@ -170,7 +214,10 @@ class Terminal:
     def write(self, text: str, label: str = "", colour: str = "") -> None:
         """Prints a paragraph. Its further lines are indented as far as the label goes."""
         for n, line in enumerate(wrap(text, self.columns - len(label))):
-            print((" " * len(label) if n else label) + (self.paint(colour, line) if colour else line), flush=True)
+            print(
+                (" " * len(label) if n else label) + (self.paint(colour, line) if colour else line),
+                flush=True,
+            )
 
     def report(self, key: str, colour: str = "", **names: Any) -> None:
         self.write(say(self.lang, key, **names), colour=colour)
@@ -255,7 +302,12 @@ class Terminal:
         try:
             page = draw(question, course, build_of(course, "sim", self), self.lang)
         except (BuildError, NoReference, OSError) as error:
-            self.report("ask-no-timeline", reason=error.say(self.lang) if isinstance(error, BuildError) else error)
+            self.report(
+                "ask-no-timeline",
+                reason=error.say(self.lang) if isinstance(error, BuildError) else error,
+            )
             return
         near = os.path.relpath(page)
-        self.report("ask-timeline", file=(str(page) if near.startswith("..") else near).replace(" ", GLUE))
+        self.report(
+            "ask-timeline", file=(str(page) if near.startswith("..") else near).replace(" ", GLUE)
+        )

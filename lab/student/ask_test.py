@@ -26,12 +26,28 @@ def both(text):
 def question(kind, seed, topic, run=""):
     options = [Option(both(f"option {n}"), n == 2, both(f"reason {n}")) for n in (1, 2, 3)]
     logs = [Log(both("node 1"), 1, [1, 1, 3]), Log(both("node 22"), 3, [3, 10])]
-    return Question(kind, seed, topic, [both("situation")], logs, both("why?"), options, [both("event")], run, 0,
-                    [both("rule 1."), both("rule 2.")], FollowUp(both("And if?"), both("Then no reason.")))
+    return Question(
+        kind,
+        seed,
+        topic,
+        [both("situation")],
+        logs,
+        both("why?"),
+        options,
+        [both("event")],
+        run,
+        0,
+        [both("rule 1."), both("rule 2.")],
+        FollowUp(both("And if?"), both("Then no reason.")),
+    )
 
 
-POOL = [question("grant", 1, "votes"), question("grant", 2, "votes"), question("winner", 1, "votes"),
-        question("count", 1, "commit")]
+POOL = [
+    question("grant", 1, "votes"),
+    question("grant", 2, "votes"),
+    question("winner", 1, "votes"),
+    question("count", 1, "commit"),
+]
 
 
 class Asking(unittest.TestCase):
@@ -44,17 +60,29 @@ class Asking(unittest.TestCase):
     def asked(self, *argv, typed=b"", status=0):
         out = io.TextIOWrapper(io.BytesIO(), "utf-8")
         stdin = io.TextIOWrapper(io.BytesIO(typed)) if isinstance(typed, bytes) else typed
-        with mock.patch.object(sys, "stdin", stdin), contextlib.redirect_stdout(out), contextlib.redirect_stderr(out):
+        with (
+            mock.patch.object(sys, "stdin", stdin),
+            contextlib.redirect_stdout(out),
+            contextlib.redirect_stderr(out),
+        ):
             self.assertEqual(status, local.main(["ask", *argv]))
         out.seek(0)
         return out.read()
 
     def test_right_and_wrong_answers_get_reasons(self):
-        self.assertRegex(self.asked(typed=b"b\n"), r"(?s)rule 1. rule 2.*Right\.\nreason 2\n.*  - event\n\nAnd if")
-        self.assertIn("No, not c.\nreason 3\n\nThe answer is b: option 2\nreason 2\n", self.asked(typed=b"c"))
+        self.assertRegex(
+            self.asked(typed=b"b\n"),
+            r"(?s)rule 1. rule 2.*Right\.\nreason 2\n.*  - event\n\nAnd if",
+        )
+        self.assertIn(
+            "No, not c.\nreason 3\n\nThe answer is b: option 2\nreason 2\n", self.asked(typed=b"c")
+        )
 
     def test_logs_are_aligned_by_index(self):
-        self.assertIn("    index     1  2  3  4\n    node 1    1  1  3\n    node 22         3 10\n", self.asked())
+        self.assertIn(
+            "    index     1  2  3  4\n    node 1    1  1  3\n    node 22         3 10\n",
+            self.asked(),
+        )
 
     def test_a_typo_is_asked_again(self):
         output = self.asked("--lang", "zh", typed=b"d\nab\n\xff\n" + " Ｂ）\n".encode())
@@ -93,7 +121,9 @@ class Asking(unittest.TestCase):
 
     def with_blanks(self, **texts):
         reference = COURSE.reference()
-        return mock.patch.object(type(COURSE), "read", return_value=reference.source.graft(reference.texts | texts))
+        return mock.patch.object(
+            type(COURSE), "read", return_value=reference.source.graft(reference.texts | texts)
+        )
 
     def test_a_step_must_pass_first(self):
         with self.with_blanks(r2="\n"):
@@ -110,14 +140,21 @@ class Asking(unittest.TestCase):
     def test_no_word_of_the_question_points_to_the_answer(self):
         """The words "recorded no vote" point to `r->vote`, "stay in term 1" to `r->term + 1`, and
         so on."""
-        hints = {"e3": [("r->vote", "no vote"), ("r->term", "stay in term")], "r3": [("r->lead", "no leader")]}
+        hints = {
+            "e3": [("r->vote", "no vote"), ("r->term", "stay in term")],
+            "r3": [("r->lead", "no leader")],
+        }
         for step, pairs in hints.items():
             with self.with_blanks():
                 found = ask.about_step(COURSE, step, ask.Terminal("en"))
             self.assertTrue(found)
             for one in found:
-                text = one.ask["en"] + next(option.text["en"] for option in one.options if option.is_right)
-                self.assertFalse([pair for pair in pairs if all(word in text for word in pair)], text)
+                text = one.ask["en"] + next(
+                    option.text["en"] for option in one.options if option.is_right
+                )
+                self.assertFalse(
+                    [pair for pair in pairs if all(word in text for word in pair)], text
+                )
 
     @testing.thorough("it builds the simulator")
     def test_the_timeline_runs_on_the_reference(self):

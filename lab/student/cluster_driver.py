@@ -46,7 +46,9 @@ class Driver:
 
     def __init__(self, etcd: str) -> None:
         self.etcd = etcd
-        self.hosts = {name: Host(name, number, power_cuts=False) for number, name in enumerate("abc", 1)}
+        self.hosts = {
+            name: Host(name, number, power_cuts=False) for number, name in enumerate("abc", 1)
+        }
         self.observer = simulation.Observer(".")
         self.report: dict[str, Any] = {}
         for pair, delay_ns in DELAY_NS.items():
@@ -56,12 +58,21 @@ class Driver:
             host.link_to_driver().delay_ns = ANSWER_DELAY_NS
 
     def links(self, one: str, other: str) -> list[simulation.Link]:
-        return [self.hosts[to].link_from(self.hosts[sender]) for to, sender in itertools.permutations((one, other))]
+        return [
+            self.hosts[to].link_from(self.hosts[sender])
+            for to, sender in itertools.permutations((one, other))
+        ]
 
     def run(self) -> None:
         """Returns when gdb has closed stdin."""
-        write({"pid": os.getpid(), "folder": os.getcwd(), "delays": DELAY_NS,
-               "ids": {name: member_id(host) for name, host in self.hosts.items()}})
+        write(
+            {
+                "pid": os.getpid(),
+                "folder": os.getcwd(),
+                "delays": DELAY_NS,
+                "ids": {name: member_id(host) for name, host in self.hosts.items()},
+            }
+        )
         self.start(*self.hosts)
         while True:
             write(self.report)
@@ -88,11 +99,22 @@ class Driver:
         """Without pre-vote, an election is that of the paper."""
         client_url = f"http://{host.address}:{CLIENT_PORT}"
         cluster = ",".join(f"{member.name}={peer_url(member)}" for member in self.hosts.values())
-        host.start([self.etcd, f"--name={host.name}", f"--data-dir={host.disk}", "--log-level=error",
-                    "--pre-vote=false",
-                    f"--listen-client-urls={client_url}", f"--advertise-client-urls={client_url}",
-                    f"--listen-peer-urls={peer_url(host)}", f"--initial-advertise-peer-urls={peer_url(host)}",
-                    f"--initial-cluster={cluster}", f"--initial-cluster-token={TOKEN}"], {"SIMULATION_PTRACE": "1"})
+        host.start(
+            [
+                self.etcd,
+                f"--name={host.name}",
+                f"--data-dir={host.disk}",
+                "--log-level=error",
+                "--pre-vote=false",
+                f"--listen-client-urls={client_url}",
+                f"--advertise-client-urls={client_url}",
+                f"--listen-peer-urls={peer_url(host)}",
+                f"--initial-advertise-peer-urls={peer_url(host)}",
+                f"--initial-cluster={cluster}",
+                f"--initial-cluster-token={TOKEN}",
+            ],
+            {"SIMULATION_PTRACE": "1"},
+        )
         return host.pid
 
     def kill(self, name: str) -> None:

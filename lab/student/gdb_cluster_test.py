@@ -49,9 +49,25 @@ def make_tree(top, old, new):
     assert text.count(old) == 1
     (top / "raft/raft.c").write_text(text.replace(old, new))
     libraries = re.search(r"^SERVER_LIBS := (.*)", (TOP / "Makefile").read_text(), re.M)[1].split()
-    subprocess.run(["cc", "-g", "-w", "-I.", "-D_GNU_SOURCE", "-o", "bin/etcd", "-Wl,--allow-multiple-definition",
-                    "raft/raft.c", "build/obj/server/main.o", "build/libraft_debug.o", "build/libserver.a", *libraries],
-                   cwd=top, check=True)
+    subprocess.run(
+        [
+            "cc",
+            "-g",
+            "-w",
+            "-I.",
+            "-D_GNU_SOURCE",
+            "-o",
+            "bin/etcd",
+            "-Wl,--allow-multiple-definition",
+            "raft/raft.c",
+            "build/obj/server/main.o",
+            "build/libraft_debug.o",
+            "build/libserver.a",
+            *libraries,
+        ],
+        cwd=top,
+        check=True,
+    )
 
 
 class Terminal(unittest.TestCase):
@@ -66,9 +82,20 @@ class Terminal(unittest.TestCase):
     def start(self, *args):
         self.terminal, other = pty.openpty()
         self.addCleanup(os.close, self.terminal)
-        env = os.environ | {"TERM": "dumb", "COLUMNS": "500", "LC_ALL": "C.UTF-8", "HOME": str(self.top)}
-        self.process = subprocess.Popen(["setsid", "-c", "sh", "raftLab_test.sh", "gdb", "cluster", *args],
-                                        cwd=self.top, env=env, stdin=other, stdout=other, stderr=other)
+        env = os.environ | {
+            "TERM": "dumb",
+            "COLUMNS": "500",
+            "LC_ALL": "C.UTF-8",
+            "HOME": str(self.top),
+        }
+        self.process = subprocess.Popen(
+            ["setsid", "-c", "sh", "raftLab_test.sh", "gdb", "cluster", *args],
+            cwd=self.top,
+            env=env,
+            stdin=other,
+            stdout=other,
+            stderr=other,
+        )
         os.close(other)
         self.addCleanup(self.process.wait)
         self.addCleanup(self.process.terminate)
@@ -91,15 +118,34 @@ class Terminal(unittest.TestCase):
         return text
 
     def state(self):
-        return [re.sub(r"0x\w+", "", self.type(command)) for command in ("raft-cluster", "backtrace", "raft-msgs")]
+        return [
+            re.sub(r"0x\w+", "", self.type(command))
+            for command in ("raft-cluster", "backtrace", "raft-msgs")
+        ]
 
 
 class Commands(Terminal):
     def test_back_finds_each_stop_again(self):
         self.start("r2")
         states = []
-        for command in ("put k v", "step", "next", "next", "next", "step", "advance raft_send", "cut a c", "finish",
-                        "tbreak raft_send", "continue", "raft-follow b", "kill a", "continue", "restart a", "get k"):
+        for command in (
+            "put k v",
+            "step",
+            "next",
+            "next",
+            "next",
+            "step",
+            "advance raft_send",
+            "cut a c",
+            "finish",
+            "tbreak raft_send",
+            "continue",
+            "raft-follow b",
+            "kill a",
+            "continue",
+            "restart a",
+            "get k",
+        ):
             self.type(command)
             if command.split()[0] not in ("cut", "kill", "tbreak"):
                 states.append(self.state())
@@ -153,7 +199,10 @@ class Commands(Terminal):
     def test_follow_names_the_obstacle(self):
         self.start("r2")
         self.type("put k v")
-        for fault, reason, undo in (("cut a b", "is cut", "heal"), ("pause b", "b is paused", "resume b")):
+        for fault, reason, undo in (
+            ("cut a b", "is cut", "heal"),
+            ("pause b", "b is paused", "resume b"),
+        ):
             self.type(fault)
             self.type("raft-follow", "cannot arrive", reason)
             self.type(undo)
@@ -165,7 +214,9 @@ class Commands(Terminal):
         """c acknowledges the entry twice: at once, and when it learns of the commit."""
         self.start("r2")
         self.type("put k v")
-        self.type("break raft_send if r->id == $c && m->type == MSG_APP_RESP && r->raft_log.committed == m->index")
+        self.type(
+            "break raft_send if r->id == $c && m->type == MSG_APP_RESP && r->raft_log.committed == m->index"
+        )
         self.type("continue", "(gdb c)")
         self.type("raft-follow", "[a: c->a MsgAppResp")
         self.type("raft-node", "c: StateReplicate match=9")
@@ -175,8 +226,10 @@ class Commands(Terminal):
         self.start("r2")
         self.type("put k v")
         self.type("continue", "OK")
-        self.type("python class Waits(gdb.Breakpoint): stop = lambda _: "
-                  "os.write(1, b'<' * 3) and not os.read(0, 1)\n")
+        self.type(
+            "python class Waits(gdb.Breakpoint): stop = lambda _: "
+            "os.write(1, b'<' * 3) and not os.read(0, 1)\n"
+        )
         self.type("python point = Waits('raft_bcast_heartbeat')")
         os.write(self.terminal, b"continue\n")
         self.read(re.compile("<<<"))
@@ -192,10 +245,20 @@ class Commands(Terminal):
         self.start("r2")
         self.type("put k v")
         state = self.state()
-        for command, text in (("kill", "usage: kill a"), ("pause d", "no member d"), ("cut a a", "two different"),
-                              ("heal", "No such link"), ("resume a", "a is running"), ("restart a", "a is running"),
-                              ("put k", "usage: put"), ("put 'k v", "usage: put"), ("get k", "no answer yet"),
-                              ("raft-back 0", "usage"), ("continue x", "usage"), ("raft-follow z", "no member z")):
+        for command, text in (
+            ("kill", "usage: kill a"),
+            ("pause d", "no member d"),
+            ("cut a a", "two different"),
+            ("heal", "No such link"),
+            ("resume a", "a is running"),
+            ("restart a", "a is running"),
+            ("put k", "usage: put"),
+            ("put 'k v", "usage: put"),
+            ("get k", "no answer yet"),
+            ("raft-back 0", "usage"),
+            ("continue x", "usage"),
+            ("raft-follow z", "no member z"),
+        ):
             self.type(command, text)
         self.assertEqual(state, self.state())
         self.type("continue", "OK")
@@ -229,15 +292,19 @@ class Commands(Terminal):
             while os.path.exists(folder) and time.monotonic() < until:
                 time.sleep(0.1)
             self.assertFalse(os.path.exists(folder), ending)
-            self.assertEqual([], [pid for pid in pids if os.path.exists(f"/proc/{pid}/exe")], ending)
+            self.assertEqual(
+                [], [pid for pid in pids if os.path.exists(f"/proc/{pid}/exe")], ending
+            )
 
     def test_mistakes(self):
         self.start("r2")
         self.type("delete")
-        for value, texts in (("crash", ["(volatile int *)8", "b has crashed"]),
-                             ("panic", ["term should be set when sending MsgVote", "b has crashed"]),
-                             ("flood", ["b seems to be in an endless loop"]),
-                             ("loop", ["for (;;) r->lead", "b seems to be in an endless loop"])):
+        for value, texts in (
+            ("crash", ["(volatile int *)8", "b has crashed"]),
+            ("panic", ["term should be set when sending MsgVote", "b has crashed"]),
+            ("flood", ["b seems to be in an endless loop"]),
+            ("loop", ["for (;;) r->lead", "b seems to be in an endless loop"]),
+        ):
             self.type(f"put k ={value}", *texts)
             self.type("backtrace", "raft_step_follower")
             self.type("raft-back", f"Undone: put k ={value}")
@@ -247,8 +314,11 @@ class Commands(Terminal):
 
     def test_follow_with_mistakes(self):
         self.start("r2")
-        for value, text in (("mute", "has sent no message"), ("nobody", "Its receiver is not a member"),
-                            ("local", "The message is lost")):
+        for value, text in (
+            ("mute", "has sent no message"),
+            ("nobody", "Its receiver is not a member"),
+            ("local", "The message is lost"),
+        ):
             self.type(f"put k ={value}")
             self.type("raft-follow", "(gdb b)")
             self.type("raft-follow", text)

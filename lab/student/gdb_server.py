@@ -45,11 +45,22 @@ def main(command: str, args: Sequence[str], lang: str, course: Any) -> int:
     is_cluster = command == "gdb-cluster"
     if not build(lang) or is_cluster and not build_library():
         return 2
-    places = [{"name": blank.name, "file": blank.file, "first": blank.first}
-              for blank in blanks if blank.filled and (not options.ids or blank.id in options.ids)]
+    places = [
+        {"name": blank.name, "file": blank.file, "first": blank.first}
+        for blank in blanks
+        if blank.filled and (not options.ids or blank.id in options.ids)
+    ]
     debug = debug_cluster if is_cluster else debug_node
-    debug(lang, {"places": places, "empty": [blank.name for blank in blanks if not blank.filled],
-                 "only_at_start": [blank.name for blank in blanks if blank.id == EACH_TICK and not options.ids]})
+    debug(
+        lang,
+        {
+            "places": places,
+            "empty": [blank.name for blank in blanks if not blank.filled],
+            "only_at_start": [
+                blank.name for blank in blanks if blank.id == EACH_TICK and not options.ids
+            ],
+        },
+    )
     return 0
 
 
@@ -57,8 +68,14 @@ def build(lang: str) -> bool:
     """Runs ./build.sh, unless the server is up to date. Returns: whether the server is up to date
     now."""
     env = Build().env  # without the settings of an outer make
-    if os.path.exists(os.path.join(TOP, PROGRAM)) and shutil.which("make") and subprocess.run(
-            ["make", "-q", PROGRAM], cwd=TOP, env=env, capture_output=True, check=False).returncode == 0:
+    if (
+        os.path.exists(os.path.join(TOP, PROGRAM))
+        and shutil.which("make")
+        and subprocess.run(
+            ["make", "-q", PROGRAM], cwd=TOP, env=env, capture_output=True, check=False
+        ).returncode
+        == 0
+    ):
         return True
     print(say(lang, "gdb-server-builds"), flush=True)
     if subprocess.run(["sh", "build.sh"], cwd=TOP, env=env, check=False).returncode == 0:
@@ -68,7 +85,10 @@ def build(lang: str) -> bool:
 
 
 def build_library() -> bool:
-    return subprocess.run(["make", "-s", LIBRARY], cwd=TOP, env=Build().env, check=False).returncode == 0
+    return (
+        subprocess.run(["make", "-s", LIBRARY], cwd=TOP, env=Build().env, check=False).returncode
+        == 0
+    )
 
 
 @contextlib.contextmanager
@@ -84,25 +104,43 @@ def reserved_port() -> Iterator[int]:
 def environment(lang: str, **settings: Any) -> dict[str, str]:
     """The environment of gdb. The settings of the student's other servers and clients do not
     apply."""
-    env = {name: value for name, value in os.environ.items() if not name.startswith(("ETCD_", "ETCDCTL_"))}
+    env = {
+        name: value
+        for name, value in os.environ.items()
+        if not name.startswith(("ETCD_", "ETCDCTL_"))
+    }
     return env | debugger.for_script(lang, "gdb-", **settings)
 
 
 def load(script: str) -> list[str]:
     """The commands that load a script of this folder into gdb. The script can import from the
     tree."""
-    return ["python import os, sys; sys.dont_write_bytecode = True; sys.path.insert(0, os.getcwd())",
-            f"source {debugger.RAFT_SCRIPT}", f"source lab/student/{script}"]
+    return [
+        "python import os, sys; sys.dont_write_bytecode = True; sys.path.insert(0, os.getcwd())",
+        f"source {debugger.RAFT_SCRIPT}",
+        f"source lab/student/{script}",
+    ]
 
 
 def debug_node(lang: str, blanks: dict[str, Any]) -> None:
     """Runs gdb. blanks: the `places` that get a breakpoint, and the names of the `empty` blanks."""
-    with tempfile.TemporaryDirectory(prefix="raftlab.") as data, reserved_port() as port, reserved_port() as peer_port:
+    with (
+        tempfile.TemporaryDirectory(prefix="raftlab.") as data,
+        reserved_port() as port,
+        reserved_port() as peer_port,
+    ):
         url, peer_url = f"http://127.0.0.1:{port}", f"http://127.0.0.1:{peer_port}"
         env = environment(lang, port=port, **blanks) | {"ETCDCTL_ENDPOINTS": url}
-        program = [PROGRAM, f"--data-dir={data}", "--log-level=error", f"--listen-client-urls={url}",
-                   f"--advertise-client-urls={url}", f"--listen-peer-urls={peer_url}",
-                   f"--initial-advertise-peer-urls={peer_url}", f"--initial-cluster=default={peer_url}"]
+        program = [
+            PROGRAM,
+            f"--data-dir={data}",
+            "--log-level=error",
+            f"--listen-client-urls={url}",
+            f"--advertise-client-urls={url}",
+            f"--listen-peer-urls={peer_url}",
+            f"--initial-advertise-peer-urls={peer_url}",
+            f"--initial-cluster=default={peer_url}",
+        ]
         debugger.in_terminal([*load("server-gdb.py"), "run"], program, TOP, env)
 
 

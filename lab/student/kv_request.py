@@ -16,10 +16,14 @@ class Request:
     def __init__(self, address: str, port: int, key: str, value: str | None) -> None:
         self.is_put = value is not None
         fields = {"key": key} if value is None else {"key": key, "value": value}
-        body = json.dumps({name: base64.b64encode(os.fsencode(text)).decode() for name, text in fields.items()})
+        body = json.dumps(
+            {name: base64.b64encode(os.fsencode(text)).decode() for name, text in fields.items()}
+        )
         # a server gives up after 7 s
         self.connection = http.client.HTTPConnection(address, port, timeout=9)
-        self.connection.request("POST", "/v3/kv/put" if self.is_put else "/v3/kv/range", body.encode())
+        self.connection.request(
+            "POST", "/v3/kv/put" if self.is_put else "/v3/kv/range", body.encode()
+        )
 
     def is_answered(self) -> bool:
         return bool(select.select([self.connection.sock], [], [], 0)[0])
@@ -36,5 +40,10 @@ class Request:
             return {"error": answer["error"]}
         if self.is_put:
             return {"lines": ["OK"]}
-        return {"lines": [base64.b64decode(pair.get(field, "")).decode(errors="backslashreplace")
-                          for pair in answer.get("kvs", []) for field in ("key", "value")]}
+        return {
+            "lines": [
+                base64.b64decode(pair.get(field, "")).decode(errors="backslashreplace")
+                for pair in answer.get("kvs", [])
+                for field in ("key", "value")
+            ]
+        }

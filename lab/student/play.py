@@ -39,10 +39,18 @@ def build(out: str, watched: bool, lang: str, only_raft_c: bool = False, address
 
 def show(path: str) -> None:
     """Opens the page in a browser, if there is a screen."""
-    screen = sys.stdout.isatty() and (os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY"))
+    screen = sys.stdout.isatty() and (
+        os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY")
+    )
     if screen and shutil.which("xdg-open"):
         with open(os.devnull, "r+b") as nothing:
-            subprocess.Popen(["xdg-open", path], stdin=nothing, stdout=nothing, stderr=nothing, start_new_session=True)
+            subprocess.Popen(
+                ["xdg-open", path],
+                stdin=nothing,
+                stdout=nothing,
+                stderr=nothing,
+                start_new_session=True,
+            )
 
 
 def watch(out: str, lang: str, course: Any, address: str) -> None:
@@ -72,10 +80,10 @@ def main(argv: list[str], lang: str, course: Any) -> int:
     names = [arg for arg in argv if arg != "--watch"]
     if "--at" in names:
         at = names.index("--at")
-        address = "".join(names[at + 1:at + 2])
+        address = "".join(names[at + 1 : at + 2])
         if not address.startswith(("https://", "http://")):
             raise UsageError(say(lang, "play-address"))
-        del names[at:at + 2]
+        del names[at : at + 2]
     unknown = [name for name in names if name.startswith("-")] or names[1:]
     if unknown:
         raise UsageError(say(lang, "no-option", option=unknown[0]))

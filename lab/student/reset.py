@@ -22,13 +22,26 @@ def main(ids: Sequence[str], lang: str, course: InRaft) -> int:
     try:
         text = course.read()
         empty = course.source(course.reference(own=True).solved(), course.table).emptied()
-        before, after = (course.gather(one, lambda _: "") for one in (text, course.edit.reset(text, empty, ids, lang)))
+        before, after = (
+            course.gather(one, lambda _: "")
+            for one in (text, course.edit.reset(text, empty, ids, lang))
+        )
     except (SourceError, NoReference) as error:
         print(str(error).replace(TOP + os.sep, ""), file=sys.stderr)
         return 1
-    print(say(lang, "reset-done", steps=join(lang, [step.marker for step in course.table if step.id in ids])))
+    print(
+        say(
+            lang,
+            "reset-done",
+            steps=join(lang, [step.marker for step in course.table if step.id in ids]),
+        )
+    )
     for name in (name for name in after if after[name] != before[name]):
-        copy = next(path for n in itertools.count(1) if not os.path.lexists(Path(TOP, path := f"{name}.~{n}~")))
+        copy = next(
+            path
+            for n in itertools.count(1)
+            if not os.path.lexists(Path(TOP, path := f"{name}.~{n}~"))
+        )
         shutil.copy2(Path(TOP, name), Path(TOP, copy))
         Path(TOP, name).write_bytes(encode(after[name]))
         print(say(lang, "reset-copy", file=next_commands.path(copy)))

@@ -10,8 +10,18 @@ from typing import Any
 
 import gdb
 
-from lab.student.in_gdb.common import (SETTINGS, Blank, Command, Hook, answer_text, break_in_blanks, is_idle,
-                                       keep_quiet, listed, say)
+from lab.student.in_gdb.common import (
+    SETTINGS,
+    Blank,
+    Command,
+    Hook,
+    answer_text,
+    break_in_blanks,
+    is_idle,
+    keep_quiet,
+    listed,
+    say,
+)
 from lab.student.kv_request import Request
 
 REQUEST_TIMEOUT_NS = 365 * 24 * 3600 * 10**9  # the server's clock runs on while gdb has stopped it
@@ -40,7 +50,9 @@ class Node:
         """The raft thread begins."""
         self.server = gdb.parse_and_eval("(struct etcdserver *)arg")
         self.server.fetch_lazy()
-        gdb.parse_and_eval(f"((struct etcdserver *){int(self.server)})->request_timeout_ns = {REQUEST_TIMEOUT_NS}")
+        gdb.parse_and_eval(
+            f"((struct etcdserver *){int(self.server)})->request_timeout_ns = {REQUEST_TIMEOUT_NS}"
+        )
         # for the commands of raft-gdb.py
         gdb.set_convenience_variable("rn", self.server["raft"]["node"])
         return False
@@ -50,13 +62,21 @@ class Node:
         self.ticks += 1
         if not self.ready and is_idle(self.server):
             self.ready = True
-            unreached = [blank.name for blank in self.blanks if blank.armed and blank.is_valid() and blank.enabled]
-            self.pending_output = say("node-unreached", names=listed(unreached)) + "\n" if unreached else ""
+            unreached = [
+                blank.name
+                for blank in self.blanks
+                if blank.armed and blank.is_valid() and blank.enabled
+            ]
+            self.pending_output = (
+                say("node-unreached", names=listed(unreached)) + "\n" if unreached else ""
+            )
             self.pending_output += say("node-ready")
         elif self.request and self.request.is_answered():
             self.pending_output, self.request = answer_text(self.request.answer()), None
         elif self.ticks >= MAX_TICKS and (self.request or not self.ready):
-            self.pending_output = say("node-no-answer" if self.request else "node-not-ready", ticks=self.ticks)
+            self.pending_output = say(
+                "node-no-answer" if self.request else "node-not-ready", ticks=self.ticks
+            )
         elif self.ready and not self.request and is_idle(self.server):
             self.arm(True)  # for the request of another client
             if self.ticks == IDLE_TICKS:

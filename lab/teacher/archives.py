@@ -24,8 +24,19 @@ MEMBERS = 100_000
 EXPANSION = 10
 BYTES_PER_MEMBER = 500
 MEMORY = 2 << 30  # while it is open
-BROKEN = (zipfile.BadZipFile, tarfile.TarError, zlib.error, lzma.LZMAError, EOFError, OSError, ValueError,
-          NotImplementedError, RecursionError, IndexError, KeyError)
+BROKEN = (
+    zipfile.BadZipFile,
+    tarfile.TarError,
+    zlib.error,
+    lzma.LZMAError,
+    EOFError,
+    OSError,
+    ValueError,
+    NotImplementedError,
+    RecursionError,
+    IndexError,
+    KeyError,
+)
 Files = list[tuple[str, Callable[[int], bytes]]]  # names, and functions that read the files
 
 
@@ -46,9 +57,15 @@ class CannotOpen(Exception):
 def opened(packed: Member) -> Iterator[list[Member]]:
     """The files in an archive. Opening the archive or reading a file may raise CannotOpen."""
     before = resource.getrlimit(resource.RLIMIT_AS)
-    resource.setrlimit(resource.RLIMIT_AS, (MEMORY if before[1] < 0 else min(MEMORY, before[1]), before[1]))
+    resource.setrlimit(
+        resource.RLIMIT_AS, (MEMORY if before[1] < 0 else min(MEMORY, before[1]), before[1])
+    )
     try:
-        with open(packed.path, "rb") if packed.is_on_disk else io.BytesIO(packed.read(MOST + 1)) as file:
+        with (
+            open(packed.path, "rb")
+            if packed.is_on_disk
+            else io.BytesIO(packed.read(MOST + 1)) as file
+        ):
             size = file.seek(0, os.SEEK_END)
             if size > MOST and not packed.is_on_disk:
                 raise CannotOpen("archive-big")
@@ -56,9 +73,14 @@ def opened(packed: Member) -> Iterator[list[Member]]:
             # A single file that is compressed has the name of the archive.
             stem = os.path.splitext(os.path.basename(packed.name))[0]
             file.seek(0)
-            yield [Member(name or stem, f"{packed.path}/{name}".rstrip("/"), read) for name, read in lister(file, size)]
+            yield [
+                Member(name or stem, f"{packed.path}/{name}".rstrip("/"), read)
+                for name, read in lister(file, size)
+            ]
     except RuntimeError as error:  # zipfile raises this if a password is needed
-        raise CannotOpen("archive-password" if "password" in str(error) else "archive-broken") from None
+        raise CannotOpen(
+            "archive-password" if "password" in str(error) else "archive-broken"
+        ) from None
     except MemoryError:
         raise CannotOpen("archive-big") from None
     except BROKEN:
@@ -79,8 +101,11 @@ def _in_zip(file: IO[bytes], size: int) -> Files:
                 return one.read(most)
         except BROKEN:  # the other files may be whole
             raise CannotOpen("archive-broken") from None
+
     # Some programs of Windows separate folders by backslashes.
-    return [(member.filename.replace("\\", "/"), functools.partial(read, member)) for member in members]
+    return [
+        (member.filename.replace("\\", "/"), functools.partial(read, member)) for member in members
+    ]
 
 
 def _in_tar(file: IO[bytes], size: int) -> Files:
@@ -91,7 +116,9 @@ def _in_tar(file: IO[bytes], size: int) -> Files:
         return [("", functools.partial(_unpacked, file))]
     members: list[tarfile.TarInfo] = []
     for member in archive:
-        if archive.offset > max(MOST, EXPANSION * size) or len(members) > max(MEMBERS, size // BYTES_PER_MEMBER):
+        if archive.offset > max(MOST, EXPANSION * size) or len(members) > max(
+            MEMBERS, size // BYTES_PER_MEMBER
+        ):
             raise CannotOpen("archive-big")
         if member.isreg() or member.isdir() or member.islnk():
             members.append(member)
@@ -99,7 +126,10 @@ def _in_tar(file: IO[bytes], size: int) -> Files:
     def read(member: tarfile.TarInfo, most: int) -> bytes:
         one = archive.extractfile(member)
         return one.read(most) if one else b""
-    return [(member.name + "/" * member.isdir(), functools.partial(read, member)) for member in members]
+
+    return [
+        (member.name + "/" * member.isdir(), functools.partial(read, member)) for member in members
+    ]
 
 
 def _unpacked(file: IO[bytes], most: int) -> bytes:

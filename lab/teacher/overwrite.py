@@ -23,19 +23,30 @@ def may_replace(path: str) -> bool:
         return True
     with open(path, "rb") as file:
         text = file.read(HEAD).decode(errors="replace")
-    return not text.strip() or bool(JSON.match(text) or JUNIT.match(text)) or is_table(text) or is_csv(text) or \
-        is_gradescope(text)
+    return (
+        not text.strip()
+        or bool(JSON.match(text) or JUNIT.match(text))
+        or is_table(text)
+        or is_csv(text)
+        or is_gradescope(text)
+    )
 
 
 def is_table(text: str) -> bool:
-    return any(re.match("  +".join(say(lang, word) for word in ("file", "verdict", "points")) + "  ", text)
-               for lang in ("en", "zh"))
+    return any(
+        re.match("  +".join(say(lang, word) for word in ("file", "verdict", "points")) + "  ", text)
+        for lang in ("en", "zh")
+    )
 
 
 def is_csv(text: str) -> bool:
     """A table to which a teacher has added a column is the teacher's."""
     found = CSV.match(text)
-    ours = {"", *LABELS, *(step.name for course in [*courses.known(), *HUNTS] for step in course.table)}
+    ours = {
+        "",
+        *LABELS,
+        *(step.name for course in [*courses.known(), *HUNTS] for step in course.table),
+    }
     return bool(found and ours.issuperset(",".join(found.groups("")).split(",")))
 
 
@@ -45,4 +56,6 @@ def is_gradescope(text: str) -> bool:
         found = json.loads(text)
     except (ValueError, RecursionError):
         return False
-    return isinstance(found, dict) and (found.get("score") == 0 or {"score", "stdout_visibility"} <= set(found))
+    return isinstance(found, dict) and (
+        found.get("score") == 0 or {"score", "stdout_visibility"} <= set(found)
+    )

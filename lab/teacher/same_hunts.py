@@ -16,5 +16,8 @@ def same_hunts(handed_in: Iterable[tuple[str, str, Verdict | None]], lang: str) 
     for student, name, verdict in handed_in:
         if owner := getattr(verdict, "owner", None):
             names.setdefault((owner.hunt, owner.student), {}).setdefault(student, file_name(name))
-    return [say(lang, "same-hunt", names=join(lang, some.values()), owner=owner)
-            for (_, owner), some in names.items() if len(some) > 1]
+    return [
+        say(lang, "same-hunt", names=join(lang, some.values()), owner=owner)
+        for (_, owner), some in names.items()
+        if len(some) > 1
+    ]

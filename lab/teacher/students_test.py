@@ -18,10 +18,14 @@ NAMES = ("ann", "bo", "cy", "di", "eve")
 BLACKBOARD = "Lab_01_2027000{n}_attempt_2026-12-01-10-00-00"
 # Where a file of a student is, and what else the platform adds. A path continues into an archive.
 LAYOUTS = {
-    "Moodle": ["{who} Lee_10{n}_assignsubmission_file/{name}", "{who} Lee_10{n}_assignsubmission_onlinetext/"
-               "onlinetext.html"],
-    "Moodle without folders": ["{who}_10{n}_assignsubmission_file_{name}",
-                               "{who}_10{n}_assignsubmission_onlinetext_onlinetext.html"],
+    "Moodle": [
+        "{who} Lee_10{n}_assignsubmission_file/{name}",
+        "{who} Lee_10{n}_assignsubmission_onlinetext/onlinetext.html",
+    ],
+    "Moodle without folders": [
+        "{who}_10{n}_assignsubmission_file_{name}",
+        "{who}_10{n}_assignsubmission_onlinetext_onlinetext.html",
+    ],
     "Moodle with archives": ["{who}_10{n}_assignsubmission_file_/work.zip/raftlab/{path}"],
     "Moodle in an archive": ["export.zip/{who}_10{n}_assignsubmission_file/{name}"],
     "Canvas": ["{who}_{late}10{n}_9{n}{k}_{name}", "{who}_10{n}_text.html"],
@@ -30,9 +34,15 @@ LAYOUTS = {
     "Canvas with archives": ["{who}_10{n}_90{n}_lab.zip/{path}"],
     "Blackboard": [BLACKBOARD + "_{name}", BLACKBOARD + ".txt"],
     "Brightspace": ["10{n}-77 - {who} - Dec 1, 2026 900 AM/{name}", "index.html"],
-    "Gradescope": ["assignment_7_export/submission_10{n}/{path}", "assignment_7_export/submission_metadata.yml"],
-    "GitHub Classroom": ["lab-submissions/lab-{who}/{path}", "lab-submissions/lab-{who}/Makefile",
-                         "lab-submissions/lab-{who}/.git/HEAD"],
+    "Gradescope": [
+        "assignment_7_export/submission_10{n}/{path}",
+        "assignment_7_export/submission_metadata.yml",
+    ],
+    "GitHub Classroom": [
+        "lab-submissions/lab-{who}/{path}",
+        "lab-submissions/lab-{who}/Makefile",
+        "lab-submissions/lab-{who}/.git/HEAD",
+    ],
     "a folder in folders": ["2027/lab/submissions/{who}/{name}", "2027/lab/submissions/grades.csv"],
     "different depths": ["submissions/{who}/{deep}{path}"],
     "sections": ["section-{section}/{who}/{name}"],
@@ -71,24 +81,52 @@ class Exports:
 
     def test_each_student_has_one_row_with_the_own_files(self):
         paths = list(self.work)
-        handed_in = [{path: f"{self.work[path]}\n// by {who}\n".encode() for path in some} for who, some in (
-            ("ann", paths), ("bo", paths), ("bo", paths), ("di", paths[:1]))] + [{paths[0].split(".")[0] + ".pdf": PDF}]
-        expected = sorted([["ann"] * len(paths), ["bo"] * len(paths), ["bo"] * len(paths), ["di"], []])
+        handed_in = [
+            {path: f"{self.work[path]}\n// by {who}\n".encode() for path in some}
+            for who, some in (("ann", paths), ("bo", paths), ("bo", paths), ("di", paths[:1]))
+        ] + [{paths[0].split(".")[0] + ".pdf": PDF}]
+        expected = sorted(
+            [["ann"] * len(paths), ["bo"] * len(paths), ["bo"] * len(paths), ["di"], []]
+        )
         for number, (title, (pattern, *added)) in enumerate(LAYOUTS.items()):
             members = {}
             for n, (who, own) in enumerate(zip(NAMES, handed_in)):
                 for k, (path, data) in enumerate(own.items()):
                     stem, extension = os.path.splitext(os.path.basename(path))
-                    parts = dict(who=who, n=n, k=k, path=path, name=stem + extension, stem=stem, extension=extension,
-                                 late="LATE_" * (n == 1), deep="x/" * n, section="ab"[n > 2])
-                    members |= {name.format(**parts): b"<html>" for name in added} | {pattern.format(**parts): data}
-            for name, data in packed({f"{number}{end}/{name}": data for name, data in members.items()
-                                      for end in ("", ".zip")}).items():
+                    parts = dict(
+                        who=who,
+                        n=n,
+                        k=k,
+                        path=path,
+                        name=stem + extension,
+                        stem=stem,
+                        extension=extension,
+                        late="LATE_" * (n == 1),
+                        deep="x/" * n,
+                        section="ab"[n > 2],
+                    )
+                    members |= {name.format(**parts): b"<html>" for name in added} | {
+                        pattern.format(**parts): data
+                    }
+            for name, data in packed(
+                {
+                    f"{number}{end}/{name}": data
+                    for name, data in members.items()
+                    for end in ("", ".zip")
+                }
+            ).items():
                 self.put(name, data)
-            each = [f"{number}/{name}" for name in os.listdir(f"{self.folder}/{number}") if name != "index.html"]
+            each = [
+                f"{number}/{name}"
+                for name in os.listdir(f"{self.folder}/{number}")
+                if name != "index.html"
+            ]
             for names in ([f"{number}.zip"], [str(number)], each):
                 with self.subTest(layout=title, named=names[0]):
-                    authors = [re.findall(r"// by (\w+)", "".join(one.files.values())) for one in self.collect(*names)]
+                    authors = [
+                        re.findall(r"// by (\w+)", "".join(one.files.values()))
+                        for one in self.collect(*names)
+                    ]
                     self.assertEqual(expected, sorted(authors))
 
 
@@ -99,52 +137,98 @@ class OneFile(Exports, Folder):
 class Guesses(Folder):
     def graded(self, members, **options):
         """(the rows, the files that are left out) of an archive."""
-        path = self.put("a.zip", packed({"a.zip/" + name: data for name, data in members.items()})["a.zip"])
+        path = self.put(
+            "a.zip", packed({"a.zip/" + name: data for name, data in members.items()})["a.zip"]
+        )
         collector = submissions.Collector("en")
         rows = [one.name for one in collector.collect([path], **options)]
-        return tuple([os.path.relpath(name, path) for name in names] for names in (rows, collector.left_out))
+        return tuple(
+            [os.path.relpath(name, path) for name in names] for names in (rows, collector.left_out)
+        )
 
     def test_a_whole_handout_with_copies(self):
-        members = {"Makefile": b"all:", "raft/raft.c": MINE, "raft/log.c": b"int x;", "README.md": MINE,
-                   "lab/base/testing.py": MINE, "build/handed-out/raft/raft.c": EMPTIED, "raft/raft.c.bak": OTHER,
-                   "monday/raft.c": OTHER, "tuesday/raft.c": OTHER, "more.7z": b"7z\xbc\xaf\x27\x1c"}
-        self.assertEqual((["."], ["li/more.7z", "li/monday/raft.c", "li/raft/raft.c.bak", "li/tuesday/raft.c"]),
-                         self.graded({"li/" + name: data for name, data in members.items()}))
+        members = {
+            "Makefile": b"all:",
+            "raft/raft.c": MINE,
+            "raft/log.c": b"int x;",
+            "README.md": MINE,
+            "lab/base/testing.py": MINE,
+            "build/handed-out/raft/raft.c": EMPTIED,
+            "raft/raft.c.bak": OTHER,
+            "monday/raft.c": OTHER,
+            "tuesday/raft.c": OTHER,
+            "more.7z": b"7z\xbc\xaf\x27\x1c",
+        }
+        self.assertEqual(
+            (["."], ["li/more.7z", "li/monday/raft.c", "li/raft/raft.c.bak", "li/tuesday/raft.c"]),
+            self.graded({"li/" + name: data for name, data in members.items()}),
+        )
 
     def test_copies_of_a_handout_are_one_student(self):
-        self.assertEqual((["."], ["raftlab copy/raft/raft.c", "raftlab-old/raft/raft.c"]), self.graded(
-            {"raftlab/raft/raft.c": MINE, "raftlab copy/raft/raft.c": MINE, "raftlab-old/raft/raft.c": EMPTIED}))
+        self.assertEqual(
+            (["."], ["raftlab copy/raft/raft.c", "raftlab-old/raft/raft.c"]),
+            self.graded(
+                {
+                    "raftlab/raft/raft.c": MINE,
+                    "raftlab copy/raft/raft.c": MINE,
+                    "raftlab-old/raft/raft.c": EMPTIED,
+                }
+            ),
+        )
 
     def test_the_teachers_file_hides_no_student(self):
-        self.assertEqual((["li/raft.c", "raft.c", "wu/x/raft.c"], ["grades.csv"]), self.graded(
-            {"raft.c": EMPTIED, "li/raft.c": MINE, "wu/x/raft.c": MINE, "grades.csv": b"a,b"}))
+        self.assertEqual(
+            (["li/raft.c", "raft.c", "wu/x/raft.c"], ["grades.csv"]),
+            self.graded(
+                {"raft.c": EMPTIED, "li/raft.c": MINE, "wu/x/raft.c": MINE, "grades.csv": b"a,b"}
+            ),
+        )
 
     def test_students_with_the_names_of_folders(self):
-        self.assertEqual((["build/raft.c", "li/raft.c", "raft/raft.c", "wu", "xu/raft.c"], []), self.graded(
-            {"build/raft.c": MINE, "li/raft.c": MINE, "raft/raft.c": MINE, "wu/": b"", "xu/raft.c": MINE}))
+        self.assertEqual(
+            (["build/raft.c", "li/raft.c", "raft/raft.c", "wu", "xu/raft.c"], []),
+            self.graded(
+                {
+                    "build/raft.c": MINE,
+                    "li/raft.c": MINE,
+                    "raft/raft.c": MINE,
+                    "wu/": b"",
+                    "xu/raft.c": MINE,
+                }
+            ),
+        )
 
     def test_a_wrong_guess_names_the_file(self):
         self.assertEqual((["."], ["wu/raft.c"]), self.graded({"raft.c": MINE, "wu/raft.c": OTHER}))
         self.assertEqual((["."], ["wu.c"]), self.graded({"raft.c": MINE, "wu.c": OTHER}))
 
     def test_an_autograder_has_one_student(self):
-        self.assertEqual((["."], []), self.graded({"mine/raft.c": MINE, "essay/a.pdf": PDF}, is_one_student=True))
+        self.assertEqual(
+            (["."], []), self.graded({"mine/raft.c": MINE, "essay/a.pdf": PDF}, is_one_student=True)
+        )
 
     def test_a_damaged_file_costs_nobody_else_the_row(self):
         whole = packed({"a.zip/li\\raft.c": MINE, "a.zip/wu\\raft.c": OTHER})["a.zip"]
         self.put("a.zip", whole.replace(b"x += 1", b"x += 2"))
-        self.assertEqual(["", "kind-archive-broken"], [one.reason[0] for one in self.collect("a.zip")])
+        self.assertEqual(
+            ["", "kind-archive-broken"], [one.reason[0] for one in self.collect("a.zip")]
+        )
 
     def test_tar_stores_the_second_of_two_linked_files_as_a_link(self):
         self.put("class/wu", None)
         os.link(self.put("class/li/raft.c"), f"{self.folder}/class/wu/raft.c")
         with tarfile.open(f"{self.folder}/a.tgz", "w:gz") as archive:
             archive.add(f"{self.folder}/class", ".")
-        self.assertEqual([[MINE.decode()]] * 2, [list(one.files.values()) for one in self.collect("a.tgz")])
+        self.assertEqual(
+            [[MINE.decode()]] * 2, [list(one.files.values()) for one in self.collect("a.tgz")]
+        )
 
     def test_the_limits_of_an_archive_grow_with_its_size(self):
         with mock.patch.multiple(archives, MOST=100, MEMBERS=1):
-            self.assertEqual((["li/raft.c", "wu/raft.c"], []), self.graded({"li/raft.c": MINE, "wu/raft.c": MINE * 2}))
+            self.assertEqual(
+                (["li/raft.c", "wu/raft.c"], []),
+                self.graded({"li/raft.c": MINE, "wu/raft.c": MINE * 2}),
+            )
 
     def test_each_file_of_a_large_class_is_read_once(self):
         names = [self.put(f"class/s{n}_raft.c") for n in range(100)]

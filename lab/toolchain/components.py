@@ -16,7 +16,9 @@ def table() -> dict[str, list[str]]:
     text = (TOP / "lab/toolchain/components.mk").read_text(encoding="utf-8").replace("\\\n", " ")
     found: dict[str, list[str]] = {}
     for name, value in re.findall(r"^sources\.(\S+) *:=(.*)", text, re.M):
-        found[name] = re.sub(r"\$\(sources\.(\S+)\)", lambda match: " ".join(found[match[1]]), value).split()
+        found[name] = re.sub(
+            r"\$\(sources\.(\S+)\)", lambda match: " ".join(found[match[1]]), value
+        ).split()
     return found
 
 
@@ -28,7 +30,11 @@ def matching(pattern: str) -> set[str]:
 
 @functools.cache
 def _c_files() -> list[str]:
-    names = (path.relative_to(TOP).as_posix() for folder in ("raft", "lab") for path in (TOP / folder).rglob("*.c"))
+    names = (
+        path.relative_to(TOP).as_posix()
+        for folder in ("raft", "lab")
+        for path in (TOP / folder).rglob("*.c")
+    )
     return [name for name in names if not NO_COMPONENT.search(name)]
 
 
@@ -36,6 +42,8 @@ def sources(*components: str) -> list[str]:
     """The C files of these components, sorted, as paths from the top of the tree."""
     found: set[str] = set()
     for patterns in (table()[name] for name in components):
-        left_out = {name for pattern in patterns if pattern[0] == "-" for name in matching(pattern[1:])}
+        left_out = {
+            name for pattern in patterns if pattern[0] == "-" for name in matching(pattern[1:])
+        }
         found |= {name for pattern in patterns for name in matching(pattern)} - left_out
     return sorted(found)

@@ -16,17 +16,30 @@ from lab.toolchain.components import TOP
 BUILD = os.environ.get("BUILD", "build")
 BUILT = TOP / BUILD
 # Settings of an outer make must not affect this build.
-ENV = {k: v for k, v in os.environ.items() if k not in ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "SAN", "RAFTLAB_LANG")}
+ENV = {
+    k: v
+    for k, v in os.environ.items()
+    if k not in ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "SAN", "RAFTLAB_LANG")
+}
 LANGUAGE = ("-std=c11", "-D_GNU_SOURCE")
 # Warnings do not stop a student's build, except those that always mean an error.
-ERRORS = tuple("-Werror=" + name for name in ("implicit-function-declaration", "int-conversion",
-                                              "incompatible-pointer-types", "return-type"))
+ERRORS = tuple(
+    "-Werror=" + name
+    for name in (
+        "implicit-function-declaration",
+        "int-conversion",
+        "incompatible-pointer-types",
+        "return-type",
+    )
+)
 # A source file can make the compiler run for ever, or use all memory. It gets 20 seconds of
 # processor time.
 LIMITS = 'ulimit -t 20; ulimit -v 4000000; ulimit -f 200000; exec "$@"'
 # In readelf's words: sections of functions that run before or after main(), and symbols that a
 # function chooses.
-EARLY = re.compile(r" (\.(?:preinit_array|init_array|fini_array|ctors|dtors|init|fini)\b\S*)| IFUNC ")
+EARLY = re.compile(
+    r" (\.(?:preinit_array|init_array|fini_array|ctors|dtors|init|fini)\b\S*)| IFUNC "
+)
 
 Word = str | Path  # of a command
 
@@ -48,16 +61,24 @@ def _encoded(text: str | None) -> bytes | None:
     return None if text is None else text.encode("utf-8", "surrogateescape")
 
 
-def run(*command: Word, stdin: str | None = None, seconds: float = float("inf"), enough: bytes = b"\0",
-        **env: str) -> subprocess.CompletedProcess[str]:
+def run(
+    *command: Word,
+    stdin: str | None = None,
+    seconds: float = float("inf"),
+    enough: bytes = b"\0",
+    **env: str,
+) -> subprocess.CompletedProcess[str]:
     """Runs a command, with all its output in stdout. The command is stopped after these seconds of
     processor time, or when it has printed `enough`."""
-    done = cpu_limit.run(command, TOP, _encoded(stdin), seconds, lambda output: enough in output, env=ENV | env)
+    done = cpu_limit.run(
+        command, TOP, _encoded(stdin), seconds, lambda output: enough in output, env=ENV | env
+    )
     return subprocess.CompletedProcess(command, *done)
 
 
-def run_limited(argv: Sequence[Word], cwd: Word, text: str | None = None,
-                env: Mapping[str, str] | None = None) -> tuple[int, str]:
+def run_limited(
+    argv: Sequence[Word], cwd: Word, text: str | None = None, env: Mapping[str, str] | None = None
+) -> tuple[int, str]:
     """Runs a tool on a student's code, within LIMITS. text is its input. Returns: (exit status,
     output)."""
     return cpu_limit.run(["sh", "-c", LIMITS, "sh", *argv], cwd, _encoded(text), env=env)
@@ -81,7 +102,14 @@ def make(*names: str, san: str = "") -> None:
         raise NotBuilt(str(error)) from error
     with lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        checked("make", "-s", f"-j{jobs()}", f"BUILD={BUILD}", f"SAN={san}", *(f"{BUILD}/{name}" for name in names))
+        checked(
+            "make",
+            "-s",
+            f"-j{jobs()}",
+            f"BUILD={BUILD}",
+            f"SAN={san}",
+            *(f"{BUILD}/{name}" for name in names),
+        )
 
 
 def cc(*arguments: Word, stdin: str | None = None) -> str:
@@ -105,11 +133,15 @@ def early_code(path: Path) -> str:
 
 def symbols(*paths: Path, defined: bool = True) -> set[str]:
     """The external symbols that objects define, or else those that they need."""
-    output = checked("nm", "--extern-only", "--portability", f"--{'' if defined else 'un'}defined-only", *paths)
+    output = checked(
+        "nm", "--extern-only", "--portability", f"--{'' if defined else 'un'}defined-only", *paths
+    )
     return {line.split()[0] for line in output.splitlines() if line and not line.endswith(":")}
 
 
 def export_only(path: Path, patterns: Iterable[str]) -> None:
     """Makes all other symbols of an object local, so that they can't replace functions of ours or
     of libc."""
-    checked("objcopy", "--wildcard", *(f"--keep-global-symbol={pattern}" for pattern in patterns), path)
+    checked(
+        "objcopy", "--wildcard", *(f"--keep-global-symbol={pattern}" for pattern in patterns), path
+    )

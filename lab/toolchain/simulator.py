@@ -14,7 +14,9 @@ DEBUG = ("-g", "-fno-omit-frame-pointer")  # for gdb, and for the backtrace of a
 
 def library() -> dict[str, Path]:
     """The objects of the tree's libraft, by their sources."""
-    return {name: (BUILT / "obj" / name).with_suffix(".o") for name in components.sources("libraft")}
+    return {
+        name: (BUILT / "obj" / name).with_suffix(".o") for name in components.sources("libraft")
+    }
 
 
 def build(*more: str) -> None:
@@ -26,6 +28,13 @@ def build(*more: str) -> None:
 def link(main: str | Path, program: Path, own: dict[str, Path], debug: bool = False) -> Path:
     """Makes a program. own has objects that replace those of library(), by their sources. debug:
     keep the debugging information, which makes linking slower."""
-    native.cc("-fno-lto", *["-Wl,-S"] * (not debug), "-o", program, BUILT / main,
-              *dict.fromkeys((library() | own).values()), *(BUILT / name for name in ARCHIVES))
+    native.cc(
+        "-fno-lto",
+        *["-Wl,-S"] * (not debug),
+        "-o",
+        program,
+        BUILT / main,
+        *dict.fromkeys((library() | own).values()),
+        *(BUILT / name for name in ARCHIVES),
+    )
     return program

@@ -29,8 +29,11 @@ COMPONENTS = ("libraft", "wasm-sim", "playground")
 HEADERS = ("raft/**/*.h", "lab/**/*.h", "lab/**/*.inc")
 CALLED = "lab/pages/playground/exports.c"  # called by the page; grouping would lose its exports
 # Matches the names that are private to a file, at the beginning of a line.
-NAMES = re.compile(r"^static\b[^;={(]*?\b(\w+)(?:\[[^=;]*)?\s*[=;(]|^(?:struct|enum|union) (\w+) \{|^\} (\w+)"
-                   r"|^#define (\w+)", re.M)
+NAMES = re.compile(
+    r"^static\b[^;={(]*?\b(\w+)(?:\[[^=;]*)?\s*[=;(]|^(?:struct|enum|union) (\w+) \{|^\} (\w+)"
+    r"|^#define (\w+)",
+    re.M,
+)
 
 
 def read(path: str) -> str:
@@ -40,7 +43,9 @@ def read(path: str) -> str:
 
 def found(patterns: Sequence[str]) -> list[str]:
     """Returns the files that match the patterns, relative to the top of the tree."""
-    return sorted(path for pattern in patterns for path in glob.glob(pattern, root_dir=TOP, recursive=True))
+    return sorted(
+        path for pattern in patterns for path in glob.glob(pattern, root_dir=TOP, recursive=True)
+    )
 
 
 def in_raft(path: str) -> bool:
@@ -79,7 +84,11 @@ def compile_group(files: list[str], made_of: str) -> list[str]:
     if os.path.exists(os.path.join(TOP, out)):
         return [out]
     try:
-        write(out, [*COMPILE, *(webassembly.CHECKS if in_raft(files[0]) else ()), "-x", "c", "-"], source)
+        write(
+            out,
+            [*COMPILE, *(webassembly.CHECKS if in_raft(files[0]) else ()), "-x", "c", "-"],
+            source,
+        )
         return [out]
     except NotBuilt:
         if len(files) == 1:
@@ -92,7 +101,9 @@ def make(students: Sequence[str]) -> None:
     """Brings PARTS up to date, without the files that students write. Raises NotBuilt."""
     texts = {path: read(path) for path in components.sources(*COMPONENTS) if path not in students}
     made_of = "\0".join([*COMPILE, *map(read, found(HEADERS))])
-    key = hashlib.sha256("\0".join([made_of, read(CALLED), *texts, *texts.values()]).encode()).hexdigest()
+    key = hashlib.sha256(
+        "\0".join([made_of, read(CALLED), *texts, *texts.values()]).encode()
+    ).hexdigest()
     if all(os.path.exists(os.path.join(TOP, path)) for path in (*PARTS, KEY)) and read(KEY) == key:
         return
     os.makedirs(os.path.join(TOP, FOLDER), exist_ok=True)

@@ -13,9 +13,13 @@ COMPILE = (*TARGET, *native.LANGUAGE, "-I.")
 # wrong indexes.
 CHECKS = ("-fsanitize=null,bounds", "-fno-sanitize-recover=all")
 # The stack comes first in memory, so an overflow traps instead of damaging data.
-LINK = (*TARGET, "-mexec-model=reactor", "-Wl,--export-table,--export=__stack_pointer,--stack-first,"
-        "-z,stack-size=1048576,--max-memory=536870912")
-SMALLEST = "#include <stdio.h>\nint main(void) { return puts(\"\"); }\n"
+LINK = (
+    *TARGET,
+    "-mexec-model=reactor",
+    "-Wl,--export-table,--export=__stack_pointer,--stack-first,"
+    "-z,stack-size=1048576,--max-memory=536870912",
+)
+SMALLEST = '#include <stdio.h>\nint main(void) { return puts(""); }\n'
 
 
 def run(argv: list[str], text: str | None = None) -> None:
@@ -29,7 +33,11 @@ def missing_tools() -> list[str]:
     """The tools that are not installed."""
     if missing := [tool for tool in ("clang", "wasm-ld") if not shutil.which(tool)]:
         return missing
-    return ["wasi-libc"] if native.run_limited([*TARGET, "-x", "c", "-", "-o", "/dev/null"], TOP, SMALLEST)[0] else []
+    return (
+        ["wasi-libc"]
+        if native.run_limited([*TARGET, "-x", "c", "-", "-o", "/dev/null"], TOP, SMALLEST)[0]
+        else []
+    )
 
 
 def compile_text(text: str, to: str, *flags: str) -> None:

@@ -3,7 +3,7 @@
 # make test-ci
 """Whom a file of trusted authorities lets in, when authorities have signed each other.
 
-    authority_test.py [WORD...]"""
+authority_test.py [WORD...]"""
 
 import http.client
 import os
@@ -23,17 +23,44 @@ class Issuing(Clients):
 
     def __init__(self, above):
         super().__init__()
-        openssl("req", "-new", "-key", self.dir + "/ca-key.pem", "-subj", "/CN=issuing", "-out", self.dir + "/ca.csr")
+        openssl(
+            "req",
+            "-new",
+            "-key",
+            self.dir + "/ca-key.pem",
+            "-subj",
+            "/CN=issuing",
+            "-out",
+            self.dir + "/ca.csr",
+        )
         self.signed_by(above, self.ca)
 
     def signed_by(self, above, path=None, serial=1):
         """Another certificate of the same authority."""
         path = path or above.dir + "/issuing.pem"
         with open(self.dir + "/ca.ext", "w", encoding="ascii") as f:
-            f.write("basicConstraints=critical,CA:TRUE\nkeyUsage=critical,keyCertSign,cRLSign\n"
-                    "subjectKeyIdentifier=hash\n")
-        openssl("x509", "-req", "-in", self.dir + "/ca.csr", "-CA", above.ca, "-CAkey", above.dir + "/ca-key.pem",
-                "-set_serial", str(serial), "-days", "2", "-extfile", self.dir + "/ca.ext", "-out", path)
+            f.write(
+                "basicConstraints=critical,CA:TRUE\nkeyUsage=critical,keyCertSign,cRLSign\n"
+                "subjectKeyIdentifier=hash\n"
+            )
+        openssl(
+            "x509",
+            "-req",
+            "-in",
+            self.dir + "/ca.csr",
+            "-CA",
+            above.ca,
+            "-CAkey",
+            above.dir + "/ca-key.pem",
+            "-set_serial",
+            str(serial),
+            "-days",
+            "2",
+            "-extfile",
+            self.dir + "/ca.ext",
+            "-out",
+            path,
+        )
         return path
 
 
@@ -70,12 +97,29 @@ def test_authority_below_another():
         crl = issuing.revoke(78)
         args = ["--client-cert-auth", "--trusted-ca-file", issuing.ca, "--client-crl-file", crl]
         with TlsServer(revoked, args) as s:
-            equal([True, False, False, False], [served(s, cert) for cert in (good, revoked, above, other)])
-            for trusted, more, error in ((issuing.ca, {}, ""), (stranger.ca, {}, "unknown authority"),
-                                         (issuing.ca, {"crl_file": crl}, "certificate revoked")):
-                answer = ask("GET", s.url + "/version", trusted_ca_file=trusted, server_name="bad.example",
-                             cert_file=good[0], key_file=good[1], **more)
-                assert error in answer.error and (answer.status == 200) == (not error), (answer.error, trusted, more)
+            equal(
+                [True, False, False, False],
+                [served(s, cert) for cert in (good, revoked, above, other)],
+            )
+            for trusted, more, error in (
+                (issuing.ca, {}, ""),
+                (stranger.ca, {}, "unknown authority"),
+                (issuing.ca, {"crl_file": crl}, "certificate revoked"),
+            ):
+                answer = ask(
+                    "GET",
+                    s.url + "/version",
+                    trusted_ca_file=trusted,
+                    server_name="bad.example",
+                    cert_file=good[0],
+                    key_file=good[1],
+                    **more,
+                )
+                assert error in answer.error and (answer.status == 200) == (not error), (
+                    answer.error,
+                    trusted,
+                    more,
+                )
 
 
 def test_authority_signed_by_several():
@@ -83,16 +127,24 @@ def test_authority_signed_by_several():
     with Authority() as old, Authority() as new, Issuing(old) as issuing:
         leaf, key = issuing.sign("leaf", "/CN=leaf", 5)
         by_old, by_new = issuing.ca, issuing.signed_by(new)
-        ways = [joined(issuing.dir + "/way%d" % i, leaf, *between)
-                for i, between in enumerate(((by_old, by_new), (by_new, by_old), (by_old,)))]
+        ways = [
+            joined(issuing.dir + "/way%d" % i, leaf, *between)
+            for i, between in enumerate(((by_old, by_new), (by_new, by_old), (by_old,)))
+        ]
         server = new.give("server", "server")
-        for trusted, want in ((new.ca, [True, True, False]), (old.ca, [True] * 3), (by_new, [True] * 3)):
+        for trusted, want in (
+            (new.ca, [True, True, False]),
+            (old.ca, [True] * 3),
+            (by_new, [True] * 3),
+        ):
             with TlsServer(server, ["--client-cert-auth", "--trusted-ca-file", trusted]) as s:
                 equal(want, [served(s, (way, key)) for way in ways], trusted)
         # the same for a server that shows them
         with TlsServer((ways[0], key)) as s:
             for trusted in new.ca, old.ca, by_new:
-                error = ask("GET", s.url + "/version", trusted_ca_file=trusted, server_name="leaf.example").error
+                error = ask(
+                    "GET", s.url + "/version", trusted_ca_file=trusted, server_name="leaf.example"
+                ).error
                 equal("", error, trusted)
 
 

@@ -23,7 +23,9 @@ from grpc_test import Authority, TlsServer  # noqa: E402
 from testlib import BIN, PATIENCE, REAL, VERSION_PAGE, Server, equal, thorough  # noqa: E402
 
 # Beside the programs' folder: build/address/bin has build/address/request.
-REQUEST = os.path.join(os.path.dirname(BIN), "build/request" if os.path.dirname(BIN) == testlib.ROOT else "request")
+REQUEST = os.path.join(
+    os.path.dirname(BIN), "build/request" if os.path.dirname(BIN) == testlib.ROOT else "request"
+)
 REAL_PAGE = '{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}'
 
 
@@ -34,17 +36,33 @@ class Answer:
         lines = stderr.decode().splitlines()
         self.fields = dict(line.split(": ", 1) for line in lines if re.match(r":?[\w-]+: ", line))
         self.status = int(self.fields.get(":status", 0))
-        self.error = "" if not lines or ": " in lines[-1] and lines[-1].split(": ")[0] in self.fields else lines[-1]
+        self.error = (
+            ""
+            if not lines or ": " in lines[-1] and lines[-1].split(": ")[0] in self.fields
+            else lines[-1]
+        )
         self.body = stdout
 
 
 def command(method, url, *fields, **options):
-    return [REQUEST, *("--%s=%s" % (k.replace("_", "-"), v) for k, v in options.items()), method, url, *fields]
+    return [
+        REQUEST,
+        *("--%s=%s" % (k.replace("_", "-"), v) for k, v in options.items()),
+        method,
+        url,
+        *fields,
+    ]
 
 
 def ask(method, url, *fields, body=b"", **options):
-    p = subprocess.run(command(method, url, *fields, **options), input=body, stdout=subprocess.PIPE,
-                       stderr=subprocess.PIPE, timeout=PATIENCE, check=False)
+    p = subprocess.run(
+        command(method, url, *fields, **options),
+        input=body,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        timeout=PATIENCE,
+        check=False,
+    )
     assert not testlib.SANITIZER.search(p.stderr.decode()), p.stderr.decode()
     answer = Answer(p.stdout, p.stderr)
     equal(1 if answer.error else 0, p.returncode, p.stderr)
@@ -52,6 +70,7 @@ def ask(method, url, *fields, body=b"", **options):
 
 
 # --- other servers -------------------------------------------------------------------------
+
 
 class Echo(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
@@ -114,18 +133,28 @@ def test_our_server():
 
 # --- TLS -------------------------------------------------------------------------------------
 
+
 def test_whom_we_trust():
-    with Authority() as authority, Authority() as stranger, TlsServer(authority.give("server", "member")) as s:
+    with (
+        Authority() as authority,
+        Authority() as stranger,
+        TlsServer(authority.give("server", "member")) as s,
+    ):
         url, ca = s.url + "/version", {"trusted_ca_file": authority.ca}
         for want, options in (
-                ("", ca), ("", {"anybody": 1}), ("", dict(ca, server_name="localhost")),
-                ("", dict(ca, allowed_cn="member")), ("", dict(ca, allowed_hostname="localhost")),
-                ("", dict(ca, allowed_hostname="127.0.0.1")),
-                ("certificate", {}), ("certificate", {"trusted_ca_file": stranger.ca}),
-                ("hostname mismatch", dict(ca, server_name="member")),
-                ("IP address mismatch", dict(ca, server_name="127.0.0.2")),
-                ("a name that is not allowed", dict(ca, allowed_cn="somebody")),
-                ("a name that is not allowed", dict(ca, allowed_hostname="member"))):
+            ("", ca),
+            ("", {"anybody": 1}),
+            ("", dict(ca, server_name="localhost")),
+            ("", dict(ca, allowed_cn="member")),
+            ("", dict(ca, allowed_hostname="localhost")),
+            ("", dict(ca, allowed_hostname="127.0.0.1")),
+            ("certificate", {}),
+            ("certificate", {"trusted_ca_file": stranger.ca}),
+            ("hostname mismatch", dict(ca, server_name="member")),
+            ("IP address mismatch", dict(ca, server_name="127.0.0.2")),
+            ("a name that is not allowed", dict(ca, allowed_cn="somebody")),
+            ("a name that is not allowed", dict(ca, allowed_hostname="member")),
+        ):
             answer = ask("GET", url, **options)
             equal("" if want else VERSION_PAGE, answer.body.decode(), answer.error)
             assert want in answer.error, (options, answer.error)
@@ -149,9 +178,21 @@ def test_who_we_are():
                     shutil.copy(a, b)
                 answer = ask("GET", s.url + "/version", cert_file=cert[0], key_file=cert[1], **ca)
                 equal(source == good, answer.status == 200, answer.error)
-            p = subprocess.Popen(command("GET", s.url + "/version", "Connection:close", times=3, lines=1,
-                                         cert_file=cert[0], key_file=cert[1], **ca),
-                                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+            p = subprocess.Popen(
+                command(
+                    "GET",
+                    s.url + "/version",
+                    "Connection:close",
+                    times=3,
+                    lines=1,
+                    cert_file=cert[0],
+                    key_file=cert[1],
+                    **ca,
+                ),
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.PIPE,
+            )
             p.stdin.write(b"\n")
             p.stdin.flush()
             equal(VERSION_PAGE, p.stdout.read(len(VERSION_PAGE)).decode())
@@ -169,14 +210,23 @@ def test_who_we_are():
 
 # --- a real etcd, as its members speak ----------------------------------------------------------
 
+
 def member_fields(cluster, member, to, peer):
-    return ("X-Server-From:" + member, "X-Server-Version:3.4.23", "X-Min-Cluster-Version:3.0.0",
-            "X-Etcd-Cluster-ID:" + cluster, "X-Raft-To:" + to, "X-PeerURLs:" + peer)
+    return (
+        "X-Server-From:" + member,
+        "X-Server-Version:3.4.23",
+        "X-Min-Cluster-Version:3.0.0",
+        "X-Etcd-Cluster-ID:" + cluster,
+        "X-Raft-To:" + to,
+        "X-PeerURLs:" + peer,
+    )
 
 
 def read_stream(url, fields, enough):
     """What comes of an endless answer until there is enough of it."""
-    p = subprocess.Popen(command("GET", url, *fields, read_ms=5000), stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    p = subprocess.Popen(
+        command("GET", url, *fields, read_ms=5000), stdout=subprocess.PIPE, stderr=subprocess.PIPE
+    )
     text = b""
     while not enough(text):
         more = os.read(p.stdout.fileno(), 65536)
@@ -199,21 +249,31 @@ def test_real_member():
         answer = ask("GET", url + "/members")
         cluster = answer.fields["x-etcd-cluster-id"]
         to = "%x" % int(re.search(rb'"id":(\d+)', answer.body).group(1))
-        stranger = ask("GET", url + "/raft/stream/message/1234", *member_fields(cluster, "1234", to, peer))
+        stranger = ask(
+            "GET", url + "/raft/stream/message/1234", *member_fields(cluster, "1234", to, peer)
+        )
         equal((404, b"error sender not found\n"), (stranger.status, stranger.body))
-        stranger = ask("GET", url + "/raft/stream/message/1234", *member_fields("1", "1234", to, peer))
+        stranger = ask(
+            "GET", url + "/raft/stream/message/1234", *member_fields("1", "1234", to, peer)
+        )
         equal((412, b"cluster ID mismatch\n"), (stranger.status, stranger.body))
         # both streams speak to that member, for which we ask
         text = s.ctl("member", "add", "other", "--peer-urls=" + peer)[1]
         member = re.search("Member *([0-9a-f]+) added", text).group(1)
         fields = member_fields(cluster, member, to, peer)
-        text = read_stream(url + "/raft/stream/message/" + member, fields, lambda text: len(text) > 38)
+        text = read_stream(
+            url + "/raft/stream/message/" + member, fields, lambda text: len(text) > 38
+        )
         size = int.from_bytes(text[:8], "big")
         assert 10 < size < 1000 and text[8] == 8, text  # a raftpb.Message begins with its type
-        text = read_stream(url + "/raft/stream/msgapp/" + member, fields, lambda text: b"\0" in text)
+        text = read_stream(
+            url + "/raft/stream/msgapp/" + member, fields, lambda text: b"\0" in text
+        )
         assert text[0] in (0, 1, 2), text
         # a message, and what is none; the answer comes while there is still much to send
-        equal(204, ask("POST", url + "/raft", "Content-Type:application/protobuf", *fields[:4]).status)
+        equal(
+            204, ask("POST", url + "/raft", "Content-Type:application/protobuf", *fields[:4]).status
+        )
         equal(400, ask("POST", url + "/raft", *fields[:4], body=b"rubbish").status)
         answer = ask("POST", url + "/raft/snapshot", *fields[:4], body=bytes(200000000))
         equal((400, ""), (answer.status, answer.error))
@@ -225,11 +285,30 @@ def test_real_member_with_tls():
         cert = authority.give("member", "member")
         port = testlib.free_port()
         url = "https://127.0.0.1:%d" % port
-        args = ["--peer-cert-file", cert[0], "--peer-key-file", cert[1], "--peer-trusted-ca-file", authority.ca,
-                "--peer-client-cert-auth", "--peer-cert-allowed-cn", "member", "--listen-peer-urls", url,
-                "--initial-advertise-peer-urls", url, "--initial-cluster", "default=" + url]
+        args = [
+            "--peer-cert-file",
+            cert[0],
+            "--peer-key-file",
+            cert[1],
+            "--peer-trusted-ca-file",
+            authority.ca,
+            "--peer-client-cert-auth",
+            "--peer-cert-allowed-cn",
+            "member",
+            "--listen-peer-urls",
+            url,
+            "--initial-advertise-peer-urls",
+            url,
+            "--initial-cluster",
+            "default=" + url,
+        ]
         with Server(REAL, args):
-            ours = {"cert_file": cert[0], "key_file": cert[1], "trusted_ca_file": authority.ca, "allowed_cn": "member"}
+            ours = {
+                "cert_file": cert[0],
+                "key_file": cert[1],
+                "trusted_ca_file": authority.ca,
+                "allowed_cn": "member",
+            }
             equal(REAL_PAGE, ask("GET", url + "/version", **ours).body.decode())
             assert ask("GET", url + "/version", trusted_ca_file=authority.ca).error
             # it answers, and goes, while there is still much to send

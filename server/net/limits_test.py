@@ -3,7 +3,7 @@
 # make test-ci
 """What clients may take from each other: files and memory. timeouts_test.py has the limits on time.
 
-    limits_test.py [WORD...]"""
+limits_test.py [WORD...]"""
 
 import os
 import resource
@@ -53,6 +53,7 @@ def test_no_file_for_another_connection():
 
 # --- memory -------------------------------------------------------------------------------------
 
+
 def peak_mb(s):
     with open("/proc/%d/status" % s.proc.pid, encoding="ascii") as f:
         return int(f.read().split("VmHWM:")[1].split()[0]) // 1024
@@ -88,21 +89,31 @@ def test_answers_have_a_limit():
         fill(s, 100)
         clients = [Connection(s.port, hello=False) for _ in range(8)]
         for c in clients:
-            c.send(h2.PREFACE + frame(h2.SETTINGS, 0, 0, struct.pack(">HI", 4, 0)) +
-                   frame(h2.WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30)))
+            c.send(
+                h2.PREFACE
+                + frame(h2.SETTINGS, 0, 0, struct.pack(">HI", 4, 0))
+                + frame(h2.WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
+            )
             for _ in range(10):
                 c.open(RANGE, message(field(1, "k") + field(2, "l")))
         with Connection(s.port) as other:
             for _ in range(25):
                 for c in clients:
-                    c.send(b"".join(frame(h2.WINDOW_UPDATE, 0, n, struct.pack(">I", 20000)) for n in c.streams))
+                    c.send(
+                        b"".join(
+                            frame(h2.WINDOW_UPDATE, 0, n, struct.pack(">I", 20000))
+                            for n in c.streams
+                        )
+                    )
                 equal("0", other.call(PUT, field(1, "a")).result[0])
                 time.sleep(1)
         refused = 0
         for c in clients:
             while len([x for x in c.streams.values() if x.headers]) < 10:
                 c.step()
-            refused += [x.result[1] for x in c.streams.values()].count("etcdserver: too many requests")
+            refused += [x.result[1] for x in c.streams.values()].count(
+                "etcdserver: too many requests"
+            )
             c.sock.close()
         assert refused >= 10, refused
         assert testlib.SANITIZED or peak_mb(s) < 2000, peak_mb(s)

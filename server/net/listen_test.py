@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Addresses that stand for all that a machine has, in a network of its own.
 
-    listen_test.py [WORD...]"""
+listen_test.py [WORD...]"""
 
 import os
 import socket
@@ -17,12 +17,14 @@ from testlib import OURS, PATIENCE, Server, equal, free_port  # noqa: E402
 
 def reached(port):
     """By which addresses of this machine."""
+
     def takes(address):
         try:
             socket.create_connection((address, port), timeout=PATIENCE).close()
             return True
         except OSError:
             return False
+
     return [address for address in ("127.0.0.1", "::1") if takes(address)]
 
 
@@ -34,9 +36,18 @@ class Wide(Server):
 
         def urls(port):
             return ",".join("http://%s:%d" % (host, port) for host in hosts)
-        super().__init__(wait=False, args=[
-            "--listen-client-urls", urls(clients), "--listen-peer-urls", urls(peers),
-            "--listen-metrics-urls", urls(self.metrics_port)])
+
+        super().__init__(
+            wait=False,
+            args=[
+                "--listen-client-urls",
+                urls(clients),
+                "--listen-peer-urls",
+                urls(peers),
+                "--listen-metrics-urls",
+                urls(self.metrics_port),
+            ],
+        )
         self.port, self.peer_port = clients, peers
         self.wait_healthy()
 
@@ -58,15 +69,34 @@ def test_all_addresses_are_those_of_both_kinds():
 
 def test_port_of_which_somebody_has_a_half():
     """Clients would reach one server or the other, as they find the address."""
-    for kind, mine, host in ((socket.AF_INET, "127.0.0.1", "[::]"), (socket.AF_INET6, "::1", "0.0.0.0")):
+    for kind, mine, host in (
+        (socket.AF_INET, "127.0.0.1", "[::]"),
+        (socket.AF_INET6, "::1", "0.0.0.0"),
+    ):
         with socket.socket(kind) as other:
             other.bind((mine, 0))
             other.listen()
             url = "http://%s:%d" % (host, other.getsockname()[1])
             server = subprocess.run(
-                [OURS, "--data-dir", "/nonexistent/data", "--listen-client-urls", url, "--advertise-client-urls", url],
-                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False, timeout=PATIENCE)
-            assert server.returncode and "cannot listen on %s: Address already in use" % url in server.stdout, server
+                [
+                    OURS,
+                    "--data-dir",
+                    "/nonexistent/data",
+                    "--listen-client-urls",
+                    url,
+                    "--advertise-client-urls",
+                    url,
+                ],
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                text=True,
+                check=False,
+                timeout=PATIENCE,
+            )
+            assert (
+                server.returncode
+                and "cannot listen on %s: Address already in use" % url in server.stdout
+            ), server
 
 
 def test_machine_without_ipv6():
@@ -86,6 +116,8 @@ if __name__ == "__main__":
     try:
         dns.leave_network()
     except OSError as e:
-        print("skip addresses: no network of its own is to be had here (%s)\n0 passed, 0 failed" % e)
+        print(
+            "skip addresses: no network of its own is to be had here (%s)\n0 passed, 0 failed" % e
+        )
         sys.exit()
     testlib.main(globals())

@@ -14,7 +14,9 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-sys.path[:0] = [os.path.abspath(__file__).rsplit(os.sep, 3)[0] + folder for folder in ("", "/server/test")]
+sys.path[:0] = [
+    os.path.abspath(__file__).rsplit(os.sep, 3)[0] + folder for folder in ("", "/server/test")
+]
 import h2
 import testlib
 from h2 import field, frame, message
@@ -45,13 +47,27 @@ INCOMPLETE = {
     "half a frame's head": (HELLO + bytes(4), b"", "closed", 46, 47),
     "half a ping": (HELLO + frame(h2.PING, 0, 0, bytes(8))[:-1], b"", "closed", 46, 47),
     "half a head by HTTP/2": (CALL[:-5], b"", "closed", 30),
-    "a head without its end": (HELLO + frame(h2.HEADERS, 0, 1, h2.request_headers(PUT)), frame(h2.CONTINUATION, 0, 1),
-                               "closed", 30),
+    "a head without its end": (
+        HELLO + frame(h2.HEADERS, 0, 1, h2.request_headers(PUT)),
+        frame(h2.CONTINUATION, 0, 1),
+        "closed",
+        30,
+    ),
     "a call without a message": (CALL, b"", "reset", 30),  # its connection may have other calls
-    "a message by bytes": (CALL + frame(h2.DATA, 0, 1, message(b"", length=9999)), frame(h2.DATA, 0, 1, b"x"),
-                           "reset", 30, 31.1),
-    "a long frame by bytes": (CALL + frame(h2.DATA, 0, 1, message(b"", length=9994), length=9999), b"x",
-                              "reset", 30, 31.1),
+    "a message by bytes": (
+        CALL + frame(h2.DATA, 0, 1, message(b"", length=9999)),
+        frame(h2.DATA, 0, 1, b"x"),
+        "reset",
+        30,
+        31.1,
+    ),
+    "a long frame by bytes": (
+        CALL + frame(h2.DATA, 0, 1, message(b"", length=9994), length=9999),
+        b"x",
+        "reset",
+        30,
+        31.1,
+    ),
     "a request line by bytes": (b"GET / HT", b" ", "closed", 30),
     "a head by bytes": (GET[:-4], b"x", "closed", 30),
     "a body by bytes": (POST + b"Content-Length: 9999\r\n\r\n{", b" ", "closed", 30),
@@ -75,7 +91,9 @@ def expect_ends(s, clients):
         return "reset" if data else "closed", time.monotonic() - began
 
     pool = ThreadPoolExecutor(len(clients))
-    for name, end in {name: pool.submit(end_of, *client) for name, client in clients.items()}.items():
+    for name, end in {
+        name: pool.submit(end_of, *client) for name, client in clients.items()
+    }.items():
         (how, seconds), want = end.result(), clients[name][2:]
         assert how == want[0] and want[1] - 0.01 < seconds < want[-1] + 0.05, (name, how, seconds)
 
@@ -86,17 +104,19 @@ def upload(s, head, body, form):
     sock.sendall(head)
     for at in range(0, len(body), 2000):
         time.sleep(1)
-        sock.sendall(form(body[at:at + 2000], at + 2000 >= len(body)))
+        sock.sendall(form(body[at : at + 2000], at + 2000 >= len(body)))
     return sock
 
 
 def open_watch(s):
     """Returns: a function that checks that the watch still works."""
+
     def check():
         created = len(c.streams[watch].data)
         equal("0", c.call(PUT, field(1, "w")).result[0])
         while len(c.streams[watch].data) == created:
             c.step()
+
     c = s.grpc()
     watch = c.open(WATCH, message(field(1, field(1, "w"))), end=False)
     while not c.streams[watch].data:
@@ -111,9 +131,22 @@ def test_half_a_request_ends_in_time():
     idle, check_watch = s.grpc(), open_watch(s)
     equal("0", idle.call(PUT, field(1, "k")).result[0])
     json = b'{"key":"dXA=","value":"' + b"eHh4" * 30000 + b'"}'
-    uploads = [pool.submit(upload, s, POST + b"Content-Length: %d\r\n\r\n" % len(json), json, lambda part, end: part),
-               pool.submit(upload, s, CALL, message(field(1, "up") + field(2, "x" * 120000)),
-                           lambda part, end: frame(h2.DATA, h2.END_STREAM * end, 1, part))]
+    uploads = [
+        pool.submit(
+            upload,
+            s,
+            POST + b"Content-Length: %d\r\n\r\n" % len(json),
+            json,
+            lambda part, end: part,
+        ),
+        pool.submit(
+            upload,
+            s,
+            CALL,
+            message(field(1, "up") + field(2, "x" * 120000)),
+            lambda part, end: frame(h2.DATA, h2.END_STREAM * end, 1, part),
+        ),
+    ]
     expect_ends(s, INCOMPLETE)
     assert b"200 OK" in uploads[0].result().recv(9999)
     equal("2", ok(s.range("up"))["kvs"][0]["version"])
@@ -125,12 +158,23 @@ def test_half_a_request_ends_in_time():
 def test_half_a_handshake_ends_in_time():
     out = ssl.MemoryBIO()
     with contextlib.suppress(ssl.SSLWantReadError):
-        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_bio(ssl.MemoryBIO(), out, server_hostname="x").do_handshake()
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_bio(
+            ssl.MemoryBIO(), out, server_hostname="x"
+        ).do_handshake()
     hello = out.read()
     s = Server(*FEW_TICKS, "--auto-tls", f"--listen-client-urls=https://0.0.0.0:{PORT}")
-    expect_ends(s, {name: (*sent, "closed", 30) for name, sent in {
-        "nothing": (b"", b""), "half": (hello[:50], b""), "by bytes": (hello[:50], b"x"),
-        "no answer": (hello, b"")}.items()})
+    expect_ends(
+        s,
+        {
+            name: (*sent, "closed", 30)
+            for name, sent in {
+                "nothing": (b"", b""),
+                "half": (hello[:50], b""),
+                "by bytes": (hello[:50], b"x"),
+                "no answer": (hello, b""),
+            }.items()
+        },
+    )
 
 
 def ask_and_read_nothing(s, answers):
@@ -162,8 +206,10 @@ def test_many_unread_answers_are_dropped():
 def test_few_unread_answers_are_kept():
     c, calls = ask_and_read_nothing(Server(*FEW_TICKS), 5)
     time.sleep(60)
-    c.send(frame(h2.SETTINGS, 0, 0, struct.pack(">HI", 4, 0x7fffffff)) +
-           frame(h2.WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30)))
+    c.send(
+        frame(h2.SETTINGS, 0, 0, struct.pack(">HI", 4, 0x7FFFFFFF))
+        + frame(h2.WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
+    )
     for call in calls:
         equal("0", c.wait(call).result[0])
 
@@ -172,6 +218,7 @@ def test_few_unread_answers_are_kept():
 def test_pings_of_a_client():
     """The third ping that comes too soon ends the connection. As in grpc-go, a client without a
     call may ping once in two hours, and an answer of the server allows another ping."""
+
     def pongs(c, seconds, between=lambda: None):
         with contextlib.suppress(EOFError, ConnectionError):
             for n in range(8):

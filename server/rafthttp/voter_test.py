@@ -4,7 +4,7 @@
 # needs: voter
 """Members that have libraft and rafthttp alone (build/voter), among themselves and with real etcds.
 
-    voter_test.py [WORD...]"""
+voter_test.py [WORD...]"""
 
 import contextlib
 import os
@@ -25,8 +25,12 @@ class Voter:
 
     def __init__(self, name, cluster):
         self.file = tempfile.NamedTemporaryFile()
-        self.proc = subprocess.Popen([VOTER, name, cluster, "token"], stdin=subprocess.PIPE, stdout=self.file,
-                                     stderr=subprocess.DEVNULL)
+        self.proc = subprocess.Popen(
+            [VOTER, name, cluster, "token"],
+            stdin=subprocess.PIPE,
+            stdout=self.file,
+            stderr=subprocess.DEVNULL,
+        )
 
     def known(self):
         self.file.seek(0)
@@ -56,6 +60,7 @@ def agree(voters):
     def same():
         known[:] = {v.known()[1:] for v in voters}
         return len(known) == 1 and known[0][0] != "0"
+
     until(same)
     return known[0]
 
@@ -67,6 +72,7 @@ def commit_more(voters, text):
     def committed():
         voters[0].propose(text)
         return all(v.known()[2] > commit for v in voters)
+
     until(committed)
 
 
@@ -94,18 +100,41 @@ def test_a_voter_keeps_a_real_cluster_alive():
         real = {}
         for n in "ab":
             real[n] = subprocess.Popen(
-                [REAL, "--name", n, "--data-dir", os.path.join(tmp, n), "--listen-peer-urls", urls[n],
-                 "--initial-advertise-peer-urls", urls[n], "--listen-client-urls", clients[n],
-                 "--advertise-client-urls", clients[n], "--initial-cluster", cluster,
-                 "--initial-cluster-token", "token"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+                [
+                    REAL,
+                    "--name",
+                    n,
+                    "--data-dir",
+                    os.path.join(tmp, n),
+                    "--listen-peer-urls",
+                    urls[n],
+                    "--initial-advertise-peer-urls",
+                    urls[n],
+                    "--listen-client-urls",
+                    clients[n],
+                    "--advertise-client-urls",
+                    clients[n],
+                    "--initial-cluster",
+                    cluster,
+                    "--initial-cluster-token",
+                    "token",
+                ],
+                stdout=subprocess.DEVNULL,
+                stderr=subprocess.DEVNULL,
+            )
             stack.callback(real[n].wait)
             stack.callback(real[n].kill)
         voter = Voter("p", cluster)
         stack.callback(voter.stop)
 
         def ctl(*args):
-            p = subprocess.run([testlib.REAL_CTL, "--endpoints", clients["b"], *args], capture_output=True,
-                               env={**os.environ, "ETCDCTL_API": "3"}, text=True, check=False)
+            p = subprocess.run(
+                [testlib.REAL_CTL, "--endpoints", clients["b"], *args],
+                capture_output=True,
+                env={**os.environ, "ETCDCTL_API": "3"},
+                text=True,
+                check=False,
+            )
             return p.stdout if p.returncode == 0 else None
 
         until(lambda: ctl("put", "k", "1"))

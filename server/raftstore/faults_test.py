@@ -3,7 +3,7 @@
 # needs: simulation
 """Nodes of bin/raftstore are killed, lose their data and are replaced, on a simulated clock.
 
-    faults_test.py [WORD...]"""
+faults_test.py [WORD...]"""
 
 import os
 import sys
@@ -31,10 +31,16 @@ KEY = {"key": encode("k")}
 
 def start(ranges=1, prepare=lambda: None):
     """Returns: the cluster, and its three nodes."""
-    machines = {name: SimulatedMachine(name, number, power_cuts=False) for number, name in enumerate(NAMES, 1)}
+    machines = {
+        name: SimulatedMachine(name, number, power_cuts=False)
+        for number, name in enumerate(NAMES, 1)
+    }
     prepare()
-    cluster = StoreCluster(machines, dict.fromkeys(NAMES, PROGRAM),
-                           Options(raftstore=StoreOptions(initial_ranges=ranges)))
+    cluster = StoreCluster(
+        machines,
+        dict.fromkeys(NAMES, PROGRAM),
+        Options(raftstore=StoreOptions(initial_ranges=ranges)),
+    )
     return cluster, *cluster.nodes
 
 
@@ -43,7 +49,9 @@ def put(cluster, node, value):
 
 
 def values(cluster, node):
-    answer = cluster.ask_one_of([node], "/v3/kv/range", {"key": encode("\0"), "range_end": encode("\0")})
+    answer = cluster.ask_one_of(
+        [node], "/v3/kv/range", {"key": encode("\0"), "range_end": encode("\0")}
+    )
     return [decode(pair["value"]) for pair in answer.get("kvs", [])]
 
 
@@ -61,11 +69,17 @@ def log(node):
 
 
 def wait_for_log(node, text):
-    until(lambda: text in log(node), lambda: f"{node.name} does not log {text!r}:\n{log(node)[-1500:]}")
+    until(
+        lambda: text in log(node),
+        lambda: f"{node.name} does not log {text!r}:\n{log(node)[-1500:]}",
+    )
 
 
 def wait_for_mismatch(node):
-    until(lambda: "data does not match" in str(error_of(node)), lambda: f"{node.name} answers {error_of(node)}")
+    until(
+        lambda: "data does not match" in str(error_of(node)),
+        lambda: f"{node.name} answers {error_of(node)}",
+    )
 
 
 def table(node, path):
@@ -77,8 +91,13 @@ def wait_for_move(cluster):
     names = sorted(node.node_name for node in cluster.nodes)
 
     def has_moved(node):
-        return (node.fetch_view() and all(sorted(row[2].split(",")) == names for row in table(node, "/ranges")) and
-                "raftstore_ranges_moving 0\n" in node.page("/metrics") and table(node, "/ranges"))
+        return (
+            node.fetch_view()
+            and all(sorted(row[2].split(",")) == names for row in table(node, "/ranges"))
+            and "raftstore_ranges_moving 0\n" in node.page("/metrics")
+            and table(node, "/ranges")
+        )
+
     until(lambda: all(map(has_moved, cluster.nodes)), lambda: "the ranges do not move")
 
 
@@ -106,7 +125,8 @@ def play(text, **store):
 
 
 def test_nodes_crash_while_ranges_split_and_move():
-    summary = play("""
+    summary = play(
+        """
         1 0 crash-power b store_before_split
         3 0 crash a store_after_split
         6 3 kill c
@@ -114,7 +134,11 @@ def test_nodes_crash_while_ranges_split_and_move():
         12 1 replace a
         13 1 crash b store_before_conf_change
         19.5 0 retire b
-        19.9 0.1 blackout""", keys=50, value_bytes=1500, move_bytes=16 << 20)
+        19.9 0.1 blackout""",
+        keys=50,
+        value_bytes=1500,
+        move_bytes=16 << 20,
+    )
     for wanted in ("before_split", "after_snapshot", "before_conf_change", "after_split"):
         assert wanted in summary, summary
 
@@ -205,7 +229,10 @@ def test_data_of_format_1_opens_and_a_lost_node_is_replaced():
     equal(written, values(cluster, c))
     replace(cluster, c)
     wait_for_move(cluster)
-    equal([["a", "-"], ["b", "-"], ["c", "-"], ["c2", "c"]], [[row[0], row[4]] for row in table(c, "/nodes")])
+    equal(
+        [["a", "-"], ["b", "-"], ["c", "-"], ["c2", "c"]],
+        [[row[0], row[4]] for row in table(c, "/nodes")],
+    )
     for node in a, b, c:
         node.kill()
     cluster.start(c)
@@ -236,11 +263,15 @@ def test_mistakes_in_replacing():
     c.stop()
     c.node_name, c.cluster_flags = "d", []
     new = [*cluster.flags(c), "--data-dir", "c/new"]
-    for flags, want in ((["--replaces=x"], 'no node \\"x\\". Check --replaces'),
-                        ([], "give --replaces again"),
-                        (["--replaces=c", "--initial-cluster", cluster.everybody().replace("b=", "x=")],
-                         "Check --initial"),
-                        (["--replaces=c", "--data-dir", "c/data"], "has the data of an existing node")):
+    for flags, want in (
+        (["--replaces=x"], 'no node \\"x\\". Check --replaces'),
+        ([], "give --replaces again"),
+        (
+            ["--replaces=c", "--initial-cluster", cluster.everybody().replace("b=", "x=")],
+            "Check --initial",
+        ),
+        (["--replaces=c", "--data-dir", "c/data"], "has the data of an existing node"),
+    ):
         before = len(log(c))
         c.start([*new, *flags])
         assert wait_for_exit(c) and want in log(c)[before:], (flags, log(c)[before:])
@@ -252,8 +283,11 @@ def test_mistakes_in_replacing():
 @simulated.test
 def test_the_successor_of_a_single_node_loses_power():
     """The old node has stopped, so it cannot help to commit its removal again."""
-    cluster = StoreCluster({"a": SimulatedMachine("a", 1)}, {"a": PROGRAM},
-                           Options(raftstore=StoreOptions(log_bytes=1 << 20)))
+    cluster = StoreCluster(
+        {"a": SimulatedMachine("a", 1)},
+        {"a": PROGRAM},
+        Options(raftstore=StoreOptions(log_bytes=1 << 20)),
+    )
     old = cluster.nodes[0]
     put(cluster, old, "kept")
     new = Node("b", SimulatedMachine("b", 2), PROGRAM, old.options)

@@ -16,7 +16,11 @@ from raftstore_test import Cluster, page
 from testlib import PATIENCE, ROOT, equal, main, until
 
 sys.path.insert(0, ROOT)
-from lab.pages.browser.chromium import CHROMIUM, Absent, playwright  # noqa: E402 (the path comes first)
+from lab.pages.browser.chromium import (  # noqa: E402 (the path comes first)
+    CHROMIUM,
+    Absent,
+    playwright,
+)
 
 # For each node's row: is the middle of each column painted near the top, which only a leader
 # reaches?
@@ -43,30 +47,42 @@ class Browser:
         self.call("goto", "http://127.0.0.1:%d/lab" % cluster.ports[name])
 
     def text(self, selector):
-        script = "[...document.querySelectorAll(%s)].map((e) => e.textContent).join('|')" % json.dumps(selector)
+        script = (
+            "[...document.querySelectorAll(%s)].map((e) => e.textContent).join('|')"
+            % json.dumps(selector)
+        )
         return self.call("evaluate", script)
 
     def wait_for(self, selector, pattern):
         try:
             until(lambda: re.search(pattern, self.text(selector)))
         except AssertionError as error:
-            raise AssertionError("%s shows %r, not %r" % (selector, self.text(selector), pattern)) from error
+            raise AssertionError(
+                "%s shows %r, not %r" % (selector, self.text(selector), pattern)
+            ) from error
 
     def wait_for_leaders(self, cluster, name):
         """Waits until the picture shows the leaders that the node reports."""
+
         def agrees():
             report = json.loads(page(cluster, name, "/ranges.json"))
             leaders = [r["leader"] for r in report["ranges"]]
-            rows = [[node["id"] == leader for leader in leaders] for node in report["nodes"]
-                    if node["state"] != "removed"]
+            rows = [
+                [node["id"] == leader for leader in leaders]
+                for node in report["nodes"]
+                if node["state"] != "removed"
+            ]
             return all(leaders) and rows == self.call("evaluate", LEADS)
+
         until(agrees, "the picture shows other leaders than /ranges.json")
 
 
 @contextlib.contextmanager
 def browser(module):
     command = ["node", ROOT + "/server/raftstore/page_browser.mjs", module, CHROMIUM]
-    with subprocess.Popen(command, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+    with subprocess.Popen(
+        command, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as process:
         yield Browser(process)
 
 
@@ -80,6 +96,7 @@ def in_browser(test):
             return
         with browser(module) as b:
             test(b)
+
     return run
 
 
@@ -90,10 +107,15 @@ def put(cluster, key, value):
 def test_the_page_may_run_only_its_own_code():
     with Cluster() as c:
         until(lambda: page(c, "a", "/nodes"))
-        with urllib.request.urlopen("http://127.0.0.1:%d/lab" % c.ports["a"], timeout=PATIENCE) as answer:
+        with urllib.request.urlopen(
+            "http://127.0.0.1:%d/lab" % c.ports["a"], timeout=PATIENCE
+        ) as answer:
             policy = answer.headers["Content-Security-Policy"]
-        assert re.fullmatch(r"default-src 'none'; script-src 'sha256-\S+'; style-src 'sha256-\S+'; base-uri 'none'; "
-                            r"form-action 'none'; frame-ancestors 'none'; connect-src 'self'", policy), policy
+        assert re.fullmatch(
+            r"default-src 'none'; script-src 'sha256-\S+'; style-src 'sha256-\S+'; base-uri 'none'; "
+            r"form-action 'none'; frame-ancestors 'none'; connect-src 'self'",
+            policy,
+        ), policy
 
 
 @in_browser
@@ -111,8 +133,11 @@ def test_ranges_split_and_keys_stay_text(b):
             b.wait_for("h2", "^%d ranges on 3 nodes$" % count)
         b.wait_for_leaders(c, "a")
         b.call("focus", "#chart")
-        for press, keys in (("Home", "below “%s”" % markup), ("End", r"from “\xff\x01z” on"),
-                            ("ArrowLeft", r"from “键\xe2\x80\xae” up to “\xff\x01z”")):
+        for press, keys in (
+            ("Home", "below “%s”" % markup),
+            ("End", r"from “\xff\x01z” on"),
+            ("ArrowLeft", r"from “键\xe2\x80\xae” up to “\xff\x01z”"),
+        ):
             b.call("keyboard.press", press)
             equal("Keys " + keys, b.text(".details b"))
         b.call("keyboard.press", "ArrowLeft")

@@ -18,18 +18,21 @@ SECTOR, PAGE = 512, 4096
 HEAD = struct.Struct("6Q")  # struct record
 
 # `length` bytes were written at `offset` of a file that had `size`; the payload was there before
-(WRITE,
- CUT_OFF,  # the payload was at `offset`, and the next RESIZE cuts it off
- RESIZE,  # from `size` to `offset`
- SYNC,  # of the records before position `offset`
- FAILED_SYNC,
- CREATE,  # a file or a directory
- MOVE,  # a rename or an unlink
- REMOVE_DIRECTORY) = range(8)
+(
+    WRITE,
+    CUT_OFF,  # the payload was at `offset`, and the next RESIZE cuts it off
+    RESIZE,  # from `size` to `offset`
+    SYNC,  # of the records before position `offset`
+    FAILED_SYNC,
+    CREATE,  # a file or a directory
+    MOVE,  # a rename or an unlink
+    REMOVE_DIRECTORY,
+) = range(8)
 
 
 class Record(NamedTuple):
     """One change, or a sync."""
+
     position: int  # in the journal
     kind: int
     inode: int
@@ -44,7 +47,11 @@ class Record(NamedTuple):
         at, end = self.offset, self.offset + self.length
         while at < end:
             stop = min(end, (at // unit + 1) * unit)
-            yield at // unit, at, bytes(self.payload[at - self.offset:stop - self.offset]).ljust(stop - at, b"\0")
+            yield (
+                at // unit,
+                at,
+                bytes(self.payload[at - self.offset : stop - self.offset]).ljust(stop - at, b"\0"),
+            )
             at = stop
 
 
@@ -58,7 +65,7 @@ class File:
 
     def sync(self, record: Record) -> None:
         covered = [r for r in self.unsynced if r.position < record.offset]
-        del self.unsynced[:len(covered)]
+        del self.unsynced[: len(covered)]
         if record.kind == SYNC and not self.dropped:
             return
         for change in covered:
@@ -72,12 +79,18 @@ class File:
         """first_lost() chooses a position in the journal: the changes from there on are lost."""
         size, sizes_lost = file.seek(0, os.SEEK_END), first_lost()
         # Nothing that was written after a lost truncation survives.
-        all_lost = min((r.position for r in self.unsynced if r.kind == CUT_OFF and r.position >= sizes_lost),
-                       default=1 << 64)
+        all_lost = min(
+            (r.position for r in self.unsynced if r.kind == CUT_OFF and r.position >= sizes_lost),
+            default=1 << 64,
+        )
         sector_lost: dict[int, int] = defaultdict(first_lost)
         for change in reversed(self.unsynced):
             for sector, offset, old in change.pieces(SECTOR):
-                if change.position >= all_lost or change.kind == WRITE and change.position >= sector_lost[sector]:
+                if (
+                    change.position >= all_lost
+                    or change.kind == WRITE
+                    and change.position >= sector_lost[sector]
+                ):
                     os.pwrite(file.fileno(), old, offset)
             if change.position >= sizes_lost:
                 size = change.size
@@ -92,7 +105,7 @@ def records(journal: bytes) -> Iterator[Record]:
     while position < len(journal):
         *fields, payload_length = HEAD.unpack_from(journal, position)
         start = position + HEAD.size
-        yield Record._make((position, *fields, view[start:start + payload_length]))
+        yield Record._make((position, *fields, view[start : start + payload_length]))
         position = start + payload_length
 
 
@@ -114,8 +127,11 @@ def chooser(changes: list[Record], rng: random.Random) -> Callable[[], int]:
     """How a file or the names lose their changes: all of them, all from one point on, or each
     sector differently."""
     # A truncation is one change, however many records the holes of the real file have made of it.
-    positions = [change.position for before, change in zip([None, *changes], changes)
-                 if not (before and before.kind == CUT_OFF)] + [1 << 64]
+    positions = [
+        change.position
+        for before, change in zip([None, *changes], changes)
+        if not (before and before.kind == CUT_OFF)
+    ] + [1 << 64]
     choices = rng.choice(([0], [rng.choice(positions)], positions))
     return lambda: rng.choice(choices)
 
@@ -130,8 +146,16 @@ def cut_power(disk: str, journal_folder: str, rng: random.Random) -> None:
                 if record.inode in files:
                     files[record.inode].sync(record)
                 elif record.kind == SYNC:
-                    del names[:max((i + 1 for i, name in enumerate(names)
-                                    if name.inode == record.inode and name.position < record.offset), default=0)]
+                    del names[
+                        : max(
+                            (
+                                i + 1
+                                for i, name in enumerate(names)
+                                if name.inode == record.inode and name.position < record.offset
+                            ),
+                            default=0,
+                        )
+                    ]
             elif record.kind in (WRITE, CUT_OFF, RESIZE):
                 files[record.inode].unsynced.append(record)
             else:
@@ -140,7 +164,9 @@ def cut_power(disk: str, journal_folder: str, rng: random.Random) -> None:
     for change in reversed(names):
         if change.position >= names_lost:
             undo_name(change)
-    for path in sorted(os.path.join(folder, name) for folder, _, found in os.walk(disk) for name in found):
+    for path in sorted(
+        os.path.join(folder, name) for folder, _, found in os.walk(disk) for name in found
+    ):
         changes = files[os.stat(path).st_ino]
         with open(path, "r+b", buffering=0) as file:
             changes.undo(file, chooser(changes.unsynced, rng))

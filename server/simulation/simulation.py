@@ -49,14 +49,33 @@ rng = random.Random()  # for power cuts
 
 class Link(ctypes.Structure):
     """struct link of simulation.h."""
-    _fields_ = [(name, ctypes.c_int64) for name in ("cut", "refused", "loss_percent", "delay_ns", "lag_ns")]
+
+    _fields_ = [
+        (name, ctypes.c_int64) for name in ("cut", "refused", "loss_percent", "delay_ns", "lag_ns")
+    ]
 
 
 class Faults(ctypes.Structure):
     """struct faults of simulation.h. You can change a field at any time."""
-    _fields_ = [*((name, ctypes.c_int64) for name in (
-        "paused", "powered_off", "closed_port", "wall_offset_ns", "preempt_per_mille", "preempt_max_ns", "disk_full",
-        "copy_on_write", "disk_error_percent", "sync_delay_ns")), ("links", Link * HOSTS)]
+
+    _fields_ = [
+        *(
+            (name, ctypes.c_int64)
+            for name in (
+                "paused",
+                "powered_off",
+                "closed_port",
+                "wall_offset_ns",
+                "preempt_per_mille",
+                "preempt_max_ns",
+                "disk_full",
+                "copy_on_write",
+                "disk_error_percent",
+                "sync_delay_ns",
+            )
+        ),
+        ("links", Link * HOSTS),
+    ]
 
 
 def faults_of(host: int) -> Faults:
@@ -85,13 +104,19 @@ class Host:
     def start(self, command: Sequence[str], env: Mapping[str, str] | None = None) -> None:
         """command[0] is an absolute path. Of our environment, the process gets only the options of
         sanitizers and of coverage."""
-        variables = {k: v for k, v in os.environ.items() if k.endswith(("SAN_OPTIONS", "PROFILE_FILE"))}
+        variables = {
+            k: v for k, v in os.environ.items() if k.endswith(("SAN_OPTIONS", "PROFILE_FILE"))
+        }
         variables |= {**(env or {}), "SIMULATION": STATE_FILE, "LD_PRELOAD": "./libsimulation.so"}
         if self.journal:
             variables["SIMULATION_JOURNAL"] = self.journal
         self.faults.powered_off = self.faults.paused = False
-        native.simulation_start(self.number, strings(command), strings([f"{k}={v}" for k, v in variables.items()]),
-                                os.fsencode(self.log))
+        native.simulation_start(
+            self.number,
+            strings(command),
+            strings([f"{k}={v}" for k, v in variables.items()]),
+            os.fsencode(self.log),
+        )
 
     @property
     def pid(self) -> int:
@@ -104,7 +129,11 @@ class Host:
     @property
     def status(self) -> int | None:
         """As Popen.poll(): None while the process runs, and negative if a signal has ended it."""
-        return None if self.runs() else os.waitstatus_to_exitcode(native.simulation_status(self.number))
+        return (
+            None
+            if self.runs()
+            else os.waitstatus_to_exitcode(native.simulation_status(self.number))
+        )
 
     def signal(self, number: int) -> None:
         """After SIGKILL, the process is gone."""
@@ -193,13 +222,20 @@ def preload() -> None:
     # gdb opens it, too, and has another /proc/self
     path = f"{os.path.realpath('/proc/self')}/fd/{descriptor}"
     sys.stdout.flush()
-    os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]],
-              {**os.environ, "LD_PRELOAD": path, "PYTHONHASHSEED": "0"})
+    os.execve(
+        sys.executable,
+        [sys.executable, *sys.orig_argv[1:]],
+        {**os.environ, "LD_PRELOAD": path, "PYTHONHASHSEED": "0"},
+    )
 
 
 def scratch_parent() -> str | None:
     """Memory is faster than a disk, but a container may have little of it in /dev/shm."""
-    return "/dev/shm" if os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free > 2 << 30 else None
+    return (
+        "/dev/shm"
+        if os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free > 2 << 30
+        else None
+    )
 
 
 def speed_up_switches() -> None:

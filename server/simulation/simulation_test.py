@@ -73,13 +73,16 @@ def raises(kind, function, *arguments):
 def test_the_seed_decides_the_order_of_threads():
     def order():
         ran = []
-        threads = [threading.Thread(target=lambda n=n: [(time.sleep(0), ran.append(n)) for _ in range(9)])
-                   for n in range(4)]
+        threads = [
+            threading.Thread(target=lambda n=n: [(time.sleep(0), ran.append(n)) for _ in range(9)])
+            for n in range(4)
+        ]
         for thread in threads:
             thread.start()
         for thread in threads:
             thread.join()
         return tuple(ran), simulation.digest()
+
     runs = [simulation.run(seed, order) for seed in (1, 1, 2)]
     assert runs[0] == runs[1] and runs[0][0] != runs[2][0] and runs[0][1] != runs[2][1], runs
 
@@ -149,23 +152,33 @@ def test_a_paused_process_answers_later():
 
 def after_power_cuts(code):
     """Returns: the different contents of the disk that 60 power cuts leave after this program."""
+
     def cuts():
         found = set()
         host = Host("a", 1)
-        equal("", run_to_end(host, f"""
+        equal(
+            "",
+            run_to_end(
+                host,
+                f"""
 def create(name): return os.open("a/" + name, os.O_RDWR | os.O_CREAT)
 def sync_names(): os.fsync(os.open("a", os.O_RDONLY))
 {code}
-os._exit(0)"""))
+os._exit(0)""",
+            ),
+        )
         for _ in range(60):
             found.add(cut_a_copy(host))
         return found
+
     return simulation.run(1, cuts)
 
 
 def cut_a_copy(host):
     """Cuts the power, and afterwards restores the files, with their inodes."""
-    names = [f"{folder}/{name}" for folder in (host.disk, host.journal) for name in os.listdir(folder)]
+    names = [
+        f"{folder}/{name}" for folder in (host.disk, host.journal) for name in os.listdir(folder)
+    ]
     before = {name: contents(name) for name in names}
     for number, name in enumerate(names):
         os.link(name, f"kept{number}")
@@ -187,28 +200,39 @@ def contents(path):
 @unsanitized
 def test_a_power_cut_tears_only_what_is_not_synced():
     old, new = b"o" * 512, b"n" * 512
-    found = after_power_cuts("f = create('f'); sync_names(); os.write(f, b'o' * 1536); os.fdatasync(f)\n"
-                             "os.pwrite(f, b'n' * 1024, 512)")
+    found = after_power_cuts(
+        "f = create('f'); sync_names(); os.write(f, b'o' * 1536); os.fdatasync(f)\n"
+        "os.pwrite(f, b'n' * 1024, 512)"
+    )
     equal({(("f", old + second + third),) for second in (old, new) for third in (old, new)}, found)
 
 
 @unsanitized
 def test_a_power_cut_undoes_names_in_order():
-    replace = ("f = create('f'); os.write(f, b'old'); os.fsync(f); sync_names()\n"
-               "g = create('g'); os.write(g, b'new'); os.fsync(g); os.rename('a/g', 'a/f')\n")
-    equal({(("f", b"old"),), (("f", b"old"), ("g", b"new")), (("f", b"new"),)}, after_power_cuts(replace))
+    replace = (
+        "f = create('f'); os.write(f, b'old'); os.fsync(f); sync_names()\n"
+        "g = create('g'); os.write(g, b'new'); os.fsync(g); os.rename('a/g', 'a/f')\n"
+    )
+    equal(
+        {(("f", b"old"),), (("f", b"old"), ("g", b"new")), (("f", b"new"),)},
+        after_power_cuts(replace),
+    )
     equal({(("f", b"new"),)}, after_power_cuts(replace + "sync_names()"))
 
 
 @unsanitized
 def test_a_power_cut_undoes_sizes():
-    found = after_power_cuts("f = create('f'); os.write(f, b'abcd'); os.fsync(f); sync_names(); os.ftruncate(f, 1)")
+    found = after_power_cuts(
+        "f = create('f'); os.write(f, b'abcd'); os.fsync(f); sync_names(); os.ftruncate(f, 1)"
+    )
     equal({(("f", b"abcd"),), (("f", b"a"),)}, found)
 
 
 def test_a_page_is_lost_after_a_failed_sync_unless_it_is_written_again():
     file = power_cut.File()
-    file.unsynced.append(power_cut.Record(0, power_cut.WRITE, 1, 0, 8192, 8192, memoryview(bytes(8192))))
+    file.unsynced.append(
+        power_cut.Record(0, power_cut.WRITE, 1, 0, 8192, 8192, memoryview(bytes(8192)))
+    )
     file.sync(power_cut.Record(1, power_cut.FAILED_SYNC, 1, 1, 0, 0, memoryview(b"")))
     file.unsynced.append(power_cut.Record(2, power_cut.WRITE, 1, 5000, 1, 8192, memoryview(b"x")))
     file.sync(power_cut.Record(3, power_cut.SYNC, 1, 3, 0, 0, memoryview(b"")))
@@ -218,8 +242,10 @@ def test_a_page_is_lost_after_a_failed_sync_unless_it_is_written_again():
 @unsanitized
 @simulated.test
 def test_disks_are_full_slow_and_failing():
-    write = "try: f = os.open('a/f', os.O_RDWR | os.O_CREAT); os.write(f, b'x'); os.fsync(f); print('ok')\n" \
-            "except OSError as e: print(e.strerror)"
+    write = (
+        "try: f = os.open('a/f', os.O_RDWR | os.O_CREAT); os.write(f, b'x'); os.fsync(f); print('ok')\n"
+        "except OSError as e: print(e.strerror)"
+    )
     host = Host("a", 1)
     host.faults.disk_full = True
     run_to_end(host, write)
@@ -227,7 +253,10 @@ def test_disks_are_full_slow_and_failing():
     run_to_end(host, write)
     host.faults.disk_error_percent, host.faults.sync_delay_ns = 0, 10 * 10**9
     began = time.monotonic()
-    equal(["No space left on device", "Input/output error", "ok"], run_to_end(host, write).splitlines())
+    equal(
+        ["No space left on device", "Input/output error", "ok"],
+        run_to_end(host, write).splitlines(),
+    )
     assert 5 <= time.monotonic() - began < 10.1
 
 
@@ -246,7 +275,11 @@ def test_a_process_that_ends_passes_the_turn_on():
 def test_a_failure_inside_is_raised_outside():
     assert "ZeroDivisionError" in raises(simulation.Failed, simulation.run, 1, lambda: 1 // 0)
     assert "ZeroDivisionError" in raises(
-        simulation.Failed, simulation.run, 1, lambda: [threading.Thread(target=lambda: 1 // 0).start(), time.sleep(1)])
+        simulation.Failed,
+        simulation.run,
+        1,
+        lambda: [threading.Thread(target=lambda: 1 // 0).start(), time.sleep(1)],
+    )
 
 
 @unsanitized

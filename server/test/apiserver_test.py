@@ -15,7 +15,11 @@ from testlib import OURS, Server, equal, until
 from tls_test import ask, context
 
 BINARY = os.environ.get("ETCD", OURS)
-KV, MAINTENANCE, WATCH = "/etcdserverpb.KV/", "/etcdserverpb.Maintenance/", "/etcdserverpb.Watch/Watch"
+KV, MAINTENANCE, WATCH = (
+    "/etcdserverpb.KV/",
+    "/etcdserverpb.Maintenance/",
+    "/etcdserverpb.Watch/Watch",
+)
 PODS, PODS_END = "/registry/pods/", "/registry/pods0"
 EQUAL, VERSION, MOD = 0, 0, 2
 
@@ -28,15 +32,16 @@ def fields(data):
         nonlocal at
         value = shift = 0
         while True:
-            value |= (data[at] & 0x7f) << shift
+            value |= (data[at] & 0x7F) << shift
             at, shift = at + 1, shift + 7
             if data[at - 1] < 0x80:
                 return value
+
     while at < len(data):
         number, kind = divmod(varint(), 8)
         value = varint()
         if kind == 2:
-            value, at = data[at:at + value], at + value
+            value, at = data[at : at + value], at + value
         out.setdefault(number, []).append(value)
     return out
 
@@ -71,23 +76,43 @@ class Apiserver(Connection):
         return one(fields(one(answer, 1, b"")), 3)
 
     def range(self, key, end="", limit=0, revision=0, **flags):
-        request = field(1, key) + (field(2, end) if end else b"") + field(3, limit) + field(4, revision)
-        return self.ask(KV + "Range", request + b"".join(field({"keys_only": 8, "count_only": 9}[f], 1) for f in flags))
+        request = (
+            field(1, key) + (field(2, end) if end else b"") + field(3, limit) + field(4, revision)
+        )
+        return self.ask(
+            KV + "Range",
+            request + b"".join(field({"keys_only": 8, "count_only": 9}[f], 1) for f in flags),
+        )
 
     def txn(self, key, target, value, then, get=True):
         """If the key's version or mod_revision is this one. Gives (succeeded, revision, pairs);
         with get, these are what stands there otherwise."""
-        compare = field(1, EQUAL) + field(2, target) + field(3, key) + field({VERSION: 4, MOD: 6}[target], value)
+        compare = (
+            field(1, EQUAL)
+            + field(2, target)
+            + field(3, key)
+            + field({VERSION: 4, MOD: 6}[target], value)
+        )
         otherwise = field(3, field(1, field(1, key))) if get else b""
         answer = self.ask(KV + "Txn", field(1, compare) + field(2, then) + otherwise)
         if isinstance(answer, tuple):
             return answer
         got = fields(one(answer, 3, b""))
-        return one(answer, 2), self.revision(answer), [pair(kv) for kv in fields(one(got, 1, b"")).get(2, [])]
+        return (
+            one(answer, 2),
+            self.revision(answer),
+            [pair(kv) for kv in fields(one(got, 1, b"")).get(2, [])],
+        )
 
     def put(self, key, value, revision, lease=0):
         """Creates (revision 0), when it does not ask what is there, or updates."""
-        return self.txn(key, MOD, revision, field(2, field(1, key) + field(2, value) + field(3, lease)), revision > 0)
+        return self.txn(
+            key,
+            MOD,
+            revision,
+            field(2, field(1, key) + field(2, value) + field(3, lease)),
+            revision > 0,
+        )
 
 
 def test_versions():
@@ -96,7 +121,9 @@ def test_versions():
         status = c.ask(MAINTENANCE + "Status")
         version = one(status, 2).decode()
         equal(version, json.loads(s.http("GET", "/version")[2])["etcdserver"])
-        assert tuple(map(int, version.split("."))) >= ((3, 5, 24) if BINARY == OURS else (3, 5)), version
+        assert tuple(map(int, version.split("."))) >= ((3, 5, 24) if BINARY == OURS else (3, 5)), (
+            version
+        )
         assert one(status, 3) > 0, "the size of the database"
 
 
@@ -111,12 +138,21 @@ class OfKubeadm(TlsServer):
         cert, key = self.authority.give("peer", "peer")
         peer = "https://127.0.0.1:%d" % self.peer_port
         self.args += [
-            "--name=node", "--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer,
-            "--initial-cluster=node=" + peer, "--trusted-ca-file=" + self.authority.ca, "--client-cert-auth=true",
-            "--peer-cert-file=" + cert, "--peer-key-file=" + key, "--peer-trusted-ca-file=" + self.authority.ca,
-            "--peer-client-cert-auth=true", "--snapshot-count=10000",
+            "--name=node",
+            "--listen-peer-urls=" + peer,
+            "--initial-advertise-peer-urls=" + peer,
+            "--initial-cluster=node=" + peer,
+            "--trusted-ca-file=" + self.authority.ca,
+            "--client-cert-auth=true",
+            "--peer-cert-file=" + cert,
+            "--peer-key-file=" + key,
+            "--peer-trusted-ca-file=" + self.authority.ca,
+            "--peer-client-cert-auth=true",
+            "--snapshot-count=10000",
             "--listen-metrics-urls=http://127.0.0.1:%d" % self.probes,
-            "--feature-gates=InitialCorruptCheck=true", "--watch-progress-notify-interval=5s"]
+            "--feature-gates=InitialCorruptCheck=true",
+            "--watch-progress-notify-interval=5s",
+        ]
         super().start(wait)
 
 
@@ -163,7 +199,10 @@ def test_lists():
         count = c.range(PODS, PODS_END, count_only=True)
         equal((25, []), (one(count, 4), count.get(2, [])))
         equal({""}, {pair(kv)[1] for kv in c.range(PODS, PODS_END, keys_only=True)[2]})
-        equal(("11", "etcdserver: mvcc: required revision is a future revision"), c.range(PODS, PODS_END, revision=999))
+        equal(
+            ("11", "etcdserver: mvcc: required revision is a future revision"),
+            c.range(PODS, PODS_END, revision=999),
+        )
 
 
 def test_events_with_leases():
@@ -171,7 +210,10 @@ def test_events_with_leases():
         lease = one(c.ask("/etcdserverpb.Lease/LeaseGrant", field(1, 3600)), 2)
         equal(1, c.put("/registry/events/a", "1", 0, lease)[0])
         equal(lease, pair(c.range("/registry/events/a")[2][0])[3])
-        equal(("5", "etcdserver: requested lease not found"), c.put("/registry/events/b", "1", 0, 12345))
+        equal(
+            ("5", "etcdserver: requested lease not found"),
+            c.put("/registry/events/b", "1", 0, 12345),
+        )
 
 
 class Watching:
@@ -181,7 +223,9 @@ class Watching:
     def __init__(self, c, start, key=field(1, PODS) + field(2, PODS_END)):
         self.c, self.events = c, []
         create = key + field(3, start) + field(4, 1) + field(6, 1)
-        self.number = c.open(WATCH, message(field(1, create)), end=False, extra=[("hasleader", "true")])
+        self.number = c.open(
+            WATCH, message(field(1, create)), end=False, extra=[("hasleader", "true")]
+        )
 
     def next(self):
         stream = self.c.streams[self.number]
@@ -225,14 +269,22 @@ def test_watches():
         while len(told) < 2:
             told += watch.next().get(11, [])
         put, deleted = map(fields, told)
-        equal((0, (PODS + "a", "2", second, 0), (PODS + "a", "1", first, 0)),
-              (one(put, 1), pair(put[2][0]), pair(put[3][0])))
-        equal((1, third, (PODS + "a", "2", second, 0)), (one(deleted, 1), pair(deleted[2][0])[2], pair(deleted[3][0])))
+        equal(
+            (0, (PODS + "a", "2", second, 0), (PODS + "a", "1", first, 0)),
+            (one(put, 1), pair(put[2][0]), pair(put[3][0])),
+        )
+        equal(
+            (1, third, (PODS + "a", "2", second, 0)),
+            (one(deleted, 1), pair(deleted[2][0])[2], pair(deleted[3][0])),
+        )
         # a list that is to be fresh: how far has the watch come?
         other = c.put("/registry/other", "x", 0)[1]
         c.send(data_frame(watch.number, field(3, b"")))
         progress = watch.next()
-        equal(((1 << 64) - 1, other, []), (one(progress, 2), c.revision(progress), progress.get(11, [])))
+        equal(
+            ((1 << 64) - 1, other, []),
+            (one(progress, 2), c.revision(progress), progress.get(11, [])),
+        )
         # what is compacted away is said, and from where on there is more
         c.ask(KV + "Compact", field(1, third))
         late = Watching(c, 1)
@@ -247,16 +299,20 @@ def test_lists_as_streams():
     with Server(BINARY) as s, Apiserver(s.port) as c:
         for i in range(5):
             c.put(PODS + str(i), str(i), 0)
+
         def page(start, limit=0, revision=0):
             """Gives (values, the last piece's revision, its count, whether there is more)."""
-            stream = c.call(KV + "RangeStream",
-                            field(1, start) + field(2, PODS_END) + field(3, limit) + field(4, revision))
+            stream = c.call(
+                KV + "RangeStream",
+                field(1, start) + field(2, PODS_END) + field(3, limit) + field(4, revision),
+            )
             if BINARY != OURS and stream.result[0] == "12":
                 return None
             equal(("0", ""), stream.result)
             parts = [fields(part[1][0]) for part in messages(stream)]
             values = [pair(kv)[1] for part in parts for kv in part.get(2, [])]
             return values, c.revision(parts[-1]), one(parts[-1], 4), one(parts[-1], 3)
+
         whole = page(PODS)
         if not whole:
             return

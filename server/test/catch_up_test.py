@@ -25,9 +25,11 @@ READY = "ready to serve client requests"
 
 def first_answer(member):
     """The value of k in the member's own data, as soon as the member answers at all."""
+
     def ask():
         with contextlib.suppress(NotSent, NoAnswer):
             return member.ask("/v3/kv/range", {"key": encode("k"), "serializable": True}, 60)
+
     return decode(until(ask, lambda: "it does not answer")["kvs"][0]["value"])
 
 
@@ -41,7 +43,10 @@ def test_a_lone_member_applies_its_wal_first():
     a.points.stall("apply_before_index", 100)
     cluster.start(a)
     equal("29", first_answer(a))
-    equal([f"http://{a.host.address}:{PORT}"], a.ask("/v3/cluster/member/list", {})["members"][0].get("clientURLs"))
+    equal(
+        [f"http://{a.host.address}:{PORT}"],
+        a.ask("/v3/cluster/member/list", {})["members"][0].get("clientURLs"),
+    )
 
 
 @simulated.test
@@ -93,7 +98,9 @@ def test_without_a_quorum():
     with ThreadPoolExecutor() as pool:
         answer = pool.submit(first_answer, lone)
         time.sleep(12)
-        assert log(lone).count("is starting a new election") >= before + 5, "it does not look for the others"
+        assert log(lone).count("is starting a new election") >= before + 5, (
+            "it does not look for the others"
+        )
         assert "\netcd_server_has_leader 0\n" in http_request(lone, 2381, "/metrics")[1]
         equal(503, http_request(lone, 2381, "/health")[0])
         lone.stop()

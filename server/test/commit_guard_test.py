@@ -38,7 +38,9 @@ def build(tree):
     text = source.read_text(encoding="utf-8")
     includes = "#include <stdlib.h>\n#include <string.h>\n"
     source.write_text(includes + END_OF_STEP.sub(MISTAKE, text), encoding="utf-8")
-    subprocess.run(["make", "-s", "bin/etcd"], cwd=tree, env={"PATH": os.environ["PATH"]}, check=True)
+    subprocess.run(
+        ["make", "-s", "bin/etcd"], cwd=tree, env={"PATH": os.environ["PATH"]}, check=True
+    )
     return END_OF_STEP.findall(text)
 
 

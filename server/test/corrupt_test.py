@@ -56,7 +56,9 @@ def start_damaged(s):
 
 def corrupt(s):
     """Who has the alarm."""
-    alarms = ok(s.post("/v3/maintenance/alarm", {"action": "GET", "alarm": "CORRUPT"})).get("alarms", [])
+    alarms = ok(s.post("/v3/maintenance/alarm", {"action": "GET", "alarm": "CORRUPT"})).get(
+        "alarms", []
+    )
     return {alarm.get("memberID", "0") for alarm in alarms}
 
 
@@ -73,14 +75,29 @@ def test_the_page():
         answer = json.loads(body)
         asked = ok(s.post("/v3/maintenance/hashkv", {"revision": "2"}))
         equal((200, "application/json"), (status, headers["Content-Type"]))
-        equal({"header": {"revision": 2}, "hash": asked["hash"], "compact_revision": -1, "hash_revision": 2}, answer)
+        equal(
+            {
+                "header": {"revision": 2},
+                "hash": asked["hash"],
+                "compact_revision": -1,
+                "hash_revision": 2,
+            },
+            answer,
+        )
         equal((400, "mvcc: required revision is a future revision\n"), hash_at(s, 3)[::2])
         ok(s.put("a", "c"))
         before = json.loads(hash_at(s, 3)[2])
         ok(s.post("/v3/kv/compaction", {"revision": "3", "physical": True}))
-        equal(before, json.loads(hash_at(s, 3)[2]), "the compaction has changed the hash of its revision")
+        equal(
+            before,
+            json.loads(hash_at(s, 3)[2]),
+            "the compaction has changed the hash of its revision",
+        )
         equal((400, "mvcc: required revision has been compacted\n"), hash_at(s, 2)[::2])
-        equal((400, "error unmarshalling request\n"), s.http("GET", "/members/hashkv", port=s.peer_port)[::2])
+        equal(
+            (400, "error unmarshalling request\n"),
+            s.http("GET", "/members/hashkv", port=s.peer_port)[::2],
+        )
         equal(405, s.http("POST", "/members/hashkv", "{}", port=s.peer_port)[0])
 
 
@@ -131,7 +148,9 @@ def found_beside(spoiled):
         first, wrong = c.members[0], c.members[spoiled]
         for value in ("good", "more"):
             first.put("k", value)
-        until(lambda: any("finished peer corruption check" in m.log() for m in c.members), "no check")
+        until(
+            lambda: any("finished peer corruption check" in m.log() for m in c.members), "no check"
+        )
         c.same()
         assert "alarms" not in first.call("maintenance/alarm", action="GET")
         wrong.stop()

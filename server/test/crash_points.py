@@ -56,4 +56,7 @@ class CrashPoints:
     def passed(self) -> Dict[str, int]:
         """How often each place was passed."""
         with open(self.path, "rb") as file:
-            return {name.rstrip(b"\0").decode(): passed for name, passed, _, _ in RECORD.iter_unpack(file.read())}
+            return {
+                name.rstrip(b"\0").decode(): passed
+                for name, passed, _, _ in RECORD.iter_unpack(file.read())
+            }

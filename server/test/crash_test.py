@@ -32,9 +32,21 @@ from server.test.faults.options import Options  # noqa: E402
 from server.test.faults.trial import EVERYTHING, WRITE  # noqa: E402
 
 # With these settings, rare steps are frequent.
-OPTIONS = Options(heartbeat_ms=50, election_ms=250, snapshot_count=10, catchup_entries=5, segment_bytes=4000,
-                  writers=2, think_ms=200, large_values=False)
-ENV = {"ETCD_MAX_WALS": "1", "ETCD_BACKEND_BATCH_INTERVAL": "10ms", "ETCD_COMPACTION_BATCH_LIMIT": "3"}
+OPTIONS = Options(
+    heartbeat_ms=50,
+    election_ms=250,
+    snapshot_count=10,
+    catchup_entries=5,
+    segment_bytes=4000,
+    writers=2,
+    think_ms=200,
+    large_values=False,
+)
+ENV = {
+    "ETCD_MAX_WALS": "1",
+    "ETCD_BACKEND_BATCH_INTERVAL": "10ms",
+    "ETCD_COMPACTION_BATCH_LIMIT": "3",
+}
 POWER_CUT = (False, True)
 acknowledged = [0]  # the revisions of write(); each test has its own process
 
@@ -42,7 +54,10 @@ acknowledged = [0]  # the revisions of write(); each test has its own process
 def write(member):
     """The key must not be older than the last write to it that was acknowledged."""
     answer = member.ask("/v3/kv/put", {**WRITE, "prev_kv": True})
-    assert int(answer.get("prev_kv", {}).get("mod_revision", 0)) >= acknowledged[-1], (acknowledged[-1], answer)
+    assert int(answer.get("prev_kv", {}).get("mod_revision", 0)) >= acknowledged[-1], (
+        acknowledged[-1],
+        answer,
+    )
     acknowledged.append(revision(answer))
 
 
@@ -54,16 +69,21 @@ def change_members(member):
     for listed in member.ask("/v3/cluster/member/list", {})["members"]:
         if listed.get("isLearner"):
             member.ask("/v3/cluster/member/remove", {"ID": listed["ID"]})
-    member.ask("/v3/cluster/member/add", {"peerURLs": [f"http://{member.host.address}:1"], "isLearner": True})
+    member.ask(
+        "/v3/cluster/member/add",
+        {"peerURLs": [f"http://{member.host.address}:1"], "isLearner": True},
+    )
 
 
 def crash(cluster, member, point, power_cut, task=lambda member: None):
     """Starts the member unless it runs, and repeats the task until the member has died at the
     point."""
+
     def died():
         with contextlib.suppress(NotSent, NoAnswer):
             task(member)
         return not member.runs()
+
     member.points.arm(point)
     if not member.runs():
         cluster.start(member)
@@ -84,7 +104,9 @@ def recover(cluster, member):
         with contextlib.closing(WatchStream(member.host.address, 10)) as watch:
             watch.send({"create_request": {**EVERYTHING, "start_revision": str(first)}})
             while first <= last and not (answer := watch.next()["result"]).get("canceled"):
-                for found in dict.fromkeys(int(event["kv"]["mod_revision"]) for event in answer.get("events", [])):
+                for found in dict.fromkeys(
+                    int(event["kv"]["mod_revision"]) for event in answer.get("events", [])
+                ):
                     equal(first, found, "a revision is missing")
                     first += 1
         first = int(answer.get("compact_revision", first - 1)) + 1
@@ -93,10 +115,22 @@ def recover(cluster, member):
 
 # The task that leads to each point. The clients compact.
 SERVING = {
-    write: ["raft_before_save", "raft_after_save", "wal_before_sync", "before_commit", "after_commit",
-            "apply_before_index", "wal_before_mark", "wal_before_release", "wal_after_purge", "wal_before_cut",
-            "wal_after_cut", "compact_before_commit_scheduled_compact", "compact_before_commit_batch",
-            "compact_before_set_finished_compact"],
+    write: [
+        "raft_before_save",
+        "raft_after_save",
+        "wal_before_sync",
+        "before_commit",
+        "after_commit",
+        "apply_before_index",
+        "wal_before_mark",
+        "wal_before_release",
+        "wal_after_purge",
+        "wal_before_cut",
+        "wal_after_cut",
+        "compact_before_commit_scheduled_compact",
+        "compact_before_commit_batch",
+        "compact_before_set_finished_compact",
+    ],
     defragment: ["defrag_before_copy", "defrag_before_rename", "backend_after_rename"],
     change_members: ["before_apply_one_conf_change", "after_apply_one_conf_change"],
 }
@@ -133,8 +167,13 @@ def test_while_it_repairs_the_wal():
     a = cluster.members["a"]
     last = revision(cluster.ask_any("/v3/kv/put", WRITE))
     for power_cut in POWER_CUT:
-        crash(cluster, a, "wal_before_sync", False,
-              lambda a: a.ask("/v3/kv/put", {"key": encode("torn"), "value": encode("x" * 3000)}))
+        crash(
+            cluster,
+            a,
+            "wal_before_sync",
+            False,
+            lambda a: a.ask("/v3/kv/put", {"key": encode("torn"), "value": encode("x" * 3000)}),
+        )
         with open(max(glob.glob(f"{a.host.disk}/data/member/wal/*.wal")), "r+b") as segment:
             segment.seek(segment.read().rindex(b"x" * 3000) + 1000)
             segment.write(bytes(3000))  # the end of the record has not reached the disk
@@ -190,8 +229,16 @@ def test_a_compaction_survives_once_it_is_acknowledged():
 LEADING, FOLLOWING = "raft_before_leader_send", "raft_before_follower_send"
 # The points of one list follow each other: the leader sends its snapshot again until the WAL has
 # the record of it.
-RECEIVING = [["received_before_keep", "received_after_keep", "raft_before_save_snap", "raft_after_save_snap",
-              "received_before_finish"], ["raft_after_apply_snap"]]
+RECEIVING = [
+    [
+        "received_before_keep",
+        "received_after_keep",
+        "raft_before_save_snap",
+        "raft_after_save_snap",
+        "received_before_finish",
+    ],
+    ["raft_after_apply_snap"],
+]
 
 
 @simulated.under_load("abc", OPTIONS._replace(writers=1))
@@ -212,7 +259,15 @@ def test_one_of_three(cluster):
 
 
 def test_each_place_is_reached():
-    reached = [*sum(SERVING.values(), []), *STARTING, REPAIRING, *CREATING, LEADING, FOLLOWING, *sum(RECEIVING, [])]
+    reached = [
+        *sum(SERVING.values(), []),
+        *STARTING,
+        REPAIRING,
+        *CREATING,
+        LEADING,
+        FOLLOWING,
+        *sum(RECEIVING, []),
+    ]
     equal(names(), sorted(reached))
 
 
@@ -220,7 +275,11 @@ def test_the_release_has_no_such_places():
     for program in "etcd", "etcdctl", "etcdutl":
         with open(os.path.join(ROOT, "bin", program), "rb") as f:
             code = f.read()
-        equal([], [name for name in [*names(), "crash_point", "CRASH_POINT"] if name.encode() in code], program)
+        equal(
+            [],
+            [name for name in [*names(), "crash_point", "CRASH_POINT"] if name.encode() in code],
+            program,
+        )
 
 
 @unsanitized
@@ -231,6 +290,7 @@ def test_the_release_is_the_same_code_without_them():
         subprocess.run(["cc", *flags, out.name, "-"], input=text, text=True, cwd=ROOT, check=True)
         with open(out.name, "rb") as f:
             return f.read()
+
     with tempfile.NamedTemporaryFile() as out:
         for path in glob.glob(ROOT + "/server/**/*.c", recursive=True):
             with open(path, encoding="utf-8") as f:

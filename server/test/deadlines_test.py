@@ -17,13 +17,23 @@ from server.simulation import simulation
 from server.test import simulated
 from server.test.simulated_server import Server, error, ok, peer_url, takes, until
 
-PUT, LOCK, CAMPAIGN = "/etcdserverpb.KV/Put", "/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign"
+PUT, LOCK, CAMPAIGN = (
+    "/etcdserverpb.KV/Put",
+    "/v3lockpb.Lock/Lock",
+    "/v3electionpb.Election/Campaign",
+)
 EXPIRED, TIMED_OUT = (504, "context deadline exceeded"), (503, "etcdserver: request timed out")
 # A write that has met no leader has certainly not happened, so its error lets the client retry.
-WITHOUT_A_LEADER = [("kv/put", {"key": "aw=="}, EXPIRED), ("kv/range", {"key": "aw=="}, TIMED_OUT),
-                    ("lease/grant", {"TTL": 60}, EXPIRED), ("kv/lease/revoke", {"ID": 1}, EXPIRED),
-                    ("lease/timetolive", {"ID": 1}, TIMED_OUT), ("lease/keepalive", {"ID": 1}, TIMED_OUT),
-                    ("lock/lock", {"name": "bA=="}, EXPIRED), ("auth/user/list", {}, EXPIRED)]
+WITHOUT_A_LEADER = [
+    ("kv/put", {"key": "aw=="}, EXPIRED),
+    ("kv/range", {"key": "aw=="}, TIMED_OUT),
+    ("lease/grant", {"TTL": 60}, EXPIRED),
+    ("kv/lease/revoke", {"ID": 1}, EXPIRED),
+    ("lease/timetolive", {"ID": 1}, TIMED_OUT),
+    ("lease/keepalive", {"ID": 1}, TIMED_OUT),
+    ("lock/lock", {"name": "bA=="}, EXPIRED),
+    ("auth/user/list", {}, EXPIRED),
+]
 
 
 def without_a_quorum():
@@ -43,6 +53,7 @@ def test_a_write_that_the_leader_cannot_commit():
 @simulated.test
 def test_without_a_leader():
     """Short deadlines are kept while requests with longer ones wait."""
+
     def ask(path, body, want, seconds, headers):
         with takes(seconds):
             status, text = error(s.post(path, headers, **body))
@@ -55,7 +66,10 @@ def test_without_a_leader():
     pool = ThreadPoolExecutor(20)
     asked = [pool.submit(ask, *request, 7, {}) for request in WITHOUT_A_LEADER]
     time.sleep(0.5)
-    asked += [pool.submit(ask, path, body, EXPIRED, 1, {"Grpc-Timeout": "1S"}) for path, body, _ in WITHOUT_A_LEADER]
+    asked += [
+        pool.submit(ask, path, body, EXPIRED, 1, {"Grpc-Timeout": "1S"})
+        for path, body, _ in WITHOUT_A_LEADER
+    ]
     with takes(7):
         equal("4", s.grpc().call(LOCK, field(1, "n") + field(2, 5)).result[0])
     for each in asked:
@@ -74,7 +88,11 @@ def test_health_without_a_leader():
         equal(200, s.http("/health?serializable=true")[0])
     with takes(7):
         status, text = s.http("/readyz?exclude=serializable_read")
-    assert status == 503 and "[-]linearizable_read failed: etcdserver: " in text and "[+]non_learner ok\n" in text, text
+    assert (
+        status == 503
+        and "[-]linearizable_read failed: etcdserver: " in text
+        and "[+]non_learner ok\n" in text
+    ), text
     with takes(0):
         status, text = s.http("/health")
     assert status == 503 and json.loads(text)["reason"], text
@@ -87,7 +105,10 @@ def test_grpc_timeout():
         with takes(0.05):
             equal("4", c.wait(c.open(path, body, end, extra=timeout)).result[0])
     equal("0", c.call(PUT, field(1, "k"), extra=[("grpc-timeout", "99999999H")]).result[0])
-    equal(("13", 'malformed grpc-timeout: "5x"'), c.call(PUT, field(1, "k"), extra=[("grpc-timeout", "5x")]).result)
+    equal(
+        ("13", 'malformed grpc-timeout: "5x"'),
+        c.call(PUT, field(1, "k"), extra=[("grpc-timeout", "5x")]).result,
+    )
 
 
 @simulated.test_each(LOCK, CAMPAIGN)
@@ -99,7 +120,12 @@ def test_a_wait_that_times_out_has_exceeded_its_deadline(path):
     equal("0", c.call(path, field(1, "n") + field(2, 5)).result[0])
     for _ in range(10):  # the next call meets the cleanup of the one before
         with takes(0.02, 0.03):
-            equal("4", c.call(path, field(1, "n") + field(2, 6), extra=[("grpc-timeout", "20m")]).result[0])
+            equal(
+                "4",
+                c.call(path, field(1, "n") + field(2, 6), extra=[("grpc-timeout", "20m")]).result[
+                    0
+                ],
+            )
 
 
 if __name__ == "__main__":

@@ -41,8 +41,13 @@ class Folder(unittest.TestCase):
     def make(self, version):
         """(exit status, the packages in the folder)"""
         env = os.environ | {"PATH": f"{self.top}:{os.environ['PATH']}", "VERSION": version}
-        done = subprocess.run(["sh", f"{testing.TOP}/server/deb.sh", "build"], cwd=self.top, env=env,
-                              capture_output=True, check=False)
+        done = subprocess.run(
+            ["sh", f"{testing.TOP}/server/deb.sh", "build"],
+            cwd=self.top,
+            env=env,
+            capture_output=True,
+            check=False,
+        )
         return done.returncode, sorted(path.name for path in self.out.glob("*.deb"))
 
     def test_other_packages_stay(self):

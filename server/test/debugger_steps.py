@@ -13,9 +13,12 @@ BLANK = re.compile(r"/\* RaftLab \w+ Step\d+:.*?\*/\n(.*?)\s*/\* RaftLab \w+ Ste
 def lines_of_blanks() -> dict[int, str]:
     """The text of each line that has code, by its number."""
     text = pathlib.Path("raft/raft.c").read_text(encoding="utf-8")
-    return {number: line for blank in BLANK.finditer(text)
-            for number, line in enumerate(blank[1].split("\n"), text.count("\n", 0, blank.start(1)) + 1)
-            if re.search(r"\w", line)}
+    return {
+        number: line
+        for blank in BLANK.finditer(text)
+        for number, line in enumerate(blank[1].split("\n"), text.count("\n", 0, blank.start(1)) + 1)
+        if re.search(r"\w", line)
+    }
 
 
 def check_variables(frame: gdb.Frame, number: int) -> None:
@@ -32,7 +35,9 @@ def check_step(number: int, line: str) -> None:
     if call:
         gdb.execute("step")
         if gdb.selected_frame().name() != call[1]:
-            print(f"wrong: line {number}: step leads to {gdb.selected_frame().name()}, not to {call[1]}")
+            print(
+                f"wrong: line {number}: step leads to {gdb.selected_frame().name()}, not to {call[1]}"
+            )
 
 
 def main() -> None:

@@ -4,7 +4,7 @@
 # needs: bin/raftstore
 """The servers in a plain gdb: Ctrl-C, Raft's commands, and the lines of the blanks.
 
-    debugger_test.py [WORD...]"""
+debugger_test.py [WORD...]"""
 
 import contextlib
 import os
@@ -20,8 +20,21 @@ import testlib
 from ports import free_port
 from testlib import BIN, OURS, PATIENCE, ROOT, equal, unsanitized
 
-GDB = ["gdb", "-q", "-nx", "-iex", "set debuginfod enabled off", "-iex", "set pagination off", "-iex", "set width 0",
-       "-iex", "set confirm off", "-iex", "set style enabled off"]
+GDB = [
+    "gdb",
+    "-q",
+    "-nx",
+    "-iex",
+    "set debuginfod enabled off",
+    "-iex",
+    "set pagination off",
+    "-iex",
+    "set width 0",
+    "-iex",
+    "set confirm off",
+    "-iex",
+    "set style enabled off",
+]
 
 
 def new_url():
@@ -29,13 +42,29 @@ def new_url():
 
 
 def member(folder, name, client, peers):
-    return ["--name", name, "--data-dir", f"{folder}/{name}", "--listen-client-urls", client,
-            "--listen-peer-urls", peers[name], "--initial-cluster", ",".join(f"{n}={url}" for n, url in peers.items())]
+    return [
+        "--name",
+        name,
+        "--data-dir",
+        f"{folder}/{name}",
+        "--listen-client-urls",
+        client,
+        "--listen-peer-urls",
+        peers[name],
+        "--initial-cluster",
+        ",".join(f"{n}={url}" for n, url in peers.items()),
+    ]
 
 
 def etcd(folder, name, client, peers):
-    return [OURS, *member(folder, name, client, peers), "--advertise-client-urls", client,
-            "--initial-advertise-peer-urls", peers[name]]
+    return [
+        OURS,
+        *member(folder, name, client, peers),
+        "--advertise-client-urls",
+        client,
+        "--initial-advertise-peer-urls",
+        peers[name],
+    ]
 
 
 def raftstore(*args):
@@ -69,13 +98,17 @@ def terminal(*argv):
 
 
 def ctl(url, *args):
-    return subprocess.run([BIN + "/etcdctl", "--endpoints", url, *args], capture_output=True, text=True, check=False)
+    return subprocess.run(
+        [BIN + "/etcdctl", "--endpoints", url, *args], capture_output=True, text=True, check=False
+    )
 
 
 def check_ctrl_c(program):
     url = new_url()
-    with tempfile.TemporaryDirectory(prefix="raftlab-") as folder, \
-            terminal("--args", *program(folder, "a", url, {"a": new_url()})) as type_keys:
+    with (
+        tempfile.TemporaryDirectory(prefix="raftlab-") as folder,
+        terminal("--args", *program(folder, "a", url, {"a": new_url()})) as type_keys,
+    ):
         type_keys("run\n", "ready to serve client requests")
         for _ in range(2):
             testlib.until(lambda: ctl(url, "put", "k", "v").stdout == "OK\n")
@@ -101,8 +134,13 @@ def test_ctrl_c_stops_raftstore_at_the_prompt():
 @unsanitized
 def test_gdb_says_how_to_load_the_commands_of_raft():
     def start(program, *options):
-        return subprocess.run([*GDB, "-batch", *options, "-ex", "help raft-node", program], text=True, check=False,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+        return subprocess.run(
+            [*GDB, "-batch", *options, "-ex", "help raft-node", program],
+            text=True,
+            check=False,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        ).stdout
 
     for program in (OURS, BIN + "/raftstore"):
         output = start(program, "-iex", "set auto-load safe-path /nowhere")
@@ -116,17 +154,40 @@ def test_each_line_of_each_blank():
     """Member a runs in gdb. It wins the election, takes a put, and then votes for b and follows
     it."""
     peers, url_a, url_b = {"a": new_url(), "b": new_url()}, new_url(), new_url()
-    with tempfile.TemporaryDirectory(prefix="raftlab-") as folder, open(folder + "/out", "w+", encoding="utf-8") as out:
-        b = subprocess.Popen([*etcd(folder, "b", url_b, peers), "--election-timeout=50000",
-                              "--initial-election-tick-advance=false"], stderr=subprocess.DEVNULL)
-        gdb = subprocess.Popen([*GDB, "-batch", "-x", "server/test/debugger_steps.py", "--args",
-                                *etcd(folder, "a", url_a, peers), "--log-level=error"],
-                               cwd=ROOT, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+    with (
+        tempfile.TemporaryDirectory(prefix="raftlab-") as folder,
+        open(folder + "/out", "w+", encoding="utf-8") as out,
+    ):
+        b = subprocess.Popen(
+            [
+                *etcd(folder, "b", url_b, peers),
+                "--election-timeout=50000",
+                "--initial-election-tick-advance=false",
+            ],
+            stderr=subprocess.DEVNULL,
+        )
+        gdb = subprocess.Popen(
+            [
+                *GDB,
+                "-batch",
+                "-x",
+                "server/test/debugger_steps.py",
+                "--args",
+                *etcd(folder, "a", url_a, peers),
+                "--log-level=error",
+            ],
+            cwd=ROOT,
+            stdin=subprocess.DEVNULL,
+            stdout=out,
+            stderr=out,
+        )
 
         def drive():
             for url, name in ((url_a, "b"), (url_b, "a")):
                 ctl(url, "--command-timeout=2s", "put", "k", "v")
-                found = re.search(rf"^(\w+), started, {name},", ctl(url, "member", "list").stdout, re.M)
+                found = re.search(
+                    rf"^(\w+), started, {name},", ctl(url, "member", "list").stdout, re.M
+                )
                 if found:
                     ctl(url, "move-leader", found[1])
                 if gdb.poll() is not None:

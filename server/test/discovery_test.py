@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Members that find each other by DNS, and clients that find them (--discovery-srv).
 
-    discovery_test.py [WORD...]"""
+discovery_test.py [WORD...]"""
 
 import os
 import subprocess
@@ -44,8 +44,12 @@ def port_of(url):
 
 def ctl(*args):
     """Returns: the exit status, and what it says."""
-    done = subprocess.run([BIN + "/etcdctl", "--dial-timeout=100s", "--command-timeout=100s", *args],
-                          capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [BIN + "/etcdctl", "--dial-timeout=100s", "--command-timeout=100s", *args],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     return done.returncode, done.stdout + done.stderr
 
 
@@ -54,8 +58,10 @@ def find_each_other(kinds):
         c.settle()
         c.same()
         listed = c.members[0].call("cluster/member/list")["members"]
-        equal([(m.name, ["http://%s.%s:%d" % (m.name, DOMAIN, port_of(m.peer))]) for m in c.members],
-              sorted((m["name"], m["peerURLs"]) for m in listed))
+        equal(
+            [(m.name, ["http://%s.%s:%d" % (m.name, DOMAIN, port_of(m.peer))]) for m in c.members],
+            sorted((m["name"], m["peerURLs"]) for m in listed),
+        )
         equal((0, "OK\n"), ctl("--discovery-srv", DOMAIN, "put", "k", "v"))
         status, output = ctl("-d", DOMAIN, "endpoint", "health")
         equal((0, 3), (status, output.count("is healthy")))
@@ -91,24 +97,52 @@ def test_certificates_are_for_the_domain():
         finally:
             del os.environ["SSL_CERT_FILE"]
         port = free_port()
-        tls = ["--cert-file", cert, "--key-file", key, "--listen-client-urls=https://127.0.0.1:%d" % port,
-               "--advertise-client-urls=https://127.0.0.1:%d" % port]
+        tls = [
+            "--cert-file",
+            cert,
+            "--key-file",
+            key,
+            "--listen-client-urls=https://127.0.0.1:%d" % port,
+            "--advertise-client-urls=https://127.0.0.1:%d" % port,
+        ]
         names.add_service("_etcd-client-ssl-safe._tcp." + DOMAIN, "a." + DOMAIN, port)
         names.add_service("_etcd-client-safe._tcp." + DOMAIN, "a." + DOMAIN, free_port())
         with testlib.Server(args=tls, wait=False):
-            status, output = ctl("-d", DOMAIN, "--discovery-srv-name=safe", "--insecure-discovery=false", "--cacert",
-                               authority.ca, "put", "k", "v")
+            status, output = ctl(
+                "-d",
+                DOMAIN,
+                "--discovery-srv-name=safe",
+                "--insecure-discovery=false",
+                "--cacert",
+                authority.ca,
+                "put",
+                "k",
+                "v",
+            )
         equal(0, status, output)
-        assert "ignoring discovered insecure endpoint" in output and output.startswith("OK\n"), output
+        assert "ignoring discovered insecure endpoint" in output and output.startswith("OK\n"), (
+            output
+        )
 
 
 def refusal(*args):
     """Returns: what a server says that has to end."""
     with testlib.tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
         peer, client = ("http://127.0.0.1:%d" % free_port() for _ in range(2))
-        status, out, err = run_ours("--data-dir", folder, "--name=a", "--listen-peer-urls", peer,
-                                    "--initial-advertise-peer-urls", peer, "--listen-client-urls", client,
-                                    "--advertise-client-urls", client, *args)
+        status, out, err = run_ours(
+            "--data-dir",
+            folder,
+            "--name=a",
+            "--listen-peer-urls",
+            peer,
+            "--initial-advertise-peer-urls",
+            peer,
+            "--listen-client-urls",
+            client,
+            "--advertise-client-urls",
+            client,
+            *args,
+        )
         equal(1, status, out + err)
         return out + err
 
@@ -124,23 +158,42 @@ def test_what_does_not_fit():
         here = "--initial-advertise-peer-urls=http://127.0.0.1:%d" % port
         srv = "--discovery-srv=" + DOMAIN
         for args, reason in (
-                ([srv], 'cannot find local etcd member \\"a\\" in SRV records'),
-                ([srv, here, "--discovery-srv-name=half"], "lookup b.found.test: no such host"),
-                ([srv, here, "--discovery-srv-name=tls"], "has scheme mismatch with expected peer http://127.0.0.1"),
-                ([srv, "--initial-advertise-peer-urls=http://none.test:1"], "lookup none.test: no such host"),
-                (["--discovery-srv=none.test"], "lookup _etcd-server._tcp.none.test: no such host"),
-                ([srv, "--initial-cluster=a=http://127.0.0.1:1"], "multiple discovery or bootstrap flags are set"),
-                (["--discovery-srv-name=x"], "--discovery-srv-name needs --discovery-srv")):
+            ([srv], 'cannot find local etcd member \\"a\\" in SRV records'),
+            ([srv, here, "--discovery-srv-name=half"], "lookup b.found.test: no such host"),
+            (
+                [srv, here, "--discovery-srv-name=tls"],
+                "has scheme mismatch with expected peer http://127.0.0.1",
+            ),
+            (
+                [srv, "--initial-advertise-peer-urls=http://none.test:1"],
+                "lookup none.test: no such host",
+            ),
+            (["--discovery-srv=none.test"], "lookup _etcd-server._tcp.none.test: no such host"),
+            (
+                [srv, "--initial-cluster=a=http://127.0.0.1:1"],
+                "multiple discovery or bootstrap flags are set",
+            ),
+            (["--discovery-srv-name=x"], "--discovery-srv-name needs --discovery-srv"),
+        ):
             output = refusal(*args)
             assert reason in output, (args, output)
-        equal((1, "Error: dns lookup errors: lookup _etcd-client-ssl._tcp.found.test: no such host and lookup "
-               "_etcd-client._tcp.found.test: no such host\n"), ctl("-d", DOMAIN, "get", "k"))
+        equal(
+            (
+                1,
+                "Error: dns lookup errors: lookup _etcd-client-ssl._tcp.found.test: no such host and lookup "
+                "_etcd-client._tcp.found.test: no such host\n",
+            ),
+            ctl("-d", DOMAIN, "get", "k"),
+        )
 
 
 if __name__ == "__main__":
     try:
         dns.leave_network()
     except OSError as e:
-        print("skip --discovery-srv: no network of its own is to be had here (%s)\n0 passed, 0 failed" % e)
+        print(
+            "skip --discovery-srv: no network of its own is to be had here (%s)\n0 passed, 0 failed"
+            % e
+        )
         sys.exit()
     testlib.main(globals())

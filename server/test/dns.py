@@ -10,7 +10,6 @@ import socket
 import struct
 import tempfile
 import threading
-
 from typing import Dict, List, Tuple
 
 # <sched.h>, <sys/mount.h>, <net/if.h>, <linux/sockios.h>
@@ -35,11 +34,18 @@ def leave_network() -> None:
     user = os.getuid(), os.getgid()
     checked(libc.unshare(CLONE_NEWNS | CLONE_NEWNET | (CLONE_NEWUSER if user[0] else 0)))
     if user[0]:
-        for name, text in (("setgroups", "deny"), ("uid_map", "0 %d 1" % user[0]), ("gid_map", "0 %d 1" % user[1])):
+        for name, text in (
+            ("setgroups", "deny"),
+            ("uid_map", "0 %d 1" % user[0]),
+            ("gid_map", "0 %d 1" % user[1]),
+        ):
             with open("/proc/self/" + name, "w", encoding="ascii") as f:
                 f.write(text)
     checked(libc.mount(b"none", b"/", None, MS_REC | MS_PRIVATE, None))
-    for path, text in (("/etc/resolv.conf", "nameserver 127.0.0.1\n"), ("/etc/nsswitch.conf", "hosts: files dns\n")):
+    for path, text in (
+        ("/etc/resolv.conf", "nameserver 127.0.0.1\n"),
+        ("/etc/nsswitch.conf", "hosts: files dns\n"),
+    ):
         with tempfile.NamedTemporaryFile("w") as f:
             f.write(text)
             f.flush()
@@ -76,10 +82,14 @@ class NameServer:
         self.records.setdefault((name, ADDRESS), []).append(socket.inet_aton(address))
 
     def add_service(self, name: str, host: str, port: int, priority: int = 0) -> None:
-        self.records.setdefault((name, SERVICE), []).append(struct.pack(">HHH", priority, 0, port) + packed(host))
+        self.records.setdefault((name, SERVICE), []).append(
+            struct.pack(">HHH", priority, 0, port) + packed(host)
+        )
 
     def forget_services(self) -> None:
-        self.records = {(name, kind): data for (name, kind), data in self.records.items() if kind != SERVICE}
+        self.records = {
+            (name, kind): data for (name, kind), data in self.records.items() if kind != SERVICE
+        }
 
     def serve(self) -> None:
         with contextlib.suppress(OSError, IndexError):  # nothing comes when it is closed
@@ -90,11 +100,16 @@ class NameServer:
     def answer(self, query: bytes) -> bytes:
         end, parts = 12, []
         while query[end]:
-            parts.append(query[end + 1:end + 1 + query[end]].decode().lower())
+            parts.append(query[end + 1 : end + 1 + query[end]].decode().lower())
             end += 1 + query[end]
-        name, kind = ".".join(parts), int.from_bytes(query[end + 1:end + 3], "big")
+        name, kind = ".".join(parts), int.from_bytes(query[end + 1 : end + 3], "big")
         found = self.records.get((name, kind), [])
         code = NO_ERROR if any(known == name for known, _ in self.records) else NO_SUCH_NAME
         head = query[:2] + struct.pack(">HHHHH", 0x8580 | code, 1, len(found), 0, 0)
-        return head + query[12:end + 5] + b"".join(
-            b"\xc0\x0c" + struct.pack(">HHIH", kind, 1, 60, len(data)) + data for data in found)
+        return (
+            head
+            + query[12 : end + 5]
+            + b"".join(
+                b"\xc0\x0c" + struct.pack(">HHIH", kind, 1, 60, len(data)) + data for data in found
+            )
+        )

@@ -29,17 +29,26 @@ def test_down_and_up_again():
         follower = members[1]
         equal((200, "3.6"), downgrade(follower, "VALIDATE", "3.5"))
         for bad in ("3.4", "3.6"):
-            equal((400, "etcdserver: invalid downgrade target version"), downgrade(follower, "ENABLE", bad))
+            equal(
+                (400, "etcdserver: invalid downgrade target version"),
+                downgrade(follower, "ENABLE", bad),
+            )
         equal("false", follower.http("GET", "/downgrade/enabled", port=follower.peer_port)[2])
         equal((200, "3.6"), downgrade(follower, "ENABLE", "3.5"))
         until(lambda: all(version(s) == "3.5.0" for s in members), "it does not go down")
-        equal((412, "etcdserver: cluster has a downgrade job in progress"), downgrade(first, "ENABLE", "3.5"))
+        equal(
+            (412, "etcdserver: cluster has a downgrade job in progress"),
+            downgrade(first, "ENABLE", "3.5"),
+        )
         ok(first.put("a", "b"))
         # who joins now is told nothing of the version before
         others = {"default": peer(first), "b": peer(follower)}
         late = join(stack, first, "c", others, args=[LAX])
-        told = [line.get("cluster-version", line.get("to")) for line in late.log_lines()
-                if line["msg"] in ("set initial cluster version", "updated cluster version")]
+        told = [
+            line.get("cluster-version", line.get("to"))
+            for line in late.log_lines()
+            if line["msg"] in ("set initial cluster version", "updated cluster version")
+        ]
         assert "3.6.0" not in told, told
         equal("3.5.0", version(late))
         equal((200, "3.5"), downgrade(follower, "CANCEL"))

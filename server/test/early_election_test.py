@@ -122,8 +122,10 @@ def test_a_follower_that_ends_is_no_reason_to_vote():
 def test_only_a_leader_that_a_quorum_cannot_reach_is_replaced(case):
     """No election timeout passes. An idle stream is reset only when it is used, which can take
     seconds."""
-    harmless = ("1 2 close-port leader\n4 2 refuse-between leader a\n"
-                "7 1 cut-one-way leader b\n9 1 cut-one-way b leader\n")
+    harmless = (
+        "1 2 close-port leader\n4 2 refuse-between leader a\n"
+        "7 1 cut-one-way leader b\n9 1 cut-one-way b leader\n"
+    )
     options = Options(election_ms=10000, writers=1, think_ms=1000, large_values=False)
     machines = {name: SimulatedMachine(name, number) for number, name in enumerate("abc", 1)}
     trial = Trial(machines, dict.fromkeys("abc", simulated.ETCD), options, simulated.SEED)

@@ -17,11 +17,29 @@ from testlib import ROOT, equal, thorough, unsanitized, until
 
 sys.path.insert(0, ROOT)
 
-from server.test.faults import check_leases, check_members, check_requests, judge  # noqa: E402
-from server.test.faults import promises, schedule, wal  # noqa: E402
+from server.test.faults import (  # noqa: E402  # noqa: E402
+    check_leases,
+    check_members,
+    check_requests,
+    judge,
+    promises,
+    schedule,
+    wal,
+)
 from server.test.faults.check_watches import check_listing, check_watch  # noqa: E402
-from server.test.faults.history import ALL, NOTHING, Compaction, Event, History, Lease, Listing  # noqa: E402
-from server.test.faults.history import Notice, Op, Pair, Watch  # noqa: E402
+from server.test.faults.history import (  # noqa: E402  # noqa: E402
+    ALL,
+    NOTHING,
+    Compaction,
+    Event,
+    History,
+    Lease,
+    Listing,
+    Notice,
+    Op,
+    Pair,
+    Watch,
+)
 from server.test.faults.truth import Truth  # noqa: E402
 
 BUILD = os.path.dirname(os.environ.get("BIN_DIR", "bin")) or "build"
@@ -40,8 +58,13 @@ def event(revision, at=0, before=None, **pairs):
 
 # What has happened: k = 5, l = 6, k = 7, k is deleted, k = 8.
 FIVE, SIX, SEVEN, EIGHT = Pair(5, 2, 2, 1), Pair(6, 3, 3, 1), Pair(7, 2, 4, 2), Pair(8, 6, 6, 1)
-EVENTS = [event(2, k=FIVE), event(3, l=SIX), event(4, k=SEVEN, before={"k": FIVE}), event(5, k=0, before={"k": SEVEN}),
-          event(6, k=EIGHT)]
+EVENTS = [
+    event(2, k=FIVE),
+    event(3, l=SIX),
+    event(4, k=SEVEN, before={"k": FIVE}),
+    event(5, k=0, before={"k": SEVEN}),
+    event(6, k=EIGHT),
+]
 TRUTH = Truth(EVENTS)
 
 
@@ -61,7 +84,9 @@ def test_a_seed_is_a_schedule():
 
 def test_a_simulated_seed_is_a_schedule():
     for members, kinds in (3, schedule.KINDS), (1, schedule.WITHOUT_PEERS):
-        schedules = [schedule.draw_simulated(seed, 500, schedule.KINDS, members) for seed in range(500)]
+        schedules = [
+            schedule.draw_simulated(seed, 500, schedule.KINDS, members) for seed in range(500)
+        ]
         for drawn in schedules:
             equal(drawn, schedule.read(schedule.write(drawn, "some title")))
             assert all(len(set(fault.words)) == len(fault.words) for fault in drawn), drawn
@@ -70,10 +95,16 @@ def test_a_simulated_seed_is_a_schedule():
 
 
 def test_wrong_schedules_are_refused():
-    for text, reason in (("1 2", "line 1: 1 2: wanted are a second"), ("\n1 2 burn a", "line 2: 1 2 burn a"),
-                      ("1 2 kill", "is followed by 1 words"), ("1 2 kill d", "d is no member"), ("x 2 kill a", ""),
-                      ("1 -2 kill a", "seconds are"), ("nan 2 kill a", "seconds are"),
-                      ("1 2 lose a 500", "500 is no number")):
+    for text, reason in (
+        ("1 2", "line 1: 1 2: wanted are a second"),
+        ("\n1 2 burn a", "line 2: 1 2 burn a"),
+        ("1 2 kill", "is followed by 1 words"),
+        ("1 2 kill d", "d is no member"),
+        ("x 2 kill a", ""),
+        ("1 -2 kill a", "seconds are"),
+        ("nan 2 kill a", "seconds are"),
+        ("1 2 lose a 500", "500 is no number"),
+    ):
         try:
             schedule.read(text)
         except schedule.Wrong as wrong:
@@ -84,41 +115,75 @@ def test_wrong_schedules_are_refused():
 
 def test_the_judge_sees_a_lost_write():
     truth = Truth([event(2, k=FIVE), Event(3, 0, {"k": Pair(7), "k-twin": Pair(7)})])
-    for good in (op("put", 1, 2, 5, revision=2), op("swap", 1, 2, 7, 5, 3), op("put", 1, None, 8),
-                 op("delete", 1, 2, revision=3)):
+    for good in (
+        op("put", 1, 2, 5, revision=2),
+        op("swap", 1, 2, 7, 5, 3),
+        op("put", 1, None, 8),
+        op("delete", 1, 2, revision=3),
+    ):
         equal([], broken(check_requests.check_write(good, truth)))
-    for bad in (op("put", 1, 2, 6, revision=2), op("put", 1, 2, 7, revision=3), op("delete", 1, 2, seen=1, revision=4)):
+    for bad in (
+        op("put", 1, 2, 6, revision=2),
+        op("put", 1, 2, 7, revision=3),
+        op("delete", 1, 2, seen=1, revision=4),
+    ):
         equal([promises.DURABLE], broken(check_requests.check_write(bad, truth)))
 
 
 def test_the_judge_sees_a_wrong_read():
     """Also if only a revision or a version is wrong, and in what a write says that was there
     before."""
-    for good in (op("get", 1, 2, revision=1, pair=NOTHING), op("get", 1, 2, revision=3, pair=FIVE),
-                 op("stale", 1, 2, revision=5, pair=NOTHING), op("old", 1, 2, revision=6, at=4, pair=SEVEN),
-                 op("put", 1, 2, 7, revision=4, pair=FIVE), op("delete", 1, 2, seen=1, revision=5, pair=SEVEN),
-                 op("delete", 1, 2, revision=5, pair=NOTHING), op("swap", 1, 2, 7, 5, 4)):
+    for good in (
+        op("get", 1, 2, revision=1, pair=NOTHING),
+        op("get", 1, 2, revision=3, pair=FIVE),
+        op("stale", 1, 2, revision=5, pair=NOTHING),
+        op("old", 1, 2, revision=6, at=4, pair=SEVEN),
+        op("put", 1, 2, 7, revision=4, pair=FIVE),
+        op("delete", 1, 2, seen=1, revision=5, pair=SEVEN),
+        op("delete", 1, 2, revision=5, pair=NOTHING),
+        op("swap", 1, 2, 7, 5, 4),
+    ):
         good.seen = good.seen or good.pair.value
         equal([], broken(check_requests.check_read(good, TRUTH)), good)
-    for bad in (op("get", 1, 2, revision=4, pair=FIVE), op("stale", 1, 2, revision=2, pair=SEVEN),
-                *(op("get", 1, 2, revision=4, pair=SEVEN._replace(**{field: 3})) for field in Pair._fields),
-                op("old", 1, 2, revision=6, at=3, pair=EIGHT), op("put", 1, 2, 7, revision=4, pair=NOTHING),
-                op("delete", 1, 2, seen=1, revision=5, pair=FIVE), op("swap", 1, 2, 8, 5, 2)):
+    for bad in (
+        op("get", 1, 2, revision=4, pair=FIVE),
+        op("stale", 1, 2, revision=2, pair=SEVEN),
+        *(op("get", 1, 2, revision=4, pair=SEVEN._replace(**{field: 3})) for field in Pair._fields),
+        op("old", 1, 2, revision=6, at=3, pair=EIGHT),
+        op("put", 1, 2, 7, revision=4, pair=NOTHING),
+        op("delete", 1, 2, seen=1, revision=5, pair=FIVE),
+        op("swap", 1, 2, 8, 5, 2),
+    ):
         equal([promises.TRUE], broken(check_requests.check_read(bad, TRUTH)), bad)
 
 
 def test_the_judge_sees_a_revision_that_goes_back():
     before = [op("put", 1, 2, 5, revision=7), op("stale", 3, 4, revision=9)]
-    for good in (op("get", 2, 5, revision=6), op("get", 3, 5, revision=7), op("put", 3, 5, 6, revision=8),
-                 op("stale", 5, 6, revision=9), op("delete", 5, 6, revision=7)):
+    for good in (
+        op("get", 2, 5, revision=6),
+        op("get", 3, 5, revision=7),
+        op("put", 3, 5, 6, revision=8),
+        op("stale", 5, 6, revision=9),
+        op("delete", 5, 6, revision=7),
+    ):
         equal([], broken(check_requests.check_revisions([*before, good])), good)
-    for bad in (op("get", 3, 5, revision=6), op("put", 3, 5, 6, revision=7), op("stale", 5, 6, revision=8),
-                op("old", 3, 5, revision=6, at=2), op("delete", 3, 5, seen=1, revision=7)):
+    for bad in (
+        op("get", 3, 5, revision=6),
+        op("put", 3, 5, 6, revision=7),
+        op("stale", 5, 6, revision=8),
+        op("old", 3, 5, revision=6, at=2),
+        op("delete", 3, 5, seen=1, revision=7),
+    ):
         equal([promises.FORWARD], broken(check_requests.check_revisions([*before, bad])), bad)
 
 
 def test_the_judge_sees_a_wrong_order():
-    good = [op("put", 1, 2, 5), op("swap", 3, None, 6, 5), op("get", 4, 5, seen=6), op("stale", 6, 7, seen=5)]
+    good = [
+        op("put", 1, 2, 5),
+        op("swap", 3, None, 6, 5),
+        op("get", 4, 5, seen=6),
+        op("stale", 6, 7, seen=5),
+    ]
     equal(("yes", []), check_requests.check_order(good))
     word, found = check_requests.check_order([*good, op("get", 8, 9, seen=5)])
     equal(("no", [promises.ORDER]), (word, broken(found)))
@@ -128,40 +193,85 @@ def test_the_judge_sees_a_wrong_order():
 def test_the_judge_sees_a_lease_that_ends_early():
     lease = Lease("a-holder", "a", "77", "lease/77", renewed=[(0, 2), (1_000_000, 2)])
     truth = Truth([Event(2, 0, {"lease/77": Pair(1)}), Event(3, 0, {"lease/77": NOTHING})])
-    for revoked, ended, early in ((None, 3_000_000, 0), (None, 2_999_999, 1), (2_000_000, 2_500_000, 0),
-                                  (2_600_000, 2_500_000, 1)):
+    for revoked, ended, early in (
+        (None, 3_000_000, 0),
+        (None, 2_999_999, 1),
+        (2_000_000, 2_500_000, 0),
+        (2_600_000, 2_500_000, 1),
+    ):
         lease.revoked = revoked
-        equal(early, len(list(check_leases.check_lease(lease, truth, {2: 1000, 3: ended}))), (revoked, ended))
+        equal(
+            early,
+            len(list(check_leases.check_lease(lease, truth, {2: 1000, 3: ended}))),
+            (revoked, ended),
+        )
     lease.missed = 2_000_000
     equal(1, len(list(check_leases.check_lease(lease, truth, {2: 1000, 3: 4_000_000}))))
 
 
 def test_the_judge_sees_a_lock_with_two_owners():
     def owner(since, **more):
-        return Lease("x-holder", "a", "7", "", renewed=[(0, 2), (since - 1, 2)], locked=since, **more)
-    equal([], list(check_leases.check_lock([owner(3_000_000), owner(1_000_000), owner(5_500_000, revoked=5_600_000),
-                                     owner(5_600_001)])))
-    equal([promises.LOCK], [v.promise for v in check_leases.check_lock([owner(1_000_000), owner(2_999_998)])])
+        return Lease(
+            "x-holder", "a", "7", "", renewed=[(0, 2), (since - 1, 2)], locked=since, **more
+        )
+
+    equal(
+        [],
+        list(
+            check_leases.check_lock(
+                [
+                    owner(3_000_000),
+                    owner(1_000_000),
+                    owner(5_500_000, revoked=5_600_000),
+                    owner(5_600_001),
+                ]
+            )
+        ),
+    )
+    equal(
+        [promises.LOCK],
+        [v.promise for v in check_leases.check_lock([owner(1_000_000), owner(2_999_998)])],
+    )
 
 
 def test_the_judge_sees_what_a_watch_lacks():
-    for watch in (Watch("a", 2, events=EVENTS), Watch("b", 5, events=EVENTS[3:]), Watch("a", 2, ends=True),
-                  Watch("a", 2, ("l", "m"), events=[EVENTS[1]], notices=[Notice(2, 0, 0), Notice(6, 0, 1)])):
+    for watch in (
+        Watch("a", 2, events=EVENTS),
+        Watch("b", 5, events=EVENTS[3:]),
+        Watch("a", 2, ends=True),
+        Watch("a", 2, ("l", "m"), events=[EVENTS[1]], notices=[Notice(2, 0, 0), Notice(6, 0, 1)]),
+    ):
         equal([], broken(check_watch(watch, TRUTH)), watch)
-    for seen in ([], EVENTS[1:], EVENTS[:4], [EVENTS[0], *EVENTS[2:]], [EVENTS[1], EVENTS[0], *EVENTS[2:]],
-                 [EVENTS[0], *EVENTS], [*EVENTS, event(7, k=FIVE)], [*EVENTS[:4], event(6, k=SEVEN)],
-                 [*EVENTS[:4], event(6, k=EIGHT._replace(version=4))], [*EVENTS[:3], event(5, k=0), EVENTS[4]],
-                 [*EVENTS[:3], event(5, k=0, before={"k": FIVE}), EVENTS[4]]):
+    for seen in (
+        [],
+        EVENTS[1:],
+        EVENTS[:4],
+        [EVENTS[0], *EVENTS[2:]],
+        [EVENTS[1], EVENTS[0], *EVENTS[2:]],
+        [EVENTS[0], *EVENTS],
+        [*EVENTS, event(7, k=FIVE)],
+        [*EVENTS[:4], event(6, k=SEVEN)],
+        [*EVENTS[:4], event(6, k=EIGHT._replace(version=4))],
+        [*EVENTS[:3], event(5, k=0), EVENTS[4]],
+        [*EVENTS[:3], event(5, k=0, before={"k": FIVE}), EVENTS[4]],
+    ):
         equal([promises.WATCH], broken(check_watch(Watch("a", 2, events=seen), TRUTH)), seen)
-    equal([promises.WATCH], broken(check_watch(Watch("a", 2, events=EVENTS, errors=["canceled"]), TRUTH)))
+    equal(
+        [promises.WATCH],
+        broken(check_watch(Watch("a", 2, events=EVENTS, errors=["canceled"]), TRUTH)),
+    )
     early = Watch("a", 2, ("l", "m"), events=[EVENTS[1]], notices=[Notice(3, 0, 0)])
     equal([promises.PROGRESS], broken(check_watch(early, TRUTH)))
 
 
 def test_the_judge_sees_wrong_answers_about_compaction():
     truth = Truth(EVENTS, [Compaction(4, call=10, ret=20), Compaction(6, call=30)])
-    for good in (op("old", 19, 25, at=3), op("old", 40, 41, at=4), op("old", 1, None, at=3, error="timed out"),
-                 op("old", 1, None, at=3, error="compacted", refused=11)):
+    for good in (
+        op("old", 19, 25, at=3),
+        op("old", 40, 41, at=4),
+        op("old", 1, None, at=3, error="timed out"),
+        op("old", 1, None, at=3, error="compacted", refused=11),
+    ):
         equal([], broken(check_requests.check_old_read(good, truth)), good)
     for bad in op("old", 21, 25, at=3), op("old", 1, None, at=4, error="compacted", refused=29):
         equal([promises.COMPACT], broken(check_requests.check_old_read(bad, truth)), bad)
@@ -176,38 +286,67 @@ def test_the_judge_sees_wrong_answers_about_compaction():
 
 
 def test_the_judge_sees_a_change_that_no_request_explains():
-    five, seven, eight = op("put", 1, 2, 5, revision=2), op("swap", 1, None, 7, seen=5), op("put", 1, None, 8)
+    five, seven, eight = (
+        op("put", 1, 2, 5, revision=2),
+        op("swap", 1, None, 7, seen=5),
+        op("put", 1, None, 8),
+    )
     delete, refused = op("delete", 1, None), op("put", 1, None, 8, refused=2)
     for good in delete, op("delete", 1, 2, seen=1, revision=5):
         equal([], broken(check_requests.check_effects([five, seven, eight, good], TRUTH)))
     for bad in [five, seven, delete], [five, seven, delete, refused], [five, seven, eight]:
         equal([promises.ONCE], broken(check_requests.check_effects(bad, TRUTH)), bad)
     for again in event(7, k=FIVE), event(7, k=0):
-        equal([promises.ONCE], broken(check_requests.check_effects([five, seven, eight, delete],
-                                                                   Truth([*EVENTS, again]))))
+        equal(
+            [promises.ONCE],
+            broken(
+                check_requests.check_effects([five, seven, eight, delete], Truth([*EVENTS, again]))
+            ),
+        )
     seven.seen = 6
-    equal([promises.TRUE], broken(check_requests.check_effects([five, seven, eight, delete], TRUTH)))
+    equal(
+        [promises.TRUE], broken(check_requests.check_effects([five, seven, eight, delete], TRUTH))
+    )
 
 
 def test_the_judge_sees_wrong_keys_of_a_lease():
     def found(*later, **more):
         truth = Truth([event(2, own=FIVE), event(3, shared=SIX), *later])
-        return broken(check_leases.check_lease_keys(Lease("a-holder", "a", "7", "own", moved=("shared", 3), **more),
-                                                    truth))
+        return broken(
+            check_leases.check_lease_keys(
+                Lease("a-holder", "a", "7", "own", moved=("shared", 3), **more), truth
+            )
+        )
+
     equal([], found(event(4, own=0, shared=0), gone=4, listed=[["own"], ["shared", "own"]]))
     equal([], found(event(4, shared=SEVEN), event(5, own=0)))  # it has moved on
-    for wrong in (found(event(4, own=0)), found(event(4, shared=0), event(5, own=0)), found(gone=3),
-                  found(listed=[["shared"]]), found(event(4, shared=SEVEN), event(5, own=0, shared=0), detached=4)):
+    for wrong in (
+        found(event(4, own=0)),
+        found(event(4, shared=0), event(5, own=0)),
+        found(gone=3),
+        found(listed=[["shared"]]),
+        found(event(4, shared=SEVEN), event(5, own=0, shared=0), detached=4),
+    ):
         equal([promises.KEYS], wrong)
 
 
 def test_the_judge_sees_pages_that_do_not_fit():
     def listing(*pairs, at=4, keys=ALL):
         return Listing("a", keys, at, 6, list(pairs))
-    for good in (listing(("k", SEVEN), ("l", SIX)), listing(("l", SIX), keys=("l", "m")), listing(("l", SIX), at=5)):
+
+    for good in (
+        listing(("k", SEVEN), ("l", SIX)),
+        listing(("l", SIX), keys=("l", "m")),
+        listing(("l", SIX), at=5),
+    ):
         equal([], broken(check_listing(good, TRUTH)), good)
-    for bad in (listing(("k", SEVEN)), listing(("l", SIX), ("k", SEVEN)), listing(("k", EIGHT), ("l", SIX)),
-                listing(("k", SEVEN), ("l", SIX), ("l", SIX)), listing(("k", SEVEN), ("l", SIX), at=5)):
+    for bad in (
+        listing(("k", SEVEN)),
+        listing(("l", SIX), ("k", SEVEN)),
+        listing(("k", EIGHT), ("l", SIX)),
+        listing(("k", SEVEN), ("l", SIX), ("l", SIX)),
+        listing(("k", SEVEN), ("l", SIX), at=5),
+    ):
         equal([promises.PAGES], broken(check_listing(bad, TRUTH)), bad)
     for counts, wrong in ([(0, 2), (1, 1)], []), ([(0, 2), (1, 2)], [promises.PAGES]):
         counted = listing(("k", SEVEN), ("l", SIX))
@@ -219,11 +358,20 @@ def test_the_judge_sees_what_members_lack():
     state = {"k": EIGHT, "l": SIX}
 
     def found(**more):
-        good = {"watches": [Watch("a", 2, events=EVENTS)], "states": {"a": state, "b": state}, "hashes": [7, 7]}
+        good = {
+            "watches": [Watch("a", 2, events=EVENTS)],
+            "states": {"a": state, "b": state},
+            "hashes": [7, 7],
+        }
         return broken(judge.judge(History(**{**good, **more}))[1])
+
     equal([], found())
-    for other in ({"k": EIGHT}, {**state, "l": SIX._replace(value=7)}, {**state, "l": SIX._replace(version=2)},
-                  {**state, "m": FIVE}):
+    for other in (
+        {"k": EIGHT},
+        {**state, "l": SIX._replace(value=7)},
+        {**state, "l": SIX._replace(version=2)},
+        {**state, "m": FIVE},
+    ):
         equal([promises.SAME], found(states={"a": state, "b": other}), other)
     equal([promises.SAME], found(hashes=[7, 7, 8]))
     equal([promises.SAME], found(member_lists={"a": ["1", "2"], "b": ["1", "2 learner"]}))
@@ -231,7 +379,11 @@ def test_the_judge_sees_what_members_lack():
 
 def test_the_judge_compares_logs():
     log = wal.Log({2: "1 x", 3: "1 y", 4: "2 z"}, 3, [(1, 0), (1, 7), (2, 8)])
-    for good in (wal.Log({3: "1 y", 4: "3 other"}, 3), wal.Log({3: "1 not committed here"}, 2), wal.Log({9: "9 x"}, 9)):
+    for good in (
+        wal.Log({3: "1 y", 4: "3 other"}, 3),
+        wal.Log({3: "1 not committed here"}, 2),
+        wal.Log({9: "9 x"}, 9),
+    ):
         equal([], broken(check_members.check_logs({"a": log, "b": good})), good)
     for bad in (wal.Log({3: "1 z"}, 3), wal.Log({2: "2 x", 3: "1 y"}, 3)):
         equal([promises.LOG], broken(check_members.check_logs({"a": log, "b": bad})), bad)
@@ -241,19 +393,36 @@ def test_the_judge_compares_logs():
 
 def test_logs_are_read_as_they_are():
     """What a leader's snapshot and a new leader replace is gone."""
+
     def frame(kind, *fields):
         data = b"".join(bytes([number << 3, value]) for number, value in enumerate(fields, 1))
         record = bytes([8, kind, 16, 0, 26, len(data)]) + data
         padding = -len(record) % 8
-        return len(record).to_bytes(7, "little") + bytes([128 | padding if padding else 0]) + record + bytes(padding)
+        return (
+            len(record).to_bytes(7, "little")
+            + bytes([128 | padding if padding else 0])
+            + record
+            + bytes(padding)
+        )
+
     entries = [frame(2, 0, 1, index) for index in range(1, 5)]
     with tempfile.TemporaryDirectory() as folder:
+
         def read(*frames):
             with open(folder + "/0.wal", "wb") as f:
                 f.write(b"".join(frames) + bytes(100))
             log = wal.read(folder)
-            return [int(entry.split()[0]) for entry in log.entries.values()], list(log.entries), log.commit, log.votes
-        equal(([1, 1, 1, 1], [1, 2, 3, 4], 3, [(1, 7)]), read(*entries, frame(3, 1, 7, 2), frame(3, 1, 7, 3)))
+            return (
+                [int(entry.split()[0]) for entry in log.entries.values()],
+                list(log.entries),
+                log.commit,
+                log.votes,
+            )
+
+        equal(
+            ([1, 1, 1, 1], [1, 2, 3, 4], 3, [(1, 7)]),
+            read(*entries, frame(3, 1, 7, 2), frame(3, 1, 7, 3)),
+        )
         equal(([1, 1, 2], [1, 2, 3], 0, []), read(*entries, frame(2, 0, 2, 3)))
         equal(([1, 1, 1, 1], [1, 2, 3, 4], 0, []), read(*entries, frame(5, 3, 1)))
         equal(([2], [10], 0, []), read(*entries, frame(5, 9, 2), frame(2, 0, 2, 10)))
@@ -261,9 +430,22 @@ def test_logs_are_read_as_they_are():
 
 
 def test_the_checker_refuses_what_is_no_history():
-    for line in ("put 1 2 3", "set 1 2 3 4", "put 1 2 4 3", "put 1 -2 3 4", "get 1 2 3 4 5", "swap 1 2 3 4", "x"):
-        ran = subprocess.run([check_requests.CHECKER], input=line + "\n", capture_output=True, text=True)
-        equal((2, "linearizable: line 1 is not an operation: %s" % line), (ran.returncode, ran.stderr.strip()))
+    for line in (
+        "put 1 2 3",
+        "set 1 2 3 4",
+        "put 1 2 4 3",
+        "put 1 -2 3 4",
+        "get 1 2 3 4 5",
+        "swap 1 2 3 4",
+        "x",
+    ):
+        ran = subprocess.run(
+            [check_requests.CHECKER], input=line + "\n", capture_output=True, text=True
+        )
+        equal(
+            (2, "linearizable: line 1 is not an operation: %s" % line),
+            (ran.returncode, ran.stderr.strip()),
+        )
 
 
 @unsanitized
@@ -272,8 +454,19 @@ def test_a_cluster_survives_the_faults():
     with tempfile.NamedTemporaryFile("w") as f:
         f.write("1 2 cut leader\n4 1 power leader\n6 1 pause a\n7 1 lose b 20\n8 0.2 blackout\n")
         f.flush()
-        command = [sys.executable, "-B", "-m", "server.test.faults.run", "--schedule", f.name, "--etcd", testlib.OURS]
-        output = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=2 * testlib.PATIENCE).stdout
+        command = [
+            sys.executable,
+            "-B",
+            "-m",
+            "server.test.faults.run",
+            "--schedule",
+            f.name,
+            "--etcd",
+            testlib.OURS,
+        ]
+        output = subprocess.run(
+            command, cwd=ROOT, capture_output=True, text=True, timeout=2 * testlib.PATIENCE
+        ).stdout
     if output.startswith("skip"):
         print(output.splitlines()[0])
         return
@@ -283,7 +476,9 @@ def test_a_cluster_survives_the_faults():
 def descendants(pid):
     """Processes that it has started, and they."""
     children, found = {}, [pid]
-    for line in subprocess.run(["ps", "-eo", "pid=,ppid="], capture_output=True, text=True).stdout.splitlines():
+    for line in subprocess.run(
+        ["ps", "-eo", "pid=,ppid="], capture_output=True, text=True
+    ).stdout.splitlines():
         child, parent = map(int, line.split())
         children.setdefault(parent, []).append(child)
     for each in found:
@@ -299,7 +494,9 @@ def test_what_it_has_made_ends_with_it():
         f.flush()
         for number in signal.SIGINT, signal.SIGKILL:
             command = [sys.executable, "-B", "-m", "server.test.faults.run", "--schedule", f.name]
-            p = subprocess.Popen(command, cwd=ROOT, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+            p = subprocess.Popen(
+                command, cwd=ROOT, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
+            )
             try:
                 # unshare, the first process inside, three members, and two that delay
                 until(lambda p=p: p.poll() is not None or len(descendants(p.pid)) >= 7)
@@ -308,7 +505,10 @@ def test_what_it_has_made_ends_with_it():
                 made = descendants(p.pid)
                 p.send_signal(number)
                 p.wait(testlib.PATIENCE)
-                until(lambda made=made: not any(os.path.exists("/proc/%d" % pid) for pid in made), "something is left")
+                until(
+                    lambda made=made: not any(os.path.exists("/proc/%d" % pid) for pid in made),
+                    "something is left",
+                )
             finally:
                 p.kill()
 

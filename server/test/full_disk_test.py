@@ -3,7 +3,7 @@
 # needs: simulation
 """The disk of a running member fills at a crash point, on a simulated clock.
 
-    full_disk_test.py [WORD...]      SEED=n in the environment"""
+full_disk_test.py [WORD...]      SEED=n in the environment"""
 
 import contextlib
 import functools
@@ -29,8 +29,13 @@ from server.test.faults.options import Options  # noqa: E402
 OPTIONS = Options(snapshot_count=5, catchup_entries=1, segment_bytes=4000, max_wals=1)
 KEYS = {"key": encode("k"), "range_end": encode("l"), "keys_only": True}
 STALL_MS = 200  # until() looks several times meanwhile
-STARTUP_POINTS = {"received_before_finish", "start_before_first_entry", "wal_before_create",
-                  "wal_before_repair", "wal_before_save_again"}
+STARTUP_POINTS = {
+    "received_before_finish",
+    "start_before_first_entry",
+    "wal_before_create",
+    "wal_before_repair",
+    "wal_before_save_again",
+}
 
 
 class Scenario:

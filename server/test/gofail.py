@@ -27,6 +27,7 @@ def etcds_name(name: str) -> str:
 
 class FailpointHandler(BaseHTTPRequestHandler):
     """GET / lists places, PUT /name has a server panic or sleep there, DELETE /name ends that."""
+
     points: CrashPoints
     set: Dict[str, str] = {}
 
@@ -37,7 +38,10 @@ class FailpointHandler(BaseHTTPRequestHandler):
         self.wfile.write(text.encode())
 
     def do_GET(self) -> None:
-        self.answer(200, "\n".join(f"{etcds_name(name)}={self.set.get(name, '')}" for name in self.points.names))
+        self.answer(
+            200,
+            "\n".join(f"{etcds_name(name)}={self.set.get(name, '')}" for name in self.points.names),
+        )
 
     def do_PUT(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
@@ -57,7 +61,9 @@ class FailpointHandler(BaseHTTPRequestHandler):
         if not name or not (sleep or what.startswith(("panic", "off"))):
             return False
         cls.points.arm(name, int(what.startswith("panic")))
-        cls.points.stall(name, int(float(sleep[1]) * (1000 if sleep[2] == "s" else 1)) if sleep else 0)
+        cls.points.stall(
+            name, int(float(sleep[1]) * (1000 if sleep[2] == "s" else 1)) if sleep else 0
+        )
         cls.set[name] = what
         return True
 

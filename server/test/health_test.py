@@ -16,17 +16,27 @@ def page(s, path, **kw):
 
 def alarm(s, name, action="ACTIVATE"):
     member = s.post("/v3/maintenance/status", {})[1]["header"]["member_id"]
-    equal(200, s.post("/v3/maintenance/alarm", {"action": action, "memberID": member, "alarm": name})[0])
+    equal(
+        200,
+        s.post("/v3/maintenance/alarm", {"action": action, "memberID": member, "alarm": name})[0],
+    )
 
 
 def test_checks():
     with Server() as s:
-        for path, want in (("/livez", "ok\n"), ("/readyz", "ok\n"), ("/readyz?verbose", None),
-                           ("/livez?verbose", "[+]serializable_read ok\nok\n"),
-                           ("/livez?verbose&exclude=serializable_read", "ok\n"),
-                           ("/readyz?exclude=nosuch&exclude=non_learner&exclude=linearizable_read&verbose=1",
-                            "[+]data_corruption ok\n[+]serializable_read ok\nok\n"),
-                           ("/livez/serializable_read", "ok\n"), *(("/readyz/" + name, "ok\n") for name in GOOD)):
+        for path, want in (
+            ("/livez", "ok\n"),
+            ("/readyz", "ok\n"),
+            ("/readyz?verbose", None),
+            ("/livez?verbose", "[+]serializable_read ok\nok\n"),
+            ("/livez?verbose&exclude=serializable_read", "ok\n"),
+            (
+                "/readyz?exclude=nosuch&exclude=non_learner&exclude=linearizable_read&verbose=1",
+                "[+]data_corruption ok\n[+]serializable_read ok\nok\n",
+            ),
+            ("/livez/serializable_read", "ok\n"),
+            *(("/readyz/" + name, "ok\n") for name in GOOD),
+        ):
             want = want or "".join("[+]%s ok\n" % name for name in GOOD) + "ok\n"
             equal((200, want), page(s, path), path)
         for path in ("/livez/", "/livez/linearizable_read", "/readyz/nosuch", "/readyzz", "/live"):
@@ -34,8 +44,15 @@ def test_checks():
         equal(405, s.http("POST", "/livez", "")[0])
         equal(404, page(s, "/livez", port=s.peer_port)[0])
         alarm(s, "CORRUPT")
-        equal((503, "[-]data_corruption failed: alarm activated: CORRUPT\n"
-               + "".join("[+]%s ok\n" % name for name in GOOD[1:]) + "\n"), page(s, "/readyz"))
+        equal(
+            (
+                503,
+                "[-]data_corruption failed: alarm activated: CORRUPT\n"
+                + "".join("[+]%s ok\n" % name for name in GOOD[1:])
+                + "\n",
+            ),
+            page(s, "/readyz"),
+        )
         equal(503, page(s, "/readyz/data_corruption")[0])
         equal(200, page(s, "/readyz?exclude=data_corruption")[0])
         equal(200, page(s, "/livez")[0])
@@ -56,23 +73,33 @@ def test_downgrade():
     def downgrade(action, version=""):
         status, answer = s.post("/v3/maintenance/downgrade", {"action": action, "version": version})
         return status, answer.get("version", answer.get("message"))
+
     lower = VERSION_PAGE.replace("3.6.0", "3.5.0")
     with Server() as s:
-        for version, want in (("3.5", (200, "3.6")), ("3.5.21", (200, "3.6")),
-                              ("3.4", (400, "etcdserver: invalid downgrade target version")),
-                              ("3.6", (400, "etcdserver: invalid downgrade target version")),
-                              *((bad, (400, "etcdserver: wrong downgrade target version format"))
-                                for bad in ("", "3", "3.", "x.y", "3.5.", "3.5.1.2", "3.5-", "99999999999.1"))):
+        for version, want in (
+            ("3.5", (200, "3.6")),
+            ("3.5.21", (200, "3.6")),
+            ("3.4", (400, "etcdserver: invalid downgrade target version")),
+            ("3.6", (400, "etcdserver: invalid downgrade target version")),
+            *(
+                (bad, (400, "etcdserver: wrong downgrade target version format"))
+                for bad in ("", "3", "3.", "x.y", "3.5.", "3.5.1.2", "3.5-", "99999999999.1")
+            ),
+        ):
             equal(want, downgrade("VALIDATE", version), version)
         equal(VERSION_PAGE, page(s, "/version")[1])
         equal((200, "3.6"), downgrade("ENABLE", "3.5"))
-        equal((412, "etcdserver: cluster has a downgrade job in progress"), downgrade("ENABLE", "3.5"))
+        equal(
+            (412, "etcdserver: cluster has a downgrade job in progress"), downgrade("ENABLE", "3.5")
+        )
         s.kill()
         s.start()
         equal(lower, page(s, "/version")[1])
         status = s.post("/v3/maintenance/status", {})[1]
-        equal((VERSION, "3.5.0", {"enabled": True, "targetVersion": "3.5.0"}),
-              (status["version"], status["storageVersion"], status["downgradeInfo"]))
+        equal(
+            (VERSION, "3.5.0", {"enabled": True, "targetVersion": "3.5.0"}),
+            (status["version"], status["storageVersion"], status["downgradeInfo"]),
+        )
         equal((200, "3.5"), downgrade("CANCEL"))
         equal((200, "3.6"), downgrade("CANCEL"))
         equal(VERSION_PAGE, page(s, "/version")[1])

@@ -3,7 +3,7 @@
 # needs: bin/etcdutl libraft.so
 """`make install` and `make uninstall`, into a place with a space in its name.
 
-    install_test.py [WORD...]"""
+install_test.py [WORD...]"""
 
 import os
 import re
@@ -17,20 +17,32 @@ PROGRAMS = ["etcd", "etcdctl", "etcdutl"]
 PAGES = ["share/man/man1/%s.1" % p for p in PROGRAMS]
 UNIT = "lib/systemd/system/raftlab-etcd.service"
 BESIDE = "lib/systemd/system/etcd.service.d/raftlab.conf"
-COMPLETIONS = ["share/bash-completion/completions/etcdctl", "share/zsh/site-functions/_etcdctl",
-               "share/fish/vendor_completions.d/etcdctl.fish"]
+COMPLETIONS = [
+    "share/bash-completion/completions/etcdctl",
+    "share/zsh/site-functions/_etcdctl",
+    "share/fish/vendor_completions.d/etcdctl.fish",
+]
 
 
 def run(*command):
-    env = {k: v for k, v in os.environ.items() if k not in ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "BIN_DIR")}
-    done = subprocess.run(command, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    env = {
+        k: v
+        for k, v in os.environ.items()
+        if k not in ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "BIN_DIR")
+    }
+    done = subprocess.run(
+        command, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False
+    )
     equal(0, done.returncode, done.stdout)
     return done.stdout
 
 
 def files(top):
-    return sorted(os.path.relpath(os.path.join(folder, name), top) for folder, _, names in os.walk(top)
-                  for name in names)
+    return sorted(
+        os.path.relpath(os.path.join(folder, name), top)
+        for folder, _, names in os.walk(top)
+        for name in names
+    )
 
 
 def text(*path):
@@ -50,11 +62,15 @@ def test_install_and_uninstall():
             run("make", "-s", "install", *where)
         top = stage + "/my place"
         there = files(top)
-        equal([], [f for f in PAGES + COMPLETIONS + [UNIT, BESIDE, "lib/libraft.a"] if f not in there])
+        equal(
+            [], [f for f in PAGES + COMPLETIONS + [UNIT, BESIDE, "lib/libraft.a"] if f not in there]
+        )
         for program in PROGRAMS:
             run(top + "/bin/" + program, "--help")
         # gcc records its options in the debug information
-        assert b" -O0 " not in content(top + "/bin/etcd") + content(top + "/lib/libraft.a"), "not all is optimised"
+        assert b" -O0 " not in content(top + "/bin/etcd") + content(top + "/lib/libraft.a"), (
+            "not all is optimised"
+        )
         # what is packed up from a stage knows nothing of it
         equal([], [f for f in there if "share" in f or "system" in f if stage in text(top, f)])
         assert '\nExecStart="/my place/bin/etcd" $DAEMON_ARGS\nRestart' in text(top, UNIT)
@@ -83,9 +99,22 @@ def uninstall(ours=True, other="", enabled="enabled", active="active"):
             with open(path, "w", encoding="utf-8") as file:
                 file.write(data)
         os.chmod(top + "/systemctl", 0o755)
-        run("env", "REMOVE=1", "OURS=" + unit, "OTHER=" + other, "ENABLED=" + enabled, "ACTIVE=" + active,
-            "CALLS=" + calls, f"PATH={top}:{os.environ['PATH']}",
-            "sh", "server/install.sh", "bin", "", top + "/place", "etcd")
+        run(
+            "env",
+            "REMOVE=1",
+            "OURS=" + unit,
+            "OTHER=" + other,
+            "ENABLED=" + enabled,
+            "ACTIVE=" + active,
+            "CALLS=" + calls,
+            f"PATH={top}:{os.environ['PATH']}",
+            "sh",
+            "server/install.sh",
+            "bin",
+            "",
+            top + "/place",
+            "etcd",
+        )
         equal([], files(top + "/place"))
         return text(calls).split()
 
@@ -98,7 +127,10 @@ def test_uninstall_ends_the_service_of_this_place():
 def test_uninstall_leaves_the_service_to_the_package():
     equal(["disable", "daemon-reload", "enable", "start"], uninstall(other=PACKAGED))
     equal(["disable", "daemon-reload", "enable"], uninstall(other=PACKAGED, active="inactive"))
-    equal(["disable", "daemon-reload"], uninstall(other=PACKAGED, enabled="disabled", active="inactive"))
+    equal(
+        ["disable", "daemon-reload"],
+        uninstall(other=PACKAGED, enabled="disabled", active="inactive"),
+    )
 
 
 def test_manual_pages_have_each_flag():
@@ -122,9 +154,13 @@ def test_packages_wait_for_who_installs_others():
     with tempfile.TemporaryDirectory(prefix="raftlab-") as place:
         log = place + "/log"
         for name, script in {
-                "apt-get": 'echo "$@" >>%s; case $(wc -l <%s) in\n1 | 3) echo "E: Could not get lock /x"; exit 100 ;;\n'
-                           '2) echo "E: Unable to locate package"; exit 100 ;; esac' % (log, log),
-                "dpkg-query": "exit 1", "id": "echo 0", "sleep": "", "systemctl": ""}.items():
+            "apt-get": 'echo "$@" >>%s; case $(wc -l <%s) in\n1 | 3) echo "E: Could not get lock /x"; exit 100 ;;\n'
+            '2) echo "E: Unable to locate package"; exit 100 ;; esac' % (log, log),
+            "dpkg-query": "exit 1",
+            "id": "echo 0",
+            "sleep": "",
+            "systemctl": "",
+        }.items():
             with open(os.path.join(place, name), "w", encoding="utf-8") as file:
                 file.write("#!/bin/sh\n" + script + "\n")
             os.chmod(file.name, 0o755)

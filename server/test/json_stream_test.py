@@ -11,7 +11,6 @@ import testlib
 from testlib import PATIENCE, Server, b64, equal, until
 from web_socket import WebSocket
 
-
 WINDOW = 256 * 1024  # of a stream over HTTP/2, at first
 
 
@@ -27,7 +26,9 @@ class Http1:
         self.sock.sendall(("POST %s HTTP/1.1\r\nHost: x\r\n%s\r\n\r\n" % (path, how)).encode())
 
     def send(self, text):
-        self.sock.sendall(b"%x\r\n%s\r\n" % (len(text), text.encode()) if self.chunked else text.encode())
+        self.sock.sendall(
+            b"%x\r\n%s\r\n" % (len(text), text.encode()) if self.chunked else text.encode()
+        )
 
     def end(self):
         self.sock.sendall(b"0\r\n\r\n" if self.chunked else b"")
@@ -66,7 +67,7 @@ class Http2:
 
     def send(self, text):
         for at in range(0, len(text), 16384):
-            piece = text[at:at + 16384].encode()
+            piece = text[at : at + 16384].encode()
             while self.sent + len(piece) > WINDOW + self.stream.granted and not self.stream.done:
                 self.connection.step()
             self.connection.send(h2.frame(h2.DATA, 0, self.number, piece))
@@ -76,9 +77,9 @@ class Http2:
         self.connection.send(h2.frame(h2.DATA, h2.END_STREAM, self.number))
 
     def next(self):
-        while b"\n" not in self.stream.data[self.read:] and not self.stream.done:
+        while b"\n" not in self.stream.data[self.read :] and not self.stream.done:
             self.connection.step()
-        line = self.stream.data[self.read:].split(b"\n", 1)[0]
+        line = self.stream.data[self.read :].split(b"\n", 1)[0]
         self.read += len(line) + 1
         return json.loads(line) if line else None
 
@@ -111,6 +112,7 @@ def test_each_message_counts_as_it_comes():
             def renewed(stream=stream):
                 answer = stream.next()["result"]
                 return answer["ID"], answer.get("TTL")
+
             for _ in range(3):
                 stream.send(keep(7) + "\n")
                 equal(("7", "600"), renewed(), way)

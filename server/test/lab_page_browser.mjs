@@ -8,12 +8,20 @@ const { chromium } = await import(pathToFileURL(module));
 const browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
 const page = await (await browser.newContext({ locale: "en-GB" })).newPage();
 page.on("pageerror", (error) => console.log(`error: ${error.stack}`));
-page.on("console", (message) => /Security Policy/.test(message.text()) && console.log(`error: ${message.text()}`));
+page.on(
+	"console",
+	(message) => /Security Policy/.test(message.text()) && console.log(`error: ${message.text()}`),
+);
 process.stdin.on("end", () => browser.close().then(() => process.exit())).resume();
 await page.exposeFunction("printLine", (text) => console.log(text));
 await page.goto(url);
 await page.evaluate(() => {
-	const sentence = document.querySelector("h2"), report = () => window.printLine(sentence.textContent);
-	new MutationObserver(report).observe(sentence, { childList: true, characterData: true, subtree: true });
+	const sentence = document.querySelector("h2"),
+		report = () => window.printLine(sentence.textContent);
+	new MutationObserver(report).observe(sentence, {
+		childList: true,
+		characterData: true,
+		subtree: true,
+	});
 	report();
 });

@@ -13,7 +13,11 @@ from lab_page_test import Member
 from testlib import ROOT
 
 sys.path.insert(0, ROOT)
-from lab.pages.browser.chromium import CHROMIUM, Absent, playwright  # noqa: E402 (the path comes first)
+from lab.pages.browser.chromium import (  # noqa: E402 (the path comes first)
+    CHROMIUM,
+    Absent,
+    playwright,
+)
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 
@@ -43,8 +47,13 @@ def test_another_leads_when_the_page_has_lost_its_member():
         testlib.until(lambda: any(m.leads() for m in members), "nobody leads")
         leader = next((m for m in members if m.leads()), members[0])
         command = ["node", HERE + "/lab_page_browser.mjs", module, CHROMIUM, leader.url + "/lab"]
-        with subprocess.Popen(command, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT) as browser:
+        with subprocess.Popen(
+            command,
+            text=True,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        ) as browser:
             try:
                 wait_for(browser, [m.name + " leads" for m in members])
                 leader.kill()

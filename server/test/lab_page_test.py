@@ -23,7 +23,12 @@ class Member(Server):
 
     def join(self, members):
         cluster = ",".join("%s=http://127.0.0.1:%d" % (m.name, m.peer_port) for m in members)
-        self.args += ["--initial-cluster", cluster, "--heartbeat-interval=20", "--election-timeout=400"]
+        self.args += [
+            "--initial-cluster",
+            cluster,
+            "--heartbeat-interval=20",
+            "--election-timeout=400",
+        ]
         shutil.rmtree(self.dir + "/data", ignore_errors=True)
         self.start(wait=False)
 
@@ -42,8 +47,12 @@ class Events:
     """What a member tells the page; a context manager."""
 
     def __init__(self, server, token=None, port=None):
-        self.connection = http.client.HTTPConnection("127.0.0.1", port or server.port, timeout=PATIENCE)
-        self.connection.request("GET", "/lab/events", headers={"Authorization": token} if token else {})
+        self.connection = http.client.HTTPConnection(
+            "127.0.0.1", port or server.port, timeout=PATIENCE
+        )
+        self.connection.request(
+            "GET", "/lab/events", headers={"Authorization": token} if token else {}
+        )
         self.answer = self.connection.getresponse()
         self.text = b""
 
@@ -83,7 +92,9 @@ def test_page_asks_for_nothing_outside():
         assert policy.startswith("default-src 'none'; script-src 'sha256-"), policy
         equal("connect-src 'self' " + s.url, policy.split("; ")[-1])
         assert not re.search(r"@import|url\(|\ssrc=|<link|@[A-Z]+@", page), page[:2000]
-        assert re.search(r'<meta name="generator" content="RaftLab \d[^"]*">\n</head>.*</html>', page, re.S)
+        assert re.search(
+            r'<meta name="generator" content="RaftLab \d[^"]*">\n</head>.*</html>', page, re.S
+        )
         equal(405, s.http("POST", "/lab", "")[0])
         equal(404, s.http("GET", "/lab", port=s.peer_port)[0])
 
@@ -99,7 +110,9 @@ def test_whole_cluster_at_one_member():
             m.wait_healthy()
         a, b, c = members
         with Events(a) as seen:
-            views = seen.wait_for(lambda e: {m["view"] for m in e.get("members", [])} == {"live", "none"}, "no views")
+            views = seen.wait_for(
+                lambda e: {m["view"] for m in e.get("members", [])} == {"live", "none"}, "no views"
+            )
             ids = {m["name"]: m["id"] for m in views["members"]}
             equal({"a", "b", "c"}, set(ids))
             equal(200, a.put("swordfish", "marlin")[0])
@@ -108,16 +121,27 @@ def test_whole_cluster_at_one_member():
 
             def shows_the_entry(event):
                 if event.get("entry") == index:
-                    equal(("put", "swordfish", "marlin"), (event["does"], event["key"], event["value"]))
+                    equal(
+                        ("put", "swordfish", "marlin"),
+                        (event["does"], event["key"], event["value"]),
+                    )
                     untold.discard(event["id"])
                 return not untold
 
             seen.wait_for(shows_the_entry, "no entry")
             for name in "ab":
-                seen.wait_for(lambda e, name=name: e["id"] == ids[name] and e.get("applied", 0) >= index
-                              if "id" in e else False, "not applied")
+                seen.wait_for(
+                    lambda e, name=name: (
+                        e["id"] == ids[name] and e.get("applied", 0) >= index
+                        if "id" in e
+                        else False
+                    ),
+                    "not applied",
+                )
             c.kill()
-            seen.wait_for(lambda e: "away" in [m["view"] for m in e.get("members", [])], "c is still there")
+            seen.wait_for(
+                lambda e: "away" in [m["view"] for m in e.get("members", [])], "c is still there"
+            )
             seen.wait_for(lambda e: leads(e, (ids["a"], ids["b"])), "nobody leads")
         # at the peer port, a member speaks of itself alone
         with Events(b, port=b.peer_port) as own:
@@ -130,9 +154,13 @@ def test_whole_cluster_at_one_member():
 
 def test_with_users_only_root_may_watch():
     with Server(args=["--lab-page"]) as s, Events(s) as before:
-        for path, body in (("user/add", {"name": "root", "password": "swordfish"}),
-                           ("user/add", {"name": "eve", "password": "marlin"}), ("role/add", {"name": "root"}),
-                           ("user/grant", {"user": "root", "role": "root"}), ("enable", {})):
+        for path, body in (
+            ("user/add", {"name": "root", "password": "swordfish"}),
+            ("user/add", {"name": "eve", "password": "marlin"}),
+            ("role/add", {"name": "root"}),
+            ("user/grant", {"user": "root", "role": "root"}),
+            ("enable", {}),
+        ):
             equal(200, s.post("/v3/auth/" + path, body)[0], path)
         # who watched without a name is sent away
         before.text = before.answer.read()
@@ -152,7 +180,10 @@ def test_with_users_only_root_may_watch():
                 for secret in ("swordfish", "marlin", token):
                     for text in (secret, b64(secret)):
                         assert text.encode() not in told, text
-        equal("connect-src 'self'", s.http("GET", "/lab")[1]["Content-Security-Policy"].split("; ")[-1])
+        equal(
+            "connect-src 'self'",
+            s.http("GET", "/lab")[1]["Content-Security-Policy"].split("; ")[-1],
+        )
 
 
 def test_stops_while_somebody_watches():

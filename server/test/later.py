@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What bin/etcdctl prints of later releases of the original, for comparisons with 3.4.23: new
 commands and flags in help texts, columns and fields that stand behind the old ones."""
+
 import re
 from typing import List, Tuple
 
@@ -17,7 +18,8 @@ LINES = re.compile(
     + r"|^\t(?:auth status|status|downgrade \w+)\t+(?:Tells whether|Starts a|Cancels the).*\n"
     + r"|^\tdowngrade\n|^(?:downgrade|--max-re(?:cv|quest)-bytes)\t.*\n"
     + r'|^"(?:StorageVersion|DBSizeInUse|DBSizeQuota|DowngradeTargetVersion|DowngradeEnabled|HashRevision)" : .*\n',
-    re.M)
+    re.M,
+)
 SIZE = r"[\d.]+ \w?B"
 COLUMNS = re.compile(rf", [\d.]*, {SIZE}, -?\d+%, {SIZE}, [\d.]*, (?:true|false)$", re.M)
 HASHES = re.compile(r"^([^\s,]+:\d+, \d+), \d+$", re.M)
@@ -37,14 +39,22 @@ def cut_table(text: str, columns: int) -> str:
     lines: List[str] = []
     for line in text.split("\n"):
         edge = line[:1]
-        lines.append(edge.join(line.split(edge)[:columns + 1]) + edge if edge in ("|", "+") and edge else line)
+        lines.append(
+            edge.join(line.split(edge)[: columns + 1]) + edge
+            if edge in ("|", "+") and edge
+            else line
+        )
     return "\n".join(lines)
 
 
 def without_later(text: str) -> str:
     """The text as 3.4.23 would have it."""
     text = HASHES.sub(r"\1", COLUMNS.sub("", LINES.sub("", text))).replace(TOLD, "")
-    text = re.sub(r',"(?:hash_revision|storageVersion|dbSizeQuota|downgradeInfo)":(?:\d+|"[\d.]*"|{[^{}]*})', "", text)
+    text = re.sub(
+        r',"(?:hash_revision|storageVersion|dbSizeQuota|downgradeInfo)":(?:\d+|"[\d.]*"|{[^{}]*})',
+        "",
+        text,
+    )
     text = re.sub(r"\b3\.6\.14\b", "3.4.23", text).replace(" added as learner to ", " added to ")
     text = re.sub(r"(?m)^(API VERSION:\n\t|API version: )3\.6$", r"\g<1>3.4", text)
     if "DOWNGRADE ENABLED" in text:

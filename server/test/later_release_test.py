@@ -29,7 +29,9 @@ def meaning(answer):
         except ValueError:  # a number may be masked
             line = re.sub(r"(?<=[,:]) +", "", line)
         if isinstance(line, dict) and "message" in line:
-            if re.match("proto:|json:|invalid character|unexpected|illegal base64", line["message"]):
+            if re.match(
+                "proto:|json:|invalid character|unexpected|illegal base64", line["message"]
+            ):
                 line["message"] = "malformed"
             line = {name: line[name] for name in ("message", "code") if name in line}
         objects.append(line)
@@ -37,14 +39,20 @@ def meaning(answer):
 
 
 def test_http():
-    with Server(OURS, FIXED_IDS) as ours, Differences() as differences, contextlib.ExitStack() as stack:
+    with (
+        Server(OURS, FIXED_IDS) as ours,
+        Differences() as differences,
+        contextlib.ExitStack() as stack,
+    ):
         real = stack.enter_context(Server(REAL, FIXED_IDS)) if RECORDS.asks else None
         for i, request in enumerate(http_table.requests()):
             what = "%d: %s %s %s" % (i, request[0], request[1], request[2][:100])
             got = meaning(http_answer(ours, *request))
             if http_table.HANGS_LATER.search(what):
                 continue
-            want = RECORDS.answer(what, lambda request=request: meaning(http_answer(real, *request)))
+            want = RECORDS.answer(
+                what, lambda request=request: meaning(http_answer(real, *request))
+            )
             if not http_table.OTHERWISE_LATER.search(what):
                 differences.equal(what, want, records.plain(got))
 
@@ -52,7 +60,10 @@ def test_http():
 @thorough("runs a client of others")
 def test_etcdctl():
     if not RECORDS.asks:
-        print("skip etcdctl %s: it is not here (server/test/fetch_etcd.sh unpacks it)" % RECORDS.version)
+        print(
+            "skip etcdctl %s: it is not here (server/test/fetch_etcd.sh unpacks it)"
+            % RECORDS.version
+        )
         return
     # the answer about alarms has a header since 3.5
     compare_by_etcdctl((REAL, OURS), but=["alarm list -w json"])

@@ -51,7 +51,9 @@ def test_a_lease_outlives_its_leader():
     leader.kill()
     with takes(4, 4.1):
         for s in b, c:
-            equal(("3", "3"), (renew(s, 8)["TTL"], ok(s.post("lease/timetolive", ID=8))["grantedTTL"]))
+            equal(
+                ("3", "3"), (renew(s, 8)["TTL"], ok(s.post("lease/timetolive", ID=8))["grantedTTL"])
+            )
         ok(b.post("lease/revoke", ID=8))
         time.sleep(3.8)
         equal("", b.get("a"))
@@ -78,7 +80,10 @@ def test_a_transfer_to_a_hung_member_ends_after_an_election_timeout():
     leader, b, _ = members()
     b.pause()
     with takes(0.9, 1.01):
-        equal((503, "etcdserver: request timed out, leader transfer took too long"), transfer(leader, b.id))
+        equal(
+            (503, "etcdserver: request timed out, leader transfer took too long"),
+            transfer(leader, b.id),
+        )
     with takes(0):
         ok(leader.put("a"))
 
@@ -98,12 +103,17 @@ def test_a_stopped_leader_transfers_leadership():
 @simulated.test
 def test_a_learner_is_promoted_when_it_has_the_log():
     servers = members("--strict-reconfig-check=false")
-    learner = ok(servers[0].post("cluster/member/add", peerURLs=[peer_url("d")], isLearner=True))["member"]["ID"]
+    learner = ok(servers[0].post("cluster/member/add", peerURLs=[peer_url("d")], isLearner=True))[
+        "member"
+    ]["ID"]
     time.sleep(0.1)
     only = "etcdserver: can only promote a learner member"
     for s in servers:
-        for member, refusal in ((learner, (412, only + " which is in sync with leader")), (s.id, (412, only)),
-                                ("77", (404, "etcdserver: member not found"))):
+        for member, refusal in (
+            (learner, (412, only + " which is in sync with leader")),
+            (s.id, (412, only)),
+            ("77", (404, "etcdserver: member not found")),
+        ):
             equal(refusal, error(s.post("cluster/member/promote", ID=member)))
 
 

@@ -29,8 +29,15 @@ class Member(Server):
     def start(self, wait=True):
         self.peer_port = self.given_port or self.peer_port
         cluster = {**self.others, self.name: peer(self)}
-        self.args = ["--name", self.name, "--initial-cluster-state", self.state, "--initial-cluster",
-                     ",".join("%s=%s" % one for one in sorted(cluster.items())), *self.more]
+        self.args = [
+            "--name",
+            self.name,
+            "--initial-cluster-state",
+            self.state,
+            "--initial-cluster",
+            ",".join("%s=%s" % one for one in sorted(cluster.items())),
+            *self.more,
+        ]
         super().start(wait)
 
 
@@ -101,6 +108,7 @@ def test_a_lone_member_grows_to_three():
 
 def test_members_know_each_other_by_names_and_by_addresses():
     """127.1 is a name for 127.0.0.1 that every system knows."""
+
     def named(s):
         return peer(s).replace("127.0.0.1", "127.1")
 
@@ -121,7 +129,9 @@ def test_a_name_that_is_not_known_yet_is_waited_for():
     flag = "--initial-cluster=default=http://nosuch.invalid:%d"
     with Server(wait=False, args=[flag % 1]) as s:  # the port says that it cannot be the same
         equal(1, s.proc.wait(testlib.PATIENCE))
-        assert "--initial-cluster has default=http://nosuch.invalid:1 but missing from" in s.log_text()
+        assert (
+            "--initial-cluster has default=http://nosuch.invalid:1 but missing from" in s.log_text()
+        )
         s.args = [flag % s.peer_port]
         s.start(wait=False)
         until(lambda: "failed to resolve URL Host" in s.log_text())
@@ -130,7 +140,10 @@ def test_a_name_that_is_not_known_yet_is_waited_for():
 
 def test_who_joins_gets_what_the_log_has_no_more():
     """The log of a lone member is short, and its first entries are gone with the files."""
-    with Server(args=[LAX, "--snapshot-count", "50", "--max-wals", "1"]) as first, contextlib.ExitStack() as stack:
+    with (
+        Server(args=[LAX, "--snapshot-count", "50", "--max-wals", "1"]) as first,
+        contextlib.ExitStack() as stack,
+    ):
         big = testlib.b64("x" * 50000)
         for n in range(100):
             ok(first.post("/v3/kv/put", {"key": testlib.b64("k%d" % (n % 7)), "value": big}))
@@ -143,9 +156,16 @@ def test_who_joins_gets_what_the_log_has_no_more():
             s.kill()
             s.start()
             equal(big, value(s, "k3"))
-        hashes = {json.dumps([ok(s.post("/v3/maintenance/hash", {"revision": "90"}))[k]
-                              for k in ("hash", "compact_revision") if k in ok(s.post("/v3/maintenance/hash", {}))])
-                  for s in all}
+        hashes = {
+            json.dumps(
+                [
+                    ok(s.post("/v3/maintenance/hash", {"revision": "90"}))[k]
+                    for k in ("hash", "compact_revision")
+                    if k in ok(s.post("/v3/maintenance/hash", {}))
+                ]
+            )
+            for s in all
+        }
         equal(1, len(hashes), hashes)
 
 
@@ -161,14 +181,31 @@ def test_the_log_explains_an_unreachable_member():
         a = stack.enter_context(Member("a", others, state="new", wait=False))
         cluster = {**others, "a": peer(a)}
         del cluster["other"]
-        b = stack.enter_context(Member("other", cluster, state="new", port=port, wait=False,
-                                       args=["--initial-cluster-token=another"]))
+        b = stack.enter_context(
+            Member(
+                "other",
+                cluster,
+                state="new",
+                port=port,
+                wait=False,
+                args=["--initial-cluster-token=another"],
+            )
+        )
 
         def told(s):
-            return [line["error"] for line in s.log_lines() if line.get("remote-peer-id") and "error" in line]
+            return [
+                line["error"]
+                for line in s.log_lines()
+                if line.get("remote-peer-id") and "error" in line
+            ]
 
         for s in (a, b):
-            for reason in ("cluster ID mismatch", "connect: connection refused", "no such host", "is it http?"):
+            for reason in (
+                "cluster ID mismatch",
+                "connect: connection refused",
+                "no such host",
+                "is it http?",
+            ):
                 until(lambda s=s, reason=reason: any(reason in error for error in told(s)), reason)
         # who is asked says it, too
         for s in (a, b):
@@ -182,7 +219,12 @@ def test_members_page():
         status, headers, body = s.http("GET", "/members", port=s.peer_port)
         me = members(s)[0]
         equal(200, status)
-        want = {"id": int(me["ID"]), "name": "default", "peerURLs": [peer(s)], "clientURLs": [s.url]}
+        want = {
+            "id": int(me["ID"]),
+            "name": "default",
+            "peerURLs": [peer(s)],
+            "clientURLs": [s.url],
+        }
         equal([want], json.loads(body))
         cluster = ok(s.post("/v3/maintenance/status", {}))["header"]["cluster_id"]
         equal("%x" % int(cluster), headers["X-Etcd-Cluster-ID"])
@@ -200,8 +242,10 @@ def test_who_does_not_fit_is_refused():
     with Server(args=[LAX]) as first, contextlib.ExitStack() as stack:
         others = {"default": peer(first)}
         refused(("b", others), "member count is unequal")
-        refused(("b", {"x": "http://127.0.0.1:%d" % testlib.free_port()}),
-                "could not retrieve cluster information from the given URLs")
+        refused(
+            ("b", {"x": "http://127.0.0.1:%d" % testlib.free_port()}),
+            "could not retrieve cluster information from the given URLs",
+        )
         b = join(stack, first, "b", others, args=[LAX])
         ok(call(first, "add", peerURLs=["http://127.0.0.1:%d" % testlib.free_port()]))
         refused(("c", {**others, "b": peer(b)}), "no match found for existing member")

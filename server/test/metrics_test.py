@@ -14,11 +14,15 @@ from testlib import OURS, REAL, Server, b64, equal, thorough, until
 RECORDS = testlib.records_of_debian_13(__file__)
 
 # What is another's, or of a part that is not here.
-ABSENT = re.compile("|".join((
-    r"go_|promhttp_",  # of Go and its library
-    r"etcd_debugging_disk_backend_commit_(rebalance|spill|write)",  # steps of bbolt: LMDB has others
-    r"etcd_debugging_store_|etcd_grpc_proxy_",  # the v2 store and the proxy
-)))
+ABSENT = re.compile(
+    "|".join(
+        (
+            r"go_|promhttp_",  # of Go and its library
+            r"etcd_debugging_disk_backend_commit_(rebalance|spill|write)",  # steps of bbolt: LMDB has others
+            r"etcd_debugging_store_|etcd_grpc_proxy_",  # the v2 store and the proxy
+        )
+    )
+)
 
 
 def shape(text):
@@ -64,6 +68,7 @@ def cluster(binary):
 
         def text():
             return leader.http("/metrics")[1]
+
         until(lambda: len(asked.findall(text())) == 2, "nobody is asked")
         c.followers()[0].kill()
         for name in ("disconnected_peers", "peer_sent_failures"):

@@ -24,9 +24,15 @@ def test_tls_between_members():
     for kinds in mixtures():
         with Authority() as authority:
             member, stranger = (
-                ["--peer-cert-file=" + cert, "--peer-key-file=" + key, "--peer-trusted-ca-file=" + authority.ca,
-                 "--peer-client-cert-auth", "--peer-cert-allowed-cn=member"]
-                for cert, key in (authority.give(name, name) for name in ("member", "stranger")))
+                [
+                    "--peer-cert-file=" + cert,
+                    "--peer-key-file=" + key,
+                    "--peer-trusted-ca-file=" + authority.ca,
+                    "--peer-client-cert-auth",
+                    "--peer-cert-allowed-cn=member",
+                ]
+                for cert, key in (authority.give(name, name) for name in ("member", "stranger"))
+            )
             with Cluster(kinds, member, scheme="https") as c:
                 c.settle()
                 last = c.members[2]
@@ -34,7 +40,9 @@ def test_tls_between_members():
                 c.flags += stranger  # the last of each counts
                 before = len(last.log())
                 last.start()
-                until(lambda: "MsgPreVote request" in last.log()[before:], "it does not ask for votes")
+                until(
+                    lambda: "MsgPreVote request" in last.log()[before:], "it does not ask for votes"
+                )
                 c.members[0].put("k", "v")
                 try:
                     last.ask("kv/range", timeout=3, key="aw==")

@@ -18,21 +18,41 @@ class TlsMember(Server):
 
     def __init__(self, authority, args=()):
         cert, key = authority.give("member", "member")
-        self.files = ["--peer-cert-file", cert, "--peer-key-file", key, "--peer-trusted-ca-file", authority.ca,
-                      "--peer-client-cert-auth", *args]
+        self.files = [
+            "--peer-cert-file",
+            cert,
+            "--peer-key-file",
+            key,
+            "--peer-trusted-ca-file",
+            authority.ca,
+            "--peer-client-cert-auth",
+            *args,
+        ]
         self.authority = authority
         super().__init__()
 
     def start(self, wait=True):
         peer = "https://127.0.0.1:%d" % self.peer_port
-        self.args = ["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster",
-                     "default=" + peer, *self.files]
+        self.args = [
+            "--listen-peer-urls",
+            peer,
+            "--initial-advertise-peer-urls",
+            peer,
+            "--initial-cluster",
+            "default=" + peer,
+            *self.files,
+        ]
         super().start(wait)
 
     def lets_in(self, cert, source="127.0.0.1"):
         """Does it answer who connects from there with this certificate?"""
-        conn = http.client.HTTPSConnection("127.0.0.1", self.peer_port, timeout=testlib.PATIENCE,
-                                           context=context(self.authority.ca, cert), source_address=(source, 0))
+        conn = http.client.HTTPSConnection(
+            "127.0.0.1",
+            self.peer_port,
+            timeout=testlib.PATIENCE,
+            context=context(self.authority.ca, cert),
+            source_address=(source, 0),
+        )
         try:
             conn.request("GET", "/version")
             return conn.getresponse().status == 200
@@ -63,7 +83,10 @@ def test_the_certificate_is_for_the_address():
 
 def test_allowed_names():
     with Authority() as authority:
-        one, two = authority.give("one", "one"), authority.give("two", "two", "IP:127.0.0.1,DNS:two.example")
+        one, two = (
+            authority.give("one", "one"),
+            authority.give("two", "two", "IP:127.0.0.1,DNS:two.example"),
+        )
         with TlsMember(authority, ["--peer-cert-allowed-cn=one,three"]) as s:
             equal((True, False), (s.lets_in(one), s.lets_in(two)))
         for host in ("two.example", "127.0.0.1"):
@@ -78,10 +101,21 @@ def revoke(authority, *certs):
     """Returns: the authority's list."""
     folder = authority.dir
     with open(folder + "/ca.conf", "w", encoding="utf-8") as conf:
-        conf.write("[ca]\ndefault_ca=it\n[it]\ndatabase=%s/index\ndefault_md=sha256\ndefault_crl_days=2\n" % folder)
+        conf.write(
+            "[ca]\ndefault_ca=it\n[it]\ndatabase=%s/index\ndefault_md=sha256\ndefault_crl_days=2\n"
+            % folder
+        )
     with open(folder + "/index", "w", encoding="utf-8"):
         pass
-    ca = ["ca", "-config", folder + "/ca.conf", "-cert", authority.ca, "-keyfile", folder + "/ca-key.pem"]
+    ca = [
+        "ca",
+        "-config",
+        folder + "/ca.conf",
+        "-cert",
+        authority.ca,
+        "-keyfile",
+        folder + "/ca-key.pem",
+    ]
     for cert in certs:
         openssl(*ca, "-revoke", cert)
     openssl(*ca, "-gencrl", "-out", folder + "/new.crl")
@@ -101,13 +135,22 @@ def test_revoked():
 @thorough("asks a real etcd")
 def test_beside_a_real_one():
     with Authority() as authority:
-        member, stranger = authority.give("member", "member"), authority.give("stranger", "m", "IP:127.0.0.7")
+        member, stranger = (
+            authority.give("member", "member"),
+            authority.give("stranger", "m", "IP:127.0.0.7"),
+        )
 
         def flags(cert):  # those of kubeadm
-            return ["--peer-cert-file=" + cert[0], "--peer-key-file=" + cert[1], "--peer-client-cert-auth=true",
-                    "--peer-trusted-ca-file=" + authority.ca, "--snapshot-count=10000",
-                    "--experimental-initial-corrupt-check=true",
-                    "--experimental-watch-progress-notify-interval=5s"]
+            return [
+                "--peer-cert-file=" + cert[0],
+                "--peer-key-file=" + cert[1],
+                "--peer-client-cert-auth=true",
+                "--peer-trusted-ca-file=" + authority.ca,
+                "--snapshot-count=10000",
+                "--experimental-initial-corrupt-check=true",
+                "--experimental-watch-progress-notify-interval=5s",
+            ]
+
         real = sorted(set(PROGRAMS) - {"ours"})[0]
         with Cluster(("ours", real, "ours"), flags(member), scheme="https") as c:
             c.settle()
@@ -115,7 +158,10 @@ def test_beside_a_real_one():
             last.kill()
             last.flags = flags(stranger)  # it can listen, but not come in anywhere
             last.start()
-            until(lambda: all("rejected connection" in m.log() for m in c.members[:2]), "nobody turns it away")
+            until(
+                lambda: all("rejected connection" in m.log() for m in c.members[:2]),
+                "nobody turns it away",
+            )
             last.kill()
             last.flags = []
             last.start()

@@ -3,7 +3,7 @@
 # needs: simulation
 """Races between members. The simulation brings about the order of events that each test is about.
 
-    races_test.py [WORD...]      SEED=n in the environment"""
+races_test.py [WORD...]      SEED=n in the environment"""
 
 import contextlib
 import sys
@@ -65,7 +65,11 @@ def test_a_late_heartbeat_response_confirms_no_later_read():
         with inject.cut_one_way(cluster, old, b), inject.cut_one_way(cluster, old, c):
             time.sleep(3)
             cluster.ask_one_of([b, c], "/v3/kv/put", {**GET, "value": encode("new")})
-            equal(id_of(old), old.ask("/v3/maintenance/status", {}).get("leader"), "it knows that it was deposed")
+            equal(
+                id_of(old),
+                old.ask("/v3/maintenance/status", {}).get("leader"),
+                "it knows that it was deposed",
+            )
             with contextlib.suppress(NoAnswer):
                 equal("new", decode(old.ask("/v3/kv/range", GET, 12)["kvs"][0]["value"]))
 
@@ -82,7 +86,9 @@ def test_a_deposed_leader_renews_no_lease():
         cluster.ask_one_of(others, "/v3/kv/put", WRITE)
         time.sleep(0.5)
         with contextlib.suppress(NoAnswer):
-            assert not old.ask("/v3/lease/keepalive", lease), "the new leader knows nothing of this renewal"
+            assert not old.ask("/v3/lease/keepalive", lease), (
+                "the new leader knows nothing of this renewal"
+            )
 
 
 @simulated.test
@@ -92,7 +98,12 @@ def test_a_write_does_not_wait_in_a_paused_leader():
     leader, follower = roles(cluster)
     with inject.pause(cluster, leader):
         time.sleep(3)
-        equal(504, http_request(follower, PORT, "/v3/kv/put", '{"key": "aw=="}', **{"Grpc-Timeout": "100m"})[0])
+        equal(
+            504,
+            http_request(
+                follower, PORT, "/v3/kv/put", '{"key": "aw=="}', **{"Grpc-Timeout": "100m"}
+            )[0],
+        )
     follower.ask("/v3/kv/put", WRITE)
     equal(None, follower.ask("/v3/kv/range", GET).get("kvs"))
 
@@ -102,10 +113,12 @@ def test_a_write_may_expire_before_it_is_proposed():
     """Net's thread is preempted when it has registered a call, and the raft thread ends the call
     meanwhile."""
     cluster = simulated.cluster("a", Options(heartbeat_ms=2, election_ms=1000))
-    member, = roles(cluster)
+    (member,) = roles(cluster)
     member.host.faults.preempt_per_mille, member.host.faults.preempt_max_ns = 1000, 500 * MS_NS
-    statuses = {http_request(member, PORT, "/v3/kv/put", '{"key": "aw=="}', **{"Grpc-Timeout": "2m"})[0]
-                for _ in range(150)}
+    statuses = {
+        http_request(member, PORT, "/v3/kv/put", '{"key": "aw=="}', **{"Grpc-Timeout": "2m"})[0]
+        for _ in range(150)
+    }
     assert 504 in statuses and member.runs(), statuses
 
 
@@ -121,7 +134,10 @@ def test_a_write_waits_when_the_leader_was_removed():
 @simulated.test
 def test_a_member_that_removes_itself_answers_first():
     """The leader may know of the removal before the member does, and tell it to exit."""
-    for slow, point, milliseconds in ((0, "raft_before_leader_send", 100), (1, "before_apply_one_conf_change", 2000)):
+    for slow, point, milliseconds in (
+        (0, "raft_before_leader_send", 100),
+        (1, "before_apply_one_conf_change", 2000),
+    ):
         cluster = simulated.cluster("ab", flags=LAX)
         leader, removed = members = roles(cluster)
         members[slow].points.stall(point, milliseconds)

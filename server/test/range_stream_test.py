@@ -52,8 +52,15 @@ def test_many_small_keys():
     with Server() as s, Apiserver(s.port) as c:
         put = [{"request_put": {"key": testlib.b64("%05d" % i)}} for i in range(4500)]
         for at in range(0, len(put), 100):
-            equal(200, s.post("/v3/kv/txn", {"success": put[at:at + 100]})[0])
-        for limit, want in ((0, 4500), (2000, 2000), (2001, 2001), (4500, 4500), (9999, 4500), (1, 1)):
+            equal(200, s.post("/v3/kv/txn", {"success": put[at : at + 100]})[0])
+        for limit, want in (
+            (0, 4500),
+            (2000, 2000),
+            (2001, 2001),
+            (4500, 4500),
+            (9999, 4500),
+            (1, 1),
+        ):
             parts = parts_of(c.call(KV + "RangeStream", ALL + field(3, limit)))
             equal(["%05d" % i for i in range(want)], [key for key, *_ in pairs_of(parts)], limit)
             equal((4500, want < 4500), (one(parts[-1], 4), one(parts[-1], 3) == 1), limit)
@@ -65,14 +72,16 @@ def test_options():
         ask = KV + "RangeStream"
         parts = parts_of(c.call(ask, ALL + field(8, 1)))
         equal([("0000", ""), ("0001", ""), ("0002", "")], [p[:2] for p in pairs_of(parts)])
-        count, = parts_of(c.call(ask, ALL + field(9, 1)))
+        (count,) = parts_of(c.call(ask, ALL + field(9, 1)))
         equal((3, []), (one(count, 4), count.get(2, [])))
         equal(1, len(pairs_of(parts_of(c.call(ask, ALL + field(4, 2) + field(7, 1))))))
-        empty, = parts_of(c.call(ask, field(1, "nosuch")))
+        (empty,) = parts_of(c.call(ask, field(1, "nosuch")))
         equal((4, 0), (one(fields(empty[1][0]), 3), one(empty, 4)))
-        for more, want in ((field(5, 2), ("12", "RangeStream does not support custom sort orders")),
-                           (field(10, 1), ("12", "RangeStream does not support revision filters")),
-                           (field(4, 99), ("11", "etcdserver: mvcc: required revision is a future revision"))):
+        for more, want in (
+            (field(5, 2), ("12", "RangeStream does not support custom sort orders")),
+            (field(10, 1), ("12", "RangeStream does not support revision filters")),
+            (field(4, 99), ("11", "etcdserver: mvcc: required revision is a future revision")),
+        ):
             equal(want, c.call(ask, ALL + more).result)
         equal(("3", "etcdserver: key is not provided"), c.call(ask, b"").result)
 

@@ -29,7 +29,9 @@ def remove(s, member):
 
 
 def listed(s, what="name"):
-    return sorted(member.get(what, False) for member in ok(s.post("cluster/member/list"))["members"])
+    return sorted(
+        member.get(what, False) for member in ok(s.post("cluster/member/list"))["members"]
+    )
 
 
 def expect_removed(s):
@@ -109,7 +111,10 @@ def test_a_learner_joins():
     ok(a.put("k", "1"))
     ok(add(a, "b", isLearner=True))
     b = Server(EXISTING, name="b", peers="ab")
-    equal(("1", ["a", "b"], [False, True]), (b.get("k", serializable=True), listed(a), listed(a, "isLearner")))
+    equal(
+        ("1", ["a", "b"], [False, True]),
+        (b.get("k", serializable=True), listed(a), listed(a, "isLearner")),
+    )
     assert b.id
     b.kill()
     ok(a.put("k", "2"))  # it does not vote

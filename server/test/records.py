@@ -65,8 +65,10 @@ class Records:
             if self.asks == self.version or what not in self.known:
                 return self.new[what]
         if what not in self.known:
-            raise AssertionError("etcd's answer is not on record: %s\n"
-                                 "Run this suite where Debian's etcd %s is installed" % (what, self.version))
+            raise AssertionError(
+                "etcd's answer is not on record: %s\n"
+                "Run this suite where Debian's etcd %s is installed" % (what, self.version)
+            )
         return self.known[what]
 
     def end(self, whole: bool = True) -> bool:
@@ -82,10 +84,17 @@ class Records:
         os.makedirs(os.path.dirname(path), exist_ok=True)
         with open(path, "w", encoding="utf-8") as file:
             file.writelines(after)
-        changed = [line[:300].rstrip("\n") for line in difflib.unified_diff(before, after, n=0) if line[:1] in "+-"][2:]
+        changed = [
+            line[:300].rstrip("\n")
+            for line in difflib.unified_diff(before, after, n=0)
+            if line[:1] in "+-"
+        ][2:]
         kept, made = os.path.relpath(self.path, ROOT), os.path.relpath(path, ROOT)
         same = self.asks == self.version
-        print("%s etcd %s answers otherwise than %s says" % ("FAIL" if same else "note", self.asks, kept))
+        print(
+            "%s etcd %s answers otherwise than %s says"
+            % ("FAIL" if same else "note", self.asks, kept)
+        )
         print("     " + "\n     ".join(changed[:20] + ["..."] * (len(changed) > 20)))
         print("     if that is right: cp %s %s" % (made, kept), flush=True)
         return not same
@@ -93,6 +102,8 @@ class Records:
 
 def text_of(answers: Dict[str, object]) -> List[str]:
     """The lines of a file of records, one an answer, so that changes can be read."""
-    rows = [json.dumps(what) + ": " + json.dumps(answers[what], sort_keys=True) for what in sorted(answers)]
+    rows = [
+        json.dumps(what) + ": " + json.dumps(answers[what], sort_keys=True)
+        for what in sorted(answers)
+    ]
     return ["{\n", *[row + ",\n" for row in rows[:-1]], *[row + "\n" for row in rows[-1:]], "}\n"]
-

@@ -203,6 +203,7 @@ def test_a_put_costs_one_sync():
 
     def syncs():
         return [member.points.passed()["wal_before_sync"] for member in (leader, follower)]
+
     before = syncs()
     for _ in range(5):
         put(leader, "v")

@@ -17,7 +17,9 @@ def version_of(program: str) -> str:
     program."""
     if not os.path.exists(program):
         return ""
-    output = subprocess.run([program, "--version"], stdout=subprocess.PIPE, text=True, check=False).stdout
+    output = subprocess.run(
+        [program, "--version"], stdout=subprocess.PIPE, text=True, check=False
+    ).stdout
     return "".join(re.findall(r"etcd Version: (\S+)", output))
 
 

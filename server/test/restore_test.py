@@ -36,8 +36,11 @@ def start(c, members=None):
 
 
 def save(m, path):
-    subprocess.run([BIN + "/etcdctl", "--endpoints", m.client, "snapshot", "save", path], check=True,
-                   capture_output=True)
+    subprocess.run(
+        [BIN + "/etcdctl", "--endpoints", m.client, "snapshot", "save", path],
+        check=True,
+        capture_output=True,
+    )
     return path
 
 
@@ -46,9 +49,26 @@ def make_anew(m, snapshot, *flags, tool="etcdutl"):
     m.kill()
     shutil.rmtree(m.dir, ignore_errors=True)
     everybody = ",".join("%s=%s" % (one.name, one.peer) for one in m.cluster.members)
-    return subprocess.run([os.path.join(BIN, tool), "snapshot", "restore", snapshot, "--name", m.name,
-                           "--data-dir", m.dir, "--initial-cluster", everybody, "--initial-advertise-peer-urls",
-                           m.peer, *flags], check=True, capture_output=True, text=True).stderr
+    return subprocess.run(
+        [
+            os.path.join(BIN, tool),
+            "snapshot",
+            "restore",
+            snapshot,
+            "--name",
+            m.name,
+            "--data-dir",
+            m.dir,
+            "--initial-cluster",
+            everybody,
+            "--initial-advertise-peer-urls",
+            m.peer,
+            *flags,
+        ],
+        check=True,
+        capture_output=True,
+        text=True,
+    ).stderr
 
 
 def restore(*args, **more):
@@ -61,9 +81,13 @@ def restore(*args, **more):
 def id_by_etcd(members, token):
     """The cluster's ID as etcd reckons it: of its members, each of which is its URL and the
     token."""
+
     def first(data):
         return hashlib.sha1(data).digest()[:8]
-    return "%x" % int.from_bytes(first(b"".join(sorted(first((m.peer + token).encode()) for m in members))), "big")
+
+    return "%x" % int.from_bytes(
+        first(b"".join(sorted(first((m.peer + token).encode()) for m in members))), "big"
+    )
 
 
 def watched(m):
@@ -78,7 +102,10 @@ def watched(m):
 def kept_out(m, others, reason="cluster ID mismatch"):
     """The logs say so, at both ends, and nobody takes it for healthy."""
     for one in (m, *others):
-        until(lambda one=one: reason in one.log() and "--initial-cluster-state=existing" in one.log(), "no word of it")
+        until(
+            lambda one=one: reason in one.log() and "--initial-cluster-state=existing" in one.log(),
+            "no word of it",
+        )
     try:
         body = urllib.request.urlopen(m.metrics + "/health").read()
     except urllib.error.HTTPError as e:
@@ -108,7 +135,10 @@ def test_ids():
         equal(4, len({made, bumped[0], restore(m, snapshot, *bump, "8")[0], restore(m, later)[0]}))
         for given in ("etcd-cluster", "x", ""):
             for file in (snapshot, later):
-                equal((id_by_etcd(c.members, given), ""), restore(m, file, "--initial-cluster-token", given))
+                equal(
+                    (id_by_etcd(c.members, given), ""),
+                    restore(m, file, "--initial-cluster-token", given),
+                )
 
 
 def test_all_restored():
@@ -197,9 +227,14 @@ def test_no_new_cluster_is_forced_from_a_removed_member_or_a_learner():
             m.flags = ["--force-new-cluster"]
             m.start()
             equal(1, m.proc.wait(testlib.PATIENCE))
-            assert reason in m.log().splitlines()[-1] and "Keep its data directory" in m.log(), m.log()[-1000:]
-            subprocess.run([BIN + "/etcdctl", "snapshot", "save", m.dir + ".db", "--data-dir=" + m.dir], check=True,
-                           capture_output=True)
+            assert reason in m.log().splitlines()[-1] and "Keep its data directory" in m.log(), (
+                m.log()[-1000:]
+            )
+            subprocess.run(
+                [BIN + "/etcdctl", "snapshot", "save", m.dir + ".db", "--data-dir=" + m.dir],
+                check=True,
+                capture_output=True,
+            )
 
 
 def test_an_old_one_comes_back_to_two_that_were_set_back():

@@ -27,7 +27,9 @@ def run_part(argument: str) -> tuple[int, int]:
             os.write(sys.stdout.fileno(), COUNTS.sub(b"", lines + newline))
     passed, failed = map(int, (COUNTS.findall(output) or [(0, 0)])[-1])
     if not failed and (part.returncode or not passed):
-        print(f"FAIL {argument}: ended with status {part.returncode} after {passed} tests", flush=True)
+        print(
+            f"FAIL {argument}: ended with status {part.returncode} after {passed} tests", flush=True
+        )
         failed = 1
     return passed, failed
 

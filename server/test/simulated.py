@@ -32,21 +32,25 @@ SANITIZER_REPORT = re.compile(r"(WARNING|ERROR): \w+Sanitizer|: runtime error: "
 def test(function: Callable[[], None]) -> Callable[[], None]:
     """Marks a test that runs inside the simulation, in a scratch folder. clock.now() counts from
     its beginning."""
+
     def inside() -> None:
         clock.restart()
         function()
         for path in glob.glob("*.log"):
             log = pathlib.Path(path).read_text(encoding="utf-8", errors="replace")
             if report := SANITIZER_REPORT.search(log):
-                raise AssertionError(log[report.start():][:6000])
+                raise AssertionError(log[report.start() :][:6000])
+
     return functools.wraps(function)(lambda: simulation.run(SEED, inside))
 
 
 def test_each(*cases: object) -> Callable[[Callable[[Any], None]], Callable[[], None]]:
     """Like test(), with one simulation for each case. The case is the test's argument."""
+
     def run(function: Callable[[Any], None]) -> None:
         for case in cases:
             test(functools.partial(function, case))()
+
     return lambda function: functools.partial(run, function)
 
 
@@ -56,10 +60,13 @@ def cluster(names: str = "abc", options: Options = Options(), flags: Sequence[st
     return Cluster(machines, dict.fromkeys(names, ETCD), options, flags)
 
 
-def under_load(names: str, options: Options, **env: str) -> Callable[[Callable[[Cluster], None]], Callable[[], None]]:
+def under_load(
+    names: str, options: Options, **env: str
+) -> Callable[[Callable[[Cluster], None]], Callable[[], None]]:
     """Marks a test that gets a cluster while the clients of `make sim-server` use it. The test
     leaves all members running, and then the judge must find nothing. env: variables for the
     members."""
+
     def mark(function: Callable[[Cluster], None]) -> Callable[[], None]:
         class Scripted(Trial):
             """The test takes the place of a schedule."""
@@ -68,17 +75,23 @@ def under_load(names: str, options: Options, **env: str) -> Callable[[Callable[[
                 function(self.cluster)
 
         def inside() -> None:
-            machines = {name: SimulatedMachine(name, number) for number, name in enumerate(names, 1)}
+            machines = {
+                name: SimulatedMachine(name, number) for number, name in enumerate(names, 1)
+            }
             for machine in machines.values():
                 machine.env = env
             trial = Scripted(machines, dict.fromkeys(names, ETCD), options, SEED)
             summary = trial.run([])
             assert not trial.violations, (summary, trial.violations[:3])
+
         return test(inside)
+
     return mark
 
 
-def play(text: str, options: Options = Options(), seed: int = SEED, program: str = "etcd") -> Outcome:
+def play(
+    text: str, options: Options = Options(), seed: int = SEED, program: str = "etcd"
+) -> Outcome:
     """Runs the clients of `make sim-server` through a schedule. The caller is outside the
     simulation."""
     faults = schedule.read(text, PROGRAMS[program].KINDS)
@@ -103,9 +116,13 @@ def log(member: Member) -> str:
         return file.read()
 
 
-def http_request(member: Member, port: int, path: str, body: str | None = None, **headers: str) -> tuple[int, str]:
+def http_request(
+    member: Member, port: int, path: str, body: str | None = None, **headers: str
+) -> tuple[int, str]:
     """Returns: the status and the body of the response."""
-    with contextlib.closing(http.client.HTTPConnection(member.host.address, port, timeout=60)) as connection:
+    with contextlib.closing(
+        http.client.HTTPConnection(member.host.address, port, timeout=60)
+    ) as connection:
         connection.request("POST" if body else "GET", path, body, headers)
         response = connection.getresponse()
         return response.status, response.read().decode()

@@ -60,10 +60,27 @@ class Server(simulation.Host):
     def launch(self) -> None:
         """Starts the process, and gives it 70 ms to listen."""
         client, peer = f"http://{self.address}:{PORT}", peer_url(self.name)
-        self.start([ETCD, "--name", self.name, "--data-dir", f"{self.disk}/data", "--listen-client-urls", client,
-                    "--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls",
-                    peer, "--initial-cluster", ",".join(f"{name}={peer_url(name)}" for name in self.peers),
-                    *self.flags], {"wal_segment_size": "1000000"})
+        self.start(
+            [
+                ETCD,
+                "--name",
+                self.name,
+                "--data-dir",
+                f"{self.disk}/data",
+                "--listen-client-urls",
+                client,
+                "--advertise-client-urls",
+                client,
+                "--listen-peer-urls",
+                peer,
+                "--initial-advertise-peer-urls",
+                peer,
+                "--initial-cluster",
+                ",".join(f"{name}={peer_url(name)}" for name in self.peers),
+                *self.flags,
+            ],
+            {"wal_segment_size": "1000000"},
+        )
         time.sleep(0.07)
 
     def restart(self) -> None:
@@ -83,15 +100,24 @@ class Server(simulation.Host):
         time.sleep(1e-6)  # the log's thread runs before the clock moves
         return pathlib.Path(self.log).read_text(encoding="utf-8")
 
-    def http(self, path: str, body: str | None = None, headers: Mapping[str, str] | None = None,
-             port: int = PORT) -> tuple[int, str]:
+    def http(
+        self,
+        path: str,
+        body: str | None = None,
+        headers: Mapping[str, str] | None = None,
+        port: int = PORT,
+    ) -> tuple[int, str]:
         """A POST, or without a body a GET."""
-        with contextlib.closing(http.client.HTTPConnection(self.address, port, timeout=60)) as connection:
+        with contextlib.closing(
+            http.client.HTTPConnection(self.address, port, timeout=60)
+        ) as connection:
             connection.request("GET" if body is None else "POST", path, body, headers or {})
             response = connection.getresponse()
             return response.status, response.read().decode()
 
-    def post(self, path: str, headers: Mapping[str, str] | None = None, **message: object) -> Answer:
+    def post(
+        self, path: str, headers: Mapping[str, str] | None = None, **message: object
+    ) -> Answer:
         """The path is below /v3/."""
         status, text = self.http("/v3/" + path, json.dumps(message), headers)
         return status, json.loads(text)

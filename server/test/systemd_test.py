@@ -54,7 +54,10 @@ def test_the_same_to_an_abstract_socket():
 
 
 def test_watchdog_hears_of_us_when_it_asks():
-    with Systemd() as systemd, Server(env={**systemd.env, "WATCHDOG_USEC": "300000"}, wait=False) as server:
+    with (
+        Systemd() as systemd,
+        Server(env={**systemd.env, "WATCHDOG_USEC": "300000"}, wait=False) as server,
+    ):
         equal(["READY=1"] + 3 * ["WATCHDOG=1"], [systemd.receive() for _ in range(4)])
         server.proc.terminate()
         state = systemd.receive()
@@ -64,7 +67,10 @@ def test_watchdog_hears_of_us_when_it_asks():
 
 
 def test_who_cannot_start_is_not_ready():
-    with Systemd() as systemd, Server(args=["--wal-dir=/proc/none"], env=systemd.env, wait=False) as server:
+    with (
+        Systemd() as systemd,
+        Server(args=["--wal-dir=/proc/none"], env=systemd.env, wait=False) as server,
+    ):
         assert server.proc.wait(PATIENCE) != 0
         systemd.socket.setblocking(False)
         try:
@@ -77,7 +83,11 @@ def test_a_socket_that_nobody_has_is_logged_and_no_more():
     with Server(env={"NOTIFY_SOCKET": "/nobody/listens"}) as server:
         # requests are answered before READY=1 is sent: only a server that has ended has logged all
         equal(0, server.stop()[0])
-        failed = [line["state"] for line in server.log_lines() if line["msg"] == "failed to notify systemd"]
+        failed = [
+            line["state"]
+            for line in server.log_lines()
+            if line["msg"] == "failed to notify systemd"
+        ]
         equal(["READY=1", "STOPPING=1"], failed)
 
 

@@ -20,8 +20,20 @@ import sys
 import tarfile
 
 import testlib
-from snapshot_test import (SEED, Scratch, delete_op, everything, grant, hash_kv, leases, ok, put_op, random_history,
-                           revision, txn)
+from snapshot_test import (
+    SEED,
+    Scratch,
+    delete_op,
+    everything,
+    grant,
+    hash_kv,
+    leases,
+    ok,
+    put_op,
+    random_history,
+    revision,
+    txn,
+)
 from testlib import OURS, PATIENCE, REAL, RECORDS, Server, b64, equal, until
 
 RECORDED = os.path.splitext(RECORDS.path)[0] + ".tar.xz"
@@ -36,14 +48,27 @@ def fill(s):
     grant(s, 1001, 1000)
     grant(s, 1002, 2000)
     for i in range(60):
-        txn(s, [put_op("k%d" % (i % 20), "x" * (i * 7), lease=str(1001 + i % 2) if i % 3 == 0 else "0")])
+        txn(
+            s,
+            [
+                put_op(
+                    "k%d" % (i % 20), "x" * (i * 7), lease=str(1001 + i % 2) if i % 3 == 0 else "0"
+                )
+            ],
+        )
     txn(s, [put_op("big", "z" * 300000), put_op(b"\xff" * 3000, "long key")])
     txn(s, [delete_op("k3"), delete_op("k4", "k6")])
     s.put("k1", "compacted here")
     s.post("/v3/kv/compaction", dict(revision=str(revision(s)), physical=True))
-    for args in (["role", "add", "reader"], ["role", "grant-permission", "reader", "read", "a", "m"],
-                 ["user", "add", "root:secret"], ["user", "add", "ann:old"], ["user", "grant-role", "ann", "reader"],
-                 ["user", "grant-role", "root", "root"], ["auth", "enable"]):
+    for args in (
+        ["role", "add", "reader"],
+        ["role", "grant-permission", "reader", "read", "a", "m"],
+        ["user", "add", "root:secret"],
+        ["user", "add", "ann:old"],
+        ["user", "grant-role", "ann", "reader"],
+        ["user", "grant-role", "root", "root"],
+        ["auth", "enable"],
+    ):
         ok(s.ctl(*args))
 
 
@@ -77,16 +102,23 @@ def fill_log(s):
     root.put("refused", "no such lease", lease="77")
     root.post("/v3/maintenance/alarm", dict(action="ACTIVATE", memberID="5", alarm="NOSPACE"))
     root.put("refused", "no space")
-    for args in (["user", "add", "bob:pw of bob"], ["user", "add", "cat", "--no-password"],
-                 ["user", "grant-role", "bob", "reader"], ["user", "passwd", "ann", "--interactive=false"],
-                 ["role", "add", "empty"]):
+    for args in (
+        ["user", "add", "bob:pw of bob"],
+        ["user", "add", "cat", "--no-password"],
+        ["user", "grant-role", "bob", "reader"],
+        ["user", "passwd", "ann", "--interactive=false"],
+        ["role", "add", "empty"],
+    ):
         ok(s.ctl(*ROOT_LOGIN, *args, stdin="new\n"))
 
 
 def leave(where, binary=REAL, args=()):
     """A data directory at where/data as an etcd leaves it that is killed."""
     os.makedirs(where, exist_ok=True)
-    often, never = ["--snapshot-count=20"], ["--backend-batch-interval=1h", "--backend-batch-limit=1000000"]
+    often, never = (
+        ["--snapshot-count=20"],
+        ["--backend-batch-interval=1h", "--backend-batch-limit=1000000"],
+    )
     with Server(binary, [*often, *args], data_dir=where) as s:
         fill(s)
         s.stop()
@@ -123,12 +155,14 @@ def short(answer):
 
 def wait_for(s):
     """It serves, but not well: an alarm is up."""
+
     def serves():
         assert s.proc.poll() is None, s.log_text()
         try:
             return s.http("GET", "/health?exclude=NOSPACE")[0] == 200
         except OSError:
             return False
+
     until(serves)
 
 
@@ -136,16 +170,31 @@ def facts(s):
     """What clients see, by name. Users are switched off at the end, and the alarm."""
     wait_for(s)
     found = {}
-    for name, args in (("nobody", ["get", "k1"]), ("ann, old password", ["--user", "ann:old", "get", "k1"]),
-                       ("ann", ["--user", "ann:new", "get", "k1"]), ("bob", ["--user", "bob:pw of bob", "get", "k1"]),
-                       ("bob elsewhere", ["--user", "bob:pw of bob", "get", "z"]),
-                       ("cat", ["--user", "cat:", "get", "k1"])):
+    for name, args in (
+        ("nobody", ["get", "k1"]),
+        ("ann, old password", ["--user", "ann:old", "get", "k1"]),
+        ("ann", ["--user", "ann:new", "get", "k1"]),
+        ("bob", ["--user", "bob:pw of bob", "get", "k1"]),
+        ("bob elsewhere", ["--user", "bob:pw of bob", "get", "z"]),
+        ("cat", ["--user", "cat:", "get", "k1"]),
+    ):
         code, out, _ = s.ctl(*args)
         found[name] = [code, out]
-    for args in ("user list", "role list", "role get reader", "user get bob", "user get ann", "member list",
-                 "alarm list"):
-        found[args] = ok(s.ctl(*ROOT_LOGIN, *args.split())).replace("http://127.0.0.1:%d" % s.port, "CLIENT")
-    found["auth"] = json.loads(ok(s.ctl(*ROOT_LOGIN, "get", "k1", "-w", "json")))["header"]["cluster_id"]
+    for args in (
+        "user list",
+        "role list",
+        "role get reader",
+        "user get bob",
+        "user get ann",
+        "member list",
+        "alarm list",
+    ):
+        found[args] = ok(s.ctl(*ROOT_LOGIN, *args.split())).replace(
+            "http://127.0.0.1:%d" % s.port, "CLIENT"
+        )
+    found["auth"] = json.loads(ok(s.ctl(*ROOT_LOGIN, "get", "k1", "-w", "json")))["header"][
+        "cluster_id"
+    ]
     ok(s.ctl(*ROOT_LOGIN, "auth", "disable"))
     found["revision"] = revision(s)
     found["leases"] = leases(s)
@@ -222,8 +271,13 @@ def test_wal_elsewhere():
             equal(1, s.proc.wait(PATIENCE))
             assert "give the same --wal-dir" in s.log_text(), s.log_text()
         equal(before, tree(tmp.dir))
-        flags = ["--wal-dir", tmp("its wal"), "--name=m7", "--initial-cluster-state=existing",
-                 "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380"]
+        flags = [
+            "--wal-dir",
+            tmp("its wal"),
+            "--name=m7",
+            "--initial-cluster-state=existing",
+            "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380",
+        ]
         with Server(OURS, flags, data_dir=tmp("a d"), wait=False) as s:
             wait_for(s)
             equal("m7", ok(s.ctl(*ROOT_LOGIN, "member", "list")).split(", ")[2])
@@ -242,7 +296,9 @@ def with_real(test):
 
 def without_version(found):
     """Ours is a 3.4, whatever was there before."""
-    return {name: answer for name, answer in testlib.records.plain(found).items() if name != "version"}
+    return {
+        name: answer for name, answer in testlib.records.plain(found).items() if name != "version"
+    }
 
 
 @with_real
@@ -297,8 +353,18 @@ def test_restored_by_etcdctl():
         real.put("a", "1")
         want = hash_kv(real)
         ok(real.ctl("snapshot", "save", tmp("snap")))
-        ok(real.ctl("snapshot", "restore", tmp("snap"), "--data-dir", tmp("d/data"), "--name=m1",
-                    "--initial-cluster=m1=http://127.0.0.1:1", "--initial-advertise-peer-urls=http://127.0.0.1:1"))
+        ok(
+            real.ctl(
+                "snapshot",
+                "restore",
+                tmp("snap"),
+                "--data-dir",
+                tmp("d/data"),
+                "--name=m1",
+                "--initial-cluster=m1=http://127.0.0.1:1",
+                "--initial-advertise-peer-urls=http://127.0.0.1:1",
+            )
+        )
         with Server(data_dir=tmp("d")) as s:
             equal(want, hash_kv(s))
             equal(1, len(ok(s.ctl("member", "list")).splitlines()))

@@ -35,9 +35,22 @@ class Shown:
         self.out = os.path.join(folder, "shown")
         with open(self.out, "wb") as out:
             self.proc = subprocess.Popen(
-                [sys.executable, "-B", ROOT + "/server/cluster.py", BIN, "--data", folder + "/data", "--port",
-                 str(self.port)], stdin=terminal, stdout=out, stderr=out, start_new_session=True,
-                env={**os.environ, "ETCDCTL_ENDPOINTS": f"127.0.0.1:{self.port}"})
+                [
+                    sys.executable,
+                    "-B",
+                    ROOT + "/server/cluster.py",
+                    BIN,
+                    "--data",
+                    folder + "/data",
+                    "--port",
+                    str(self.port),
+                ],
+                stdin=terminal,
+                stdout=out,
+                stderr=out,
+                start_new_session=True,
+                env={**os.environ, "ETCDCTL_ENDPOINTS": f"127.0.0.1:{self.port}"},
+            )
         os.close(terminal)
 
     def text(self):
@@ -51,7 +64,9 @@ class Shown:
         """Types `status`. Returns: {name: [role, term, committed, applied]}."""
         before = len(self.text())
         self.type("status")
-        table = re.compile(r"^member +role +term +committed +applied\n(a .*)\n(b .*)\n(c .*)\n", re.M)
+        table = re.compile(
+            r"^member +role +term +committed +applied\n(a .*)\n(b .*)\n(c .*)\n", re.M
+        )
         until(lambda: table.search(self.text(), before), "no table is shown")
         lines = table.search(self.text(), before).groups()
         assert all(len(line) <= 60 for line in lines), lines
@@ -61,8 +76,17 @@ class Shown:
         return [int(pid) for pid in re.findall(r"starts, process (\d+)", self.text())]
 
     def ctl(self, member, *words):
-        done = subprocess.run([BIN + "/etcdctl", "--endpoints", f"127.0.0.1:{self.port + 2 * 'abc'.index(member)}",
-                               *words], capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [
+                BIN + "/etcdctl",
+                "--endpoints",
+                f"127.0.0.1:{self.port + 2 * 'abc'.index(member)}",
+                *words,
+            ],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         return done.stdout if done.returncode == 0 else ""
 
     def leader(self, among):
@@ -86,8 +110,11 @@ def is_settled(table):
     """Whether one member leads, and all have applied the same entries."""
     numbers = {tuple(row[1:]) for row in table.values()}
     _, committed, applied = min(numbers)
-    return (sorted(row[0] for row in table.values()) == ["follower", "follower", "leader"] and len(numbers) == 1
-            and committed == applied != "0")
+    return (
+        sorted(row[0] for row in table.values()) == ["follower", "follower", "leader"]
+        and len(numbers) == 1
+        and committed == applied != "0"
+    )
 
 
 def test_the_leader_is_killed_and_comes_back():
@@ -99,19 +126,29 @@ def test_the_leader_is_killed_and_comes_back():
             old = shown.leader("abc") or "a"
             before = len(shown.text())
             shown.type("kill " + old)
-            until(lambda: f"{old} | has ended (SIGKILL)" in shown.text(), "the leader is still there")
+            until(
+                lambda: f"{old} | has ended (SIGKILL)" in shown.text(), "the leader is still there"
+            )
             others = "abc".replace(old, "")
             until(lambda: shown.leader(others), "no other leads")
             until(lambda: "LEADS in term" in shown.text()[before:], "it does not say so")
             output = shown.text()[before:]
             assert f"is refused by {old}, whose process must have ended" in output, output
-            assert "asks at once who would vote for it" in output and "times out in term" not in output, output
+            assert (
+                "asks at once who would vote for it" in output and "times out in term" not in output
+            ), output
             equal(["down", "-", "-", "-"], shown.status()[old])
             until(lambda: shown.ctl(others[0], "put", "k", "2"), "two cannot write")
             shown.type("start")
-            until(lambda: shown.ctl(old, "get", "k", "--print-value-only") == "2\n", "it does not catch up")
+            until(
+                lambda: shown.ctl(old, "get", "k", "--print-value-only") == "2\n",
+                "it does not catch up",
+            )
             equal(4, len(shown.pids()))
-            until(lambda: is_settled(shown.status()), "status does not show one leader and equal progress")
+            until(
+                lambda: is_settled(shown.status()),
+                "status does not show one leader and equal progress",
+            )
         finally:
             os.close(shown.keyboard)  # and with it the terminal
             shown.proc.wait(PATIENCE)
@@ -127,15 +164,24 @@ def test_a_pause_leads_to_an_election_timeout():
     with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
         shown = Shown(folder)
         try:
-            until(lambda: all(shown.ctl(name, "put", "k", "1") for name in "abc"), "nothing can be written")
+            until(
+                lambda: all(shown.ctl(name, "put", "k", "1") for name in "abc"),
+                "nothing can be written",
+            )
             shown.type("pause a\npause b")
             until(lambda: "b | is paused" in shown.text(), "the pause is not reported")
-            until(lambda: "c | times out in term" in shown.text().partition("b | is paused")[2], "c does not time out")
+            until(
+                lambda: "c | times out in term" in shown.text().partition("b | is paused")[2],
+                "c does not time out",
+            )
             assert "at once who" not in shown.text().partition("a | is paused")[2], shown.text()
             until(lambda: shown.status()["c"][0] == "no leader", "status shows a leader for c")
             equal([["paused", "-", "-", "-"]] * 2, [shown.status()[name] for name in "ab"])
             shown.type("continue")
-            until(lambda: all(shown.ctl(name, "put", "k", "2") for name in "ab"), "they do not continue")
+            until(
+                lambda: all(shown.ctl(name, "put", "k", "2") for name in "ab"),
+                "they do not continue",
+            )
         finally:
             os.close(shown.keyboard)
             shown.proc.wait(PATIENCE)

@@ -38,12 +38,14 @@ def leases(s):
 def watch(s, *requests):
     """Returns: a function that sends requests, and gives the next response as (watch ID, revision,
     keys of events)."""
+
     def receive(*more):
         for request in more:
             stream.send(request)
         result = stream.next()["result"]
         keys = "".join(decode(event["kv"]["key"]) for event in result.get("events", []))
         return int(result.get("watch_id", 0)), int(result["header"]["revision"]), keys
+
     stream = GrpcWatchStream(s.address, 60)
     for request in requests:
         stream.send({"create_request": request})
@@ -107,7 +109,9 @@ def test_keepalive_waits_for_the_revocation():
         c.send(field(1, lease), last=False)
     s.faults.sync_delay_ns = 200_000_000
     s.pause(False)
-    answers = [protobuf.decode("LeaseKeepAliveResponse", c.receive(), as_json=True) for _ in range(2)]
+    answers = [
+        protobuf.decode("LeaseKeepAliveResponse", c.receive(), as_json=True) for _ in range(2)
+    ]
     equal([("7", None), ("8", "100")], [(answer["ID"], answer.get("TTL")) for answer in answers])
     equal(None, s.get("a", serializable=True))
 
@@ -120,8 +124,10 @@ def test_many_leases_expire_at_once():
     c, many = s.grpc(), range(1, 1201)
     grant(s, 5000, 1000)
     clock.restart()
-    for path, body in ((LEASE + "Grant", lambda n: field(1, 2) + field(2, n)),
-                       (PUT, lambda n: field(1, f"k{n}") + field(3, n))):
+    for path, body in (
+        (LEASE + "Grant", lambda n: field(1, 2) + field(2, n)),
+        (PUT, lambda n: field(1, f"k{n}") + field(3, n)),
+    ):
         for call in [c.open(path, message(body(n))) for n in many]:
             equal("0", c.wait(call).result[0])
     ok(s.put("k1", lease=5000))
@@ -132,7 +138,10 @@ def test_many_leases_expire_at_once():
         c.open(LEASE + "Revoke", message(field(1, n)))
     clock.sleep_until(3.6e6)
     for _ in range(2):
-        equal((["5000"], ["5000"]), (leases(s), [kv["lease"] for kv in ok(s.range("k", range_end=b64("l")))["kvs"]]))
+        equal(
+            (["5000"], ["5000"]),
+            (leases(s), [kv["lease"] for kv in ok(s.range("k", range_end=b64("l")))["kvs"]]),
+        )
         s.restart()
     equal(0, s.stop())
 
@@ -144,7 +153,9 @@ def test_a_lease_expires_while_it_waits_for_a_lock():
     ok(s.post("lock/lock", name=b64("n"), lease=5))
     with takes(3):
         grant(s, 6, 3)
-        equal((500, "mutex: session is expired"), error(s.post("lock/lock", name=b64("n"), lease=6)))
+        equal(
+            (500, "mutex: session is expired"), error(s.post("lock/lock", name=b64("n"), lease=6))
+        )
     equal(("", None), (s.get("n/5"), s.get("n/6")))
 
 
@@ -158,7 +169,11 @@ def test_an_unused_token_expires():
     token = {"Authorization": ok(s.post("auth/authenticate", name="root", password="x"))["token"]}
     grant(s, 5, 5, "a", headers=token)
     expect_lifetime(s, "a", 5, headers=token)
-    for seconds, answer in (9.99, (200, None)), (9.99, (200, None)), (10.01, (401, "etcdserver: invalid auth token")):
+    for seconds, answer in (
+        (9.99, (200, None)),
+        (9.99, (200, None)),
+        (10.01, (401, "etcdserver: invalid auth token")),
+    ):
         time.sleep(seconds)
         equal(answer, error(s.range("a", headers=token)))
 
@@ -184,8 +199,11 @@ def test_no_progress_before_the_beginning():
     """A client resumes from the revision of a notice, and would get events that it did not ask
     for."""
     s = Server("--experimental-watch-progress-notify-interval=2s")
-    receive = watch(s, {"key": b64("a"), "start_revision": 5, "progress_notify": True},
-                    {"key": b64("b"), "progress_notify": True})
+    receive = watch(
+        s,
+        {"key": b64("a"), "start_revision": 5, "progress_notify": True},
+        {"key": b64("b"), "progress_notify": True},
+    )
     equal([(1, 1, "")] * 2, [receive(), receive()])
     equal((1, 1, ""), receive({"progress_request": {}}))
     for _ in range(4):
@@ -210,6 +228,7 @@ def test_physical_compaction_frees_space():
 def test_periodic_compaction():
     """Revision 11 is the latest at second 10. The first compaction, at that second, has nothing to
     remove."""
+
     def oldest():
         return next(n for n in range(1, 30) if "compacted" not in str(s.range("a", revision=n)))
 
@@ -228,6 +247,7 @@ def test_periodic_compaction():
 @simulated.test
 def test_the_wall_clock_jumps():
     """By days and by years, and back across a restart."""
+
     def year():
         return int(json.loads(s.log_text().splitlines()[-1])["ts"][:4])
 

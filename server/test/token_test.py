@@ -17,7 +17,10 @@ CREATE = json.dumps({"create_request": {"key": b64("a")}})
 
 def forms(token):
     """What stands for the token, and what stands for none that there is."""
-    good = [form % token for form in ("%s", "Bearer %s", "bearer %s", "BEARER %s", "Bearer   %s", "Bearer\t%s")]
+    good = [
+        form % token
+        for form in ("%s", "Bearer %s", "bearer %s", "BEARER %s", "Bearer   %s", "Bearer\t%s")
+    ]
     return good, ["no", "Bearer no", "Bearer", "Basic " + token, "Bearer" + token]
 
 
@@ -33,7 +36,9 @@ def ask(port, path, fields, body=""):
 
 def test_tokens():
     with Server(args=[*COST, "--lab-page"]) as s:
-        added = call(s, "cluster/member/add", {"peerURLs": ["http://127.0.0.1:1"], "isLearner": True})
+        added = call(
+            s, "cluster/member/add", {"peerURLs": ["http://127.0.0.1:1"], "isLearner": True}
+        )
         enable(s)
         token = login(s, "root", "x")
         for check in (by_http, by_grpc, by_the_page, by_the_port_for_members, by_websocket):
@@ -44,6 +49,7 @@ def by_http(s, token, _):
     def put(name, value):
         status, text = ask(s.port, "/v3/kv/put", {name: value}, json.dumps({"key": b64("a")}))
         return status, json.loads(text).get("error")
+
     good, bad = forms(token)
     for name in ("Authorization", "Grpc-Metadata-Token", "Grpc-Metadata-Authorization"):
         for value in good:
@@ -55,11 +61,13 @@ def by_http(s, token, _):
 def by_grpc(s, token, _):
     good, bad = forms(token)
     with Connection(s.port) as c:
+
         def put(name, value):
             stream = c.open("/etcdserverpb.KV/Put", message(field(1, b"a")), extra=[(name, value)])
             while not c.streams[stream].done:
                 c.step()
             return c.streams[stream].result
+
         for name in ("authorization", "token"):
             for value in good:
                 equal("0", put(name, value)[0], (name, value))
@@ -69,6 +77,7 @@ def by_grpc(s, token, _):
 
 def by_websocket(s, token, _):
     """A browser closes one that answers none of its protocols, and compares letter by letter."""
+
     def watch(fields):
         with WebSocket(s.port, "/v3/watch", fields) as w:
             w.send(CREATE)
@@ -76,10 +85,19 @@ def by_websocket(s, token, _):
             protocols = [line[1] for line in lines if line[0].lower() == "sec-websocket-protocol"]
             reason = w.next()["result"].get("cancel_reason")
             return protocols, reason and reason.split(" desc = ")[-1]
-    for offered, answered in (("Bearer, %s", "Bearer"), ("Bearer,%s", "Bearer"), ("bearer ,  %s", "bearer"),
-                              ("chat, Bearer, %s, v2.chat", "Bearer"),
-                              ("Bearer\r\nSec-WebSocket-Protocol: %s", "Bearer")):
-        equal(([answered], None), watch("Sec-WebSocket-Protocol: " + offered % token + "\r\n"), offered)
+
+    for offered, answered in (
+        ("Bearer, %s", "Bearer"),
+        ("Bearer,%s", "Bearer"),
+        ("bearer ,  %s", "bearer"),
+        ("chat, Bearer, %s, v2.chat", "Bearer"),
+        ("Bearer\r\nSec-WebSocket-Protocol: %s", "Bearer"),
+    ):
+        equal(
+            ([answered], None),
+            watch("Sec-WebSocket-Protocol: " + offered % token + "\r\n"),
+            offered,
+        )
     for fields in ("Authorization: Bearer %s\r\n", "Cookie: a=b; token=%s\r\n"):
         equal(([], None), watch(fields % token), fields)
     equal((["Bearer"], INVALID), watch("Sec-WebSocket-Protocol: Bearer, no\r\n"))
@@ -89,27 +107,36 @@ def by_websocket(s, token, _):
 
 def by_the_page(s, token, _):
     """Another member, which asks for a client's sake, has to say for whom."""
+
     def watch(port, fields):
         conn = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
         conn.request("GET", "/lab/events", headers=fields)
         status = conn.getresponse().status
         conn.close()
         return status
+
     good, bad = forms(token)
     for port in (s.port, s.peer_port):
         for value in good + bad:
-            equal(200 if value in good else 401, watch(port, {"Authorization": value}), (port, value))
+            equal(
+                200 if value in good else 401, watch(port, {"Authorization": value}), (port, value)
+            )
         equal(401, watch(port, {}), port)
 
 
 def by_the_port_for_members(s, token, learner):
     """Another member passes on what its client has said; but anybody may reach this port."""
+
     def promote(fields):
         return ask(s.peer_port, "/members/promote/%s" % learner, fields)
+
     good, bad = forms(token)
     for value in good:
-        equal((412, "etcdserver: can only promote a learner member which is in sync with leader"),
-              promote({"Authorization": value}), value)
+        equal(
+            (412, "etcdserver: can only promote a learner member which is in sync with leader"),
+            promote({"Authorization": value}),
+            value,
+        )
     for value in bad:
         equal((401, INVALID), promote({"Authorization": value}), value)
     equal((401, EMPTY), promote({}))

@@ -33,7 +33,10 @@ def upgrade(old):
                 w.go_on()
         c.same()
         for m in c.members:
-            until(lambda m=m: json.loads(m.http("/version")[1])["etcdcluster"] == "3.6.0", "its version stays")
+            until(
+                lambda m=m: json.loads(m.http("/version")[1])["etcdcluster"] == "3.6.0",
+                "its version stays",
+            )
             m.put("new", m.name)
 
 
@@ -52,7 +55,10 @@ def upgrade_in_place(old):
                 w.go_on()
         c.same()
         for m in c.members:
-            until(lambda m=m: json.loads(m.http("/version")[1])["etcdcluster"] == "3.6.0", "its version stays")
+            until(
+                lambda m=m: json.loads(m.http("/version")[1])["etcdcluster"] == "3.6.0",
+                "its version stays",
+            )
             m.put("new", m.name)
 
 
@@ -82,13 +88,33 @@ def restored(saved, kind, tool):
             c.members[n % 3].put("saved/%d" % n, str(n))
         equal(50, len(c.members[1].range("saved/")))  # now it has applied them all
         path = os.path.join(c.dir, "saved.db")
-        subprocess.run([BIN + "/etcdctl", "--endpoints", c.members[1].client, "snapshot", "save", path], check=True,
-                       capture_output=True)
+        subprocess.run(
+            [BIN + "/etcdctl", "--endpoints", c.members[1].client, "snapshot", "save", path],
+            check=True,
+            capture_output=True,
+        )
         everybody = ",".join("%s=%s" % (m.name, m.peer) for m in new.members)
         for m in new.members:
-            subprocess.run([tool, "snapshot", "restore", path, "--name", m.name, "--data-dir", m.dir,
-                            "--initial-cluster", everybody, "--initial-advertise-peer-urls", m.peer,
-                            "--initial-cluster-token", new.token], check=True, capture_output=True)
+            subprocess.run(
+                [
+                    tool,
+                    "snapshot",
+                    "restore",
+                    path,
+                    "--name",
+                    m.name,
+                    "--data-dir",
+                    m.dir,
+                    "--initial-cluster",
+                    everybody,
+                    "--initial-advertise-peer-urls",
+                    m.peer,
+                    "--initial-cluster-token",
+                    new.token,
+                ],
+                check=True,
+                capture_output=True,
+            )
         for m in new.members:
             m.start()
         for m in new.members:
@@ -119,8 +145,10 @@ def upgrade_restored():
         leader.kill()
         for m in new, in_place:
             m.put("upgraded", m.name)
-            equal(sorted(one.peer for one in c.members),
-                  sorted(one["peerURLs"][0] for one in m.call("cluster/member/list")["members"]))
+            equal(
+                sorted(one.peer for one in c.members),
+                sorted(one["peerURLs"][0] for one in m.call("cluster/member/list")["members"]),
+            )
 
 
 def grow():
@@ -151,8 +179,12 @@ def tests():
     for kind in sorted(PROGRAMS):
         if kind != "ours":
             found["test_members_of_%s_are_replaced" % kind] = lambda kind=kind: upgrade(kind)
-            found["test_members_of_%s_are_upgraded_in_place" % kind] = lambda kind=kind: upgrade_in_place(kind)
-            found["test_members_of_%s_are_upgraded_unapplied" % kind] = lambda kind=kind: upgrade_unapplied(kind)
+            found["test_members_of_%s_are_upgraded_in_place" % kind] = lambda kind=kind: (
+                upgrade_in_place(kind)
+            )
+            found["test_members_of_%s_are_upgraded_unapplied" % kind] = lambda kind=kind: (
+                upgrade_unapplied(kind)
+            )
         found["test_three_are_restored_from_one_of_%s" % kind] = lambda kind=kind: restore(kind)
     if "3.4" in PROGRAMS:
         found["test_restored_members_of_3.4_are_upgraded"] = upgrade_restored

@@ -81,7 +81,12 @@ long syscall(long number, ...)
 
 def build(library: str) -> None:
     """Compiles the library."""
-    subprocess.run(["cc", "-shared", "-fPIC", "-O2", "-x", "c", "-o", library, "-"], input=CLOCK, text=True, check=True)
+    subprocess.run(
+        ["cc", "-shared", "-fPIC", "-O2", "-x", "c", "-o", library, "-"],
+        input=CLOCK,
+        text=True,
+        check=True,
+    )
 
 
 class Clock:

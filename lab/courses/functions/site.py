@@ -8,16 +8,35 @@ from lab.courses.functions.case import PARTS
 from lab.courses.functions.source import read_texts
 from lab.pages.site.courses import LANGS, begin_of, beside, step_of, to_html
 
-NAMES = {"2aa": ("Election", "选举"), "2ab": ("Log", "日志"), "2ac": ("Ready", "Ready"), "2b": ("Application", "应用程序"),
-         "2c": ("Snapshots", "快照"), "3a": ("Members", "成员"), "3b": ("Many groups", "许多组")}
+NAMES = {
+    "2aa": ("Election", "选举"),
+    "2ab": ("Log", "日志"),
+    "2ac": ("Ready", "Ready"),
+    "2b": ("Application", "应用程序"),
+    "2c": ("Snapshots", "快照"),
+    "3a": ("Members", "成员"),
+    "3b": ("Many groups", "许多组"),
+}
 
 
 def texts(course: Any) -> dict[str, Any]:
     descriptions = {lang: read_texts(lang) for lang in LANGS}
-    steps = [step_of(one, {lang: descriptions[lang][one.id][0] for lang in LANGS},
-                     {lang: [to_html(text) for text in descriptions[lang][one.id][1:]] for lang in LANGS},
-                     file=os.path.basename(one.file), part=one.part) for one in course.table]
+    steps = [
+        step_of(
+            one,
+            {lang: descriptions[lang][one.id][0] for lang in LANGS},
+            {lang: [to_html(text) for text in descriptions[lang][one.id][1:]] for lang in LANGS},
+            file=os.path.basename(one.file),
+            part=one.part,
+        )
+        for one in course.table
+    ]
     parts = [{"id": part, "label": part.upper(), "name": NAMES[part]} for part in PARTS]
-    return {"steps": steps, "parts": parts,
-            "begin": {lang: to_html(begin_of(course, lang, "raft/rawnode.c")) for lang in LANGS},
-            "beside": beside(["raft/raft.h", "raft/raft_internal.h", "raft/extra/app.h", "raft/extra/multi.h"])}
+    return {
+        "steps": steps,
+        "parts": parts,
+        "begin": {lang: to_html(begin_of(course, lang, "raft/rawnode.c")) for lang in LANGS},
+        "beside": beside(
+            ["raft/raft.h", "raft/raft_internal.h", "raft/extra/app.h", "raft/extra/multi.h"]
+        ),
+    }

@@ -40,9 +40,11 @@ def playwright() -> str:
     folder = os.path.join(BUILT, "browser")
     os.makedirs(folder, exist_ok=True)
     with open(os.path.join(HERE, "package.json"), encoding="utf-8") as file:
-        (name, version), = json.load(file)["dependencies"].items()
+        ((name, version),) = json.load(file)["dependencies"].items()
     try:
-        with open(os.path.join(folder, "node_modules", ".package-lock.json"), encoding="utf-8") as file:
+        with open(
+            os.path.join(folder, "node_modules", ".package-lock.json"), encoding="utf-8"
+        ) as file:
             installed = json.load(file)["packages"][f"node_modules/{name}"]["version"] == version
     except (OSError, KeyError, ValueError):
         installed = False
@@ -50,11 +52,19 @@ def playwright() -> str:
         for part in ("package.json", "package-lock.json"):
             shutil.copy(os.path.join(HERE, part), folder)
         try:
-            done = subprocess.run(["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"], cwd=folder,
-                                  stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                  timeout=120, check=False)
+            done = subprocess.run(
+                ["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"],
+                cwd=folder,
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                timeout=120,
+                check=False,
+            )
         except subprocess.TimeoutExpired:
             raise Absent("npm ci does not come to an end") from None
         if done.returncode:
-            raise Absent(f"npm ci: {done.stdout.decode(errors='replace').strip().splitlines()[-1:]}")
+            raise Absent(
+                f"npm ci: {done.stdout.decode(errors='replace').strip().splitlines()[-1:]}"
+            )
     return os.path.join(folder, "node_modules", name, "index.mjs")

@@ -12,8 +12,7 @@ export class Entries {
 
 	take(line) {
 		this.lines.set(`${line.term} ${line.entry}`, line);
-		if (this.lines.size > MOST_ENTRIES)
-			this.lines.delete(this.lines.keys().next().value);
+		if (this.lines.size > MOST_ENTRIES) this.lines.delete(this.lines.keys().next().value);
 	}
 
 	at(index, term) {
@@ -28,12 +27,14 @@ function part(kind, text) {
 
 // Returns one or two { kind, text }. Text that does not come from the entry has the kind "word".
 function partsOf({ does, key, value }) {
-	if (does === "put")
-		return [part("name", key), part("value", value)];
-	if (does === "delete")
-		return [part("name", key), { kind: "word", text: say("deleted") }];
-	if (does === "delete-from") // a range, usually all keys with this prefix
-		return [part("name", typeof key === "string" ? `${key}…` : key), { kind: "word", text: say("deleted") }];
+	if (does === "put") return [part("name", key), part("value", value)];
+	if (does === "delete") return [part("name", key), { kind: "word", text: say("deleted") }];
+	if (does === "delete-from")
+		// a range, usually all keys with this prefix
+		return [
+			part("name", typeof key === "string" ? `${key}…` : key),
+			{ kind: "word", text: say("deleted") },
+		];
 	return [{ kind: "word", text: say(`does-${does}`) }];
 }
 
@@ -42,5 +43,7 @@ export function entryLines(line) {
 }
 
 export function entryText(line) {
-	return partsOf(line).map(({ text }) => text).join(line.does === "put" ? " = " : " ");
+	return partsOf(line)
+		.map(({ text }) => text)
+		.join(line.does === "put" ? " = " : " ");
 }

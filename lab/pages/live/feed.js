@@ -39,17 +39,19 @@ export class Feed {
 		let silence = setTimeout(() => stop.abort(), SILENT);
 		try {
 			const headers = this.token ? { authorization: this.token } : {};
-			const answer = await fetch(`${this.at}/lab/events`, { headers, cache: "no-store", signal: stop.signal });
-			if (answer.status === 401 || answer.status === 403)
-				return (await answer.text()).trim();
-			if (!answer.ok)
-				return "";
+			const answer = await fetch(`${this.at}/lab/events`, {
+				headers,
+				cache: "no-store",
+				signal: stop.signal,
+			});
+			if (answer.status === 401 || answer.status === 403) return (await answer.text()).trim();
+			if (!answer.ok) return "";
 			this.on.begin();
-			const reader = answer.body.getReader(), decoder = new TextDecoder();
+			const reader = answer.body.getReader(),
+				decoder = new TextDecoder();
 			for (let rest = ""; ;) {
 				const { done, value } = await reader.read();
-				if (done)
-					return "";
+				if (done) return "";
 				clearTimeout(silence);
 				silence = setTimeout(() => stop.abort(), SILENT);
 				const lines = (rest + decoder.decode(value, { stream: true })).split("\n");
@@ -78,9 +80,13 @@ export class Feed {
 
 	// Returns the reason if signing in fails.
 	async signIn(name, password) {
-		const answer = await fetch(`${this.at}/v3/auth/authenticate`, { method: "POST", body: JSON.stringify({ name, password }) })
-			.catch((error) => ({ ok: false, json: () => ({ message: error.message }) }));
-		const body = await Promise.resolve(answer.json()).catch(() => ({ message: String(answer.status) }));
+		const answer = await fetch(`${this.at}/v3/auth/authenticate`, {
+			method: "POST",
+			body: JSON.stringify({ name, password }),
+		}).catch((error) => ({ ok: false, json: () => ({ message: error.message }) }));
+		const body = await Promise.resolve(answer.json()).catch(() => ({
+			message: String(answer.status),
+		}));
 		this.token = answer.ok ? body.token : "";
 		return answer.ok ? "" : body.message;
 	}

@@ -25,7 +25,11 @@ class Page extends Player {
 		this.playback = new Playback((change) => {
 			const line = eventLine(this.playback, change);
 			if (line)
-				this.eventLog.splice(placeAt(this.eventLog, change.x) + 1, 0, { ...line, change, x: change.x });
+				this.eventLog.splice(placeAt(this.eventLog, change.x) + 1, 0, {
+					...line,
+					change,
+					x: change.x,
+				});
 			this.eventLog.splice(0, this.eventLog.length - MOST_EVENTS);
 		});
 		this.feed = new Feed({
@@ -45,34 +49,68 @@ class Page extends Player {
 	// The member that the page asked has stopped answering, so the events that it forwarded stop
 	// too.
 	ended(url) {
-		const asked = this.playback.list().find((m) => (url ? m.urls.includes(url) : m.id === this.first));
+		const asked = this.playback
+			.list()
+			.find((m) => (url ? m.urls.includes(url) : m.id === this.first));
 		this.lost = true;
-		if (asked)
-			this.playback.lose(asked, performance.now());
+		if (asked) this.playback.lose(asked, performance.now());
 		this.feed.others = this.playback.list().flatMap((m) => m.urls);
 	}
 
 	build() {
 		this.title = el("h2");
 		this.text = el("p", { class: "reason" });
-		this.headline = el("section", { class: "headline", role: "status", "aria-live": "polite" }, this.title, this.text);
+		this.headline = el(
+			"section",
+			{ class: "headline", role: "status", "aria-live": "polite" },
+			this.title,
+			this.text,
+		);
 		this.board = new Board();
 		this.canvas = el("canvas", { role: "img", "aria-label": say("picture") });
-		this.lines = el("ol", { class: "event-log", "aria-label": say("event-log"), tabindex: "0" });
-		const buttons = timeButtons((way) => this.step(way), () => this.play(!this.playing));
+		this.lines = el("ol", {
+			class: "event-log",
+			"aria-label": say("event-log"),
+			tabindex: "0",
+		});
+		const buttons = timeButtons(
+			(way) => this.step(way),
+			() => this.play(!this.playing),
+		);
 		this.playButton = buttons.querySelector("#play");
 		showPlaying(this.playButton, this.playing);
 		this.heldText = el("span", { class: "held" });
 		this.key = el("div", { class: "key", "aria-hidden": "true" });
 		document.title = say("live");
 		speak();
-		document.body.replaceChildren(el("div", { class: "page" },
-			pageHeader("live-name", el("div", { class: "tools" }, pageTools(() => this.changeLanguage()))),
-			this.headline,
-			el("main", {}, el("div", { class: "stage" }, this.board.lanes, this.canvas),
-				el("div", { class: "log-side" }, this.board.indexes, this.board.logs)),
-			el("div", { class: "controls" }, buttons, this.heldText),
-			el("footer", {}, this.lines, el("div", { class: "foot" }, this.key, el("p", { class: "keys" }, say("keys"))))));
+		document.body.replaceChildren(
+			el(
+				"div",
+				{ class: "page" },
+				pageHeader(
+					"live-name",
+					el(
+						"div",
+						{ class: "tools" },
+						pageTools(() => this.changeLanguage()),
+					),
+				),
+				this.headline,
+				el(
+					"main",
+					{},
+					el("div", { class: "stage" }, this.board.lanes, this.canvas),
+					el("div", { class: "log-side" }, this.board.indexes, this.board.logs),
+				),
+				el("div", { class: "controls" }, buttons, this.heldText),
+				el(
+					"footer",
+					{},
+					this.lines,
+					el("div", { class: "foot" }, this.key, el("p", { class: "keys" }, say("keys"))),
+				),
+			),
+		);
 		this.recolour();
 		this.putWords();
 	}
@@ -111,13 +149,19 @@ class Page extends Player {
 	move() {
 		this.playback.advance(this.now);
 		this.first ||= this.playback.settings.self;
-		if (!this.stands)
-			this.time = this.now;
+		if (!this.stands) this.time = this.now;
 	}
 
 	// A paused page needs frames, too: it takes events, and shows for how long it has been paused.
 	draw() {
-		drawPicture(this.canvas, [...this.board.lanes.children], this.unit, this.playback, this.colours, this.time);
+		drawPicture(
+			this.canvas,
+			[...this.board.lanes.children],
+			this.unit,
+			this.playback,
+			this.colours,
+			this.time,
+		);
 		return this.stands || stillness.matches ? WORDS_EVERY_MS : 0;
 	}
 
@@ -127,43 +171,69 @@ class Page extends Player {
 		this.board.narrow = getComputedStyle(this.board.indexes).display === "none";
 		const { all, gone } = clusterAt(this.playback, time);
 		this.board.update(all, this.playback.entries, this.unit);
-		const { tone, title, text } = this.lost && !this.playback.list().some((m) => !m.gone) ? this.describeLost() : summarize(this.playback, time);
+		const { tone, title, text } =
+			this.lost && !this.playback.list().some((m) => !m.gone)
+				? this.describeLost()
+				: summarize(this.playback, time);
 		this.say(this.title, title);
 		this.say(this.text, text);
 		this.headline.dataset.tone = tone;
 		const more = this.playback.countMore(time);
-		this.heldText.textContent = [!this.playing && say("held", Math.round((this.now - time) / 1000)), more && say("more", more),
-			this.playback.missed && say("missed", this.playback.missed)].filter(Boolean).join(" · ");
+		this.heldText.textContent = [
+			!this.playing && say("held", Math.round((this.now - time) / 1000)),
+			more && say("more", more),
+			this.playback.missed && say("missed", this.playback.missed),
+		]
+			.filter(Boolean)
+			.join(" · ");
 		this.putEventLog(time, tone === "good" && all.length > 2 && !gone.length);
 	}
 
 	describeLost() {
-		const links = this.playback.list().flatMap((m) => m.urls.map((url) => [el("a", { href: `${url}/lab` }, nameOf(m)), " "])).flat();
+		const links = this.playback
+			.list()
+			.flatMap((m) => m.urls.map((url) => [el("a", { href: `${url}/lab` }, nameOf(m)), " "]))
+			.flat();
 		return { tone: "bad", title: sayWith("lost"), text: [...sayWith("lost-why"), ...links] };
 	}
 
 	// Updates the text only if it has changed, so that screen readers read it once.
 	say(element, parts) {
 		const text = parts.map((p) => p.textContent ?? p).join("");
-		if (element.textContent !== text)
-			element.replaceChildren(...parts);
+		if (element.textContent !== text) element.replaceChildren(...parts);
 	}
 
 	// mayTry: the cluster can survive the loss of its leader.
 	putEventLog(time, mayTry) {
-		const shown = this.eventLog.filter((line) => line.x <= time).reverse(), key = `${shown.length} ${shown[0]?.x} ${languageName()} ${mayTry}`;
-		const item = ({ tone, parts, x }) => el("li", { "data-tone": tone },
-			el("time", {}, new Date(performance.timeOrigin + x).toTimeString().slice(0, 8)), el("span", {}, ...parts.map((p) => p.cloneNode?.(true) ?? p)));
-		refill(this.lines, key, () => (shown.length || !mayTry ? shown.map(item) : [el("li", {}, say("try"))]));
+		const shown = this.eventLog.filter((line) => line.x <= time).reverse(),
+			key = `${shown.length} ${shown[0]?.x} ${languageName()} ${mayTry}`;
+		const item = ({ tone, parts, x }) =>
+			el(
+				"li",
+				{ "data-tone": tone },
+				el("time", {}, new Date(performance.timeOrigin + x).toTimeString().slice(0, 8)),
+				el("span", {}, ...parts.map((p) => p.cloneNode?.(true) ?? p)),
+			);
+		refill(this.lines, key, () =>
+			shown.length || !mayTry ? shown.map(item) : [el("li", {}, say("try"))],
+		);
 	}
 
 	start() {
 		watchTheme(() => this.recolour());
 		this.build();
-		watchKeys({
-			" ": () => this.play(!this.playing), ArrowLeft: () => this.step(-1), ArrowRight: () => this.step(1), End: () => this.play(true),
-			t: toggleTheme, l: () => this.changeLanguage(),
-		}, ({ target, key }) => target.closest?.(key === " " ? "input, button, dialog" : "input, dialog"));
+		watchKeys(
+			{
+				" ": () => this.play(!this.playing),
+				ArrowLeft: () => this.step(-1),
+				ArrowRight: () => this.step(1),
+				End: () => this.play(true),
+				t: toggleTheme,
+				l: () => this.changeLanguage(),
+			},
+			({ target, key }) =>
+				target.closest?.(key === " " ? "input, button, dialog" : "input, dialog"),
+		);
 		this.feed.run();
 		this.frames.wake();
 	}

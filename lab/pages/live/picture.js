@@ -27,85 +27,145 @@ const MILLISECONDS = { nearest: (time) => time }; // an axis on which each event
 
 // Returns the legend of the markers.
 export function markerKey(colours) {
-	const item = (word, message, style) => el("span", {}, markerSign(colours, message, 22, 6.5, style), say(word));
-	return [...GROUPS.flatMap(({ id }, group) => (IN_KEY.includes(id) ? [item(`kind-${id}`, { group })] : [])),
-		item("answer", { group: 0, answer: true }, { stroke: colours.soft })];
+	const item = (word, message, style) =>
+		el("span", {}, markerSign(colours, message, 22, 6.5, style), say(word));
+	return [
+		...GROUPS.flatMap(({ id }, group) =>
+			IN_KEY.includes(id) ? [item(`kind-${id}`, { group })] : [],
+		),
+		item("answer", { group: 0, answer: true }, { stroke: colours.soft }),
+	];
 }
 
 // Returns the playback up to `now` in the form of the viewer's Run, as far as the lanes need it.
 function runUntil(playback, members, now) {
-	const votes = members.flatMap((member, place) => member.votes.filter(({ x, to }) => x <= now && playback.members.has(to))
-		.map(({ x, to }) => ({ event: x, place, vote: nameOf(playback.member(to)) })));
+	const votes = members.flatMap((member, place) =>
+		member.votes
+			.filter(({ x, to }) => x <= now && playback.members.has(to))
+			.map(({ x, to }) => ({ event: x, place, vote: nameOf(playback.member(to)) })),
+	);
 	return {
-		ids: members.map(({ id }) => id), bands: members.map(({ bands }) => bands.filter(({ from }) => from <= now)),
-		votes: votes.sort((a, b) => a.event - b.event), cuts: [], place: [],
+		ids: members.map(({ id }) => id),
+		bands: members.map(({ bands }) => bands.filter(({ from }) => from <= now)),
+		votes: votes.sort((a, b) => a.event - b.event),
+		cuts: [],
+		place: [],
 	};
 }
 
 // rows are the elements beside the canvas, one for each member. unit is the page's font size.
 export function drawPicture(canvas, rows, unit, playback, colours, now) {
-	const box = canvas.getBoundingClientRect(), boxes = rows.map((row) => row.getBoundingClientRect());
-	const members = playback.list(), high = Math.min(...boxes.map(({ height }) => height));
-	if (!members.length || members.length !== rows.length)
-		return; // the rows follow within a frame or two
-	const zoom = Math.max(0.8, Math.min(high / 70, unit / 10)), height = box.height / zoom, width = box.width / zoom - 10;
+	const box = canvas.getBoundingClientRect(),
+		boxes = rows.map((row) => row.getBoundingClientRect());
+	const members = playback.list(),
+		high = Math.min(...boxes.map(({ height }) => height));
+	if (!members.length || members.length !== rows.length) return; // the rows follow within a frame or two
+	const zoom = Math.max(0.8, Math.min(high / 70, unit / 10)),
+		height = box.height / zoom,
+		width = box.width / zoom - 10;
 	const spanMs = Math.max(4500, Math.min(14000, box.width * 9));
 	const pen = new Pen(canvas, width + 10, height, colours, zoom * (devicePixelRatio || 1));
 	const view = Object.assign(new View(), { width, scale: width / spanMs, left: now - spanMs });
 	const app = {
-		view, colours, axis: MILLISECONDS, run: runUntil(playback, members, now), hidden: new Set(), chosen: -1, cursor: now,
-		lanes: { lane: high / zoom, y: boxes.map(({ top, height: its }) => (top - box.top + its / 2) / zoom) },
+		view,
+		colours,
+		axis: MILLISECONDS,
+		run: runUntil(playback, members, now),
+		hidden: new Set(),
+		chosen: -1,
+		cursor: now,
+		lanes: {
+			lane: high / zoom,
+			y: boxes.map(({ top, height: its }) => (top - box.top + its / 2) / zoom),
+		},
 	};
 	const x = (time) => view.x(Math.min(time, now));
-	pen.inside((c) => c.rect(0, 0, width, height), () => {
-		drawSlowMotion(pen, playback.slow, x, height);
-		drawGround(pen, app, x);
-		drawMessages(pen, app, playback, false);
-		drawBands(pen, app, x);
-		drawMessages(pen, app, playback, true);
-		drawVotes(pen, app, x);
-		// the term of an unreachable member is unknown
-		drawTerms(pen, { ...app, hidden: new Set(["role:-"]) }, x);
-	});
+	pen.inside(
+		(c) => c.rect(0, 0, width, height),
+		() => {
+			drawSlowMotion(pen, playback.slow, x, height);
+			drawGround(pen, app, x);
+			drawMessages(pen, app, playback, false);
+			drawBands(pen, app, x);
+			drawMessages(pen, app, playback, true);
+			drawVotes(pen, app, x);
+			// the term of an unreachable member is unknown
+			drawTerms(pen, { ...app, hidden: new Set(["role:-"]) }, x);
+		},
+	);
 	pen.box(width, 0, 2, height, { fill: colours.accent });
 }
 
 function drawSlowMotion(pen, stretches, x, height) {
-	const text = say("slow-motion"), font = { fill: pen.colours.cut, size: 8, weight: 600 };
+	const text = say("slow-motion"),
+		font = { fill: pen.colours.cut, size: 8, weight: 600 };
 	for (const stretch of stretches) {
-		const from = Math.max(0, x(stretch.x)), to = x(stretch.end);
+		const from = Math.max(0, x(stretch.x)),
+			to = x(stretch.end);
 		if (to - from >= 1)
 			pen.box(from, 0, to - from, height, { fill: pen.colours["cut-ground"] });
-		if (to - from > pen.widthOf(text, font) + 8)
-			pen.text(text, from + 4, 7, font);
+		if (to - from > pen.widthOf(text, font) + 8) pen.text(text, from + 4, 7, font);
 	}
 }
 
 // Returns { delivery, end, share } of a message at `now`: share is the part of its line that it has
 // covered. Returns null for a routine message whose receipt was not recorded.
 function flightOf(playback, { x, end, to, type }, now) {
-	const share = (until) => Math.min(1, (now - x) / Math.max(1, until - x)), assumed = x + (isSlow(type) ? 500 : 1);
-	if (end <= now + LONGEST_FLIGHT_MS)
-		return { delivery: ARRIVED, end, share: share(end) };
+	const share = (until) => Math.min(1, (now - x) / Math.max(1, until - x)),
+		assumed = x + (isSlow(type) ? 500 : 1);
+	if (end <= now + LONGEST_FLIGHT_MS) return { delivery: ARRIVED, end, share: share(end) };
 	if (playback.member(to).at(Math.min(now, x + 600))?.role === "-")
-		return { delivery: share(assumed) < 1 ? ARRIVED : DOWN, end: assumed, share: share(assumed) };
-	if (!isSlow(type))
-		return null;
-	return now - x > LOST_AFTER_MS ? { delivery: LOST, end: assumed, share: 1 } : { delivery: ARRIVED, end: assumed, share: share(assumed) * 0.55 };
+		return {
+			delivery: share(assumed) < 1 ? ARRIVED : DOWN,
+			end: assumed,
+			share: share(assumed),
+		};
+	if (!isSlow(type)) return null;
+	return now - x > LOST_AFTER_MS
+		? { delivery: LOST, end: assumed, share: 1 }
+		: { delivery: ARRIVED, end: assumed, share: share(assumed) * 0.55 };
 }
 
 // Draws either the messages of elections and snapshots (slow), or the routine ones.
 function drawMessages(pen, app, playback, slow) {
-	const { view, run: { ids }, cursor: now } = app, { messages } = playback, lastDrawn = new Map();
-	for (const message of messages.slice(Math.max(0, placeAt(messages, view.left - LONGEST_FLIGHT_MS)))) {
-		const { x, type, line } = message, from = ids.indexOf(message.from), to = ids.indexOf(message.to), key = `${from} ${to} ${type}`;
-		const flight = x <= now && isSlow(type) === slow && from >= 0 && to >= 0 && from !== to && flightOf(playback, message, now);
+	const {
+			view,
+			run: { ids },
+			cursor: now,
+		} = app,
+		{ messages } = playback,
+		lastDrawn = new Map();
+	for (const message of messages.slice(
+		Math.max(0, placeAt(messages, view.left - LONGEST_FLIGHT_MS)),
+	)) {
+		const { x, type, line } = message,
+			from = ids.indexOf(message.from),
+			to = ids.indexOf(message.to),
+			key = `${from} ${to} ${type}`;
+		const flight =
+			x <= now &&
+			isSlow(type) === slow &&
+			from >= 0 &&
+			to >= 0 &&
+			from !== to &&
+			flightOf(playback, message, now);
 		if (!flight || (!slow && Math.abs(x - lastDrawn.get(key)) * view.scale < NEAREST_PX))
 			continue;
 		lastDrawn.set(key, x);
-		const m = { from, to, delivery: flight.delivery, group: groupOf(type), answer: isAnswer(type), x: line };
+		const m = {
+			from,
+			to,
+			delivery: flight.delivery,
+			group: groupOf(type),
+			answer: isAnswer(type),
+			x: line,
+		};
 		const [x1, y1, x2, y2] = lineBetween(app, m, view.x(x), view.x(flight.end));
-		drawArrow(pen, m, [x1, y1, x1 + (x2 - x1) * flight.share, y1 + (y2 - y1) * flight.share],
-			slow ? STYLES.slow : GROUPS[m.group].id === "beat" ? STYLES.beat : STYLES.routine);
+		drawArrow(
+			pen,
+			m,
+			[x1, y1, x1 + (x2 - x1) * flight.share, y1 + (y2 - y1) * flight.share],
+			slow ? STYLES.slow : GROUPS[m.group].id === "beat" ? STYLES.beat : STYLES.routine,
+		);
 	}
 }

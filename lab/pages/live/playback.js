@@ -6,9 +6,21 @@
 import { lastAtMost } from "../parts/sorted.js";
 import { Entries } from "./entry.js";
 
-const ROLE_OF = { StateFollower: "F", StatePreCandidate: "P", StateCandidate: "C", StateLeader: "L" };
+const ROLE_OF = {
+	StateFollower: "F",
+	StatePreCandidate: "P",
+	StateCandidate: "C",
+	StateLeader: "L",
+};
 const INFERRED = { MsgPreVote: "P", MsgVote: "C", MsgApp: "L", MsgHeartbeat: "L" };
-const SLOW = new Set(["MsgPreVote", "MsgPreVoteResp", "MsgVote", "MsgVoteResp", "MsgTimeoutNow", "MsgSnap"]);
+const SLOW = new Set([
+	"MsgPreVote",
+	"MsgPreVoteResp",
+	"MsgVote",
+	"MsgVoteResp",
+	"MsgTimeoutNow",
+	"MsgSnap",
+]);
 
 const DELAY = 350; // gives the lines of all members time to arrive before they are shown
 const FLIGHT = 650;
@@ -29,7 +41,15 @@ export const placeAt = (items, x) => lastAtMost(items, x, "x");
 
 class Member {
 	constructor(id) {
-		Object.assign(this, { id, name: "", urls: [], view: "live", learner: false, listed: false, gone: false });
+		Object.assign(this, {
+			id,
+			name: "",
+			urls: [],
+			view: "live",
+			learner: false,
+			listed: false,
+			gone: false,
+		});
 		this.clock = Infinity; // the offset from the member's time to ours
 		this.read = 0; // the time of the last accepted line
 		this.heard = 0; // when that line arrived
@@ -64,15 +84,17 @@ export class Playback {
 	}
 
 	member(id) {
-		if (!this.members.has(id))
-			this.members.set(id, new Member(id));
+		if (!this.members.has(id)) this.members.set(id, new Member(id));
 		return this.members.get(id);
 	}
 
 	// Returns the cluster's members, sorted by name.
 	list() {
-		return [...this.members.values()].filter((m) => m.listed)
-			.sort((a, b) => (a.name || a.id).localeCompare(b.name || b.id, "en", { numeric: true }));
+		return [...this.members.values()]
+			.filter((m) => m.listed)
+			.sort((a, b) =>
+				(a.name || a.id).localeCompare(b.name || b.id, "en", { numeric: true }),
+			);
 	}
 
 	// A new stream begins. It sends past events first.
@@ -82,72 +104,70 @@ export class Playback {
 
 	// One line of /lab/events.
 	take(line, now) {
-		if (line.members)
-			this.takeMembers(line, now);
-		else if (line.missed)
-			this.missed += line.missed;
-		else if (line.entry)
-			this.entries.take(line);
-		else if (line.at && line.id)
-			this.takeEvent(line, now);
+		if (line.members) this.takeMembers(line, now);
+		else if (line.missed) this.missed += line.missed;
+		else if (line.entry) this.entries.take(line);
+		else if (line.at && line.id) this.takeEvent(line, now);
 	}
 
 	takeMembers(line, now) {
 		this.settings = line;
-		for (const m of this.members.values())
-			m.listed = false;
+		for (const m of this.members.values()) m.listed = false;
 		for (const { id, name, learner, urls, view } of line.members) {
 			const m = this.member(id);
 			Object.assign(m, { listed: true, name, learner, urls, view });
-			if (view === "away")
-				this.lose(m, now);
+			if (view === "away") this.lose(m, now);
 		}
 	}
 
 	takeEvent(line, now) {
-		const m = this.member(line.id), at = line.at / 1000;
-		if (line.at <= m.read)
-			return; // another member has already reported it
+		const m = this.member(line.id),
+			at = line.at / 1000;
+		if (line.at <= m.read) return; // another member has already reported it
 		m.read = line.at;
 		m.heard = now;
 		m.gone = false;
 		m.clock = Math.min(m.clock + DRIFT, now - at);
 		const before = this.clock;
-		this.clock = Math.min(...[...this.members.values()].map((other) => (other.gone ? Infinity : other.clock)));
-		if (before - this.clock > 5) // these lines are old, and the delay of new lines is not known yet
+		this.clock = Math.min(
+			...[...this.members.values()].map((other) => (other.gone ? Infinity : other.clock)),
+		);
+		if (before - this.clock > 5)
+			// these lines are old, and the delay of new lines is not known yet
 			this.begins = now + REORDER_MS;
 		m.queue.push({ line, at });
-		if (m.queue.length > MOST_WAITING) // the page is hidden, so it draws no frames
+		if (m.queue.length > MOST_WAITING)
+			// the page is hidden, so it draws no frames
 			this.advance(now);
 	}
 
 	// Marks a member that is unreachable or silent.
 	lose(member, now) {
-		if (member.gone)
-			return;
+		if (member.gone) return;
 		member.gone = true;
-		const heard = member.read ? member.read / 1000 + this.settings.heartbeat : now - (Number.isFinite(this.clock) ? this.clock : 0);
+		const heard = member.read
+			? member.read / 1000 + this.settings.heartbeat
+			: now - (Number.isFinite(this.clock) ? this.clock : 0);
 		member.queue.push({ line: { gone: true }, at: heard });
 	}
 
 	// Assigns a moment to each waiting event. Each member's events stay in order, and no message is
 	// received before it is sent.
 	advance(now) {
-		if (now < this.begins)
-			return;
+		if (now < this.begins) return;
 		this.settled = now > this.begins + SETTLED;
 		for (const m of this.list())
-			if (m.view === "live" && m.heard && now - m.heard > SILENCE)
-				this.lose(m, now);
-		for (let next; (next = this.next(now));)
-			this.place(next, next.queue.shift());
+			if (m.view === "live" && m.heard && now - m.heard > SILENCE) this.lose(m, now);
+		for (let next; (next = this.next(now));) this.place(next, next.queue.shift());
 		this.forget(now - KEPT);
 	}
 
 	next(now) {
-		let best = null, first = now - DELAY / 2;
+		let best = null,
+			first = now - DELAY / 2;
 		for (const m of this.members.values()) {
-			const event = m.queue[0], at = event && this.natural(m, event) - DELAY;
+			const event = m.queue[0],
+				at = event && this.natural(m, event) - DELAY;
 			if (event && at <= first && !this.isEarly(event, now - at)) {
 				best = m;
 				first = at;
@@ -165,39 +185,55 @@ export class Playback {
 
 	// Returns the moment at which an event is shown if nothing delays it.
 	natural(member, event) {
-		return this.alignedTime(member, event) + (Number.isFinite(this.clock) ? this.clock : 0) + DELAY;
+		return (
+			this.alignedTime(member, event) + (Number.isFinite(this.clock) ? this.clock : 0) + DELAY
+		);
 	}
 
 	isEarly({ line }, waited) {
-		return isSlow(line.heard) && waited < REORDER_MS && this.member(line.from).view === "live" && !this.member(line.from).gone &&
-			!this.open.get(this.key(line))?.length;
+		return (
+			isSlow(line.heard) &&
+			waited < REORDER_MS &&
+			this.member(line.from).view === "live" &&
+			!this.member(line.from).gone &&
+			!this.open.get(this.key(line))?.length
+		);
 	}
 
 	// A key that is the same at a message's sender and receiver. (The snapshot that is sent may be
 	// newer than the one that was requested.)
 	key({ sent, heard, id, from, to, term, index = 0 }) {
 		const type = sent ?? heard;
-		return [sent ? id : from, sent ? to : id, type, term, type === "MsgSnap" ? 0 : index].join();
+		return [
+			sent ? id : from,
+			sent ? to : id,
+			type,
+			term,
+			type === "MsgSnap" ? 0 : index,
+		].join();
 	}
 
 	place(member, event) {
-		const { line } = event, alignedTime = this.alignedTime(member, event), natural = this.natural(member, event), { last } = member;
-		const late = last.x - natural, slow = isSlow(line.heard) && late < MOST_LATE;
+		const { line } = event,
+			alignedTime = this.alignedTime(member, event),
+			natural = this.natural(member, event),
+			{ last } = member;
+		const late = last.x - natural,
+			slow = isSlow(line.heard) && late < MOST_LATE;
 		const sent = line.heard && this.takeSent(line, alignedTime);
-		let x = Math.max(natural, last.x + (late > 0 && late < MOST_LATE ? Math.max(0, natural - last.natural) / CATCH_UP : 0));
-		if (sent)
-			x = Math.max(x, sent.x + (slow ? FLIGHT : 0));
+		let x = Math.max(
+			natural,
+			last.x +
+				(late > 0 && late < MOST_LATE ? Math.max(0, natural - last.natural) / CATCH_UP : 0),
+		);
+		if (sent) x = Math.max(x, sent.x + (slow ? FLIGHT : 0));
 		else if (slow && this.member(line.from).view === "none")
 			x = Math.max(x, this.member(line.from).last.x + FLIGHT);
 		member.last = { x, natural };
-		if (line.gone)
-			this.push(member, { term: 0, ...member.states.at(-1), x, role: "-" });
-		else if (line.sent)
-			this.send(line, x, alignedTime);
-		else if (line.heard)
-			this.hear(member, line, x, sent);
-		else
-			this.putState(member, line, x);
+		if (line.gone) this.push(member, { term: 0, ...member.states.at(-1), x, role: "-" });
+		else if (line.sent) this.send(line, x, alignedTime);
+		else if (line.heard) this.hear(member, line, x, sent);
+		else this.putState(member, line, x);
 	}
 
 	// Finds the sent message that was just received: the last one that matches. Earlier matches
@@ -209,58 +245,99 @@ export class Playback {
 	}
 
 	send(line, x, alignedTime) {
-		const message = { x, end: Infinity, from: line.id, to: line.to, type: line.sent, line, alignedTime }, key = this.key(line);
+		const message = {
+				x,
+				end: Infinity,
+				from: line.id,
+				to: line.to,
+				type: line.sent,
+				line,
+				alignedTime,
+			},
+			key = this.key(line);
 		this.messages.push(message);
-		if (!this.open.has(key))
-			this.open.set(key, []);
+		if (!this.open.has(key)) this.open.set(key, []);
 		this.open.get(key).push(message);
 		const to = this.member(line.to);
-		if (to.view === "none" && !to.gone) { // this member does not report the messages that it receives
+		if (to.view === "none" && !to.gone) {
+			// this member does not report the messages that it receives
 			message.end = x + (isSlow(line.sent) ? FLIGHT : 0);
 			to.last = { x: message.end, natural: x };
 		}
-		if (line.sent === "MsgSnap")
-			this.onChange({ x, member: to, snapshot: true });
+		if (line.sent === "MsgSnap") this.onChange({ x, member: to, snapshot: true });
 	}
 
 	hear(member, line, x, sent) {
-		const from = this.member(line.from), slow = isSlow(line.heard);
-		if (sent)
-			sent.end = x;
-		else // the sender has no page, or had too many events to report
-			this.messages.push({ x: slow ? x - FLIGHT : x, end: x, from: line.from, to: member.id, type: line.heard, line });
-		if (slow)
-			this.stretch(sent ? sent.x : x - FLIGHT, x);
-		if (from.view === "none")
-			this.infer(from, line, x);
+		const from = this.member(line.from),
+			slow = isSlow(line.heard);
+		if (sent) sent.end = x;
+		else
+			// the sender has no page, or had too many events to report
+			this.messages.push({
+				x: slow ? x - FLIGHT : x,
+				end: x,
+				from: line.from,
+				to: member.id,
+				type: line.heard,
+				line,
+			});
+		if (slow) this.stretch(sent ? sent.x : x - FLIGHT, x);
+		if (from.view === "none") this.infer(from, line, x);
 	}
 
 	stretch(from, to) {
 		const before = this.slow.at(-1);
-		if (before && from <= before.end + FLIGHT)
-			before.end = Math.max(before.end, to);
-		else
-			this.slow.push({ x: from, end: to });
+		if (before && from <= before.end + FLIGHT) before.end = Math.max(before.end, to);
+		else this.slow.push({ x: from, end: to });
 	}
 
 	// --- what members are -----------------------------------------------------------------------
 
 	putState(member, line, x) {
 		this.push(member, { ...line, x, role: ROLE_OF[line.state] ?? "F" });
-		const shared = { x, vote: "0", term: line.term, first: line.first, log: line.log, inferred: true };
+		const shared = {
+			x,
+			vote: "0",
+			term: line.term,
+			first: line.first,
+			log: line.log,
+			inferred: true,
+		};
 		for (const [id, match, way, active] of line.followers ?? []) {
 			const other = this.member(id);
 			if (other.view === "none" && active)
-				this.push(other, { ...shared, role: "F", lead: line.id, last: match, commit: Math.min(match, line.commit), way });
+				this.push(other, {
+					...shared,
+					role: "F",
+					lead: line.id,
+					last: match,
+					commit: Math.min(match, line.commit),
+					way,
+				});
 		}
 		const leader = this.members.get(line.lead);
 		if (leader && leader !== member && leader.view === "none")
-			this.push(leader, { ...shared, role: "L", lead: line.lead, last: line.last, commit: line.commit });
+			this.push(leader, {
+				...shared,
+				role: "L",
+				lead: line.lead,
+				last: line.last,
+				commit: line.commit,
+			});
 	}
 
 	// Infers the state of a member without a page from the messages that it sends to others.
 	infer(member, { heard, term }, x) {
-		const known = member.states.at(-1) ?? { role: "F", term: 0, vote: "0", lead: "0", log: [], first: 1, last: 0, commit: 0 };
+		const known = member.states.at(-1) ?? {
+			role: "F",
+			term: 0,
+			vote: "0",
+			lead: "0",
+			log: [],
+			first: 1,
+			last: 0,
+			commit: 0,
+		};
 		const now = heard.startsWith("MsgPreVote") ? known.term : Math.max(term, known.term);
 		const role = INFERRED[heard] ?? (now > known.term || known.role === "-" ? "F" : known.role);
 		if (role !== known.role || now !== known.term)
@@ -269,18 +346,15 @@ export class Playback {
 
 	push(member, state) {
 		const before = member.states.at(-1);
-		if (before && before.x > state.x)
-			state.x = before.x;
+		if (before && before.x > state.x) state.x = before.x;
 		member.states.push(state);
 		if (!before || before.role !== state.role || before.term !== state.term) {
-			if (before)
-				member.bands.at(-1).to = state.x;
+			if (before) member.bands.at(-1).to = state.x;
 			member.bands.push({ from: state.x, to: Infinity, role: state.role, term: state.term });
 		}
 		if (before && before.vote !== state.vote && before.role !== "-" && state.role !== "-")
 			member.votes.push({ x: state.x, to: state.vote });
-		if (before)
-			this.onChange({ x: state.x, member, before, state });
+		if (before) this.onChange({ x: state.x, member, before, state });
 	}
 
 	// Returns the number of messages in the second before x that members only counted.
@@ -302,10 +376,8 @@ export class Playback {
 		cut(this.messages);
 		cut(this.slow);
 		for (const [key, list] of this.open) {
-			while (list.length && list[0].x < x)
-				list.shift();
-			if (!list.length)
-				this.open.delete(key);
+			while (list.length && list[0].x < x) list.shift();
+			if (!list.length) this.open.delete(key);
 		}
 	}
 }

@@ -4,14 +4,10 @@
 export function el(tag, props = {}, ...children) {
 	const e = document.createElement(tag);
 	for (const [name, value] of Object.entries(props)) {
-		if (value === undefined || value === null || value === false)
-			continue;
-		if (name === "class")
-			e.className = value;
-		else if (name.startsWith("on"))
-			e.addEventListener(name.slice(2), value);
-		else
-			e.setAttribute(name, value === true ? "" : value);
+		if (value === undefined || value === null || value === false) continue;
+		if (name === "class") e.className = value;
+		else if (name.startsWith("on")) e.addEventListener(name.slice(2), value);
+		else e.setAttribute(name, value === true ? "" : value);
 	}
 	e.append(...children.flat().filter((c) => c !== undefined && c !== null && c !== false));
 	return e;
@@ -19,19 +15,20 @@ export function el(tag, props = {}, ...children) {
 
 // The root element of the page that has made this page and shows it in a frame, or undefined. This
 // page then begins with the same language and colours.
-export const outerRoot = globalThis.location?.protocol === "blob:" ? globalThis.frameElement?.ownerDocument.documentElement : undefined;
+export const outerRoot =
+	globalThis.location?.protocol === "blob:"
+		? globalThis.frameElement?.ownerDocument.documentElement
+		: undefined;
 
 // Sets the text only if it differs, so that a screen reader reads it once.
 export function setText(element, text) {
-	if (element.textContent !== text)
-		element.textContent = text;
+	if (element.textContent !== text) element.textContent = text;
 }
 
 // Replaces an element's children with those that make() returns, unless the key is the same as last
 // time.
 export function refill(element, key, make) {
-	if (element.dataset.key === key)
-		return;
+	if (element.dataset.key === key) return;
 	element.dataset.key = key;
 	element.replaceChildren(...make());
 }
@@ -67,21 +64,38 @@ const FILLED = new Set(["back", "next", "play", "theme"]);
 // An SVG element.
 export function shape(tag, props, ...children) {
 	const e = document.createElementNS("http://www.w3.org/2000/svg", tag);
-	for (const [name, value] of Object.entries(props))
-		e.setAttribute(name, value);
+	for (const [name, value] of Object.entries(props)) e.setAttribute(name, value);
 	e.append(...children);
 	return e;
 }
 
 export function icon(name) {
-	return shape("svg", { viewBox: "0 0 24 24", "aria-hidden": "true", class: FILLED.has(name) ? "icon filled" : "icon" },
-		shape("path", { d: ICONS[name] }), ...(name === "theme" ? [shape("circle", { cx: 12, cy: 12, r: 9, fill: "none" })] : []));
+	return shape(
+		"svg",
+		{
+			viewBox: "0 0 24 24",
+			"aria-hidden": "true",
+			class: FILLED.has(name) ? "icon filled" : "icon",
+		},
+		shape("path", { d: ICONS[name] }),
+		...(name === "theme" ? [shape("circle", { cx: 12, cy: 12, r: 9, fill: "none" })] : []),
+	);
 }
 
 // A button with an icon. The label is its name and its tooltip.
 export function iconButton(name, label, onclick, props = {}) {
-	return el("button", { type: "button", class: "icon-button", "aria-label": label, title: label, onclick, ...props },
-		icon(name));
+	return el(
+		"button",
+		{
+			type: "button",
+			class: "icon-button",
+			"aria-label": label,
+			title: label,
+			onclick,
+			...props,
+		},
+		icon(name),
+	);
 }
 
 // Copying works from file:// too, where a page may not have navigator.clipboard.
@@ -125,7 +139,9 @@ export function kept(name) {
 export function keep(name, value) {
 	try {
 		localStorage.setItem(name, value);
-	} catch { /* without storage, the value is lost when the page closes */ }
+	} catch {
+		/* without storage, the value is lost when the page closes */
+	}
 }
 
 // A set of names that an earlier visit has stored.

@@ -1,7 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws frames only while something moves, so that an idle page uses no processor time.
 
-const TOUCHED = ["pointerdown", "pointermove", "pointerup", "pointercancel", "pointerout", "click", "keydown", "keyup", "input", "change", "focusin"];
+const TOUCHED = [
+	"pointerdown",
+	"pointermove",
+	"pointerup",
+	"pointercancel",
+	"pointerout",
+	"click",
+	"keydown",
+	"keyup",
+	"input",
+	"change",
+	"focusin",
+];
 
 export class Frames {
 	// draw(real) draws a frame. It returns the milliseconds until the next frame, or Infinity if no
@@ -15,10 +27,8 @@ export class Frames {
 			this.asked = 0;
 			clearTimeout(this.later);
 			const wait = this.draw(real);
-			if (!wait)
-				this.wake();
-			else if (wait < Infinity)
-				this.later = setTimeout(() => this.wake(), wait);
+			if (!wait) this.wake();
+			else if (wait < Infinity) this.later = setTimeout(() => this.wake(), wait);
 		});
 	}
 

@@ -5,11 +5,23 @@
 // Kinds of messages, by etcd's names and the paper's. A request's marker is filled, its answer's
 // hollow.
 export const GROUPS = [
-	{ id: "app", shape: "square", types: ["MsgApp", "MsgAppResp", "AppendEntries", "AppendEntriesResp"] },
+	{
+		id: "app",
+		shape: "square",
+		types: ["MsgApp", "MsgAppResp", "AppendEntries", "AppendEntriesResp"],
+	},
 	{ id: "beat", shape: "circle", types: ["MsgHeartbeat", "MsgHeartbeatResp"] },
-	{ id: "vote", shape: "up", types: ["MsgVote", "MsgVoteResp", "RequestVote", "RequestVoteResp"] },
+	{
+		id: "vote",
+		shape: "up",
+		types: ["MsgVote", "MsgVoteResp", "RequestVote", "RequestVoteResp"],
+	},
 	{ id: "prevote", shape: "down", types: ["MsgPreVote", "MsgPreVoteResp"] },
-	{ id: "snap", shape: "diamond", types: ["MsgSnap", "MsgSnapStatus", "InstallSnapshot", "InstallSnapshotResp"] },
+	{
+		id: "snap",
+		shape: "diamond",
+		types: ["MsgSnap", "MsgSnapStatus", "InstallSnapshot", "InstallSnapshotResp"],
+	},
 	{ id: "read", shape: "hexagon", types: ["MsgReadIndex", "MsgReadIndexResp"] },
 	{ id: "prop", shape: "plus", types: ["MsgProp"] },
 	{ id: "transfer", shape: "right", types: ["MsgTimeoutNow", "MsgTransferLeader"] },
@@ -30,7 +42,11 @@ export function isAnswer(type) {
 export const ROLES = ["F", "P", "C", "L", "-"];
 export const HALF = { F: 7, P: 9, C: 9, L: 11, "-": 7 };
 
-const NEW_ROLE = { L: ["good", "logged-leads"], C: ["vote", "logged-stands"], P: ["vote", "logged-asks"] };
+const NEW_ROLE = {
+	L: ["good", "logged-leads"],
+	C: ["vote", "logged-stands"],
+	P: ["vote", "logged-asks"],
+};
 
 // The event log's line for a change of role: [tone, word], or nothing.
 export function roleChangeLine(before, role) {

@@ -41,7 +41,12 @@ export class Pen {
 			c.fill();
 		}
 		if (stroke) {
-			Object.assign(c, { strokeStyle: stroke, lineWidth: width, lineCap: round ? "round" : "butt", lineJoin: round ? "round" : "miter" });
+			Object.assign(c, {
+				strokeStyle: stroke,
+				lineWidth: width,
+				lineCap: round ? "round" : "butt",
+				lineJoin: round ? "round" : "miter",
+			});
 			c.setLineDash(dash);
 			c.stroke();
 		}
@@ -64,7 +69,13 @@ export class Pen {
 	}
 
 	box(x, y, width, height, style) {
-		this.path((c) => (style.corner ? c.roundRect(x, y, width, height, style.corner) : c.rect(x, y, width, height)), style);
+		this.path(
+			(c) =>
+				style.corner
+					? c.roundRect(x, y, width, height, style.corner)
+					: c.rect(x, y, width, height),
+			style,
+		);
 	}
 
 	#font({ size = 11, weight = 400 }) {
@@ -73,15 +84,19 @@ export class Pen {
 
 	text(text, x, y, style) {
 		const { fill, align = "left", baseline = "middle" } = style;
-		Object.assign(this.c, { font: this.#font(style), fillStyle: fill, textAlign: align, textBaseline: baseline });
+		Object.assign(this.c, {
+			font: this.#font(style),
+			fillStyle: fill,
+			textAlign: align,
+			textBaseline: baseline,
+		});
 		this.c.fillText(text, x, y);
 	}
 
 	widthOf(text, style = {}) {
 		const key = `${style.size} ${style.weight} ${text}`;
 		if (!widths.has(key)) {
-			if (widths.size > MOST_WIDTHS)
-				widths.clear();
+			if (widths.size > MOST_WIDTHS) widths.clear();
 			this.c.font = this.#font(style);
 			widths.set(key, this.c.measureText(text).width);
 		}
@@ -101,9 +116,23 @@ export class Pen {
 
 	// Slanted lines over a rectangle.
 	hatch(x, y, width, height, step, stroke) {
-		this.inside((c) => c.rect(x, y, Math.max(0, width), height), () => this.path((c) => {
-			for (let at = x - height - ((x - height) % step) - step; at < x + width; at += step)
-				linePath(c, [[at, y + height], [at + height, y]]);
-		}, { stroke }));
+		this.inside(
+			(c) => c.rect(x, y, Math.max(0, width), height),
+			() =>
+				this.path(
+					(c) => {
+						for (
+							let at = x - height - ((x - height) % step) - step;
+							at < x + width;
+							at += step
+						)
+							linePath(c, [
+								[at, y + height],
+								[at + height, y],
+							]);
+					},
+					{ stroke },
+				),
+		);
 	}
 }

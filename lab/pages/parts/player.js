@@ -15,7 +15,13 @@ const LONGEST_FRAME_MS = 100;
 //	putWords()           updates the texts
 export class Player {
 	constructor(earliest = 0) {
-		Object.assign(this, { earliest, time: 0, playing: true, holds: new Set(), worded: -Infinity });
+		Object.assign(this, {
+			earliest,
+			time: 0,
+			playing: true,
+			holds: new Set(),
+			worded: -Infinity,
+		});
 		this.frames = new Frames((real) => this.frame(real));
 	}
 

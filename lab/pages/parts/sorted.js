@@ -4,13 +4,12 @@
 // The last position whose value is at most x, or -1. If the items are objects, field names the one
 // that is sorted.
 export function lastAtMost(items, x, field) {
-	let low = 0, high = items.length;
+	let low = 0,
+		high = items.length;
 	while (low < high) {
 		const middle = (low + high) >> 1;
-		if ((field ? items[middle][field] : items[middle]) <= x)
-			low = middle + 1;
-		else
-			high = middle;
+		if ((field ? items[middle][field] : items[middle]) <= x) low = middle + 1;
+		else high = middle;
 	}
 	return low - 1;
 }

@@ -3,10 +3,38 @@
 import { outerRoot } from "./dom.js";
 import { GROUPS, TERM_COLOURS } from "./kinds.js";
 
-const NAMES = ["ground", "panel", "sunken", "ink", "soft", "faint", "rule", "grid", "accent", "on-accent", "bad", "good",
-	"shade", "hatch", "cut", "cut-ground", "note", "note-ink", "role-F", "role-F-ink", "role-P", "role-P-ink", "role-C",
-	"role-C-ink", "role-L", "role-L-ink", "role-down", "term-ink", ...GROUPS.map((g) => `kind-${g.id}`),
-	...Array.from({ length: TERM_COLOURS }, (_, i) => `term-${i}`)];
+const NAMES = [
+	"ground",
+	"panel",
+	"sunken",
+	"ink",
+	"soft",
+	"faint",
+	"rule",
+	"grid",
+	"accent",
+	"on-accent",
+	"bad",
+	"good",
+	"shade",
+	"hatch",
+	"cut",
+	"cut-ground",
+	"note",
+	"note-ink",
+	"role-F",
+	"role-F-ink",
+	"role-P",
+	"role-P-ink",
+	"role-C",
+	"role-C-ink",
+	"role-L",
+	"role-L-ink",
+	"role-down",
+	"term-ink",
+	...GROUPS.map((g) => `kind-${g.id}`),
+	...Array.from({ length: TERM_COLOURS }, (_, i) => `term-${i}`),
+];
 
 const dark = matchMedia("(prefers-color-scheme: dark)");
 export const stillness = matchMedia("(prefers-reduced-motion: reduce)");
@@ -36,7 +64,10 @@ export function watchTheme(changed) {
 
 // Printing uses the light theme. Calls redraw() before and after a page is printed.
 export function watchPrinting(redraw) {
-	for (const [name, begins] of [["beforeprint", true], ["afterprint", false]])
+	for (const [name, begins] of [
+		["beforeprint", true],
+		["afterprint", false],
+	])
 		addEventListener(name, () => {
 			onPaper = begins;
 			putTheme();
@@ -50,9 +81,12 @@ putTheme();
 // Reads the colours for drawing. theme.css has a light and a dark colour for each name; this picks
 // the current one.
 export function readColours() {
-	const style = getComputedStyle(document.documentElement), isDark = themeIsDark();
+	const style = getComputedStyle(document.documentElement),
+		isDark = themeIsDark();
 	const pick = (value) => /^light-dark\((.+?),\s*(.+)\)$/.exec(value)?.[isDark ? 2 : 1] ?? value;
-	const colours = Object.fromEntries(NAMES.map((name) => [name, pick(style.getPropertyValue(`--${name}`).trim())]));
+	const colours = Object.fromEntries(
+		NAMES.map((name) => [name, pick(style.getPropertyValue(`--${name}`).trim())]),
+	);
 	colours.kinds = GROUPS.map((g) => colours[`kind-${g.id}`]);
 	colours.terms = Array.from({ length: TERM_COLOURS }, (_, i) => colours[`term-${i}`]);
 	colours.sans = style.getPropertyValue("--sans").trim();

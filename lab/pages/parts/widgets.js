@@ -13,7 +13,12 @@ export const closeButton = (onclick, label = say("close")) => iconButton("close"
 
 // Copies text() to the clipboard, and says in a toast whether that worked.
 export function copyButton(text, toast, props) {
-	return iconButton("copy", say("copy"), async () => toast.show(say(await copyText(text()) ? "copied" : "not-copied")), props);
+	return iconButton(
+		"copy",
+		say("copy"),
+		async () => toast.show(say((await copyText(text())) ? "copied" : "not-copied")),
+		props,
+	);
 }
 
 function nameThemeButton(button = document.getElementById("theme")) {
@@ -24,20 +29,39 @@ watchTheme(nameThemeButton);
 
 // The buttons at the top right of a page: language, colours, and the help if there is one.
 export function pageTools(switchLanguage, openHelp) {
-	const lang = languageName() === "zh" ? "en" : "zh-CN", help = { id: "help", "aria-label": say("help"), title: `${say("help")} (?)` };
+	const lang = languageName() === "zh" ? "en" : "zh-CN",
+		help = { id: "help", "aria-label": say("help"), title: `${say("help")} (?)` };
 	return [
-		textButton("language", switchLanguage, { id: "language", lang, "aria-label": say("language-label") }),
+		textButton("language", switchLanguage, {
+			id: "language",
+			lang,
+			"aria-label": say("language-label"),
+		}),
 		nameThemeButton(iconButton("theme", "", toggleTheme, { id: "theme" })),
-		openHelp && el("button", { type: "button", class: "icon-button", onclick: openHelp, ...help }, "?"),
+		openHelp &&
+			el("button", { type: "button", class: "icon-button", onclick: openHelp, ...help }, "?"),
 	];
 }
 
 // RaftLab's sign and name, for an element of the class "brand".
 export function brand() {
-	const nodes = [[12, 4, 3], [20, 10, 2.2], [17, 19.5, 2.2], [7, 19.5, 2.2], [4, 10, 2.2]];
-	const sign = shape("svg", { viewBox: "0 0 24 24", "aria-hidden": "true" },
-		shape("polygon", { fill: "none", "stroke-width": 1.5, points: nodes.map(([x, y]) => `${x},${y}`).join(" ") }),
-		...nodes.map(([cx, cy, r]) => shape("circle", { cx, cy, r })));
+	const nodes = [
+		[12, 4, 3],
+		[20, 10, 2.2],
+		[17, 19.5, 2.2],
+		[7, 19.5, 2.2],
+		[4, 10, 2.2],
+	];
+	const sign = shape(
+		"svg",
+		{ viewBox: "0 0 24 24", "aria-hidden": "true" },
+		shape("polygon", {
+			fill: "none",
+			"stroke-width": 1.5,
+			points: nodes.map(([x, y]) => `${x},${y}`).join(" "),
+		}),
+		...nodes.map(([cx, cy, r]) => shape("circle", { cx, cy, r })),
+	);
 	return [sign, el("b", { title: versionText() }, "RaftLab")];
 }
 
@@ -48,21 +72,32 @@ export const versionLabel = (text = versionText()) => el("small", { class: "vers
 // The header of a page: the brand, the page's name, and then the other parts.
 export function pageHeader(word, ...parts) {
 	const version = versionText() && versionLabel(versionText().replace("RaftLab ", ""));
-	return el("header", { class: "top" }, el("h1", { class: "brand" }, brand(), " ", say(word)), version, ...parts);
+	return el(
+		"header",
+		{ class: "top" },
+		el("h1", { class: "brand" }, brand(), " ", say(word)),
+		version,
+		...parts,
+	);
 }
 
 // The three buttons that control time. step(way) moves back (-1) or forward (1), and toggle() stops
 // or starts time.
 export function timeButtons(step, toggle) {
-	return el("div", { class: "time-buttons" }, iconButton("back", say("step-back"), () => step(-1), { id: "back" }),
-		iconButton("pause", say("pause"), toggle, { id: "play" }), iconButton("next", say("step-on"), () => step(1), { id: "next" }));
+	return el(
+		"div",
+		{ class: "time-buttons" },
+		iconButton("back", say("step-back"), () => step(-1), { id: "back" }),
+		iconButton("pause", say("pause"), toggle, { id: "play" }),
+		iconButton("next", say("step-on"), () => step(1), { id: "next" }),
+	);
 }
 
 // Makes the button that stops and starts time show what a press will do.
 export function showPlaying(button, isPlaying) {
-	const name = isPlaying ? "pause" : "play", label = say(name);
-	if (button.ariaLabel === label)
-		return;
+	const name = isPlaying ? "pause" : "play",
+		label = say(name);
+	if (button.ariaLabel === label) return;
 	Object.assign(button, { ariaLabel: label, title: label });
 	button.replaceChildren(icon(name));
 }
@@ -71,7 +106,13 @@ export function showPlaying(button, isPlaying) {
 export class Toast {
 	constructor(milliseconds) {
 		this.milliseconds = milliseconds;
-		this.element = el("p", { class: "toast", id: "toast", role: "status", "aria-live": "polite", hidden: true });
+		this.element = el("p", {
+			class: "toast",
+			id: "toast",
+			role: "status",
+			"aria-live": "polite",
+			hidden: true,
+		});
 	}
 
 	show(text) {
@@ -83,8 +124,18 @@ export class Toast {
 
 // rows are [keys, English, Chinese]. Two spaces separate one key from the next.
 export function keyList(rows) {
-	return el("dl", { class: "key-list" }, ...rows.map(([keys, ...texts]) =>
-		el("div", {}, el("dt", {}, ...keys.split(/\s{2,}/).map((key) => el("kbd", {}, key))), el("dd", {}, inLanguage(texts)))));
+	return el(
+		"dl",
+		{ class: "key-list" },
+		...rows.map(([keys, ...texts]) =>
+			el(
+				"div",
+				{},
+				el("dt", {}, ...keys.split(/\s{2,}/).map((key) => el("kbd", {}, key))),
+				el("dd", {}, inLanguage(texts)),
+			),
+		),
+	);
 }
 
 export const hasModifier = (event) => event.ctrlKey || event.metaKey || event.altKey;
@@ -93,7 +144,12 @@ export const hasModifier = (event) => event.ctrlKey || event.metaKey || event.al
 // focus needs it.
 export function watchKeys(actions, isTaken) {
 	document.addEventListener("keydown", (event) => {
-		if (hasModifier(event) || event.defaultPrevented || isTaken(event) || !Object.hasOwn(actions, event.key))
+		if (
+			hasModifier(event) ||
+			event.defaultPrevented ||
+			isTaken(event) ||
+			!Object.hasOwn(actions, event.key)
+		)
 			return;
 		event.preventDefault();
 		actions[event.key](event);

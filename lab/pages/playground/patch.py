@@ -15,12 +15,15 @@ class Base:
 
     def __init__(self, data: bytes) -> None:
         self.data = data
-        self.places = {data[at:at + SAME]: at for at in range(len(data) - SAME, -1, -1)}
+        self.places = {data[at : at + SAME]: at for at in range(len(data) - SAME, -1, -1)}
 
     def _same(self, start: int, new: bytes, at: int) -> int:
         """Returns how many bytes are equal, starting at these offsets."""
         size, most = 0, min(len(self.data) - start, len(new) - at)
-        while size < most and self.data[start + size:start + size + SAME] == new[at + size:at + size + SAME]:
+        while (
+            size < most
+            and self.data[start + size : start + size + SAME] == new[at + size : at + size + SAME]
+        ):
             size += SAME
         while size < most and self.data[start + size] == new[at + size]:
             size += 1
@@ -31,8 +34,12 @@ class Base:
         steps, start, size, fresh, at = [], 0, 0, bytearray(), 0
         while at < len(new):
             follows = start + size + len(fresh)  # the next match usually continues here in the base
-            here = new[at:at + SAME]
-            found = follows if self.data[follows:follows + SAME] == here else self.places.get(here, -1)
+            here = new[at : at + SAME]
+            found = (
+                follows
+                if self.data[follows : follows + SAME] == here
+                else self.places.get(here, -1)
+            )
             if found < 0:
                 fresh.append(new[at])
                 at += 1
@@ -49,6 +56,6 @@ def apply_patch(base: bytes, patch: bytes) -> bytes:
     while at < len(patch):
         size, start, fresh = STEP.unpack_from(patch, at)
         at += STEP.size
-        new += base[start:start + size] + patch[at:at + fresh]
+        new += base[start : start + size] + patch[at : at + fresh]
         at += fresh
     return bytes(new)

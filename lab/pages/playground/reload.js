@@ -2,29 +2,30 @@
 // Runs in a page of `play --watch`. When raft.c is saved, the page reloads, or shows why raft.c
 // does not compile. The address holds the run, so the run continues with the new raft.c.
 (() => {
-	const beside = `${location.href.replace(/[?#].*/s, "")}.js`, OFTEN = 250, SELDOM = 3000;
+	const beside = `${location.href.replace(/[?#].*/s, "")}.js`,
+		OFTEN = 250,
+		SELDOM = 3000;
 	const shown = document.createElement("pre");
 	shown.id = "compiler";
 	shown.setAttribute("role", "alert");
-	shown.style.cssText = "position:fixed;inset:auto 0 0 0;margin:0;max-height:40vh;overflow:auto;padding:1em;white-space:pre-wrap;"
-		+ "background:#5c1a1a;color:#fff;font:13px/1.4 monospace;z-index:99";
+	shown.style.cssText =
+		"position:fixed;inset:auto 0 0 0;margin:0;max-height:40vh;overflow:auto;padding:1em;white-space:pre-wrap;" +
+		"background:#5c1a1a;color:#fff;font:13px/1.4 monospace;z-index:99";
 
 	// Called by the script beside the page.
 	window.raftSaved = (version, error) => {
-		if (version && version !== "@VERSION@")
-			location.reload();
+		if (version && version !== "@VERSION@") location.reload();
 		shown.textContent = error;
-		if (error)
-			document.body.append(shown);
-		else
-			shown.remove();
+		if (error) document.body.append(shown);
+		else shown.remove();
 	};
 
 	function ask() {
-		const script = document.createElement("script"), next = (wait) => () => {
-			script.remove();
-			setTimeout(ask, wait);
-		};
+		const script = document.createElement("script"),
+			next = (wait) => () => {
+				script.remove();
+				setTimeout(ask, wait);
+			};
 		script.src = `${beside}?${Date.now()}`;
 		script.onload = next(OFTEN);
 		script.onerror = next(SELDOM); // --watch is not running just now

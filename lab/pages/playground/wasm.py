@@ -29,7 +29,7 @@ class Reader:
 
     def fixed(self, size: int, signed: bool = False) -> int:
         self.at += size
-        return int.from_bytes(self.data[self.at - size:self.at], "little", signed=signed)
+        return int.from_bytes(self.data[self.at - size : self.at], "little", signed=signed)
 
     def leb(self, signed: bool = False) -> int:
         """Reads a LEB128 number: seven bits in each byte."""
@@ -44,7 +44,7 @@ class Reader:
     def text(self) -> str:
         """Reads a string that ends with a zero byte."""
         end = self.data.index(0, self.at)
-        text = self.data[self.at:end].decode()
+        text = self.data[self.at : end].decode()
         self.at = end + 1
         return text
 
@@ -68,7 +68,7 @@ def sections(module: bytes) -> Iterator[tuple[int, str, int, int, int]]:
         name = ""
         if kind == CUSTOM:
             length = reader.leb()
-            name = module[reader.at:reader.at + length].decode()
+            name = module[reader.at : reader.at + length].decode()
             reader.at += length
         yield kind, name, begin, reader.at, end
         reader.at = end
@@ -80,7 +80,7 @@ def exports(module: bytes, at: int, end: int) -> dict[str, int]:
     reader, found = Reader(module[:end], at), {}
     for _ in range(reader.leb()):
         length = reader.leb()
-        name = module[reader.at:reader.at + length].decode()
+        name = module[reader.at : reader.at + length].decode()
         reader.at += length
         kind, number = reader.fixed(1), reader.leb()
         if kind == 0:
@@ -112,7 +112,11 @@ def unit(reader: Reader, end: int) -> Iterator[tuple[int, str, int]]:
         return
     program = reader.fixed(4) + reader.at
     reader.at += 3  # skip the instruction lengths, which are 1, and default_is_stmt
-    line_base, line_range, opcode_base = reader.fixed(1, signed=True), reader.fixed(1), reader.fixed(1)
+    line_base, line_range, opcode_base = (
+        reader.fixed(1, signed=True),
+        reader.fixed(1),
+        reader.fixed(1),
+    )
     lengths = [reader.fixed(1) for _ in range(opcode_base - 1)]
     folders, files = [""], [""]
     while folder := reader.text():
@@ -154,20 +158,27 @@ def unit(reader: Reader, end: int) -> Iterator[tuple[int, str, int]]:
                 reader.leb()
 
 
-def places(code: bytes, step: bytes, rows: Sequence[tuple[int, int, int]],
-           ends: Set[tuple[int, int]]) -> dict[int, list[int]]:
+def places(
+    code: bytes, step: bytes, rows: Sequence[tuple[int, int, int]], ends: Set[tuple[int, int]]
+) -> dict[int, list[int]]:
     """Returns {address of the call: [file, line, ...]} for each step in students' files: the lines
     up to the next step. ends comes from braces(): a step that ends in such a line does not run the
     rest of that line."""
     found, starts = {}, [at for at, *_ in rows]
     steps = [one.start() for one in re.finditer(re.escape(step), code)]
     for at, following in itertools.pairwise([*steps, len(code)]):
-        here = rows[max(0, bisect_right(starts, at) - 1):bisect_right(starts, following - 1)]
-        lines = [row[1:] for row in itertools.takewhile(lambda row: row[1], here) if row[1] != UNKNOWN]
+        here = rows[max(0, bisect_right(starts, at) - 1) : bisect_right(starts, following - 1)]
+        lines = [
+            row[1:] for row in itertools.takewhile(lambda row: row[1], here) if row[1] != UNKNOWN
+        ]
         if lines:
             first, file = lines[0]
-            found[at] = [file, *dict.fromkeys([first, *(line for line, of in lines if of == file and
-                                                        (line, of) not in ends)])]
+            found[at] = [
+                file,
+                *dict.fromkeys(
+                    [first, *(line for line, of in lines if of == file and (line, of) not in ends)]
+                ),
+            ]
     return dict(itertools.islice(found.items(), MOST_PLACES))
 
 
@@ -183,12 +194,20 @@ def call_with(place: int, function: int) -> bytes:
 
 def braces(texts: Iterable[str]) -> set[tuple[int, int]]:
     """Returns (line, file) for each line that begins with a brace."""
-    return {(line, file) for file, text in enumerate(texts)
-            for line, one in enumerate(text.split("\n"), 1) if one.lstrip().startswith("}")}
+    return {
+        (line, file)
+        for file, text in enumerate(texts)
+        for line, one in enumerate(text.split("\n"), 1)
+        if one.lstrip().startswith("}")
+    }
 
 
-def with_places(code: bytes, functions: dict[str, int], rows: Sequence[tuple[int, int, int]],
-                ends: Set[tuple[int, int]]) -> tuple[bytes, list[list[int]]]:
+def with_places(
+    code: bytes,
+    functions: dict[str, int],
+    rows: Sequence[tuple[int, int, int]],
+    ends: Set[tuple[int, int]],
+) -> tuple[bytes, list[list[int]]]:
     """Rewrites students' steps to pass their number to STEP_AT. Returns the code, and the lines of
     each step. A small number and a short call take as many bytes as the old call, so no code
     moves."""
@@ -197,7 +216,7 @@ def with_places(code: bytes, functions: dict[str, int], rows: Sequence[tuple[int
     step = call(functions[STEP])
     changed, found = bytearray(code), places(code, step, rows, ends)
     for number, at in enumerate(found):
-        changed[at:at + len(step)] = call_with(number, functions[STEP_AT])
+        changed[at : at + len(step)] = call_with(number, functions[STEP_AT])
     return bytes(changed), list(found.values())
 
 
@@ -205,18 +224,29 @@ def with_lines(module: bytes, texts: dict[str, str], more: dict[str, object]) ->
     """Returns the module with its debug sections replaced by one section, which holds `more` and
     maps the module's bytes to lines of the files."""
     files = list(texts)
-    parts = {name or kind: (begin, content, end) for kind, name, begin, content, end in sections(module)}
+    parts = {
+        name or kind: (begin, content, end) for kind, name, begin, content, end in sections(module)
+    }
     _, code, behind = parts[CODE]
     _, debug, last = parts.get(".debug_line", (0, 0, 0))
     rows = table(module[debug:last], files)
-    steps, found = with_places(module[code:behind], exports(module, *parts[EXPORTS][1:]), rows,
-                               braces(texts.values()))
+    steps, found = with_places(
+        module[code:behind], exports(module, *parts[EXPORTS][1:]), rows, braces(texts.values())
+    )
     module = module[:code] + steps + module[behind:]
-    kept = [module[begin:end] for name, (begin, _, end) in parts.items() if not str(name).startswith(".debug_")]
+    kept = [
+        module[begin:end]
+        for name, (begin, _, end) in parts.items()
+        if not str(name).startswith(".debug_")
+    ]
     rows = [row for row in rows if row[1] != UNKNOWN]
     # Differences pack better, and the first file needs no number.
-    lines = [[at - before, line, file][:3 if file else 2]
-             for (at, line, file), (before, *_) in zip(rows, [(-code, 0, 0), *rows])]
-    payload = json.dumps({"files": files, "lines": lines, "places": found, **more}, separators=(",", ":")).encode()
+    lines = [
+        [at - before, line, file][: 3 if file else 2]
+        for (at, line, file), (before, *_) in zip(rows, [(-code, 0, 0), *rows])
+    ]
+    payload = json.dumps(
+        {"files": files, "lines": lines, "places": found, **more}, separators=(",", ":")
+    ).encode()
     section = leb(len(LINES)) + LINES.encode() + payload
     return b"".join([HEADER, *kept, bytes([CUSTOM]), leb(len(section)), section])

@@ -7,19 +7,31 @@ const HUES = ["app", "vote", "read", "snap", "prevote", "transfer", "prop", "oth
 
 // Leaves out the middle of a long text, because keys often begin alike.
 export function shorten(text, most) {
-	const all = [...text], head = Math.floor(most / 3);
-	return all.length > most ? [...all.slice(0, head), "…", ...all.slice(head + 1 - most)].join("") : text;
+	const all = [...text],
+		head = Math.floor(most / 3);
+	return all.length > most
+		? [...all.slice(0, head), "…", ...all.slice(head + 1 - most)].join("")
+		: text;
 }
 
 // Converts a key, which has one character per byte, to text. Invisible characters and binary data
 // become \xff.
 export function keyText(key, most) {
-	const inHex = (bytes) => [...bytes].map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`).join("");
+	const inHex = (bytes) =>
+		[...bytes].map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`).join("");
 	try {
-		const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(Uint8Array.from(key, (c) => c.charCodeAt(0)));
-		return shorten(text.replace(/[\p{C}\p{Zl}\p{Zp}]/gu, (c) => inHex(new TextEncoder().encode(c))), most);
+		const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(
+			Uint8Array.from(key, (c) => c.charCodeAt(0)),
+		);
+		return shorten(
+			text.replace(/[\p{C}\p{Zl}\p{Zp}]/gu, (c) => inHex(new TextEncoder().encode(c))),
+			most,
+		);
 	} catch {
-		return shorten(key.replace(/[^ -~]/g, (c) => inHex([c.charCodeAt(0)])), most);
+		return shorten(
+			key.replace(/[^ -~]/g, (c) => inHex([c.charCodeAt(0)])),
+			most,
+		);
 	}
 }
 
@@ -30,23 +42,25 @@ export class View {
 		this.self = this.node(self);
 		this.rows = this.nodes.filter((node) => node.state !== "removed");
 		for (const node of this.rows) {
-			const isFree = (hue) => !this.rows.some((other) => other.hue === hue), own = HUES[(node.id - 1) % HUES.length];
+			const isFree = (hue) => !this.rows.some((other) => other.hue === hue),
+				own = HUES[(node.id - 1) % HUES.length];
 			node.hue = [own, ...HUES].find(isFree) ?? own;
 		}
 		// The parts cover all keys. A part is a range, or a gap: keys of which this node has no
 		// range.
 		this.parts = [];
-		const addGap = (start, end) => this.parts.push({ gap: true, start, end, leader: 0, members: [], bytes: 0 });
+		const addGap = (start, end) =>
+			this.parts.push({ gap: true, start, end, leader: 0, members: [], bytes: 0 });
 		for (const range of ranges) {
-			const start = atob(range.start), covered = this.parts.at(-1)?.end ?? "";
-			const leader = range.leader && this.node(range.leader).state === "up" ? range.leader : 0;
-			if (start !== covered)
-				addGap(covered, start);
+			const start = atob(range.start),
+				covered = this.parts.at(-1)?.end ?? "";
+			const leader =
+				range.leader && this.node(range.leader).state === "up" ? range.leader : 0;
+			if (start !== covered) addGap(covered, start);
 			this.parts.push(Object.assign(range, { start, end: atob(range.end), leader }));
 			this.node(leader).leads++;
 		}
-		if (this.parts.at(-1)?.end !== "")
-			addGap(this.parts.at(-1)?.end ?? "", "");
+		if (this.parts.at(-1)?.end !== "") addGap(this.parts.at(-1)?.end ?? "", "");
 		this.ranges = this.parts.filter((part) => !part.gap);
 	}
 
@@ -63,15 +77,20 @@ export class View {
 	// share of the bar, `cutAt`, the time at which a split made it, and `led`, its last known
 	// leader. Returns the new splits and changes of leader.
 	follow(before, now) {
-		const splits = [], takeovers = [];
+		const splits = [],
+			takeovers = [];
 		for (const part of this.parts) {
-			const at = before.indexOf(part.start), old = before.parts[at], isNew = old.start !== part.start;
+			const at = before.indexOf(part.start),
+				old = before.parts[at],
+				isNew = old.start !== part.start;
 			const led = old.leader || old.led;
-			Object.assign(part, { from: (at + (isNew ? 0.5 : 0)) / before.parts.length, cutAt: isNew ? undefined : old.cutAt, led });
-			if (isNew && !old.gap && !part.gap)
-				splits.push(Object.assign(part, { cutAt: now }));
-			else if (led && part.leader && led !== part.leader)
-				takeovers.push(part);
+			Object.assign(part, {
+				from: (at + (isNew ? 0.5 : 0)) / before.parts.length,
+				cutAt: isNew ? undefined : old.cutAt,
+				led,
+			});
+			if (isNew && !old.gap && !part.gap) splits.push(Object.assign(part, { cutAt: now }));
+			else if (led && part.leader && led !== part.leader) takeovers.push(part);
 		}
 		return { splits, takeovers };
 	}

@@ -43,9 +43,15 @@ class Recorders:
         """The recorder with this mistake, or without any."""
         program = self.scratch / (mistake or "right")
         own = Mistake(mistake, self.source).compile(program.with_suffix(".c")) if mistake else {}
-        native.cc("-fno-lto", "-Wl,-S,--wrap=sim_fail", "-o", program, self.main,
-                  *(simulator.library() | self.right | own).values(),
-                  *(native.BUILT / name for name in simulator.ARCHIVES))
+        native.cc(
+            "-fno-lto",
+            "-Wl,-S,--wrap=sim_fail",
+            "-o",
+            program,
+            self.main,
+            *(simulator.library() | self.right | own).values(),
+            *(native.BUILT / name for name in simulator.ARCHIVES),
+        )
         return program
 
 
@@ -72,16 +78,30 @@ def record(rule: Rule, switch: str, program: Path) -> Json:
     if switch == "on" and (broken or found):
         raise ValueError(f"{where}: the run must end well, but has {sorted(broken)} and {found}")
     if switch == "off" and not (rule.promise in broken and harm):
-        raise ValueError(f"{where}: the run must break {rule.promise} and end with the harm {rule.head['harm']}, "
-                         f"but has {sorted(broken)} and {found}")
-    return {"events": [for_page(event, run["tick"]) for event in run["events"]], "messages": run["messages"],
-            "ops": run["ops"], "harm": harm, "captions": rule.captions(switch)}
+        raise ValueError(
+            f"{where}: the run must break {rule.promise} and end with the harm {rule.head['harm']}, "
+            f"but has {sorted(broken)} and {found}"
+        )
+    return {
+        "events": [for_page(event, run["tick"]) for event in run["events"]],
+        "messages": run["messages"],
+        "ops": run["ops"],
+        "harm": harm,
+        "captions": rule.captions(switch),
+    }
 
 
 def described(rule: Rule, group: str) -> Json:
     head = rule.head
-    return {"name": rule.name, "group": group, "title": head.texts("title"), "rule": head.texts("rule"),
-            "section": head["section"], "figure": head.get("figure"), "promise": rule.promise}
+    return {
+        "name": rule.name,
+        "group": group,
+        "title": head.texts("title"),
+        "rule": head.texts("rule"),
+        "section": head["section"],
+        "figure": head.get("figure"),
+        "promise": rule.promise,
+    }
 
 
 def recorded() -> list[Json]:
@@ -90,15 +110,28 @@ def recorded() -> list[Json]:
     source = Reference.load().solved()
     wrong_texts = [Mistake(rule.head["mistake"], source).text for rule, _ in rules]
     digest = hashlib.sha256("".join([source, *wrong_texts]).encode())
-    sources = [native.TOP / name for part in ("libraft", "libsim") for name in components.sources(part)]
-    for path in (*sources, *sorted([*HERE.glob("*.py"), *HERE.glob("*.c"), *HERE.glob("runs/*.sim")])):
+    sources = [
+        native.TOP / name for part in ("libraft", "libsim") for name in components.sources(part)
+    ]
+    for path in (
+        *sources,
+        *sorted([*HERE.glob("*.py"), *HERE.glob("*.c"), *HERE.glob("runs/*.sim")]),
+    ):
         digest.update(path.read_bytes())
     if CACHE.exists() and (old := json.loads(CACHE.read_bytes()))["digest"] == digest.hexdigest():
         return list(old["rules"])
-    with tempfile.TemporaryDirectory(prefix="raftlab-rules.") as scratch, ThreadPoolExecutor(native.jobs()) as pool:
-        right, *wrong = pool.map(Recorders(Path(scratch)).link, ["", *(rule.head["mistake"] for rule, _ in rules)])
-        made = [described(rule, group) | {"off": record(rule, "off", program), "on": record(rule, "on", right)}
-                for (rule, group), program in zip(rules, wrong)]
+    with (
+        tempfile.TemporaryDirectory(prefix="raftlab-rules.") as scratch,
+        ThreadPoolExecutor(native.jobs()) as pool,
+    ):
+        right, *wrong = pool.map(
+            Recorders(Path(scratch)).link, ["", *(rule.head["mistake"] for rule, _ in rules)]
+        )
+        made = [
+            described(rule, group)
+            | {"off": record(rule, "off", program), "on": record(rule, "on", right)}
+            for (rule, group), program in zip(rules, wrong)
+        ]
     write_whole(CACHE, json.dumps({"digest": digest.hexdigest(), "rules": made}).encode())
     return made
 
@@ -107,9 +140,17 @@ def page() -> bytes:
     """The whole page. Raises ValueError with the reason if it can't be made."""
     folder = str(HERE / "page")
     try:
-        style = "\n".join(bundle.read(name, folder) for name in (*bundle.SHARED_STYLES, "logs.css", "rules.css"))
-        return str(bundle.fill(bundle.read("page.html", folder), style, bundle.script(folder),
-                               RULES=in_script(recorded()))).encode()
+        style = "\n".join(
+            bundle.read(name, folder) for name in (*bundle.SHARED_STYLES, "logs.css", "rules.css")
+        )
+        return str(
+            bundle.fill(
+                bundle.read("page.html", folder),
+                style,
+                bundle.script(folder),
+                RULES=in_script(recorded()),
+            )
+        ).encode()
     except (native.NotBuilt, bundle.Broken) as error:
         raise ValueError(f"the gallery of rules: {error}") from None
 

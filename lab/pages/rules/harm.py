@@ -15,8 +15,12 @@ def final_views(run: Json) -> dict[int, Json]:
         view, changes = views[event["n"]], event.get("s", {})
         view |= changes
         if "log" in changes:
-            view["entries"] |= dict(enumerate(map(tuple, changes["log"]["cells"]), changes["log"]["from"]))
-        view["entries"] = {index: entry for index, entry in view["entries"].items() if index <= view["last"]}
+            view["entries"] |= dict(
+                enumerate(map(tuple, changes["log"]["cells"]), changes["log"]["from"])
+            )
+        view["entries"] = {
+            index: entry for index, entry in view["entries"].items() if index <= view["last"]
+        }
     return views
 
 
@@ -24,7 +28,9 @@ def harms(run: Json) -> Iterator[Json]:
     """Yields each harm: its kind, its nodes, and the client's op or the log indexes that it
     concerns."""
     views = final_views(run)
-    leaders = sorted((node for node in views if views[node]["role"] == "L"), key=lambda node: views[node]["term"])
+    leaders = sorted(
+        (node for node in views if views[node]["role"] == "L"), key=lambda node: views[node]["term"]
+    )
     for one, other in itertools.combinations(leaders, 2):
         if views[one]["term"] == views[other]["term"]:
             yield {"kind": "two-leaders", "nodes": [one, other]}
@@ -35,9 +41,14 @@ def harms(run: Json) -> Iterator[Json]:
     answered = [(number, op) for number, op in enumerate(run["ops"]) if "ret" in op]
     for number, op in answered:
         if op["k"] == "get":
-            writes = [put["v"] for _, put in answered
-                      if put["k"] == "put" and put["key"] == op["key"] and put["ret"] < op["call"]]
+            writes = [
+                put["v"]
+                for _, put in answered
+                if put["k"] == "put" and put["key"] == op["key"] and put["ret"] < op["call"]
+            ]
             if op["v"] in writes[:-1]:
                 yield {"kind": "stale", "nodes": [op["n"]], "op": number}
-        elif leaders and f"{op['key']}={op['v']}" not in (label for _, label in views[leaders[-1]]["entries"].values()):
+        elif leaders and f"{op['key']}={op['v']}" not in (
+            label for _, label in views[leaders[-1]]["entries"].values()
+        ):
             yield {"kind": "lost", "nodes": leaders[-1:], "op": number}

@@ -20,10 +20,12 @@ import re
 from pathlib import Path
 
 RUNS = Path(__file__).with_name("runs")
-GROUPS = {"elect": ("one-vote", "majority-to-elect", "up-to-date"),
-          "persist": ("vote-on-disk", "term-on-disk", "log-on-disk"),
-          "replicate": ("stale-term", "consistency-check", "truncate-on-conflict"),
-          "answer": ("majority-to-commit", "figure-8", "read-quorum")}
+GROUPS = {
+    "elect": ("one-vote", "majority-to-elect", "up-to-date"),
+    "persist": ("vote-on-disk", "term-on-disk", "log-on-disk"),
+    "replicate": ("stale-term", "consistency-check", "truncate-on-conflict"),
+    "answer": ("majority-to-commit", "figure-8", "read-quorum"),
+}
 # the actions of step n happen at n times this, and its unseen actions a tick later
 STEP_TICKS = 100
 
@@ -50,13 +52,18 @@ class Rule:
     def __init__(self, name: str) -> None:
         text = (RUNS / f"{name}.sim").read_text(encoding="utf-8")
         self.name = name
-        self.head, *self.steps = (Fields(name, paragraph) for paragraph in text.strip().split("\n\n"))
+        self.head, *self.steps = (
+            Fields(name, paragraph) for paragraph in text.strip().split("\n\n")
+        )
         self.promise = self.head.lines[-1].removeprefix("expect ")
 
     def schedule(self) -> str:
         """The schedule, with times that tell the step of each event."""
-        timed = [f"{n * STEP_TICKS + line.endswith('# unseen')} {line}" if n else line
-                 for n, step in enumerate(self.steps) for line in step.lines]
+        timed = [
+            f"{n * STEP_TICKS + line.endswith('# unseen')} {line}" if n else line
+            for n, step in enumerate(self.steps)
+            for line in step.lines
+        ]
         return "\n".join([*self.head.lines, *timed, ""])
 
     def captions(self, switch: str) -> list[list[str]]:

@@ -12,18 +12,30 @@ const hash = (page) => page.evaluate(() => location.hash);
 // Goes through every step of every run. Returns: the steps that need scrolling, or lack the marks
 // of their result.
 const WALK = async (mayBeTall) => {
-	const wrong = [], root = document.documentElement, frame = () => new Promise(requestAnimationFrame);
+	const wrong = [],
+		root = document.documentElement,
+		frame = () => new Promise(requestAnimationFrame);
 	for (const rule of JSON.parse(document.getElementById("rules").textContent))
 		for (const state of ["off", "on"])
 			for (let step = 1, last = rule[state].captions.length; step <= last; step++) {
-				const followed = new Promise((done) => addEventListener("hashchange", done, { once: true }));
+				const followed = new Promise((done) =>
+					addEventListener("hashchange", done, { once: true }),
+				);
 				location.hash = `rule=${rule.name}&switch=${state}&step=${step}`;
 				await followed;
 				await frame();
-				const { textContent, dataset } = document.getElementById("caption"), hasFailed = step === last && state === "off";
-				const isMarked = Boolean(document.querySelector(".harmed, .ops .bad")) || rule.off.harm.kind === "two-leaders" && hasFailed;
-				if (root.scrollWidth > innerWidth || (!mayBeTall && root.scrollHeight > innerHeight) || isMarked !== hasFailed ||
-					dataset.tone !== (step < last ? "" : hasFailed ? "bad" : "good") || !rule[state].captions[step - 1].some((text) => textContent.includes(text)))
+				const { textContent, dataset } = document.getElementById("caption"),
+					hasFailed = step === last && state === "off";
+				const isMarked =
+					Boolean(document.querySelector(".harmed, .ops .bad")) ||
+					(rule.off.harm.kind === "two-leaders" && hasFailed);
+				if (
+					root.scrollWidth > innerWidth ||
+					(!mayBeTall && root.scrollHeight > innerHeight) ||
+					isMarked !== hasFailed ||
+					dataset.tone !== (step < last ? "" : hasFailed ? "bad" : "good") ||
+					!rule[state].captions[step - 1].some((text) => textContent.includes(text))
+				)
 					wrong.push(location.hash);
 			}
 	return wrong;
@@ -34,13 +46,17 @@ test("every step fits a frame of 640 x 480", async (page) => {
 	equal(await page.frames()[1].evaluate(WALK, false), [], "wrong steps");
 });
 
-test("every step fits a phone, in Chinese and dark", async (page) => {
-	await open(page, "rules.html");
-	equal(await page.evaluate(POOR), [], "poor contrast in the gallery");
-	equal(await page.evaluate(WALK, true), [], "wrong steps");
-	await shows(page, "规则守住了");
-	equal(await page.evaluate(POOR), [], "poor contrast");
-}, { viewport: PHONE, touch: true, locale: "zh-CN", colorScheme: "dark" });
+test(
+	"every step fits a phone, in Chinese and dark",
+	async (page) => {
+		await open(page, "rules.html");
+		equal(await page.evaluate(POOR), [], "poor contrast in the gallery");
+		equal(await page.evaluate(WALK, true), [], "wrong steps");
+		await shows(page, "规则守住了");
+		equal(await page.evaluate(POOR), [], "poor contrast");
+	},
+	{ viewport: PHONE, touch: true, locale: "zh-CN", colorScheme: "dark" },
+);
 
 test("a run plays to its harm, the switch mends it, and Back returns", async (page) => {
 	await open(page, "rules.html");
@@ -55,35 +71,62 @@ test("a run plays to its harm, the switch mends it, and Back returns", async (pa
 	await page.locator("#card-majority-to-elect:focus").waitFor();
 });
 
-test("with reduced motion, nothing plays, and keys go through the steps", async (page) => {
-	await open(page, "rules.html#rule=one-vote");
-	await shows(page, "Step 1 of 5");
-	equal(await page.getAttribute("#play", "aria-label"), "Play (space)", "the button");
-	for (const [key, text] of [["ArrowLeft", "Step 1"], ["ArrowRight", "Step 2"], ["End", "Two leaders"], ["ArrowRight", "Two leaders"], ["s", "Step 4"], ["ArrowLeft", "Step 3"]]) {
-		await page.keyboard.press(key);
-		await shows(page, text);
-	}
-	await page.click("#language");
-	await shows(page, "第 3 步");
-	await page.reload();
-	await shows(page, "第 3 步");
-	equal(await hash(page), "#rule=one-vote&switch=on&step=3&lang=zh", "the address");
-}, { reducedMotion: "reduce" });
+test(
+	"with reduced motion, nothing plays, and keys go through the steps",
+	async (page) => {
+		await open(page, "rules.html#rule=one-vote");
+		await shows(page, "Step 1 of 5");
+		equal(await page.getAttribute("#play", "aria-label"), "Play (space)", "the button");
+		for (const [key, text] of [
+			["ArrowLeft", "Step 1"],
+			["ArrowRight", "Step 2"],
+			["End", "Two leaders"],
+			["ArrowRight", "Two leaders"],
+			["s", "Step 4"],
+			["ArrowLeft", "Step 3"],
+		]) {
+			await page.keyboard.press(key);
+			await shows(page, text);
+		}
+		await page.click("#language");
+		await shows(page, "第 3 步");
+		await page.reload();
+		await shows(page, "第 3 步");
+		equal(await hash(page), "#rule=one-vote&switch=on&step=3&lang=zh", "the address");
+	},
+	{ reducedMotion: "reduce" },
+);
 
-test("wrong addresses", async (page) => {
-	await open(page, "rules.html#rule=<img src=x>&lang=%&theme=pink");
-	truth(await page.isVisible(".unknown") && await page.isVisible("#card-one-vote"), "an unknown rule gets a message and the gallery");
-	for (const [step, text] of [["99", "Two leaders"], ["-3", "Step 1"], ["x", "Step 1"]]) {
-		await open(page, `rules.html#rule=one-vote&step=${step}`);
-		await shows(page, text);
-	}
-}, { reducedMotion: "reduce" });
+test(
+	"wrong addresses",
+	async (page) => {
+		await open(page, "rules.html#rule=<img src=x>&lang=%&theme=pink");
+		truth(
+			(await page.isVisible(".unknown")) && (await page.isVisible("#card-one-vote")),
+			"an unknown rule gets a message and the gallery",
+		);
+		for (const [step, text] of [
+			["99", "Two leaders"],
+			["-3", "Step 1"],
+			["x", "Step 1"],
+		]) {
+			await open(page, `rules.html#rule=one-vote&step=${step}`);
+			await shows(page, text);
+		}
+	},
+	{ reducedMotion: "reduce" },
+);
 
 test("an embedded rule leaves the history alone", async (page) => {
 	await open(page, "blog.html");
-	const frame = page.frames()[1], length = await page.evaluate(() => history.length);
+	const frame = page.frames()[1],
+		length = await page.evaluate(() => history.length);
 	await frame.click("#switch");
-	equal([await hash(frame), await page.evaluate(() => history.length)], ["#rule=figure-8&switch=on", length], "address and history");
+	equal(
+		[await hash(frame), await page.evaluate(() => history.length)],
+		["#rule=figure-8&switch=on", length],
+		"address and history",
+	);
 });
 
 await runTests(module, chromiumPath, (page) => page);

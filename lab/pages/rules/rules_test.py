@@ -36,22 +36,30 @@ class Recordings(unittest.TestCase):
     def test_both_runs_agree_while_their_captions_do(self):
         for rule in recorded():
             off, on = rule["off"], rule["on"]
-            first = next(n for n, caption in enumerate(off["captions"]) if caption != on["captions"][n])
+            first = next(
+                n for n, caption in enumerate(off["captions"]) if caption != on["captions"][n]
+            )
             self.assertEqual(roles_after(off, first - 1), roles_after(on, first - 1), rule["name"])
 
     def test_each_step_between_situation_and_result_has_events(self):
         for rule in recorded():
             for run in (rule["off"], rule["on"]):
-                self.assertEqual({event["step"] for event in run["events"]}, set(range(len(run["captions"]) - 1)))
+                self.assertEqual(
+                    {event["step"] for event in run["events"]}, set(range(len(run["captions"]) - 1))
+                )
 
     def test_the_build_refuses_a_run_that_proves_nothing(self):
         with tempfile.TemporaryDirectory() as scratch:
             rule, recorders = Rule("figure-8"), Recorders(Path(scratch))
             right, wrong = recorders.link(), recorders.link(rule.head["mistake"])
-            self.assertRaisesRegex(ValueError, "must break leader-completeness", record, rule, "off", right)
+            self.assertRaisesRegex(
+                ValueError, "must break leader-completeness", record, rule, "off", right
+            )
             self.assertRaisesRegex(ValueError, "must end well", record, rule, "on", wrong)
             rule.promise = "election-safety"
-            self.assertRaisesRegex(ValueError, "must break election-safety", record, rule, "off", wrong)
+            self.assertRaisesRegex(
+                ValueError, "must break election-safety", record, rule, "off", wrong
+            )
             rule = Rule("figure-8")
             rule.head["harm"] = "stale"
             self.assertRaisesRegex(ValueError, "the harm stale", record, rule, "off", wrong)
@@ -64,7 +72,9 @@ class Page(unittest.TestCase):
         made = page()
         self.assertLess(len(made), 600000)
         self.assertLess(len(gzip.compress(made)), 150000)
-        lines = [line.strip() for text in Reference.load().texts.values() for line in text.splitlines()]
+        lines = [
+            line.strip() for text in Reference.load().texts.values() for line in text.splitlines()
+        ]
         self.assertEqual([line for line in lines if len(line) > 12 and line.encode() in made], [])
 
     def test_in_a_browser(self):
@@ -74,10 +84,15 @@ class Page(unittest.TestCase):
             self.skipTest(str(error))
         with tempfile.TemporaryDirectory() as folder:
             Path(folder, "rules.html").write_bytes(page())
-            Path(folder, "blog.html").write_text('<iframe src="rules.html#rule=figure-8" width="640" height="480">',
-                                                 encoding="utf-8")
-            passed, failed = in_browser(str(HERE / "rules_browser.mjs"), module, folder,
-                                        "python3 -B -m lab.pages.rules.rules_test Page")
+            Path(folder, "blog.html").write_text(
+                '<iframe src="rules.html#rule=figure-8" width="640" height="480">', encoding="utf-8"
+            )
+            passed, failed = in_browser(
+                str(HERE / "rules_browser.mjs"),
+                module,
+                folder,
+                "python3 -B -m lab.pages.rules.rules_test Page",
+            )
         self.assertEqual((bool(passed), failed), (True, 0))
 
 

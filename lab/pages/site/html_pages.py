@@ -29,12 +29,19 @@ def address(setting: str) -> str:
     value = os.environ.get(setting, "").strip()
     try:
         parts = urlsplit(value)
-        is_right = parts.scheme in ("http", "https") and parts.hostname and parts.port != 0 and "@" not in parts.netloc
+        is_right = (
+            parts.scheme in ("http", "https")
+            and parts.hostname
+            and parts.port != 0
+            and "@" not in parts.netloc
+        )
     except ValueError:
         is_right = False
     if value and not (is_right and value.isprintable() and not re.search(r"[\s\\]", value)):
-        raise ValueError(f"{setting} must be an address such as https://example.org/raftlab/, without spaces or a "
-                         f"password; it is {value!r}")
+        raise ValueError(
+            f"{setting} must be an address such as https://example.org/raftlab/, without spaces or a "
+            f"password; it is {value!r}"
+        )
     return value
 
 
@@ -42,7 +49,9 @@ def site_address() -> str:
     """The address of the site's folder, with a final slash, or ""."""
     value = address("SITE_URL")
     if "?" in value or "#" in value:
-        raise ValueError(f"SITE_URL must be the address of the site's folder, without ? or #; it is {value!r}")
+        raise ValueError(
+            f"SITE_URL must be the address of the site's folder, without ? or #; it is {value!r}"
+        )
     return value and value.removesuffix("/index.html").rstrip("/") + "/"
 
 
@@ -56,11 +65,18 @@ def tags(page: str) -> bytes:
     """The tags of a page that depend on the settings."""
     folder = site_address()
     picture = folder + PICTURE
-    found = [("property", "og:url", folder and folder + page.removesuffix("index.html")),
-             ("property", "og:image", picture), ("property", "og:image:alt", PICTURE_TEXT),
-             ("name", "twitter:image", picture), ("name", "project", address("PROJECT_URL"))]
-    return "".join(f'<meta {key}="{name}" content="{html.escape(value)}">\n' for key, name, value in found
-                   if value).encode()
+    found = [
+        ("property", "og:url", folder and folder + page.removesuffix("index.html")),
+        ("property", "og:image", picture),
+        ("property", "og:image:alt", PICTURE_TEXT),
+        ("name", "twitter:image", picture),
+        ("name", "project", address("PROJECT_URL")),
+    ]
+    return "".join(
+        f'<meta {key}="{name}" content="{html.escape(value)}">\n'
+        for key, name, value in found
+        if value
+    ).encode()
 
 
 def completed(name: str, data: bytes) -> bytes:
@@ -77,7 +93,11 @@ def completed(name: str, data: bytes) -> bytes:
 
 def with_pages(worker: bytes, site: dict[str, bytes]) -> dict[str, bytes]:
     """The picture, and sw.js with the pages' stamps and index.html in it."""
-    stamps = {name: b"".join(STAMP.findall(data)).decode() for name, data in site.items() if name.endswith(".html")}
+    stamps = {
+        name: b"".join(STAMP.findall(data)).decode()
+        for name, data in site.items()
+        if name.endswith(".html")
+    }
     pages = {"stamps": stamps, "indexText": site.get("index.html", b"").decode()}
     picture = {PICTURE: Path(PREVIEW).read_bytes()} if any(stamps.values()) else {}
     return picture | {"sw.js": worker.replace(b'"@PAGES@"', json.dumps(pages).encode())}

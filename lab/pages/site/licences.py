@@ -13,7 +13,9 @@ NAMED = {
     "Exceptions to it, of LLVM": "/usr/share/doc/libclang-rt-*-dev-wasm32/copyright",
     "wasi-libc, with the libraries in it": "/usr/share/doc/wasi-libc/copyright",
     "Mozilla Public License 2.0, of Pyodide": "/usr/share/common-licenses/MPL-2.0",
-    "Python Software Foundation License, of CPython": os.path.join(os.path.dirname(os.__file__), "LICENSE.txt"),
+    "Python Software Foundation License, of CPython": os.path.join(
+        os.path.dirname(os.__file__), "LICENSE.txt"
+    ),
     "Software that is part of CPython, such as libmpdec": "/usr/share/doc/libpython3*-minimal/copyright",
     "bzip2, in Pyodide": "/usr/share/doc/libbz2-1.0/copyright",
     "Expat, in Pyodide": "/usr/share/doc/libexpat1/copyright",
@@ -64,10 +66,14 @@ def of_package(folder: str, names: list[str]) -> Iterator[str]:
     """A package's name, version and licence, and the text if the package has it."""
     package = json.loads(read(os.path.join(folder, "package.json")))
     if "version" in package:
-        texts = [read(os.path.join(folder, name)) for name in sorted(names) if name.startswith("LICENSE")]
+        texts = [
+            read(os.path.join(folder, name)) for name in sorted(names) if name.startswith("LICENSE")
+        ]
         if not texts and package.get("license") == "ISC":
             texts = [ISC.format(author=package["author"])]
-        yield "\n\n".join([f"{package['name']} {package['version']}, {package.get('license', '')}", *texts])
+        yield "\n\n".join(
+            [f"{package['name']} {package['version']}, {package.get('license', '')}", *texts]
+        )
 
 
 def licences(packages: str) -> bytes:

@@ -13,7 +13,13 @@ if __name__ == "__main__":
     if len(sys.argv) != 2 or not Path(sys.argv[1], "courses.js").exists():
         sys.exit(__doc__)
     try:
-        argv = ["node", str(Path(__file__).parent / "test/speed_browser.mjs"), playwright(), CHROMIUM, sys.argv[1]]
+        argv = [
+            "node",
+            str(Path(__file__).parent / "test/speed_browser.mjs"),
+            playwright(),
+            CHROMIUM,
+            sys.argv[1],
+        ]
     except Absent as error:
         sys.exit(f"speed: {error}")
     # a visitor's browser has no flags

@@ -18,10 +18,8 @@ export class Cluster {
 		try {
 			this.engine.begin(text);
 		} catch (error) {
-			if (error instanceof Refusal && before)
-				this.engine.begin(before);
-			if (!(error instanceof Fault))
-				throw error;
+			if (error instanceof Refusal && before) this.engine.begin(before);
+			if (!(error instanceof Fault)) throw error;
 			fault = error;
 		}
 		const update = this.engine.takeUpdate();
@@ -34,8 +32,7 @@ export class Cluster {
 	}
 
 	stop(fault) {
-		if (!fault)
-			return;
+		if (!fault) return;
 		this.broken = true;
 		this.on.fault(fault);
 	}
@@ -54,8 +51,7 @@ export class Cluster {
 		try {
 			how();
 		} catch (error) {
-			if (!(error instanceof Fault))
-				throw error;
+			if (!(error instanceof Fault)) throw error;
 			fault = error;
 		}
 		this.take();
@@ -63,38 +59,35 @@ export class Cluster {
 	}
 
 	advance(time) {
-		if (!this.broken)
-			this.#live(() => this.engine.advance(Math.floor(time)));
+		if (!this.broken) this.#live(() => this.engine.advance(Math.floor(time)));
 	}
 
 	step() {
-		if (!this.broken)
-			this.#live(() => this.engine.step());
+		if (!this.broken) this.#live(() => this.engine.step());
 	}
 
 	// Executes these lines at a moment. If the moment is in the past, the run after it is
 	// discarded.
 	// Returns: the reason if no line could be executed, else "".
 	intervene(lines, time) {
-		const before = { text: this.engine.text(), time }, isPast = time < this.now;
-		let reason = "", some = false;
-		if (isPast)
-			this.begin(stoppedAt(before.text, time));
+		const before = { text: this.engine.text(), time },
+			isPast = time < this.now;
+		let reason = "",
+			some = false;
+		if (isPast) this.begin(stoppedAt(before.text, time));
 		this.#live(() => {
 			for (const line of lines)
 				try {
 					this.engine.intervene(line);
 					some = true;
 				} catch (error) {
-					if (!(error instanceof Refusal))
-						throw error;
+					if (!(error instanceof Refusal)) throw error;
 					reason = error.message;
 				}
 		});
 		this.recording.readActions(this.engine.text());
 		if (!some) {
-			if (isPast && reason)
-				this.begin(before.text);
+			if (isPast && reason) this.begin(before.text);
 			return reason;
 		}
 		this.done = [...this.done, before].slice(-MOST_UNDONE);
@@ -106,8 +99,7 @@ export class Cluster {
 	// none.
 	undo(from = this.done, to = this.undone) {
 		const old = from.pop();
-		if (!old)
-			return undefined;
+		if (!old) return undefined;
 		to.push({ text: this.engine.text(), time: old.time });
 		this.begin(old.text);
 		return Math.min(old.time, this.now);

@@ -20,7 +20,9 @@ export class ClusterPlayer extends Player {
 		Object.assign(this, { flying: [], steps: [], stepped: 0, halt: Infinity });
 		this.pace = new Pace();
 		this.cluster = new Cluster(engine, {
-			begun: (recording) => this.begun(recording), grown: (recording, update) => this.grown(recording, update), fault: (fault) => this.showFault(fault),
+			begun: (recording) => this.begun(recording),
+			grown: (recording, update) => this.grown(recording, update),
+			fault: (fault) => this.showFault(fault),
 		});
 	}
 
@@ -34,7 +36,12 @@ export class ClusterPlayer extends Player {
 
 	// Time is also stopped if no node runs and no message is in flight.
 	get stands() {
-		const { scene } = this, isDead = this.time >= this.now && !scene.nodes.some((node) => node.isSeen && node.isUp && !node.isPaused) && !this.flying.length && !scene.lost(1).length;
+		const { scene } = this,
+			isDead =
+				this.time >= this.now &&
+				!scene.nodes.some((node) => node.isSeen && node.isUp && !node.isPaused) &&
+				!this.flying.length &&
+				!scene.lost(1).length;
 		return super.stands || isDead;
 	}
 
@@ -45,9 +52,13 @@ export class ClusterPlayer extends Player {
 
 	// Moves one event forward or back.
 	step(way) {
-		const { run } = this.recording, from = this.steps[0]?.to ?? this.time;
+		const { run } = this.recording,
+			from = this.steps[0]?.to ?? this.time;
 		this.playing = false;
-		let to = way > 0 ? run.times.find((time) => time > from) : run.times.findLast((time) => time < from);
+		let to =
+			way > 0
+				? run.times.find((time) => time > from)
+				: run.times.findLast((time) => time < from);
 		if (way > 0 && to === undefined) {
 			this.cluster.step();
 			to = this.now;
@@ -61,13 +72,10 @@ export class ClusterPlayer extends Player {
 		if (step) {
 			const share = stillness.matches ? 1 : Math.min(1, (real - step.since) / GLIDE);
 			this.time = step.from + (step.to - step.from) * share;
-			if (share === 1)
-				this.steps = [];
+			if (share === 1) this.steps = [];
 		} else if (!this.stands) {
-			if (stillness.matches)
-				this.moveStill(real);
-			else
-				this.moveTo(this.time + this.pace.pass(passed, this.scene, this.flying));
+			if (stillness.matches) this.moveStill(real);
+			else this.moveTo(this.time + this.pace.pass(passed, this.scene, this.flying));
 		}
 	}
 
@@ -79,18 +87,17 @@ export class ClusterPlayer extends Player {
 
 	moveTo(later) {
 		let time = Math.min(later, this.halt);
-		if (time > this.now)
-			time = this.advance(time);
+		if (time > this.now) time = this.advance(time);
 		this.time = this.cluster.broken ? Math.min(time, this.now) : time;
 		this.playing &&= this.time < this.halt;
 	}
 
 	// With reduced motion, messages are not animated. Each event is shown for a while instead.
 	moveStill(real) {
-		if (real - this.stepped < STILL_STEP / this.pace.speed)
-			return;
+		if (real - this.stepped < STILL_STEP / this.pace.speed) return;
 		this.stepped = real;
-		const { run } = this.recording, next = run.times.findIndex((time, e) => time > this.time && !run.quiet[e]);
+		const { run } = this.recording,
+			next = run.times.findIndex((time, e) => time > this.time && !run.quiet[e]);
 		this.moveTo(next < 0 ? this.time + run.tick / 2 : run.times[next]);
 	}
 
@@ -104,7 +111,17 @@ export class ClusterPlayer extends Player {
 	}
 
 	draw() {
-		const { stands } = this, key = [stands, this.time, this.recording.version, this.now, this.colours.panel, languageName(), this.stage.cacheKey].join(), isNew = this.shown !== key || this.stage.moves;
+		const { stands } = this,
+			key = [
+				stands,
+				this.time,
+				this.recording.version,
+				this.now,
+				this.colours.panel,
+				languageName(),
+				this.stage.cacheKey,
+			].join(),
+			isNew = this.shown !== key || this.stage.moves;
 		if (isNew) {
 			this.shown = key;
 			this.scene = this.sceneAt(this.time);
@@ -112,7 +129,11 @@ export class ClusterPlayer extends Player {
 		}
 		this.drawBeside(isNew);
 		const goesOn = this.stage.moves || this.steps.length > 0 || !stands;
-		return !goesOn ? Infinity : stillness.matches && !this.steps.length ? STILL_STEP / this.pace.speed : 0;
+		return !goesOn
+			? Infinity
+			: stillness.matches && !this.steps.length
+				? STILL_STEP / this.pace.speed
+				: 0;
 	}
 
 	// Shows a cluster that is not running yet.

@@ -9,26 +9,54 @@ const CROWN = 36; // pixels above a node that requests keep clear of
 const clientScale = ({ r }) => Math.max(1, r / 36);
 
 function drawCall(pen, stage, { place, label, share, isAnswer }) {
-	const { ring, colours } = stage, spot = ring.spots.get(place), { x, y } = ring.middle;
-	if (!spot)
-		return;
-	const far = Math.hypot(spot.x - x, spot.y - y) || 1, ux = (spot.x - x) / far, uy = (spot.y - y) / far;
-	const begin = (17 + 14 * Math.abs(ux)) * clientScale(ring), end = far - ring.r - CROWN, along = begin + (end - begin) * (isAnswer ? 1 - share : share), at = [x + ux * along, y + uy * along];
+	const { ring, colours } = stage,
+		spot = ring.spots.get(place),
+		{ x, y } = ring.middle;
+	if (!spot) return;
+	const far = Math.hypot(spot.x - x, spot.y - y) || 1,
+		ux = (spot.x - x) / far,
+		uy = (spot.y - y) / far;
+	const begin = (17 + 14 * Math.abs(ux)) * clientScale(ring),
+		end = far - ring.r - CROWN,
+		along = begin + (end - begin) * (isAnswer ? 1 - share : share),
+		at = [x + ux * along, y + uy * along];
 	const start = isAnswer ? end : begin;
-	pen.line([[x + ux * start, y + uy * start], at], { stroke: colours["kind-prop"], width: 3, alpha: 0.45 });
+	pen.line([[x + ux * start, y + uy * start], at], {
+		stroke: colours["kind-prop"],
+		width: 3,
+		alpha: 0.45,
+	});
 	drawMarker(pen, { group: groupOf("MsgProp"), answer: isAnswer }, ...at, 8);
-	stage.labels.push({ text: label, at: { x: at[0], y: at[1], line: { ux, uy } }, r: 8, colour: colours.accent });
+	stage.labels.push({
+		text: label,
+		at: { x: at[0], y: at[1], line: { ux, uy } },
+		r: 8,
+		colour: colours.accent,
+	});
 }
 
 // calls are the requests and answers in flight. state is the state of the last request.
 export function drawClient(pen, stage, { name, calls, state }) {
-	const { ring, colours } = stage, { x, y } = ring.middle, scale = clientScale(ring), font = { fill: colours.ink, align: "center" };
-	const stateFont = { ...font, size: Math.round(11 * scale), weight: 650 }, height = 34 * scale, width = Math.max(56 * scale, pen.widthOf(state ?? "", stateFont) + 10);
+	const { ring, colours } = stage,
+		{ x, y } = ring.middle,
+		scale = clientScale(ring),
+		font = { fill: colours.ink, align: "center" };
+	const stateFont = { ...font, size: Math.round(11 * scale), weight: 650 },
+		height = 34 * scale,
+		width = Math.max(56 * scale, pen.widthOf(state ?? "", stateFont) + 10);
 	const box = { left: x - width / 2, top: y - height / 2, width, height };
 	calls.forEach((call) => drawCall(pen, stage, call));
 	stage.words.push(box);
-	pen.box(box.left, box.top, width, height, { fill: colours.panel, stroke: colours.faint, width: 1.5, corner: 7 });
-	pen.text(name, x, y - (state ? 6 * scale : -0.5), { ...font, size: Math.round(12 * scale), weight: 500 });
-	if (state)
-		pen.text(state, x, y + 8 * scale, stateFont);
+	pen.box(box.left, box.top, width, height, {
+		fill: colours.panel,
+		stroke: colours.faint,
+		width: 1.5,
+		corner: 7,
+	});
+	pen.text(name, x, y - (state ? 6 * scale : -0.5), {
+		...font,
+		size: Math.round(12 * scale),
+		weight: 500,
+	});
+	if (state) pen.text(state, x, y + 8 * scale, stateFont);
 }

@@ -11,47 +11,90 @@ const MOST_WORDS = 14; // with more messages in flight, none gets a label
 // Where a message is: { x, y, line }, or null if one of its ends is not on the stage.
 function placeOf(ring, { from, to }, share) {
 	const line = ring.line(from, to, ASIDE);
-	return line && { x: line.x1 + (line.x2 - line.x1) * share, y: line.y1 + (line.y2 - line.y1) * share, line };
+	return (
+		line && {
+			x: line.x1 + (line.x2 - line.x1) * share,
+			y: line.y1 + (line.y2 - line.y1) * share,
+			line,
+		}
+	);
 }
 
-const covers = (a, b) => a.left < b.left + b.width && b.left < a.left + a.width && a.top < b.top + b.height && b.top < a.top + a.height;
+const covers = (a, b) =>
+	a.left < b.left + b.width &&
+	b.left < a.left + a.width &&
+	a.top < b.top + b.height &&
+	b.top < a.top + a.height;
 
 // Draws a label beside the link, on the message's side if there is room, else on the other side.
 // The label is left out if it would cover a node, another text or an important message.
-export function drawWord(pen, { ring, colours, width: stageWidth, words }, { text, at: { x, y, line }, r, colour }) {
-	const font = { fill: colour, size: Math.max(12, ring.leastWord, Math.round(ring.r * 0.26)), weight: 650 }, width = pen.widthOf(text, font) + 10, height = font.size + 5;
-	const flat = Math.abs(line.ux) > 0.8, left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0), clamped = (at) => Math.max(2, Math.min(stageWidth - width - 2, at));
-	const sides = flat ? [y + r + 3, y - r - 3 - height].map((top) => ({ left: clamped(x - width / 2), top, width, height })) :
-		[x - r - 5 - width, x + r + 5].map((at) => ({ left: clamped(at), top: y - height / 2, width, height }));
-	if (flat ? line.ux < 0 : !left)
-		sides.reverse();
-	const taken = [...words, ...ring.boxes()], box = sides.find((side) => !taken.some((other) => covers(side, other)));
-	if (!box)
-		return;
+export function drawWord(
+	pen,
+	{ ring, colours, width: stageWidth, words },
+	{ text, at: { x, y, line }, r, colour },
+) {
+	const font = {
+			fill: colour,
+			size: Math.max(12, ring.leastWord, Math.round(ring.r * 0.26)),
+			weight: 650,
+		},
+		width = pen.widthOf(text, font) + 10,
+		height = font.size + 5;
+	const flat = Math.abs(line.ux) > 0.8,
+		left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0),
+		clamped = (at) => Math.max(2, Math.min(stageWidth - width - 2, at));
+	const sides = flat
+		? [y + r + 3, y - r - 3 - height].map((top) => ({
+				left: clamped(x - width / 2),
+				top,
+				width,
+				height,
+			}))
+		: [x - r - 5 - width, x + r + 5].map((at) => ({
+				left: clamped(at),
+				top: y - height / 2,
+				width,
+				height,
+			}));
+	if (flat ? line.ux < 0 : !left) sides.reverse();
+	const taken = [...words, ...ring.boxes()],
+		box = sides.find((side) => !taken.some((other) => covers(side, other)));
+	if (!box) return;
 	words.push(box);
 	pen.box(box.left, box.top, width, height, { fill: colours.panel, alpha: 0.92, corner: 5 });
 	pen.text(text, box.left + 5, box.top + height / 2 + 0.5, font);
 }
 
 function drawOne(pen, stage, { number, m, share, stillShare = 0.6 }, loud, word) {
-	const { ring, colours, still } = stage, at = placeOf(ring, m, still ? stillShare : share), colour = colours.kinds[m.group];
-	if (!at)
-		return;
-	const r = (loud ? 9.5 : 5.5) * (ring.r > 30 ? Math.max(1, ring.r / 50) : 0.8), tail = Math.min(loud ? 46 : 20, Math.hypot(at.x - at.line.x1, at.y - at.line.y1));
-	pen.line([[at.x - at.line.ux * tail, at.y - at.line.uy * tail], [at.x, at.y]],
-		{ stroke: colour, width: loud ? 3 : 1.5, alpha: loud ? 0.45 : 0.3, dash: m.copy ? [5, 4] : [] });
+	const { ring, colours, still } = stage,
+		at = placeOf(ring, m, still ? stillShare : share),
+		colour = colours.kinds[m.group];
+	if (!at) return;
+	const r = (loud ? 9.5 : 5.5) * (ring.r > 30 ? Math.max(1, ring.r / 50) : 0.8),
+		tail = Math.min(loud ? 46 : 20, Math.hypot(at.x - at.line.x1, at.y - at.line.y1));
+	pen.line(
+		[
+			[at.x - at.line.ux * tail, at.y - at.line.uy * tail],
+			[at.x, at.y],
+		],
+		{
+			stroke: colour,
+			width: loud ? 3 : 1.5,
+			alpha: loud ? 0.45 : 0.3,
+			dash: m.copy ? [5, 4] : [],
+		},
+	);
 	if (stage.chosen?.message === number || stage.pointed?.message === number)
 		pen.circle(at.x, at.y, r + 8, { stroke: colours.accent, width: 3 });
 	drawMarker(pen, m, at.x, at.y, r);
 	stage.hits.push({ number, x: at.x, y: at.y });
-	if (loud)
-		stage.words.push({ left: at.x - r, top: at.y - r, width: 2 * r, height: 2 * r });
-	if (word && share > AT_HOME)
-		stage.labels.push({ text: word, at, r, colour });
+	if (loud) stage.words.push({ left: at.x - r, top: at.y - r, width: 2 * r, height: 2 * r });
+	if (word && share > AT_HOME) stage.labels.push({ text: word, at, r, colour });
 }
 
 export function drawFlying(pen, stage, flying) {
-	const { scene } = stage, worded = !stage.isSmall && flying.filter(({ m }) => scene.matters(m)).length <= MOST_WORDS;
+	const { scene } = stage,
+		worded = !stage.isSmall && flying.filter(({ m }) => scene.matters(m)).length <= MOST_WORDS;
 	for (const one of flying) {
 		const loud = scene.matters(one.m);
 		drawOne(pen, stage, one, loud, loud && worded && scene.wordOf(one.m));
@@ -60,34 +103,56 @@ export function drawFlying(pen, stage, flying) {
 
 // Draws the way of the vote that a node should not have sent.
 export function drawSecondVote(pen, stage, vote) {
-	const at = vote && placeOf(stage.ring, vote.m, 0.5), colour = stage.colours.bad, r = 9;
-	if (!at)
-		return;
-	const { x1, y1, x2, y2, ux, uy } = at.line, style = { stroke: colour, width: 3, round: true };
-	pen.line([[x1, y1], [x2, y2]], style);
-	pen.line([[x2 - 9 * ux - 6 * uy, y2 - 9 * uy + 6 * ux], [x2, y2], [x2 - 9 * ux + 6 * uy, y2 - 9 * uy - 6 * ux]], style);
-	if (!stage.isSmall)
-		stage.labels.push({ text: say("says-again"), at, r, colour });
+	const at = vote && placeOf(stage.ring, vote.m, 0.5),
+		colour = stage.colours.bad,
+		r = 9;
+	if (!at) return;
+	const { x1, y1, x2, y2, ux, uy } = at.line,
+		style = { stroke: colour, width: 3, round: true };
+	pen.line(
+		[
+			[x1, y1],
+			[x2, y2],
+		],
+		style,
+	);
+	pen.line(
+		[
+			[x2 - 9 * ux - 6 * uy, y2 - 9 * uy + 6 * ux],
+			[x2, y2],
+			[x2 - 9 * ux + 6 * uy, y2 - 9 * uy - 6 * ux],
+		],
+		style,
+	);
+	if (!stage.isSmall) stage.labels.push({ text: say("says-again"), at, r, colour });
 }
 
 const MEETS = 0.45; // fraction of its visible time that a message takes to reach a cut
 
 // How far a lost message travelled.
 function reached(stage, m) {
-	if (m.delivery === CUT)
-		return stage.scarOf(m.from, m.to) - 0.04;
-	return m.delivery === DOWN ? 0.97 : Math.min(0.95, Math.max(0.05, (m.arrived - m.sent) / Math.max(1, (m.due || m.arrived) - m.sent)));
+	if (m.delivery === CUT) return stage.scarOf(m.from, m.to) - 0.04;
+	return m.delivery === DOWN
+		? 0.97
+		: Math.min(
+				0.95,
+				Math.max(0.05, (m.arrived - m.sent) / Math.max(1, (m.due || m.arrived) - m.sent)),
+			);
 }
 
 export function drawLost(pen, stage, lost) {
 	for (const { m, age } of lost) {
-		const flies = m.delivery === CUT && age < MEETS, at = placeOf(stage.ring, m, reached(stage, m) * (flies ? age / MEETS : 1));
-		if (!at)
-			continue;
-		const alpha = m.delivery === CUT ? (1 - age) / (1 - MEETS) : 1 - age, r = m.delivery === CUT ? 7 : 8;
-		if (flies)
-			drawMarker(pen, m, at.x, at.y, stage.scene.matters(m) ? 8 : 5);
+		const flies = m.delivery === CUT && age < MEETS,
+			at = placeOf(stage.ring, m, reached(stage, m) * (flies ? age / MEETS : 1));
+		if (!at) continue;
+		const alpha = m.delivery === CUT ? (1 - age) / (1 - MEETS) : 1 - age,
+			r = m.delivery === CUT ? 7 : 8;
+		if (flies) drawMarker(pen, m, at.x, at.y, stage.scene.matters(m) ? 8 : 5);
 		else
-			pen.path((c) => lossPath(c, m.delivery, at.x, at.y, r, at.line.ux, at.line.uy), { stroke: stage.colours.bad, width: 3, alpha });
+			pen.path((c) => lossPath(c, m.delivery, at.x, at.y, r, at.line.ux, at.line.uy), {
+				stroke: stage.colours.bad,
+				width: 3,
+				alpha,
+			});
 	}
 }

@@ -29,16 +29,24 @@ const FAULTS = {
 // engine returns to the state before that event, and can continue differently.
 export class Fault extends Error {
 	constructor(kind, place, action, printed) {
-		const name = place.function ? `${place.function}()` : "raft.c", where = place.line ? `${place.file}:${place.line}` : "";
+		const name = place.function ? `${place.function}()` : "raft.c",
+			where = place.line ? `${place.file}:${place.line}` : "";
 		const [en, zh] = FAULTS[kind];
 		super(`${name} ${en}${where && ` (${where})`}`);
-		Object.assign(this, { kind, ...place, action, printed, words: { en: this.message, zh: `${name} ${zh}${where && `（${where}）`}` } });
+		Object.assign(this, {
+			kind,
+			...place,
+			action,
+			printed,
+			words: { en: this.message, zh: `${name} ${zh}${where && `（${where}）`}` },
+		});
 	}
 }
 
 const ESCAPE = new Error("raft has panicked");
 const KINDS = ["loop", "null", "bounds"]; // as exports.c numbers them
-const ENCODER = new TextEncoder(), DECODER = new TextDecoder();
+const ENCODER = new TextEncoder(),
+	DECODER = new TextDecoder();
 const PRINTED = 4000; // characters of the code's output that are kept
 const WRITES = 200000; // so many outputs within one call mean an endless loop
 
@@ -58,9 +66,15 @@ export function packedModule(id) {
 class Places {
 	constructor(module) {
 		const [section] = WebAssembly.Module.customSections(module, "raft.lines");
-		const { files, lines, steps, places } = section ? JSON.parse(DECODER.decode(section)) : { files: [], lines: [], steps: [], places: [] };
+		const { files, lines, steps, places } = section
+			? JSON.parse(DECODER.decode(section))
+			: { files: [], lines: [], steps: [], places: [] };
 		let at = 0;
-		this.lines = lines.map(([more, line, file = 0]) => ({ at: at += more, line, file: files[file] }));
+		this.lines = lines.map(([more, line, file = 0]) => ({
+			at: (at += more),
+			line,
+			file: files[file],
+		}));
 		this.steps = steps;
 		this.places = places.map(([file, ...numbers]) => ({ file: files[file], numbers }));
 	}
@@ -70,10 +84,16 @@ class Places {
 	ran(noted) {
 		const found = new Map();
 		this.places.forEach(({ file, numbers }, i) => {
-			const event = noted[2 * i] - 1, times = noted[2 * i + 1];
+			const event = noted[2 * i] - 1,
+				times = noted[2 * i + 1];
 			for (const line of event < 0 ? [] : numbers) {
-				const key = `${file}:${line}`, before = found.get(key);
-				if (!before || before.event < event || (before.event === event && before.times < times))
+				const key = `${file}:${line}`,
+					before = found.get(key);
+				if (
+					!before ||
+					before.event < event ||
+					(before.event === event && before.times < times)
+				)
 					found.set(key, { file, line, event, times });
 			}
 		});
@@ -84,18 +104,25 @@ class Places {
 	// a student's file.
 	of(error) {
 		const found = [];
-		for (const [, name, byte] of (error.stack ?? "").matchAll(/([\w$]+)(?: \(|@)[^\n]*wasm-function\[\d+\]:0x([\da-f]+)/g)) {
+		for (const [, name, byte] of (error.stack ?? "").matchAll(
+			/([\w$]+)(?: \(|@)[^\n]*wasm-function\[\d+\]:0x([\da-f]+)/g,
+		)) {
 			const { line, file } = this.lines.findLast(({ at }) => at <= parseInt(byte, 16)) ?? {};
-			const step = this.steps.find(([, first, last, where]) => where === file && first <= line && line <= last);
-			if (line)
-				found.push({ function: name, file, line, step: step?.[0] });
+			const step = this.steps.find(
+				([, first, last, where]) => where === file && first <= line && line <= last,
+			);
+			if (line) found.push({ function: name, file, line, step: step?.[0] });
 		}
 		return found.find((place) => place.step) ?? found[0] ?? {};
 	}
 }
 
 export class Engine {
-	#module; #places; #instance; #memory; #stack;
+	#module;
+	#places;
+	#instance;
+	#memory;
+	#stack;
 	#printed = "";
 	#writes = 0; // in the current call
 	#reported = { events: 0, messages: 0, ops: 0 };
@@ -122,13 +149,13 @@ export class Engine {
 
 	// Calls the C function fn(arg). Returns: 0 if it threw an expected exception, else 1.
 	#try(fn, arg, expected) {
-		const { __stack_pointer: stack, __indirect_function_table: table } = this.#instance, was = stack.value;
+		const { __stack_pointer: stack, __indirect_function_table: table } = this.#instance,
+			was = stack.value;
 		try {
 			table.get(fn)(arg);
 			return 1;
 		} catch (error) {
-			if (!expected(error))
-				throw error;
+			if (!expected(error)) throw error;
 			stack.value = was;
 			return 0;
 		}
@@ -148,23 +175,29 @@ export class Engine {
 			},
 			// Only the system calls that the C library needs are implemented. The others do
 			// nothing.
-			wasi_snapshot_preview1: new Proxy({
-				fd_write: (file, vectors, count, written) => this.#write(vectors, count, written),
-				proc_exit: () => {
-					throw Object.assign(new Error("exit"), { kind: "exit" });
+			wasi_snapshot_preview1: new Proxy(
+				{
+					fd_write: (file, vectors, count, written) =>
+						this.#write(vectors, count, written),
+					proc_exit: () => {
+						throw Object.assign(new Error("exit"), { kind: "exit" });
+					},
 				},
-			}, { get: (known, name) => known[name] ?? (() => 0) }),
+				{ get: (known, name) => known[name] ?? (() => 0) },
+			),
 		};
 	}
 
 	#write(vectors, count, written) {
-		if (++this.#writes > WRITES)
-			throw Object.assign(new Error("fault"), { kind: "loop" });
+		if (++this.#writes > WRITES) throw Object.assign(new Error("fault"), { kind: "loop" });
 		const view = new DataView(this.#memory.buffer);
 		let length = 0;
 		for (let i = 0; i < count; i++) {
-			const at = view.getUint32(vectors + 8 * i, true), size = view.getUint32(vectors + 8 * i + 4, true);
-			this.#printed = (this.#printed + DECODER.decode(new Uint8Array(this.#memory.buffer, at, size))).slice(-PRINTED);
+			const at = view.getUint32(vectors + 8 * i, true),
+				size = view.getUint32(vectors + 8 * i + 4, true);
+			this.#printed = (
+				this.#printed + DECODER.decode(new Uint8Array(this.#memory.buffer, at, size))
+			).slice(-PRINTED);
 			length += size;
 		}
 		view.setUint32(written, length, true);
@@ -172,7 +205,8 @@ export class Engine {
 	}
 
 	#give(text) {
-		const bytes = ENCODER.encode(text), address = this.#instance.room(bytes.length);
+		const bytes = ENCODER.encode(text),
+			address = this.#instance.room(bytes.length);
 		new Uint8Array(this.#memory.buffer, address, bytes.length).set(bytes);
 	}
 
@@ -184,15 +218,15 @@ export class Engine {
 	// ---- Recovery after the student's code has crashed
 
 	#kind(error) {
-		if (error.kind)
-			return error.kind;
-		if (/Assertion failed/.test(this.#printed))
-			return "assert";
-		if (/out of memory/.test(this.#printed))
-			return "memory";
+		if (error.kind) return error.kind;
+		if (/Assertion failed/.test(this.#printed)) return "assert";
+		if (/out of memory/.test(this.#printed)) return "memory";
 		// The engine's stack or the module's stack has overflowed. The module's stack is at the
 		// start of its memory.
-		const full = error instanceof RangeError || /recursion/.test(error.message) || this.#instance.__stack_pointer.value < 0;
+		const full =
+			error instanceof RangeError ||
+			/recursion/.test(error.message) ||
+			this.#instance.__stack_pointer.value < 0;
 		return full ? "stack" : "crash";
 	}
 
@@ -200,20 +234,24 @@ export class Engine {
 	// report its run.
 	#recover(error) {
 		const kind = this.#kind(error);
-		let action = "", before = null;
+		let action = "",
+			before = null;
 		this.#writes = 0;
 		try {
 			this.#instance.__stack_pointer.value = this.#stack;
 			action = this.#take(this.#instance.under_way());
 			before = this.#take(this.#instance.before());
-		} catch { /* the instance is too damaged to report */ }
+		} catch {
+			/* the instance is too damaged to report */
+		}
 		const fault = new Fault(kind, this.#places.of(error), action, this.#printed);
 		this.#start();
 		try {
 			this.#give(before ?? "");
 			this.#instance.begin();
 			this.#missed = this.#readUpdate(this.#reported);
-		} catch { // the code fails from the start
+		} catch {
+			// the code fails from the start
 			this.#start();
 		}
 		this.#printed = "";
@@ -236,8 +274,7 @@ export class Engine {
 			this.#give(text);
 			return instance[name]();
 		});
-		if (refused)
-			throw new Refusal(this.#take(refused));
+		if (refused) throw new Refusal(this.#take(refused));
 	}
 
 	// Starts a new cluster, and plays the text of a run to its end.
@@ -271,26 +308,37 @@ export class Engine {
 	// The instance's update without the part that is already known. known has the numbers of
 	// events, messages and ops.
 	#readUpdate(known) {
-		const update = JSON.parse(this.#take(this.#instance.news())), { events, messages, ops } = known;
+		const update = JSON.parse(this.#take(this.#instance.news())),
+			{ events, messages, ops } = known;
 		const later = update.messages.slice(messages);
-		update.changed.push(...update.messages.slice(0, messages).map((message, i) => [i, message])
-			.filter(([, message]) => !("ae" in message) || message.ae >= events));
+		update.changed.push(
+			...update.messages
+				.slice(0, messages)
+				.map((message, i) => [i, message])
+				.filter(([, message]) => !("ae" in message) || message.ae >= events),
+		);
 		return {
-			...update, events: update.events.slice(events), messages: later,
+			...update,
+			events: update.events.slice(events),
+			messages: later,
 			ops: update.ops.filter(([i, op]) => i >= ops || op.ret >= events),
 		};
 	}
 
 	// The events since the last call. `printed` is the code's output in that time.
 	takeUpdate() {
-		const update = this.#readUpdate({ events: 0, messages: 0, ops: 0 }), missed = this.#missed;
+		const update = this.#readUpdate({ events: 0, messages: 0, ops: 0 }),
+			missed = this.#missed;
 		if (missed)
 			for (const name of ["events", "changed", "messages", "ops"])
 				update[name].unshift(...missed[name]);
 		this.#missed = null;
 		this.#reported.events += update.events.length;
 		this.#reported.messages += update.messages.length;
-		this.#reported.ops = update.ops.reduce((most, [i]) => Math.max(most, i + 1), this.#reported.ops);
+		this.#reported.ops = update.ops.reduce(
+			(most, [i]) => Math.max(most, i + 1),
+			this.#reported.ops,
+		);
 		update.printed = this.#printed;
 		this.#printed = "";
 		return update;
@@ -299,7 +347,8 @@ export class Engine {
 	// The same run in a separate instance, where a crash does no harm. That instance may be ahead
 	// of this one.
 	#twin() {
-		const text = this.text(), [, actions, now] = /^(.*?)([\d.]+) stop\n$/s.exec(text);
+		const text = this.text(),
+			[, actions, now] = /^(.*?)([\d.]+) stop\n$/s.exec(text);
 		if (this.#second?.actions !== actions) {
 			const other = new Engine();
 			other.#module = this.#module;
@@ -307,15 +356,15 @@ export class Engine {
 			other.#start();
 			other.begin(text);
 			this.#second = { actions, other };
-		} else
-			this.#second.other.advance(Math.round(1000 * now));
+		} else this.#second.other.advance(Math.round(1000 * now));
 		return this.#second.other;
 	}
 
 	// The names of the steps that caused a violation. The module must contain the reference as well
 	// as the student's code.
 	blame() {
-		const other = this.#twin(), steps = other.#take(other.#instance.blame()).split("\n").filter(Boolean);
+		const other = this.#twin(),
+			steps = other.#take(other.#instance.blame()).split("\n").filter(Boolean);
 		this.#second = null; // the instance may be damaged
 		return steps;
 	}
@@ -329,7 +378,10 @@ export class Engine {
 	// times }]. event is the last event that ran the line, and times is how often that event ran
 	// it.
 	ran(event) {
-		const other = this.#twin(), noted = other.#instance.ran(event);
-		return this.#places.ran(new Uint32Array(other.#memory.buffer, noted, 2 * this.#places.places.length));
+		const other = this.#twin(),
+			noted = other.#instance.ran(event);
+		return this.#places.ran(
+			new Uint32Array(other.#memory.buffer, noted, 2 * this.#places.places.length),
+		);
 	}
 }

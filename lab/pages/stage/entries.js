@@ -11,8 +11,7 @@ export class Entries {
 
 	// Reads the run's new events.
 	grow() {
-		for (; this.read < this.run.count; this.read++)
-			this.#see(this.read);
+		for (; this.read < this.run.count; this.read++) this.#see(this.read);
 	}
 
 	// Whether any node knew at that event that this entry is committed. If so, it counts as
@@ -28,9 +27,17 @@ export class Entries {
 	}
 
 	#see(event) {
-		const { run } = this, place = run.place[event], old = run.previous[event], view = run.after[event];
+		const { run } = this,
+			place = run.place[event],
+			old = run.previous[event],
+			view = run.after[event];
 		if (view.commit > old.commit)
-			for (const [index, [term, label]] of run.cellsAt(place, event, old.commit + 1, view.commit))
+			for (const [index, [term, label]] of run.cellsAt(
+				place,
+				event,
+				old.commit + 1,
+				view.commit,
+			))
 				this.committed[index] ??= { term, label, event };
 		if (event && (run.events[event].s?.log || view.first !== old.first))
 			this.#compare(event, place, old, view);
@@ -39,10 +46,22 @@ export class Entries {
 	// A write is lost if it has left the node's log and is not committed; a committed write is in
 	// the snapshot. A write that was forwarded twice may still exist in another entry.
 	#compare(event, place, old, view) {
-		const { run } = this, before = run.cellsAt(place, event - 1, old.first, old.last), now = run.cellsAt(place, event, view.first, view.last);
-		const gone = [...before].filter(([index, [term, label]]) => IS_WRITE.test(label) && now.get(index)?.[0] !== term && !this.isCommitted(index, term, event) &&
-			![...now.values()].some((cell) => cell[1] === label) && !this.committed.some((one) => one.label === label));
+		const { run } = this,
+			before = run.cellsAt(place, event - 1, old.first, old.last),
+			now = run.cellsAt(place, event, view.first, view.last);
+		const gone = [...before].filter(
+			([index, [term, label]]) =>
+				IS_WRITE.test(label) &&
+				now.get(index)?.[0] !== term &&
+				!this.isCommitted(index, term, event) &&
+				![...now.values()].some((cell) => cell[1] === label) &&
+				!this.committed.some((one) => one.label === label),
+		);
 		if (gone.length)
-			this.lost.push({ event, place, labels: gone.sort(([a], [b]) => a - b).map(([, [, label]]) => label) });
+			this.lost.push({
+				event,
+				place,
+				labels: gone.sort(([a], [b]) => a - b).map(([, [, label]]) => label),
+			});
 	}
 }

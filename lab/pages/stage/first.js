@@ -4,9 +4,25 @@
 import { optionsOf, Recording } from "./recording.js";
 
 export function firstRecording(text) {
-	const options = optionsOf(text), number = (name, otherwise) => Number(/^\d+/.exec(options[name])?.[0] ?? otherwise);
-	const voters = number("voters", 3), et = number("election-tick", 10), members = Array.from({ length: voters }, (_, i) => i + 1);
-	const start = (n) => ({ t: 0, n, k: "start", s: { role: "F", term: 1, et, conf: { v: n <= voters ? members : [], o: [], l: [], ln: [] } } });
+	const options = optionsOf(text),
+		number = (name, otherwise) => Number(/^\d+/.exec(options[name])?.[0] ?? otherwise);
+	const voters = number("voters", 3),
+		et = number("election-tick", 10),
+		members = Array.from({ length: voters }, (_, i) => i + 1);
+	const start = (n) => ({
+		t: 0,
+		n,
+		k: "start",
+		s: {
+			role: "F",
+			term: 1,
+			et,
+			conf: { v: n <= voters ? members : [], o: [], l: [], ln: [] },
+		},
+	});
 	const events = Array.from({ length: voters + number("spares", 0) }, (_, i) => start(i + 1));
-	return new Recording({ now: 0, events, messages: [], changed: [], ops: [], failure: null }, text);
+	return new Recording(
+		{ now: 0, events, messages: [], changed: [], ops: [], failure: null },
+		text,
+	);
 }

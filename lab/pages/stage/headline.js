@@ -9,8 +9,18 @@ export class Headline {
 	constructor() {
 		this.title = el("h2");
 		this.reason = el("p");
-		this.element = el("section", { class: "headline", id: "headline" }, this.title, this.reason);
-		this.spoken = el("p", { class: "unseen", role: "status", "aria-live": "polite", id: "spoken" });
+		this.element = el(
+			"section",
+			{ class: "headline", id: "headline" },
+			this.title,
+			this.reason,
+		);
+		this.spoken = el("p", {
+			class: "unseen",
+			role: "status",
+			"aria-live": "polite",
+			id: "spoken",
+		});
 		this.last = this.later = 0;
 	}
 
@@ -22,8 +32,7 @@ export class Headline {
 
 	speak(text) {
 		clearTimeout(this.later);
-		if (this.spoken.textContent === text)
-			return;
+		if (this.spoken.textContent === text) return;
 		const wait = this.last + SPOKEN_EVERY - performance.now();
 		if (wait > 0) {
 			this.later = setTimeout(() => this.speak(text), wait);

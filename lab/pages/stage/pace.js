@@ -5,7 +5,8 @@
 const FLIGHT = 1500; // milliseconds for the flight of an important message
 const FIRST_FLIGHT = 2600; // the same before the first leader, so that you can read the headline
 // ticks a second: with no leader and no message in flight; otherwise
-const WAITING = 1.9, STEADY = 0.9;
+const WAITING = 1.9,
+	STEADY = 0.9;
 const QUICKENS = 700; // milliseconds that time takes to speed up again
 
 export class Pace {
@@ -15,9 +16,18 @@ export class Pace {
 	}
 
 	wanted(scene, flying) {
-		const quickest = Math.min(...flying.filter(({ m }) => scene.matters(m)).map(({ m }) => Math.max(120, (m.arrived ?? m.due) - m.sent)));
+		const quickest = Math.min(
+			...flying
+				.filter(({ m }) => scene.matters(m))
+				.map(({ m }) => Math.max(120, (m.arrived ?? m.due) - m.sent)),
+		);
 		if (Number.isFinite(quickest))
-			return quickest / (scene.run.bands.some((bands) => bands.some((band) => band.role === "L")) ? FLIGHT : FIRST_FLIGHT);
+			return (
+				quickest /
+				(scene.run.bands.some((bands) => bands.some((band) => band.role === "L"))
+					? FLIGHT
+					: FIRST_FLIGHT)
+			);
 		return scene.leader || flying.length ? STEADY : WAITING;
 	}
 
@@ -25,7 +35,7 @@ export class Pace {
 	pass(milliseconds, scene, flying) {
 		const wanted = this.wanted(scene, flying);
 		// slowing down is immediate
-		this.now = Math.min(wanted, this.now + (wanted - this.now) * milliseconds / QUICKENS);
+		this.now = Math.min(wanted, this.now + ((wanted - this.now) * milliseconds) / QUICKENS);
 		return this.now * this.speed * milliseconds;
 	}
 }

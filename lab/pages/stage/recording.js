@@ -9,11 +9,11 @@ const LINE = /^\s*(\d+)(?:\.(\d{1,3}))?\s+(\S.*?)\s*$/;
 // Splits a run's text into actions, which are the timed lines as [time, what], and head, which is
 // all other lines.
 export function readText(text) {
-	const head = [], actions = [];
+	const head = [],
+		actions = [];
 	for (const line of text.split("\n")) {
 		const [, ticks, thousandths = "", what] = LINE.exec(line) ?? [];
-		if (what === undefined)
-			head.push(line);
+		if (what === undefined) head.push(line);
 		else if (what !== "stop")
 			actions.push([Number(ticks) * 1000 + Number(thousandths.padEnd(3, "0")), what]);
 	}
@@ -22,7 +22,9 @@ export function readText(text) {
 
 // The options that a run's text sets: { voters: "5", ... }.
 export function optionsOf(text) {
-	return Object.fromEntries([...text.matchAll(/^set (\S+) (\S+)/gm)].map(([, name, value]) => [name, value]));
+	return Object.fromEntries(
+		[...text.matchAll(/^set (\S+) (\S+)/gm)].map(([, name, value]) => [name, value]),
+	);
 }
 
 // The name of the mission that a run's text belongs to, or undefined.
@@ -35,7 +37,12 @@ function ticksText(time) {
 // The text of the same run, cut off at that moment.
 export function stoppedAt(text, time) {
 	const { head, actions } = readText(text);
-	return [...head, ...actions.filter(([at]) => at <= time).map(([at, what]) => `${ticksText(at)} ${what}`), `${ticksText(time)} stop`, ""].join("\n");
+	return [
+		...head,
+		...actions.filter(([at]) => at <= time).map(([at, what]) => `${ticksText(at)} ${what}`),
+		`${ticksText(time)} stop`,
+		"",
+	].join("\n");
 }
 
 export class Recording {
@@ -54,16 +61,11 @@ export class Recording {
 
 	add(update) {
 		const { raw, run } = this;
-		if (update.events.length || update.messages.length || update.changed.length)
-			this.version++;
-		for (const event of update.events)
-			raw.events.push(event);
-		for (const message of update.messages)
-			raw.messages.push(message);
-		for (const [i, message] of update.changed)
-			raw.messages[i] = message;
-		for (const [i, op] of update.ops)
-			raw.ops[i] = op;
+		if (update.events.length || update.messages.length || update.changed.length) this.version++;
+		for (const event of update.events) raw.events.push(event);
+		for (const message of update.messages) raw.messages.push(message);
+		for (const [i, message] of update.changed) raw.messages[i] = message;
+		for (const [i, op] of update.ops) raw.ops[i] = op;
 		run.append({ ...update, end: update.now });
 		this.axis.grow(update.changed.map(([i]) => i));
 		this.entries.grow();
@@ -77,17 +79,24 @@ export class Recording {
 	// pause restarts unpaused.
 	readActions(text) {
 		this.version++;
-		this.pauses = readText(text).actions.map(([at, what]) => [at, ...what.split(/\s+/)]).filter(([, word]) => ["pause", "resume", "crash"].includes(word));
+		this.pauses = readText(text)
+			.actions.map(([at, what]) => [at, ...what.split(/\s+/)])
+			.filter(([, word]) => ["pause", "resume", "crash"].includes(word));
 	}
 
 	// Whether a node's clock has never moved. That happens with a raft.c that does not advance the
 	// clock yet.
 	isAsleep(place, event) {
-		const first = this.run.before[place].views.findIndex((view) => view.e > 0 || view.role !== "F");
+		const first = this.run.before[place].views.findIndex(
+			(view) => view.e > 0 || view.role !== "F",
+		);
 		return this.maySleep && (first < 0 || this.run.before[place].events[first] > event);
 	}
 
 	isPaused(id, time) {
-		return this.pauses.filter(([at, , node]) => at <= time && Number(node) === id).at(-1)?.[1] === "pause";
+		return (
+			this.pauses.filter(([at, , node]) => at <= time && Number(node) === id).at(-1)?.[1] ===
+			"pause"
+		);
 	}
 }

@@ -32,7 +32,11 @@ export class Stage {
 		this.choose = choose;
 		this.ring = new Ring();
 		this.canvas = el("canvas", { "aria-hidden": "true" });
-		this.element = el("div", { class: "stage", role: "group", "aria-label": label, id: "stage" }, this.canvas);
+		this.element = el(
+			"div",
+			{ class: "stage", role: "group", "aria-label": label, id: "stage" },
+			this.canvas,
+		);
 		this.buttons = new Map(); // place -> button
 		this.scars = new Map(); // "a b" -> the position of the cut, as a fraction from a to b
 		this.eased = new Map();
@@ -52,66 +56,95 @@ export class Stage {
 	// The stage's own state. No new drawing is needed while this and the scene stay the same, and
 	// nothing moves.
 	get cacheKey() {
-		return JSON.stringify([this.width, this.height, this.ring.leastWord, this.pointed, this.chosen, this.hinted, this.celebrated, this.knife?.length]);
+		return JSON.stringify([
+			this.width,
+			this.height,
+			this.ring.leastWord,
+			this.pointed,
+			this.chosen,
+			this.hinted,
+			this.celebrated,
+			this.knife?.length,
+		]);
 	}
 
 	// Turns a jump of a value into a smooth movement.
 	ease(key, value) {
-		const before = this.eased.get(key) ?? value, now = this.still || value < before ? value : before + (value - before) * Math.min(1, this.passed / EASE);
+		const before = this.eased.get(key) ?? value,
+			now =
+				this.still || value < before
+					? value
+					: before + (value - before) * Math.min(1, this.passed / EASE);
 		this.eased.set(key, now);
 		this.moves ||= value - now > 0.003;
 		return now;
 	}
 
 	scarOf(a, b) {
-		return a < b ? this.scars.get(`${a} ${b}`) ?? 0.5 : 1 - (this.scars.get(`${b} ${a}`) ?? 0.5);
+		return a < b
+			? (this.scars.get(`${a} ${b}`) ?? 0.5)
+			: 1 - (this.scars.get(`${b} ${a}`) ?? 0.5);
 	}
 
 	// still: animations are off. stands: time is stopped.
 	draw(scene, colours, still, stands) {
 		const now = performance.now();
-		Object.assign(this, { scene, colours, still, rests: still || stands, passed: now - (this.drawn ?? now), drawn: now });
+		Object.assign(this, {
+			scene,
+			colours,
+			still,
+			rests: still || stands,
+			passed: now - (this.drawn ?? now),
+			drawn: now,
+		});
 		const places = scene.nodes.filter((node) => node.isSeen).map((node) => node.place);
 		const moved = this.ring.layOut(this.width, this.height, places, still);
 		this.moves = this.ring.move(now);
-		if (this.moves || moved)
-			this.placeButtons();
+		if (this.moves || moved) this.placeButtons();
 		const pen = new Pen(this.canvas, this.width, this.height, colours);
 		this.drawLinks(pen);
 		this.drawHint(pen, now);
 		Object.assign(this, { words: [], labels: [], hits: [], twoLeaders: scene.twoLeaders() });
-		const flying = scene.flying(), client = !this.isSmall && scene.client();
-		for (const node of scene.nodes)
-			drawNode(pen, this, node);
-		if (client)
-			drawClient(pen, this, client);
-		if (this.twoLeaders) // the other messages would only hide the cause
+		const flying = scene.flying(),
+			client = !this.isSmall && scene.client();
+		for (const node of scene.nodes) drawNode(pen, this, node);
+		if (client) drawClient(pen, this, client);
+		if (this.twoLeaders)
+			// the other messages would only hide the cause
 			drawSecondVote(pen, this, this.twoLeaders.again);
 		else {
 			drawLost(pen, this, scene.lost(LOST_SEEN));
 			drawFlying(pen, this, flying);
 		}
-		for (const node of scene.nodes)
-			drawNodeWords(pen, this, node);
-		for (const label of this.labels)
-			drawWord(pen, this, label);
+		for (const node of scene.nodes) drawNodeWords(pen, this, node);
+		for (const label of this.labels) drawWord(pen, this, label);
 		this.drawKnife(pen);
-		if (this.celebrated && (still || !drawConfetti(pen, this.width, this.height, now - this.celebrated)))
+		if (
+			this.celebrated &&
+			(still || !drawConfetti(pen, this.width, this.height, now - this.celebrated))
+		)
 			this.celebrated = 0;
-		this.moves ||= Boolean(this.celebrated || this.knife || (this.hinted !== undefined && !this.rests));
+		this.moves ||= Boolean(
+			this.celebrated || this.knife || (this.hinted !== undefined && !this.rests),
+		);
 		return flying;
 	}
 
 	// ---- links
 
 	drawLinks(pen) {
-		const { ring, scene, colours } = this, same = (link, a, b) => link && link[0] === a && link[1] === b;
+		const { ring, scene, colours } = this,
+			same = (link, a, b) => link && link[0] === a && link[1] === b;
 		for (const [a, b] of ring.links()) {
-			const there = !scene.isCut(a, b), back = !scene.isCut(b, a), line = ring.line(a, b);
+			const there = !scene.isCut(a, b),
+				back = !scene.isCut(b, a),
+				line = ring.line(a, b);
 			const selected = same(this.pointed?.link, a, b) || same(this.chosen?.link, a, b);
-			const style = { stroke: selected ? colours.accent : there && back ? colours.rule : colours.cut, width: selected ? 4 : 2 };
-			if (there && back)
-				pen.line([pointOn(line, 0), pointOn(line, 1)], style);
+			const style = {
+				stroke: selected ? colours.accent : there && back ? colours.rule : colours.cut,
+				width: selected ? 4 : 2,
+			};
+			if (there && back) pen.line([pointOn(line, 0), pointOn(line, 1)], style);
 			else
 				this.drawCut(pen, line, this.scarOf(a, b), there - back, { ...style, alpha: 0.75 });
 		}
@@ -120,18 +153,28 @@ export class Stage {
 	// Draws a cut link. An arrow shows the direction that still works. way is 1 or -1 along the
 	// line, or 0 for none.
 	drawCut(pen, line, scar, way, style) {
-		const { x1, y1, x2, y2, ux, uy } = line, gap = 13 / Math.max(40, Math.hypot(x2 - x1, y2 - y1)), [x, y] = pointOn(line, scar);
-		for (const part of [[0, Math.max(0, scar - gap)], [1, Math.min(1, scar + gap)]])
-			pen.line(part.map((share) => pointOn(line, share)), { ...style, dash: [7, 5] });
+		const { x1, y1, x2, y2, ux, uy } = line,
+			gap = 13 / Math.max(40, Math.hypot(x2 - x1, y2 - y1)),
+			[x, y] = pointOn(line, scar);
+		for (const part of [
+			[0, Math.max(0, scar - gap)],
+			[1, Math.min(1, scar + gap)],
+		])
+			pen.line(
+				part.map((share) => pointOn(line, share)),
+				{ ...style, dash: [7, 5] },
+			);
 		const at = (along, aside) => [x + ux * along - uy * aside, y + uy * along + ux * aside];
-		const sign = way ? [[at(-7 * way, -6), at(6 * way, 0), at(-7 * way, 6)]] : [-4, 4].map((along) => [at(along, 7), at(along, -7)]);
+		const sign = way
+			? [[at(-7 * way, -6), at(6 * way, 0), at(-7 * way, 6)]]
+			: [-4, 4].map((along) => [at(along, 7), at(along, -7)]);
 		pen.path((c) => sign.forEach((points) => linePath(c, points)), { ...style, width: 2.5 });
 	}
 
 	drawKnife(pen) {
-		const { knife, ring } = this, colour = this.colours.cut;
-		if (!knife)
-			return;
+		const { knife, ring } = this,
+			colour = this.colours.cut;
+		if (!knife) return;
 		const points = knife.map(({ x, y }) => [x, y]);
 		pen.line(points, { stroke: colour, width: 11, alpha: 0.2, round: true });
 		pen.line(points, { stroke: colour, width: 3, round: true });
@@ -142,18 +185,30 @@ export class Stage {
 
 	// Highlights the node that the user is invited to try.
 	drawHint(pen, now) {
-		const spot = this.ring.spots.get(this.hinted), share = this.rests ? 0.4 : (now % 1600) / 1600;
+		const spot = this.ring.spots.get(this.hinted),
+			share = this.rests ? 0.4 : (now % 1600) / 1600;
 		if (spot)
-			drawHalo(pen, spot, this.ring.r + 13 + 16 * share, { stroke: this.colours.accent, width: 3, alpha: 1 - share });
+			drawHalo(pen, spot, this.ring.r + 13 + 16 * share, {
+				stroke: this.colours.accent,
+				width: 3,
+				alpha: 1 - share,
+			});
 	}
 
 	// ---- buttons
 
 	placeButtons() {
-		const { ring } = this, size = Math.max(44, 2 * ring.r + 14);
+		const { ring } = this,
+			size = Math.max(44, 2 * ring.r + 14);
 		for (const place of ring.order)
 			if (!this.buttons.has(place)) {
-				const button = el("button", { type: "button", class: "node", "data-place": place, "aria-haspopup": "dialog", onclick: () => this.choose(place) });
+				const button = el("button", {
+					type: "button",
+					class: "node",
+					"data-place": place,
+					"aria-haspopup": "dialog",
+					onclick: () => this.choose(place),
+				});
 				this.buttons.set(place, button);
 			}
 		for (const [place, button] of this.buttons) {
@@ -175,14 +230,14 @@ export class Stage {
 	nameButtons() {
 		for (const [place, button] of this.buttons) {
 			const text = this.scene.describe(this.scene.nodes[place]);
-			if (button.getAttribute("aria-label") !== text)
-				button.setAttribute("aria-label", text);
+			if (button.getAttribute("aria-label") !== text) button.setAttribute("aria-label", text);
 		}
 	}
 
 	// The thing at a point: { message }, { place } or { link }. near is the tolerance.
 	at(x, y, near) {
-		let best = null, least = near + 8;
+		let best = null,
+			least = near + 8;
 		for (const hit of this.hits) {
 			const away = Math.hypot(hit.x - x, hit.y - y);
 			if (away < least) {
@@ -190,11 +245,9 @@ export class Stage {
 				best = { message: hit.number };
 			}
 		}
-		if (best)
-			return best;
+		if (best) return best;
 		const place = this.ring.nodeAt(x, y, near);
-		if (place >= 0)
-			return { place };
+		if (place >= 0) return { place };
 		const link = this.ring.linkAt(x, y, near);
 		return link && { link };
 	}

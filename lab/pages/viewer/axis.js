@@ -12,7 +12,16 @@ const ON_WAY_LENGTH = 2; // of a message that is still on its way when the run e
 export class Axis {
 	// goesOn: the run has not ended, so a message on its way reaches as far as it is due.
 	constructor(run, mode, goesOn = false) {
-		Object.assign(this, { run, mode, goesOn, at: [], filled: 0.5, begin: [], finish: [], bends: new Map() });
+		Object.assign(this, {
+			run,
+			mode,
+			goesOn,
+			at: [],
+			filled: 0.5,
+			begin: [],
+			finish: [],
+			bends: new Map(),
+		});
 		// the span of each BLOCK messages, to find the visible ones without a full scan
 		this.blocks = [];
 		this.grow([]);
@@ -21,17 +30,18 @@ export class Axis {
 	// Places the run's new events and messages. changed: the numbers of messages whose delivery has
 	// changed.
 	grow(changed) {
-		const { run, at } = this, byTime = this.mode === "time";
+		const { run, at } = this,
+			byTime = this.mode === "time";
 		for (let e = at.length; e < run.count; e++) {
 			const step = run.quiet[e] ? QUIET : 1;
 			at.push(byTime ? run.times[e] / run.tick : this.filled + step / 2);
 			this.filled += step;
 		}
 		this.end = byTime ? Math.max(1, run.end / run.tick) : this.filled + 0.5;
-		for (let i = this.begin.length; i < run.messages.length; i++)
-			this.place(i);
+		for (let i = this.begin.length; i < run.messages.length; i++) this.place(i);
 		for (const i of changed) {
-			const finish = this.finish[i], share = this.share(i, this.end);
+			const finish = this.finish[i],
+				share = this.share(i, this.end);
 			this.place(i);
 			if (this.finish[i] !== finish && this.finish[i] > this.end)
 				this.bends.set(i, { at: this.end, share });
@@ -39,11 +49,19 @@ export class Axis {
 	}
 
 	place(i) {
-		const { run } = this, m = run.messages[i], position = (time, e) => (this.mode === "time" ? time / run.tick : this.at[e]);
-		const begin = this.begin[i] = position(m.sent, m.sentEvent) ?? 0;
-		const expected = this.goesOn ? Math.max(m.due / run.tick, begin) : Math.min(this.end, begin + ON_WAY_LENGTH);
-		this.finish[i] = m.delivery === ON_WAY ? expected : position(m.arrived ?? m.sent, m.end) ?? begin;
-		const block = this.blocks[Math.floor(i / BLOCK)] ??= { begin: Infinity, finish: -Infinity };
+		const { run } = this,
+			m = run.messages[i],
+			position = (time, e) => (this.mode === "time" ? time / run.tick : this.at[e]);
+		const begin = (this.begin[i] = position(m.sent, m.sentEvent) ?? 0);
+		const expected = this.goesOn
+			? Math.max(m.due / run.tick, begin)
+			: Math.min(this.end, begin + ON_WAY_LENGTH);
+		this.finish[i] =
+			m.delivery === ON_WAY ? expected : (position(m.arrived ?? m.sent, m.end) ?? begin);
+		const block = (this.blocks[Math.floor(i / BLOCK)] ??= {
+			begin: Infinity,
+			finish: -Infinity,
+		});
 		block.begin = Math.min(block.begin, begin);
 		block.finish = Math.max(block.finish, this.finish[i]);
 	}
@@ -51,28 +69,30 @@ export class Axis {
 	// Returns a message's progress, from 0 to 1. A message that is delayed on its way continues
 	// more slowly.
 	share(i, position) {
-		const begin = this.begin[i], finish = this.finish[i], bend = this.bends.get(i) ?? { at: begin, share: 0 };
+		const begin = this.begin[i],
+			finish = this.finish[i],
+			bend = this.bends.get(i) ?? { at: begin, share: 0 };
 		if (position < bend.at && bend.at > begin)
-			return bend.share * (position - begin) / (bend.at - begin);
-		return bend.share + (1 - bend.share) * (position - bend.at) / (finish - bend.at);
+			return (bend.share * (position - begin)) / (bend.at - begin);
+		return bend.share + ((1 - bend.share) * (position - bend.at)) / (finish - bend.at);
 	}
 
 	// Calls see(number) for each message that can be seen between low and high.
 	eachMessage(low, high, see) {
 		const { begin, finish, blocks } = this;
 		blocks.forEach((block, k) => {
-			if (block.begin > high || block.finish < low)
-				return;
+			if (block.begin > high || block.finish < low) return;
 			for (let i = k * BLOCK; i < Math.min(begin.length, (k + 1) * BLOCK); i++)
-				if (begin[i] <= high && finish[i] >= low)
-					see(i);
+				if (begin[i] <= high && finish[i] >= low) see(i);
 		});
 	}
 
 	// Returns the nearest event.
 	nearest(position) {
 		const i = Math.max(0, lastAtMost(this.at, position));
-		return i + 1 < this.run.count && this.at[i + 1] - position < position - this.at[i] ? i + 1 : i;
+		return i + 1 < this.run.count && this.at[i + 1] - position < position - this.at[i]
+			? i + 1
+			: i;
 	}
 
 	// Returns the position of event e, or the end of the run if e is after the last event.

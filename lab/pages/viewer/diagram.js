@@ -39,9 +39,15 @@ export class Diagram {
 
 	// Called when the frame's size or the set of hidden items has changed.
 	layOut(whole = this.app.view.whole) {
-		const { app, frame } = this, width = frame.clientWidth, height = frame.clientHeight;
+		const { app, frame } = this,
+			width = frame.clientWidth,
+			height = frame.clientHeight;
 		app.lanes = new Lanes(app, width, height);
-		app.view.resize(Math.max(50, width - app.lanes.gutter), app.axis.at[app.cursor] ?? 0, whole);
+		app.view.resize(
+			Math.max(50, width - app.lanes.gutter),
+			app.axis.at[app.cursor] ?? 0,
+			whole,
+		);
 		this.canvas.style.height = `${app.lanes.height}px`;
 	}
 
@@ -49,87 +55,113 @@ export class Diagram {
 	// nodes at fault.
 	revealEvent(e) {
 		const { failure, place } = this.app.run;
-		for (const one of [place[e], ...(failure?.event === e ? [...failure.places].reverse() : [])])
+		for (const one of [
+			place[e],
+			...(failure?.event === e ? [...failure.places].reverse() : []),
+		])
 			this.revealLane(one);
 	}
 
 	revealLane(place) {
-		const { lanes } = this.app, { frame } = this, y = lanes.y[place];
-		if (y - lanes.lane < frame.scrollTop)
-			frame.scrollTop = y - lanes.lane;
+		const { lanes } = this.app,
+			{ frame } = this,
+			y = lanes.y[place];
+		if (y - lanes.lane < frame.scrollTop) frame.scrollTop = y - lanes.lane;
 		else if (y + lanes.lane > frame.scrollTop + frame.clientHeight)
 			frame.scrollTop = y + lanes.lane - frame.clientHeight;
 	}
 
 	draw() {
-		const { app } = this, { lanes, colours, view, axis } = app;
-		const pen = new Pen(this.canvas, lanes.width, lanes.height, colours), x = (e) => view.x(axis.of(e));
+		const { app } = this,
+			{ lanes, colours, view, axis } = app;
+		const pen = new Pen(this.canvas, lanes.width, lanes.height, colours),
+			x = (e) => view.x(axis.of(e));
 		pen.box(0, 0, lanes.width, lanes.height, { fill: colours.panel });
-		pen.inside((c) => c.rect(lanes.gutter, 0, view.width, lanes.height), () => {
-			pen.c.translate(lanes.gutter, 0);
-			this.drawGrid(pen);
-			drawGround(pen, app, x);
-			this.drawFailureLine(pen, x);
-			this.drawMessages(pen);
-			drawBands(pen, app, x);
-			drawLosses(pen, app, app.seen);
-			this.drawSelected(pen);
-			drawMarks(pen, app, x);
-			drawTerms(pen, app, x);
-			if (lanes.clientRows)
-				drawClients(pen, app);
-			this.drawLeft(pen, x);
-			this.drawFailure(pen, x);
-			this.drawCursor(pen, x);
-		});
+		pen.inside(
+			(c) => c.rect(lanes.gutter, 0, view.width, lanes.height),
+			() => {
+				pen.c.translate(lanes.gutter, 0);
+				this.drawGrid(pen);
+				drawGround(pen, app, x);
+				this.drawFailureLine(pen, x);
+				this.drawMessages(pen);
+				drawBands(pen, app, x);
+				drawLosses(pen, app, app.seen);
+				this.drawSelected(pen);
+				drawMarks(pen, app, x);
+				drawTerms(pen, app, x);
+				if (lanes.clientRows) drawClients(pen, app);
+				this.drawLeft(pen, x);
+				this.drawFailure(pen, x);
+				this.drawCursor(pen, x);
+			},
+		);
 		this.drawGutter(pen);
 	}
 
 	drawGrid(pen) {
-		const { app } = this, { view, lanes, colours, axis, run } = app, step = niceStep(96 / view.scale);
-		const marked = [run.failure, run.left].filter(Boolean).map(({ event }) => view.x(axis.of(event)));
+		const { app } = this,
+			{ view, lanes, colours, axis, run } = app,
+			step = niceStep(96 / view.scale);
+		const marked = [run.failure, run.left]
+			.filter(Boolean)
+			.map(({ event }) => view.x(axis.of(event)));
 		let last = "";
-		for (let k = Math.max(0, Math.ceil(view.left / step)); k * step <= Math.min(view.right, axis.end); k++) {
+		for (
+			let k = Math.max(0, Math.ceil(view.left / step));
+			k * step <= Math.min(view.right, axis.end);
+			k++
+		) {
 			const x = Math.round(view.x(k * step));
 			pen.box(x, AXIS_HEIGHT, 1, lanes.bottom - AXIS_HEIGHT, { fill: colours.grid });
-			const time = axis.mode === "time" ? k * step * run.tick : run.times[axis.nearest(k * step)] ?? 0;
+			const time =
+				axis.mode === "time"
+					? k * step * run.tick
+					: (run.times[axis.nearest(k * step)] ?? 0);
 			const text = timeText(run, time, axis.mode === "time" ? step : 0.1);
-			if (text !== last && marked.every((at) => Math.abs(x - at) > 78)) // leave room for the mark labels
-				pen.text(text, x, 17, { fill: colours.soft, align: "center", baseline: "alphabetic" });
+			if (text !== last && marked.every((at) => Math.abs(x - at) > 78))
+				// leave room for the mark labels
+				pen.text(text, x, 17, {
+					fill: colours.soft,
+					align: "center",
+					baseline: "alphabetic",
+				});
 			last = text;
 		}
 		pen.box(0, AXIS_HEIGHT - 1, view.width, 1, { fill: colours.rule });
 	}
 
 	drawMessages(pen) {
-		const { app } = this, { view, axis } = app;
+		const { app } = this,
+			{ view, axis } = app;
 		const inView = [];
 		axis.eachMessage(view.left, view.right, (i) => inView.push(i));
 		app.crowded = inView.length > MOST_ARROWS;
-		app.seen = app.crowded ? [] : inView.filter((i) => !messageHidden(app, app.run.messages[i]));
-		if (app.crowded)
-			app.density.draw(pen, app);
-		else
-			drawArrows(pen, app, app.seen);
+		app.seen = app.crowded
+			? []
+			: inView.filter((i) => !messageHidden(app, app.run.messages[i]));
+		if (app.crowded) app.density.draw(pen, app);
+		else drawArrows(pen, app, app.seen);
 	}
 
 	// Draws the messages of the event at the cursor, and the message under the mouse.
 	drawSelected(pen) {
-		const { app } = this, { run, cursor } = app;
-		const selected = new Set(run.sentBy.get(cursor) ?? []), m = run.events[cursor]?.m;
-		if (run.messages[m])
-			selected.add(m);
-		if (app.pointed?.message !== undefined)
-			selected.add(app.pointed.message);
-		for (const i of selected)
-			drawOneArrow(pen, app, i);
+		const { app } = this,
+			{ run, cursor } = app;
+		const selected = new Set(run.sentBy.get(cursor) ?? []),
+			m = run.events[cursor]?.m;
+		if (run.messages[m]) selected.add(m);
+		if (app.pointed?.message !== undefined) selected.add(app.pointed.message);
+		for (const i of selected) drawOneArrow(pen, app, i);
 	}
 
 	drawFailureLine(pen, x) {
 		const { run, lanes, colours } = this.app;
-		if (!run.failure)
-			return;
-		pen.box(x(run.failure.event) - 9, AXIS_HEIGHT, 18, lanes.bottom, { fill: colours.bad, alpha: 0.12 });
+		if (!run.failure) return;
+		pen.box(x(run.failure.event) - 9, AXIS_HEIGHT, 18, lanes.bottom, {
+			fill: colours.bad,
+			alpha: 0.12,
+		});
 		pen.box(x(run.failure.event) - 1, AXIS_HEIGHT, 2, lanes.bottom, { fill: colours.bad });
 	}
 
@@ -137,50 +169,82 @@ export class Diagram {
 	// there is room.
 	drawLeft(pen, x) {
 		const { run, lanes, colours, view } = this.app;
-		if (!run.left)
-			return;
-		const at = x(run.left.event), broke = run.failure ? x(run.failure.event) : Infinity;
+		if (!run.left) return;
+		const at = x(run.left.event),
+			broke = run.failure ? x(run.failure.event) : Infinity;
 		for (let y = AXIS_HEIGHT; y < lanes.bottom; y += 8)
 			pen.box(at - 1, y, 2, 5, { fill: colours.accent });
-		const width = signWidth(pen, "left-path"), distance = (width + signWidth(pen, "it-broke-here")) / 2;
+		const width = signWidth(pen, "left-path"),
+			distance = (width + signWidth(pen, "it-broke-here")) / 2;
 		const middle = Math.max(width / 2, Math.min(at, broke - distance - 4));
-		if (at >= 0 && at <= view.width && middle + distance <= broke + 1 && Math.abs(at - middle) <= width)
+		if (
+			at >= 0 &&
+			at <= view.width &&
+			middle + distance <= broke + 1 &&
+			Math.abs(at - middle) <= width
+		)
 			drawSign(pen, "left-path", middle, colours.accent);
 	}
 
 	drawFailure(pen, x) {
 		const { run, lanes, colours, view } = this.app;
-		if (!run.failure)
-			return;
-		const at = x(run.failure.event), width = signWidth(pen, "it-broke-here");
+		if (!run.failure) return;
+		const at = x(run.failure.event),
+			width = signWidth(pen, "it-broke-here");
 		for (const place of run.failure.places)
 			pen.circle(at, lanes.y[place], HALF.L + 5, { stroke: colours.bad, width: 2.5 });
 		if (at >= -width && at <= view.width + width)
-			drawSign(pen, "it-broke-here", Math.min(Math.max(at, width / 2), view.width - width / 2), colours.bad);
+			drawSign(
+				pen,
+				"it-broke-here",
+				Math.min(Math.max(at, width / 2), view.width - width / 2),
+				colours.bad,
+			);
 	}
 
 	drawCursor(pen, x) {
-		const { lanes, colours, run, cursor } = this.app, at = x(cursor), fill = colours.accent;
-		if (!run.count)
-			return;
+		const { lanes, colours, run, cursor } = this.app,
+			at = x(cursor),
+			fill = colours.accent;
+		if (!run.count) return;
 		pen.box(at - 0.75, AXIS_HEIGHT - 8, 1.5, lanes.bottom, { fill });
-		pen.line([[at - 6, AXIS_HEIGHT - 9], [at + 6, AXIS_HEIGHT - 9], [at, AXIS_HEIGHT - 1]], { fill });
-		pen.circle(at, lanes.y[run.place[cursor]], 6, { fill: colours.panel, stroke: fill, width: 3 });
+		pen.line(
+			[
+				[at - 6, AXIS_HEIGHT - 9],
+				[at + 6, AXIS_HEIGHT - 9],
+				[at, AXIS_HEIGHT - 1],
+			],
+			{ fill },
+		);
+		pen.circle(at, lanes.y[run.place[cursor]], 6, {
+			fill: colours.panel,
+			stroke: fill,
+			width: 3,
+		});
 	}
 
 	drawGutter(pen) {
-		const { run, lanes, colours, cursor, chosen } = this.app, { narrow, gutter } = lanes;
-		const r = Math.min(narrow ? 12 : 14, Math.floor(lanes.lane / 2) - 2), x = narrow ? gutter / 2 : gutter - 26;
-		const label = (word, y, right = gutter - 10) => narrow || pen.text(say(word), right, y, { fill: colours.soft, align: "right" });
+		const { run, lanes, colours, cursor, chosen } = this.app,
+			{ narrow, gutter } = lanes;
+		const r = Math.min(narrow ? 12 : 14, Math.floor(lanes.lane / 2) - 2),
+			x = narrow ? gutter / 2 : gutter - 26;
+		const label = (word, y, right = gutter - 10) =>
+			narrow || pen.text(say(word), right, y, { fill: colours.soft, align: "right" });
 		label("time-in-ticks", 13);
-		if (lanes.cutHeight)
-			label("network", lanes.cutTop + 9);
+		if (lanes.cutHeight) label("network", lanes.cutTop + 9);
 		if (lanes.clientRows)
-			label("clients", lanes.clientTop + lanes.clientRows * lanes.clientRow / 2 - 1);
+			label("clients", lanes.clientTop + (lanes.clientRows * lanes.clientRow) / 2 - 1);
 		run.ids.forEach((id, i) => {
-			const { role } = run.viewAt(i, cursor), y = lanes.y[i], { fill, edge, ink } = roleColours(colours, role);
+			const { role } = run.viewAt(i, cursor),
+				y = lanes.y[i],
+				{ fill, edge, ink } = roleColours(colours, role);
 			pen.circle(x, y, r, { fill, stroke: edge, width: 2, dash: role === "-" ? [3, 3] : [] });
-			pen.text(String(id), x, y + 1, { fill: ink, size: Math.max(r, 11), weight: 600, align: "center" });
+			pen.text(String(id), x, y + 1, {
+				fill: ink,
+				size: Math.max(r, 11),
+				weight: 600,
+				align: "center",
+			});
 			if (chosen === i)
 				pen.box(0, y - lanes.lane / 2 + 2, 4, lanes.lane - 4, { fill: colours.accent });
 			label("node", y + 1, x - r - 6);

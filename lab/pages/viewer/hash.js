@@ -3,14 +3,13 @@
 // pixels, with position 88.2 at the left; a=time or a=event is how the events are spaced.
 
 export function readHash() {
-	const words = new URLSearchParams(location.hash.slice(1)), found = {};
+	const words = new URLSearchParams(location.hash.slice(1)),
+		found = {};
 	for (const name of ["e", "z", "p"]) {
 		const value = words.has(name) ? Number(words.get(name)) : NaN;
-		if (Number.isFinite(value))
-			found[name] = value;
+		if (Number.isFinite(value)) found[name] = value;
 	}
-	if (["time", "event"].includes(words.get("a")))
-		found.a = words.get("a");
+	if (["time", "event"].includes(words.get("a"))) found.a = words.get("a");
 	return found;
 }
 
@@ -21,6 +20,5 @@ function hashOf(app) {
 
 export function writeHash(app) {
 	const hash = hashOf(app);
-	if (hash !== location.hash)
-		history.replaceState(null, "", hash);
+	if (hash !== location.hash) history.replaceState(null, "", hash);
 }

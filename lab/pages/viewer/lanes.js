@@ -4,8 +4,12 @@ import { HALF } from "../parts/kinds.js";
 import { lastAtMost } from "../parts/sorted.js";
 
 export const AXIS_HEIGHT = 26;
-const CUT_HEIGHT = 20, CLIENT_ROW = 17, GAP = 6;
-const LANE_LEAST = 48, LANE_LEAST_MANY = 36, LANE_MOST = 128;
+const CUT_HEIGHT = 20,
+	CLIENT_ROW = 17,
+	GAP = 6;
+const LANE_LEAST = 48,
+	LANE_LEAST_MANY = 36,
+	LANE_MOST = 128;
 
 // Half the height of a band. In a low lane it is less than usual, so that the messages between
 // lanes stay visible.
@@ -20,15 +24,14 @@ export class Lanes {
 		this.gutter = this.narrow ? 34 : 92;
 		let y = AXIS_HEIGHT;
 		this.cutTop = y;
-		if (run.cuts.length)
-			y += CUT_HEIGHT;
+		if (run.cuts.length) y += CUT_HEIGHT;
 		this.cutHeight = run.cuts.length ? CUT_HEIGHT : 0;
 		this.clientTop = y + 2;
 		this.clientRow = CLIENT_ROW;
 		this.clientRows = app.hidden.has("mark:client") ? 0 : app.clients.rows;
-		if (this.clientRows)
-			y += this.clientRows * CLIENT_ROW + GAP;
-		const n = Math.max(1, run.ids.length), least = this.narrow || n > 6 ? LANE_LEAST_MANY : LANE_LEAST;
+		if (this.clientRows) y += this.clientRows * CLIENT_ROW + GAP;
+		const n = Math.max(1, run.ids.length),
+			least = this.narrow || n > 6 ? LANE_LEAST_MANY : LANE_LEAST;
 		this.top = y;
 		this.lane = Math.min(LANE_MOST, Math.max(least, (height - y - GAP) / n));
 		this.height = Math.max(height, y + n * least + GAP);
@@ -49,12 +52,13 @@ export class Clients {
 	constructor(run, axis, most = run.ids.length > 5 ? 2 : 3) {
 		const ends = [];
 		this.begin = Float64Array.from(run.ops, (op) => axis.of(op.call));
-		this.finish = Float64Array.from(run.ops, (op, i) => (op.ret < 0 ? this.begin[i] : axis.of(op.ret)));
+		this.finish = Float64Array.from(run.ops, (op, i) =>
+			op.ret < 0 ? this.begin[i] : axis.of(op.ret),
+		);
 		this.squeezed = new Set(); // the operations for which no row is left
 		this.row = run.ops.map((_, i) => {
 			let row = ends.findIndex((end) => end < this.begin[i] - 0.2);
-			if (row < 0)
-				row = ends.length < most ? ends.length : -1;
+			if (row < 0) row = ends.length < most ? ends.length : -1;
 			if (row < 0) {
 				this.squeezed.add(i);
 				return most - 1;
@@ -70,7 +74,10 @@ export class Clients {
 			this.next[i] = next[this.row[i]];
 			next[this.row[i]] = this.begin[i];
 		}
-		this.longest = run.ops.reduce((most, _, i) => Math.max(most, this.finish[i] - this.begin[i]), 0);
+		this.longest = run.ops.reduce(
+			(most, _, i) => Math.max(most, this.finish[i] - this.begin[i]),
+			0,
+		);
 	}
 
 	each(low, high, see) {

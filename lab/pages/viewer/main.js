@@ -6,8 +6,15 @@ import { Run, BadRun } from "./run.js";
 import { App } from "./app.js";
 
 function complain(root, reason) {
-	root.replaceChildren(el("main", { class: "complaint", role: "alert" },
-		el("h1", {}, say("bad-run")), el("p", {}, say("bad-run-why", reason)), el("p", {}, say("bad-run-do"))));
+	root.replaceChildren(
+		el(
+			"main",
+			{ class: "complaint", role: "alert" },
+			el("h1", {}, say("bad-run")),
+			el("p", {}, say("bad-run-why", reason)),
+			el("p", {}, say("bad-run-do")),
+		),
+	);
 }
 
 const root = el("div", { class: "page" });
@@ -18,6 +25,5 @@ try {
 	app.begin();
 } catch (error) {
 	complain(root, error.message);
-	if (!(error instanceof BadRun || error instanceof SyntaxError))
-		throw error;
+	if (!(error instanceof BadRun || error instanceof SyntaxError)) throw error;
 }

@@ -18,30 +18,47 @@ export class Overview {
 		this.app = app;
 		this.canvas = el("canvas", { "aria-hidden": "true" });
 		this.range = el("input", {
-			type: "range", min: 0, max: STEPS, step: 1, "aria-label": say("slider"), id: "slider",
-			oninput: () => app.go(app.axis.nearest(this.range.value / STEPS * app.axis.end)),
+			type: "range",
+			min: 0,
+			max: STEPS,
+			step: 1,
+			"aria-label": say("slider"),
+			id: "slider",
+			oninput: () => app.go(app.axis.nearest((this.range.value / STEPS) * app.axis.end)),
 		});
 		this.name = el("span", { class: "overview-name", "aria-hidden": "true" }, say("whole-run"));
 		this.element = el("div", { class: "overview" }, this.name, this.canvas, this.range);
 	}
 
 	x(position) {
-		return BEFORE + position / this.app.axis.end * (this.width - 2 * BEFORE);
+		return BEFORE + (position / this.app.axis.end) * (this.width - 2 * BEFORE);
 	}
 
 	// Draws the fixed parts of the strip. They are redrawn when the run, its axis or the colours
 	// change.
 	picture() {
-		const { run, axis, colours } = this.app, picture = el("canvas"), pen = new Pen(picture, this.width, STRIP_HEIGHT, colours);
-		const x = (e) => this.x(axis.of(e)), lane = (STRIP_HEIGHT - 8) / Math.max(1, run.ids.length);
+		const { run, axis, colours } = this.app,
+			picture = el("canvas"),
+			pen = new Pen(picture, this.width, STRIP_HEIGHT, colours);
+		const x = (e) => this.x(axis.of(e)),
+			lane = (STRIP_HEIGHT - 8) / Math.max(1, run.ids.length);
 		pen.box(0, 0, this.width, STRIP_HEIGHT, { fill: colours.sunken });
 		for (const { from, to } of run.cuts)
-			pen.box(x(from), 0, Math.max(1, x(to) - x(from)), STRIP_HEIGHT, { fill: colours["cut-ground"] });
+			pen.box(x(from), 0, Math.max(1, x(to) - x(from)), STRIP_HEIGHT, {
+				fill: colours["cut-ground"],
+			});
 		for (const [role, share] of Object.entries(THICKNESS)) {
-			const fill = colours[role === "-" ? "faint" : `role-${role}`], thick = share * Math.max(1.5, lane - 1);
+			const fill = colours[role === "-" ? "faint" : `role-${role}`],
+				thick = share * Math.max(1.5, lane - 1);
 			run.bands.forEach((bands, place) => {
 				for (const { from, to } of bands.filter((band) => band.role === role))
-					pen.box(x(from), 4 + lane * (place + 0.5) - thick / 2, Math.max(role === "F" ? 0.5 : 1, x(to) - x(from)), thick, { fill });
+					pen.box(
+						x(from),
+						4 + lane * (place + 0.5) - thick / 2,
+						Math.max(role === "F" ? 0.5 : 1, x(to) - x(from)),
+						thick,
+						{ fill },
+					);
 			});
 		}
 		if (run.failure)
@@ -58,21 +75,30 @@ export class Overview {
 	}
 
 	draw() {
-		const { view, colours, axis } = this.app, veil = { fill: colours.panel, alpha: 0.6 };
-		if (this.width <= 2 * BEFORE)
-			return;
+		const { view, colours, axis } = this.app,
+			veil = { fill: colours.panel, alpha: 0.6 };
+		if (this.width <= 2 * BEFORE) return;
 		this.made ??= this.picture();
 		const pen = new Pen(this.canvas, this.width, STRIP_HEIGHT, colours);
 		pen.c.drawImage(this.made, 0, 0, this.width, STRIP_HEIGHT);
-		const from = Math.max(0, this.x(Math.max(0, view.left))), to = Math.min(this.width, this.x(Math.min(axis.end, view.right)));
+		const from = Math.max(0, this.x(Math.max(0, view.left))),
+			to = Math.min(this.width, this.x(Math.min(axis.end, view.right)));
 		pen.box(0, 0, from, STRIP_HEIGHT, veil);
 		pen.box(to, 0, this.width - to, STRIP_HEIGHT, veil);
-		pen.box(from + 0.75, 0.75, Math.max(3, to - from - 1.5), STRIP_HEIGHT - 1.5, { stroke: colours.soft, width: 1.5 });
+		pen.box(from + 0.75, 0.75, Math.max(3, to - from - 1.5), STRIP_HEIGHT - 1.5, {
+			stroke: colours.soft,
+			width: 1.5,
+		});
 	}
 
 	update() {
 		const { app } = this;
-		this.range.value = String(Math.round((app.axis.at[app.cursor] ?? 0) / app.axis.end * STEPS));
-		this.range.setAttribute("aria-valuetext", app.run.count ? eventText(app.run, app.cursor) : say("nothing"));
+		this.range.value = String(
+			Math.round(((app.axis.at[app.cursor] ?? 0) / app.axis.end) * STEPS),
+		);
+		this.range.setAttribute(
+			"aria-valuetext",
+			app.run.count ? eventText(app.run, app.cursor) : say("nothing"),
+		);
 	}
 }

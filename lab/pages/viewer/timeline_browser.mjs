@@ -23,12 +23,16 @@ class Viewer {
 
 	// Waits two frames, so that all changes are drawn.
 	settle() {
-		return this.page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done, 0)))));
+		return this.page.evaluate(
+			() =>
+				new Promise((done) =>
+					requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done, 0))),
+				),
+		);
 	}
 
 	async press(...keys) {
-		for (const key of keys)
-			await this.page.keyboard.press(key);
+		for (const key of keys) await this.page.keyboard.press(key);
 		await this.settle();
 	}
 
@@ -47,18 +51,16 @@ class Viewer {
 
 	// Returns the run, with events numbered as in the viewer: the start of all nodes is event 0.
 	async run() {
-		const run = await this.page.evaluate(() => JSON.parse(document.getElementById("run").textContent));
-		const starts = run.events.filter((event) => event.k === "start").length - 1, at = (e) => Math.max(0, e - starts);
+		const run = await this.page.evaluate(() =>
+			JSON.parse(document.getElementById("run").textContent),
+		);
+		const starts = run.events.filter((event) => event.k === "start").length - 1,
+			at = (e) => Math.max(0, e - starts);
 		run.started = run.events.splice(0, Math.max(0, starts));
-		for (const m of run.messages)
-			Object.assign(m, { se: at(m.se), ae: at(m.ae) });
-		for (const one of [run.open, ...run.story.en, ...run.story.zh])
-			if (one)
-				one.e = at(one.e);
-		if (run.left)
-			run.left.event = at(run.left.event);
-		if (run.failure)
-			run.failure.event = at(run.failure.event);
+		for (const m of run.messages) Object.assign(m, { se: at(m.se), ae: at(m.ae) });
+		for (const one of [run.open, ...run.story.en, ...run.story.zh]) if (one) one.e = at(one.e);
+		if (run.left) run.left.event = at(run.left.event);
+		if (run.failure) run.failure.event = at(run.failure.event);
 		return run;
 	}
 
@@ -73,7 +75,9 @@ class Viewer {
 
 	async scale() {
 		await this.addressed();
-		return Number(new URLSearchParams((await this.page.evaluate(() => location.hash)).slice(1)).get("z"));
+		return Number(
+			new URLSearchParams((await this.page.evaluate(() => location.hash)).slice(1)).get("z"),
+		);
 	}
 
 	overflow() {
@@ -102,7 +106,10 @@ test("a failed run opens where it broke, and says why", async (v) => {
 test("where the path was left is marked, with the step whose fault it is", async (v) => {
 	await v.open("astray");
 	const { left } = await v.run();
-	truth((await v.text(".card.left-path")).includes("node 2 says yes"), "what the code does is missing");
+	truth(
+		(await v.text(".card.left-path")).includes("node 2 says yes"),
+		"what the code does is missing",
+	);
 	await v.click("#jump-left");
 	equal(await v.cursor(), left.event, "after the jump");
 	await v.press("End", "p");
@@ -110,13 +117,21 @@ test("where the path was left is marked, with the step whose fault it is", async
 	await v.click(".left-here .source-link");
 	equal(await v.text(".source-place"), "raft/raft.c:17", "the step's place");
 	await v.open("failed");
-	equal(await v.page.locator(".card.left-path, .left-here").count(), 0, "marks where nothing is known");
+	equal(
+		await v.page.locator(".card.left-path, .left-here").count(),
+		0,
+		"marks where nothing is known",
+	);
 });
 
 test("what happens is counted from 1, and all nodes are there before", async (v) => {
 	await v.open("good", "#e=0");
-	const { events, nodes } = await v.run(), count = String(events.length - 1);
-	truth((await v.text(".facts")).replace(/,/g, "").includes(`${count} events`), "another count above");
+	const { events, nodes } = await v.run(),
+		count = String(events.length - 1);
+	truth(
+		(await v.text(".facts")).replace(/,/g, "").includes(`${count} events`),
+		"another count above",
+	);
 	equal((await v.text("#counter span")).split(" / "), ["0", count], "the counter");
 	equal(await v.page.locator("tbody small").count(), 0, "nodes that are no members");
 	equal(await v.page.locator("tbody tr").count(), nodes.length, "nodes");
@@ -124,7 +139,8 @@ test("what happens is counted from 1, and all nodes are there before", async (v)
 
 test("the tick with which a timeout runs out is the last one of it", async (v) => {
 	await v.open("election");
-	const { events } = await v.run(), last = events.findIndex((e) => e.k === "tick" && e.s?.role === "C");
+	const { events } = await v.run(),
+		last = events.findIndex((e) => e.k === "tick" && e.s?.role === "C");
 	await v.open("election", `#e=${last}`);
 	truth(/ticks: (\d+) of \1$/.test(await v.text(".now-box h2")), await v.text(".now-box h2"));
 });
@@ -133,11 +149,12 @@ test("a good run says so, and what to look at", async (v) => {
 	await v.open("good");
 	equal(await v.text(".card.good h2"), "✓No property was broken", "the card");
 	truth((await v.text(".about p")).startsWith("Watch how"), "nothing to look at");
-	const { events, nodes } = await v.run(), terms = {}, led = [];
+	const { events, nodes } = await v.run(),
+		terms = {},
+		led = [];
 	for (const { n, s } of events) {
 		terms[n] = s?.term ?? terms[n];
-		if (s?.role === "L")
-			led.push(`node ${n} leads term ${terms[n]}`);
+		if (s?.role === "L") led.push(`node ${n} leads term ${terms[n]}`);
 	}
 	truth(led.length && nodes.length, "nobody led");
 	equal(await v.page.locator(".explanation .sentence").allTextContents(), led, "who led");
@@ -152,14 +169,17 @@ test("a run can say where its page opens", async (v) => {
 	await v.addressed();
 	await v.page.reload();
 	await v.settle();
-	truth(await v.cursor() > open.e && await v.text("#axis") === "by event", "the address does not count more");
+	truth(
+		(await v.cursor()) > open.e && (await v.text("#axis")) === "by event",
+		"the address does not count more",
+	);
 });
 
 test("a vote is shown though who gave it does not remember it", async (v) => {
 	await v.open("forgetful");
 	const before = await v.pixels();
 	await v.click('[data-key="mark:vote"]');
-	truth(await v.pixels() !== before, "no vote is shown");
+	truth((await v.pixels()) !== before, "no vote is shown");
 });
 
 // ---- keys
@@ -179,8 +199,13 @@ test("arrow keys step from event to event", async (v) => {
 
 test("with Shift only what is important", async (v) => {
 	await v.open("failed");
-	const { events } = await v.run(), important = (e) => e.k !== "start" && (e.s?.role || e.s?.commit || e.l?.some((l) => l[2]) ||
-		["campaign", "crash", "restart", "compact"].includes(e.k));
+	const { events } = await v.run(),
+		important = (e) =>
+			e.k !== "start" &&
+			(e.s?.role ||
+				e.s?.commit ||
+				e.l?.some((l) => l[2]) ||
+				["campaign", "crash", "restart", "compact"].includes(e.k));
 	await v.press("Home");
 	for (let last = -1, steps = 0; steps < 8; steps++) {
 		await v.press("Shift+ArrowRight");
@@ -196,10 +221,14 @@ test("n goes from trouble to trouble, f to the failure", async (v) => {
 	await v.open("failed5");
 	const { events, messages, failure } = await v.run();
 	await v.press("Home", "n");
-	const first = await v.cursor(), e = events[first];
-	truth(["crash", "drop", "cut"].includes(e.k) || messages[e.m]?.d === "down", `event ${first} is no trouble`);
+	const first = await v.cursor(),
+		e = events[first];
+	truth(
+		["crash", "drop", "cut"].includes(e.k) || messages[e.m]?.d === "down",
+		`event ${first} is no trouble`,
+	);
 	await v.press("n", "n", "N");
-	truth(await v.cursor() > first, "n does not go on");
+	truth((await v.cursor()) > first, "n does not go on");
 	await v.press("f");
 	equal(await v.cursor(), failure.event, "f");
 });
@@ -216,7 +245,11 @@ test("a chosen node has the steps for itself", async (v) => {
 	await v.press("Escape");
 	equal(await v.page.locator("#counter .only").count(), 0, "choices after Escape");
 	await v.click("tbody tr:nth-child(3) .node-name");
-	equal(await v.page.getAttribute("tbody tr:nth-child(3) .node-name", "aria-pressed"), "true", "the pressed name");
+	equal(
+		await v.page.getAttribute("tbody tr:nth-child(3) .node-name", "aria-pressed"),
+		"true",
+		"the pressed name",
+	);
 });
 
 test("plus and minus zoom, 0 shows all", async (v) => {
@@ -226,7 +259,7 @@ test("plus and minus zoom, 0 shows all", async (v) => {
 	const nearer = await v.scale();
 	truth(nearer > before, "+ does not zoom in");
 	await v.press("-", "-", "-");
-	truth(await v.scale() < before, "- does not zoom out");
+	truth((await v.scale()) < before, "- does not zoom out");
 	await v.press("0");
 	const all = await v.scale();
 	await v.press("-");
@@ -240,7 +273,7 @@ test("space plays and stops", async (v) => {
 	await v.page.clock.pauseAt(3600000); // from now on, only the test advances time
 	await v.page.keyboard.press(" ");
 	await v.page.clock.runFor(1000);
-	truth(await v.cursor() > 0, "it does not play");
+	truth((await v.cursor()) > 0, "it does not play");
 	await v.page.keyboard.press(" ");
 	await v.page.clock.runFor(100);
 	const stopped = await v.cursor();
@@ -254,7 +287,7 @@ test("? shows help, Escape ends it", async (v) => {
 	truth(await v.page.locator("dialog.help").isVisible(), "no help");
 	await v.press("ArrowRight");
 	await v.press("Escape");
-	truth(!await v.page.locator("dialog.help").isVisible(), "help stays");
+	truth(!(await v.page.locator("dialog.help").isVisible()), "help stays");
 });
 
 test("the parts are reached in order by Tab, and the focus is seen", async (v) => {
@@ -266,20 +299,25 @@ test("the parts are reached in order by Tab, and the focus is seen", async (v) =
 			const e = document.activeElement;
 			return [e.id || e.className || e.tagName, getComputedStyle(e).outlineStyle];
 		});
-		if (id === "BODY" || id === order[0])
-			break;
+		if (id === "BODY" || id === order[0]) break;
 		order.push(id);
 		truth(outline !== "none", `the focus can't be seen at ${id}`);
 	}
-	const places = ["language", "jump", "copy-command", "first", "diagram", "slider"].map((id) => order.indexOf(id));
-	truth(places.every((p, i) => p >= 0 && (!i || p > places[i - 1])), `the order is ${order}`);
+	const places = ["language", "jump", "copy-command", "first", "diagram", "slider"].map((id) =>
+		order.indexOf(id),
+	);
+	truth(
+		places.every((p, i) => p >= 0 && (!i || p > places[i - 1])),
+		`the order is ${order}`,
+	);
 });
 
 // ---- mouse
 
 test("the slider moves the cursor, and says where it is", async (v) => {
 	await v.open("failed5");
-	const box = await v.page.locator("#slider").boundingBox(), { events } = await v.run();
+	const box = await v.page.locator("#slider").boundingBox(),
+		{ events } = await v.run();
 	await v.page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
 	await v.settle();
 	const middle = await v.cursor();
@@ -293,12 +331,17 @@ test("the slider moves the cursor, and says where it is", async (v) => {
 test("the whole run, seen above the slider, stands where it stands in the slider", async (v) => {
 	await v.open("good", "#a=time");
 	await v.press("0");
-	const { events, tick } = await v.run(), scale = await v.scale(), left = await v.page.evaluate(() => Number(new URLSearchParams(location.hash.slice(1)).get("p")));
-	const canvas = await v.page.locator("#diagram").boundingBox(), strip = await v.page.locator(".overview canvas").boundingBox();
+	const { events, tick } = await v.run(),
+		scale = await v.scale(),
+		left = await v.page.evaluate(() =>
+			Number(new URLSearchParams(location.hash.slice(1)).get("p")),
+		);
+	const canvas = await v.page.locator("#diagram").boundingBox(),
+		strip = await v.page.locator(".overview canvas").boundingBox();
 	for (const e of [20, 70, 140]) {
 		await v.page.mouse.click(strip.x + (events[e].t / tick - left) * scale, strip.y + 15);
 		await v.settle();
-		const off = Math.abs(events[await v.cursor()].t - events[e].t) / tick * scale;
+		const off = (Math.abs(events[await v.cursor()].t - events[e].t) / tick) * scale;
 		truth(off < 4, `at event ${e} it is ${off} pixels off`);
 	}
 	equal(canvas.x + canvas.width, strip.x + strip.width, "the right edges");
@@ -309,7 +352,10 @@ test("a line of the explanation goes to its event; j and k from line to line", a
 	const { story: explanation } = await v.run();
 	await v.click(".chapters li:nth-child(2) button");
 	equal(await v.cursor(), explanation.en[1].e, "the second line's event");
-	truth((await v.page.getAttribute(".chapters li:nth-child(2)", "class")).includes("now"), "the line is not marked");
+	truth(
+		(await v.page.getAttribute(".chapters li:nth-child(2)", "class")).includes("now"),
+		"the line is not marked",
+	);
 	await v.press("j");
 	equal(await v.cursor(), explanation.en[2].e, "j");
 	await v.press("k", "k");
@@ -320,8 +366,14 @@ test("the line of a long explanation at the cursor is in sight", async (v) => {
 	await v.open("forgetful");
 	for (const key of ["End", "Home", "End"]) {
 		await v.press(key, "k", "j");
-		const [line, column] = [await v.page.locator(".chapters li.now").boundingBox(), await v.page.locator(".explanation-column").boundingBox()];
-		truth(line.y >= column.y && line.y + line.height <= column.y + column.height, `after ${key} it is not`);
+		const [line, column] = [
+			await v.page.locator(".chapters li.now").boundingBox(),
+			await v.page.locator(".explanation-column").boundingBox(),
+		];
+		truth(
+			line.y >= column.y && line.y + line.height <= column.y + column.height,
+			`after ${key} it is not`,
+		);
 	}
 });
 
@@ -331,13 +383,13 @@ test("the legend hides and shows", async (v) => {
 	for (const key of ["kind:beat", "role:L", "delivery:lost", "mark:vote", "mark:client"]) {
 		await v.click(`[data-key="${key}"]`);
 		equal(await v.page.getAttribute(`[data-key="${key}"]`, "aria-pressed"), "false", key);
-		truth(await v.pixels() !== before, `${key} hides nothing`);
+		truth((await v.pixels()) !== before, `${key} hides nothing`);
 		await v.click(`[data-key="${key}"]`);
-		truth(await v.pixels() === before, `${key} does not come back`);
+		truth((await v.pixels()) === before, `${key} does not come back`);
 	}
 	await v.click(`[data-key="kind:app"]`);
 	await v.click(".reset");
-	truth(await v.pixels() === before, "not all is shown again");
+	truth((await v.pixels()) === before, "not all is shown again");
 });
 
 test("pointing at a message tells of it, a click goes there, dragging pans", async (v) => {
@@ -346,21 +398,25 @@ test("pointing at a message tells of it, a click goes there, dragging pans", asy
 	let found = "";
 	for (let x = 200; x < 640 && !found.startsWith("Msg"); x += 7) {
 		await v.page.mouse.move(box.x + x, box.y + box.height * 0.45);
-		found = await v.page.locator(".tip").isVisible() ? await v.text(".tip") : "";
-		if (found.startsWith("Msg"))
-			await v.page.mouse.click(box.x + x, box.y + box.height * 0.45);
+		found = (await v.page.locator(".tip").isVisible()) ? await v.text(".tip") : "";
+		if (found.startsWith("Msg")) await v.page.mouse.click(box.x + x, box.y + box.height * 0.45);
 	}
 	await v.settle();
 	truth(/^Msg\w+ \d→\d/.test(found), "there is no message");
-	const kind = found.split(" ")[0], { events, messages } = await v.run(), at = await v.cursor();
-	truth(messages[events[at].m]?.y === kind || messages.some((m) => m.se === at && m.y === kind), `event ${at} is not about ${found}`);
+	const kind = found.split(" ")[0],
+		{ events, messages } = await v.run(),
+		at = await v.cursor();
+	truth(
+		messages[events[at].m]?.y === kind || messages.some((m) => m.se === at && m.y === kind),
+		`event ${at} is not about ${found}`,
+	);
 	const before = await v.pixels();
 	await v.page.mouse.move(box.x + 500, box.y + 200);
 	await v.page.mouse.down();
 	await v.page.mouse.move(box.x + 640, box.y + 210, { steps: 5 });
 	await v.page.mouse.up();
 	await v.settle();
-	truth(await v.pixels() !== before, "nothing moved");
+	truth((await v.pixels()) !== before, "nothing moved");
 	equal(await v.cursor(), at, "the cursor after a drag");
 });
 
@@ -368,9 +424,12 @@ test("the events may be spaced by time", async (v) => {
 	await v.open("failed");
 	const before = await v.pixels();
 	await v.press("x");
-	truth(await v.pixels() !== before, "nothing changes");
+	truth((await v.pixels()) !== before, "nothing changes");
 	await v.addressed();
-	truth((await v.page.evaluate(() => location.hash)).includes("a=time"), "the address does not say so");
+	truth(
+		(await v.page.evaluate(() => location.hash)).includes("a=time"),
+		"the address does not say so",
+	);
 	await v.press("x");
 	equal(await v.cursor(), (await v.run()).failure.event, "the cursor");
 });
@@ -379,14 +438,25 @@ test("the events may be spaced by time", async (v) => {
 
 test("the nodes are shown as they were", async (v) => {
 	await v.open("failed");
-	const { events, started } = await v.run(), row = (n) => v.page.locator(`tbody tr:nth-child(${n})`);
+	const { events, started } = await v.run(),
+		row = (n) => v.page.locator(`tbody tr:nth-child(${n})`);
 	for (const e of [0, 10, 60, events.length - 1]) {
 		await v.open("failed", `#e=${e}`);
 		const want = {};
-		[...started, ...events.slice(0, e + 1)].filter((event) => event.n === 2).forEach((event) => Object.assign(want, event.s));
+		[...started, ...events.slice(0, e + 1)]
+			.filter((event) => event.n === 2)
+			.forEach((event) => Object.assign(want, event.s));
 		const facts = await row(2).locator(".fact").allTextContents();
-		equal(facts, [want.term, want.vote || "–", want.lead || "–", want.commit, want.applied].map(String), `node 2 after event ${e}`);
-		equal(await row(2).locator(".cell.committed").count(), Math.max(0, want.commit - want.first + 1), "committed cells");
+		equal(
+			facts,
+			[want.term, want.vote || "–", want.lead || "–", want.commit, want.applied].map(String),
+			`node 2 after event ${e}`,
+		);
+		equal(
+			await row(2).locator(".cell.committed").count(),
+			Math.max(0, want.commit - want.first + 1),
+			"committed cells",
+		);
 		equal(await row(2).locator(".cell-term").count(), want.last - want.first + 1, "cells");
 	}
 	equal(await row(1).locator(".role-name").textContent(), "leader", "a leader");
@@ -395,7 +465,8 @@ test("the nodes are shown as they were", async (v) => {
 
 test("the source opens at the line that spoke, or the function that acted", async (v) => {
 	await v.open("failed");
-	const { events, source } = await v.run(), vote = events.findLastIndex((e) => e.l?.some((l) => l[1].includes("cast MsgVote")));
+	const { events, source } = await v.run(),
+		vote = events.findLastIndex((e) => e.l?.some((l) => l[1].includes("cast MsgVote")));
 	const line = events[vote].l.find((l) => l[1].includes("cast MsgVote"))[0];
 	await v.open("failed", `#e=${vote}`);
 	truth((await v.text(".log-lines")).includes("cast MsgVote"), "raft's words are missing");
@@ -407,8 +478,12 @@ test("the source opens at the line that spoke, or the function that acted", asyn
 	equal(await v.text(".source-place"), `raft/raft.c:${line}`, "the place");
 	equal(await v.text(".line.at .text"), source.text.split("\n")[line - 1], "the line");
 	await v.press("Escape");
-	truth(!await v.page.locator(".drawer").isVisible(), "the source stays");
-	equal(await v.page.evaluate(() => document.activeElement.className), "source-link", "where the focus is");
+	truth(!(await v.page.locator(".drawer").isVisible()), "the source stays");
+	equal(
+		await v.page.evaluate(() => document.activeElement.className),
+		"source-link",
+		"where the focus is",
+	);
 	await v.page.locator(".handler .source-link").click();
 	truth((await v.text(".line.at .text")).includes("step_vote("), "another function");
 	await v.press("Escape");
@@ -435,7 +510,7 @@ test("the address leads to a moment", async (v) => {
 	equal(await v.cursor(), 3, "after the address was changed");
 	await v.open("failed", "#e=-5&z=1e300&p=x&a=no");
 	await v.open("failed", "#e=99999999&z=0&p=-1e300");
-	truth(await v.cursor() >= 0, "a strange address");
+	truth((await v.cursor()) >= 0, "a strange address");
 });
 
 test("all is there in Chinese", async (v) => {
@@ -445,143 +520,241 @@ test("all is there in Chinese", async (v) => {
 	truth(/至多选出一个/.test(await v.text(".card .promise")), "the promise");
 	equal(await v.text(".card .violation"), (await v.run()).story.zh.at(-1).t, "what happened");
 	equal(await v.text(".chapters li .sentence"), (await v.run()).story.zh[0].t, "the explanation");
-	const cells = await v.page.locator("h2, h3, th, .card dt, .legend-item, .legend-name, .now h2").allTextContents();
-	const english = cells.filter((text) => /[a-z]{4,}/i.test(text.replace(/Msg\w+|RAFT_NOTE|raft|follower|candidate|leader|learner/gi, "")));
+	const cells = await v.page
+		.locator("h2, h3, th, .card dt, .legend-item, .legend-name, .now h2")
+		.allTextContents();
+	const english = cells.filter((text) =>
+		/[a-z]{4,}/i.test(
+			text.replace(/Msg\w+|RAFT_NOTE|raft|follower|candidate|leader|learner/gi, ""),
+		),
+	);
 	equal(english, [], "what is still English");
 	equal(await v.page.evaluate(() => document.activeElement.id), "language", "where the focus is");
 	await v.press("l");
 	equal(await v.page.getAttribute("html", "lang"), "en", "back");
 });
 
-test("who reads Chinese gets it at once", async (v) => {
-	await v.open("good");
-	equal(await v.page.title(), (await v.run()).title.zh, "the title");
-}, { locale: "zh-CN" });
+test(
+	"who reads Chinese gets it at once",
+	async (v) => {
+		await v.open("good");
+		equal(await v.page.title(), (await v.run()).title.zh, "the title");
+	},
+	{ locale: "zh-CN" },
+);
 
 // ---- looks
 
 for (const colorScheme of ["light", "dark"])
-	test(`texts are readable in ${colorScheme}`, async (v) => {
-		await v.open("failed5");
-		equal(await v.page.getAttribute("html", "data-theme"), colorScheme, "the theme");
-		equal(await v.page.evaluate(POOR), [], "poor contrast");
-		const ground = () => v.page.evaluate(() => getComputedStyle(document.body).backgroundColor);
-		const before = await ground();
-		await v.click("#theme");
-		truth(await ground() !== before, "the other theme looks the same");
-		equal(await v.page.evaluate(POOR), [], "poor contrast after the change");
-		await v.press("?");
-		equal(await v.page.evaluate(POOR), [], "poor contrast in the help");
-	}, { colorScheme });
+	test(
+		`texts are readable in ${colorScheme}`,
+		async (v) => {
+			await v.open("failed5");
+			equal(await v.page.getAttribute("html", "data-theme"), colorScheme, "the theme");
+			equal(await v.page.evaluate(POOR), [], "poor contrast");
+			const ground = () =>
+				v.page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+			const before = await ground();
+			await v.click("#theme");
+			truth((await ground()) !== before, "the other theme looks the same");
+			equal(await v.page.evaluate(POOR), [], "poor contrast after the change");
+			await v.press("?");
+			equal(await v.page.evaluate(POOR), [], "poor contrast in the help");
+		},
+		{ colorScheme },
+	);
 
 for (const name of ["failed", "failed5", "good", "nine", "one", "empty", "hostile"])
-	test(`on a phone: ${name}`, async (v) => {
-		await v.open(name);
-		truth(await v.overflow() <= 0, `it is ${await v.overflow()} pixels too wide`);
-		const small = await v.page.evaluate(() => [...document.querySelectorAll(".bar button, .tools button, .legend button, .jump")]
-			.filter((b) => b.checkVisibility() && (b.offsetHeight < 40 || b.offsetWidth < 40)).map((b) => b.id || b.textContent));
-		equal(small, [], "what is too small for a finger");
-	}, { viewport: PHONE, touch: true });
+	test(
+		`on a phone: ${name}`,
+		async (v) => {
+			await v.open(name);
+			truth((await v.overflow()) <= 0, `it is ${await v.overflow()} pixels too wide`);
+			const small = await v.page.evaluate(() =>
+				[...document.querySelectorAll(".bar button, .tools button, .legend button, .jump")]
+					.filter(
+						(b) => b.checkVisibility() && (b.offsetHeight < 40 || b.offsetWidth < 40),
+					)
+					.map((b) => b.id || b.textContent),
+			);
+			equal(small, [], "what is too small for a finger");
+		},
+		{ viewport: PHONE, touch: true },
+	);
 
 test("the wheel zooms where all is in sight, and scrolls elsewhere", async (v) => {
 	await v.open("failed");
 	const zooms = async () => {
-		const before = await v.pixels(), box = await v.page.locator("#diagram").boundingBox();
+		const before = await v.pixels(),
+			box = await v.page.locator("#diagram").boundingBox();
 		await v.page.mouse.move(box.x + 400, box.y + 100);
 		await v.page.mouse.wheel(0, -200);
 		await v.page.mouse.wheel(0, 150);
 		await v.settle();
-		return await v.pixels() !== before;
+		return (await v.pixels()) !== before;
 	};
 	truth(await zooms(), "it does not zoom on a high screen");
 	await v.page.setViewportSize({ width: 1366, height: 640 });
 	await v.settle();
-	truth(!await zooms(), "it zooms on a low screen");
+	truth(!(await zooms()), "it zooms on a low screen");
 	await v.page.waitForFunction(() => scrollY > 0);
 	await v.page.keyboard.down("Control");
 	truth(await zooms(), "it does not zoom with Ctrl");
 	await v.page.keyboard.up("Control");
 });
 
-test("the cursor's lane is in sight, also if not all are", async (v) => {
-	await v.open("nine");
-	const { events, nodes } = await v.run(), last = events.findLastIndex((e) => e.n === nodes.at(-1));
-	await v.open("nine", `#e=${last}`);
-	truth(await v.page.evaluate(() => document.querySelector(".frame").scrollTop > 0), "it is not");
-}, { viewport: { width: 1366, height: 768 } });
+test(
+	"the cursor's lane is in sight, also if not all are",
+	async (v) => {
+		await v.open("nine");
+		const { events, nodes } = await v.run(),
+			last = events.findLastIndex((e) => e.n === nodes.at(-1));
+		await v.open("nine", `#e=${last}`);
+		truth(
+			await v.page.evaluate(() => document.querySelector(".frame").scrollTop > 0),
+			"it is not",
+		);
+	},
+	{ viewport: { width: 1366, height: 768 } },
+);
 
-for (const [width, height] of [[1280, 720], [767, 619]]) // the second is the frame in the lab's page, at the first size
-	test(`all lanes of a failed run are in sight at ${width} by ${height}, even below a long title`, async (v) => {
-		await v.open("failed5");
-		await v.page.evaluate(() => document.querySelector("h1").append(" and a long message".repeat(12)));
-		await v.settle();
-		const { y, height: all } = await v.page.locator("#diagram").boundingBox();
-		truth(y + all <= height, `the lanes end at ${y + all}`);
-		equal(await v.page.evaluate(() => document.querySelector(".frame").scrollTop), 0, "pixels scrolled");
-		equal(await v.page.locator(".callout:visible").count(), 1, "boxes where it broke");
-	}, { viewport: { width, height } });
+for (const [width, height] of [
+	[1280, 720],
+	[767, 619],
+])
+	// the second is the frame in the lab's page, at the first size
+	test(
+		`all lanes of a failed run are in sight at ${width} by ${height}, even below a long title`,
+		async (v) => {
+			await v.open("failed5");
+			await v.page.evaluate(() =>
+				document.querySelector("h1").append(" and a long message".repeat(12)),
+			);
+			await v.settle();
+			const { y, height: all } = await v.page.locator("#diagram").boundingBox();
+			truth(y + all <= height, `the lanes end at ${y + all}`);
+			equal(
+				await v.page.evaluate(() => document.querySelector(".frame").scrollTop),
+				0,
+				"pixels scrolled",
+			);
+			equal(await v.page.locator(".callout:visible").count(), 1, "boxes where it broke");
+		},
+		{ viewport: { width, height } },
+	);
 
-test("on a low screen the picture is as high as that", async (v) => {
-	await v.open("failed");
-	const stage = await v.page.locator(".stage").boundingBox();
-	truth(stage.y + stage.height <= 640 && stage.height > 450, `it goes from ${stage.y} to ${stage.y + stage.height}`);
-}, { viewport: { width: 1366, height: 640 } });
-
-for (const [width, height] of [[390, 844], [360, 640], [844, 390]])
-	test(`a phone of ${width} by ${height} shows why, and where`, async (v) => {
+test(
+	"on a low screen the picture is as high as that",
+	async (v) => {
 		await v.open("failed");
-		const bottom = async (selector) => (({ y, height: h }) => y + h)(await v.page.locator(selector).boundingBox());
-		truth(await bottom(width > height ? ".callout" : ".card.bad") <= height, "what broke is not in sight");
-		truth(await v.page.evaluate(() => document.querySelector(".bar").offsetHeight) < 80, "the buttons take too much room");
-		const lanes = (await v.page.locator("#diagram").boundingBox()).y + 100;
-		truth(lanes < height, `the picture begins at ${lanes - 100}`);
-	}, { viewport: { width, height }, touch: true });
+		const stage = await v.page.locator(".stage").boundingBox();
+		truth(
+			stage.y + stage.height <= 640 && stage.height > 450,
+			`it goes from ${stage.y} to ${stage.y + stage.height}`,
+		);
+	},
+	{ viewport: { width: 1366, height: 640 } },
+);
 
-test("who turns the phone keeps the moment in view", async (v) => {
-	await v.open("failed5", "#a=time");
-	const run = await v.run(), at = run.events[run.failure.event].t / run.tick;
-	for (const [width, height] of [[844, 390], [390, 844], [320, 640]]) {
-		await v.page.setViewportSize({ width, height });
+for (const [width, height] of [
+	[390, 844],
+	[360, 640],
+	[844, 390],
+])
+	test(
+		`a phone of ${width} by ${height} shows why, and where`,
+		async (v) => {
+			await v.open("failed");
+			const bottom = async (selector) =>
+				(({ y, height: h }) => y + h)(await v.page.locator(selector).boundingBox());
+			truth(
+				(await bottom(width > height ? ".callout" : ".card.bad")) <= height,
+				"what broke is not in sight",
+			);
+			truth(
+				(await v.page.evaluate(() => document.querySelector(".bar").offsetHeight)) < 80,
+				"the buttons take too much room",
+			);
+			const lanes = (await v.page.locator("#diagram").boundingBox()).y + 100;
+			truth(lanes < height, `the picture begins at ${lanes - 100}`);
+		},
+		{ viewport: { width, height }, touch: true },
+	);
+
+test(
+	"who turns the phone keeps the moment in view",
+	async (v) => {
+		await v.open("failed5", "#a=time");
+		const run = await v.run(),
+			at = run.events[run.failure.event].t / run.tick;
+		for (const [width, height] of [
+			[844, 390],
+			[390, 844],
+			[320, 640],
+		]) {
+			await v.page.setViewportSize({ width, height });
+			await v.settle();
+			const scale = await v.scale(),
+				x =
+					(at -
+						(await v.page.evaluate(() =>
+							Number(new URLSearchParams(location.hash.slice(1)).get("p")),
+						))) *
+					scale;
+			equal(await v.cursor(), run.failure.event, "the cursor");
+			truth(x > 10 && x < width - 60, `at a width of ${width} it stands at ${x}`);
+		}
+	},
+	{ viewport: PHONE, touch: true },
+);
+
+test(
+	"fingers pan and pinch",
+	async (v) => {
+		await v.open("failed5");
+		const { page } = v,
+			box = await page.locator("#diagram").boundingBox(),
+			session = await page.context().newCDPSession(page);
+		const y = box.y + 120,
+			touch = (type, ...xs) =>
+				session.send("Input.dispatchTouchEvent", {
+					type,
+					touchPoints: xs.map((x, id) => ({ x, y, id })),
+				});
+		const scale = await v.scale(),
+			before = await v.pixels();
+		await touch("touchStart", 200);
+		for (let x = 200; x < 300; x += 10) await touch("touchMove", x);
+		await touch("touchEnd");
 		await v.settle();
-		const scale = await v.scale(), x = (at - await v.page.evaluate(() => Number(new URLSearchParams(location.hash.slice(1)).get("p")))) * scale;
-		equal(await v.cursor(), run.failure.event, "the cursor");
-		truth(x > 10 && x < width - 60, `at a width of ${width} it stands at ${x}`);
-	}
-}, { viewport: PHONE, touch: true });
+		truth((await v.pixels()) !== before, "a finger does not pan");
+		equal(await v.scale(), scale, "the scale");
+		await touch("touchStart", 150, 220);
+		for (let d = 0; d < 70; d += 7) await touch("touchMove", 150 - d, 220 + d);
+		await touch("touchEnd");
+		truth((await v.scale()) > scale * 1.3, "two fingers don't zoom");
+		const at = await v.cursor();
+		await page.touchscreen.tap(120, y);
+		await v.settle();
+		truth((await v.cursor()) !== at, "a tap does not go there");
+	},
+	{ viewport: PHONE, touch: true },
+);
 
-test("fingers pan and pinch", async (v) => {
-	await v.open("failed5");
-	const { page } = v, box = await page.locator("#diagram").boundingBox(), session = await page.context().newCDPSession(page);
-	const y = box.y + 120, touch = (type, ...xs) => session.send("Input.dispatchTouchEvent", { type, touchPoints: xs.map((x, id) => ({ x, y, id })) });
-	const scale = await v.scale(), before = await v.pixels();
-	await touch("touchStart", 200);
-	for (let x = 200; x < 300; x += 10)
-		await touch("touchMove", x);
-	await touch("touchEnd");
-	await v.settle();
-	truth(await v.pixels() !== before, "a finger does not pan");
-	equal(await v.scale(), scale, "the scale");
-	await touch("touchStart", 150, 220);
-	for (let d = 0; d < 70; d += 7)
-		await touch("touchMove", 150 - d, 220 + d);
-	await touch("touchEnd");
-	truth(await v.scale() > scale * 1.3, "two fingers don't zoom");
-	const at = await v.cursor();
-	await page.touchscreen.tap(120, y);
-	await v.settle();
-	truth(await v.cursor() !== at, "a tap does not go there");
-}, { viewport: PHONE, touch: true });
-
-test("a dark page is printed light", async (v) => {
-	await v.open("failed");
-	const dark = await v.pixels();
-	await v.page.evaluate(() => dispatchEvent(new Event("beforeprint")));
-	equal(await v.page.getAttribute("html", "data-theme"), "light", "on paper");
-	truth(await v.pixels() !== dark, "the picture stays dark");
-	await v.page.evaluate(() => dispatchEvent(new Event("afterprint")));
-	await v.settle();
-	truth(await v.pixels() === dark, "the picture stays light");
-}, { colorScheme: "dark" });
+test(
+	"a dark page is printed light",
+	async (v) => {
+		await v.open("failed");
+		const dark = await v.pixels();
+		await v.page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+		equal(await v.page.getAttribute("html", "data-theme"), "light", "on paper");
+		truth((await v.pixels()) !== dark, "the picture stays dark");
+		await v.page.evaluate(() => dispatchEvent(new Event("afterprint")));
+		await v.settle();
+		truth((await v.pixels()) === dark, "the picture stays light");
+	},
+	{ colorScheme: "dark" },
+);
 
 // ---- strange runs
 
@@ -594,11 +767,23 @@ test("texts of a run stay texts", async (v) => {
 		await v.settle();
 	}
 	await v.press("s", "Escape", "End", "?", "Escape", "l");
-	equal(await v.page.evaluate(() => [window.hacked, document.querySelectorAll("img, iframe, a").length, document.scripts.length]),
-		[null, 0, 2], "what it did");
+	equal(
+		await v.page.evaluate(() => [
+			window.hacked,
+			document.querySelectorAll("img, iframe, a").length,
+			document.scripts.length,
+		]),
+		[null, 0, 2],
+		"what it did",
+	);
 });
 
-for (const [name, reason] of [["nothing", "no run"], ["cut-off", "JSON"], ["other", "format is 2"], ["nobody", "event 0"]])
+for (const [name, reason] of [
+	["nothing", "no run"],
+	["cut-off", "JSON"],
+	["other", "format is 2"],
+	["nobody", "event 0"],
+])
 	test(`a page with a damaged run says so: ${name}`, async (v) => {
 		await v.open(name);
 		truth((await v.text("main.complaint")).includes(reason), await v.text("body"));
@@ -606,19 +791,48 @@ for (const [name, reason] of [["nothing", "no run"], ["cut-off", "JSON"], ["othe
 
 test("nothing happened, and nothing breaks", async (v) => {
 	await v.open("empty");
-	await v.press("ArrowRight", "Shift+ArrowLeft", "End", "n", "j", "f", "x", "+", "ArrowDown", " ", " ", "s", "t");
+	await v.press(
+		"ArrowRight",
+		"Shift+ArrowLeft",
+		"End",
+		"n",
+		"j",
+		"f",
+		"x",
+		"+",
+		"ArrowDown",
+		" ",
+		" ",
+		"s",
+		"t",
+	);
 	truth((await v.text(".now")).includes("Nothing happened"), "it does not say so");
 });
 
 for (const name of ["nine", "one"])
 	test(`all keys, with ${name}`, async (v) => {
 		await v.open(name);
-		await v.press("End", "ArrowUp", "ArrowLeft", "Home", "n", "x", "0", "ArrowRight", "Shift+ArrowRight", "j", "-", "t", "Escape");
+		await v.press(
+			"End",
+			"ArrowUp",
+			"ArrowLeft",
+			"Home",
+			"n",
+			"x",
+			"0",
+			"ArrowRight",
+			"Shift+ArrowRight",
+			"j",
+			"-",
+			"t",
+			"Escape",
+		);
 		equal(await v.page.locator("tbody tr").count(), name === "nine" ? 9 : 1, "nodes");
 	});
 
 test("50,000 events", async (v) => {
-	await v.page.addInitScript(() => { // counts the work of drawing, which is the same on any machine
+	await v.page.addInitScript(() => {
+		// counts the work of drawing, which is the same on any machine
 		window.drawn = 0;
 		for (const name of ["moveTo", "rect", "fillRect", "fillText"]) {
 			const draw = CanvasRenderingContext2D.prototype[name];
@@ -629,26 +843,39 @@ test("50,000 events", async (v) => {
 		}
 	});
 	await v.open("big");
-	const shapes = [], FRAMES = 8;
+	const shapes = [],
+		FRAMES = 8;
 	for (const scale of [0.02, 0.3, 1.5, 20]) {
 		await v.page.evaluate((hash) => (location.hash = hash), `#e=20000&z=${scale}&p=18000`);
 		await v.settle();
 		await v.page.evaluate(() => (window.drawn = 0));
 		await v.page.evaluate(async (frames) => {
-			const canvas = document.getElementById("diagram"), box = canvas.getBoundingClientRect();
+			const canvas = document.getElementById("diagram"),
+				box = canvas.getBoundingClientRect();
 			canvas.setPointerCapture = () => {};
-			const fire = (type, x) => canvas.dispatchEvent(new PointerEvent(type, { pointerId: 1, clientX: x, clientY: box.top + 150, isPrimary: true }));
+			const fire = (type, x) =>
+				canvas.dispatchEvent(
+					new PointerEvent(type, {
+						pointerId: 1,
+						clientX: x,
+						clientY: box.top + 150,
+						isPrimary: true,
+					}),
+				);
 			let x = box.left + 600;
 			fire("pointerdown", x);
 			for (let i = 0; i < frames; i++) {
-				fire("pointermove", x -= i < frames / 2 ? 45 : -45);
+				fire("pointermove", (x -= i < frames / 2 ? 45 : -45));
 				await new Promise(requestAnimationFrame);
 			}
 			fire("pointerup", x);
 		}, FRAMES);
-		shapes.push(Math.round(await v.page.evaluate(() => window.drawn) / FRAMES));
+		shapes.push(Math.round((await v.page.evaluate(() => window.drawn)) / FRAMES));
 	}
-	truth(shapes.every((count) => count > 0 && count < 5000), `a frame draws too much or nothing: ${shapes.join(", ")} shapes`);
+	truth(
+		shapes.every((count) => count > 0 && count < 5000),
+		`a frame draws too much or nothing: ${shapes.join(", ")} shapes`,
+	);
 	await v.press("End", "ArrowLeft", "Shift+ArrowLeft", "n", "0");
 });
 

@@ -18,12 +18,23 @@ from lab.questions.compute.topics import commit, matching, members, reads, resta
 from lab.questions.compute.versions import PAPER, RAFT, Versions, program
 from lab.questions.question import Question, Words
 
-_MODULES = {"votes": votes, "terms": terms, "matching": matching, "commit": commit, "restarts": restarts,
-            "reads": reads, "members": members, "safety": safety}
+_MODULES = {
+    "votes": votes,
+    "terms": terms,
+    "matching": matching,
+    "commit": commit,
+    "restarts": restarts,
+    "reads": reads,
+    "members": members,
+    "safety": safety,
+}
 TOPICS: dict[str, Words] = {topic: module.TITLE for topic, module in _MODULES.items()}
-KINDS: dict[str, str] = {kind.name: topic for topic, module in _MODULES.items() for kind in module.KINDS}
-SCRIPTS: dict[str, proof.Kind | safety.Kind] = {kind.name: kind for module in _MODULES.values()
-                                                for kind in module.KINDS}
+KINDS: dict[str, str] = {
+    kind.name: topic for topic, module in _MODULES.items() for kind in module.KINDS
+}
+SCRIPTS: dict[str, proof.Kind | safety.Kind] = {
+    kind.name: kind for module in _MODULES.values() for kind in module.KINDS
+}
 BATCH = 200  # more questions than this are made on several cores
 
 
@@ -44,11 +55,17 @@ def make(wanted: list[tuple[str, int]]) -> list[Question]:
     the teacher."""
     for kind, _ in wanted:
         if kind not in KINDS:
-            raise ValueError(f"there is no kind of question {kind}; the kinds are {', '.join(KINDS)}")
+            raise ValueError(
+                f"there is no kind of question {kind}; the kinds are {', '.join(KINDS)}"
+            )
     if len(wanted) <= BATCH:
         return _make_here(wanted)
     for version in {RAFT, PAPER}.union(*(SCRIPTS[kind].mistakes for kind, _ in wanted)):
         program(version)  # or each worker would build it
-    with ProcessPoolExecutor(min(os.cpu_count() or 1, 8), multiprocessing.get_context("fork")) as workers:
-        batches = workers.map(_make_here, [wanted[at:at + BATCH] for at in range(0, len(wanted), BATCH)])
+    with ProcessPoolExecutor(
+        min(os.cpu_count() or 1, 8), multiprocessing.get_context("fork")
+    ) as workers:
+        batches = workers.map(
+            _make_here, [wanted[at : at + BATCH] for at in range(0, len(wanted), BATCH)]
+        )
         return [question for batch in batches for question in batch]

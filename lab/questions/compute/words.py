@@ -3,7 +3,16 @@
 
 from collections.abc import Collection, Iterable
 
-from lab.questions.compute.state import APPEND, APPEND_REPLY, CANDIDATE, VOTE, VOTE_REPLY, Message, Node, unmask
+from lab.questions.compute.state import (
+    APPEND,
+    APPEND_REPLY,
+    CANDIDATE,
+    VOTE,
+    VOTE_REPLY,
+    Message,
+    Node,
+    unmask,
+)
 from lab.questions.question import Words
 
 

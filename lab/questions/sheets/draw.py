@@ -13,8 +13,19 @@ Kinds = dict[str, list[str]]  # the kinds of each topic
 SEEDS = range(100_000, 1_000_000)  # far from the small seeds of the questions for practice
 # A student with any of a topic's most common misconceptions fails each of these kinds, except in a
 # control. compute/misconceptions_test.py lists the misconceptions.
-CORE = {"vote-logs", "vote-election", "term-timeouts", "term-vote", "match-late", "commit-old-term",
-        "commit-old-entry", "restart-vote", "restart-state", "read-confirm", "read-deposed"}
+CORE = {
+    "vote-logs",
+    "vote-election",
+    "term-timeouts",
+    "term-vote",
+    "match-late",
+    "commit-old-term",
+    "commit-old-entry",
+    "restart-vote",
+    "restart-state",
+    "read-confirm",
+    "read-deposed",
+}
 
 
 def hash_of(*causes: object) -> int:
@@ -34,8 +45,11 @@ def shares(kinds: Kinds, count: int, *causes: object) -> dict[str, int]:
 
 def _in_turn(order: list[str], count: int, *causes: object) -> list[Wanted]:
     """Questions of these kinds. No kind occurs again before all have occurred."""
-    return [(kind, SEEDS[(hash_of(*causes, kind) + at) % len(SEEDS)])
-            for at in range(count) for kind in [order[at % len(order)]]]
+    return [
+        (kind, SEEDS[(hash_of(*causes, kind) + at) % len(SEEDS)])
+        for at in range(count)
+        for kind in [order[at % len(order)]]
+    ]
 
 
 def _decisive(kind: str, seed: int) -> Wanted:
@@ -52,7 +66,9 @@ def questions(kinds: list[str], count: int, *causes: object) -> list[Wanted]:
     return [_decisive(*first) if core else first, *rest]
 
 
-def pools(kinds: list[str], share: int, size: int, *causes: object) -> list[tuple[int, list[Wanted]]]:
+def pools(
+    kinds: list[str], share: int, size: int, *causes: object
+) -> list[tuple[int, list[Wanted]]]:
     """A topic's groups of about `size` questions, for a platform that draws by itself. Each comes
     with the number of questions that a student gets from it. As on a sheet, one of them is of a
     core kind, and no control."""
@@ -62,15 +78,21 @@ def pools(kinds: list[str], share: int, size: int, *causes: object) -> list[tupl
         return [(share, _in_turn(order, size, *causes))]
     first = list(dict.fromkeys(_decisive(*one) for one in _in_turn(core, size, *causes, "core")))
     others = [kind for kind in order if kind not in core]
-    rest = [one for one in _in_turn(others if share - 1 <= len(others) > 0 else order, size, *causes)
-            if one not in first]
+    rest = [
+        one
+        for one in _in_turn(others if share - 1 <= len(others) > 0 else order, size, *causes)
+        if one not in first
+    ]
     return [(1, first), (share - 1, rest)] if share > 1 else [(1, first)]
 
 
 def sheet(kinds: Kinds, count: int, seed: int, student: str) -> list[Wanted]:
     """The questions of a student. They don't depend on the rest of the class."""
-    wanted = [one for topic, share in shares(kinds, count, seed, student).items()
-              for one in questions(kinds[topic], share, seed, student)]
+    wanted = [
+        one
+        for topic, share in shares(kinds, count, seed, student).items()
+        for one in questions(kinds[topic], share, seed, student)
+    ]
     return sorted(wanted, key=lambda one: hash_of(seed, student, *one))
 
 
@@ -91,6 +113,6 @@ def seating(sheets: list[list[Wanted]]) -> list[int]:
             for j in range(i + 1, len(row) - 1):
                 now = shared(row[i - 1], row[i]) + shared(row[j], row[j + 1])
                 if now and shared(row[i - 1], row[j]) + shared(row[i], row[j + 1]) < now:
-                    row[i:j + 1] = reversed(row[i:j + 1])
+                    row[i : j + 1] = reversed(row[i : j + 1])
                     has_improved = True
     return [at for at in row if at is not None]

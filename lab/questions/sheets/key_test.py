@@ -49,7 +49,9 @@ class Keeping(Case):
             with mock.patch.object(draw, "SEEDS", range(1000)):  # as in another release
                 self.make()
             self.assertEqual(self.questions() | before, self.questions())
-            self.assertLessEqual(owners.items(), {sheet.label: sheet.id for sheet in read_key(self.out)}.items())
+            self.assertLessEqual(
+                owners.items(), {sheet.label: sheet.id for sheet in read_key(self.out)}.items()
+            )
         self.assertEqual([len(some) for some in self.questions().values()], [3] * 4)
         self.assertEqual(len(list(self.out.glob("sheets/*"))), 4)
 
@@ -60,50 +62,81 @@ class Keeping(Case):
         self.enrol("Ada", "Newcomer")
         self.make()
         self.assertEqual(self.files()["sheets/Ada.html"], before)
-        for name, text in (("sheets/Ada.html", "0.9 (old)"), ("sheets/Newcomer.html", version()),
-                           ("key.html", f"RaftLab 0.9 (old), RaftLab {version()}")):
+        for name, text in (
+            ("sheets/Ada.html", "0.9 (old)"),
+            ("sheets/Newcomer.html", version()),
+            ("key.html", f"RaftLab 0.9 (old), RaftLab {version()}"),
+        ):
             self.assertIn(text, self.files()[name].decode())
 
     def test_another_quiz_is_refused(self):
         self.make("SEED=5")
         before = self.files()
         for setting in ("SEED=1", "N=7", "TOPICS=votes"):
-            self.assertRegex(self.make(setting, status=2), "may have been printed.*another OUT.*REPLACE=1")
+            self.assertRegex(
+                self.make(setting, status=2), "may have been printed.*another OUT.*REPLACE=1"
+            )
         self.assertEqual(self.files(), before)
 
     def test_a_missing_damaged_or_later_key_is_refused(self):
         self.make()
-        for content, message in (('{"format": 2}', "update RaftLab"), ("[", "damaged"), ('{"format": 1}', "damaged")):
+        for content, message in (
+            ('{"format": 2}', "update RaftLab"),
+            ("[", "damaged"),
+            ('{"format": 1}', "damaged"),
+        ):
             (self.out / "key.json").write_text(content)
             self.assertIn(message, self.make(status=2))
-        for name, message in (("key.json", "key.json is missing"), ("key.html", "has sheets, but no key")):
+        for name, message in (
+            ("key.json", "key.json is missing"),
+            ("key.html", "has sheets, but no key"),
+        ):
             (self.out / name).unlink()
             self.assertIn(message, self.make(status=2))
 
     def test_the_folder_of_an_earlier_release(self):
         out_folder.write(self.out, "questions", OLD)
         sheets = {sheet.label: sheet for sheet in read_key(self.out)}
-        rows = re.findall("<tr><th><bdi>(.*?)</bdi></th><td>(.)</td><td>(.)", OLD["key.html"].decode())
-        self.assertEqual({label: tuple(one.letters) for label, one in sheets.items()}, {r[0]: r[1:] for r in rows})
+        rows = re.findall(
+            "<tr><th><bdi>(.*?)</bdi></th><td>(.)</td><td>(.)", OLD["key.html"].decode()
+        )
+        self.assertEqual(
+            {label: tuple(one.letters) for label, one in sheets.items()},
+            {r[0]: r[1:] for r in rows},
+        )
         for question in sheets["Li, Wei (2)"].questions:
             self.assertEqual(question.topic[:4], question.kind[:4])
             for letter, option in options(question).items():
-                self.assertIn(f"{letter}</b><span><em>{option.text['en']}</em> {option.reason['en']}<",
-                              OLD["key.html"].decode())
+                self.assertIn(
+                    f"{letter}</b><span><em>{option.text['en']}</em> {option.reason['en']}<",
+                    OLD["key.html"].decode(),
+                )
 
         rows = ["Name,ID", '"Li, Wei",7', "Late,1", '"Lovelace, Ada",8', '"Li, Wei",9']
         self.enrol(*rows, '"Li, Wei",10')
         self.assertIn("whose they are", self.make(status=2))
         self.enrol(*rows)
         self.assertIn("RAFTLAB_LANG", self.make("RAFTLAB_LANG=zh", status=2))
-        self.assertIn('"Li, Wei (2)" has no id. By the order of the list, it belongs to Li, Wei (9)', self.make())
+        self.assertIn(
+            '"Li, Wei (2)" has no id. By the order of the list, it belongs to Li, Wei (9)',
+            self.make(),
+        )
         self.enrol(rows[0], *reversed(rows[1:]))
         self.make()
         *kept, late = read_key(self.out)
-        self.assertEqual({one.label: one.id for one in kept}, {"Li, Wei": "7", "Ada Lovelace": "8", "Li, Wei (2)": "9"})
-        self.assertEqual([replace(one, id="", name=sheets[one.label].name) for one in kept], list(sheets.values()))
+        self.assertEqual(
+            {one.label: one.id for one in kept},
+            {"Li, Wei": "7", "Ada Lovelace": "8", "Li, Wei (2)": "9"},
+        )
+        self.assertEqual(
+            [replace(one, id="", name=sheets[one.label].name) for one in kept],
+            list(sheets.values()),
+        )
         self.assertEqual((late.label, len(late.questions)), ("Late (1)", 2))
-        old, new = (re.findall("<article>.*?</article>", one["all.html"].decode()) for one in (OLD, self.files()))
+        old, new = (
+            re.findall("<article>.*?</article>", one["all.html"].decode())
+            for one in (OLD, self.files())
+        )
         self.assertEqual(new[:6], old)
 
     def test_an_earlier_key_without_its_sheets(self):
@@ -119,7 +152,16 @@ class Keeping(Case):
 class Typed(Case):
     def setUp(self):
         super().setUp()
-        self.enrol("Name,ID", '"Li, Wei",007', '"Li, Wei",008', "=1+1,", "张伟,", "王芳,", '"Bo; ""B""",', "007,")
+        self.enrol(
+            "Name,ID",
+            '"Li, Wei",007',
+            '"Li, Wei",008',
+            "=1+1,",
+            "张伟,",
+            "王芳,",
+            '"Bo; ""B""",',
+            "007,",
+        )
         self.make("N=4")
         self.path = self.out / "letters.csv"
         self.rows = list(csv.reader(io.StringIO(self.path.read_text(encoding="utf-8-sig"))))
@@ -135,28 +177,67 @@ class Typed(Case):
 
     def test_as_spreadsheets_save_it(self):
         cells = ["ab-c", " A b ? C", "'-aaa", "ｃｃ？ａ", "b,b,b,b", "????", "cab-"]
-        right = dict(zip([one.label for one in read_key(self.out)], "AB-C AB-C -AAA CC-A BBBB ---- CAB-".split()))
+        right = dict(
+            zip(
+                [one.label for one in read_key(self.out)],
+                "AB-C AB-C -AAA CC-A BBBB ---- CAB-".split(),
+            )
+        )
         lines = self.path.read_text(encoding="utf-8-sig").splitlines()
         typed = [[*row[:2], cell, "a note"] for row, cell in zip(self.rows[1:], cells)]
         for delimiter in ",;\t":
-            self.assertEqual(self.read([self.rows[0], *reversed(typed)], delimiter, "utf-16"), right)
-            self.assertEqual(self.read([self.rows[0], *(row[:2] + [letters.replace("-", "?")] for row, letters in zip(
-                typed, right.values()))], delimiter, "cp1252"), right)
+            self.assertEqual(
+                self.read([self.rows[0], *reversed(typed)], delimiter, "utf-16"), right
+            )
+            self.assertEqual(
+                self.read(
+                    [
+                        self.rows[0],
+                        *(
+                            row[:2] + [letters.replace("-", "?")]
+                            for row, letters in zip(typed, right.values())
+                        ),
+                    ],
+                    delimiter,
+                    "cp1252",
+                ),
+                right,
+            )
             # Where lists have semicolons, Excel shows each line in one cell.
             self.assertEqual(self.read(zip(lines, ["", *right.values()]), delimiter), right)
-            self.assertEqual(self.read([[line + one] for line, one in zip(lines, ["", *right.values()])], delimiter),
-                             right)
+            self.assertEqual(
+                self.read(
+                    [[line + one] for line, one in zip(lines, ["", *right.values()])], delimiter
+                ),
+                right,
+            )
             self.assertEqual(self.read([[line, ""] for line in lines], delimiter), {})
 
     def test_each_bad_cell_is_named(self):
-        rows = [["Student", "Letters"], ["008", "abca"], ["张伟", "abc"], ["王芳", "abcx"], ["Wei Li", "abca"],
-                ["Nobody", "abca"], ["Li, Wei (007)", "#NAME?"], ["Li, Wei (008)", "aaaa"]]
+        rows = [
+            ["Student", "Letters"],
+            ["008", "abca"],
+            ["张伟", "abc"],
+            ["王芳", "abcx"],
+            ["Wei Li", "abca"],
+            ["Nobody", "abca"],
+            ["Li, Wei (007)", "#NAME?"],
+            ["Li, Wei (008)", "aaaa"],
+        ]
         self.assertEqual(self.read(rows[:2]), {"Li, Wei (008)": "ABCA"})
-        with self.assertRaisesRegex(ValueError, "(?s)^[^\n]*:3: 张伟.*3 answers.*:4: .*question 4 has no option X.*:5: "
-                                    ".*several sheets.*:6: .*no sheet.*:7: .*formula.*:8: .*earlier row"):
+        with self.assertRaisesRegex(
+            ValueError,
+            "(?s)^[^\n]*:3: 张伟.*3 answers.*:4: .*question 4 has no option X.*:5: "
+            ".*several sheets.*:6: .*no sheet.*:7: .*formula.*:8: .*earlier row",
+        ):
             self.read(rows)
         with self.assertRaisesRegex(ValueError, "no sheet has this name"):
-            self.read([self.rows[0], *([number, "刘鑫", "abca"] for number, name, _ in self.rows if name == "张伟")])
+            self.read(
+                [
+                    self.rows[0],
+                    *([number, "刘鑫", "abca"] for number, name, _ in self.rows if name == "张伟"),
+                ]
+            )
 
     def test_typed_answers_are_never_replaced(self):
         self.read([self.rows[0], [*self.rows[1][:2], "abca"]])

@@ -21,7 +21,9 @@ def text(words: str) -> str:
 
 def conventions(questions: list[Question], lang: str) -> str:
     """The conventions of these questions, each once."""
-    return text(" ".join(dict.fromkeys(one[lang] for question in questions for one in question.conventions)))
+    return text(
+        " ".join(dict.fromkeys(one[lang] for question in questions for one in question.conventions))
+    )
 
 
 def statement(question: Question, lang: str) -> str:
@@ -33,16 +35,24 @@ def statement(question: Question, lang: str) -> str:
 
 def explanation(question: Question, lang: str) -> str:
     """The events that prove the answer."""
-    return "<ol>" + "".join(f"<li>{text(event[lang])}</li>" for event in question.explanation) + "</ol>"
+    return (
+        "<ol>"
+        + "".join(f"<li>{text(event[lang])}</li>" for event in question.explanation)
+        + "</ol>"
+    )
 
 
 def table(logs: list[Log], lang: str) -> str:
     """A row for each log, in which entries with the same index are in the same column."""
     indexes = range(min(log.first for log in logs), max(log.first + len(log.terms) for log in logs))
-    head = "".join(f'<th scope="col" style="{CELL}; font-weight: normal">{index}</th>' for index in indexes)
+    head = "".join(
+        f'<th scope="col" style="{CELL}; font-weight: normal">{index}</th>' for index in indexes
+    )
     rows = [f'<thead><tr><th style="{LABEL}">{INDEX[lang]}</th>{head}</tr></thead><tbody>']
     for log in logs:
         terms = dict(enumerate(log.terms, log.first))
-        cells = "".join(f'<td style="{ENTRY}">{terms[i]}</td>' if i in terms else "<td></td>" for i in indexes)
+        cells = "".join(
+            f'<td style="{ENTRY}">{terms[i]}</td>' if i in terms else "<td></td>" for i in indexes
+        )
         rows.append(f'<tr><th scope="row" style="{LABEL}">{text(log.label[lang])}</th>{cells}</tr>')
     return f'<table class="logs" style="border-collapse: collapse">{"".join(rows)}</tbody></table>'

@@ -9,9 +9,15 @@ from xml.etree.ElementTree import Element, fromstring
 
 from lab.questions.question import Log, Option, Question, Words
 
-TOPICS = {"votes": ("Votes", "投票"), "terms": ("Terms", "任期"), "matching": ("Log matching", "日志匹配"),
-          "commit": ("Commit", "提交"), "restarts": ("Snapshots and restarts", "快照与重启"),
-          "reads": ("Reads", "读请求"), "members": ("Members", "成员变更")}
+TOPICS = {
+    "votes": ("Votes", "投票"),
+    "terms": ("Terms", "任期"),
+    "matching": ("Log matching", "日志匹配"),
+    "commit": ("Commit", "提交"),
+    "restarts": ("Snapshots and restarts", "快照与重启"),
+    "reads": ("Reads", "读请求"),
+    "members": ("Members", "成员变更"),
+}
 
 
 def read(folder: Path) -> tuple[dict[str, str], dict[str, list[Question]], list[str]]:
@@ -25,19 +31,30 @@ def read(folder: Path) -> tuple[dict[str, str], dict[str, list[Question]], list[
     asked: dict[str, list[Element]] = {}
     for path in (folder / "all.html", *sorted(folder.glob("sheets/*.html"))):
         if path.is_file():
-            asked |= {label: some for label, some in articles(path.read_text(encoding="utf-8")).items()
-                      if label not in asked}
-    questions = {label: [question(one, asked[label][at] if label in asked else None) for at, one in enumerate(some)]
-                 for label, some in articles(key).items()}
+            asked |= {
+                label: some
+                for label, some in articles(path.read_text(encoding="utf-8")).items()
+                if label not in asked
+            }
+    questions = {
+        label: [
+            question(one, asked[label][at] if label in asked else None)
+            for at, one in enumerate(some)
+        ]
+        for label, some in articles(key).items()
+    }
     if len(questions) != len(overview.findall(".//tbody/tr")) or any(
-            len(some) != int(settings["N"]) for some in questions.values()):
+        len(some) != int(settings["N"]) for some in questions.values()
+    ):
         raise ValueError("pages are missing")
     return settings, questions, [label for label in asked | questions if label in questions]
 
 
 def sections(document: str, style: str) -> list[Element]:
-    return [fromstring(one.replace("<br>", " "))
-            for one in re.findall(f'<section class="{style}">.*?</section>', document, re.S)]
+    return [
+        fromstring(one.replace("<br>", " "))
+        for one in re.findall(f'<section class="{style}">.*?</section>', document, re.S)
+    ]
 
 
 def articles(document: str) -> dict[str, list[Element]]:
@@ -58,13 +75,17 @@ def question(explained: Element, asked: Element | None) -> Question:
     title = explained.findall("p[@class='source']/b")[0]
     kind, _, seed = (title.tail or "").strip().rpartition("-")
     topic = [topic for topic, titles in TOPICS.items() if title.text in titles][0]
-    options = [Option(same(chosen.text), item.get("class") == "right", same(chosen.tail))
-               for item in sorted(explained.iter("li"), key=lambda item: item.findtext("b", ""))
-               for chosen in item.iter("em")]
+    options = [
+        Option(same(chosen.text), item.get("class") == "right", same(chosen.tail))
+        for item in sorted(explained.iter("li"), key=lambda item: item.findtext("b", ""))
+        for chosen in item.iter("em")
+    ]
     events = [same(run.tail) for run in explained.iterfind("p[@class='run']/b")]
     if asked is None:
         return Question(kind, int(seed), topic, [], [], same(""), options, events, "", 0)
-    if [same(one.text) for one in asked.iterfind("ul/li/span")] != [option.text for option in options]:
+    if [same(one.text) for one in asked.iterfind("ul/li/span")] != [
+        option.text for option in options
+    ]:
         raise ValueError("the key belongs to other sheets")
     *situation, ask = (same("".join(paragraph.itertext())) for paragraph in asked.iterfind("p"))
     indexes = [int(cell.text or "") for cell in asked.iterfind(".//th[@scope='col']")]

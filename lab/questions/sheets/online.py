@@ -27,7 +27,9 @@ class Group:
 
 def whole_statement(question: Question, lang: str) -> str:
     """A student sees each question by itself, so each has its conventions."""
-    return (f"<p>{conventions([question], lang)}</p>" if question.conventions else "") + statement(question, lang)
+    return (f"<p>{conventions([question], lang)}</p>" if question.conventions else "") + statement(
+        question, lang
+    )
 
 
 def category(title: str, groups: list[Group], lang: str) -> str:
@@ -41,19 +43,27 @@ def moodle(title: str, groups: list[Group], lang: str) -> bytes:
     """A category for the quiz, and one in it for each group."""
     parts, quiz = [], category(title, groups, lang)
     for group in groups:
-        path = "/".join(re.sub("^/", " /", name).replace("/", "//") for name in ("$course$", "top", quiz, group.title))
-        parts.append(f'<question type="category"><category><text>{escape(path)}</text></category></question>\n')
+        path = "/".join(
+            re.sub("^/", " /", name).replace("/", "//")
+            for name in ("$course$", "top", quiz, group.title)
+        )
+        parts.append(
+            f'<question type="category"><category><text>{escape(path)}</text></category></question>\n'
+        )
         parts += [moodle_question(question, lang) for question in group.questions]
-    return f'{XML}<quiz>\n<!-- RaftLab {version()} -->\n{"".join(parts)}</quiz>\n'.encode()
+    return f"{XML}<quiz>\n<!-- RaftLab {version()} -->\n{''.join(parts)}</quiz>\n".encode()
 
 
 def moodle_question(question: Question, lang: str) -> str:
     def field(tag: str, html: str) -> str:
         return f'<{tag} format="html"><text>{escape(html)}</text></{tag}>'
 
-    answers = "".join(f'<answer fraction="{100 if option.is_right else 0}" format="html">'
-                      f'<text>{escape(text(option.text[lang]))}</text>{field("feedback", text(option.reason[lang]))}'
-                      "</answer>\n" for option in question.options)
+    answers = "".join(
+        f'<answer fraction="{100 if option.is_right else 0}" format="html">'
+        f"<text>{escape(text(option.text[lang]))}</text>{field('feedback', text(option.reason[lang]))}"
+        "</answer>\n"
+        for option in question.options
+    )
     return f"""<question type="multichoice">
 <name><text>{escape(question.name)}</text></name><idnumber>{escape(question.name)}</idnumber>
 {field("questiontext", whole_statement(question, lang))}
@@ -106,7 +116,9 @@ href="{quiz}/assessment_meta.xml"><file href="{quiz}/assessment_meta.xml"/></res
 
 
 def canvas_group(ident: str, group: Group, lang: str) -> str:
-    items = "".join(canvas_item(f"{ident}_{at}", question, lang) for at, question in enumerate(group.questions))
+    items = "".join(
+        canvas_item(f"{ident}_{at}", question, lang) for at, question in enumerate(group.questions)
+    )
     return f"""<section ident="{ident}" title="{escape(group.title)}">
 <selection_ordering><selection><selection_number>{group.share}</selection_number>
 <selection_extension><points_per_item>1</points_per_item></selection_extension></selection></selection_ordering>
@@ -122,8 +134,10 @@ def canvas_item(ident: str, question: Question, lang: str) -> str:
         return f'<itemfeedback ident="{name}_fb"><flow_mat>{content}</flow_mat></itemfeedback>\n'
 
     def shows(name: str, condition: str) -> str:
-        return (f'<respcondition continue="Yes"><conditionvar>{condition}</conditionvar>'
-                f'<displayfeedback feedbacktype="Response" linkrefid="{name}_fb"/></respcondition>\n')
+        return (
+            f'<respcondition continue="Yes"><conditionvar>{condition}</conditionvar>'
+            f'<displayfeedback feedbacktype="Response" linkrefid="{name}_fb"/></respcondition>\n'
+        )
 
     def chosen(name: str) -> str:
         return f'<varequal respident="response1">{name}</varequal>'
@@ -131,14 +145,27 @@ def canvas_item(ident: str, question: Question, lang: str) -> str:
     # Students can see these ids in the page of the quiz, so the ids must not reveal the answer.
     options = {str(1000 + at): option for at, option in enumerate(question.options)}
     right = next(name for name, option in options.items() if option.is_right)
-    fields = {"question_type": "multiple_choice_question", "points_possible": "1",
-              "original_answer_ids": ",".join(options), "assessment_question_identifierref": f"{ident}_bank"}
-    metadata = "".join(f"<qtimetadatafield><fieldlabel>{label}</fieldlabel><fieldentry>{entry}</fieldentry>"
-                       "</qtimetadatafield>\n" for label, entry in fields.items())
-    labels = "".join(f'<response_label ident="{name}">{material(option.text[lang])}</response_label>\n'
-                     for name, option in options.items())
-    conditions = shows("general", "<other/>") + "".join(shows(name, chosen(name)) for name in options)
-    reasons = "".join(feedback(name, material(option.reason[lang])) for name, option in options.items())
+    fields = {
+        "question_type": "multiple_choice_question",
+        "points_possible": "1",
+        "original_answer_ids": ",".join(options),
+        "assessment_question_identifierref": f"{ident}_bank",
+    }
+    metadata = "".join(
+        f"<qtimetadatafield><fieldlabel>{label}</fieldlabel><fieldentry>{entry}</fieldentry>"
+        "</qtimetadatafield>\n"
+        for label, entry in fields.items()
+    )
+    labels = "".join(
+        f'<response_label ident="{name}">{material(option.text[lang])}</response_label>\n'
+        for name, option in options.items()
+    )
+    conditions = shows("general", "<other/>") + "".join(
+        shows(name, chosen(name)) for name in options
+    )
+    reasons = "".join(
+        feedback(name, material(option.reason[lang])) for name, option in options.items()
+    )
     # Canvas takes an option's points from the last condition that names it. So the score is set
     # last.
     return f"""<item ident="{ident}" title="{escape(question.name)}">

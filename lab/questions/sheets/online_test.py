@@ -19,7 +19,9 @@ from lab.questions.sheets.testing import TOPICS, Case, example
 # concern text and tables.
 ELEMENTS = set("div p ol ul li b strong em small code table thead tbody tr th td".split())
 ATTRIBUTES = {"class", "style", "scope"}
-STYLES = set("border border-collapse padding margin text-align font-weight font-size white-space width".split())
+STYLES = set(
+    "border border-collapse padding margin text-align font-weight font-size white-space width".split()
+)
 
 
 def original(name):
@@ -51,25 +53,45 @@ class Online(Case):
             self.make("FORMAT=moodle", f"RAFTLAB_LANG={lang}")
             quiz = ElementTree.fromstring(self.files()["moodle.xml"])
             self.assertEqual((quiz.tag, quiz[0].get("type")), ("quiz", "category"))
-            ids = [question.findtext("idnumber") for question in quiz.findall("question[@type='multichoice']")]
-            self.assertEqual((len(ids), len(set(ids))), (140, 140), "Moodle drops an id that repeats")
+            ids = [
+                question.findtext("idnumber")
+                for question in quiz.findall("question[@type='multichoice']")
+            ]
+            self.assertEqual(
+                (len(ids), len(set(ids))), (140, 140), "Moodle drops an id that repeats"
+            )
             for element in quiz:
                 if element.get("type") == "category":
                     # One slash separates categories, and two are a slash in a name.
-                    path = [name.replace("//", "/") for name in re.split("(?<!/)/(?!/)", element.findtext("*/text"))]
+                    path = [
+                        name.replace("//", "/")
+                        for name in re.split("(?<!/)/(?!/)", element.findtext("*/text"))
+                    ]
                     self.assertEqual((path[:2], len(path)), (["$course$", "top"], 4))
                 else:
                     self.check_moodle_question(element, path[-1], lang)
 
     def check_moodle_question(self, element, category, lang):
         question = original(element.findtext("name/text"))
-        self.assertEqual((element.get("type"), category), ("multichoice", TOPICS[question.topic][lang]))
+        self.assertEqual(
+            (element.get("type"), category), ("multichoice", TOPICS[question.topic][lang])
+        )
         self.assertLessEqual(len(element.findtext("idnumber")), 100)
-        self.assertFalse([text for text in element.iter("text") if len(text)], "<text> may contain only a string")
-        self.assertEqual({part.get("format") for part in element.iterfind(".//*[@format]")}, {"html"})
-        self.assertEqual((element.findtext("single"), element.findtext("answernumbering")), ("true", "ABCD"))
-        self.assert_html(element.findtext("questiontext/text"), question.situation[0][lang], question.ask[lang],
-                         " ".join(one[lang] for one in question.conventions))
+        self.assertFalse(
+            [text for text in element.iter("text") if len(text)], "<text> may contain only a string"
+        )
+        self.assertEqual(
+            {part.get("format") for part in element.iterfind(".//*[@format]")}, {"html"}
+        )
+        self.assertEqual(
+            (element.findtext("single"), element.findtext("answernumbering")), ("true", "ABCD")
+        )
+        self.assert_html(
+            element.findtext("questiontext/text"),
+            question.situation[0][lang],
+            question.ask[lang],
+            " ".join(one[lang] for one in question.conventions),
+        )
         self.assert_html(element.findtext("generalfeedback/text"), question.explanation[0][lang])
         for answer, option in zip(element.findall("answer"), question.options, strict=True):
             self.assertEqual(answer.get("fraction"), "100" if option.is_right else "0")
@@ -80,7 +102,9 @@ class Online(Case):
         """The quiz and its settings, found through the manifest."""
         self.make("FORMAT=canvas", *settings)
         with zipfile.ZipFile(io.BytesIO(self.files()["canvas.zip"])) as archive:
-            files = {name: ElementTree.fromstring(archive.read(name)) for name in archive.namelist()}
+            files = {
+                name: ElementTree.fromstring(archive.read(name)) for name in archive.namelist()
+            }
         manifest = files.pop("imsmanifest.xml")
         self.assertEqual({file.get("href") for file in manifest.iterfind(".//{*}file")}, set(files))
         resource = manifest.find(".//{*}resource[@type='imsqti_xmlv1p2']")
@@ -95,10 +119,14 @@ class Online(Case):
             quiz, meta = self.canvas("N=9", f"RAFTLAB_LANG={lang}")
             groups = quiz.findall("{*}section/{*}section")
             shares = [int(group.findtext(".//{*}selection_number")) for group in groups]
-            self.assertEqual((sorted(shares), meta.findtext("{*}points_possible")), ([1] * 5 + [2] * 2, "9"))
+            self.assertEqual(
+                (sorted(shares), meta.findtext("{*}points_possible")), ([1] * 5 + [2] * 2, "9")
+            )
             idents = [part.get("ident") for part in groups + quiz.findall(".//{*}item")]
             self.assertEqual(len(set(idents)), 7 + 140)
-            self.assertTrue(all(re.fullmatch(r"[a-z]\w*", ident) for ident in idents), "they become file names")
+            self.assertTrue(
+                all(re.fullmatch(r"[a-z]\w*", ident) for ident in idents), "they become file names"
+            )
             for group in groups:
                 for item in group.findall("{*}item"):
                     self.check_canvas_item(item, group.get("title"), lang)
@@ -108,37 +136,62 @@ class Online(Case):
         self.assertEqual(title, TOPICS[question.topic][lang])
         fields = {field[0].text: field[1].text for field in item.iterfind(".//{*}qtimetadatafield")}
         self.assertEqual(fields["question_type"], "multiple_choice_question")
-        self.assert_html(item.findtext("{*}presentation/{*}material/{*}mattext[@texttype='text/html']"),
-                         question.situation[0][lang], question.ask[lang])
-        feedback = {part.get("ident"): part.findtext(".//{*}mattext") for part in item.iterfind("{*}itemfeedback")}
+        self.assert_html(
+            item.findtext("{*}presentation/{*}material/{*}mattext[@texttype='text/html']"),
+            question.situation[0][lang],
+            question.ask[lang],
+        )
+        feedback = {
+            part.get("ident"): part.findtext(".//{*}mattext")
+            for part in item.iterfind("{*}itemfeedback")
+        }
         self.assert_html(feedback.pop("general_fb"), question.explanation[0][lang])
         # Canvas takes feedback with these words in its id for that of the whole question.
         self.assertNotRegex(" ".join(feedback), "(?i)wrong|correct|solution|general|all")
         scores, reasons = {}, {}
         for condition in item.iterfind(".//{*}respcondition"):
             for chosen in condition.iterfind(".//{*}varequal"):
-                self.assertEqual(chosen.get("respident"), item.find(".//{*}response_lid").get("ident"))
+                self.assertEqual(
+                    chosen.get("respident"), item.find(".//{*}response_lid").get("ident")
+                )
                 # the last counts
                 scores[chosen.text] = float(condition.findtext("{*}setvar[@varname='SCORE']", "0"))
                 for link in condition.iterfind("{*}displayfeedback"):
                     reasons.setdefault(chosen.text, feedback[link.get("linkrefid")])
-        labels = {label.get("ident"): label.findtext(".//{*}mattext[@texttype='text/plain']")
-                  for label in item.iterfind(".//{*}response_label")}
+        labels = {
+            label.get("ident"): label.findtext(".//{*}mattext[@texttype='text/plain']")
+            for label in item.iterfind(".//{*}response_label")
+        }
         self.assertEqual(fields["original_answer_ids"], ",".join(labels))
-        self.assertEqual([(text, scores[ident] > 0, reasons[ident]) for ident, text in labels.items()],
-                         [(option.text[lang], option.is_right, option.reason[lang]) for option in question.options])
+        self.assertEqual(
+            [(text, scores[ident] > 0, reasons[ident]) for ident, text in labels.items()],
+            [
+                (option.text[lang], option.is_right, option.reason[lang])
+                for option in question.options
+            ],
+        )
 
     def test_another_quiz_does_not_replace_the_first_in_canvas(self):
-        first, *others = ({item.get("ident") for item in self.canvas("N=1", setting)[0].iterfind(".//{*}item")}
-                          for setting in ("SEED=1", "SEED=2", "TITLE=<2>", "DATE=3 May"))
+        first, *others = (
+            {item.get("ident") for item in self.canvas("N=1", setting)[0].iterfind(".//{*}item")}
+            for setting in ("SEED=1", "SEED=2", "TITLE=<2>", "DATE=3 May")
+        )
         self.assertFalse(first & set().union(*others))
 
     def test_another_quiz_gets_other_categories_in_moodle(self):
         quizzes = []
-        for setting in ("SEED=987654321", "SEED=2", "TOPICS=votes", "TITLE=/Quiz <b> 1/2/", "DATE=3 May"):
+        for setting in (
+            "SEED=987654321",
+            "SEED=2",
+            "TOPICS=votes",
+            "TITLE=/Quiz <b> 1/2/",
+            "DATE=3 May",
+        ):
             printed = self.make("FORMAT=moodle", "N=1", "SEED=987654321", setting)
             self.assertNotIn(b"987654321", self.files()["moodle.xml"])
-            path = ElementTree.fromstring(self.files()["moodle.xml"]).findtext("question/category/text")
+            path = ElementTree.fromstring(self.files()["moodle.xml"]).findtext(
+                "question/category/text"
+            )
             _, _, quiz, _ = re.split("(?<!/)/(?!/)", path)
             self.assertNotIn("<", quiz)
             self.assertIn(quiz.replace("//", "/").strip(), printed)

@@ -33,15 +33,22 @@ class Drawing(unittest.TestCase):
             self.assertEqual(len({kind for kind, _ in sheet}), min(count, len(KINDS)))
 
     def test_a_seed_gives_the_same_sheet_in_every_release(self):
-        self.assertEqual(draw.sheet(BY_TOPIC, 2, 2027, "Ada"), [("members-c", 352575), ("matching-c", 283163)])
+        self.assertEqual(
+            draw.sheet(BY_TOPIC, 2, 2027, "Ada"), [("members-c", 352575), ("matching-c", 283163)]
+        )
 
     def test_neighbours_share_few_kinds(self):
         sheets = [draw.sheet(BY_TOPIC, 8, 2027, student) for student in CLASS]
         order = draw.seating(sheets)
         self.assertEqual(sorted(order), list(range(len(CLASS))))
-        shared = [len(dict(sheets[left]).keys() & dict(sheets[right]).keys()) for left, right in pairwise(order)]
+        shared = [
+            len(dict(sheets[left]).keys() & dict(sheets[right]).keys())
+            for left, right in pairwise(order)
+        ]
         self.assertLessEqual(max(shared), 2)
-        self.assertLess(sum(shared) / len(shared), 0.75, "in a random order, they share two on average")
+        self.assertLess(
+            sum(shared) / len(shared), 0.75, "in a random order, they share two on average"
+        )
 
 
 class Paper(Case):
@@ -69,8 +76,12 @@ class Paper(Case):
         files = self.files()
         order = draw.seating([draw.sheet(BY_TOPIC, 8, 2027, student) for student in CLASS])
         pile = [files[f"sheets/Student-{n + 10}.html"] for n in order]
-        self.assertEqual(asked(files["all.html"]), [question for sheet in pile for question in asked(sheet)])
-        self.assertEqual(re.findall(r"Student \d+", files["letters.csv"].decode()), [CLASS[n] for n in order])
+        self.assertEqual(
+            asked(files["all.html"]), [question for sheet in pile for question in asked(sheet)]
+        )
+        self.assertEqual(
+            re.findall(r"Student \d+", files["letters.csv"].decode()), [CLASS[n] for n in order]
+        )
 
     def test_the_key_names_the_right_options(self):
         self.make("N=11")
@@ -79,15 +90,25 @@ class Paper(Case):
             sheet = self.files()[f"sheets/{student}.html"].decode()
             letters = re.findall(r"<b>(\w)</b><span>right", sheet)
             self.assertEqual(len(letters), 11)
-            self.assertEqual(sheet.count(f"<h1><bdi>{student}<"), 4, "each side of two pieces of paper has the name")
-            self.assertIn(f"<bdi>{student}</bdi></th>" + "".join(f"<td>{letter}</td>" for letter in letters), key)
+            self.assertEqual(
+                sheet.count(f"<h1><bdi>{student}<"),
+                4,
+                "each side of two pieces of paper has the name",
+            )
+            self.assertIn(
+                f"<bdi>{student}</bdi></th>" + "".join(f"<td>{letter}</td>" for letter in letters),
+                key,
+            )
             boxes = "".join(re.findall(f"<h1><bdi>{student}<.*?</header>", key))
             self.assertEqual(re.findall(r"<b>(\w)</b>", boxes), letters)
         self.assertEqual(len(re.findall(r"<em>right (\d)[^<]*</em> because \1", key)), 22)
 
     def test_a_sheet_reveals_neither_answers_nor_the_seed(self):
         self.make("SEED=987654321")
-        self.assertNotRegex(self.files()["all.html"].decode(), 'because|event |and if|mistake-|class="right|987654321')
+        self.assertNotRegex(
+            self.files()["all.html"].decode(),
+            'because|event |and if|mistake-|class="right|987654321',
+        )
 
     def test_namesakes_keep_their_sheets_in_any_order(self):
         rows = ['"Li, Wei",007', "Ada,12", '"Li, Wei",008']
@@ -99,7 +120,12 @@ class Paper(Case):
         self.enrol("Name,ID", *reversed(rows))
         for again in ("REPLACE=0", "REPLACE=1"):
             self.make(again)
-            for name in ("sheets/Li-Wei-007.html", "sheets/Li-Wei-008.html", "all.html", "letters.csv"):
+            for name in (
+                "sheets/Li-Wei-007.html",
+                "sheets/Li-Wei-008.html",
+                "all.html",
+                "letters.csv",
+            ):
                 self.assertEqual(self.files()[name], first[name])
 
     def test_each_piece_of_paper_has_each_of_its_conventions_once(self):
@@ -109,7 +135,9 @@ class Paper(Case):
 
     def test_the_key_has_one_follow_up_for_each_student(self):
         self.make("N=11")
-        found = re.findall(r"question (\d+): <b>and if (\S+) .*?</b> then \2 ", self.files()["key.html"].decode())
+        found = re.findall(
+            r"question (\d+): <b>and if (\S+) .*?</b> then \2 ", self.files()["key.html"].decode()
+        )
         for (number, name), student in zip(found, ("Ada", "Bo"), strict=True):
             self.assertEqual(asked(self.files()[f"sheets/{student}.html"])[int(number) - 1], name)
 
@@ -125,7 +153,9 @@ class Paper(Case):
     def test_topics_and_language(self):
         self.make("TOPICS=reads, votes", "RAFTLAB_LANG=zh")
         page = self.files()["sheets/Ada.html"]
-        self.assertEqual(Counter(name.split("-")[0] for name in asked(page)), {"reads": 4, "votes": 4})
+        self.assertEqual(
+            Counter(name.split("-")[0] for name in asked(page)), {"reads": 4, "votes": 4}
+        )
         self.assertEqual(page.decode().count("中文 situation"), 8)
         self.assertIn("请在每个方框里写一个字母", page.decode())
 
@@ -133,8 +163,12 @@ class Paper(Case):
         name = "../</title><script>alert(1)</script> & Müller"
         self.enrol(name)
         self.make()
-        pages = {path: page.decode() for path, page in self.files().items() if path.endswith(".html")}
-        self.assertEqual(set(pages), {"all.html", "key.html", "sheets/title-script-alert-1-script-Müller.html"})
+        pages = {
+            path: page.decode() for path, page in self.files().items() if path.endswith(".html")
+        }
+        self.assertEqual(
+            set(pages), {"all.html", "key.html", "sheets/title-script-alert-1-script-Müller.html"}
+        )
         for page in pages.values():
             self.assertIn(html.escape(name), page)
             self.assertNotIn("<script>alert", page)
@@ -146,11 +180,19 @@ class Paper(Case):
         self.assertEqual(rows, ["1234", "112.", "..24", "...."])
 
     def test_bad_settings(self):
-        for setting, message in (("N=0", "from 1 to"), ("N=x", "from 1 to"), ("N=25", "from 1 to"),
-                                 ("SEED=1.5", "whole number"), ("FORMAT=pdf", "paper, moodle and canvas"),
-                                 ("TOPICS=vote", "the topics are votes terms"), ("RAFTLAB_LANG=de", "en and zh"),
-                                 ("REPLACE=no", "REPLACE=1"), ("TITLE=" + "x" * 101, "too long"),
-                                 ("CLASS=/no/such", "No such file"), (f"OUT={self.top}/names.txt", "not a folder")):
+        for setting, message in (
+            ("N=0", "from 1 to"),
+            ("N=x", "from 1 to"),
+            ("N=25", "from 1 to"),
+            ("SEED=1.5", "whole number"),
+            ("FORMAT=pdf", "paper, moodle and canvas"),
+            ("TOPICS=vote", "the topics are votes terms"),
+            ("RAFTLAB_LANG=de", "en and zh"),
+            ("REPLACE=no", "REPLACE=1"),
+            ("TITLE=" + "x" * 101, "too long"),
+            ("CLASS=/no/such", "No such file"),
+            (f"OUT={self.top}/names.txt", "not a folder"),
+        ):
             self.assertIn(message, self.make(setting, status=2))
         self.assertFalse(self.out.exists())
 
@@ -182,23 +224,50 @@ class Folder(Case):
         (self.out / "sheets/Cy.html").write_text("changed")
         self.enrol("Ada")
         self.make("REPLACE=1")
-        self.assertEqual(set(self.files()), {".raftlab-questions", "all.html", "key.html", "key.json", "letters.csv",
-                                             "moodle.xml", "sheets/Ada.html", "sheets/Cy.html", "sheets/copy.html"})
+        self.assertEqual(
+            set(self.files()),
+            {
+                ".raftlab-questions",
+                "all.html",
+                "key.html",
+                "key.json",
+                "letters.csv",
+                "moodle.xml",
+                "sheets/Ada.html",
+                "sheets/Cy.html",
+                "sheets/copy.html",
+            },
+        )
 
 
 @testing.thorough("it compiles the wrong versions")
 class RealQuestions(Case):
     def test_make(self):
         out, title = self.top / "Ada's $class", """Bo's "quiz", <5$ #1 `x` \\ 100% $(a"""
-        environ = {name: value for name, value in os.environ.items() if name in ("PATH", "HOME", "TMPDIR")}
-        for settings in (["N=2", "SEED=7", "TOPICS=votes", f"TITLE={title}", "DATE=$(error no)"], []):
-            done = subprocess.run(["make", "-s", "questions", f"CLASS={self.top}/names.txt", f"OUT={out}", *settings],
-                                  cwd=testing.TOP, env=environ, capture_output=True, text=True, check=False)
+        environ = {
+            name: value for name, value in os.environ.items() if name in ("PATH", "HOME", "TMPDIR")
+        }
+        for settings in (
+            ["N=2", "SEED=7", "TOPICS=votes", f"TITLE={title}", "DATE=$(error no)"],
+            [],
+        ):
+            done = subprocess.run(
+                ["make", "-s", "questions", f"CLASS={self.top}/names.txt", f"OUT={out}", *settings],
+                cwd=testing.TOP,
+                env=environ,
+                capture_output=True,
+                text=True,
+                check=False,
+            )
             self.assertEqual(done.returncode, 0, done.stderr)
         for text in (title, "$(error no)"):
-            self.assertIn(html.escape(text, quote=False), (out / "all.html").read_text(encoding="utf-8"))
+            self.assertIn(
+                html.escape(text, quote=False), (out / "all.html").read_text(encoding="utf-8")
+            )
         self.assertEqual((out / "all.html").read_text(encoding="utf-8").count("<article>"), 4)
-        self.assertEqual((out / "key.html").read_text(encoding="utf-8").count('<li class="right">'), 4)
+        self.assertEqual(
+            (out / "key.html").read_text(encoding="utf-8").count('<li class="right">'), 4
+        )
 
 
 if __name__ == "__main__":

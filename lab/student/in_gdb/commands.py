@@ -31,8 +31,11 @@ class Commands:
         self.session = Session()
         self.processes = self.session.processes
 
-    def add(self, usage: str, text: str, function: Callable[..., None], repeats: bool = False) -> None:
+    def add(
+        self, usage: str, text: str, function: Callable[..., None], repeats: bool = False
+    ) -> None:
         """Adds a command that needs the cluster. text: the key of its help."""
+
         def invoke(*args: str) -> None:
             self.session.watchdog.hold_interrupts()
             self.session.settle()
@@ -62,7 +65,9 @@ class Commands:
         """$rn is for the commands of raft-gdb.py."""
         member = self.processes.current()
         known = member is not None and member.has_raft()
-        gdb.set_convenience_variable("rn", member.server()["raft"]["node"] if member and known else None)
+        gdb.set_convenience_variable(
+            "rn", member.server()["raft"]["node"] if member and known else None
+        )
         gdb.set_convenience_variable("r", member.raft() if member and known else None)
 
     def prompt(self, _old: str) -> str:
@@ -81,7 +86,9 @@ class Commands:
         for member in session.members.values():
             select_main_thread(member.inferior)
             RAFT_GDB.NAMES[member.id] = member.name
-            gdb.set_convenience_variable(member.name, gdb.Value(member.id).cast(gdb.lookup_type("raft_id")))
+            gdb.set_convenience_variable(
+                member.name, gdb.Value(member.id).cast(gdb.lookup_type("raft_id"))
+            )
         session.arm()
         if SETTINGS["empty"]:
             print(say("cluster-empty", names=listed(SETTINGS["empty"])))
@@ -189,13 +196,21 @@ class Commands:
         members = {self.member(name) for name in names}
         if len(members) < len(names):
             raise gdb.GdbError(say("cluster-same"))
-        links = [link(*pair) for pair in itertools.combinations(self.session.members.values(), 2)
-                 if members <= set(pair) and (is_cut or self.processes.is_cut(*pair))]
+        links = [
+            link(*pair)
+            for pair in itertools.combinations(self.session.members.values(), 2)
+            if members <= set(pair) and (is_cut or self.processes.is_cut(*pair))
+        ]
         if not links:
             raise gdb.GdbError(say("cluster-not-cut"))
-        self.session.record(" ".join(["cut" if is_cut else "heal", *names]), [["cut", *pair, is_cut] for pair in links])
+        self.session.record(
+            " ".join(["cut" if is_cut else "heal", *names]),
+            [["cut", *pair, is_cut] for pair in links],
+        )
         for pair in links:
-            print(say("cluster-is-cut" if is_cut else "cluster-is-healed", one=pair[0], other=pair[1]))
+            print(
+                say("cluster-is-cut" if is_cut else "cluster-is-healed", one=pair[0], other=pair[1])
+            )
 
     # --- looking ---
 
@@ -207,8 +222,10 @@ class Commands:
             log = r["raft_log"]
             last = int(log["unstable"]["offset"]) + int(log["unstable"]["entries"]["len"]) - 1
             vote, leader = (RAFT_GDB.node_name(int(r[name])) for name in ("vote", "lead"))
-            return f"{RAFT_GDB.enum_name(r['state'], 'RAFT_STATE_'):9}  term {int(r['term'])}  vote {vote:4}  " \
+            return (
+                f"{RAFT_GDB.enum_name(r['state'], 'RAFT_STATE_'):9}  term {int(r['term'])}  vote {vote:4}  "
                 f"leader {leader:4}  last {last}  committed {int(log['committed'])}  applied {int(log['applied'])}"
+            )
 
     def show_cluster(self) -> None:
         members = self.session.members.values()
@@ -217,7 +234,10 @@ class Commands:
             remarks = [say("cluster-paused")] * member.paused
             remarks += [say("cluster-cut-from", members=", ".join(cuts))] * bool(cuts)
             mark = "*" if member is self.processes.current() and member.is_up() else " "
-            print(f"{mark} {member.name}  {self.line_of(member)}" + "".join(f"  ({text})" for text in remarks))
+            print(
+                f"{mark} {member.name}  {self.line_of(member)}"
+                + "".join(f"  ({text})" for text in remarks)
+            )
         print(say("cluster-time", seconds=f"{self.processes.now_ns() / 1e9:.3f}"))
 
     def select(self, name: str) -> None:
@@ -259,15 +279,27 @@ def refuse_plain_kill() -> None:
 
 def set_up_gdb() -> None:
     keep_quiet()
-    for setting in ("schedule-multiple on", "print inferior-events off", "print symbol-loading off",
-                    "auto-solib-add off", "debug-file-directory", "debuginfod enabled off"):
+    for setting in (
+        "schedule-multiple on",
+        "print inferior-events off",
+        "print symbol-loading off",
+        "auto-solib-add off",
+        "debug-file-directory",
+        "debuginfod enabled off",
+    ):
         with contextlib.suppress(gdb.error):  # not every gdb has debuginfod
             gdb.execute("set " + setting)
     # The watchdog replaces the simulation's own check for endless loops, which uses SIGPROF.
-    for handling in (f"{watchdog.SIGNAL.name} stop nopass", "SIGPROF nostop noprint nopass", "SIGPIPE nostop noprint",
-                     "SIGSEGV SIGBUS SIGFPE SIGILL nopass"):
+    for handling in (
+        f"{watchdog.SIGNAL.name} stop nopass",
+        "SIGPROF nostop noprint nopass",
+        "SIGPIPE nostop noprint",
+        "SIGSEGV SIGBUS SIGFPE SIGILL nopass",
+    ):
         gdb.execute("handle " + handling, to_string=True)
-    gdb.pretty_printers.append(lambda value: IdPrinter(value) if value.type.unqualified().name == "raft_id" else None)
+    gdb.pretty_printers.append(
+        lambda value: IdPrinter(value) if value.type.unqualified().name == "raft_id" else None
+    )
 
 
 def install() -> None:
@@ -279,7 +311,11 @@ def install() -> None:
         Command(name, say("help-run"), commands.run)
     Command("raft-help", say("help-help"), lambda: print(SETTINGS["help"]))
     add("continue [COUNT]", "continue", commands.proceed, repeats=True)
-    add("put KEY VALUE [MEMBER]", "put", lambda key, value, name=None: commands.request(key, value, name))
+    add(
+        "put KEY VALUE [MEMBER]",
+        "put",
+        lambda key, value, name=None: commands.request(key, value, name),
+    )
     add("get KEY [MEMBER]", "get", lambda key, name=None: commands.request(key, None, name))
     add("raft-follow [MEMBER]", "follow", commands.follow, repeats=True)
     add("raft-back [COUNT]", "back", commands.back, repeats=True)

@@ -33,8 +33,11 @@ def answer_text(answer: dict[str, Any]) -> str:
 def is_idle(server: gdb.Value) -> bool:
     """Whether a struct etcdserver admits clients, and has applied all of its log."""
     log = server["raft"]["node"]["raft"]["raft_log"]
-    return bool(server["logged_ready"]) and int(log["unstable"]["entries"]["len"]) == 0 and \
-        int(log["applied"]) == int(log["unstable"]["offset"]) - 1
+    return (
+        bool(server["logged_ready"])
+        and int(log["unstable"]["entries"]["len"]) == 0
+        and int(log["applied"]) == int(log["unstable"]["offset"]) - 1
+    )
 
 
 class Blank(gdb.Breakpoint):
@@ -90,10 +93,14 @@ class Command(gdb.Command):
     """A command that passes its words to a function. usage: such as "put KEY VALUE [MEMBER]"; the
     name is its words in lower case. repeats: whether an empty line runs the command again."""
 
-    def __init__(self, usage: str, text: str, function: Callable[..., None], repeats: bool = False) -> None:
+    def __init__(
+        self, usage: str, text: str, function: Callable[..., None], repeats: bool = False
+    ) -> None:
         self.__doc__ = f"{text}\nUsage: {usage}"  # for `help`
         words = usage.split()
-        super().__init__(" ".join(filter(str.islower, words)), gdb.COMMAND_RUNNING, gdb.COMPLETE_NONE)
+        super().__init__(
+            " ".join(filter(str.islower, words)), gdb.COMMAND_RUNNING, gdb.COMPLETE_NONE
+        )
         self.parameters = [word for word in words if word.isupper()]
         self.usage = usage
         self.function = function
@@ -102,7 +109,9 @@ class Command(gdb.Command):
     def invoke(self, argument: str, _from_tty: bool) -> None:
         if not self.repeats:
             self.dont_repeat()
-        usage = gdb.GdbError(say("node-usage" if "KEY" in self.parameters else "cluster-usage", usage=self.usage))
+        usage = gdb.GdbError(
+            say("node-usage" if "KEY" in self.parameters else "cluster-usage", usage=self.usage)
+        )
         try:
             args = shlex.split(argument)
         except ValueError:

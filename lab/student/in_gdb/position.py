@@ -69,7 +69,10 @@ def variables_of(frame: gdb.Frame, arguments: bool) -> Iterator[int]:
 
 def variables(member: Member) -> list[list[int]]:
     """Two lists: the struct raft and the arguments in raft.c; the local variables in raft.c."""
-    found: list[list[int]] = [list(numbers(member.raft().dereference())) if member.has_raft() else [], []]
+    found: list[list[int]] = [
+        list(numbers(member.raft().dereference())) if member.has_raft() else [],
+        [],
+    ]
     for frame in frames(most=12):
         try:
             if source_of(frame) == "raft/raft.c":

@@ -23,7 +23,7 @@ def go_back(session: Session, count: int) -> None:
         raise gdb.GdbError(say("back-first", count=len(session.history) - 1))
     history = session.history[:-count]
     target = history[-1]
-    undone = [command for stop in session.history[-count - 1:] for command in stop.commands]
+    undone = [command for stop in session.history[-count - 1 :] for command in stop.commands]
     session.history = history
     target.actions, target.commands = [], []
     addresses = [member.server_address for member in session.members.values()]
@@ -34,8 +34,11 @@ def go_back(session: Session, count: int) -> None:
             missed = replay(session, history, compared)
             if missed is None or session.watchdog.is_interrupted():
                 break
-    if any(old != member.server_address for old, member in zip(addresses, session.members.values())
-           if old and member.server_address):
+    if any(
+        old != member.server_address
+        for old, member in zip(addresses, session.members.values())
+        if old and member.server_address
+    ):
         delete_watchpoints()
     session.notes = [say("back-undone", commands="; ".join(undone))] if undone else []
     stop = target if missed is None else history[missed]
@@ -44,7 +47,9 @@ def go_back(session: Session, count: int) -> None:
         blank.armed = armed
     if missed is not None:
         session.history = history[:missed]
-        session.notes.append(say("cluster-interrupted" if session.watchdog.is_interrupted() else "back-differs"))
+        session.notes.append(
+            say("cluster-interrupted" if session.watchdog.is_interrupted() else "back-differs")
+        )
         session.arrive(explained=True)
         return
     session.has_moved = False
@@ -95,7 +100,9 @@ def write(session: Session, name: str, server_address: int, address: int, data: 
 
 def reach(session: Session, stop: Stop, compared: int) -> bool:
     processes = session.processes
-    if processes.checkpoints < stop.checkpoints and not session.run(lambda: processes.checkpoints >= stop.checkpoints):
+    if processes.checkpoints < stop.checkpoints and not session.run(
+        lambda: processes.checkpoints >= stop.checkpoints
+    ):
         return False
     if not stop.position:
         return True
@@ -110,8 +117,12 @@ def reach(session: Session, stop: Stop, compared: int) -> bool:
         compared = 0  # the watchdog stops an endless loop in another round each time
 
     def is_there() -> bool:
-        return processes.current() is member and processes.now_ns() == position.now_ns and \
-            stack() == position.stack and variables(member)[:compared] == position.variables[:compared]
+        return (
+            processes.current() is member
+            and processes.now_ns() == position.now_ns
+            and stack() == position.stack
+            and variables(member)[:compared] == position.variables[:compared]
+        )
 
     def ends_search() -> bool:
         nonlocal rounds

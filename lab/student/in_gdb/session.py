@@ -13,13 +13,21 @@ from typing import Any
 import gdb
 
 from lab.student.in_gdb import watchdog
-from lab.student.in_gdb.common import SETTINGS, Blank, Hook, answer_text, break_in_blanks, is_idle, say
+from lab.student.in_gdb.common import (
+    SETTINGS,
+    Blank,
+    Hook,
+    answer_text,
+    break_in_blanks,
+    is_idle,
+    say,
+)
 from lab.student.in_gdb.position import Position, position_of
 from lab.student.in_gdb.processes import Member, Processes, quietly, select_own_frame
 
 RUN_SECONDS = 10  # of simulated time for one command. A server answers each request within 7 s.
 # gdb's messages about threads and processes. The student deals with members.
-NOISE = re.compile(r'^\[(Switching to|Inferior \d|New (Thread|LWP)|Thread|LWP) .*\n', re.M)
+NOISE = re.compile(r"^\[(Switching to|Inferior \d|New (Thread|LWP)|Thread|LWP) .*\n", re.M)
 
 
 @dataclass
@@ -54,7 +62,9 @@ class Session:
         self.blanks = break_in_blanks(lambda: self.focus is None or self.focus())
         self.processes = Processes(self.on_checkpoint)
         self.members = self.processes.members
-        self.watchdog = watchdog.Watchdog(lambda: [member.ptid for member in self.members.values() if member.ptid[0]])
+        self.watchdog = watchdog.Watchdog(
+            lambda: [member.ptid for member in self.members.values() if member.ptid[0]]
+        )
         self.history: list[Stop] = []
         self.event = Event()
         self.has_moved = False  # since the last arrive()
@@ -82,7 +92,9 @@ class Session:
         hits = list(getattr(event, "breakpoints", ()))
         signal = "exit" if self.exit_hook in hits else getattr(event, "stop_signal", "")
         member = self.processes.current()
-        self.event = Event(member if member and member.is_up() else None, hits, signal, self.is_silent)
+        self.event = Event(
+            member if member and member.is_up() else None, hits, signal, self.is_silent
+        )
 
     def on_exit(self, event: gdb.ExitedEvent) -> None:
         for member in self.members.values():
@@ -96,7 +108,9 @@ class Session:
         member = self.processes.current()
         if member and self.history and not self.has_moved:
             data = member.inferior.read_memory(event.address, event.length)
-            self.history[-1].actions.append(["write", member.name, member.server_address, event.address, bytes(data)])
+            self.history[-1].actions.append(
+                ["write", member.name, member.server_address, event.address, bytes(data)]
+            )
             self.history[-1].commands.append("set variable")
 
     def on_checkpoint(self, report: dict[str, Any]) -> bool:
@@ -187,22 +201,30 @@ class Session:
     def resume(self) -> None:
         """`continue` is our command, so this uses `signal 0`. gdb would run the `commands` of a
         breakpoint before we have shown the stop, so they are taken away meanwhile."""
-        scripts = {point: point.commands for point in gdb.breakpoints() if point.visible and point.commands}
+        scripts = {
+            point: point.commands for point in gdb.breakpoints() if point.visible and point.commands
+        }
         for point, script in scripts.items():
             point.commands = "silent" if script.startswith("silent\n") else ""
         self.processes.bind_conditions()
         self.processes.select_driver()
         try:
-            output = quietly(f"with suppress-cli-notifications {'on' if self.is_silent else 'off'} -- signal 0")
+            output = quietly(
+                f"with suppress-cli-notifications {'on' if self.is_silent else 'off'} -- signal 0"
+            )
         finally:
             for point, script in scripts.items():
                 if point.is_valid():
                     point.commands = script
         if not self.is_silent:
             print(NOISE.sub("", output), end="")
-        self.event.script = "".join(scripts.get(hit, "").removeprefix("silent\n") for hit in self.event.breakpoints)
+        self.event.script = "".join(
+            scripts.get(hit, "").removeprefix("silent\n") for hit in self.event.breakpoints
+        )
 
-    def run(self, goal: Callable[[], bool] = lambda: False, asks: Callable[[], bool] | None = None) -> bool:
+    def run(
+        self, goal: Callable[[], bool] = lambda: False, asks: Callable[[], bool] | None = None
+    ) -> bool:
         """Runs until a member stops, until the goal is reached at a checkpoint, or until
         must_stop().
         asks: whether to stop at a checkpoint and test the goal, if the goal cannot be tested while
@@ -215,7 +237,10 @@ class Session:
                 if self.event.member:
                     if self.event.signal or self.event.breakpoints or not self.is_silent:
                         break
-                elif self.processes.runs() and self.processes.checkpoint_hook in self.event.breakpoints:
+                elif (
+                    self.processes.runs()
+                    and self.processes.checkpoint_hook in self.event.breakpoints
+                ):
                     if goal():
                         return True
                     if self.must_stop():
@@ -265,11 +290,21 @@ class Session:
             print("\n".join(filter(None, (self.processes.error_text(), say("cluster-ended")))))
             return
         member = self.event.member
-        label = label or ", ".join(hit.name for hit in self.event.breakpoints if isinstance(hit, Blank))
-        self.history.append(Stop(
-            self.processes.checkpoints, member.name if member else "",
-            position_of(member, self.processes.now_ns()) if member else None, self.event.signal if member else "",
-            [blank.armed for blank in self.blanks], self.focus, self.ready, label))
+        label = label or ", ".join(
+            hit.name for hit in self.event.breakpoints if isinstance(hit, Blank)
+        )
+        self.history.append(
+            Stop(
+                self.processes.checkpoints,
+                member.name if member else "",
+                position_of(member, self.processes.now_ns()) if member else None,
+                self.event.signal if member else "",
+                [blank.armed for blank in self.blanks],
+                self.focus,
+                self.ready,
+                label,
+            )
+        )
         if not member and not explained and self.must_stop():
             self.notes.append(self.reason_for_limit())
         self.show(shows_table=not explained)
@@ -279,7 +314,11 @@ class Session:
             return say("cluster-interrupted")
         if self.ready:
             return say("cluster-no-stop", seconds=RUN_SECONDS)
-        advice = say("cluster-fill-in", name=SETTINGS["empty"][0]) if SETTINGS["empty"] else say("cluster-check")
+        advice = (
+            say("cluster-fill-in", name=SETTINGS["empty"][0])
+            if SETTINGS["empty"]
+            else say("cluster-check")
+        )
         return say("cluster-not-ready", seconds=RUN_SECONDS) + "\n" + advice
 
     def show(self, shows_table: bool) -> None:
@@ -303,11 +342,21 @@ class Session:
         if self.event.is_hidden or gdb.selected_frame() != gdb.newest_frame():
             gdb.execute("frame")
         if self.has_crashed():
-            if self.event.signal in ("SIGABRT", "exit") and (text := self.processes.last_log_message(member)):
+            if self.event.signal in ("SIGABRT", "exit") and (
+                text := self.processes.last_log_message(member)
+            ):
                 print(say("cluster-log", member=member.name, text=text))
-            print(f"[{member.name}: {self.event.signal}]\n" + say("cluster-crashed", member=member.name))
+            print(
+                f"[{member.name}: {self.event.signal}]\n"
+                + say("cluster-crashed", member=member.name)
+            )
         else:
-            print(say("cluster-interrupted" if self.watchdog.is_interrupted() else "cluster-loops", member=member.name))
+            print(
+                say(
+                    "cluster-interrupted" if self.watchdog.is_interrupted() else "cluster-loops",
+                    member=member.name,
+                )
+            )
 
     def select_any(self) -> None:
         """Selects the leader, or else another member."""

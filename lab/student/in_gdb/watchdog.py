@@ -22,7 +22,9 @@ def usage(pid: int, tid: int) -> tuple[float, int]:
     """(seconds of processor time of the thread, bytes of memory of its process). Raises OSError."""
     with open(f"/proc/{pid}/task/{tid}/stat", encoding="ascii") as file:
         fields = file.read().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK"), int(fields[21]) * os.sysconf("SC_PAGESIZE")
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK"), int(
+        fields[21]
+    ) * os.sysconf("SC_PAGESIZE")
 
 
 class Watchdog:
@@ -74,6 +76,10 @@ class Watchdog:
         if self.is_interrupted():
             self.interrupted_seconds += PERIOD_SECONDS
         seconds, size, tid = sorted(growth)[-1]
-        if seconds > MAX_CPU_SECONDS or size > MAX_GROWTH_BYTES or self.interrupted_seconds > INTERRUPT_SECONDS:
+        if (
+            seconds > MAX_CPU_SECONDS
+            or size > MAX_GROWTH_BYTES
+            or self.interrupted_seconds > INTERRUPT_SECONDS
+        ):
             self.note_progress()
             os.kill(tid, SIGNAL)  # Linux prefers the thread with this id

@@ -9,6 +9,7 @@ Each cluster is started on fresh directories for each measurement, fsync on, wit
 lone member gets. The table is bench_server.py's: medians of --rounds, with the least and the
 greatest value behind them.
 """
+
 import asyncio
 import functools
 import itertools
@@ -75,8 +76,10 @@ async def put(member: Server, acknowledged: list[float]) -> None:
     path, body = PUT
     try:
         reader, writer = await asyncio.open_connection("127.0.0.1", member.port)
-        writer.write(f"POST {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
-                     f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
+        writer.write(
+            f"POST {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
+            f"Content-Length: {len(body)}\r\n\r\n{body}".encode()
+        )
         if b" 200 " in await reader.readline():
             acknowledged.append(time.monotonic())
         writer.close()
@@ -121,8 +124,12 @@ class Bench(compare.Load):
         self.load(asked, op, requests=n // 5, clients=clients)
         cpu = cluster.sum(Server.cpu)
         r = self.load(asked, op, requests=n, clients=clients)
-        return {"ops/s": r["ops"], "p50 us": r["p50"], "p99 us": r["p99"],
-                "members' cpu us/op": (cluster.sum(Server.cpu) - cpu) / n * 1e6}
+        return {
+            "ops/s": r["ops"],
+            "p50 us": r["p50"],
+            "p99 us": r["p99"],
+            "members' cpu us/op": (cluster.sum(Server.cpu) - cpu) / n * 1e6,
+        }
 
     def bench_put_1(self, cluster: Cluster) -> Metrics:
         return self.measured(cluster, cluster.members[0], "put", 5000, 1)
@@ -147,7 +154,10 @@ class Bench(compare.Load):
         for _ in range(KILLS):
             cluster.find_leader()
             leader, other = cluster.members[:2]
-            pauses.append(1e3 * asyncio.run(longest_pause(other, functools.partial(leader.stop, signal.SIGKILL))))
+            pauses.append(
+                1e3
+                * asyncio.run(longest_pause(other, functools.partial(leader.stop, signal.SIGKILL)))
+            )
             leader.start(cluster.members)
             leader.wait(PUT)
         return {"pause ms": pauses}
@@ -157,8 +167,10 @@ class Bench(compare.Load):
 
     def bench_leader_stopped(self, cluster: Cluster) -> Metrics:
         leader, other, _ = cluster.members
-        return {"pause ms": 1e3 * asyncio.run(
-            longest_pause(other, lambda: leader.process.send_signal(signal.SIGTERM)))}
+        return {
+            "pause ms": 1e3
+            * asyncio.run(longest_pause(other, lambda: leader.process.send_signal(signal.SIGTERM)))
+        }
 
     def bench_leader_stays(self, cluster: Cluster) -> Metrics:
         """Nothing happens: what the machine itself adds to the two above."""
@@ -172,19 +184,28 @@ class Bench(compare.Load):
         goal = revision(leader)
         away.start(cluster.members)
         took = until(lambda: revision(away) >= goal)
-        return {"catching up ms": took * 1e3, "members' RssAnon MiB": cluster.sum(Server.rss_anon) / (1 << 20)}
+        return {
+            "catching up ms": took * 1e3,
+            "members' RssAnon MiB": cluster.sum(Server.rss_anon) / (1 << 20),
+        }
 
     def bench_idle(self, cluster: Cluster) -> Metrics:
         cpu = cluster.sum(Server.cpu)
         time.sleep(5)
-        return {"members' cpu ms/s": (cluster.sum(Server.cpu) - cpu) / 5 * 1e3,
-                "members' RssAnon MiB": cluster.sum(Server.rss_anon) / (1 << 20)}
+        return {
+            "members' cpu ms/s": (cluster.sum(Server.cpu) - cpu) / 5 * 1e3,
+            "members' RssAnon MiB": cluster.sum(Server.rss_anon) / (1 << 20),
+        }
 
 
 GOALS: compare.Goals = {
-    ("put_1", "ops/s"): (">", 1.5), ("put_64", "ops/s"): (">", 3), ("put_256", "ops/s"): (">", 3),
-    ("leader_killed", "pause ms"): ("<", 1 / 10), ("leader_killed_of_5", "pause ms"): ("<", 1 / 10),
-    ("million_behind", "catching up ms"): ("<", 1 / 3), ("million_behind", "members' RssAnon MiB"): ("<", 1 / 3),
+    ("put_1", "ops/s"): (">", 1.5),
+    ("put_64", "ops/s"): (">", 3),
+    ("put_256", "ops/s"): (">", 3),
+    ("leader_killed", "pause ms"): ("<", 1 / 10),
+    ("leader_killed_of_5", "pause ms"): ("<", 1 / 10),
+    ("million_behind", "catching up ms"): ("<", 1 / 3),
+    ("million_behind", "members' RssAnon MiB"): ("<", 1 / 3),
     ("idle", "members' RssAnon MiB"): ("<", 1 / 3),
 }
 

@@ -6,6 +6,7 @@
 
 Each node has a fresh directory, fsync on. The table has medians of --rounds, with the least and the
 greatest value behind them. Figures of a node are those of the one that has most."""
+
 import argparse
 import json
 import pathlib
@@ -29,7 +30,9 @@ class Node:
 
     def __init__(self, command: list[str], port: int):
         self.port = port
-        self.process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.process = subprocess.Popen(
+            command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
+        )
 
     def count(self, name: str) -> int:
         with urllib.request.urlopen(f"http://127.0.0.1:{self.port}/metrics", timeout=10) as page:
@@ -60,9 +63,19 @@ class Cluster:
         self.nodes = []
         for name in NODES:
             port = free_port()
-            self.nodes.append(Node(
-                [program, f"--name={name}", f"--data-dir={scratch}/{name}", f"--initial-cluster={urls}",
-                 f"--initial-ranges={ranges}", f"--listen-client-urls=http://127.0.0.1:{port}"], port))
+            self.nodes.append(
+                Node(
+                    [
+                        program,
+                        f"--name={name}",
+                        f"--data-dir={scratch}/{name}",
+                        f"--initial-cluster={urls}",
+                        f"--initial-ranges={ranges}",
+                        f"--listen-client-urls=http://127.0.0.1:{port}",
+                    ],
+                    port,
+                )
+            )
 
     def until(self, count: str, least: int, most: int) -> None:
         """Waits until that count is within these bounds, at all nodes."""
@@ -82,8 +95,18 @@ class Cluster:
     def put(self, requests: int, clients: int, node: int = 0) -> Metrics:
         """Puts to all ranges in turn, by one node."""
         done = subprocess.run(
-            [self.load, f"--requests={requests}", f"--clients={clients}", f"--keys={max(self.ranges, 1000)}", "spread",
-             f"127.0.0.1:{self.nodes[node].port}"], capture_output=True, check=False, text=True)
+            [
+                self.load,
+                f"--requests={requests}",
+                f"--clients={clients}",
+                f"--keys={max(self.ranges, 1000)}",
+                "spread",
+                f"127.0.0.1:{self.nodes[node].port}",
+            ],
+            capture_output=True,
+            check=False,
+            text=True,
+        )
         if done.returncode:
             raise SystemExit(f"wrong answers: {done.stderr}")
         return json.loads(done.stdout)
@@ -96,17 +119,27 @@ def measure(c: Cluster) -> Metrics:
     c.until("leaderless", 0, 0)
     found = {"s until all have leaders": time.monotonic() - began}
     c.until("awake", 0, 0)
-    cpu, batches, messages = [n.cpu() for n in c.nodes], c.total("parcels_sent_total"), c.total("messages_sent_total")
+    cpu, batches, messages = (
+        [n.cpu() for n in c.nodes],
+        c.total("parcels_sent_total"),
+        c.total("messages_sent_total"),
+    )
     time.sleep(REST)
-    found["at rest: % of a core"] = 100 * max(n.cpu() - before for n, before in zip(c.nodes, cpu)) / REST
+    found["at rest: % of a core"] = (
+        100 * max(n.cpu() - before for n, before in zip(c.nodes, cpu)) / REST
+    )
     found["at rest: MB of memory"] = max(n.memory() for n in c.nodes) / 1e6
-    found["at rest: messages/s between two nodes"] = (c.total("parcels_sent_total") - batches) / REST / 6
+    found["at rest: messages/s between two nodes"] = (
+        (c.total("parcels_sent_total") - batches) / REST / 6
+    )
     found["at rest: words of groups/s"] = (c.total("messages_sent_total") - messages) / REST
     for clients, requests in (1, 500), (64, 20000):
         syncs = c.total("log_syncs_total")
         result = c.put(requests, clients)
         found[f"{clients} clients: puts/s"] = result["ops"]
-        found[f"{clients} clients: syncs of a node for a put"] = (c.total("log_syncs_total") - syncs) / 3 / requests
+        found[f"{clients} clients: syncs of a node for a put"] = (
+            (c.total("log_syncs_total") - syncs) / 3 / requests
+        )
     c.until("awake", 0, 0)
     c.nodes[2].kill()
     began = time.monotonic()
@@ -116,7 +149,9 @@ def measure(c: Cluster) -> Metrics:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("--raftstore", default=str(ROOT / "bin/raftstore"))
     parser.add_argument("--load", default=str(ROOT / "build/load"))
     parser.add_argument("--rounds", type=int, default=3)

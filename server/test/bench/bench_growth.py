@@ -6,6 +6,7 @@ Ten times the work should cost at most fifteen times the time. Each job gets a n
 that may be above this factor by noise is measured five times, and shows the medians.
 WORDs choose the rows whose names contain one of them.
 """
+
 import argparse
 import signal
 import statistics

@@ -8,6 +8,7 @@ machine.
 Each server is started on a fresh directory for each measurement, fsync on. The table is
 bench_server.py's. What the clients need on the same processors is in all times.
 """
+
 import re
 import selectors
 import shutil
@@ -21,9 +22,23 @@ import compare
 from compare import PUT, ROOT, Metrics, Server
 
 sys.path.insert(0, str(ROOT / "server/test"))
-from h2 import ACK, DATA, END_STREAM, SETTINGS, WINDOW_UPDATE, Connection, field, frame, message  # noqa: E402
+from h2 import (  # noqa: E402
+    ACK,
+    DATA,
+    END_STREAM,
+    SETTINGS,
+    WINDOW_UPDATE,
+    Connection,
+    field,
+    frame,
+    message,
+)
 
-RANGE, STREAM, WATCH = "/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream", "/etcdserverpb.Watch/Watch"
+RANGE, STREAM, WATCH = (
+    "/etcdserverpb.KV/Range",
+    "/etcdserverpb.KV/RangeStream",
+    "/etcdserverpb.Watch/Watch",
+)
 COMPACT, DEFRAGMENT = "/etcdserverpb.KV/Compact", "/etcdserverpb.Maintenance/Defragment"
 GRANT, KEEP = "/etcdserverpb.Lease/LeaseGrant", "/etcdserverpb.Lease/LeaseKeepAlive"
 
@@ -39,8 +54,11 @@ class Client(Connection):
 
     def __init__(self, port: int):
         super().__init__(port, hello=False)
-        self.send(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0, WIDE)
-                  + frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30)))
+        self.send(
+            b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+            + frame(SETTINGS, 0, 0, WIDE)
+            + frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
+        )
         self.left = 1 << 30  # that the server may send
         self.rest: bytes = b""
         self.at = 0  # how much of that has been taken
@@ -50,9 +68,9 @@ class Client(Connection):
             more = self.sock.recv(1 << 20)
             if not more:
                 raise EOFError("closed by the server")
-            self.rest, self.at = self.rest[self.at:] + more, 0
+            self.rest, self.at = self.rest[self.at :] + more, 0
         self.at += n
-        return self.rest[self.at - n:self.at]
+        return self.rest[self.at - n : self.at]
 
     def fetch(self, path: str, payload: bytes) -> bytes:
         """A call with much to say. Returns: its data, with gRPC's heads of messages."""
@@ -94,9 +112,9 @@ def pairs(response: bytes) -> tuple[int, bytes]:
             continue
         size, at = number(response, at)
         if tag >> 3 == 2:
-            n, last = n + 1, response[at:at + size]
+            n, last = n + 1, response[at : at + size]
         at += size
-    return n, last[2:2 + last[1]] if last else b""
+    return n, last[2 : 2 + last[1]] if last else b""
 
 
 class Memory:
@@ -120,8 +138,11 @@ class Memory:
         self.thread.join()
 
     def figures(self, name: str, seconds: float) -> Metrics:
-        return {f"{name} ms": 1e3 * seconds, f"{name}: cpu ms": 1e3 * (self.server.cpu() - self.before),
-                f"{name}: memory MB": self.most / 1e6}
+        return {
+            f"{name} ms": 1e3 * seconds,
+            f"{name}: cpu ms": 1e3 * (self.server.cpu() - self.before),
+            f"{name}: memory MB": self.most / 1e6,
+        }
 
 
 def timed(work: Callable[[], object]) -> float:
@@ -162,7 +183,7 @@ class Watchers:
                     self.heard[change] = self.heard.get(change, 0) + 1
                     if self.heard[change] == WATCHERS // PREFIXES:
                         self.last[change] = now
-                self.rest[key.fd] = data[max(end, len(data) - 7):]
+                self.rest[key.fd] = data[max(end, len(data) - 7) :]
 
 
 class Bench(compare.Load):
@@ -185,7 +206,9 @@ class Bench(compare.Load):
         def pages() -> None:
             start, seen = b"\0", 0
             while start:
-                n, last = pairs(client.fetch(RANGE, field(1, start) + field(2, b"\0") + field(3, PAGE)))
+                n, last = pairs(
+                    client.fetch(RANGE, field(1, start) + field(2, b"\0") + field(3, PAGE))
+                )
                 seen += n
                 start = last + b"\0" if n == PAGE else b""
             assert seen == OBJECTS + 1, seen
@@ -211,7 +234,10 @@ class Bench(compare.Load):
 
         def change(n: int) -> None:
             asked[n] = time.monotonic()
-            writer.call("/etcdserverpb.KV/Put", field(1, b"p%02d/x" % (n % PREFIXES)) + field(2, b"@%06d@" % n))
+            writer.call(
+                "/etcdserverpb.KV/Put",
+                field(1, b"p%02d/x" % (n % PREFIXES)) + field(2, b"@%06d@" % n),
+            )
 
         def slowly() -> None:
             for n in range(500):
@@ -224,8 +250,11 @@ class Bench(compare.Load):
         watchers.listen(500)
         thread.join()
         late = sorted(watchers.last[n] - asked[n] for n in range(500))
-        found = {"100/s: p99 us": 1e6 * late[494], "100/s: p50 us": 1e6 * late[250],
-                 "100/s: cpu ms a second": 200 * (server.cpu() - cpu)}
+        found = {
+            "100/s: p99 us": 1e6 * late[494],
+            "100/s: p50 us": 1e6 * late[250],
+            "100/s: cpu ms a second": 200 * (server.cpu() - cpu),
+        }
 
         def quickly() -> None:
             for n in range(500, 1500):
@@ -242,7 +271,9 @@ class Bench(compare.Load):
         """20,000 leases kept alive, five times."""
         client = Client(server.port)
         for first in range(1, LEASES + 1, 100):
-            streams = [client.open(GRANT, message(field(1, 600) + field(2, first + i))) for i in range(100)]
+            streams = [
+                client.open(GRANT, message(field(1, 600) + field(2, first + i))) for i in range(100)
+            ]
             for stream in streams:
                 client.wait(stream)
                 del client.streams[stream]
@@ -252,8 +283,10 @@ class Bench(compare.Load):
             client.wait(stream)
             # each has its 600 seconds again
             assert client.streams.pop(stream).data.count(b"\x18\xd8\x04") >= 4000
-        return {"kept alive/s": 5 * LEASES / (time.monotonic() - began),
-                "cpu ns each": (server.cpu() - cpu) / 5 / LEASES * 1e9}
+        return {
+            "kept alive/s": 5 * LEASES / (time.monotonic() - began),
+            "cpu ns each": (server.cpu() - cpu) / 5 / LEASES * 1e9,
+        }
 
     def bench_compact(self, server: Server) -> Metrics:
         """A million revisions are compacted, and the database defragmented, while 64 clients
@@ -262,8 +295,12 @@ class Bench(compare.Load):
             self.load(server, "fill", requests=MILLION // 200, clients=4, value=100)
         compact = self.beside_puts(server, COMPACT, field(1, 2 * MILLION // 200) + field(2, 1))
         defragment = self.beside_puts(server, DEFRAGMENT, b"")
-        return {"compaction ms": 1e3 * compact[0], "longest put us": compact[1],
-                "defragment ms": 1e3 * defragment[0], "longest put us then": defragment[1]}
+        return {
+            "compaction ms": 1e3 * compact[0],
+            "longest put us": compact[1],
+            "defragment ms": 1e3 * defragment[0],
+            "longest put us then": defragment[1],
+        }
 
     def beside_puts(self, server: Server, path: str, request: bytes) -> tuple[float, float]:
         """Returns: how long that call takes in seconds, and the longest put in microseconds."""

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The same benchmarks on a real etcd and on ours, in turn: what bench_server.py and
 bench_cluster.py share."""
+
 import argparse
 import json
 import pathlib
@@ -53,11 +54,23 @@ class Server:
         client = f"http://{self.address}"
         cluster = ",".join(f"{m.name}={m.peer_url}" for m in members or [self])
         self.process = subprocess.Popen(
-            [self.program, f"--name={self.name}", f"--data-dir={self.dir}/data", f"--listen-client-urls={client}",
-             f"--advertise-client-urls={client}", f"--listen-peer-urls={self.peer_url}",
-             f"--initial-advertise-peer-urls={self.peer_url}", f"--initial-cluster={cluster}",
-             "--logger=zap", "--log-level=error", f"--quota-backend-bytes={8 << 30}", *flags],
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+            [
+                self.program,
+                f"--name={self.name}",
+                f"--data-dir={self.dir}/data",
+                f"--listen-client-urls={client}",
+                f"--advertise-client-urls={client}",
+                f"--listen-peer-urls={self.peer_url}",
+                f"--initial-advertise-peer-urls={self.peer_url}",
+                f"--initial-cluster={cluster}",
+                "--logger=zap",
+                "--log-level=error",
+                f"--quota-backend-bytes={8 << 30}",
+                *flags,
+            ],
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+        )
         return self
 
     def wait(self, request: tuple[str, str]) -> bytes:
@@ -73,8 +86,10 @@ class Server:
     def gateway(self, request: tuple[str, str], timeout: float = 10) -> bytes:
         path, body = request
         with socket.create_connection(("127.0.0.1", self.port), timeout=timeout) as s:
-            s.sendall(f"POST {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
-                      f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
+            s.sendall(
+                f"POST {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
+                f"Content-Length: {len(body)}\r\n\r\n{body}".encode()
+            )
             answer = b""
             while piece := s.recv(65536):
                 answer += piece
@@ -97,7 +112,11 @@ class Server:
         return self.proc("status", "RssAnon:") * 1024
 
     def proc(self, file: str, field: str) -> int:
-        for line in pathlib.Path(f"/proc/{self.process.pid}/{file}").read_text(encoding="utf-8").splitlines():
+        for line in (
+            pathlib.Path(f"/proc/{self.process.pid}/{file}")
+            .read_text(encoding="utf-8")
+            .splitlines()
+        ):
             if line.startswith(field):
                 return int(line.split()[1])
         raise ValueError(f"no {field} in {file}")
@@ -113,7 +132,9 @@ class Load:
         argv = [self.program]
         for name, value in options.items():
             argv += [f"--{name}", str(value)]
-        done = subprocess.run([*argv, op, server.address], capture_output=True, check=False, text=True)
+        done = subprocess.run(
+            [*argv, op, server.address], capture_output=True, check=False, text=True
+        )
         if "too many requests" in done.stderr:
             raise Overloaded(done.stderr.strip())
         sys.stderr.write(done.stderr)
@@ -123,7 +144,12 @@ class Load:
 
 
 def summary(values: list[float]) -> dict[str, Any]:
-    return {"median": statistics.median(values), "least": min(values), "greatest": max(values), "values": values}
+    return {
+        "median": statistics.median(values),
+        "least": min(values),
+        "greatest": max(values),
+        "values": values,
+    }
 
 
 def shown(s: Mapping[str, Any], digits: int = 0) -> str:
@@ -135,7 +161,9 @@ def verdict(goal: tuple[str, float] | None, ratio: float) -> str:
         return ""
     sign, limit = goal
     met = ratio <= limit if sign == "<" else ratio >= limit
-    return f"{'reached' if met else 'missed'} ({'at most' if sign == '<' else 'at least'} {limit:.2g})"
+    return (
+        f"{'reached' if met else 'missed'} ({'at most' if sign == '<' else 'at least'} {limit:.2g})"
+    )
 
 
 def table(results: Mapping[str, Mapping[str, Mapping[str, Any]]], goals: Goals) -> None:
@@ -143,7 +171,9 @@ def table(results: Mapping[str, Mapping[str, Mapping[str, Any]]], goals: Goals) 
     for name, metrics in results.items():
         title = name
         for metric, pair in metrics.items():
-            real, ours = (shown(pair[who]) if who in pair else "no figures" for who in ("etcd", "ours"))
+            real, ours = (
+                shown(pair[who]) if who in pair else "no figures" for who in ("etcd", "ours")
+            )
             row = f"{title:26} {metric:22} {real:>26} {ours:>26}"
             if len(pair) == 2 and pair["etcd"]["median"]:
                 ratio = pair["ours"]["median"] / pair["etcd"]["median"]
@@ -153,7 +183,9 @@ def table(results: Mapping[str, Mapping[str, Mapping[str, Any]]], goals: Goals) 
 
 
 def arguments(doc: str | None) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=doc, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(
+        description=doc, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("--etcd", default=str(ROOT / "bin/etcd"))
     parser.add_argument("--real", default="/usr/bin/etcd")
     parser.add_argument("--load", default=str(ROOT / "build/load"))
@@ -176,7 +208,10 @@ def main(bench_class: Any, goals: Goals, doc: str | None) -> None:
     if args.list:
         print("\n".join(names))
         return
-    programs = {"etcd": str(pathlib.Path(args.real).absolute()), "ours": str(pathlib.Path(args.etcd).absolute())}
+    programs = {
+        "etcd": str(pathlib.Path(args.real).absolute()),
+        "ours": str(pathlib.Path(args.etcd).absolute()),
+    }
     raw: dict[str, dict[str, dict[str, list[float]]]] = {}
     with tempfile.TemporaryDirectory(prefix="bench.") as scratch:
         bench = bench_class(str(pathlib.Path(args.load).absolute()), scratch)
@@ -191,8 +226,13 @@ def main(bench_class: Any, goals: Goals, doc: str | None) -> None:
                         continue
                     for metric, value in measured.items():
                         values = value if isinstance(value, list) else [value]
-                        raw.setdefault(name, {}).setdefault(metric, {}).setdefault(who, []).extend(values)
-    results = {n: {m: {who: summary(v) for who, v in p.items()} for m, p in ms.items()} for n, ms in raw.items()}
+                        raw.setdefault(name, {}).setdefault(metric, {}).setdefault(who, []).extend(
+                            values
+                        )
+    results = {
+        n: {m: {who: summary(v) for who, v in p.items()} for m, p in ms.items()}
+        for n, ms in raw.items()
+    }
     table(results, goals)
     if args.json:
         pathlib.Path(args.json).write_text(json.dumps(results, indent=1) + "\n", encoding="utf-8")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The client of bench_growth.py. build/load sends the series of unary calls. Streams and calls
 that need an earlier answer use one connection of this process."""
+
 import struct
 import subprocess
 import sys

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The server's rows of bench_growth.py. The work in each is proportional to n: either n small
 calls on a state of size n, or a fixed number of calls that each cover the whole state."""
+
 from collections.abc import Sequence
 from typing import NamedTuple
 
@@ -57,11 +58,17 @@ KV_ROWS = [
     Row("Put: n versions of a key", [], VERSIONS),
     Row("Range: each of n keys", [KEYS], each("Range", key=key)),
     Row("Range: each of n versions", [VERSIONS], each("Range", key=key(0), revision=revision)),
-    Row("Range: each of n versions of a key that is often deleted", [RECREATE],
-        each("Range", key=key(0), revision=revision)),
+    Row(
+        "Range: each of n versions of a key that is often deleted",
+        [RECREATE],
+        each("Range", key=key(0), revision=revision),
+    ),
     Row("Range: all n keys", [KEYS], times(10, "Range", **ALL)),
-    Row("Range: all n keys, sorted by revision", [KEYS],
-        times(10, "Range", sort_target="MOD", sort_order="DESCEND", **ALL)),
+    Row(
+        "Range: all n keys, sorted by revision",
+        [KEYS],
+        times(10, "Range", sort_target="MOD", sort_order="DESCEND", **ALL),
+    ),
     Row("Range: n counts of n keys", [KEYS], each("Range", count_only=True, **ALL), 500),
     Row("Range: n keys in pages", [KEYS], steps.list_in_pages("NONE")),
     Row("Range: n keys in pages, ASCEND by key", [KEYS], steps.list_in_pages("ASCEND"), 1000),
@@ -70,13 +77,20 @@ KV_ROWS = [
     Row("DeleteRange: each of n keys", [KEYS], each("DeleteRange", key=key)),
     Row("DeleteRange: all n keys", [KEYS], DELETE_ALL),
     Row("Txn: n that create or delete one key", [], RECREATE),
-    Row("Txn: one with n compares and n puts", [KEYS],
-        once("Txn", compare=compares, success=puts), 1000),
+    Row(
+        "Txn: one with n compares and n puts",
+        [KEYS],
+        once("Txn", compare=compares, success=puts),
+        1000,
+    ),
     Row("Txn: one with n deletes", [KEYS], once("Txn", success=deletes)),
     Row("Txn: one with n nested transactions", [], once("Txn", success=nested_puts)),
     Row("Compact: n versions of a key", [VERSIONS], COMPACT),
-    Row("Compact: n deleted keys", [KEYS, DELETE_ALL],
-        once("Compact", revision=revision, physical=True)),
+    Row(
+        "Compact: n deleted keys",
+        [KEYS, DELETE_ALL],
+        once("Compact", revision=revision, physical=True),
+    ),
 ]
 
 STREAM = steps.open_stream("Watch")
@@ -86,27 +100,58 @@ RANGE_WATCHERS = steps.watch(key=key, range_end=key_end)
 WATCH_ROWS = [
     Row("Watch: create n watchers of keys", [STREAM], WATCHERS),
     Row("Watch: create n watchers of ranges", [STREAM], RANGE_WATCHERS),
-    Row("Watch: cancel n watchers", [STREAM, RANGE_WATCHERS],
-        steps.exchange("canceled", cancel_request=lambda i: {"watch_id": i})),
-    Row("Watch: a put for each of n watchers of a slow client", [STREAM, RANGE_WATCHERS],
-        steps.with_events(KEYS)),
-    Row("Watch: one put of 4 KB for all n watchers", [STREAM, steps.watch(key=key(0))],
-        steps.with_events(once("Put", key=key(0), value=b64("v" * 4096)))),
-    Row("Watch: one watcher catches up on n versions", [VERSIONS, STREAM],
-        steps.with_events(steps.watch_history)),
-    Row("Watch: each of n watchers catches up on one of n keys", [KEYS, STREAM],
-        steps.watch("events", key=key, start_revision=1), 1000),
-    Row("Watch: n watchers of one key catch up on ten versions",
+    Row(
+        "Watch: cancel n watchers",
+        [STREAM, RANGE_WATCHERS],
+        steps.exchange("canceled", cancel_request=lambda i: {"watch_id": i}),
+    ),
+    Row(
+        "Watch: a put for each of n watchers of a slow client",
+        [STREAM, RANGE_WATCHERS],
+        steps.with_events(KEYS),
+    ),
+    Row(
+        "Watch: one put of 4 KB for all n watchers",
+        [STREAM, steps.watch(key=key(0))],
+        steps.with_events(once("Put", key=key(0), value=b64("v" * 4096))),
+    ),
+    Row(
+        "Watch: one watcher catches up on n versions",
+        [VERSIONS, STREAM],
+        steps.with_events(steps.watch_history),
+    ),
+    Row(
+        "Watch: each of n watchers catches up on one of n keys",
+        [KEYS, STREAM],
+        steps.watch("events", key=key, start_revision=1),
+        1000,
+    ),
+    Row(
+        "Watch: n watchers of one key catch up on ten versions",
         [times(10, "Put", key=key(0)), STREAM],
-        steps.watch("events", key=key(0), start_revision=1), 1000),
+        steps.watch("events", key=key(0), start_revision=1),
+        1000,
+    ),
     Row("Watch: n watchers resume at n revisions", [KEYS, STREAM], steps.resume_watchers, 1000),
-    Row("Watch: n progress requests for n watchers", [STREAM, WATCHERS],
-        steps.exchange("header", progress_request={}), 1000),
-    Row("Watch: open and close n streams", [],
-        in_turn(steps.watch_in_own_streams, steps.cancel_all), 1000),
-    Row("Watch: a progress notification in each of n streams", [],
-        in_turn(steps.watch_in_own_streams, steps.receive_from_all), 1000,
-        ["--watch-progress-notify-interval=3s"]),
+    Row(
+        "Watch: n progress requests for n watchers",
+        [STREAM, WATCHERS],
+        steps.exchange("header", progress_request={}),
+        1000,
+    ),
+    Row(
+        "Watch: open and close n streams",
+        [],
+        in_turn(steps.watch_in_own_streams, steps.cancel_all),
+        1000,
+    ),
+    Row(
+        "Watch: a progress notification in each of n streams",
+        [],
+        in_turn(steps.watch_in_own_streams, steps.receive_from_all),
+        1000,
+        ["--watch-progress-notify-interval=3s"],
+    ),
 ]
 
 LEASE = once("LeaseGrant", ID=1, TTL=3600)
@@ -116,27 +161,38 @@ KEEP_ALIVE = steps.open_stream("LeaseKeepAlive")
 
 LEASE_ROWS = [
     Row("LeaseGrant: n leases", [], LEASES),
-    Row("LeaseGrant: n leases that expire", [],
-        in_turn(each("LeaseGrant", TTL=2), steps.wait_for_expiry), 500),
+    Row(
+        "LeaseGrant: n leases that expire",
+        [],
+        in_turn(each("LeaseGrant", TTL=2), steps.wait_for_expiry),
+        500,
+    ),
     Row("LeaseKeepAlive: each of n leases", [LEASES, KEEP_ALIVE], steps.exchange("TTL", ID=number)),
     Row("LeaseLeases: all n leases", [LEASES], times(10, "LeaseLeases")),
     Row("LeaseRevoke: each of n leases", [LEASES], each("LeaseRevoke", ID=number)),
     Row("LeaseRevoke: a lease of n keys", [LEASE, LEASE_KEYS], once("LeaseRevoke", ID=1)),
-    Row("LeaseTimeToLive: n times, a lease of n keys", [LEASE, LEASE_KEYS],
-        each("LeaseTimeToLive", ID=1)),
-    Row("LeaseTimeToLive: all n keys of a lease", [LEASE, LEASE_KEYS],
-        times(10, "LeaseTimeToLive", ID=1, keys=True)),
+    Row(
+        "LeaseTimeToLive: n times, a lease of n keys",
+        [LEASE, LEASE_KEYS],
+        each("LeaseTimeToLive", ID=1),
+    ),
+    Row(
+        "LeaseTimeToLive: all n keys of a lease",
+        [LEASE, LEASE_KEYS],
+        times(10, "LeaseTimeToLive", ID=1, keys=True),
+    ),
     Row("Put: n keys of a lease", [LEASE], LEASE_KEYS),
     Row("Put: n keys leave their lease", [LEASE, LEASE_KEYS], KEYS),
 ]
 
 ROOT_USER = in_turn(
-    once("UserAdd", name="root", password="secret"),
-    once("UserGrantRole", user="root", role="root"))
+    once("UserAdd", name="root", password="secret"), once("UserGrantRole", user="root", role="root")
+)
 ALICE = in_turn(
     once("UserAdd", name="alice", password="secret"),
     once("RoleAdd", name="staff"),
-    once("UserGrantRole", user="alice", role="staff"))
+    once("UserGrantRole", user="alice", role="staff"),
+)
 ALLOW_ALL = once("RoleGrantPermission", name="staff", perm={"permType": "READWRITE", **ALL})
 AUTH = in_turn(ROOT_USER, once("AuthEnable"))
 AS_ALICE = in_turn(AUTH, steps.log_in("alice"))
@@ -153,37 +209,65 @@ AUTH_ROWS = [
     Row("UserAdd: n users", [], USERS, 1000),
     Row("UserGet: each of n users", [USERS], each("UserGet", name=name), 1000),
     Row("UserList: all n users", [USERS], times(10, "UserList"), 1000),
-    Row("UserChangePassword: each of n users", [USERS],
-        each("UserChangePassword", name=name, password="secret"), 100),
+    Row(
+        "UserChangePassword: each of n users",
+        [USERS],
+        each("UserChangePassword", name=name, password="secret"),
+        100,
+    ),
     Row("UserDelete: each of n users", [USERS], each("UserDelete", name=name), 1000),
-    Row("UserDelete: each of n users, beside n tokens",
-        [USERS, ALICE, AUTH, TOKENS, steps.log_in("root")], each("UserDelete", name=name), 300),
+    Row(
+        "UserDelete: each of n users, beside n tokens",
+        [USERS, ALICE, AUTH, TOKENS, steps.log_in("root")],
+        each("UserDelete", name=name),
+        300,
+    ),
     Row("UserGrantRole: n users get a role each", [ROLES, OWN_PERMISSIONS, USERS], OWN_ROLES, 500),
     Row("UserGrantRole: n users get the same role", [USERS, ALICE, ALLOW_ALL], STAFF, 500),
-    Row("UserGrantRole: one user gets n roles", [ROLES, ALICE],
-        each("UserGrantRole", user="alice", role=name), 200),
-    Row("UserRevokeRole: n users lose a role each", TENANTS,
-        each("UserRevokeRole", name=name, role=name), 500),
+    Row(
+        "UserGrantRole: one user gets n roles",
+        [ROLES, ALICE],
+        each("UserGrantRole", user="alice", role=name),
+        200,
+    ),
+    Row(
+        "UserRevokeRole: n users lose a role each",
+        TENANTS,
+        each("UserRevokeRole", name=name, role=name),
+        500,
+    ),
     Row("RoleAdd: n roles, beside n users", [USERS], ROLES, 1000),
     Row("RoleGet: each of n roles", [ROLES], each("RoleGet", role=name), 1000),
     Row("RoleList: all n roles", [ROLES], times(10, "RoleList"), 1000),
     Row("RoleDelete: n roles of a user each", TENANTS, each("RoleDelete", role=name), 500),
     Row("RoleDelete: a role of n users", [USERS, ALICE, STAFF], once("RoleDelete", role="staff")),
-    Row("RoleGrantPermission: n roles of a user each", [ROLES, USERS, OWN_ROLES],
-        OWN_PERMISSIONS, 500),
+    Row(
+        "RoleGrantPermission: n roles of a user each",
+        [ROLES, USERS, OWN_ROLES],
+        OWN_PERMISSIONS,
+        500,
+    ),
     Row("RoleGrantPermission: one role gets n permissions", [ALICE], STAFF_PERMISSIONS, 200),
-    Row("RoleRevokePermission: n roles of a user each", TENANTS,
-        each("RoleRevokePermission", role=name, key=key), 500),
+    Row(
+        "RoleRevokePermission: n roles of a user each",
+        TENANTS,
+        each("RoleRevokePermission", role=name, key=key),
+        500,
+    ),
     Row("Authenticate: n tokens", [ALICE, AUTH], TOKENS, 100),
     Row("AuthEnable, AuthDisable: beside n users", [USERS, ROOT_USER], steps.switch_auth, 1000),
     Row("AuthStatus: n times, beside n users", [USERS], each("AuthStatus"), 1000),
     Row("Put: n keys, beside n tokens", [ALICE, ALLOW_ALL, AS_ALICE, TOKENS], KEYS, 200),
-    Row("Put: n keys, by a user with n permissions", [ALICE, STAFF_PERMISSIONS, AS_ALICE],
-        KEYS, 200),
+    Row(
+        "Put: n keys, by a user with n permissions", [ALICE, STAFF_PERMISSIONS, AS_ALICE], KEYS, 200
+    ),
     Row("Put: n keys of a lease, by a user", [LEASE, ALICE, ALLOW_ALL, AS_ALICE], LEASE_KEYS, 500),
-    Row("LeaseKeepAlive: n times, a lease of n keys, by a user",
+    Row(
+        "LeaseKeepAlive: n times, a lease of n keys, by a user",
         [LEASE, LEASE_KEYS, ALICE, ALLOW_ALL, AS_ALICE, KEEP_ALIVE],
-        steps.exchange("TTL", ID=1), 500),
+        steps.exchange("TTL", ID=1),
+        500,
+    ),
 ]
 
 WAITERS = in_turn(steps.begin_each("Lock", name=LOCK, lease=number), steps.wait_for_keys)
@@ -191,15 +275,27 @@ CANDIDATES = in_turn(steps.begin_each("Campaign", name=LOCK, lease=number), step
 
 LOCK_ROWS = [
     Row("Lock: n locks", [LEASES], each("Lock", name=key, lease=number), 1000),
-    Row("Lock, Unlock: n waiters for one lock", [LEASES],
-        in_turn(WAITERS, steps.release_each("Unlock", "key")), 400),
+    Row(
+        "Lock, Unlock: n waiters for one lock",
+        [LEASES],
+        in_turn(WAITERS, steps.release_each("Unlock", "key")),
+        400,
+    ),
     Row("Lock: n waiters give up", [LEASES, WAITERS], steps.cancel_all, 100),
-    Row("Campaign, Resign: n waiters in one election", [LEASES],
-        in_turn(CANDIDATES, steps.release_each("Resign", "leader")), 400),
+    Row(
+        "Campaign, Resign: n waiters in one election",
+        [LEASES],
+        in_turn(CANDIDATES, steps.release_each("Resign", "leader")),
+        400,
+    ),
     Row("Leader: n times, beside n waiters", [LEASES, CANDIDATES], each("Leader", name=LOCK), 100),
     Row("Proclaim: n times, beside n waiters", [LEASES, CANDIDATES], steps.proclaim, 100),
-    Row("Observe: n observers of one election", [LEASE, once("Campaign", name=LOCK, lease=1)],
-        in_turn(steps.begin_each("Observe", name=LOCK), steps.receive_from_all), 200),
+    Row(
+        "Observe: n observers of one election",
+        [LEASE, once("Campaign", name=LOCK, lease=1)],
+        in_turn(steps.begin_each("Observe", name=LOCK), steps.receive_from_all),
+        200,
+    ),
 ]
 
 MAINTENANCE_ROWS = [
@@ -212,8 +308,13 @@ MAINTENANCE_ROWS = [
     Row("MoveLeader: n times, to the leader itself", [], steps.move_leader, 1000),
     Row("Downgrade: n validations", [], steps.validate_downgrade, 1000),
     Row("MemberList: n times", [], each("MemberList"), 1000),
-    Row("MemberAdd, MemberPromote, MemberUpdate, MemberRemove: n learners", [],
-        steps.change_members, 10, ["--strict-reconfig-check=false"]),
+    Row(
+        "MemberAdd, MemberPromote, MemberUpdate, MemberRemove: n learners",
+        [],
+        steps.change_members,
+        10,
+        ["--strict-reconfig-check=false"],
+    ),
 ]
 
 ROWS = KV_ROWS + WATCH_ROWS + LEASE_ROWS + AUTH_ROWS + LOCK_ROWS + MAINTENANCE_ROWS

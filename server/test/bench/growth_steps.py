@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The steps that the rows of bench_growth.py consist of. Each takes a client and the size n."""
+
 import base64
 import socket
 import time
@@ -41,17 +42,22 @@ def request_of(fields: Message, i: int) -> Message:
 
 # --- unary calls ---
 
+
 def each(method: str, **fields: Any) -> Step:
     """n calls, for i from 0 to n - 1."""
+
     def step(client: Client, n: int) -> None:
         client.replay(method, (request_of(fields, i) for i in range(n)))
+
     return step
 
 
 def times(count: int, method: str, **fields: Any) -> Step:
     """A fixed number of calls, one after the other, for i = n."""
+
     def step(client: Client, n: int) -> None:
         client.replay(method, [request_of(fields, n)] * count, clients=1)
+
     return step
 
 
@@ -62,6 +68,7 @@ def once(method: str, **fields: Any) -> Step:
 def log_in(user: str) -> Step:
     def step(client: Client, n: int) -> None:
         client.token = client.call("Authenticate", name=user, password="secret")["token"]
+
     return step
 
 
@@ -108,6 +115,7 @@ def list_in_pages(order: str) -> Step:
             else:
                 request["key"] = b64(base64.b64decode(last).decode() + "\0")
             page = client.call("Range", **request)
+
     return step
 
 
@@ -123,21 +131,25 @@ def wait_for_expiry(client: Client, n: int) -> None:
 
 # --- streams ---
 
+
 def download(method: str, **request: Any) -> Step:
     def step(client: Client, n: int) -> None:
         status = client.begin(method, request).status()
         assert status == "0", status
+
     return step
 
 
 def open_stream(method: str) -> Step:
     def step(client: Client, n: int) -> None:
         client.calls.append(client.begin(method))
+
     return step
 
 
 def exchange(expected: str, **fields: Any) -> Step:
     """Sends n requests in the open stream. Each causes one answer with the expected field."""
+
     def step(client: Client, n: int) -> None:
         call = client.calls[0]
         for first in range(0, n, BATCH):
@@ -145,6 +157,7 @@ def exchange(expected: str, **fields: Any) -> Step:
             call.send(batch)
             for _ in batch:
                 receive_with(call, expected)
+
     return step
 
 
@@ -179,11 +192,13 @@ def resume_watchers(client: Client, n: int) -> None:
 
 def with_events(cause: Step) -> Step:
     """The step causes n events in the open stream."""
+
     def step(client: Client, n: int) -> None:
         cause(client, n)
         received = 0
         while received < n:
             received += len(client.calls[0].receive().get("events", []))
+
     return step
 
 
@@ -203,24 +218,29 @@ def in_turn(*steps: Step) -> Step:
     def all_steps(client: Client, n: int) -> None:
         for step in steps:
             step(client, n)
+
     return all_steps
 
 
 # --- locks and elections ---
 
+
 def begin_each(method: str, **fields: Any) -> Step:
     def step(client: Client, n: int) -> None:
         client.calls = [client.begin(method, request_of(fields, i)) for i in range(n)]
+
     return step
 
 
 def release_each(method: str, field: str) -> Step:
     """Each waiter releases the lock or the leadership as soon as it has it."""
+
     def step(client: Client, n: int) -> None:
         queue = client.call("Range", sort_target="CREATE", sort_order="ASCEND", **ALL)["kvs"]
         for waiter in queue:
             answer = client.calls[int(waiter["lease"]) - 1].receive()
             client.call(method, **{field: answer[field]})
+
     return step
 
 

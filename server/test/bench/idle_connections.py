@@ -7,6 +7,7 @@
 Each kind is measured on a server of its own, which has answered one such connection before: what
 --count more add to its memory, divided by their number. Each of them is asked once more at the end.
 """
+
 import argparse
 import collections
 import pathlib
@@ -71,7 +72,12 @@ class Watch(Http2):
             self.conn.step()
 
 
-KINDS: dict[str, type[Tcp] | type[Http2]] = {"tcp": Tcp, "http1": Http1, "http2": Http2, "watch": Watch}
+KINDS: dict[str, type[Tcp] | type[Http2]] = {
+    "tcp": Tcp,
+    "http1": Http1,
+    "http2": Http2,
+    "watch": Watch,
+}
 
 
 class TlsServer(grpc_test.TlsServer):
@@ -104,7 +110,9 @@ def measure(program: str, kind: str, authority: grpc_test.Authority, count: int)
 
 def main() -> None:
     kinds = [name + tls for tls in ("", "+tls") for name in KINDS]
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("--etcd", default=str(ROOT / "bin/etcd"))
     parser.add_argument("--real", default="/usr/bin/etcd")
     parser.add_argument("--count", type=int, default=10000)
@@ -118,7 +126,9 @@ def main() -> None:
         for kind in args.kinds or kinds:
             for program in (args.real, args.etcd):
                 costs[kind][program] = measure(program, kind, authority, args.count) / 1024
-            print(f"{kind:12} {costs[kind][args.real]:8.1f} {costs[kind][args.etcd]:8.1f}", flush=True)
+            print(
+                f"{kind:12} {costs[kind][args.real]:8.1f} {costs[kind][args.etcd]:8.1f}", flush=True
+            )
 
 
 if __name__ == "__main__":

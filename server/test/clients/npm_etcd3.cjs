@@ -5,7 +5,7 @@
 //
 //	node npm_etcd3.cjs DIRECTORY-OF-THE-PACKAGE PORT
 "use strict";
-const {Etcd3, Range} = require(process.argv[2]);
+const { Etcd3, Range } = require(process.argv[2]);
 const hosts = "http://127.0.0.1:" + process.argv[3];
 
 const same = (a, b) => JSON.stringify(a) === JSON.stringify(b);
@@ -13,8 +13,7 @@ const kv = (x) => x && [String(x.key), String(x.value), x.mod_revision, x.versio
 const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
 
 function check(name, value, ...want) {
-	if (want.length && !same(value, want[0]))
-		value = ["WRONG", value];
+	if (want.length && !same(value, want[0])) value = ["WRONG", value];
 	process.stdout.write(name + "\t" + JSON.stringify(value === undefined ? null : value) + "\n");
 }
 
@@ -51,8 +50,8 @@ async function keysAndValues(c) {
 	check("previous", kv(await c.put("a").value("2").getPrevious()));
 	check("touch", (await c.put("a").touch()).header.revision);
 	check("after touch", (await c.get("a").exec()).kvs.map(kv));
-	await c.put("json").value(JSON.stringify({x: [1, 2]}));
-	check("json", await c.get("json").json(), {x: [1, 2]});
+	await c.put("json").value(JSON.stringify({ x: [1, 2] }));
+	check("json", await c.get("json").json(), { x: [1, 2] });
 	await c.put("bytes").value(Buffer.from([0, 255, 128, 10]));
 	check("bytes", [...(await c.get("bytes").buffer())], [0, 255, 128, 10]);
 	await c.put("empty").value("");
@@ -62,8 +61,7 @@ async function keysAndValues(c) {
 	const big = "x".repeat(1000000);
 	await c.put("big").value(big);
 	check("big", (await c.get("big")) === big, true);
-	for (let i = 0; i < 12; i++)
-		await c.put("p/" + i).value((i * 7) % 5);
+	for (let i = 0; i < 12; i++) await c.put("p/" + i).value((i * 7) % 5);
 	check("prefix", await c.getAll().prefix("p/"));
 	check("numbers", await c.getAll().prefix("p/").numbers());
 	check("keys", await c.getAll().prefix("p/").keys());
@@ -74,15 +72,25 @@ async function keysAndValues(c) {
 	check("from", await c.getAll().inRange(Range.from("p/8")).keys());
 	for (const target of ["Key", "Version", "Create", "Mod", "Value"])
 		for (const order of ["None", "Ascend", "Descend"])
-			check("sort " + target + " " + order, await c.getAll().prefix("p/").sort(target, order).keys());
-	for (const at of [3, 4, 9])
-		check("revision " + at, await c.getAll().revision(at).keys());
+			check(
+				"sort " + target + " " + order,
+				await c.getAll().prefix("p/").sort(target, order).keys(),
+			);
+	for (const at of [3, 4, 9]) check("revision " + at, await c.getAll().revision(at).keys());
 	check("serializable", await c.get("a").serializable(true), "2");
-	for (const what of ["minModRevision", "maxModRevision", "minCreateRevision", "maxCreateRevision"])
+	for (const what of [
+		"minModRevision",
+		"maxModRevision",
+		"minCreateRevision",
+		"maxCreateRevision",
+	])
 		check(what, await c.getAll().prefix("p/")[what](14).keys());
 	check("delete", (await c.delete().key("a")).deleted, "1");
 	check("delete of nothing", (await c.delete().key("a")).deleted, "0");
-	check("delete, previous", (await c.delete().inRange(new Range("p/2", "p/5")).getPrevious()).map(kv));
+	check(
+		"delete, previous",
+		(await c.delete().inRange(new Range("p/2", "p/5")).getPrevious()).map(kv),
+	);
 	check("delete a prefix", (await c.delete().prefix("p/1")).deleted);
 	await refused("a future revision", () => c.get("a").revision(10000));
 	await refused("no lease", () => c.put("a").value("1").lease(12345));
@@ -92,16 +100,41 @@ async function keysAndValues(c) {
 
 async function transactions(c) {
 	await c.put("t").value("5");
-	for (const [column, value] of [["Value", "5"], ["Value", "6"], ["Version", 1], ["Version", 0], ["Mod", 5], ["Create", 5], ["Lease", 0]])
+	for (const [column, value] of [
+		["Value", "5"],
+		["Value", "6"],
+		["Version", 1],
+		["Version", 0],
+		["Mod", 5],
+		["Create", 5],
+		["Lease", 0],
+	])
 		for (const cmp of ["==", "!=", "<", ">"])
-			check(`if ${column} ${cmp} ${value}`, (await c.if("t", column, cmp, value).then(c.get("t")).else(c.get("a")).commit()).succeeded);
-	const r = await c.if("t", "Value", "==", "5").and("t", "Version", "<", 9)
-		.then(c.put("t").value("6"), c.get("t"), c.delete().key("u"), c.getAll().prefix("p/")).commit();
-	check("answers", [r.succeeded, r.responses.map((x) => [x.response, x.response_range && x.response_range.kvs.map(kv)])]);
-	await refused("duplicate", () => c.if("t", "Value", "!=", "x").then(c.put("d").value("1"), c.put("d").value("2")).commit());
-	await refused("too many", () => c.if("t", "Value", "!=", "x").then(...Array(129).fill(c.get("t"))).commit());
+			check(
+				`if ${column} ${cmp} ${value}`,
+				(await c.if("t", column, cmp, value).then(c.get("t")).else(c.get("a")).commit())
+					.succeeded,
+			);
+	const r = await c
+		.if("t", "Value", "==", "5")
+		.and("t", "Version", "<", 9)
+		.then(c.put("t").value("6"), c.get("t"), c.delete().key("u"), c.getAll().prefix("p/"))
+		.commit();
+	check("answers", [
+		r.succeeded,
+		r.responses.map((x) => [x.response, x.response_range && x.response_range.kvs.map(kv)]),
+	]);
+	await refused("duplicate", () =>
+		c.if("t", "Value", "!=", "x").then(c.put("d").value("1"), c.put("d").value("2")).commit(),
+	);
+	await refused("too many", () =>
+		c
+			.if("t", "Value", "!=", "x")
+			.then(...Array(129).fill(c.get("t")))
+			.commit(),
+	);
 	for (let i = 0; i < 4; i++) {
-		const seen = await c.stm({isolation: i}).transact(async (tx) => {
+		const seen = await c.stm({ isolation: i }).transact(async (tx) => {
 			const n = (await tx.get("counter").number()) || 0;
 			await tx.put("counter").value(n + 1);
 			return n;
@@ -109,17 +142,24 @@ async function transactions(c) {
 		check("software transaction " + i, seen, i);
 	}
 	await c.put("counter").value(0);
-	await Promise.all([...Array(10)].map(() => c.stm({retries: 100}).transact(async (tx) => {
-		await tx.put("counter").value((await tx.get("counter").number()) + 1);
-	})));
+	await Promise.all(
+		[...Array(10)].map(() =>
+			c.stm({ retries: 100 }).transact(async (tx) => {
+				await tx.put("counter").value((await tx.get("counter").number()) + 1);
+			}),
+		),
+	);
 	check("software transactions", await c.get("counter").number(), 10);
 }
 
 async function leases(c) {
-	const lease = c.lease(100, {autoKeepAlive: false});
+	const lease = c.lease(100, { autoKeepAlive: false });
 	check("granted", Number(await lease.grant()) > 0, true);
 	await lease.put("l/1").value("x");
-	await c.put("l/2").value("y").lease(await lease.grant());
+	await c
+		.put("l/2")
+		.value("y")
+		.lease(await lease.grant());
 	check("attached", (await c.get("l/1").exec()).kvs[0].lease === (await lease.grant()), true);
 	check("keep alive", (await lease.keepaliveOnce()).TTL, "100");
 	await c.put("l/2").value("z").ignoreLease();
@@ -137,11 +177,11 @@ async function leases(c) {
 	check("still there", await c.get("l/3"), "kept");
 	alive.release();
 	const watcher = await c.watch().key("l/3").create();
-	check("expired", (await events(watcher, "delete", 1, (x) => String(x.key))), ["l/3"]);
+	check("expired", await events(watcher, "delete", 1, (x) => String(x.key)), ["l/3"]);
 	await watcher.cancel();
-	const gone = c.lease(100, {autoKeepAlive: false});
+	const gone = c.lease(100, { autoKeepAlive: false });
 	const id = await gone.grant();
-	await c.leaseClient.leaseRevoke({ID: id});
+	await c.leaseClient.leaseRevoke({ ID: id });
 	await refused("keep alive of what is gone", () => gone.keepaliveOnce());
 }
 
@@ -164,24 +204,41 @@ async function watches(c) {
 	const from = String(w.lastRevision() - 3);
 	await w.cancel();
 	w = await c.watch().prefix("w/").startRevision(from).create();
-	check("from the past", await events(w, "data", 1, (r) => r.events.map((e) => [e.type, kv(e.kv)])));
+	check(
+		"from the past",
+		await events(w, "data", 1, (r) => r.events.map((e) => [e.type, kv(e.kv)])),
+	);
 	await w.cancel();
 	for (const kind of ["put", "delete"]) {
 		w = await c.watch().prefix("w/").only(kind).startRevision(from).create();
-		check("only " + kind, (await events(w, "data", 1, (r) => r.events.map((e) => [e.type, kv(e.kv)]))));
+		check(
+			"only " + kind,
+			await events(w, "data", 1, (r) => r.events.map((e) => [e.type, kv(e.kv)])),
+		);
 		await w.cancel();
 	}
-	const many = await Promise.all([...Array(40)].map((_, i) => c.watch().key("w/m" + i).create()));
+	const many = await Promise.all(
+		[...Array(40)].map((_, i) =>
+			c
+				.watch()
+				.key("w/m" + i)
+				.create(),
+		),
+	);
 	const all = Promise.all(many.map((one) => events(one, "put", 1, (x) => String(x.value))));
 	await Promise.all(many.map((_, i) => c.put("w/m" + i).value(i)));
-	check("many", await all, many.map((_, i) => [String(i)]));
+	check(
+		"many",
+		await all,
+		many.map((_, i) => [String(i)]),
+	);
 	await Promise.all(many.map((one) => one.cancel()));
 	const revision = (await c.get("w/m0").exec()).header.revision;
-	await c.kv.compact({revision, physical: true});
+	await c.kv.compact({ revision, physical: true });
 	w = c.watch().key("w/a").startRevision("2").watcher();
 	const failed = events(w, "error", 1, (e) => [e.constructor.name, e.message]);
 	check("compacted", await failed);
-	await refused("compact again", () => c.kv.compact({revision}));
+	await refused("compact again", () => c.kv.compact({ revision }));
 	await refused("a compacted revision", () => c.get("a").revision(2));
 }
 
@@ -212,8 +269,7 @@ async function elections(c) {
 	await first.resign();
 	await elected;
 	check("after resigning", await election.leader(), "third");
-	while (observer.leader() !== "third")
-		await sleep(20);
+	while (observer.leader() !== "third") await sleep(20);
 	check("observed", observer.leader(), "third");
 	await second.resign();
 	await observer.cancel();
@@ -227,31 +283,50 @@ async function namespaces(c) {
 	await c.put("nsx").value("outside");
 	check("inside", await ns.get("a"), "inside");
 	check("from outside", await c.get("ns/a"), "inside");
-	check("all inside", await ns.getAll().strings(), {a: "inside"});
+	check("all inside", await ns.getAll().strings(), { a: "inside" });
 	check("count inside", await ns.getAll().count(), 1);
 	const w = await ns.watch().prefix("").create();
 	const seen = events(w, "put", 1, (x) => String(x.key));
 	await c.put("ns/b").value("1");
 	check("watch inside", await seen, ["b"]);
 	await w.cancel();
-	check("txn inside", (await ns.if("a", "Value", "==", "inside").then(ns.put("c").value("1")).commit()).succeeded, true);
-	await ns.lock("l").do(async () => check("lock inside", (await c.getAll().prefix("ns/l").keys()).length, 1));
+	check(
+		"txn inside",
+		(await ns.if("a", "Value", "==", "inside").then(ns.put("c").value("1")).commit()).succeeded,
+		true,
+	);
+	await ns
+		.lock("l")
+		.do(async () => check("lock inside", (await c.getAll().prefix("ns/l").keys()).length, 1));
 	check("delete inside", (await ns.delete().all()).deleted, "3");
 	check("outside is left", await c.get("nsx"), "outside");
 }
 
 async function cluster(c) {
 	const list = await c.cluster.memberList({});
-	check("members", list.members.map((m) => [m.name, m.peerURLs, m.clientURLs.length, m.ID === list.header.member_id]));
+	check(
+		"members",
+		list.members.map((m) => [
+			m.name,
+			m.peerURLs,
+			m.clientURLs.length,
+			m.ID === list.header.member_id,
+		]),
+	);
 	const status = await c.maintenance.status({});
-	check("status", [status.version, Number(status.dbSize) > 0, status.leader === list.header.member_id]);
-	check("alarms", (await c.maintenance.alarm({action: 0, memberID: 0, alarm: 0})).alarms, []);
+	check("status", [
+		status.version,
+		Number(status.dbSize) > 0,
+		status.leader === list.header.member_id,
+	]);
+	check("alarms", (await c.maintenance.alarm({ action: 0, memberID: 0, alarm: 0 })).alarms, []);
 	check("defragment", Object.keys(await c.maintenance.defragment({})));
 	check("hash", (await c.maintenance.hash({})).hash > 0, true);
-	await refused("remove nobody", () => c.cluster.memberRemove({ID: 5}));
-	await refused("add nothing", () => c.cluster.memberAdd({peerURLs: []}));
+	await refused("remove nobody", () => c.cluster.memberRemove({ ID: 5 }));
+	await refused("add nothing", () => c.cluster.memberAdd({ peerURLs: [] }));
 	const stream = await c.maintenance.snapshot({});
-	let size = 0, remaining = "";
+	let size = 0,
+		remaining = "";
 	for await (const part of stream) {
 		size += part.blob.length;
 		remaining = part.remaining_bytes;
@@ -269,22 +344,42 @@ async function users(c) {
 	await refused("role again", () => c.role("reader").create());
 	await root.addRole("root");
 	await u.addRole(role);
-	await role.grant({permission: "Read", range: Range.prefix("r/")});
-	await role.grant({permission: "Readwrite", key: "rw"});
-	await role.grant([{permission: "Write", range: new Range("x", "y")}]);
-	check("permissions", (await role.permissions()).map((p) => [p.permission, String(p.range.start), String(p.range.end)]));
-	check("users", (await c.getUsers()).map((x) => x.name), ["root", "u"]);
-	check("roles", (await c.getRoles()).map((x) => x.name), ["reader", "root"]);
-	check("roles of u", (await u.roles()).map((x) => x.name), ["reader"]);
+	await role.grant({ permission: "Read", range: Range.prefix("r/") });
+	await role.grant({ permission: "Readwrite", key: "rw" });
+	await role.grant([{ permission: "Write", range: new Range("x", "y") }]);
+	check(
+		"permissions",
+		(await role.permissions()).map((p) => [
+			p.permission,
+			String(p.range.start),
+			String(p.range.end),
+		]),
+	);
+	check(
+		"users",
+		(await c.getUsers()).map((x) => x.name),
+		["root", "u"],
+	);
+	check(
+		"roles",
+		(await c.getRoles()).map((x) => x.name),
+		["reader", "root"],
+	);
+	check(
+		"roles of u",
+		(await u.roles()).map((x) => x.name),
+		["reader"],
+	);
 	await c.put("r/1").value("readable");
 	await c.put("s").value("secret");
 	await c.auth.authEnable({});
 	await refused("without a token", () => c.get("s"));
-	const options = (username, password) => ({hosts, auth: {username, password}});
+	const options = (username, password) => ({ hosts, auth: { username, password } });
 	const bad = new Etcd3(options("u", "wrong"));
 	await refused("wrong password", () => bad.get("s"));
 	bad.close();
-	const user = new Etcd3(options("u", "p")), admin = new Etcd3(options("root", "r"));
+	const user = new Etcd3(options("u", "p")),
+		admin = new Etcd3(options("root", "r"));
 	check("reads", await user.get("r/1"), "readable");
 	check("reads a prefix", await user.getAll().prefix("r/").keys(), ["r/1"]);
 	await refused("reads a secret", () => user.get("s"));
@@ -293,10 +388,12 @@ async function users(c) {
 	check("reads and writes", await user.get("rw"), "mine");
 	await user.put("xx").value("1");
 	await refused("reads what it writes", () => user.get("xx"));
-	await refused("txn with a secret", () => user.if("rw", "Value", "==", "mine").then(user.get("s")).commit());
+	await refused("txn with a secret", () =>
+		user.if("rw", "Value", "==", "mine").then(user.get("s")).commit(),
+	);
 	await refused("adds a user", () => user.user("v").create("p"));
 	check("admin reads", await admin.get("s"), "secret");
-	await admin.role("reader").revoke({permission: "Read", range: Range.prefix("r/")});
+	await admin.role("reader").revoke({ permission: "Read", range: Range.prefix("r/") });
 	await refused("reads no more", () => user.get("r/1"));
 	await admin.user("u").setPassword("new");
 	const again = new Etcd3(options("u", "new"));
@@ -304,17 +401,30 @@ async function users(c) {
 	await admin.user("u").removeRole("reader");
 	await refused("has no role", () => again.get("rw"));
 	await admin.auth.authDisable({});
-	for (const x of [user, admin, again])
-		x.close();
+	for (const x of [user, admin, again]) x.close();
 	check("after auth", await c.get("s"), "secret");
 	await c.user("u").delete();
 	await c.role("reader").delete();
-	check("users left", (await c.getUsers()).map((x) => x.name), ["root"]);
+	check(
+		"users left",
+		(await c.getUsers()).map((x) => x.name),
+		["root"],
+	);
 }
 
 async function main() {
-	const c = new Etcd3({hosts});
-	for (const part of [keysAndValues, transactions, leases, watches, locks, elections, namespaces, cluster, users])
+	const c = new Etcd3({ hosts });
+	for (const part of [
+		keysAndValues,
+		transactions,
+		leases,
+		watches,
+		locks,
+		elections,
+		namespaces,
+		cluster,
+		users,
+	])
 		await part(c);
 	c.close();
 	check("end", 0);

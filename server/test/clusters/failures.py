@@ -114,17 +114,27 @@ def check_lone_member_reports_no_leader(c: Cluster) -> None:
         lone.put("alone", "before")
         watch, indifferent = Watch(lone, "alone", HAS_LEADER), Watch(lone, "alone")
         with killed(c, *[m for m in c.members if m is not lone]):
-            until(lambda m=lone: m.ask("maintenance/status").get("leader", "0") == "0", "it still has a leader")
+            until(
+                lambda m=lone: m.ask("maintenance/status").get("leader", "0") == "0",
+                "it still has a leader",
+            )
             assert "etcdserver: no leader" in lone.ask("maintenance/status")["errors"]
             equal("before", lone.get("alone", serializable=True))
             equal("etcdserver: no leader", error(lone, "kv/range", key="eA==", headers=HAS_LEADER))
-            equal("etcdserver: no leader", error(lone, "kv/put", key="eA==", value="eA==", headers=HAS_LEADER))
+            equal(
+                "etcdserver: no leader",
+                error(lone, "kv/put", key="eA==", value="eA==", headers=HAS_LEADER),
+            )
             equal(503, lone.http("/health")[0])
             until(lambda w=watch: w.end, "the watch goes on")
             assert "no leader" in watch.end, watch.end
             assert not indifferent.end, indifferent.end
-            requests = (("kv/put", {"key": "eA==", "value": "eA=="}), ("lease/grant", {"TTL": "100"}),
-                        ("kv/deleterange", {"key": "eA=="}), ("kv/range", {"key": "eA=="}))
+            requests = (
+                ("kv/put", {"key": "eA==", "value": "eA=="}),
+                ("lease/grant", {"TTL": "100"}),
+                ("kv/deleterange", {"key": "eA=="}),
+                ("kv/range", {"key": "eA=="}),
+            )
             with concurrent.futures.ThreadPoolExecutor(4) as pool:
                 errors = list(pool.map(lambda r, m=lone: error(m, r[0], **r[1]), requests))
             equal(3 * ["context deadline exceeded"] + ["etcdserver: request timed out"], errors)
@@ -158,7 +168,9 @@ def check_each_follower_hangs(c: Cluster) -> None:
 
 def counted(m: Member, name: str) -> float:
     """The sum of a metric, whatever its labels."""
-    return sum(map(float, re.findall(r"(?m)^etcd_network_%s\{.*\} (\S+)$" % name, m.http("/metrics")[1])))
+    return sum(
+        map(float, re.findall(r"(?m)^etcd_network_%s\{.*\} (\S+)$" % name, m.http("/metrics")[1]))
+    )
 
 
 def check_lost_ones_are_counted(c: Cluster) -> None:
@@ -167,12 +179,18 @@ def check_lost_ones_are_counted(c: Cluster) -> None:
     before = {m: counted(m, "disconnected_peers_total") for m in c.members}
     with killed(c, away) as others:
         for m in others:
-            until(lambda m=m: counted(m, "disconnected_peers_total") > before[m], "%r misses nobody" % m)
+            until(
+                lambda m=m: counted(m, "disconnected_peers_total") > before[m],
+                "%r misses nobody" % m,
+            )
 
 
 def check_rubbish_is_counted(c: Cluster) -> None:
-    sender = {"X-Etcd-Cluster-ID": "%x" % int(c.members[0].status()["header"]["cluster_id"]),
-              "X-Server-Version": "3.5.0", "X-Min-Cluster-Version": "3.0.0"}
+    sender = {
+        "X-Etcd-Cluster-ID": "%x" % int(c.members[0].status()["header"]["cluster_id"]),
+        "X-Server-Version": "3.5.0",
+        "X-Min-Cluster-Version": "3.0.0",
+    }
     c.ids()
     for n, m in enumerate(c.members):
         sender["X-Server-From"] = "%x" % int(c.members[n - 1].id)

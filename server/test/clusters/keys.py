@@ -21,7 +21,10 @@ def check_serializable_read_comes_to_it(c: Cluster) -> None:
     for m in c.members:
         m.put("slowly", m.name)
         for reader in c.members:
-            until(lambda r=reader, m=m: r.get("slowly", serializable=True) == m.name, "%r stays behind" % reader)
+            until(
+                lambda r=reader, m=m: r.get("slowly", serializable=True) == m.name,
+                "%r stays behind" % reader,
+            )
 
 
 def check_delete_through_each(c: Cluster) -> None:
@@ -36,8 +39,13 @@ def check_delete_through_each(c: Cluster) -> None:
 def check_ranges_are_the_same_at_all(c: Cluster) -> None:
     for n, word in enumerate(("one", "two", "three", "four", "five")):
         c.members[n % 3].put("range/" + word, str(n))
-    for more in ({}, {"limit": "2"}, {"sort_order": "DESCEND", "sort_target": "VALUE"}, {"keys_only": True},
-                 {"sort_order": "ASCEND", "sort_target": "MOD", "limit": "3"}):
+    for more in (
+        {},
+        {"limit": "2"},
+        {"sort_order": "DESCEND", "sort_target": "VALUE"},
+        {"keys_only": True},
+        {"sort_order": "ASCEND", "sort_target": "MOD", "limit": "3"},
+    ):
         answers = [m.range("range/", **more) for m in c.members]
         assert answers[0] and answers[0] == answers[1] == answers[2], answers
 
@@ -65,9 +73,11 @@ def check_put_returns_prev_kv(c: Cluster) -> None:
 
 def create(key: str, value: str) -> Dict[str, Any]:
     """A transaction that puts the key if there is none."""
-    return {"compare": [{"key": b64(key), "target": "CREATE", "create_revision": "0"}],
-            "success": [{"request_put": {"key": b64(key), "value": b64(value)}}],
-            "failure": [{"request_range": {"key": b64(key)}}]}
+    return {
+        "compare": [{"key": b64(key), "target": "CREATE", "create_revision": "0"}],
+        "success": [{"request_put": {"key": b64(key), "value": b64(value)}}],
+        "failure": [{"request_range": {"key": b64(key)}}],
+    }
 
 
 def check_only_one_creates_a_key(c: Cluster) -> None:
@@ -90,9 +100,14 @@ def add_one(m: Member, key: str, mark: str) -> None:
         number = int(text(kv["value"]).split()[0])
         if m.get(key + "/" + mark):
             return
-        m.call("kv/txn", compare=[{"key": b64(key), "target": "MOD", "mod_revision": kv["mod_revision"]}],
-               success=[{"request_put": {"key": b64(key), "value": b64(str(number + 1))}},
-                        {"request_put": {"key": b64(key + "/" + mark), "value": b64("done")}}])
+        m.call(
+            "kv/txn",
+            compare=[{"key": b64(key), "target": "MOD", "mod_revision": kv["mod_revision"]}],
+            success=[
+                {"request_put": {"key": b64(key), "value": b64(str(number + 1))}},
+                {"request_put": {"key": b64(key + "/" + mark), "value": b64("done")}},
+            ],
+        )
 
 
 def check_counting_through_all_loses_nothing(c: Cluster) -> None:
@@ -105,14 +120,21 @@ def check_counting_through_all_loses_nothing(c: Cluster) -> None:
 
 def check_transaction_is_one_revision(c: Cluster) -> None:
     for m in c.members:
-        answer = m.call("kv/txn", success=[
-            {"request_put": {"key": b64("txn/1"), "value": b64(m.name)}},
-            {"request_put": {"key": b64("txn/2"), "value": b64(m.name)}},
-            {"request_delete_range": {"key": b64("txn/none")}}])
+        answer = m.call(
+            "kv/txn",
+            success=[
+                {"request_put": {"key": b64("txn/1"), "value": b64(m.name)}},
+                {"request_put": {"key": b64("txn/2"), "value": b64(m.name)}},
+                {"request_delete_range": {"key": b64("txn/none")}},
+            ],
+        )
         assert answer["succeeded"], answer
         for reader in c.members:
             kvs = reader.call("kv/range", **span("txn/"))["kvs"]
-            equal({(answer["header"]["revision"], b64(m.name))}, {(kv["mod_revision"], kv["value"]) for kv in kvs})
+            equal(
+                {(answer["header"]["revision"], b64(m.name))},
+                {(kv["mod_revision"], kv["value"]) for kv in kvs},
+            )
 
 
 def check_nested_transaction(c: Cluster) -> None:
@@ -120,8 +142,13 @@ def check_nested_transaction(c: Cluster) -> None:
     inner["success"].append({"request_range": {"key": b64("nested/in")}})
     for m in c.members:
         m.delete("nested/")
-        answer = m.call("kv/txn", success=[{"request_put": {"key": b64("nested/out"), "value": b64("y")}},
-                                           {"request_txn": inner}])
+        answer = m.call(
+            "kv/txn",
+            success=[
+                {"request_put": {"key": b64("nested/out"), "value": b64("y")}},
+                {"request_txn": inner},
+            ],
+        )
         got = answer["responses"][1]["response_txn"]["responses"][1]["response_range"]["kvs"][0]
         equal("x", text(got["value"]))
         for reader in c.members:
@@ -148,13 +175,20 @@ def check_full_transaction_through_each(c: Cluster) -> None:
 def check_all_refuse_alike(c: Cluster) -> None:
     """What makes no sense gets the same answer everywhere, and changes nothing."""
     key, none = b64("refused"), b64("refused/none")
-    wrong: List[Tuple[str, Dict[str, Any]]] = [("kv/put", {"value": key}), ("kv/range", {}), ("kv/deleterange", {}),
-             ("kv/range", {"key": key, "revision": "1000000000"}),
-             ("kv/put", {"key": none, "ignore_value": True}), ("kv/put", {"key": none, "ignore_lease": True}),
-             ("kv/put", {"key": key, "ignore_value": True, "value": key}),
-             ("kv/txn", {"success": 2 * [{"request_put": {"key": key, "value": key}}]}),
-             ("kv/compaction", {"revision": "1000000000"}), ("lease/revoke", {"ID": "123456"}),
-             ("lease/grant", {"TTL": "10000000000"}), ("kv/put", {"key": key, "value": key, "lease": "123456"})]
+    wrong: List[Tuple[str, Dict[str, Any]]] = [
+        ("kv/put", {"value": key}),
+        ("kv/range", {}),
+        ("kv/deleterange", {}),
+        ("kv/range", {"key": key, "revision": "1000000000"}),
+        ("kv/put", {"key": none, "ignore_value": True}),
+        ("kv/put", {"key": none, "ignore_lease": True}),
+        ("kv/put", {"key": key, "ignore_value": True, "value": key}),
+        ("kv/txn", {"success": 2 * [{"request_put": {"key": key, "value": key}}]}),
+        ("kv/compaction", {"revision": "1000000000"}),
+        ("lease/revoke", {"ID": "123456"}),
+        ("lease/grant", {"TTL": "10000000000"}),
+        ("kv/put", {"key": key, "value": key, "lease": "123456"}),
+    ]
     for path, body in wrong:
         errors = {m.refuses(path, **body) for m in c.members}
         equal(1, len(errors), errors)
@@ -165,7 +199,10 @@ def check_all_refuse_alike(c: Cluster) -> None:
 
 def check_too_large_a_request(c: Cluster) -> None:
     for m in c.members:
-        equal("etcdserver: request is too large", m.refuses("kv/put", key=b64("large"), value=b64("x" * (3 << 19))))
+        equal(
+            "etcdserver: request is too large",
+            m.refuses("kv/put", key=b64("large"), value=b64("x" * (3 << 19))),
+        )
 
 
 def check_headers_say_who_answers(c: Cluster) -> None:
@@ -196,7 +233,9 @@ def check_watch_from_the_past(c: Cluster) -> None:
 def check_watch_from_the_future(c: Cluster) -> None:
     start = c.members[0].revision() + 3
     watches = [Watch(m, "future/", start_revision=str(start)) for m in c.members]
-    revisions = [int(c.members[n % 3].put("future/%d" % n, str(n))["header"]["revision"]) for n in range(6)]
+    revisions = [
+        int(c.members[n % 3].put("future/%d" % n, str(n))["header"]["revision"]) for n in range(6)
+    ]
     want = [str(n) for n, revision in enumerate(revisions) if revision >= start]
     for w in watches:
         with w:
@@ -206,7 +245,12 @@ def check_watch_from_the_future(c: Cluster) -> None:
 def check_watch_sees_a_transaction_whole(c: Cluster) -> None:
     watches = [Watch(m, "whole/") for m in c.members]
     for m in c.members:
-        m.call("kv/txn", success=[{"request_put": {"key": b64("whole/%d" % n), "value": b64(m.name)}} for n in (1, 2)])
+        m.call(
+            "kv/txn",
+            success=[
+                {"request_put": {"key": b64("whole/%d" % n), "value": b64(m.name)}} for n in (1, 2)
+            ],
+        )
     for w in watches:
         with w:
             w.sees(*"aabbcc")
@@ -248,8 +292,10 @@ def check_compaction_is_known_to_all(c: Cluster) -> None:
             with Watch(reader, "compacted", start_revision=str(old)) as w:
                 until(lambda w=w: w.answers[-1].get("canceled"), "the watch goes on")
                 equal(now, w.answers[-1]["compact_revision"])
-            equal("etcdserver: mvcc: required revision has been compacted",
-                  reader.refuses("kv/compaction", revision=str(old)))
+            equal(
+                "etcdserver: mvcc: required revision has been compacted",
+                reader.refuses("kv/compaction", revision=str(old)),
+            )
 
 
 def check_hashes_after_deletions_and_compactions(c: Cluster) -> None:

@@ -30,7 +30,10 @@ def check_version_of_the_cluster(c: Cluster) -> None:
     oldest = min(c.kinds)
     want = {"ours": "3.6.0"}.get(oldest, oldest + ".0")
     for m in c.members:
-        until(lambda m=m: json.loads(m.http("/version")[1])["etcdcluster"] == want, "%r has another version" % m)
+        until(
+            lambda m=m: json.loads(m.http("/version")[1])["etcdcluster"] == want,
+            "%r has another version" % m,
+        )
 
 
 def check_all_are_healthy(c: Cluster) -> None:
@@ -41,9 +44,16 @@ def check_all_are_healthy(c: Cluster) -> None:
 def check_metrics_know_who_leads(c: Cluster) -> None:
     def counted(m: Member) -> Dict[str, float]:
         lines = m.http("/metrics")[1].split("\n")
-        return {name: float(value) for name, _, value in (line.partition(" ") for line in lines)
-                if name in ("etcd_server_has_leader", "etcd_server_is_leader")}
-    until(lambda: [counted(m).get("etcd_server_has_leader") for m in c.members] == [1, 1, 1], "not all have one")
+        return {
+            name: float(value)
+            for name, _, value in (line.partition(" ") for line in lines)
+            if name in ("etcd_server_has_leader", "etcd_server_is_leader")
+        }
+
+    until(
+        lambda: [counted(m).get("etcd_server_has_leader") for m in c.members] == [1, 1, 1],
+        "not all have one",
+    )
     until(lambda: sum(counted(m)["etcd_server_is_leader"] for m in c.members) == 1, "not one leads")
 
 
@@ -57,9 +67,15 @@ def check_lead_goes_round(c: Cluster) -> None:
 
 def check_lead_goes_only_where_it_can(c: Cluster) -> None:
     follower = c.followers()[0]
-    equal("etcdserver: not leader", follower.refuses("maintenance/transfer-leadership", targetID=follower.id))
+    equal(
+        "etcdserver: not leader",
+        follower.refuses("maintenance/transfer-leadership", targetID=follower.id),
+    )
     leader = c.leader()
-    equal("etcdserver: bad leader transferee", leader.refuses("maintenance/transfer-leadership", targetID="5"))
+    equal(
+        "etcdserver: bad leader transferee",
+        leader.refuses("maintenance/transfer-leadership", targetID="5"),
+    )
 
 
 def check_nothing_is_lost_while_the_lead_moves(c: Cluster) -> None:
@@ -69,6 +85,7 @@ def check_nothing_is_lost_while_the_lead_moves(c: Cluster) -> None:
         while not ends.is_set():
             m.put("moving/" + m.name, str(acked[m.name] + 1))
             acked[m.name] += 1
+
     threads = [threading.Thread(target=write, args=(m,)) for m in c.members]
     for t in threads:
         t.start()
@@ -76,7 +93,9 @@ def check_nothing_is_lost_while_the_lead_moves(c: Cluster) -> None:
         for m in c.members * 2:
             c.make_lead(m)
             goal = {name: n + 3 for name, n in acked.items()}
-            until(lambda goal=goal: all(acked[name] >= n for name, n in goal.items()), "writes hang")
+            until(
+                lambda goal=goal: all(acked[name] >= n for name, n in goal.items()), "writes hang"
+            )
     finally:
         ends.set()
         for t in threads:
@@ -102,7 +121,10 @@ def check_a_full_one_stops_all(c: Cluster) -> None:
         other = c.members[n - 1]
         m.call("maintenance/alarm", action="ACTIVATE", memberID=m.id, alarm="NOSPACE")
         for asked in c.members:
-            equal("etcdserver: mvcc: database space exceeded", asked.refuses("kv/put", key=b64("full"), value="eA=="))
+            equal(
+                "etcdserver: mvcc: database space exceeded",
+                asked.refuses("kv/put", key=b64("full"), value="eA=="),
+            )
             equal(None, asked.get("full"))
             listed = asked.call("maintenance/alarm", action="GET").get("alarms")
             equal([{"memberID": m.id, "alarm": "NOSPACE"}], listed)
@@ -116,7 +138,9 @@ def check_a_corrupt_one_stops_all(c: Cluster) -> None:
     m, other = c.members[0], c.members[1]
     m.call("maintenance/alarm", action="ACTIVATE", memberID=m.id, alarm="CORRUPT")
     for asked in c.members:
-        equal("etcdserver: corrupt cluster", asked.refuses("kv/put", key=b64("corrupt"), value="eA=="))
+        equal(
+            "etcdserver: corrupt cluster", asked.refuses("kv/put", key=b64("corrupt"), value="eA==")
+        )
     other.call("maintenance/alarm", action="DEACTIVATE", memberID=m.id, alarm="CORRUPT")
     for asked in c.members:
         asked.put("mended", "x")
@@ -138,10 +162,19 @@ def check_backup_of_each_has_the_same(c: Cluster) -> None:
     with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
         for m in c.members:
             path = "%s/%s.db" % (folder, m.name)
-            subprocess.run([BIN + "/etcdctl", "--endpoints", m.client, "snapshot", "save", path], check=True,
-                           capture_output=True)
-            status = json.loads(subprocess.run([BIN + "/etcdutl", "snapshot", "status", path, "-w", "json"], check=True,
-                                               capture_output=True, text=True).stdout)
+            subprocess.run(
+                [BIN + "/etcdctl", "--endpoints", m.client, "snapshot", "save", path],
+                check=True,
+                capture_output=True,
+            )
+            status = json.loads(
+                subprocess.run(
+                    [BIN + "/etcdutl", "snapshot", "status", path, "-w", "json"],
+                    check=True,
+                    capture_output=True,
+                    text=True,
+                ).stdout
+            )
             statuses.add((status["revision"], status["totalKey"] > 0))
     equal(1, len(statuses), statuses)
 
@@ -151,10 +184,19 @@ def check_etcdctl_asks_all(c: Cluster) -> None:
     one = ["--endpoints", c.members[1].client]
 
     def run(*args: Any) -> "subprocess.CompletedProcess[str]":
-        return subprocess.run([BIN + "/etcdctl", *one, *args], capture_output=True, text=True, check=False)
-    until(lambda: run("endpoint", "health", "--cluster").returncode == 0, "it finds one that is not healthy")
+        return subprocess.run(
+            [BIN + "/etcdctl", *one, *args], capture_output=True, text=True, check=False
+        )
+
+    until(
+        lambda: run("endpoint", "health", "--cluster").returncode == 0,
+        "it finds one that is not healthy",
+    )
     status = run("endpoint", "status", "--cluster", "-w", "json")
-    equal(sorted(m.client for m in c.members), sorted(one["Endpoint"] for one in json.loads(status.stdout)))
+    equal(
+        sorted(m.client for m in c.members),
+        sorted(one["Endpoint"] for one in json.loads(status.stdout)),
+    )
 
 
 def check_refusal_is_no_refusal_for_ever(c: Cluster) -> None:
@@ -162,8 +204,14 @@ def check_refusal_is_no_refusal_for_ever(c: Cluster) -> None:
     c.ids()
     before = c.members[0].call("cluster/member/list")["members"]
     for m in c.members:
-        equal("etcdserver: can only promote a learner member", m.refuses("cluster/member/promote", ID=m.id))
+        equal(
+            "etcdserver: can only promote a learner member",
+            m.refuses("cluster/member/promote", ID=m.id),
+        )
         equal("etcdserver: member not found", m.refuses("cluster/member/promote", ID="77"))
         equal("etcdserver: member not found", m.refuses("cluster/member/remove", ID="77"))
-        equal("etcdserver: Peer URLs already exists", m.refuses("cluster/member/add", peerURLs=[c.members[0].peer]))
+        equal(
+            "etcdserver: Peer URLs already exists",
+            m.refuses("cluster/member/add", peerURLs=[c.members[0].peer]),
+        )
     equal(before, c.members[0].call("cluster/member/list")["members"])

@@ -23,6 +23,7 @@ def renew(m: Member, lease: str) -> Optional[str]:
         answer = json.loads(body.split("\n")[0])
         answers[:] = [answer["result"].get("TTL")] if status == 200 and "result" in answer else []
         return bool(answers)
+
     until(answered, "%r renews nothing" % m)
     return answers[0]
 
@@ -94,6 +95,7 @@ def check_leases_of_all_are_listed_alike(c: Cluster) -> None:
 
     def listed(m: Member) -> Set[str]:
         return {one["ID"] for one in m.call("lease/leases")["leases"]}
+
     for m in c.members:
         until(lambda m=m: mine <= listed(m), "%r does not list them" % m)
     equal(listed(c.members[0]), listed(c.members[1]))

@@ -9,7 +9,6 @@ import select
 import socket
 import threading
 import time
-
 from typing import Any, Callable, List, Set, Tuple, Union
 
 from testlib import free_port
@@ -111,7 +110,9 @@ class Links:
         self.run(self.pump, onward, conn, member, dialer, b"")
         self.pump(conn, onward, dialer, member, head)
 
-    def pump(self, source: socket.socket, sink: socket.socket, sender: Way, receiver: Way, data: bytes) -> None:
+    def pump(
+        self, source: socket.socket, sink: socket.socket, sender: Way, receiver: Way, data: bytes
+    ) -> None:
         """Passes bytes on, as long as there is a way."""
         try:
             data = data or source.recv(1 << 16)

@@ -11,7 +11,6 @@ import signal
 import subprocess
 import tempfile
 import time
-
 from typing import Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
 
 import releases
@@ -22,22 +21,29 @@ from testlib import BIN, OURS, PATIENCE, b64, free_port, until
 Headers = Dict[str, str]
 
 # The programs that a member may be, by what tests call them.
-PROGRAMS = {"ours": OURS, **{minor: path for minor, path in releases.by_minor().items() if minor in ("3.4", "3.5")}}
+PROGRAMS = {
+    "ours": OURS,
+    **{minor: path for minor, path in releases.by_minor().items() if minor in ("3.4", "3.5")},
+}
 
 # An election takes no long time, and none begins since a busy machine was slow for a moment.
 TICKS = ("--heartbeat-interval=50", "--election-timeout=1000", "--bcrypt-cost=4")
 # Logs are cut soon, so that few entries are enough for a snapshot. etcd 3.4 always keeps 5000.
-SHORT_LOGS = {"ours": ("--snapshot-catchup-entries=50",),
-              "3.4": ("--snapshot-count=100",),
-              "3.5": ("--snapshot-count=100", "--experimental-snapshot-catchup-entries=50")}
+SHORT_LOGS = {
+    "ours": ("--snapshot-catchup-entries=50",),
+    "3.4": ("--snapshot-count=100",),
+    "3.5": ("--snapshot-count=100", "--experimental-snapshot-catchup-entries=50"),
+}
 # so many entries, and the log has the first no more
 BEHIND = {"ours": 1300, "3.4": 5300, "3.5": 300}
 
 LOAD = os.path.join(testlib.ROOT, "build", "load")
 
 # What members answer while there is no leader, or another one: it is asked again.
-PASSING = re.compile(r"request timed out|no leader|leader changed|deadline exceeded|too many requests|proposal dropped"
-                     r"|server stopped|unhealthy cluster|transport is closing|connection refused|connection error")
+PASSING = re.compile(
+    r"request timed out|no leader|leader changed|deadline exceeded|too many requests|proposal dropped"
+    r"|server stopped|unhealthy cluster|transport is closing|connection refused|connection error"
+)
 
 DONE = re.compile("already exists|not found|not granted|lease is already|not enabled")
 
@@ -64,20 +70,44 @@ class Member:
 
     # --- the process ---
 
-    def start(self, state: str = "new", others: Sequence["Member"] = (), kind: Optional[str] = None) -> None:
+    def start(
+        self, state: str = "new", others: Sequence["Member"] = (), kind: Optional[str] = None
+    ) -> None:
         """Starts it; a data directory that is there knows the cluster already."""
         self.kind = kind or self.kind
         everybody = {m.name: m.peer for m in [*others, self]}
         with open(self.dir + ".log", "ab") as log:
             self.proc = subprocess.Popen(
-                [PROGRAMS[self.kind], "--name", self.name, "--data-dir", self.dir, "--logger", "zap",
-                 "--listen-peer-urls", self.listens, "--initial-advertise-peer-urls", self.peer,
-                 "--listen-client-urls", self.client, "--advertise-client-urls", self.client,
-                 "--initial-cluster", ",".join("%s=%s" % p for p in sorted(everybody.items())),
-                 "--initial-cluster-state", state, "--initial-cluster-token", self.cluster.token,
-                 *self.cluster.flags, *SHORT_LOGS[self.kind],
-                 *(self.cluster.flags_of_ours if self.kind == "ours" else ()), *self.flags],
-                stdout=log, stderr=log)
+                [
+                    PROGRAMS[self.kind],
+                    "--name",
+                    self.name,
+                    "--data-dir",
+                    self.dir,
+                    "--logger",
+                    "zap",
+                    "--listen-peer-urls",
+                    self.listens,
+                    "--initial-advertise-peer-urls",
+                    self.peer,
+                    "--listen-client-urls",
+                    self.client,
+                    "--advertise-client-urls",
+                    self.client,
+                    "--initial-cluster",
+                    ",".join("%s=%s" % p for p in sorted(everybody.items())),
+                    "--initial-cluster-state",
+                    state,
+                    "--initial-cluster-token",
+                    self.cluster.token,
+                    *self.cluster.flags,
+                    *SHORT_LOGS[self.kind],
+                    *(self.cluster.flags_of_ours if self.kind == "ours" else ()),
+                    *self.flags,
+                ],
+                stdout=log,
+                stderr=log,
+            )
 
     def runs(self) -> bool:
         return self.proc is not None and self.proc.poll() is None
@@ -111,22 +141,38 @@ class Member:
 
     def snapshots(self) -> int:
         """How often it has taken up a snapshot of a leader."""
-        return len(re.findall("took up the leader's snapshot|applied snapshot|applied incoming Raft snapshot",
-                              self.log()))
+        return len(
+            re.findall(
+                "took up the leader's snapshot|applied snapshot|applied incoming Raft snapshot",
+                self.log(),
+            )
+        )
 
     # --- asking it ---
 
-    def http(self, path: str, body: Optional[str] = None, timeout: float = PATIENCE,
-             headers: Optional[Headers] = None) -> Tuple[int, str]:
+    def http(
+        self,
+        path: str,
+        body: Optional[str] = None,
+        timeout: float = PATIENCE,
+        headers: Optional[Headers] = None,
+    ) -> Tuple[int, str]:
         """One request, by whom the cluster takes us for unless headers say otherwise. Returns:
         status, body."""
         c = http.client.HTTPConnection(self.client.split("/")[2], timeout=timeout)
         with contextlib.closing(c):
-            c.request("GET" if body is None else "POST", path, body, self.cluster.who if headers is None else headers)
+            c.request(
+                "GET" if body is None else "POST",
+                path,
+                body,
+                self.cluster.who if headers is None else headers,
+            )
             answer = c.getresponse()
             return answer.status, answer.read().decode()
 
-    def ask(self, path: str, timeout: float = PATIENCE, headers: Optional[Headers] = None, **body: Any) -> Any:
+    def ask(
+        self, path: str, timeout: float = PATIENCE, headers: Optional[Headers] = None, **body: Any
+    ) -> Any:
         """One call of the API. Returns: the answer; what is wrong ends in an exception."""
         status, reply = self.http("/v3/" + path, json.dumps(body), timeout, headers)
         answer = json.loads(reply)
@@ -150,7 +196,9 @@ class Member:
                     raise
                 repeated = repeated or not isinstance(e, ConnectionRefusedError)
                 if time.monotonic() > end:
-                    raise AssertionError("%r does not answer: %s\n%s" % (self, e, self.log()[-3000:])) from e
+                    raise AssertionError(
+                        "%r does not answer: %s\n%s" % (self, e, self.log()[-3000:])
+                    ) from e
             time.sleep(0.02)
 
     def refuses(self, path: str, **body: Any) -> str:
@@ -195,14 +243,24 @@ def text(encoded: str) -> str:
 
 def span(key: str) -> Dict[str, Any]:
     """The fields that name a key, or all that begin with a/."""
-    return {"key": b64(key), "range_end": b64(key[:-1] + "0")} if key.endswith("/") else {"key": b64(key)}
+    return (
+        {"key": b64(key), "range_end": b64(key[:-1] + "0")}
+        if key.endswith("/")
+        else {"key": b64(key)}
+    )
 
 
 class Cluster:
     """Members a, b and c of these kinds, of which the first kind leads; a context manager."""
 
-    def __init__(self, kinds: Sequence[str], flags: Sequence[str] = (), links: Optional[Links] = None,
-                 begins: bool = True, scheme: str = "http") -> None:
+    def __init__(
+        self,
+        kinds: Sequence[str],
+        flags: Sequence[str] = (),
+        links: Optional[Links] = None,
+        begins: bool = True,
+        scheme: str = "http",
+    ) -> None:
         self.kinds, self.links, self.scheme = list(kinds), links, scheme
         self.flags = [*TICKS, "--strict-reconfig-check=false", *flags]
         oldest = min(kinds)  # a number comes before a word
@@ -229,13 +287,15 @@ class Cluster:
         logs = [m.log() for m in self.members + self.gone if testlib.SANITIZED and m.proc]
         if any(exc):
             kept = os.path.join(testlib.ROOT, "build", "clusters", self.token)
-            shutil.copytree(self.dir, kept, ignore=lambda _, names: [n for n in names if not n.endswith(".log")])
+            shutil.copytree(
+                self.dir, kept, ignore=lambda _, names: [n for n in names if not n.endswith(".log")]
+            )
             print("the logs of the members are in " + kept, flush=True)
         shutil.rmtree(self.dir, ignore_errors=True)
         for log in logs:  # TSan only warns
             report = testlib.SANITIZER.search(log)
             if report and not any(exc):
-                raise AssertionError(log[report.start():][:6000])
+                raise AssertionError(log[report.start() :][:6000])
 
     def ids(self) -> Dict[Optional[str], Member]:
         """The members by their ids."""
@@ -254,6 +314,7 @@ class Cluster:
             leaders = {m.leader_id() for m in asked}
             found[:] = [ids[i] for i in leaders if i in ids]
             return len(leaders) == 1 and found[:1] != [] and found[0] in asked
+
         until(agreed, "they agree on no leader")
         return found[0]
 
@@ -286,15 +347,30 @@ class Cluster:
     def hashes(self) -> Set[Tuple[Tuple[int, int], int]]:
         """What etcdctl endpoint hashkv --cluster says: a set of ((revision, compacted revision),
         hash)."""
-        ran = subprocess.run([BIN + "/etcdctl", "--endpoints", self.members[0].client, "endpoint", "hashkv",
-                               "--cluster", "-w", "json"], capture_output=True, text=True, check=False)
+        ran = subprocess.run(
+            [
+                BIN + "/etcdctl",
+                "--endpoints",
+                self.members[0].client,
+                "endpoint",
+                "hashkv",
+                "--cluster",
+                "-w",
+                "json",
+            ],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         self.no_hashes = ran.stderr
         if ran.returncode:
             return set()
         kv = [one["HashKV"] for one in json.loads(ran.stdout)]
         if len(kv) < len(self.members):  # one has no answer yet
             return set()
-        return {((one["header"]["revision"], one.get("compact_revision", 0)), one["hash"]) for one in kv}
+        return {
+            ((one["header"]["revision"], one.get("compact_revision", 0)), one["hash"]) for one in kv
+        }
 
     def same(self) -> None:
         """All have the same, to the last byte."""
@@ -307,8 +383,23 @@ class Cluster:
     def outgrow_log(self) -> None:
         """Writes until the leader's log does not go back to what there is now."""
         leader = self.leader()
-        subprocess.run([LOAD, "json-put", "--clients", "32", "--requests", str(BEHIND[leader.kind]), "--keys", "500",
-                        "--value", "100", leader.client.split("/")[2]], check=True, capture_output=True)
+        subprocess.run(
+            [
+                LOAD,
+                "json-put",
+                "--clients",
+                "32",
+                "--requests",
+                str(BEHIND[leader.kind]),
+                "--keys",
+                "500",
+                "--value",
+                "100",
+                leader.client.split("/")[2],
+            ],
+            check=True,
+            capture_output=True,
+        )
 
     # --- membership ---
 
@@ -332,13 +423,20 @@ class Cluster:
         self.members.remove(member)
         self.gone.append(member)
 
-    def add(self, kind: str, by: Member, name: Optional[str] = None, learner: bool = False) -> Member:
+    def add(
+        self, kind: str, by: Member, name: Optional[str] = None, learner: bool = False
+    ) -> Member:
         """Adds one, and starts it."""
         m = Member(self, name or "m%d" % free_port(), kind)
         if self.links:
             m.peer = self.links.lead_to(m)
-        self.change(by, "add", lambda all: any(m.peer in one["peerURLs"] for one in all), peerURLs=[m.peer],
-                    isLearner=learner)
+        self.change(
+            by,
+            "add",
+            lambda all: any(m.peer in one["peerURLs"] for one in all),
+            peerURLs=[m.peer],
+            isLearner=learner,
+        )
         m.start("existing", self.members)
         self.members.append(m)
         return m

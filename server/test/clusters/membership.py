@@ -90,11 +90,18 @@ def check_learner_is_promoted(c: Cluster) -> None:
     until(lambda: learner.get("learned", serializable=True) == "x", "it learns nothing")
     assert "learner" in learner.refuses("kv/range", key=b64("learned"))
     assert "learner" in learner.refuses("kv/put", key=b64("learned"), value="eA==")
-    listed = {one["ID"]: one.get("isLearner", False) for one in c.members[1].call("cluster/member/list")["members"]}
+    listed = {
+        one["ID"]: one.get("isLearner", False)
+        for one in c.members[1].call("cluster/member/list")["members"]
+    }
     equal(1, sum(listed.values()))
     learner.id = next(i for i, learns in listed.items() if learns)
-    equal("etcdserver: too many learner members in cluster",
-          c.members[0].refuses("cluster/member/add", peerURLs=["http://127.0.0.1:%d" % free_port()], isLearner=True))
+    equal(
+        "etcdserver: too many learner members in cluster",
+        c.members[0].refuses(
+            "cluster/member/add", peerURLs=["http://127.0.0.1:%d" % free_port()], isLearner=True
+        ),
+    )
     promote(c, learner)
     learner.put("learned", "y")
     for m in c.members:
@@ -108,7 +115,12 @@ def check_learner_is_promoted(c: Cluster) -> None:
 
 def promote(c: Cluster, learner: Member) -> None:
     """Gives it a vote, and waits until it knows that itself."""
-    c.change(c.followers()[0], "promote", lambda all: not any(one.get("isLearner") for one in all), ID=learner.id)
+    c.change(
+        c.followers()[0],
+        "promote",
+        lambda all: not any(one.get("isLearner") for one in all),
+        ID=learner.id,
+    )
     until(lambda: not learner.status().get("isLearner"), "%r goes on as a learner" % learner)
 
 
@@ -121,13 +133,20 @@ def answers(m: Member) -> bool:
 
 def check_learner_that_has_nothing_gets_no_vote(c: Cluster) -> None:
     url = "http://127.0.0.1:%d" % free_port()
-    added = c.change(c.members[0], "add", lambda all: any(url in one["peerURLs"] for one in all), peerURLs=[url],
-                     isLearner=True)
+    added = c.change(
+        c.members[0],
+        "add",
+        lambda all: any(url in one["peerURLs"] for one in all),
+        peerURLs=[url],
+        isLearner=True,
+    )
     listed = (added or c.members[0].call("cluster/member/list"))["members"]
     learner = next(one["ID"] for one in listed if url in one["peerURLs"])
     for m in c.members:
-        equal("etcdserver: can only promote a learner member which is in sync with leader",
-              m.refuses("cluster/member/promote", ID=learner))
+        equal(
+            "etcdserver: can only promote a learner member which is in sync with leader",
+            m.refuses("cluster/member/promote", ID=learner),
+        )
     c.change(c.members[1], "remove", lambda all: all_but(all, learner), ID=learner)
 
 
@@ -138,12 +157,20 @@ def check_each_moves(c: Cluster) -> None:
         other = next(one for one in c.members if one is not m)
         m.stop()
         m.peer = m.listens = "http://127.0.0.1:%d" % free_port()
-        c.change(other, "update", lambda all, m=m: any(m.peer in one["peerURLs"] for one in all), ID=m.id,
-                 peerURLs=[m.peer])
+        c.change(
+            other,
+            "update",
+            lambda all, m=m: any(m.peer in one["peerURLs"] for one in all),
+            ID=m.id,
+            peerURLs=[m.peer],
+        )
         m.start()
         m.put("moved", m.name)
         for asked in c.members:
-            until(lambda asked=asked, m=m: m.peer in str(asked.call("cluster/member/list")), "%r does not know" % asked)
+            until(
+                lambda asked=asked, m=m: m.peer in str(asked.call("cluster/member/list")),
+                "%r does not know" % asked,
+            )
 
 
 def check_lone_one_goes_on_and_grows_again(c: Cluster) -> None:

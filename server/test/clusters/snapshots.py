@@ -49,11 +49,16 @@ def check_snapshot_has_all(c: Cluster) -> None:
     equal("1", away.get("sent/history", revision=str(first)))
     with Watch(away, "sent/history", start_revision=compacted) as w:
         w.sees("1", "2")
-    equal("etcdserver: mvcc: required revision has been compacted",
-          away.refuses("kv/range", key="eA==", revision=str(int(compacted) - 1)))
+    equal(
+        "etcdserver: mvcc: required revision has been compacted",
+        away.refuses("kv/range", key="eA==", revision=str(int(compacted) - 1)),
+    )
     equal([b64("sent/leased")], time_of(away, lease, keys=True)["keys"])
     equal("900", renew(away, lease))
-    equal({m.id for m in c.members}, {one["ID"] for one in away.call("cluster/member/list")["members"]})
+    equal(
+        {m.id for m in c.members},
+        {one["ID"] for one in away.call("cluster/member/list")["members"]},
+    )
     c.same()
     away.kill()
     away.start()
@@ -66,12 +71,18 @@ def check_snapshot_has_all(c: Cluster) -> None:
 
 def check_snapshot_has_members_as_they_are(c: Cluster) -> None:
     """With their names, and who votes by now, though it was added as a learner."""
+
     def listed(m: Member) -> List[Any]:
         return sorted(m.call("cluster/member/list")["members"], key=lambda one: str(one["ID"]))
+
     c.members[0].put("learned", "all")
     fourth = c.add(c.leader().kind, c.members[0], learner=True)
-    until(lambda: fourth.runs() and answers(fourth) and fourth.get("learned", serializable=True) == "all",
-          "it learns nothing")
+    until(
+        lambda: (
+            fourth.runs() and answers(fourth) and fourth.get("learned", serializable=True) == "all"
+        ),
+        "it learns nothing",
+    )
     c.ids()
     promote(c, fourth)
     fourth.put("learned", "and votes")
@@ -98,13 +109,18 @@ def check_snapshot_has_users_and_alarms(c: Cluster) -> None:
         with killed(c, away) as others:
             c.outgrow_log()
             stack.enter_context(users(c, others))
-            others[0].call("maintenance/alarm", action="ACTIVATE", memberID=others[1].id, alarm="NOSPACE")
+            others[0].call(
+                "maintenance/alarm", action="ACTIVATE", memberID=others[1].id, alarm="NOSPACE"
+            )
         until(lambda: is_refused(away), "it knows nothing of users")
         user = token(away, "user", "uu")
         assert may(away, user, "kv/range", **span("mine/"))
         assert not may(away, user, "kv/range", key=b64("theirs"))
         c.who = token(away, "root", "rr")  # tokens are in no snapshot
-        equal("etcdserver: mvcc: database space exceeded", away.refuses("kv/put", key=b64("full"), value="eA=="))
+        equal(
+            "etcdserver: mvcc: database space exceeded",
+            away.refuses("kv/put", key=b64("full"), value="eA=="),
+        )
         away.call("maintenance/alarm", action="DEACTIVATE", memberID=others[1].id, alarm="NOSPACE")
     assert away.snapshots() > before, "it has caught up by the log"
     c.same()

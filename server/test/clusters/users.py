@@ -11,7 +11,11 @@ from testlib import b64, equal, until
 def token(m: Member, name: str, password: str) -> Headers:
     """Headers that say who asks. A member waits for a token that is on its way to it, but one of
     etcd 3.5 for the entry before it only: then the token may be refused for a moment."""
-    who = {"Authorization": m.call("auth/authenticate", headers={}, name=name, password=password)["token"]}
+    who = {
+        "Authorization": m.call("auth/authenticate", headers={}, name=name, password=password)[
+            "token"
+        ]
+    }
     for other in m.cluster.members:
         if other.kind == "3.5" and other.runs() and not other.paused:
             until(lambda other=other: is_known(other, who), "%r does not know a token" % other)
@@ -91,9 +95,14 @@ def check_who_says_nothing_gets_nothing(c: Cluster) -> None:
     with users(c):
         for m in c.members:
             equal("etcdserver: user name is empty", m.refuses("kv/range", headers={}, key="eA=="))
-            equal("etcdserver: user name is empty", m.refuses("kv/put", headers={}, key="eA==", value="eA=="))
-            equal("etcdserver: authentication failed, invalid user ID or password",
-                  m.refuses("auth/authenticate", name="user", password="rr"))
+            equal(
+                "etcdserver: user name is empty",
+                m.refuses("kv/put", headers={}, key="eA==", value="eA=="),
+            )
+            equal(
+                "etcdserver: authentication failed, invalid user ID or password",
+                m.refuses("auth/authenticate", name="user", password="rr"),
+            )
 
 
 def check_passwords_change_at_once(c: Cluster) -> None:
@@ -118,9 +127,11 @@ def check_roles_change_at_once(c: Cluster) -> None:
 def check_users_are_listed_alike(c: Cluster) -> None:
     with users(c):
         for m in c.members:
-            for path, body, field, want in (("auth/user/list", {}, "users", ["root", "user"]),
-                                            ("auth/role/list", {}, "roles", ["role", "root"]),
-                                            ("auth/user/get", {"name": "user"}, "roles", ["role"])):
+            for path, body, field, want in (
+                ("auth/user/list", {}, "users", ["root", "user"]),
+                ("auth/role/list", {}, "roles", ["role", "root"]),
+                ("auth/user/get", {"name": "user"}, "roles", ["role"]),
+            ):
                 until(lambda: m.call(path, **body).get(field) == want, "%r lists others" % m)
 
 

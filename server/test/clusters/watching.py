@@ -13,14 +13,21 @@ from testlib import PATIENCE, until
 class Watch(threading.Thread):
     """Events of a key, or of all that begin with a/, through one member; a context manager."""
 
-    def __init__(self, member: Member, key: str, headers: Optional[Headers] = None, **more: Any) -> None:
+    def __init__(
+        self, member: Member, key: str, headers: Optional[Headers] = None, **more: Any
+    ) -> None:
         super().__init__(daemon=True)
         self.events: List[Tuple[str, str, str, int]] = []
         self.answers: List[Dict[str, Any]] = []
         self.end: Optional[str] = None
         member.status()  # it may just be starting
         self.conn = http.client.HTTPConnection(member.client.split("/")[2], timeout=PATIENCE)
-        self.conn.request("POST", "/v3/watch", json.dumps({"create_request": {**span(key), **more}}), headers or {})
+        self.conn.request(
+            "POST",
+            "/v3/watch",
+            json.dumps({"create_request": {**span(key), **more}}),
+            headers or {},
+        )
         self.sock = self.conn.sock
         self.start()
         until(lambda: self.answers or self.end, "%r answers no watch" % member)
@@ -44,8 +51,14 @@ class Watch(threading.Thread):
                 answer = answer["result"]
                 for e in answer.get("events", []):
                     kv = e["kv"]
-                    self.events.append((e.get("type", "PUT"), text(kv["key"]), text(kv.get("value", "")),
-                                        int(kv["mod_revision"])))
+                    self.events.append(
+                        (
+                            e.get("type", "PUT"),
+                            text(kv["key"]),
+                            text(kv.get("value", "")),
+                            int(kv["mod_revision"]),
+                        )
+                    )
                 self.answers.append(answer)
         except (OSError, ValueError, http.client.HTTPException, AttributeError) as e:
             self.end = self.end or repr(e)
@@ -54,10 +67,18 @@ class Watch(threading.Thread):
         """What was written, in order. A write whose answer was lost has been repeated: that counts
         once."""
         events = list(self.events)
-        return [value for n, (_, key, value, revision) in enumerate(events)
-                if not any(e[1:3] == (key, value) and e[3] < revision for e in events[max(n - 2, 0):n])]
+        return [
+            value
+            for n, (_, key, value, revision) in enumerate(events)
+            if not any(
+                e[1:3] == (key, value) and e[3] < revision for e in events[max(n - 2, 0) : n]
+            )
+        ]
 
     def sees(self, *values: str) -> None:
         """Waits for the last of these: then they have come in this order, and nothing else."""
-        until(lambda: len(self.values()) >= len(values) or self.end, "events are missing: %s" % self.events)
+        until(
+            lambda: len(self.values()) >= len(values) or self.end,
+            "events are missing: %s" % self.events,
+        )
         assert self.values() == list(values), (list(values), self.events, self.end)

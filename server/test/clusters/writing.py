@@ -44,7 +44,10 @@ class Writers:
     def go_on(self) -> None:
         """Waits until each has got on."""
         goals = [len(acked) + 5 for acked in self.acked]
-        until(lambda: all(len(acked) >= goal for acked, goal in zip(self.acked, goals)), "somebody cannot write")
+        until(
+            lambda: all(len(acked) >= goal for acked, goal in zip(self.acked, goals)),
+            "somebody cannot write",
+        )
         self.burst = [BURST] * len(self.acked)
 
     def __enter__(self) -> "Writers":
@@ -65,4 +68,8 @@ class Writers:
             if m.runs() and not m.paused:
                 there = {key for key, _ in m.range(self.key + "/", keys_only=True)}
                 missing = [key for acked in self.acked for key in acked if key not in there]
-                assert not missing, "%r has not %s, of %d" % (m, missing[:20], sum(map(len, self.acked)))
+                assert not missing, "%r has not %s, of %d" % (
+                    m,
+                    missing[:20],
+                    sum(map(len, self.acked)),
+                )

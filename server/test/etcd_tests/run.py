@@ -34,11 +34,26 @@ FOLDER = os.path.abspath("build/etcd-tests")
 OURS, THEIRS = "ours", "theirs"
 SECONDS = 600  # ends a test that hangs; the slowest takes a minute
 # The network and the processes of a test end with its first process, and that with us.
-UNSHARE = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
-         "sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
+UNSHARE = [
+    "setpriv",
+    "--pdeathsig",
+    "KILL",
+    "unshare",
+    "--net",
+    "--pid",
+    "--fork",
+    "--kill-child",
+    "--mount-proc",
+    "sh",
+    "-c",
+    'ip link set lo up; exec "$@"',
+    "sh",
+]
 # What says nothing about why a test failed: what its servers log, and where Go was.
-NOISE = re.compile(r"\s*($|logger\.go|\{\"level|/|---|===|Error Trace|Test:|goroutine |created by |PASS|FAIL)|"
-                   r".*\(0x|.*\(\.\.\.\)$")
+NOISE = re.compile(
+    r"\s*($|logger\.go|\{\"level|/|---|===|Error Trace|Test:|goroutine |created by |PASS|FAIL)|"
+    r".*\(0x|.*\(\.\.\.\)$"
+)
 
 
 stopped = threading.Event()  # by a signal: what runs ends, and no more is begun
@@ -46,6 +61,7 @@ stopped = threading.Event()  # by a signal: what runs ends, and no more is begun
 
 class Outcome(NamedTuple):
     """How a test ended: PASS, FAIL, SKIP or SHARED, and the file with all that was said."""
+
     word: str
     log: str
 
@@ -64,7 +80,9 @@ def read_list(name: str) -> dict[str, str]:
 
 def reason_for(test: str, exceptions: dict[str, str]) -> str:
     """Why a test is left out; nothing if it is not."""
-    return next((reason for pattern, reason in exceptions.items() if fnmatchcase(test, pattern)), "")
+    return next(
+        (reason for pattern, reason in exceptions.items() if fnmatchcase(test, pattern)), ""
+    )
 
 
 def run(test: str, whose: str) -> Outcome:
@@ -73,25 +91,49 @@ def run(test: str, whose: str) -> Outcome:
     if stopped.is_set():
         return Outcome("SKIP", log)
     os.makedirs(os.path.dirname(log), exist_ok=True)
-    with tempfile.TemporaryDirectory(prefix="etcd-test.") as scratch, open(log, "w", encoding="utf-8") as out:
+    with (
+        tempfile.TemporaryDirectory(prefix="etcd-test.") as scratch,
+        open(log, "w", encoding="utf-8") as out,
+    ):
         # What it reads is at ../fixtures, and what it leaves where it stands must not meet the next
         # one.
         os.makedirs(f"{scratch}/tests/e2e")
         os.symlink(f"{TESTS}/fixtures", f"{scratch}/tests/fixtures")
-        command = [*UNSHARE, f"{TESTS}/{whose}.test", f"-test.run=^{test}$", "-test.v", f"-test.timeout={SECONDS}s",
-                   f"-bin-dir={FOLDER}/{whose}"]
+        command = [
+            *UNSHARE,
+            f"{TESTS}/{whose}.test",
+            f"-test.run=^{test}$",
+            "-test.v",
+            f"-test.timeout={SECONDS}s",
+            f"-bin-dir={FOLDER}/{whose}",
+        ]
         # With the usual cost, a busy machine can't hash the passwords of some tests within their
         # time limits.
-        environment = {"PATH": os.environ["PATH"], "HOME": scratch, "TMPDIR": scratch, "ETCD_BCRYPT_COST": "4"}
-        with subprocess.Popen(command, cwd=f"{scratch}/tests/e2e", env=environment, stdin=subprocess.DEVNULL,
-                              stdout=out, stderr=out) as process:
+        environment = {
+            "PATH": os.environ["PATH"],
+            "HOME": scratch,
+            "TMPDIR": scratch,
+            "ETCD_BCRYPT_COST": "4",
+        }
+        with subprocess.Popen(
+            command,
+            cwd=f"{scratch}/tests/e2e",
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            stdout=out,
+            stderr=out,
+        ) as process:
             while process.poll() is None and not stopped.wait(0.1):
                 pass
             process.kill()
     with open(log, encoding="utf-8", errors="replace") as file:
         output = file.read()
     verdict = re.search(rf"^--- (PASS|FAIL|SKIP): {test} ", output, re.M)
-    if verdict and verdict[1] == "PASS" and set(re.findall(rf"--- (\w+): {test}/", output)) == {"SKIP"}:
+    if (
+        verdict
+        and verdict[1] == "PASS"
+        and set(re.findall(rf"--- (\w+): {test}/", output)) == {"SKIP"}
+    ):
         return Outcome("SKIP", log)  # Go lets a test pass whose subtests were all skipped
     return Outcome(verdict[1] if verdict else "FAIL", log)
 
@@ -117,7 +159,10 @@ def gather_programs() -> None:
         major, minor = version_of(f"{folder}/etcd").split(".")[:2]
         if before := real.get(f"{major}.{int(minor) - 1}"):
             for program in "etcd", "etcdctl":
-                os.symlink(f"{os.path.dirname(before)}/{program}", f"{FOLDER}/{whose}/{program}-last-release")
+                os.symlink(
+                    f"{os.path.dirname(before)}/{program}",
+                    f"{FOLDER}/{whose}/{program}-last-release",
+                )
 
 
 def skip_reason() -> str:
@@ -127,14 +172,21 @@ def skip_reason() -> str:
         return f"no network of their own is to be had: {tried.stderr.strip()}"
     prepare = ["sh", f"{HERE}/prepare.sh", version_of(f"{BIN}/etcd")]
     brought = subprocess.run(prepare, capture_output=True, text=True, check=False)
-    return " ".join(brought.stderr.split())[-300:] or "prepare.sh failed" if brought.returncode else ""
+    return (
+        " ".join(brought.stderr.split())[-300:] or "prepare.sh failed" if brought.returncode else ""
+    )
 
 
 def choose(patterns: list[str]) -> list[str]:
     """The tests to run: those that are named, or all but the exceptions."""
     # Its status is no news: some releases end with 1 for a goroutine that a library leaves behind.
-    listed = subprocess.run([f"{TESTS}/{OURS}.test", "-test.list", "^Test"], cwd=FOLDER, capture_output=True,
-                            text=True, check=False)
+    listed = subprocess.run(
+        [f"{TESTS}/{OURS}.test", "-test.list", "^Test"],
+        cwd=FOLDER,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     tests = re.findall(r"^Test\w+$", listed.stdout, re.M)
     if not tests:
         sys.exit(f"the tests can't be listed: {listed.stderr[-300:]}")
@@ -151,8 +203,12 @@ def stop(number: int, frame: Any) -> None:
 def main() -> int:
     """Returns: the exit status."""
     parser = argparse.ArgumentParser(description="etcd's own end-to-end tests with our programs.")
-    parser.add_argument("-j", type=int, default=6, metavar="N", help="so many at a time (6: they mostly wait)")
-    parser.add_argument("tests", nargs="*", metavar="TEST", help="only these, such as 'TestCtlV3Lease*'")
+    parser.add_argument(
+        "-j", type=int, default=6, metavar="N", help="so many at a time (6: they mostly wait)"
+    )
+    parser.add_argument(
+        "tests", nargs="*", metavar="TEST", help="only these, such as 'TestCtlV3Lease*'"
+    )
     options = parser.parse_args()
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         signal.signal(number, stop)
@@ -176,7 +232,10 @@ def main() -> int:
             print(f"{outcome.word} {test}", flush=True)
             if outcome.word == "FAIL":
                 again = f"again: python3 -B -m server.test.etcd_tests.run {test}"
-                print("     " + "\n     ".join([*outcome.reasons(), f"see {outcome.log}", again]), flush=True)
+                print(
+                    "     " + "\n     ".join([*outcome.reasons(), f"see {outcome.log}", again]),
+                    flush=True,
+                )
     for word, tests_that in ("SKIP", "skip themselves"), ("SHARED", "fail with etcd, too"):
         if results[word]:
             print(f"skipped, because they {tests_that}: {' '.join(results[word])}")

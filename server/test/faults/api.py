@@ -89,8 +89,9 @@ class Connection(Transport):
 
     def exchange(self, path: str, message: Message) -> Message:
         body = json.dumps(message)
-        self.sock.sendall(f"POST {path} HTTP/1.1\r\nHost: {self.address}\r\nContent-Length: {len(body)}\r\n\r\n{body}"
-                          .encode())
+        self.sock.sendall(
+            f"POST {path} HTTP/1.1\r\nHost: {self.address}\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode()
+        )
         ok, text = self.read_response()
         answer = json.loads(text.decode())
         error = answer.get("error")
@@ -107,7 +108,11 @@ class Connection(Transport):
         if b"content-length" in fields:
             text = self.read(int(fields[b"content-length"]))
         else:
-            text = self.read_chunks() if fields.get(b"transfer-encoding") == b"chunked" else self.file.read()
+            text = (
+                self.read_chunks()
+                if fields.get(b"transfer-encoding") == b"chunked"
+                else self.file.read()
+            )
         if fields.get(b"connection") == b"close":
             self.close()
         return ok, text

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The two transports of the clients give equal answers and equal errors.
 
-    api_test.py [WORD...]"""
+api_test.py [WORD...]"""
 
 import contextlib
 import os
@@ -22,36 +22,71 @@ HOST = "127.0.0.1"
 KEY, ALL = {"key": encode("k")}, {"key": encode("\0"), "range_end": encode("\0")}
 # more than the window of a stream; three are more than the client's window
 LARGE = encode("v" * 400_000)
-SWAP = {"compare": [{**KEY, "result": "EQUAL", "target": "CREATE", "create_revision": "0"}],
-        "success": [{"request_put": {**KEY, "value": encode("1")}}], "failure": [{"request_range": KEY}]}
+SWAP = {
+    "compare": [{**KEY, "result": "EQUAL", "target": "CREATE", "create_revision": "0"}],
+    "success": [{"request_put": {**KEY, "value": encode("1")}}],
+    "failure": [{"request_range": KEY}],
+}
 # These differ between two servers, or with time. Their types are compared.
-VARYING = {"cluster_id", "member_id", "raft_term", "leader", "raftTerm", "raftIndex", "raftAppliedIndex", "dbSize",
-           "dbSizeInUse", "members"}
+VARYING = {
+    "cluster_id",
+    "member_id",
+    "raft_term",
+    "leader",
+    "raftTerm",
+    "raftIndex",
+    "raftAppliedIndex",
+    "dbSize",
+    "dbSizeInUse",
+    "members",
+}
 # The path, the request, and gRPC's status.
 REQUESTS = [
     *[("kv/put", {"key": encode(key), "value": LARGE, "prev_kv": True}, 0) for key in "abcc"],
-    ("kv/txn", SWAP, 0), ("kv/txn", SWAP, 0),
-    ("kv/txn", {**SWAP, "compare": [{**KEY, "result": "EQUAL", "target": "VALUE", "value": encode("1")}]}, 0),
-    ("kv/range", ALL, 0), ("kv/range", {**ALL, "limit": "1", "revision": "0", "serializable": True}, 0),
-    ("kv/range", {**KEY, "revision": "99"}, 11), ("kv/put", {"key": ""}, 3),
-    ("kv/deleterange", {**KEY, "prev_kv": True}, 0), ("kv/deleterange", KEY, 0),
-    ("lease/grant", {"ID": "7", "TTL": "900"}, 0), ("kv/put", {**KEY, "lease": "7"}, 0),
-    ("lease/keepalive", {"ID": "7"}, 0), ("lease/leases", {}, 0),
-    ("lock/lock", {"name": encode("lock"), "lease": "7"}, 0), ("lock/unlock", {"key": encode("lock/7")}, 0),
-    ("lease/revoke", {"ID": "7"}, 0), ("lease/revoke", {"ID": "7"}, 5), ("lease/keepalive", {"ID": "7"}, 0),
-    ("lease/timetolive", {"ID": "7"}, 0), ("kv/compaction", {"revision": "2", "physical": True}, 0),
-    ("maintenance/status", {}, 0), ("maintenance/alarm", {}, 0), ("maintenance/defragment", {}, 0),
-    ("cluster/member/list", {}, 0), ("cluster/member/promote", {"ID": "1"}, 5),
+    ("kv/txn", SWAP, 0),
+    ("kv/txn", SWAP, 0),
+    (
+        "kv/txn",
+        {**SWAP, "compare": [{**KEY, "result": "EQUAL", "target": "VALUE", "value": encode("1")}]},
+        0,
+    ),
+    ("kv/range", ALL, 0),
+    ("kv/range", {**ALL, "limit": "1", "revision": "0", "serializable": True}, 0),
+    ("kv/range", {**KEY, "revision": "99"}, 11),
+    ("kv/put", {"key": ""}, 3),
+    ("kv/deleterange", {**KEY, "prev_kv": True}, 0),
+    ("kv/deleterange", KEY, 0),
+    ("lease/grant", {"ID": "7", "TTL": "900"}, 0),
+    ("kv/put", {**KEY, "lease": "7"}, 0),
+    ("lease/keepalive", {"ID": "7"}, 0),
+    ("lease/leases", {}, 0),
+    ("lock/lock", {"name": encode("lock"), "lease": "7"}, 0),
+    ("lock/unlock", {"key": encode("lock/7")}, 0),
+    ("lease/revoke", {"ID": "7"}, 0),
+    ("lease/revoke", {"ID": "7"}, 5),
+    ("lease/keepalive", {"ID": "7"}, 0),
+    ("lease/timetolive", {"ID": "7"}, 0),
+    ("kv/compaction", {"revision": "2", "physical": True}, 0),
+    ("maintenance/status", {}, 0),
+    ("maintenance/alarm", {}, 0),
+    ("maintenance/defragment", {}, 0),
+    ("cluster/member/list", {}, 0),
+    ("cluster/member/promote", {"ID": "1"}, 5),
     ("cluster/member/update", {"ID": "1", "peerURLs": ["http://127.0.0.1:1"]}, 5),
-    ("cluster/member/add", {"peerURLs": ["no URL"], "isLearner": True}, 3)]
-WATCH_REQUESTS = [{"create_request": {**ALL, "start_revision": "3", "prev_kv": True}},
-                  {"create_request": {**ALL, "start_revision": "1"}}]
+    ("cluster/member/add", {"peerURLs": ["no URL"], "isLearner": True}, 3),
+]
+WATCH_REQUESTS = [
+    {"create_request": {**ALL, "start_revision": "3", "prev_kv": True}},
+    {"create_request": {**ALL, "start_revision": "1"}},
+]
 
 
 def masked(answer):
     if not isinstance(answer, dict):
         return answer
-    return {name: type(value) if name in VARYING else masked(value) for name, value in answer.items()}
+    return {
+        name: type(value) if name in VARYING else masked(value) for name, value in answer.items()
+    }
 
 
 def answers(server, transport):
@@ -67,14 +102,20 @@ def answers(server, transport):
 
 def compare(program):
     with Server(program) as one, Server(program) as two:
-        for request, json, grpc in zip(REQUESTS, answers(one, Connection), answers(two, GrpcConnection), strict=True):
+        for request, json, grpc in zip(
+            REQUESTS, answers(one, Connection), answers(two, GrpcConnection), strict=True
+        ):
             assert json == grpc, f"{request!s:.200}\n{json!s:.2000}\n{grpc!s:.2000}"
         # 3.4's gateway lacks this path
         hashkv = ["/v3/maintenance/hashkv"] if program == testlib.OURS else []
         for path in ["/v3/cluster/member/list", *hashkv]:
-            equal(*[ask_once(transport, one.port, path) for transport in (Connection, GrpcConnection)])
+            equal(
+                *[ask_once(transport, one.port, path) for transport in (Connection, GrpcConnection)]
+            )
         for request, field in zip(WATCH_REQUESTS, ("events", "compact_revision")):
-            json, grpc = [watch(transport, one.port, request) for transport in (WatchStream, GrpcWatchStream)]
+            json, grpc = [
+                watch(transport, one.port, request) for transport in (WatchStream, GrpcWatchStream)
+            ]
             assert json == grpc and field in grpc[1]["result"], f"{json!s:.2000}\n{grpc!s:.2000}"
 
 
@@ -101,6 +142,7 @@ def test_equal_answers():
 
 
 if testlib.REAL in testlib.SIDES:
+
     @thorough("it asks the real etcd")
     def test_equal_answers_of_the_real_etcd():
         compare(testlib.REAL)
@@ -109,11 +151,14 @@ if testlib.REAL in testlib.SIDES:
 def test_only_a_refused_connection_is_not_sent():
     for transport in (Connection, GrpcConnection):
         equal(NotSent, failure(transport(HOST, PATIENCE, free_port()))[0])
-    cases = [(Connection, None, "timed out"), (GrpcConnection, None, "timed out"),
-             (Connection, b"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{}", "closed by the server"),
-             (GrpcConnection, h2.frame(h2.DATA, 0, 1, h2.message(b"")), "closed by the server"),
-             (GrpcConnection, h2.frame(h2.RST_STREAM, 0, 1, b"\0\0\0\2"), "RST_STREAM with code 2"),
-             (GrpcConnection, h2.frame(h2.GOAWAY, 0, 0, bytes(8)), "GOAWAY")]
+    cases = [
+        (Connection, None, "timed out"),
+        (GrpcConnection, None, "timed out"),
+        (Connection, b"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{}", "closed by the server"),
+        (GrpcConnection, h2.frame(h2.DATA, 0, 1, h2.message(b"")), "closed by the server"),
+        (GrpcConnection, h2.frame(h2.RST_STREAM, 0, 1, b"\0\0\0\2"), "RST_STREAM with code 2"),
+        (GrpcConnection, h2.frame(h2.GOAWAY, 0, 0, bytes(8)), "GOAWAY"),
+    ]
     with socket.create_server((HOST, 0)) as listener:
         for transport, response, text in cases:
             connection = transport(HOST, PATIENCE, listener.getsockname()[1])

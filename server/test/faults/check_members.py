@@ -15,14 +15,22 @@ def check_state(name: str, state: State, truth: Truth) -> Iterator[Violation]:
     for key in sorted(truth.keys.keys() | state.keys()):
         wanted = truth.pair(key, truth.last)
         if wanted != state.get(key, NOTHING):
-            yield Violation(SAME, f"of {key}, member {name} has {state.get(key)}; the last was {wanted}", member=name)
+            yield Violation(
+                SAME,
+                f"of {key}, member {name} has {state.get(key)}; the last was {wanted}",
+                member=name,
+            )
 
 
 def check_member_lists(lists: dict[str, list[str]]) -> Iterator[Violation]:
     """After a linearizable read, all members list the same members."""
     for (name, listed), (other, theirs) in itertools.pairwise(lists.items()):
         if listed != theirs:
-            yield Violation(SAME, f"member {name} lists {listed}, and member {other} lists {theirs}", member=other)
+            yield Violation(
+                SAME,
+                f"member {name} lists {listed}, and member {other} lists {theirs}",
+                member=other,
+            )
 
 
 def check_logs(logs: dict[str, Log]) -> Iterator[Violation]:
@@ -30,12 +38,21 @@ def check_logs(logs: dict[str, Log]) -> Iterator[Violation]:
     committed: dict[int, tuple[str, str]] = {}
     for name, log in logs.items():
         for index, entry in log.entries.items():
-            other, same = committed.setdefault(index, (name, entry)) if index <= log.commit else (name, entry)
+            other, same = (
+                committed.setdefault(index, (name, entry)) if index <= log.commit else (name, entry)
+            )
             if same != entry:
-                yield Violation(LOG, f"entry {index} is {entry} at member {name}, and {same} at member {other}",
-                                member=name)
+                yield Violation(
+                    LOG,
+                    f"entry {index} is {entry} at member {name}, and {same} at member {other}",
+                    member=name,
+                )
                 break
         for (term, vote), (later, other_vote) in itertools.pairwise(log.votes):
             if later < term or later == term and vote not in (0, other_vote):
-                yield Violation(VOTE, f"member {name} has saved that it voted for {vote:x} in term {term}, and then "
-                                f"for {other_vote:x} in term {later}", member=name)
+                yield Violation(
+                    VOTE,
+                    f"member {name} has saved that it voted for {vote:x} in term {term}, and then "
+                    f"for {other_vote:x} in term {later}",
+                    member=name,
+                )

@@ -21,7 +21,9 @@ class Client(threading.Thread):
         self.member = member
         self.rng = random.Random(f"{name} {seed}")
         transport = GrpcConnection if self.rng.random() < 0.5 else Connection
-        self.connection: Transport = transport(member.host.address, member.options.request_timeout_ms / 1000)
+        self.connection: Transport = transport(
+            member.host.address, member.options.request_timeout_ms / 1000
+        )
         self.ends = threading.Event()
 
     def run(self) -> None:
@@ -30,7 +32,9 @@ class Client(threading.Thread):
                 self.step()
         except (LookupError, ValueError, TypeError) as error:
             place = traceback.extract_tb(error.__traceback__)[-1]
-            self.member.bad_answers.append((now(), f"{error!r} in {os.path.basename(place.filename)}:{place.lineno}"))
+            self.member.bad_answers.append(
+                (now(), f"{error!r} in {os.path.basename(place.filename)}:{place.lineno}")
+            )
         self.connection.close()
 
     def wait_for_member(self) -> None:
@@ -47,8 +51,12 @@ class Client(threading.Thread):
 
 def pair_of(entry: Message) -> Pair:
     """A lock's key has no value: then it counts that it is there."""
-    return Pair(int(decode(entry.get("value", "")) or 1), int(entry["create_revision"]), int(entry["mod_revision"]),
-                int(entry["version"]))
+    return Pair(
+        int(decode(entry.get("value", "")) or 1),
+        int(entry["create_revision"]),
+        int(entry["mod_revision"]),
+        int(entry["version"]),
+    )
 
 
 def pair_in(found: list[Message]) -> Pair:

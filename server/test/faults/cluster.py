@@ -67,8 +67,10 @@ class Member:
         self.started = now()
         if os.path.exists(self.host.log):
             self.log_offset = os.path.getsize(self.host.log)
-        self.host.start([self.program, *flags],
-                        {**self.points.env, "wal_segment_size": str(self.options.segment_bytes)})
+        self.host.start(
+            [self.program, *flags],
+            {**self.points.env, "wal_segment_size": str(self.options.segment_bytes)},
+        )
         self.was_started.set()
 
     def runs(self) -> bool:
@@ -148,12 +150,19 @@ class Cluster:
 
     MEMBER = Member
 
-    def __init__(self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options,
-                 more_flags: Sequence[str] = ()) -> None:
+    def __init__(
+        self,
+        machines: Mapping[str, Machine],
+        programs: dict[str, str],
+        options: Options,
+        more_flags: Sequence[str] = (),
+    ) -> None:
         """programs: by the members' names; any etcd will do."""
         self.more_flags = more_flags
         self.replacing = threading.Lock()  # two at once would leave one that can't decide alone
-        self.members = {name: self.MEMBER(name, machines[name], programs[name], options) for name in machines}
+        self.members = {
+            name: self.MEMBER(name, machines[name], programs[name], options) for name in machines
+        }
         self.alike = len(set(programs.values())) == 1
         for member in self.members.values():
             self.start(member)
@@ -163,23 +172,45 @@ class Cluster:
 
     def flags(self, member: Member) -> list[str]:
         client, options = f"http://{member.host.address}:{PORT}", member.options
-        chosen = {"--early-election=false": not options.early_election,
-                  f"--backend-batch-interval={options.batch_ms}ms": options.batch_ms,
-                  f"--backend-batch-limit={options.batch_limit}": options.batch_limit,
-                  f"--compaction-batch-limit={options.compaction_batch}": options.compaction_batch,
-                  f"--max-wals={options.max_wals}": options.max_wals}
-        newer = [f"--snapshot-catchup-entries={options.catchup_entries}",
-                 f"--watch-progress-notify-interval={options.progress_ms}ms",
-                 *(flag for flag, wanted in chosen.items() if wanted),
-                 *([] if self.alike else ["--max-cluster-version=3.4"])]
-        return ["--name", member.name, "--data-dir", f"{member.host.disk}/data",
-                "--listen-client-urls", client, "--advertise-client-urls", client,
-                "--listen-peer-urls", member.peer_url, "--initial-advertise-peer-urls", member.peer_url,
-                "--initial-cluster-token", "faults", "--initial-cluster", self.everybody(),
-                "--initial-cluster-state", "existing" if member.joins else "new", "--logger=zap",
-                f"--snapshot-count={options.snapshot_count}", f"--heartbeat-interval={options.heartbeat_ms}",
-                f"--election-timeout={options.election_ms}", *([] if options.pre_vote else ["--pre-vote=false"]),
-                *(flag for flag in newer if flag.partition("=")[0] in help_of(member.program))]
+        chosen = {
+            "--early-election=false": not options.early_election,
+            f"--backend-batch-interval={options.batch_ms}ms": options.batch_ms,
+            f"--backend-batch-limit={options.batch_limit}": options.batch_limit,
+            f"--compaction-batch-limit={options.compaction_batch}": options.compaction_batch,
+            f"--max-wals={options.max_wals}": options.max_wals,
+        }
+        newer = [
+            f"--snapshot-catchup-entries={options.catchup_entries}",
+            f"--watch-progress-notify-interval={options.progress_ms}ms",
+            *(flag for flag, wanted in chosen.items() if wanted),
+            *([] if self.alike else ["--max-cluster-version=3.4"]),
+        ]
+        return [
+            "--name",
+            member.name,
+            "--data-dir",
+            f"{member.host.disk}/data",
+            "--listen-client-urls",
+            client,
+            "--advertise-client-urls",
+            client,
+            "--listen-peer-urls",
+            member.peer_url,
+            "--initial-advertise-peer-urls",
+            member.peer_url,
+            "--initial-cluster-token",
+            "faults",
+            "--initial-cluster",
+            self.everybody(),
+            "--initial-cluster-state",
+            "existing" if member.joins else "new",
+            "--logger=zap",
+            f"--snapshot-count={options.snapshot_count}",
+            f"--heartbeat-interval={options.heartbeat_ms}",
+            f"--election-timeout={options.election_ms}",
+            *([] if options.pre_vote else ["--pre-vote=false"]),
+            *(flag for flag in newer if flag.partition("=")[0] in help_of(member.program)),
+        ]
 
     def leader(self) -> Member | None:
         """Who says that it leads, in the latest term."""
@@ -210,27 +241,39 @@ class Cluster:
                 except (NotSent, NoAnswer) as err:
                     errors[member.name] = str(err)
             return None
+
         return until(ask, lambda: f"nobody answers {path}: {errors}")
 
     def hashes(self, revision: int) -> list[int]:
         """Of all members' data, as it was then."""
+
         def hash_of(member: Member) -> Message | None:
             # etcd 3.4 has no JSON path for it
             connection = GrpcConnection(member.host.address, STUCK_SECONDS)
             with contextlib.closing(connection), contextlib.suppress(NotSent, NoAnswer):
                 return connection.ask("/v3/maintenance/hashkv", {"revision": str(revision)})
             return None
-        return [until(functools.partial(hash_of, member), lambda: "a member tells no hash").get("hash", 0)
-                for member in self.members.values()]
+
+        return [
+            until(functools.partial(hash_of, member), lambda: "a member tells no hash").get(
+                "hash", 0
+            )
+            for member in self.members.values()
+        ]
 
     def member_lists(self) -> dict[str, list[str]]:
         """The members that each member knows. Raises Stuck."""
-        return {name: sorted(f"{each['ID']} {each['peerURLs']}{' learner' * each.get('isLearner', False)}"
-                             for each in self.ask_one_of([member], "/v3/cluster/member/list", {})["members"])
-                for name, member in self.members.items()}
+        return {
+            name: sorted(
+                f"{each['ID']} {each['peerURLs']}{' learner' * each.get('isLearner', False)}"
+                for each in self.ask_one_of([member], "/v3/cluster/member/list", {})["members"]
+            )
+            for name, member in self.members.items()
+        }
 
     def listed(self, member: Member) -> Message:
         """What the cluster knows of the member that listens where this one does. Raises Stuck."""
+
         def members() -> list[Message] | None:
             for other in self.members.values():
                 try:
@@ -240,6 +283,7 @@ class Cluster:
                 except (NotSent, NoAnswer):
                     pass
             return None
+
         found = until(members, lambda: "nobody knows who is a member")
         return next((m for m in found if m["peerURLs"] == [member.peer_url]), {})
 
@@ -258,7 +302,9 @@ class Cluster:
         def is_added() -> bool:
             if self.listed(member).get("ID", old) != old:
                 return True
-            self.try_all("/v3/cluster/member/add", {"peerURLs": [member.peer_url], "isLearner": learns})
+            self.try_all(
+                "/v3/cluster/member/add", {"peerURLs": [member.peer_url], "isLearner": learns}
+            )
             return False
 
         until(is_removed, lambda: f"{member.name} cannot be removed")
@@ -269,6 +315,7 @@ class Cluster:
     def join(self, member: Member) -> None:
         """Starts a new member, and again if it exits because it cannot reach the others. Raises
         Stuck."""
+
         def has_joined() -> bool:
             if os.path.isdir(f"{member.host.disk}/data/member/wal"):
                 return True
@@ -276,16 +323,19 @@ class Cluster:
                 member.note_end(1)
                 self.start(member)
             return False
+
         until(has_joined, lambda: f"{member.name} cannot join")
 
     def promote(self, member: Member) -> None:
         """Gives a learner a vote as soon as it has caught up. Raises Stuck."""
+
         def votes() -> bool:
             listed = self.listed(member)
             if not listed.get("isLearner"):
                 return True
             self.try_all("/v3/cluster/member/promote", {"ID": listed["ID"]})
             return False
+
         until(votes, lambda: f"{member.name} stays a learner")
 
     def try_all(self, path: str, message: Message) -> None:
@@ -303,8 +353,13 @@ class Cluster:
 
 @functools.cache
 def help_of(program: str) -> str:
-    return subprocess.run([program, "--help"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                          check=False).stdout
+    return subprocess.run(
+        [program, "--help"],
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        check=False,
+    ).stdout
 
 
 def until(condition: Callable[[], Found | None], what: Callable[[], str]) -> Found:

@@ -33,15 +33,34 @@ class Debugger:
     def attach_if_due(self) -> None:
         if self.gdb or not self.machine or not self.machine.runs() or now() < self.second * 1e6:
             return
-        print(f"gdb has member {self.name} at second {now() / 1e6:.2f}. Set breakpoints, and type `continue`.",
-              flush=True)
+        print(
+            f"gdb has member {self.name} at second {now() / 1e6:.2f}. Set breakpoints, and type `continue`.",
+            flush=True,
+        )
         attached, notify = os.pipe()
         self.gdb = subprocess.Popen(
-            ["gdb", "-q", "-iex", "set print thread-events off", "-iex", "set print symbol-loading off",
-             "-iex", "set auto-load python-scripts off",
-             "-p", str(self.machine.pid), "-ex", f"directory {ROOT}", "-x", f"{ROOT}/raft/raft-gdb.py",
-             "-ex", "handle SIGTERM SIGUSR1 nostop noprint pass", "-ex", f"python import os; os.write({notify}, b'.')"],
-            pass_fds=[notify])
+            [
+                "gdb",
+                "-q",
+                "-iex",
+                "set print thread-events off",
+                "-iex",
+                "set print symbol-loading off",
+                "-iex",
+                "set auto-load python-scripts off",
+                "-p",
+                str(self.machine.pid),
+                "-ex",
+                f"directory {ROOT}",
+                "-x",
+                f"{ROOT}/raft/raft-gdb.py",
+                "-ex",
+                "handle SIGTERM SIGUSR1 nostop noprint pass",
+                "-ex",
+                f"python import os; os.write({notify}, b'.')",
+            ],
+            pass_fds=[notify],
+        )
         os.close(notify)
         os.read(attached, 1)
         os.close(attached)
@@ -50,4 +69,6 @@ class Debugger:
         if self.gdb:
             self.gdb.wait()
         else:
-            print(f"gdb was not started: member {self.name} does not run at second {self.second:g} or later")
+            print(
+                f"gdb was not started: member {self.name} does not run at second {self.second:g} or later"
+            )

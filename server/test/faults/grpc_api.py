@@ -10,15 +10,35 @@ from server.test import h2
 from server.test.differential import protobuf
 from server.test.faults.api import PORT, Message, NoAnswer, Transport
 
-METHODS = {f"/v3/{path}": method for path, method in {
-    "kv/range": "Range", "kv/put": "Put", "kv/deleterange": "DeleteRange", "kv/txn": "Txn", "kv/compaction": "Compact",
-    "lease/grant": "LeaseGrant", "lease/revoke": "LeaseRevoke", "lease/keepalive": "LeaseKeepAlive",
-    "lease/timetolive": "LeaseTimeToLive", "lease/leases": "LeaseLeases", "lock/lock": "Lock", "lock/unlock": "Unlock",
-    "cluster/member/add": "MemberAdd", "cluster/member/remove": "MemberRemove", "cluster/member/list": "MemberList",
-    "cluster/member/update": "MemberUpdate", "cluster/member/promote": "MemberPromote",
-    "maintenance/alarm": "Alarm", "maintenance/status": "Status", "maintenance/defragment": "Defragment",
-    "maintenance/hash": "Hash", "maintenance/hashkv": "HashKV", "maintenance/transfer-leadership": "MoveLeader",
-    "maintenance/downgrade": "Downgrade"}.items()}
+METHODS = {
+    f"/v3/{path}": method
+    for path, method in {
+        "kv/range": "Range",
+        "kv/put": "Put",
+        "kv/deleterange": "DeleteRange",
+        "kv/txn": "Txn",
+        "kv/compaction": "Compact",
+        "lease/grant": "LeaseGrant",
+        "lease/revoke": "LeaseRevoke",
+        "lease/keepalive": "LeaseKeepAlive",
+        "lease/timetolive": "LeaseTimeToLive",
+        "lease/leases": "LeaseLeases",
+        "lock/lock": "Lock",
+        "lock/unlock": "Unlock",
+        "cluster/member/add": "MemberAdd",
+        "cluster/member/remove": "MemberRemove",
+        "cluster/member/list": "MemberList",
+        "cluster/member/update": "MemberUpdate",
+        "cluster/member/promote": "MemberPromote",
+        "maintenance/alarm": "Alarm",
+        "maintenance/status": "Status",
+        "maintenance/defragment": "Defragment",
+        "maintenance/hash": "Hash",
+        "maintenance/hashkv": "HashKV",
+        "maintenance/transfer-leadership": "MoveLeader",
+        "maintenance/downgrade": "Downgrade",
+    }.items()
+}
 
 # RFC 9113. Sizes are in bytes.
 DEFAULT_WINDOW = 65535
@@ -26,13 +46,18 @@ MAX_FRAME = 16384
 SETTINGS_INITIAL_WINDOW_SIZE = 4
 FRAME_HEAD = struct.Struct(">IBI")  # length and type, flags, stream
 RECEIVE_WINDOW = 1 << 20
-HELLO = (h2.PREFACE + h2.frame(h2.SETTINGS, 0, 0, struct.pack(">HI", SETTINGS_INITIAL_WINDOW_SIZE, RECEIVE_WINDOW)) +
-         h2.frame(h2.WINDOW_UPDATE, 0, 0, struct.pack(">I", RECEIVE_WINDOW - DEFAULT_WINDOW)))
+HELLO = (
+    h2.PREFACE
+    + h2.frame(h2.SETTINGS, 0, 0, struct.pack(">HI", SETTINGS_INITIAL_WINDOW_SIZE, RECEIVE_WINDOW))
+    + h2.frame(h2.WINDOW_UPDATE, 0, 0, struct.pack(">I", RECEIVE_WINDOW - DEFAULT_WINDOW))
+)
 
 
 @functools.cache
 def request_headers(path: str, seconds: float | None) -> bytes:
-    return h2.request_headers(path, [("grpc-timeout", f"{round(seconds * 1000)}m")] if seconds else [])
+    return h2.request_headers(
+        path, [("grpc-timeout", f"{round(seconds * 1000)}m")] if seconds else []
+    )
 
 
 class GrpcConnection(Transport):
@@ -62,7 +87,9 @@ class GrpcConnection(Transport):
         self.data = bytearray()
         self.headers: dict[str, str] = {}
         self.ended = False
-        self.output.append(h2.frame(h2.HEADERS, h2.END_HEADERS, self.stream, request_headers(path, seconds)))
+        self.output.append(
+            h2.frame(h2.HEADERS, h2.END_HEADERS, self.stream, request_headers(path, seconds))
+        )
 
     def send(self, message: bytes, last: bool) -> None:
         """Sends one message as flow control allows, unless the server ends the call first."""
@@ -76,7 +103,7 @@ class GrpcConnection(Transport):
                 self.read_frame()
                 continue
             flags = h2.END_STREAM if last and at + size == len(data) else 0
-            self.output.append(h2.frame(h2.DATA, flags, self.stream, data[at:at + size]))
+            self.output.append(h2.frame(h2.DATA, flags, self.stream, data[at : at + size]))
             self.stream_window -= size
             self.connection_window -= size
             at += size
@@ -118,7 +145,7 @@ class GrpcConnection(Transport):
         if self.output:
             self.flush()
         first, flags, stream = FRAME_HEAD.unpack(self.read(FRAME_HEAD.size))
-        kind, payload = first & 0xff, self.read(first >> 8)
+        kind, payload = first & 0xFF, self.read(first >> 8)
         if kind == h2.HEADERS:  # the server sends no more of them on a stream that has ended
             self.headers.update(self.decoder.decode(payload))
             self.ended = bool(flags & h2.END_STREAM)
@@ -127,7 +154,10 @@ class GrpcConnection(Transport):
             self.ended = bool(flags & h2.END_STREAM)
             self.received += len(payload)
             if self.received >= RECEIVE_WINDOW // 2:
-                self.output += [h2.frame(h2.WINDOW_UPDATE, 0, n, struct.pack(">I", self.received)) for n in (0, stream)]
+                self.output += [
+                    h2.frame(h2.WINDOW_UPDATE, 0, n, struct.pack(">I", self.received))
+                    for n in (0, stream)
+                ]
                 self.received = 0
         elif kind == h2.WINDOW_UPDATE and stream == 0:
             self.connection_window += int.from_bytes(payload, "big")
@@ -162,7 +192,9 @@ class GrpcWatchStream:
 
     def next(self) -> Message:
         try:
-            return {"result": protobuf.decode("WatchResponse", self.connection.receive(), as_json=True)}
+            return {
+                "result": protobuf.decode("WatchResponse", self.connection.receive(), as_json=True)
+            }
         except NoAnswer as err:
             return {"error": {"grpc_code": err.code, "message": str(err)}}
 

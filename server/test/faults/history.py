@@ -11,6 +11,7 @@ from server.test.faults.wal import Log
 
 class Pair(NamedTuple):
     """A key at some revision, as etcd tells it. A value is a number; 0: there is nothing."""
+
     value: int = 0
     created: int = 0  # the revisions
     modified: int = 0
@@ -32,6 +33,7 @@ def twin(key: str) -> str:
 @dataclasses.dataclass
 class Op:
     """A question about a key, and the answer. No value is written twice."""
+
     client: str
     member: str
     # put, delete, get; stale: a serializable get; old: one at an older revision; swap: see
@@ -53,6 +55,7 @@ class Op:
 @dataclasses.dataclass
 class Compaction:
     """A request to discard the history before a revision."""
+
     revision: int
     call: int
     ret: int | None = None
@@ -61,6 +64,7 @@ class Compaction:
 @dataclasses.dataclass
 class Listing:
     """Keys that were read page by page, all at the revision of the first page."""
+
     member: str
     keys: Keys
     at: int
@@ -73,6 +77,7 @@ class Listing:
 @dataclasses.dataclass
 class Event:
     """What a watch said of one revision, and when."""
+
     revision: int
     at: int
     changes: State
@@ -81,6 +86,7 @@ class Event:
 
 class Notice(NamedTuple):
     """The word that all changes up to a revision have been told."""
+
     revision: int
     at: int
     told: int  # events by then
@@ -89,6 +95,7 @@ class Notice(NamedTuple):
 @dataclasses.dataclass
 class Watch:
     """What a watch was told."""
+
     member: str
     first: int  # revision that it asked for
     keys: Keys = ALL
@@ -106,6 +113,7 @@ class Watch:
 @dataclasses.dataclass
 class Lease:
     """What its holder was told."""
+
     client: str
     member: str
     id: str
@@ -128,6 +136,7 @@ class Lease:
 @dataclasses.dataclass
 class History:
     """All there is to judge. Without watches, the run has been given up before its end."""
+
     ops: list[Op] = dataclasses.field(default_factory=list)
     leases: list[Lease] = dataclasses.field(default_factory=list)
     listings: list[Listing] = dataclasses.field(default_factory=list)

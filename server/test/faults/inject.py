@@ -8,8 +8,8 @@ import time
 from typing import Callable, Iterator, NamedTuple
 
 from server.test.faults.api import NoAnswer, NotSent
-from server.test.faults.cluster import PEER_PORT, Cluster, Member
 from server.test.faults.clock import now, sleep_until
+from server.test.faults.cluster import PEER_PORT, Cluster, Member
 from server.test.faults.schedule import Fault
 
 Injection = contextlib.AbstractContextManager[None]
@@ -24,6 +24,7 @@ class Busy(Exception):
 
 class Played(NamedTuple):
     """What a fault has come to."""
+
     began: int
     ended: int
     text: str
@@ -42,7 +43,9 @@ def held(lock: threading.Lock) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def with_each_peer(cluster: Cluster, member: Member, make: Callable[[Member], Injection]) -> Iterator[None]:
+def with_each_peer(
+    cluster: Cluster, member: Member, make: Callable[[Member], Injection]
+) -> Iterator[None]:
     with contextlib.ExitStack() as stack:
         for other in cluster.members.values():
             if other is not member:
@@ -124,11 +127,17 @@ def raised(fields: object, name: str, amount: int) -> Iterator[None]:
 
 
 def slow_link(_: Cluster, sender: Member, receiver: Member, milliseconds: str) -> Injection:
-    return raised(receiver.host.simulated.link_from(sender.host.simulated), "delay_ns", int(milliseconds) * MS_NS)
+    return raised(
+        receiver.host.simulated.link_from(sender.host.simulated),
+        "delay_ns",
+        int(milliseconds) * MS_NS,
+    )
 
 
 def slow_from(cluster: Cluster, member: Member, milliseconds: str) -> Injection:
-    return with_each_peer(cluster, member, lambda peer: slow_link(cluster, member, peer, milliseconds))
+    return with_each_peer(
+        cluster, member, lambda peer: slow_link(cluster, member, peer, milliseconds)
+    )
 
 
 @contextlib.contextmanager
@@ -137,14 +146,23 @@ def slow_to(cluster: Cluster, member: Member, milliseconds: str) -> Iterator[Non
     lack of a quorum."""
     with contextlib.ExitStack() as stack:
         for _ in range(0, int(milliseconds), DELAY_STEP_MS):
-            stack.enter_context(with_each_peer(
-                cluster, member, lambda peer: slow_link(cluster, peer, member, str(DELAY_STEP_MS))))
+            stack.enter_context(
+                with_each_peer(
+                    cluster,
+                    member,
+                    lambda peer: slow_link(cluster, peer, member, str(DELAY_STEP_MS)),
+                )
+            )
             time.sleep(DELAY_STEP_MS / 2000)
         yield
 
 
 def slow_streams(_: Cluster, sender: Member, receiver: Member, milliseconds: str) -> Injection:
-    return raised(receiver.host.simulated.link_from(sender.host.simulated), "lag_ns", int(milliseconds) * MS_NS)
+    return raised(
+        receiver.host.simulated.link_from(sender.host.simulated),
+        "lag_ns",
+        int(milliseconds) * MS_NS,
+    )
 
 
 def slow_clients(_: Cluster, member: Member, milliseconds: str) -> Injection:
@@ -327,20 +345,51 @@ def relearn(cluster: Cluster, member: Member) -> Injection:
 
 
 MAKES: dict[str, Callable[..., Injection]] = {
-    "cut": cut, "cut-between": cut_between, "cut-one-way": cut_one_way, "refuse": refuse,
-    "refuse-between": refuse_between, "close-port": close_port, "lose": lose, "delay": delay, "kill": kill,
-    "stop": stop, "pause": pause, "power": power, "blackout": blackout, "fill": fill, "lead": lead, "replace": replace,
-    "relearn": relearn, "clock": clock, "crash": crash, "crash-power": crash_power, "crash-back": crash_back,
-    "stall": stall, "refuse-one-way": refuse_one_way, "slow-link": slow_link, "slow-streams": slow_streams,
-    "slow-clients": slow_clients, "slow-disk": slow_disk, "failing-disk": failing_disk, "fast-clock": fast_clock,
-    "slow-clock": slow_clock, "cut-from": cut_from, "cut-to": cut_to, "slow-from": slow_from, "slow-to": slow_to,
-    "hang": stall, "defragment": defragment}
+    "cut": cut,
+    "cut-between": cut_between,
+    "cut-one-way": cut_one_way,
+    "refuse": refuse,
+    "refuse-between": refuse_between,
+    "close-port": close_port,
+    "lose": lose,
+    "delay": delay,
+    "kill": kill,
+    "stop": stop,
+    "pause": pause,
+    "power": power,
+    "blackout": blackout,
+    "fill": fill,
+    "lead": lead,
+    "replace": replace,
+    "relearn": relearn,
+    "clock": clock,
+    "crash": crash,
+    "crash-power": crash_power,
+    "crash-back": crash_back,
+    "stall": stall,
+    "refuse-one-way": refuse_one_way,
+    "slow-link": slow_link,
+    "slow-streams": slow_streams,
+    "slow-clients": slow_clients,
+    "slow-disk": slow_disk,
+    "failing-disk": failing_disk,
+    "fast-clock": fast_clock,
+    "slow-clock": slow_clock,
+    "cut-from": cut_from,
+    "cut-to": cut_to,
+    "slow-from": slow_from,
+    "slow-to": slow_to,
+    "hang": stall,
+    "defragment": defragment,
+}
 
 
 class Player(threading.Thread):
     """Waits for the time of a fault, and sees it through."""
 
-    def __init__(self, cluster: Cluster, fault: Fault, begins: int, make: Callable[..., Injection]) -> None:
+    def __init__(
+        self, cluster: Cluster, fault: Fault, begins: int, make: Callable[..., Injection]
+    ) -> None:
         super().__init__(daemon=True)
         self.cluster, self.fault, self.begins, self.make = cluster, fault, begins, make
         self.played: Played | None = None
@@ -372,7 +421,11 @@ class Player(threading.Thread):
 
     def members(self) -> dict[str, Member]:
         """Those that the words of the fault mean: the leader is who leads now, if anybody does."""
-        found = {word: self.cluster.members[word] for word in self.fault.words if word in self.cluster.members}
+        found = {
+            word: self.cluster.members[word]
+            for word in self.fault.words
+            if word in self.cluster.members
+        }
         if "leader" in self.fault.words:
             others = [m for m in self.cluster.members.values() if m not in found.values()]
             leader = self.cluster.leader()

@@ -5,8 +5,14 @@ them."""
 
 from server.test.faults.check_leases import check_lease, check_lease_keys, check_lock
 from server.test.faults.check_members import check_logs, check_member_lists, check_state
-from server.test.faults.check_requests import (check_effects, check_old_read, check_order, check_read,
-                                               check_revisions, check_write)
+from server.test.faults.check_requests import (
+    check_effects,
+    check_old_read,
+    check_order,
+    check_read,
+    check_revisions,
+    check_write,
+)
 from server.test.faults.check_watches import check_listing, check_watch
 from server.test.faults.history import ALL, History
 from server.test.faults.promises import SAME, Violation
@@ -19,7 +25,12 @@ def judge(history: History) -> tuple[str, list[Violation]]:
     found += [*check_revisions(history.ops), *check_lock(history.leases), *check_logs(history.logs)]
     if not history.watches:
         return word, found
-    events = {e.revision: e for watch in reversed(history.watches) if watch.keys == ALL for e in watch.events}
+    events = {
+        e.revision: e
+        for watch in reversed(history.watches)
+        if watch.keys == ALL
+        for e in watch.events
+    }
     truth = Truth(list(events.values()), history.compactions)
     seen: dict[int, int] = {}
     for event in sorted((e for watch in history.watches for e in watch.events), key=lambda e: e.at):

@@ -26,7 +26,9 @@ READER = 9  # its number among the clients of its member
 class Writer(Client):
     """Writes and reads a few keys."""
 
-    def __init__(self, number: int, member: Member, seed: int, readers: Sequence["Reader"] = ()) -> None:
+    def __init__(
+        self, number: int, member: Member, seed: int, readers: Sequence["Reader"] = ()
+    ) -> None:
         super().__init__(f"{member.name}{number}", member, seed)
         self.readers = readers
         self.weights = WRITES | READS if member.options.writers_read else WRITES
@@ -79,7 +81,9 @@ class Writer(Client):
         """As it is stored: some are long, so that disks fill and messages take their time."""
         options = self.member.options
         large = 100_000 if value % 32 == 0 else 10_000 if value % 8 == 0 else 0
-        return str(value) + " " * (large * options.large_values or options.padding_bytes * (value % 5) // 4)
+        return str(value) + " " * (
+            large * options.large_values or options.padding_bytes * (value % 5) // 4
+        )
 
     def put_request(self, key: str, value: int) -> Message:
         return {"key": encode(key), "value": encode(self.text_of(value))}
@@ -96,7 +100,9 @@ class Writer(Client):
         op.pair = pair_in(answer.get("prev_kvs", []))
 
     def get(self, op: Op, **more: Any) -> None:
-        op.pair = pair_in(self.ask(op, "/v3/kv/range", {"key": encode(op.key), **more}).get("kvs", []))
+        op.pair = pair_in(
+            self.ask(op, "/v3/kv/range", {"key": encode(op.key), **more}).get("kvs", [])
+        )
         op.seen = op.pair.value
 
     def stale(self, op: Op) -> None:
@@ -111,13 +117,23 @@ class Writer(Client):
         same to the key's twin. Else it reads, and is a get."""
         op.seen = self.known[op.key]
         compare: Message = {"key": encode(op.key), "result": "EQUAL"}
-        compare |= ({"target": "VALUE", "value": encode(self.text_of(op.seen))} if op.seen else
-                    {"target": "CREATE", "create_revision": "0"})
+        compare |= (
+            {"target": "VALUE", "value": encode(self.text_of(op.seen))}
+            if op.seen
+            else {"target": "CREATE", "create_revision": "0"}
+        )
         puts = [{"request_put": self.put_request(key, op.value)} for key in (op.key, twin(op.key))]
-        answer = self.ask(op, "/v3/kv/txn", {
-            "compare": [compare],
-            "success": puts if self.rng.random() < 0.7 else [puts[0], {"request_txn": {"success": puts[1:]}}],
-            "failure": [{"request_range": {"key": encode(op.key)}}]})
+        answer = self.ask(
+            op,
+            "/v3/kv/txn",
+            {
+                "compare": [compare],
+                "success": puts
+                if self.rng.random() < 0.7
+                else [puts[0], {"request_txn": {"success": puts[1:]}}],
+                "failure": [{"request_range": {"key": encode(op.key)}}],
+            },
+        )
         if not answer.get("succeeded"):
             op.kind, op.value = "get", 0
             op.pair = pair_in(answer["responses"][0]["response_range"].get("kvs", []))
@@ -155,8 +171,11 @@ class Holder(Client):
                 key = f"moved/{self.member.name}"
                 lease.moved = key, self.attach(lease, key)
                 if self.rng.random() < 0.4:
-                    lease.detached = revision(self.connection.ask(
-                        "/v3/kv/put", {"key": encode(key), "value": encode("1")}))
+                    lease.detached = revision(
+                        self.connection.ask(
+                            "/v3/kv/put", {"key": encode(key), "value": encode("1")}
+                        )
+                    )
             if self.rng.random() < 0.3:
                 self.connection.ask("/v3/lock/lock", {"name": encode("lock"), "lease": lease.id})
                 lease.locked = now()
@@ -167,7 +186,9 @@ class Holder(Client):
             if self.ends.wait(self.rng.uniform(0.2, 0.8)) or lease.missed is not None:
                 return
             with contextlib.suppress(NotSent, NoAnswer):
-                (self.list_keys if self.member.is_ours and self.rng.random() < 0.2 else self.renew)(lease)
+                (self.list_keys if self.member.is_ours and self.rng.random() < 0.2 else self.renew)(
+                    lease
+                )
         if self.rng.random() < 0.3:
             lease.revoked = now()
             with contextlib.suppress(NotSent, NoAnswer):
@@ -185,8 +206,11 @@ class Holder(Client):
     def attach(self, lease: Lease, key: str) -> int:
         """Returns: the revision."""
         try:
-            return revision(self.connection.ask(
-                "/v3/kv/put", {"key": encode(key), "value": encode("1"), "lease": lease.id}))
+            return revision(
+                self.connection.ask(
+                    "/v3/kv/put", {"key": encode(key), "value": encode("1"), "lease": lease.id}
+                )
+            )
         except NoAnswer as err:
             if err.code == NOT_FOUND:
                 lease.missed = now()
@@ -194,7 +218,11 @@ class Holder(Client):
 
     def renew(self, lease: Lease) -> None:
         asked = now()
-        left = int(self.connection.ask("/v3/lease/keepalive", {"ID": lease.id}).get("result", {}).get("TTL", 0))
+        left = int(
+            self.connection.ask("/v3/lease/keepalive", {"ID": lease.id})
+            .get("result", {})
+            .get("TTL", 0)
+        )
         if left > 0:
             lease.renewed.append((asked, left))
         else:
@@ -222,7 +250,9 @@ class Compactor(Client):
         if to > (self.compactions[-1].revision if self.compactions else 1):
             self.compactions.append(Compaction(to, now()))
             with contextlib.suppress(NotSent, NoAnswer):
-                self.connection.ask("/v3/kv/compaction", {"revision": str(to), "physical": self.rng.random() < 0.3})
+                self.connection.ask(
+                    "/v3/kv/compaction", {"revision": str(to), "physical": self.rng.random() < 0.3}
+                )
                 self.compactions[-1].ret = now()
 
 
@@ -232,12 +262,23 @@ class Load:
     def __init__(self, cluster: Cluster, seed: int) -> None:
         members = cluster.members.values()
         readers = [Reader(m, seed) for m in members]
-        self.writers = [*(Writer(n, m, seed, readers) for m in members for n in range(m.options.writers)), *readers]
-        self.holders = [Holder(m, seed) for number, m in enumerate(members) if number < m.options.holders]
+        self.writers = [
+            *(Writer(n, m, seed, readers) for m in members for n in range(m.options.writers)),
+            *readers,
+        ]
+        self.holders = [
+            Holder(m, seed) for number, m in enumerate(members) if number < m.options.holders
+        ]
         self.watchers = [Watcher(m, 2, seed=seed) for m in members]
         self.compactors = [Compactor(m, self.watchers, seed) for m in members]
         self.listers = [Lister(m, seed) for m in members if m.options.listers]
-        for client in (*self.watchers, *self.writers, *self.holders, *self.compactors, *self.listers):
+        for client in (
+            *self.watchers,
+            *self.writers,
+            *self.holders,
+            *self.compactors,
+            *self.listers,
+        ):
             client.start()
 
     def stop_writing(self) -> None:

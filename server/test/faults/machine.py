@@ -10,6 +10,7 @@ from server.simulation import simulation
 class Machine(Protocol):
     """A host with an address, a disk, a clock and at most one process. A fault with `on` may be
     turned on several times, and lasts until it is turned off as often."""
+
     address: str
     disk: str  # a folder
     log: str  # the file that gets the output of the process

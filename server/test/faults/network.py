@@ -71,7 +71,9 @@ class Host:
 
     def lose(self, percent: int) -> None:
         """So many packets to it are lost; 0: none."""
-        rule = f"add rule inet faults loss numgen random mod 100 < {percent} drop\n" if percent else ""
+        rule = (
+            f"add rule inet faults loss numgen random mod 100 < {percent} drop\n" if percent else ""
+        )
         self.nft(f"flush chain inet faults loss\n{rule}")
 
     def delay(self, milliseconds: int) -> None:
@@ -79,7 +81,9 @@ class Host:
 
         Not every kernel has netem; this works on all: the link goes to a bridge of its own, and
         wirefilter carries the packets from there to that of all hosts."""
-        near, far, own, switch = (f"{what}-{self.name}" for what in ("near", "far", "slow", "/run/vde"))
+        near, far, own, switch = (
+            f"{what}-{self.name}" for what in ("near", "far", "slow", "/run/vde")
+        )
         if not os.path.exists(switch):
             for tap in near, far:
                 run("ip", "tuntap", "add", tap, "mode", "tap")
@@ -89,9 +93,18 @@ class Host:
             run("ip", "link", "set", far, "master", "hosts", "up")
             run("vde_switch", "--daemon", "--hub", "--tap", near, "--sock", switch)
         # It ends when its input does.
-        self.wire = subprocess.Popen(["wirefilter", "-v", f"{switch}:tap://{far}", "-d",
-                                      f"{milliseconds}+{milliseconds // 5}"], stdin=subprocess.PIPE,
-                                     stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.wire = subprocess.Popen(
+            [
+                "wirefilter",
+                "-v",
+                f"{switch}:tap://{far}",
+                "-d",
+                f"{milliseconds}+{milliseconds // 5}",
+            ],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+        )
         run("ip", "link", "set", self.link, "master", own)
 
     def hurry(self) -> None:

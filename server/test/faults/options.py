@@ -10,6 +10,7 @@ MOST = 100_000_000
 
 class StoreOptions(NamedTuple):
     """Only for bin/raftstore. Four are its flags."""
+
     initial_ranges: int = 1
     range_bytes: int = 1024
     log_bytes: int = 1024
@@ -23,6 +24,7 @@ class StoreOptions(NamedTuple):
 
 class Options(NamedTuple):
     """The defaults are those of `make test-faults`."""
+
     heartbeat_ms: int = 100
     election_ms: int = 1000
     members: int = 3
@@ -53,7 +55,9 @@ class Options(NamedTuple):
     raftstore: StoreOptions = StoreOptions()
 
     def __str__(self) -> str:
-        return " ".join(f"{name}={value}" for name, value in zip(self._fields, self) if name != "raftstore")
+        return " ".join(
+            f"{name}={value}" for name, value in zip(self._fields, self) if name != "raftstore"
+        )
 
 
 def change(options: Options, text: str) -> Options:
@@ -104,4 +108,5 @@ def draw(seed: int) -> Options:
         awaits_expiry=True,
         compacts_ahead=rng.random() < 0.5,
         preempt_per_mille=preempt_per_mille,
-        preempt_max_ms=rng.choice((1, 10, 100) if preempt_per_mille > 10 else (10, 100, 3000)))
+        preempt_max_ms=rng.choice((1, 10, 100) if preempt_per_mille > 10 else (10, 100, 3000)),
+    )

@@ -27,6 +27,7 @@ RUNS = "members do not end by themselves"
 
 class Violation(NamedTuple):
     """A promise that was broken. In its text members are called "member a"."""
+
     promise: str
     what: str
     at: int = 0  # when it showed; 0: only in the end
@@ -38,5 +39,11 @@ def describe(violations: list[Violation]) -> str:
     """The first five, and the first one of each other promise, as indented lines."""
     firsts = {violation.promise: violation for violation in reversed(violations)}.values()
     shown = [violation for at, violation in enumerate(violations) if at < 5 or violation in firsts]
-    more = [f"     and {len(violations) - len(shown)} more violations"] if len(violations) > len(shown) else []
-    return "\n".join([*(f"     {violation.promise}\n       {violation.what}" for violation in shown), *more])
+    more = (
+        [f"     and {len(violations) - len(shown)} more violations"]
+        if len(violations) > len(shown)
+        else []
+    )
+    return "\n".join(
+        [*(f"     {violation.promise}\n       {violation.what}" for violation in shown), *more]
+    )

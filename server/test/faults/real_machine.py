@@ -35,8 +35,13 @@ class RealMachine:
 
     def start(self, command: Sequence[str], env: Mapping[str, str]) -> None:
         with open(self.log, "ab") as log:
-            self.process = subprocess.Popen(self.host.inside(*command), stdin=subprocess.DEVNULL, stdout=log,
-                                            stderr=log, env={**os.environ, **self.clock.env, **env})
+            self.process = subprocess.Popen(
+                self.host.inside(*command),
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                env={**os.environ, **self.clock.env, **env},
+            )
 
     def signal(self, number: int) -> None:
         if self.process:

@@ -30,11 +30,27 @@ from server.test.faults.trial import Trial
 
 FOLDER = "build/faults"
 OURS = "build/points/bin/etcd"
-NEEDED = {"unshare": "util-linux", "ip": "iproute2", "nft": "nftables", "vde_switch": "vde-switch",
-          "wirefilter": "vde-wirefilter", "mkfs.ext4": "e2fsprogs"}
+NEEDED = {
+    "unshare": "util-linux",
+    "ip": "iproute2",
+    "nft": "nftables",
+    "vde_switch": "vde-switch",
+    "wirefilter": "vde-wirefilter",
+    "mkfs.ext4": "e2fsprogs",
+}
 # The network, the mounts and the processes of a run end with its first process, and that with us.
-SANDBOX = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--pid", "--fork", "--kill-child",
-           "--mount-proc"]
+SANDBOX = [
+    "setpriv",
+    "--pdeathsig",
+    "KILL",
+    "unshare",
+    "--net",
+    "--mount",
+    "--pid",
+    "--fork",
+    "--kill-child",
+    "--mount-proc",
+]
 TRIES = "mount -t tmpfs none /run && truncate -s 9M /run/i && mkfs.ext4 -q /run/i && mount -o loop /run/i /mnt"
 
 
@@ -54,8 +70,11 @@ def inside(options: argparse.Namespace) -> int:
         return 0
     timeline.write(options.inside, options.title, options.again, began, trial)
     print(f"FAIL {options.title}: {summary}\n{describe(trial.violations)}")
-    print(f"     see {options.inside}/: timeline.html, schedule, history.json, the members' logs\n"
-          f"     again: {options.again}", flush=True)
+    print(
+        f"     see {options.inside}/: timeline.html, schedule, history.json, the members' logs\n"
+        f"     again: {options.again}",
+        flush=True,
+    )
     return 1
 
 
@@ -75,8 +94,14 @@ def skip_reason() -> str:
     missing = [package for program, package in NEEDED.items() if not shutil.which(program)]
     if missing:
         return f"not installed: {' '.join(missing)}"
-    tried = subprocess.run([*SANDBOX, "sh", "-c", TRIES], capture_output=True, text=True, check=False)
-    return f"no right to make namespaces, mounts or loop devices: {tried.stderr.strip()}" if tried.returncode else ""
+    tried = subprocess.run(
+        [*SANDBOX, "sh", "-c", TRIES], capture_output=True, text=True, check=False
+    )
+    return (
+        f"no right to make namespaces, mounts or loop devices: {tried.stderr.strip()}"
+        if tried.returncode
+        else ""
+    )
 
 
 def play(options: argparse.Namespace, seed: int, faults: list[Fault]) -> int:
@@ -84,14 +109,37 @@ def play(options: argparse.Namespace, seed: int, faults: list[Fault]) -> int:
     title, folder = f"seed {seed}", f"{FOLDER}/seed-{seed}"
     if options.schedule:
         title, folder = options.schedule, f"{FOLDER}/played"
-    values = {"SEED": seed, "SCHEDULE": options.schedule, "REAL": options.real,
-              "ETCD": options.etcd if options.etcd != OURS else ""}
-    again = " ".join(["make test-faults", *(f"{k}={shlex.quote(str(v))}" for k, v in values.items() if v)])
+    values = {
+        "SEED": seed,
+        "SCHEDULE": options.schedule,
+        "REAL": options.real,
+        "ETCD": options.etcd if options.etcd != OURS else "",
+    }
+    again = " ".join(
+        ["make test-faults", *(f"{k}={shlex.quote(str(v))}" for k, v in values.items() if v)]
+    )
     shutil.rmtree(folder, ignore_errors=True)
     os.makedirs(folder)
     schedule.save(f"{folder}/schedule", faults, title)
-    command = [*SANDBOX, sys.executable, "-B", "-m", "server.test.faults.run", "--inside", folder, "--seed", str(seed),
-               "--title", title, "--again", again, "--etcd", options.etcd, "--real", options.real]
+    command = [
+        *SANDBOX,
+        sys.executable,
+        "-B",
+        "-m",
+        "server.test.faults.run",
+        "--inside",
+        folder,
+        "--seed",
+        str(seed),
+        "--title",
+        title,
+        "--again",
+        again,
+        "--etcd",
+        options.etcd,
+        "--real",
+        options.real,
+    ]
     with subprocess.Popen(command) as process:
         try:
             status = process.wait()
@@ -103,13 +151,21 @@ def play(options: argparse.Namespace, seed: int, faults: list[Fault]) -> int:
 
 
 def arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description="Three members on hosts of their own, and all that can go wrong.")
+    parser = argparse.ArgumentParser(
+        description="Three members on hosts of their own, and all that can go wrong."
+    )
     parser.add_argument("--seed", type=int, default=1, help="the first schedule (1)")
     parser.add_argument("--seeds", type=int, default=1, help="how many, one after the other (1)")
-    parser.add_argument("--schedule", default="", help="a file with a schedule, instead of a seed's")
+    parser.add_argument(
+        "--schedule", default="", help="a file with a schedule, instead of a seed's"
+    )
     parser.add_argument("--etcd", default=OURS, help="the program of the members (ours)")
-    parser.add_argument("--real", default="", help="another one for the third, such as /usr/bin/etcd")
-    parser.add_argument("--keep", action="store_true", help="keep logs and history of runs that go well")
+    parser.add_argument(
+        "--real", default="", help="another one for the third, such as /usr/bin/etcd"
+    )
+    parser.add_argument(
+        "--keep", action="store_true", help="keep logs and history of runs that go well"
+    )
     for internal in "--inside", "--title", "--again":
         parser.add_argument(internal, default="", help=argparse.SUPPRESS)
     return parser.parse_args()

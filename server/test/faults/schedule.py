@@ -20,6 +20,7 @@ SECONDS = 20.0  # that a drawn schedule lasts
 
 class Kind(NamedTuple):
     """A kind of fault: which words follow it, how often it is drawn, and for how long."""
+
     # m: a member; n: another one; p: a place where it can be killed; else the numbers to draw from
     words: str
     weight: int
@@ -29,42 +30,91 @@ class Kind(NamedTuple):
 
 
 REAL_KINDS = {
-    "cut": Kind("m", 6, (1.5, 6), "the member and the other two do not hear each other; clients still reach it"),
+    "cut": Kind(
+        "m",
+        6,
+        (1.5, 6),
+        "the member and the other two do not hear each other; clients still reach it",
+    ),
     "cut-between": Kind("m n", 3, (1.5, 6), "two do not hear each other; the third hears both"),
     "cut-one-way": Kind("m n", 4, (1.5, 6), "what the first sends to the second is lost"),
-    "refuse": Kind("m", 3, (0.1, 5), "the member's connections with the other two are reset, and new ones refused"),
+    "refuse": Kind(
+        "m",
+        3,
+        (0.1, 5),
+        "the member's connections with the other two are reset, and new ones refused",
+    ),
     "refuse-between": Kind("m n", 2, (0.1, 5), "the same, of two; the third hears both"),
     "close-port": Kind("m", 2, (0.5, 6), "new connections to the member's peer port are refused"),
     "lose": Kind("m 5-40", 3, (2, 8), "so many of a hundred packets to the member are lost"),
-    "delay": Kind("m 10-150", 3, (2, 8), "packets from and to the member take so many milliseconds more"),
+    "delay": Kind(
+        "m 10-150", 3, (2, 8), "packets from and to the member take so many milliseconds more"
+    ),
     "kill": Kind("m", 5, (0.1, 5), "kill -9"),
     "stop": Kind("m", 2, (0.1, 3), "SIGTERM: it hands over the lead, if it has it, and ends"),
     "pause": Kind("m", 5, (0.5, 6), "SIGSTOP"),
     "power": Kind("m", 3, (0.1, 4), "kill -9, and what is not synced is lost"),
     "blackout": Kind("", 2, (0.1, 1), "the same, of all members at once"),
-    "crash": Kind("m p", 10, (0.1, 3), "kill -9 at this place of its code, or anywhere if it does not get there soon"),
+    "crash": Kind(
+        "m p",
+        10,
+        (0.1, 3),
+        "kill -9 at this place of its code, or anywhere if it does not get there soon",
+    ),
     "crash-power": Kind("m p", 10, (0.1, 3), "the same, and what is not synced is lost"),
     "crash-back": Kind("m p", 10, (0.1, 5), "the same, when it has been away and comes back"),
-    "stall": Kind("m p", 6, (0.5, 4), "a thread that passes this place stands still for 0.2 seconds, each time"),
+    "stall": Kind(
+        "m p",
+        6,
+        (0.5, 4),
+        "a thread that passes this place stands still for 0.2 seconds, each time",
+    ),
     "fill": Kind("m", 2, (1, 4), "its disk is full"),
     "lead": Kind("m", 2, (0.1, 1), "it is given the lead"),
     "clock": Kind("m 1-9000", 1, (1, 6), "its clock jumps by so many hours, and then back"),
-    "replace": Kind("m", 3, (0.1, 3), "it is removed from the cluster, and comes back as a new member"),
+    "replace": Kind(
+        "m", 3, (0.1, 3), "it is removed from the cluster, and comes back as a new member"
+    ),
     "relearn": Kind("m", 2, (0.1, 3), "the same, but it has no vote before it has caught up"),
 }
 # The simulation has these, too.
 KINDS = REAL_KINDS | {
-    "refuse-one-way": Kind("m n", 3, (0.1, 3), "what the first sends to the second is answered by RST"),
+    "refuse-one-way": Kind(
+        "m n", 3, (0.1, 3), "what the first sends to the second is answered by RST"
+    ),
     "cut-from": Kind("m", 16, (1.5, 6), "what the member sends to the other two is lost"),
     "cut-to": Kind("m", 4, (1.5, 6), "what the other two send to the member is lost"),
-    "slow-from": Kind("m 50-4000", 12, (1, 8), "what it sends to the other two takes so many milliseconds more"),
-    "slow-to": Kind("m 50-5000", 24, (3, 10), "the same, of what they send to it; the delay grows without a silence"),
-    "slow-link": Kind("m n 50-4000", 12, (1, 8), "what the first sends to the second takes so many milliseconds more"),
-    "slow-streams": Kind("m n 50-4000", 12, (1, 8), "the same, on half of the connections, so that messages overtake"),
-    "slow-clients": Kind("m 50-4000", 3, (1, 6), "the same, of the requests of half of the member's clients"),
+    "slow-from": Kind(
+        "m 50-4000", 12, (1, 8), "what it sends to the other two takes so many milliseconds more"
+    ),
+    "slow-to": Kind(
+        "m 50-5000",
+        24,
+        (3, 10),
+        "the same, of what they send to it; the delay grows without a silence",
+    ),
+    "slow-link": Kind(
+        "m n 50-4000",
+        12,
+        (1, 8),
+        "what the first sends to the second takes so many milliseconds more",
+    ),
+    "slow-streams": Kind(
+        "m n 50-4000", 12, (1, 8), "the same, on half of the connections, so that messages overtake"
+    ),
+    "slow-clients": Kind(
+        "m 50-4000", 3, (1, 6), "the same, of the requests of half of the member's clients"
+    ),
     "slow-disk": Kind("m 10-3000", 10, (1, 6), "a sync takes up to so many milliseconds more"),
-    "failing-disk": Kind("m 1-100", 10, (0.1, 4), "so many of a hundred writes and syncs fail with EIO"),
-    "hang": Kind("m p 50-6000", 12, (0.1, 3), "a thread that passes this place stands still for so many milliseconds"),
+    "failing-disk": Kind(
+        "m 1-100", 10, (0.1, 4), "so many of a hundred writes and syncs fail with EIO"
+    ),
+    "hang": Kind(
+        "m p 50-6000",
+        12,
+        (0.1, 3),
+        "a thread that passes this place stands still for so many milliseconds",
+    ),
     "defragment": Kind("m", 8, (0, 0), "its database is defragmented"),
     "fast-clock": Kind("m 1-10", 1, (2, 10), "its clocks run fast by so many percent"),
     "slow-clock": Kind("m 1-50", 1, (2, 10), "its clocks run slow by so many percent"),
@@ -72,12 +122,28 @@ KINDS = REAL_KINDS | {
 POWER_CUTS = ("power", "blackout", "crash-power", "crash-back")
 DELAYS = ("slow-from", "slow-to", "slow-link", "slow-streams", "slow-disk", "hang")
 # The faults that a cluster of one member can have.
-WITHOUT_PEERS = ("kill", "stop", "pause", "stall", "hang", "crash", *POWER_CUTS, "fill", "slow-disk", "failing-disk",
-                 "defragment", "slow-clients", "clock", "fast-clock", "slow-clock")
+WITHOUT_PEERS = (
+    "kill",
+    "stop",
+    "pause",
+    "stall",
+    "hang",
+    "crash",
+    *POWER_CUTS,
+    "fill",
+    "slow-disk",
+    "failing-disk",
+    "defragment",
+    "slow-clients",
+    "clock",
+    "fast-clock",
+    "slow-clock",
+)
 
 
 class Fault(NamedTuple):
     """One line of a schedule."""
+
     at: float
     lasts: float
     kind: str
@@ -101,20 +167,26 @@ def draw(seed: int) -> list[Fault]:
     while now < SECONDS - 1:
         kind = rng.choice(kinds)
         lasts = min(rng.uniform(*KINDS[kind].seconds), SECONDS - now)
-        faults.append(Fault(round(now, 1), round(lasts, 1), kind, tuple(draw_words(rng, KINDS[kind].words))))
+        faults.append(
+            Fault(round(now, 1), round(lasts, 1), kind, tuple(draw_words(rng, KINDS[kind].words)))
+        )
         # The next one comes while this one lasts, or after a rest.
         now += lasts * rng.random() if rng.random() < 0.4 else lasts + rng.uniform(0.2, 2)
     return faults
 
 
-def draw_simulated(seed: int, election_ms: int, kinds: Mapping[str, Kind], members: int = 3) -> list[Fault]:
+def draw_simulated(
+    seed: int, election_ms: int, kinds: Mapping[str, Kind], members: int = 3
+) -> list[Fault]:
     """The schedule of a seed, for `make sim-server`. Rare paths need several faults at one member,
     so faults come in bursts that have one victim."""
     rng = random.Random(f"simulated schedule {seed}")
     local = {name: kind for name, kind in kinds.items() if name in WITHOUT_PEERS}
     between = {name: kind for name, kind in kinds.items() if name not in WITHOUT_PEERS}
     family = rng.choice((local, between, between, kinds, kinds)) if members > 1 else local
-    chosen = rng.choices(list(family), [kind.weight for kind in family.values()], k=rng.randint(2, 6))
+    chosen = rng.choices(
+        list(family), [kind.weight for kind in family.values()], k=rng.randint(2, 6)
+    )
     delays = [name for name in family if name in DELAYS]
     # not all timeouts scale with elections
     pace = rng.choice((election_ms / 1000, 1)) * rng.choice((0.5, 1, 1))
@@ -128,7 +200,12 @@ def draw_simulated(seed: int, election_ms: int, kinds: Mapping[str, Kind], membe
         # a mild fault lets more go on meanwhile
         if words and words[-1].isdecimal() and rng.random() < 0.3:
             words[-1] = str(1 + int(int(words[-1]) * rng.random() / 3))
-        return Fault(round(at, 2), round(min(rng.uniform(*kind.seconds) * scale, SECONDS - at), 2), name, tuple(words))
+        return Fault(
+            round(at, 2),
+            round(min(rng.uniform(*kind.seconds) * scale, SECONDS - at), 2),
+            name,
+            tuple(words),
+        )
 
     faults, now = [], rng.expovariate(1 / rest)
     while now < SECONDS - 1:
@@ -136,15 +213,21 @@ def draw_simulated(seed: int, election_ms: int, kinds: Mapping[str, Kind], membe
         # a delay keeps messages or writes in flight, and the other faults strike meanwhile
         if rng.random() < 0.5:
             burst = [fault(now, rng.choices(delays, [kinds[name].weight for name in delays])[0], 1)]
-            burst += [fault(now + burst[0].lasts * rng.triangular(0, 0.99, 0.7), rng.choice(chosen), pace)
-                      for _ in range(rng.randint(1, 3))]
+            burst += [
+                fault(now + burst[0].lasts * rng.triangular(0, 0.99, 0.7), rng.choice(chosen), pace)
+                for _ in range(rng.randint(1, 3))
+            ]
         else:  # faults overlap, or follow each other closely
             burst = []
             while now < SECONDS - 1 and (not burst or rng.random() < 0.6):
                 burst.append(fault(now, rng.choice(chosen), pace))
-                now += burst[-1].lasts * rng.choice((0, rng.random(), rng.random(), 1)) + rng.expovariate(10)
+                now += burst[-1].lasts * rng.choice(
+                    (0, rng.random(), rng.random(), 1)
+                ) + rng.expovariate(10)
         faults += burst
-        now = max(each.at + each.lasts * rng.choice((0.5, 1)) for each in burst) + rng.expovariate(1 / rest)
+        now = max(each.at + each.lasts * rng.choice((0.5, 1)) for each in burst) + rng.expovariate(
+            1 / rest
+        )
     if rng.random() < 0.5:  # damage to a disk shows only when a member starts from it
         faults.append(Fault(SECONDS + 0.1, 0.1, "blackout", ()))
     return sorted(faults)
@@ -157,7 +240,9 @@ def aim(words: list[str], victim: str, place: int) -> None:
 
 
 def needs_peers(faults: list[Fault]) -> bool:
-    return any(fault.kind not in WITHOUT_PEERS or set(fault.words) & set(NAMES[1:]) for fault in faults)
+    return any(
+        fault.kind not in WITHOUT_PEERS or set(fault.words) & set(NAMES[1:]) for fault in faults
+    )
 
 
 def draw_words(rng: random.Random, words: str) -> list[str]:
@@ -223,7 +308,11 @@ def parse(words: list[str], kinds: Mapping[str, Kind]) -> Fault:
         if form in "mn" and word not in ("leader", *NAMES):
             raise ValueError(f"{word} is no member; there are leader, {', '.join(NAMES)}")
         if form == "p" and word not in kinds[kind].points:
-            raise ValueError(f"{word} is no place in the code; there are {', '.join(kinds[kind].points)}")
-        if form not in "mnp" and not (word.isdecimal() and int(word) <= int(form.partition("-")[2])):
+            raise ValueError(
+                f"{word} is no place in the code; there are {', '.join(kinds[kind].points)}"
+            )
+        if form not in "mnp" and not (
+            word.isdecimal() and int(word) <= int(form.partition("-")[2])
+        ):
             raise ValueError(f"{word} is no number up to {form.partition('-')[2]}")
     return Fault(at, lasts, kind, tuple(rest))

@@ -18,7 +18,7 @@ def shrink(faults: list[Fault], fails: Callable[[list[Fault]], bool]) -> list[Fa
     while size and runs < MOST_RUNS:
         end = len(faults)
         while end > 0 and runs < MOST_RUNS:
-            rest = faults[:max(0, end - size)] + faults[end:]
+            rest = faults[: max(0, end - size)] + faults[end:]
             runs += 1
             if fails(rest):
                 faults = rest

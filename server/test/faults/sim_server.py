@@ -33,17 +33,31 @@ GDB_LEAD_SECONDS = 0.2
 
 def plan_of(args: argparse.Namespace, seed: int) -> Plan:
     chosen = options.change(PROGRAMS[args.program].draw_options(seed), args.options)
-    faults = PROGRAMS[args.program].draw_faults(seed, chosen) if args.faults is None else args.faults
+    faults = (
+        PROGRAMS[args.program].draw_faults(seed, chosen) if args.faults is None else args.faults
+    )
     if schedule.needs_peers(faults):
         chosen = chosen._replace(members=len(NAMES))
-    return Plan(args.program, os.path.abspath(os.path.join(args.bin, args.program)), seed, chosen, faults)
+    return Plan(
+        args.program, os.path.abspath(os.path.join(args.bin, args.program)), seed, chosen, faults
+    )
 
 
 def command(args: argparse.Namespace, seed: int, path: str = "") -> str:
     """The command that repeats a run."""
-    values = {"PROGRAM": args.program if args.program != "etcd" else "", "SAN": args.sanitizer, "SEED": str(seed),
-              "OPTIONS": args.options, "SCHEDULE": path or args.schedule}
-    return " ".join(["make sim-server", *(f"{name}={shlex.quote(value)}" for name, value in values.items() if value)])
+    values = {
+        "PROGRAM": args.program if args.program != "etcd" else "",
+        "SAN": args.sanitizer,
+        "SEED": str(seed),
+        "OPTIONS": args.options,
+        "SCHEDULE": path or args.schedule,
+    }
+    return " ".join(
+        [
+            "make sim-server",
+            *(f"{name}={shlex.quote(value)}" for name, value in values.items() if value),
+        ]
+    )
 
 
 def place_for_gdb(violation: Violation) -> str:
@@ -57,8 +71,12 @@ def place_for_gdb(violation: Violation) -> str:
 
 def run_with_report(args: argparse.Namespace, plan: Plan) -> tuple[str, Outcome]:
     """Returns: the folder of the report, too."""
-    folder = f"{FOLDER}/{plan.program}-{plan.seed}" + ("-played" if args.schedule or args.options else "")
-    report = Report(empty_folder(folder), f"{plan.program}, seed {plan.seed}", command(args, plan.seed))
+    folder = f"{FOLDER}/{plan.program}-{plan.seed}" + (
+        "-played" if args.schedule or args.options else ""
+    )
+    report = Report(
+        empty_folder(folder), f"{plan.program}, seed {plan.seed}", command(args, plan.seed)
+    )
     schedule.save(f"{folder}/schedule", plan.faults, report.title)
     return folder, simulate(plan, report, args.debugger)
 
@@ -66,19 +84,30 @@ def run_with_report(args: argparse.Namespace, plan: Plan) -> tuple[str, Outcome]
 def explain(args: argparse.Namespace, plan: Plan, folder: str, outcome: Outcome) -> None:
     """Prints all that is needed to understand a failure."""
     first = outcome.violations[0]
-    print(f"{describe(outcome.violations)}\n     options: {PROGRAMS[plan.program].describe(plan.options)}\n"
-          f"     see {folder}/: {FILES}\n"
-          f"     again: {command(args, plan.seed)}\n"
-          f"     in gdb: {command(args, plan.seed)} GDB={place_for_gdb(first)}", flush=True)
+    print(
+        f"{describe(outcome.violations)}\n     options: {PROGRAMS[plan.program].describe(plan.options)}\n"
+        f"     see {folder}/: {FILES}\n"
+        f"     again: {command(args, plan.seed)}\n"
+        f"     in gdb: {command(args, plan.seed)} GDB={place_for_gdb(first)}",
+        flush=True,
+    )
     if args.debugger or args.schedule or args.no_shrink:
         return
 
     def fails(faults: list[Fault]) -> bool:
-        return any(v.promise == first.promise for v in simulate(plan._replace(faults=faults)).violations)
+        return any(
+            v.promise == first.promise for v in simulate(plan._replace(faults=faults)).violations
+        )
+
     needed = shrink(plan.faults, fails)
     schedule.save(f"{folder}/shrunk", needed, f"{plan.program}, seed {plan.seed}, shrunk")
-    print(f"     {len(needed)} of the {len(plan.faults)} faults are enough:", *(f"     {fault}" for fault in needed),
-          f"     with only these: {command(args, plan.seed, f'{folder}/shrunk')}", sep="\n", flush=True)
+    print(
+        f"     {len(needed)} of the {len(plan.faults)} faults are enough:",
+        *(f"     {fault}" for fault in needed),
+        f"     with only these: {command(args, plan.seed, f'{folder}/shrunk')}",
+        sep="\n",
+        flush=True,
+    )
 
 
 def work(args: argparse.Namespace, seeds: range, processor: int, outcomes: Connection) -> None:
@@ -99,12 +128,14 @@ def run_all(args: argparse.Namespace, seeds: range) -> Generator[Outcome, None, 
     multiprocessing.Pool would need /dev/shm, which some containers lack.) Raises
     simulation.Failed."""
     context = multiprocessing.get_context("fork")
-    processors = sorted(os.sched_getaffinity(0))[:args.jobs or None][:len(seeds)]
+    processors = sorted(os.sched_getaffinity(0))[: args.jobs or None][: len(seeds)]
     with contextlib.ExitStack() as workers:
         pipes = []
         for number, processor in enumerate(processors):
             ours, theirs = context.Pipe(duplex=False)
-            worker = context.Process(target=work, args=(args, seeds[number::len(processors)], processor, theirs))
+            worker = context.Process(
+                target=work, args=(args, seeds[number :: len(processors)], processor, theirs)
+            )
             worker.start()
             workers.callback(worker.join)
             workers.callback(worker.terminate)
@@ -129,13 +160,17 @@ def run_one(args: argparse.Namespace) -> int:
     if outcome.violations:
         explain(args, plan, folder, outcome)
     else:
-        print(f"     options: {PROGRAMS[plan.program].describe(plan.options)}\n     see {folder}/: {FILES}")
+        print(
+            f"     options: {PROGRAMS[plan.program].describe(plan.options)}\n     see {folder}/: {FILES}"
+        )
     return int(bool(outcome.violations))
 
 
 def processor_seconds() -> float:
     """Of this process, and of its children that have ended."""
-    return sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
+    return sum(
+        sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)
+    )
 
 
 def run_many(args: argparse.Namespace) -> int:
@@ -151,7 +186,10 @@ def run_many(args: argparse.Namespace) -> int:
                 plan = plan_of(args, seed)
                 explain(args, plan, run_with_report(args, plan)[0], outcome)
             elif outcome.violations:
-                print(f"     {outcome.violations[0].promise}; again: {command(args, seed)}", flush=True)
+                print(
+                    f"     {outcome.violations[0].promise}; again: {command(args, seed)}",
+                    flush=True,
+                )
     print(f"{seconds:.0f} simulated seconds in {processor_seconds():.1f} s of processor time")
     return failed
 
@@ -163,17 +201,37 @@ def count(text: str) -> int:
 
 
 def arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="sim-server", description=__doc__, usage=argparse.SUPPRESS)
+    parser = argparse.ArgumentParser(
+        prog="sim-server", description=__doc__, usage=argparse.SUPPRESS
+    )
     parser.add_argument("--program", choices=PROGRAMS, default="etcd")
-    parser.add_argument("--bin", default="build/points/bin", help="the folder of the program, built with crash points")
-    parser.add_argument("--sanitizer", default="", help="the program's, for the commands that are printed")
+    parser.add_argument(
+        "--bin",
+        default="build/points/bin",
+        help="the folder of the program, built with crash points",
+    )
+    parser.add_argument(
+        "--sanitizer", default="", help="the program's, for the commands that are printed"
+    )
     parser.add_argument("--seed", type=count, default=1, help="the first seed (1)")
     parser.add_argument("--seeds", type=count, default=1, help="how many (1)")
-    parser.add_argument("--jobs", type=count, default=0, help="how many at once (one for each processor)")
-    parser.add_argument("--schedule", default="", help="a file with a schedule, instead of the seed's")
-    parser.add_argument("--options", default="", help="options instead of the seed's, as in 'writers=1 think_ms=500'")
-    parser.add_argument("--gdb", default="", help="attach gdb to a member at a second, as in b@12.5")
-    parser.add_argument("--no-shrink", action="store_true", help="do not look for the faults that a failure needs")
+    parser.add_argument(
+        "--jobs", type=count, default=0, help="how many at once (one for each processor)"
+    )
+    parser.add_argument(
+        "--schedule", default="", help="a file with a schedule, instead of the seed's"
+    )
+    parser.add_argument(
+        "--options",
+        default="",
+        help="options instead of the seed's, as in 'writers=1 think_ms=500'",
+    )
+    parser.add_argument(
+        "--gdb", default="", help="attach gdb to a member at a second, as in b@12.5"
+    )
+    parser.add_argument(
+        "--no-shrink", action="store_true", help="do not look for the faults that a failure needs"
+    )
     args = parser.parse_args()
     if not args.seeds or args.gdb and args.seeds > 1:
         parser.error("SEEDS must be 1 or more, and 1 with GDB")
@@ -184,10 +242,15 @@ def arguments() -> argparse.Namespace:
     try:
         options.change(options.Options(), args.options)
         args.debugger = Debugger(args.gdb) if args.gdb else None
-        args.faults = schedule.load(args.schedule, PROGRAMS[args.program].KINDS) if args.schedule else None
+        args.faults = (
+            schedule.load(args.schedule, PROGRAMS[args.program].KINDS) if args.schedule else None
+        )
     except (ValueError, schedule.Wrong) as error:
         parser.error(str(error))
-    if args.debugger and args.debugger.name not in NAMES[:plan_of(args, args.seed).options.members]:
+    if (
+        args.debugger
+        and args.debugger.name not in NAMES[: plan_of(args, args.seed).options.members]
+    ):
         parser.error(f"seed {args.seed} has only one member: use GDB={NAMES[0]}")
     return args
 

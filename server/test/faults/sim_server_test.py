@@ -26,9 +26,23 @@ from server.test.simulated import ETCD, POINTS_BIN, SEED  # noqa: E402
 
 def sim_server(folder, *arguments, typed=""):
     """Runs it in the folder. Returns: its exit status and all its output."""
-    ran = subprocess.run([sys.executable, "-B", "-m", "server.test.faults.sim_server", "--bin", POINTS_BIN, *arguments],
-                         cwd=folder, env={**os.environ, "PYTHONPATH": ROOT}, input=typed, text=True,
-                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    ran = subprocess.run(
+        [
+            sys.executable,
+            "-B",
+            "-m",
+            "server.test.faults.sim_server",
+            "--bin",
+            POINTS_BIN,
+            *arguments,
+        ],
+        cwd=folder,
+        env={**os.environ, "PYTHONPATH": ROOT},
+        input=typed,
+        text=True,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+    )
     return ran.returncode, ran.stdout
 
 
@@ -51,23 +65,36 @@ def test_seeds_pass_and_repeat():
     seeds = 2 if testlib.GATE else 8
     for program in ["etcd"] if testlib.GATE and testlib.SANITIZED else simulate.PROGRAMS:
         with folder_with({}) as first, folder_with({}) as second:
-            status, output = sim_server(first, f"--program={program}", f"--seed={SEED}", f"--seeds={seeds}")
+            status, output = sim_server(
+                first, f"--program={program}", f"--seed={SEED}", f"--seeds={seeds}"
+            )
             equal((0, seeds), (status, len(set(digests(output)))), output)
             for seed in range(SEED + 1, SEED + seeds):
-                equal([digests(output)[seed - SEED]],
-                      digests(sim_server(second, f"--program={program}", f"--seed={seed}")[1]), f"{program} {seed}")
+                equal(
+                    [digests(output)[seed - SEED]],
+                    digests(sim_server(second, f"--program={program}", f"--seed={seed}")[1]),
+                    f"{program} {seed}",
+                )
                 assert os.path.getsize(f"{second}/build/sim-server/{program}-{seed}/timeline.html")
 
 
 @unsanitized
 def test_a_server_that_does_not_sync_fails():
-    files = {"etcd": f'#!/bin/sh\nexec "{ETCD}" --unsafe-no-fsync "$@"\n',
-             "schedule": "".join(f"{second} 0.1 blackout\n" for second in range(1, 9))}
+    files = {
+        "etcd": f'#!/bin/sh\nexec "{ETCD}" --unsafe-no-fsync "$@"\n',
+        "schedule": "".join(f"{second} 0.1 blackout\n" for second in range(1, 9)),
+    }
     with folder_with(files) as folder:
         status, output = sim_server(folder, "--bin=.", "--schedule=schedule")
-    assert status == 1 and any(p in output for p in (promises.DURABLE, promises.ALIVE, promises.RUNS)), output
-    for wanted in ("options: heartbeat_ms=", "again: make sim-server SEED=1 SCHEDULE=schedule\n",
-                   "in gdb: make sim-server SEED=1 SCHEDULE=schedule GDB=", "0 passed, 1 failed"):
+    assert status == 1 and any(
+        p in output for p in (promises.DURABLE, promises.ALIVE, promises.RUNS)
+    ), output
+    for wanted in (
+        "options: heartbeat_ms=",
+        "again: make sim-server SEED=1 SCHEDULE=schedule\n",
+        "in gdb: make sim-server SEED=1 SCHEDULE=schedule GDB=",
+        "0 passed, 1 failed",
+    ):
         assert wanted in output, output
 
 
@@ -81,9 +108,14 @@ def test_a_schedule_shrinks_to_the_faults_that_matter():
 @thorough("it starts Python twelve times")
 def test_bad_input_is_refused():
     with folder_with({"schedule": "1 1 kill a\n2 1 burn b\n"}) as folder:
-        for argument, message in (("--seed=x", "not a whole number"), ("--seeds=0", "1 or more"),
-                               ("--options=speed=1", "no option speed"), ("--options=writers=", "whole number"),
-                               ("--schedule=schedule", "schedule: line 2"), ("--schedule=none", "No such file")):
+        for argument, message in (
+            ("--seed=x", "not a whole number"),
+            ("--seeds=0", "1 or more"),
+            ("--options=speed=1", "no option speed"),
+            ("--options=writers=", "whole number"),
+            ("--schedule=schedule", "schedule: line 2"),
+            ("--schedule=none", "No such file"),
+        ):
             status, output = sim_server(folder, argument)
             assert status == 2 and message in output and "Traceback" not in output, output
 

@@ -24,6 +24,7 @@ PROGRAMS: dict[str, type[Trial]] = {"etcd": Trial, "raftstore": StoreTrial}
 
 class Plan(NamedTuple):
     """All that decides a run."""
+
     program: str  # a key of PROGRAMS
     path: str  # absolute
     seed: int
@@ -33,6 +34,7 @@ class Plan(NamedTuple):
 
 class Report(NamedTuple):
     """Where a run leaves its logs, history and timeline."""
+
     folder: str  # absolute
     title: str
     command: str
@@ -40,6 +42,7 @@ class Report(NamedTuple):
 
 class Outcome(NamedTuple):
     """What a run has come to."""
+
     summary: str
     violations: list[Violation]
     digest: str  # of the order of threads, the members' logs and the clients' history
@@ -54,8 +57,10 @@ def simulate(plan: Plan, report: Report | None = None, debugger: Debugger | None
 
 def machines_for(plan: Plan) -> dict[str, SimulatedMachine]:
     power_cuts = any(fault.kind in POWER_CUTS for fault in plan.faults)
-    names = NAMES[:plan.options.members]
-    machines = {name: SimulatedMachine(name, number, power_cuts) for number, name in enumerate(names, 1)}
+    names = NAMES[: plan.options.members]
+    machines = {
+        name: SimulatedMachine(name, number, power_cuts) for number, name in enumerate(names, 1)
+    }
     for machine in machines.values():
         machine.faults.preempt_per_mille = plan.options.preempt_per_mille
         machine.faults.preempt_max_ns = plan.options.preempt_max_ms * 1_000_000
@@ -67,7 +72,9 @@ def inside(plan: Plan, report: Report | None, debugger: Debugger | None) -> Outc
     began, machines = time.time(), machines_for(plan)
     if debugger:
         debugger.watch(machines)
-    trial = PROGRAMS[plan.program](machines, dict.fromkeys(NAMES, plan.path), plan.options, plan.seed)
+    trial = PROGRAMS[plan.program](
+        machines, dict.fromkeys(NAMES, plan.path), plan.options, plan.seed
+    )
     if debugger:
         trial.each_tick = debugger.attach_if_due
     summary = trial.run(plan.faults, SECONDS)

@@ -10,12 +10,12 @@ from typing import Any, Iterator
 from server.simulation.simulation import BUILD
 from server.test.faults.check_requests import describe
 from server.test.faults.history import Op
+from server.test.faults.inject import Played
 from server.test.faults.promises import Violation
 from server.test.faults.raft_log import Part, changes, number, read, votes
 from server.test.faults.raftstore.checks import per_key
 from server.test.faults.schedule import NAMES
 from server.test.faults.trial import Trial
-from server.test.faults.inject import Played
 
 PAGE = f"{BUILD}/timeline-page"
 MOST_OPS = 60  # around the violation: more of them hide what happens
@@ -53,7 +53,12 @@ def fault_events(played: list[Played], members: list[str]) -> Iterator[Part]:
 
 def links(kind: str, names: list[str]) -> list[tuple[str, str]]:
     if kind == "cut":
-        return [pair for other in NAMES if other != names[0] for pair in ((names[0], other), (other, names[0]))]
+        return [
+            pair
+            for other in NAMES
+            if other != names[0]
+            for pair in ((names[0], other), (other, names[0]))
+        ]
     if kind in ("cut-from", "cut-to"):
         return [pair for pair in links("cut", names) if pair[kind == "cut-to"] == names[0]]
     if kind == "cut-between":
@@ -76,16 +81,29 @@ def in_question(ops: list[Op], violation: Violation) -> list[Op]:
 def asked(ops: list[Op]) -> Iterator[Part]:
     for place, op in enumerate(ops):
         kind = "put" if op.kind in ("put", "delete", "swap") else "get"
-        yield {**event(op.call, op.member, kind, in_numbers(describe(op))), "o": place, "asks": place}
+        yield {
+            **event(op.call, op.member, kind, in_numbers(describe(op))),
+            "o": place,
+            "asks": place,
+        }
         if op.ret is not None:
             yield {**event(op.ret, op.member, "answer", in_numbers(describe(op))), "answers": place}
 
 
 def request(op: Op) -> Part:
     """As the page has it; the events of its call and return are still to be found."""
-    client, reads = number(op.client[0]) * 10 + int(op.client[1]), op.kind in ("get", "stale", "old")
-    return {"c": client, "k": "get" if reads else "put", "key": op.key, "v": op.seen if reads else op.value,
-            "n": number(op.member), "call": 0}
+    client, reads = (
+        number(op.client[0]) * 10 + int(op.client[1]),
+        op.kind in ("get", "stale", "old"),
+    )
+    return {
+        "c": client,
+        "k": "get" if reads else "put",
+        "key": op.key,
+        "v": op.seen if reads else op.value,
+        "n": number(op.member),
+        "call": 0,
+    }
 
 
 # --- the page -------------------------------------------------------------------------------------
@@ -93,10 +111,13 @@ def request(op: Op) -> Part:
 
 def failure(violation: Violation, events: list[Part]) -> Part:
     at = violation.at or events[-1]["t"]
-    return {"property": violation.promise.partition(":")[0],
-            "event": max(place for place, each in enumerate(events) if each["t"] <= at),
-            "text": {"en": violation.promise, "zh": violation.promise}, "detail": in_numbers(violation.what),
-            "nodes": [number(violation.member)] if violation.member else []}
+    return {
+        "property": violation.promise.partition(":")[0],
+        "event": max(place for place, each in enumerate(events) if each["t"] <= at),
+        "text": {"en": violation.promise, "zh": violation.promise},
+        "detail": in_numbers(violation.what),
+        "nodes": [number(violation.member)] if violation.member else [],
+    }
 
 
 def write(folder: str, title: str, again: str, began: float, trial: Trial) -> None:
@@ -106,7 +127,9 @@ def write(folder: str, title: str, again: str, began: float, trial: Trial) -> No
     members = list(trial.cluster.members)
     nodes = [number(name) for name in members]
     conf = {"v": nodes, "o": [], "l": [], "ln": []}
-    beginning: list[Part] = [{**event(0, name, "start", "", conf=conf), "l": []} for name in members]
+    beginning: list[Part] = [
+        {**event(0, name, "start", "", conf=conf), "l": []} for name in members
+    ]
     lines = read(folder, began)
     happened = [*changes(lines), *fault_events(trial.played, members), *asked(shown)]
     events = beginning + sorted(happened, key=lambda e: e["t"])
@@ -116,9 +139,19 @@ def write(folder: str, title: str, again: str, began: float, trial: Trial) -> No
             requests[each.pop("asks")]["call"] = place
         if "answers" in each:
             requests[each.pop("answers")]["ret"] = place
-    run = {"format": 1, "title": {"en": title, "zh": title}, "command": again, "tick": 100_000, "options": {},
-           "nodes": nodes, "end": events[-1]["t"], "events": events, "messages": votes(lines),
-           "ops": requests, "story": {"en": [], "zh": []},
-           "failure": failure(trial.violations[0], events) if trial.violations else None}
+    run = {
+        "format": 1,
+        "title": {"en": title, "zh": title},
+        "command": again,
+        "tick": 100_000,
+        "options": {},
+        "nodes": nodes,
+        "end": events[-1]["t"],
+        "events": events,
+        "messages": votes(lines),
+        "ops": requests,
+        "story": {"en": [], "zh": []},
+        "failure": failure(trial.violations[0], events) if trial.violations else None,
+    }
     with open(f"{folder}/timeline.html", "wb") as page:
         subprocess.run([PAGE], input=json.dumps(run).encode(), stdout=page, check=True)

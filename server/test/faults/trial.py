@@ -15,13 +15,13 @@ from server.test.faults.client import pair_of
 from server.test.faults.clock import now, sleep_until
 from server.test.faults.cluster import Cluster, Member, Stuck, until
 from server.test.faults.history import History
+from server.test.faults.inject import Played, Player
 from server.test.faults.judge import judge
 from server.test.faults.load import Load
 from server.test.faults.machine import Machine
 from server.test.faults.options import Options, draw
 from server.test.faults.promises import ALIVE, READABLE, RUNS, Violation
 from server.test.faults.schedule import Fault
-from server.test.faults.inject import Played, Player
 from server.test.faults.watching import Watcher
 
 EVERYTHING = {"key": encode("\0"), "range_end": encode("\0")}
@@ -50,7 +50,9 @@ class Trial:
     def describe(cls, options: Options) -> str:
         return str(options)
 
-    def __init__(self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options, seed: int) -> None:
+    def __init__(
+        self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options, seed: int
+    ) -> None:
         """machines, programs: by the members' names."""
         self.played: list[Played] = []
         self.history = History()
@@ -80,8 +82,10 @@ class Trial:
         self.violations = violations + self.violations  # what clients noticed comes first
         answered = sum(op.ret is not None for op in self.history.ops)
         died_at = [point for member in self.cluster.members.values() for point in member.died_at]
-        return (f"{answered} requests answered, {len(self.history.ops) - answered} not; linearizable: {word}" +
-                "".join(f"; killed at {point}" for point in died_at))
+        return (
+            f"{answered} requests answered, {len(self.history.ops) - answered} not; linearizable: {word}"
+            + "".join(f"; killed at {point}" for point in died_at)
+        )
 
     def start_clients(self) -> None:
         self.load = Load(self.cluster, self.seed)
@@ -92,7 +96,13 @@ class Trial:
             return
         load.stop()
         self.history.ops, self.history.leases = load.ops(), load.leases()
-        rate = 1 + max((int(fault.words[1]) for fault in faults if fault.kind == "fast-clock"), default=0) / 100
+        rate = (
+            1
+            + max(
+                (int(fault.words[1]) for fault in faults if fault.kind == "fast-clock"), default=0
+            )
+            / 100
+        )
         for lease in self.history.leases:
             lease.clock_rate = rate
         self.history.listings, self.history.compactions = load.listings(), load.compactions()
@@ -137,15 +147,23 @@ class Trial:
             except (NotSent, NoAnswer) as err:
                 errors[member.name] = str(err)
                 return False
+
         for member in self.cluster.members.values():
             until(partial(writes, member), lambda: f"these members do not write: {errors}")
 
     def wait_for_expiry(self) -> None:
         """Until the leases and their keys are gone. Raises Stuck."""
+
         def left() -> list[str]:
             time.sleep(0.5)
-            return ([each["ID"] for each in self.cluster.ask_any("/v3/lease/leases", {}).get("leases", [])] or
-                    [decode(each["key"]) for each in self.cluster.ask_any("/v3/kv/range", LEASED).get("kvs", [])])
+            return [
+                each["ID"]
+                for each in self.cluster.ask_any("/v3/lease/leases", {}).get("leases", [])
+            ] or [
+                decode(each["key"])
+                for each in self.cluster.ask_any("/v3/kv/range", LEASED).get("kvs", [])
+            ]
+
         until(lambda: not left(), lambda: f"these leases or keys do not expire: {left()}")
 
     def collect_history(self) -> None:
@@ -158,20 +176,32 @@ class Trial:
             self.wait_for_expiry()
         # so there is one that is not compacted
         last = revision(self.cluster.ask_any("/v3/kv/put", WRITE))
-        late = [Watcher(member, load.history_begins(), "late-watcher", seed=self.seed) for member in members]
+        late = [
+            Watcher(member, load.history_begins(), "late-watcher", seed=self.seed)
+            for member in members
+        ]
         watchers = load.watchers + late
         for watcher in late:
             watcher.start()
-        until(lambda: all(w.next > last or w.seen.errors for w in watchers),
-              lambda: f"of {last} revisions, watches have only {[(w.name, w.next - 1) for w in watchers]}")
+        until(
+            lambda: all(w.next > last or w.seen.errors for w in watchers),
+            lambda: (
+                f"of {last} revisions, watches have only {[(w.name, w.next - 1) for w in watchers]}"
+            ),
+        )
         for watcher in watchers:
             watcher.ends.set()
         # Leases still end, so there may be more.
-        self.history.watches = [watch.until(last) for w in watchers for watch in (*w.canceled, w.seen)]
+        self.history.watches = [
+            watch.until(last) for w in watchers for watch in (*w.canceled, w.seen)
+        ]
         for member in members:
-            there = self.cluster.ask_one_of([member], "/v3/kv/range", {**EVERYTHING, "revision": str(last)})
+            there = self.cluster.ask_one_of(
+                [member], "/v3/kv/range", {**EVERYTHING, "revision": str(last)}
+            )
             self.history.states[member.name] = {
-                decode(each["key"]): pair_of(each) for each in there.get("kvs", [])}
+                decode(each["key"]): pair_of(each) for each in there.get("kvs", [])
+            }
         self.history.member_lists = self.cluster.member_lists()
         # Etcds before 3.5.18 count deletions at which was compacted otherwise than later ones.
         self.history.hashes = self.cluster.hashes(last) if self.cluster.alike else []

@@ -16,14 +16,20 @@ class Truth:
         self.keys: dict[str, list[tuple[int, Pair]]] = {}  # ascending
         for event in sorted(events, key=lambda e: e.revision):
             self.events[event.revision] = {
-                key: self.change(event.revision, key, pair.value) for key, pair in event.changes.items()}
+                key: self.change(event.revision, key, pair.value)
+                for key, pair in event.changes.items()
+            }
         self.revisions = list(self.events)
         self.last = max(self.events, default=1)
 
     def change(self, revision: int, key: str, value: int) -> Pair:
         changes = self.keys.setdefault(key, [])
         before = changes[-1][1] if changes else NOTHING
-        after = Pair(value, before.created or revision, revision, before.version + 1) if value else NOTHING
+        after = (
+            Pair(value, before.created or revision, revision, before.version + 1)
+            if value
+            else NOTHING
+        )
         changes.append((revision, after))
         return after
 
@@ -39,16 +45,30 @@ class Truth:
 
     def surely_compacted(self, at: int) -> int:
         """At that time, the revisions before this one were certainly compacted."""
-        return max((each.revision for each in self.compactions if each.ret is not None and each.ret < at), default=0)
+        return max(
+            (each.revision for each in self.compactions if each.ret is not None and each.ret < at),
+            default=0,
+        )
 
     def state(self, keys: Keys, revision: int) -> list[tuple[str, Pair]]:
         """All that there was between two keys, in order."""
-        pairs = [(key, self.pair(key, revision)) for key in sorted(self.keys) if keys[0] <= key < keys[1]]
+        pairs = [
+            (key, self.pair(key, revision)) for key in sorted(self.keys) if keys[0] <= key < keys[1]
+        ]
         return [(key, pair) for key, pair in pairs if pair != NOTHING]
 
     def changes(self, keys: Keys, first: int) -> list[tuple[int, State]]:
         """What has changed between two keys from a revision on."""
-        later = self.revisions[bisect.bisect_left(self.revisions, first):]
-        found = [(revision, {key: pair for key, pair in self.events[revision].items() if keys[0] <= key < keys[1]})
-                 for revision in later]
+        later = self.revisions[bisect.bisect_left(self.revisions, first) :]
+        found = [
+            (
+                revision,
+                {
+                    key: pair
+                    for key, pair in self.events[revision].items()
+                    if keys[0] <= key < keys[1]
+                },
+            )
+            for revision in later
+        ]
         return [(revision, changes) for revision, changes in found if changes]

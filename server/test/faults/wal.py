@@ -16,6 +16,7 @@ Message = dict[int, int | bytes]
 @dataclasses.dataclass
 class Log:
     """Its entries, and what the member has promised."""
+
     # terms and checksums by index
     entries: dict[int, str] = dataclasses.field(default_factory=dict)
     commit: int = 0
@@ -70,7 +71,7 @@ def records(segment: bytes) -> Iterator[Message]:
         if not length or at + 8 + length > len(segment):
             return
         try:
-            yield decode(segment[at + 8:at + 8 + length])
+            yield decode(segment[at + 8 : at + 8 + length])
         except (IndexError, ValueError):
             return
         at += 8 + length + (head >> 56 & 7 if head >> 63 else 0)
@@ -86,7 +87,7 @@ def decode(data: bytes) -> Message:
         if key & 7 == 2:
             if at + value > len(data):
                 raise ValueError("a field is longer than its message")
-            message[key >> 3] = data[at:at + value]
+            message[key >> 3] = data[at : at + value]
             at += value
         elif key & 7 == 0:
             message[key >> 3] = value

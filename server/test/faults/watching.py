@@ -25,8 +25,15 @@ class Watcher(Client):
     behind that.
     Each of its streams uses gRPC or a websocket, as its seed decides."""
 
-    def __init__(self, member: Member, first: int, name: str = "watcher", keys: Keys = ALL, ends: bool = False,
-                 seed: int = 0) -> None:
+    def __init__(
+        self,
+        member: Member,
+        first: int,
+        name: str = "watcher",
+        keys: Keys = ALL,
+        ends: bool = False,
+        seed: int = 0,
+    ) -> None:
         super().__init__(f"{member.name}-{name}", member, first + seed)
         self.seen = Watch(member.name, first, keys, ends)
         self.canceled: list[Watch] = []  # its earlier watches
@@ -37,9 +44,16 @@ class Watcher(Client):
         try:
             stream = transport(self.member.host.address, SILENCE)
             with contextlib.closing(stream):
-                stream.send({"create_request": {
-                    **span(self.seen.keys), "start_revision": str(self.next), "prev_kv": True,
-                    "progress_notify": True}})
+                stream.send(
+                    {
+                        "create_request": {
+                            **span(self.seen.keys),
+                            "start_revision": str(self.next),
+                            "prev_kv": True,
+                            "progress_notify": True,
+                        }
+                    }
+                )
                 while self.take(answer := stream.next()) and not self.ends.is_set():
                     if self.rng.random() < (0.5 if "created" in answer["result"] else 0.1):
                         stream.send({"progress_request": {}})
@@ -70,7 +84,9 @@ class Watcher(Client):
 
     def begin_again(self, compacted: int) -> None:
         """Etcds before 3.5.16 lose the deletions of the compacted revision itself."""
-        self.canceled.append(dataclasses.replace(self.seen, ends=True, compacted=Notice(compacted, now(), 0)))
+        self.canceled.append(
+            dataclasses.replace(self.seen, ends=True, compacted=Notice(compacted, now(), 0))
+        )
         self.next = compacted + (not self.member.is_ours)
         self.seen = Watch(self.member.name, self.next, self.seen.keys, self.seen.ends)
 
@@ -79,7 +95,9 @@ class Watcher(Client):
         new: dict[int, Event] = {}
         for told in events:
             entry, key = told["kv"], decode(told["kv"]["key"])
-            event = new.setdefault(int(entry["mod_revision"]), Event(int(entry["mod_revision"]), now(), {}))
+            event = new.setdefault(
+                int(entry["mod_revision"]), Event(int(entry["mod_revision"]), now(), {})
+            )
             event.changes[key] = NOTHING if told.get("type") == "DELETE" else pair_of(entry)
             event.before[key] = pair_of(told["prev_kv"]) if "prev_kv" in told else NOTHING
         self.seen.events += new.values()
@@ -104,8 +122,12 @@ class Lister(Client):
         self.listings.append(listing)
         first = listing.at + 1
         if self.member.is_ours:
-            first = self.rng.choice((first, first, 0, max(2, first - self.rng.randint(1, 30)), first + 10))
-        watcher = Watcher(self.member, first, "reflector", listing.keys, ends=True, seed=self.rng.getrandbits(32))
+            first = self.rng.choice(
+                (first, first, 0, max(2, first - self.rng.randint(1, 30)), first + 10)
+            )
+        watcher = Watcher(
+            self.member, first, "reflector", listing.keys, ends=True, seed=self.rng.getrandbits(32)
+        )
         watcher.start()
         self.ends.wait(self.rng.uniform(0, 4))
         watcher.ends.set()
@@ -118,8 +140,10 @@ class Lister(Client):
         page: Message = {"more": True}
         while page.get("more"):
             first = listing.pairs[-1][0] + "\0" if listing.pairs else keys[0]
-            page = self.connection.ask("/v3/kv/range", {
-                **span((first, keys[1])), "limit": str(PAGE), "revision": str(listing.at)})
+            page = self.connection.ask(
+                "/v3/kv/range",
+                {**span((first, keys[1])), "limit": str(PAGE), "revision": str(listing.at)},
+            )
             listing.revision = revision(page)
             listing.at = listing.at or listing.revision
             listing.counts.append((len(listing.pairs), int(page.get("count", 0))))

@@ -14,43 +14,65 @@ Text = Callable[[Course], str]  # makes a file of the solution
 def marker(course: Course, id_: str, end: bool = False) -> str:
     """The comment that begins or ends a blank, with its line end."""
     name = course.marker(id_)
-    pattern = rf"[ \t]*/\* RaftLab {name} end.*?\*/\n" if end else rf"[ \t]*/\* RaftLab {name}:.*?\*/\n"
+    pattern = (
+        rf"[ \t]*/\* RaftLab {name} end.*?\*/\n" if end else rf"[ \t]*/\* RaftLab {name}:.*?\*/\n"
+    )
     return str(re.findall(pattern, course.text, re.S)[0])
 
 
 def without(*which: tuple[str, bool]) -> Text:
     """The file without these markers, (id, whether it is the end)."""
+
     def text(course: Course) -> str:
         out = course.text
         for id_, end in which:
             out = out.replace(marker(course, id_, end), "")
         return out
+
     return text
 
 
 def swapped(first: Text, second: Text) -> Text:
     """The file in which two texts, functions of the course, have changed places."""
+
     def text(course: Course) -> str:
         a, b = first(course), second(course)
         return course.text.replace(a, "\0").replace(b, a).replace("\0", b)
+
     return text
 
 
 def end_below(id_: str, given: str) -> Text:
     """The file with an end marker moved below the line of given code that matches."""
+
     def text(course: Course) -> str:
         end = marker(course, id_, True)
-        return re.sub(rf"(?ms){re.escape(end)}(.*?^[^\n]*{given}[^\n]*\n)", lambda m: m[1] + end, course.text, count=1)
+        return re.sub(
+            rf"(?ms){re.escape(end)}(.*?^[^\n]*{given}[^\n]*\n)",
+            lambda m: m[1] + end,
+            course.text,
+            count=1,
+        )
+
     return text
 
 
 def moved_to(id_: str, function: str) -> Text:
     """The file with all of a blank in another function, behind its opening brace."""
+
     def text(course: Course) -> str:
-        blank = re.findall(re.escape(marker(course, id_)) + ".*?" + re.escape(marker(course, id_, True)), course.text,
-                           re.S)[0]
-        return re.sub(rf"(?m)^(\w[^\n]*\b{function}\([^;]*?\)\n\{{\n)", lambda m: m[1] + blank,
-                      course.text.replace(blank, ""), count=1)
+        blank = re.findall(
+            re.escape(marker(course, id_)) + ".*?" + re.escape(marker(course, id_, True)),
+            course.text,
+            re.S,
+        )[0]
+        return re.sub(
+            rf"(?m)^(\w[^\n]*\b{function}\([^;]*?\)\n\{{\n)",
+            lambda m: m[1] + blank,
+            course.text.replace(blank, ""),
+            count=1,
+        )
+
     return text
 
 
@@ -67,8 +89,12 @@ HARMLESS = [
     Case("another indentation", content=edited(r"^\t+", lambda m: "   " * len(m[0]))),
     Case("blanks at the ends of lines", content=edited(r"[ \t]*$", " ")),
     Case("no newline at the end", content=lambda c: c.text.rstrip("\n")),
-    Case("bytes that are no UTF-8, in a comment", content=lambda c: c.text.replace(
-        marker(c, c.ids[0]), marker(c, c.ids[0]) + "/* \xb5 */\n").encode("latin-1", "replace")),
+    Case(
+        "bytes that are no UTF-8, in a comment",
+        content=lambda c: c.text.replace(
+            marker(c, c.ids[0]), marker(c, c.ids[0]) + "/* \xb5 */\n"
+        ).encode("latin-1", "replace"),
+    ),
 ]
 for harmless in HARMLESS:
     harmless.never = ("outside",)
@@ -77,8 +103,9 @@ for harmless in HARMLESS:
 
 def markers(course: Course) -> list[Case]:
     """Damaged markers. The other steps are judged as usual."""
+
     def place(id_: str, end: bool = False) -> int:
-        return course.text[:course.text.index(marker(course, id_, end))].count("\n") + 1
+        return course.text[: course.text.index(marker(course, id_, end))].count("\n") + 1
 
     def lost(what: str, id_: str, content: Text, *says: str, **more: Any) -> Case:
         return Case(f"{what} ({id_})", content=content, unjudged=(id_,), says=says, **more)
@@ -86,30 +113,75 @@ def markers(course: Course) -> list[Case]:
     if not {"e1", "e2", "e5", "r1", "r2"} <= set(course.ids):
         return []
     return [
-        lost("an end marker deleted", "e5", without(("e5", True)),
-             rf"raft/raft\.c:{place('e5')}: the end of Election Step5 is missing"),
-        lost("a begin marker deleted", "e5", without(("e5", False)), r"raft/raft\.c:\d+: Election Step5 ends here"),
-        lost("both markers deleted", "r1", without(("r1", False), ("r1", True)), "the comments of Replication Step1"),
-        lost("a marker doubled", "r1", lambda c: c.text.replace(marker(c, "r1"), marker(c, "r1") * 2),
-             r"raft/raft\.c:\d+: Replication Step1 begins a second time"),
-        Case("a marker renamed to that of another", content=lambda c: c.text.replace(
-            "RaftLab Replication Step2:", "RaftLab Replication Step1:"), unjudged=("r1", "r2"),
-            says=(rf"raft/raft\.c:{place('r2')}: Replication Step1 begins a second time",)),
-        Case("markers crossed", content=swapped(lambda c: marker(c, "e1", True), lambda c: marker(c, "e2")),
-             unjudged=("e1", "e2"), says=(r"raft/raft\.c:\d+: ",)),
-        lost("a blank moved to another function", "e1", moved_to("e1", "raft_tick_heartbeat"),
-             r"raft/raft\.c:\d+: .*raft_tick_election"),
-        lost("an end marker below given code", "r2", end_below("r2", "return RAFT_OK;"), r"raft/raft\.c:\d+: .*given"),
-        lost("an end marker in the next function", "r2", end_below("r2", r"^}"), r"raft/raft\.c:\d+: "),
+        lost(
+            "an end marker deleted",
+            "e5",
+            without(("e5", True)),
+            rf"raft/raft\.c:{place('e5')}: the end of Election Step5 is missing",
+        ),
+        lost(
+            "a begin marker deleted",
+            "e5",
+            without(("e5", False)),
+            r"raft/raft\.c:\d+: Election Step5 ends here",
+        ),
+        lost(
+            "both markers deleted",
+            "r1",
+            without(("r1", False), ("r1", True)),
+            "the comments of Replication Step1",
+        ),
+        lost(
+            "a marker doubled",
+            "r1",
+            lambda c: c.text.replace(marker(c, "r1"), marker(c, "r1") * 2),
+            r"raft/raft\.c:\d+: Replication Step1 begins a second time",
+        ),
+        Case(
+            "a marker renamed to that of another",
+            content=lambda c: c.text.replace(
+                "RaftLab Replication Step2:", "RaftLab Replication Step1:"
+            ),
+            unjudged=("r1", "r2"),
+            says=(rf"raft/raft\.c:{place('r2')}: Replication Step1 begins a second time",),
+        ),
+        Case(
+            "markers crossed",
+            content=swapped(lambda c: marker(c, "e1", True), lambda c: marker(c, "e2")),
+            unjudged=("e1", "e2"),
+            says=(r"raft/raft\.c:\d+: ",),
+        ),
+        lost(
+            "a blank moved to another function",
+            "e1",
+            moved_to("e1", "raft_tick_heartbeat"),
+            r"raft/raft\.c:\d+: .*raft_tick_election",
+        ),
+        lost(
+            "an end marker below given code",
+            "r2",
+            end_below("r2", "return RAFT_OK;"),
+            r"raft/raft\.c:\d+: .*given",
+        ),
+        lost(
+            "an end marker in the next function",
+            "r2",
+            end_below("r2", r"^}"),
+            r"raft/raft\.c:\d+: ",
+        ),
     ]
 
 
 def outside(course: Course) -> Iterator[Case]:
     """Text that was added outside the blanks is reported with its line."""
+
     def added(text: str) -> str:
         return course.text.replace("bool raft_append_entry", text + "\nbool raft_append_entry", 1)
 
     line = added("int mine;").split("\n").index("int mine;") + 1
     for text in ("/* mine */", "int mine;"):
-        yield Case(f"\"{text}\" added outside the blanks", content=lambda c, text=text: added(text),
-                   says=(rf"outside.*raft/raft\.c:{line}\b|raft/raft\.c:{line}\b.*outside",))
+        yield Case(
+            f'"{text}" added outside the blanks',
+            content=lambda c, text=text: added(text),
+            says=(rf"outside.*raft/raft\.c:{line}\b|raft/raft\.c:{line}\b.*outside",),
+        )

@@ -46,8 +46,14 @@ class Tally:
             else:
                 self.failed += 1
                 part_name = getattr(self._part, "name", "")
-                again = "python3 lab/quality/check.py" + (f" {shlex.quote('=' + part_name)}" if part_name else "")
-                testing.tell(what, output.rstrip("\n").split("\n")[-LAST_LINES:] if output.strip() else [], again)
+                again = "python3 lab/quality/check.py" + (
+                    f" {shlex.quote('=' + part_name)}" if part_name else ""
+                )
+                testing.tell(
+                    what,
+                    output.rstrip("\n").split("\n")[-LAST_LINES:] if output.strip() else [],
+                    again,
+                )
         return bool(holds)
 
     def note(self, text: str) -> None:

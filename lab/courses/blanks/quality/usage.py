@@ -19,23 +19,44 @@ QUOTED = re.compile(r"^\s*\d+ \||^\S+\.[ch]:\d+|^\s*\||^/\*|git diff")
 
 
 def asking(tally: Tally, course: Course, handout: Handout) -> None:
-    for args, env, word in [(("-h",), None, "usage:"), (("--help",), None, "usage:"),
-                            (("--lang", "zh", "-h"), None, "用法"), (("-h",), {"LANG": "zh_CN.UTF-8"}, "用法")]:
+    for args, env, word in [
+        (("-h",), None, "usage:"),
+        (("--help",), None, "usage:"),
+        (("--lang", "zh", "-h"), None, "用法"),
+        (("-h",), {"LANG": "zh_CN.UTF-8"}, "用法"),
+    ]:
         ran = handout.lab(*args, env=env)
-        tally.check(ran.status == 0 and word in ran.out, f"{' '.join(args)} explains ({word})", ran.out)
+        tally.check(
+            ran.status == 0 and word in ran.out, f"{' '.join(args)} explains ({word})", ran.out
+        )
         for option in ("hint", "--watch", "--grade", "--lang", "sanitize", "gdb"):
             tally.check(option in ran.out, f"{' '.join(args)} tells of {option}", ran.out)
 
 
 def refusals(tally: Tally, course: Course, handout: Handout) -> None:
     """Wrong usage: status 2, and a line that says what was wrong."""
-    for args, word in ((("x7",), "x7"), (("--lang", "fr"), "fr"), (("--lang=fr", course.ids[0]), "fr"),
-                       (("--lang",), "--lang"), (("--no-such",), "--no-such"), (("gdb",), "gdb"),
-                       (("hint", "x7"), "x7"), (("hint", course.ids[0], "4"), "4"), (("--grade",), "--grade"),
-                       (("--grade", "no-such.c"), "no-such.c"), (("--grade", "--format", "odd", "raft/raft.c"), "odd")):
+    for args, word in (
+        (("x7",), "x7"),
+        (("--lang", "fr"), "fr"),
+        (("--lang=fr", course.ids[0]), "fr"),
+        (("--lang",), "--lang"),
+        (("--no-such",), "--no-such"),
+        (("gdb",), "gdb"),
+        (("hint", "x7"), "x7"),
+        (("hint", course.ids[0], "4"), "4"),
+        (("--grade",), "--grade"),
+        (("--grade", "no-such.c"), "no-such.c"),
+        (("--grade", "--format", "odd", "raft/raft.c"), "odd"),
+    ):
         ran = handout.lab(*args)
-        tally.check(ran.status == 2 and word in ran.out and len(ran.lines) < 30 and "Traceback" not in ran.out,
-                    f"{' '.join(args)} is refused with status 2 (not {ran.status}), and told why", ran.out)
+        tally.check(
+            ran.status == 2
+            and word in ran.out
+            and len(ran.lines) < 30
+            and "Traceback" not in ran.out,
+            f"{' '.join(args)} is refused with status 2 (not {ran.status}), and told why",
+            ran.out,
+        )
     ran = handout.lab("x7", env={"LANG": "zh_CN.UTF-8"})
     tally.check(ran.status == 2 and CHINESE.search(ran.out), "and in Chinese", ran.out)
 
@@ -47,8 +68,11 @@ def hints(tally: Tally, course: Course, handout: Handout) -> None:
             for lang in ("en", "zh"):
                 ran = handout.lab("--lang", lang, "hint", step.id, level)
                 told.append(ran.out)
-                tally.check(ran.status == 0 and step.title(lang) in ran.out, f"--lang {lang} hint {step.id} {level}",
-                            ran.out)
+                tally.check(
+                    ran.status == 0 and step.title(lang) in ran.out,
+                    f"--lang {lang} hint {step.id} {level}",
+                    ran.out,
+                )
             if step is not course.steps[0]:
                 break
         tally.check(len(set(told)) == len(told), f"the hints of {step.id} differ")
@@ -59,15 +83,24 @@ def grading(tally: Tally, course: Course, handout: Handout) -> None:
     handout.write(course.text)
     ran = handout.lab("--grade", "--json", *PATIENCE, "raft/raft.c")
     verdict = json.loads(ran.out) if ran.out.startswith("{") else {}
-    tally.check(verdict.get("verdict") == "pass" and verdict.get("points") == sum(s.points for s in course.steps),
-                "--grade works in the handout", ran.out)
+    tally.check(
+        verdict.get("verdict") == "pass"
+        and verdict.get("points") == sum(s.points for s in course.steps),
+        "--grade works in the handout",
+        ran.out,
+    )
 
 
 # --- the language of a report -------------------------------------------------------------
 
 
-WRONG = {"e1": "r->election_timeout++;", "e5": "*(volatile int *)0 = 1;", "r2": "(void)r;", "r3": "",
-         "e4": "for (;;)\n\t;"}
+WRONG = {
+    "e1": "r->election_timeout++;",
+    "e5": "*(volatile int *)0 = 1;",
+    "r2": "(void)r;",
+    "r3": "",
+    "e4": "for (;;)\n\t;",
+}
 
 
 def chinese(course: Course) -> Iterator[Case]:
@@ -76,25 +109,52 @@ def chinese(course: Course) -> Iterator[Case]:
     failed = tuple(id_ for id_ in some if some[id_])
     empty = tuple(id_ for id_ in some if not some[id_])
     ways: list[tuple[str, tuple[str, ...], dict[str, str], str]] = [
-            ("--lang zh", ("--lang", "zh"), {}, "zh"), ("--lang=zh", ("--lang=zh",), {}, "zh"),
-            ("LANG=zh_CN.UTF-8", (), {"LANG": "zh_CN.UTF-8"}, "zh"),
-            ("LC_ALL over LANG", (), {"LANG": "C", "LC_ALL": "zh_CN.UTF-8"}, "zh"),
-            ("--lang en over LANG", ("--lang", "en"), {"LANG": "zh_CN.UTF-8"}, "en")]
+        ("--lang zh", ("--lang", "zh"), {}, "zh"),
+        ("--lang=zh", ("--lang=zh",), {}, "zh"),
+        ("LANG=zh_CN.UTF-8", (), {"LANG": "zh_CN.UTF-8"}, "zh"),
+        ("LC_ALL over LANG", (), {"LANG": "C", "LC_ALL": "zh_CN.UTF-8"}, "zh"),
+        ("--lang en over LANG", ("--lang", "en"), {"LANG": "zh_CN.UTF-8"}, "en"),
+    ]
     for what, flags, env, lang in ways:
-        yield Case(what, some, steps=course.ids[:1] if what != "--lang zh" else (), flags=flags, env=env, lang=lang,
-                   failed=failed, empty=empty, gate=what == "--lang zh")
-    yield Case("a step that does not compile, in Chinese", {"e4": "term = r->therm;"}, flags=("--lang", "zh"),
-               lang="zh", broken=("e4",))
+        yield Case(
+            what,
+            some,
+            steps=course.ids[:1] if what != "--lang zh" else (),
+            flags=flags,
+            env=env,
+            lang=lang,
+            failed=failed,
+            empty=empty,
+            gate=what == "--lang zh",
+        )
+    yield Case(
+        "a step that does not compile, in Chinese",
+        {"e4": "term = r->therm;"},
+        flags=("--lang", "zh"),
+        lang="zh",
+        broken=("e4",),
+    )
     first = course.steps[0]
-    yield Case("a marker that is lost, in Chinese", content=lambda c: c.text.replace(
-        f"/* RaftLab {first.marker} end */", ""), flags=("--lang", "zh"), lang="zh", unjudged=(first.id,))
+    yield Case(
+        "a marker that is lost, in Chinese",
+        content=lambda c: c.text.replace(f"/* RaftLab {first.marker} end */", ""),
+        flags=("--lang", "zh"),
+        lang="zh",
+        unjudged=(first.id,),
+    )
 
 
 def check_language(tally: Tally, case: Case, ran: Ran) -> None:
     """A report has no explanations in the other language."""
     if case.lang == "zh":
-        english = [line for line in ran.lines if ENGLISH.search(line) and not CHINESE.search(line)
-                   and not QUOTED.search(line) and " error: " not in line]
+        english = [
+            line
+            for line in ran.lines
+            if ENGLISH.search(line)
+            and not CHINESE.search(line)
+            and not QUOTED.search(line)
+            and " error: " not in line
+        ]
         tally.check(not english, f"{case.what}: no sentence in English", "\n".join(english))
     else:
         tally.check(not CHINESE.search(ran.out), f"{case.what}: nothing in Chinese", ran.out)
@@ -107,7 +167,9 @@ def try_language(tally: Tally, course: Course, handout: Handout, case: Case) -> 
 # --- many files at once -----------------------------------------------------------------------
 
 
-def check_grades(tally: Tally, course: Course, handout: Handout, cases: list[Case], folder: str) -> None:
+def check_grades(
+    tally: Tally, course: Course, handout: Handout, cases: list[Case], folder: str
+) -> None:
     """Runs the files of the cases through --grade --json. The verdict must be the expected one, and
     must blame the same steps as the student's own run."""
     os.makedirs(folder)
@@ -118,17 +180,32 @@ def check_grades(tally: Tally, course: Course, handout: Handout, cases: list[Cas
         handout.write(case.text(course), name)
         names[name] = case
     ran = handout.lab("--grade", "--json", *PATIENCE, *names, seconds=GRADING)
-    verdicts = {v["file"]: v for v in (json.loads(line) for line in ran.lines if line.startswith("{"))}
-    tally.check(ran.status == 0 and [line[:1] for line in ran.lines] == ["{"] * len(names),
-                "--grade --json: a line for each file, and nothing else",
-                "\n".join(line for line in ran.lines if not line.startswith("{")))
+    verdicts = {
+        v["file"]: v for v in (json.loads(line) for line in ran.lines if line.startswith("{"))
+    }
+    tally.check(
+        ran.status == 0 and [line[:1] for line in ran.lines] == ["{"] * len(names),
+        "--grade --json: a line for each file, and nothing else",
+        "\n".join(line for line in ran.lines if not line.startswith("{")),
+    )
     by_id = {step.id: step.name for step in course.steps}
     for name, case in names.items():
         verdict = verdicts.get(name, {"verdict": "none", "blame": [], "points": 0})
         output = json.dumps(verdict, ensure_ascii=False)
-        tally.check(verdict["verdict"] == case.graded(), f"{case.what}: --grade says {case.graded()}", output)
+        tally.check(
+            verdict["verdict"] == case.graded(),
+            f"{case.what}: --grade says {case.graded()}",
+            output,
+        )
         blamed = [by_id[id_] for id_ in course.ids if id_ in (case.at_fault or case.empty)]
-        tally.check(verdict["blame"] == blamed, f"{case.what}: --grade blames {' '.join(blamed) or 'nobody'}", output)
+        tally.check(
+            verdict["blame"] == blamed,
+            f"{case.what}: --grade blames {' '.join(blamed) or 'nobody'}",
+            output,
+        )
         left = [step for step in course.steps if step.id not in (*case.at_fault, *case.empty)]
-        tally.check(verdict["points"] == sum(step.points for step in left),
-                    f"{case.what}: --grade gives the points of all other steps", output)
+        tally.check(
+            verdict["points"] == sum(step.points for step in left),
+            f"{case.what}: --grade gives the points of all other steps",
+            output,
+        )

@@ -11,7 +11,13 @@ from lab.quality import editor_testing
 
 class Editor(editor_testing.WithGrader):
     course, step, candidate = "functions", "step_vote", "raft_become_candidate"
-    files = ("raft/raft.c", "raft/log.c", "raft/rawnode.c", "raft/extra/app.c", "raft/extra/multi.c")
+    files = (
+        "raft/raft.c",
+        "raft/log.c",
+        "raft/rawnode.c",
+        "raft/extra/app.c",
+        "raft/extra/multi.c",
+    )
 
 
 if __name__ == "__main__":

@@ -13,18 +13,25 @@ export const outerSite = outerRoot && frameElement.outerSite;
 const parts = () => outerSite?.parts() ?? location.hash.slice(1).split("&").filter(Boolean);
 
 export function readAddress() {
-	const words = new URLSearchParams(parts().join("&")), bug = words.get("bug");
+	const words = new URLSearchParams(parts().join("&")),
+		bug = words.get("bug");
 	const tour = words.get("tour") ?? (words.get("mission") === "tour" ? "" : null);
-	return { tour, ask: words.get("ask"), run: words.get("r"), mission: words.get("mission") ?? (bug && `bug-${bug}`), nodes: words.get("nodes"), show: words.get("show"), isLecture: words.has("lecture") };
+	return {
+		tour,
+		ask: words.get("ask"),
+		run: words.get("r"),
+		mission: words.get("mission") ?? (bug && `bug-${bug}`),
+		nodes: words.get("nodes"),
+		show: words.get("show"),
+		isLecture: words.has("lecture"),
+	};
 }
 
 // mayPush: whether the site may make a new entry in the history.
 function put(all, mayPush) {
 	try {
-		if (outerSite)
-			outerSite.write(all, mayPush);
-		else
-			history.replaceState(null, "", `#${all.join("&")}`);
+		if (outerSite) outerSite.write(all, mayPush);
+		else history.replaceState(null, "", `#${all.join("&")}`);
 	} catch {
 		// an embedded page may have no address of its own
 	}

@@ -5,8 +5,13 @@
 function isFramed() {
 	try {
 		// A page that is opened from disk has the origin "null", which can't receive messages.
-		return parent !== window && location.origin !== "null" && parent.location.origin === location.origin;
-	} catch { // the parent has another origin
+		return (
+			parent !== window &&
+			location.origin !== "null" &&
+			parent.location.origin === location.origin
+		);
+	} catch {
+		// the parent has another origin
 		return false;
 	}
 }
@@ -16,15 +21,17 @@ export class Beside {
 	// changed since.
 	constructor(answered) {
 		this.isThere = isFramed();
-		addEventListener("message", ({ source, data }) => source === parent && data?.marked && answered());
+		addEventListener(
+			"message",
+			({ source, data }) => source === parent && data?.marked && answered(),
+		);
 		addEventListener("pagehide", () => this.mark(""));
 	}
 
 	// text: the raft.c that runs here; ran: [[line, times], ...]; wrong: lines with a mistake;
 	// show: the line to scroll to, or 0.
 	mark(text, { ran = [], wrong = [], show = 0 } = {}) {
-		if (this.isThere)
-			parent.postMessage({ mark: { text, ran, wrong, show } }, location.origin);
+		if (this.isThere) parent.postMessage({ mark: { text, ran, wrong, show } }, location.origin);
 	}
 
 	// Moves the editor and the keyboard focus to that line.

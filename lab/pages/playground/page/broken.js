@@ -15,19 +15,48 @@ function withPlace(step) {
 
 // steps: the names of the steps at fault. go(time) shows a moment.
 export function brokenCard({ run }, steps, go) {
-	const { failure } = run, { name, rest } = promiseOf(failure), lines = run.explanation[languageName()];
-	return el("section", { class: "card bad", id: "broken", tabindex: "-1", "aria-labelledby": "broken-name" },
-		el("p", { class: "kicker" }, say("broken")), el("h2", { id: "broken-name" }, name),
-		el("dl", {},
-			el("dt", {}, say("promise")), el("dd", {}, rest),
-			el("dt", {}, say("happened")), el("dd", { class: "violation" }, brokeText(run)),
-			steps.length > 0 && [el("dt", {}, say("mistake-in")), ...steps.map((step) => el("dd", { class: "fault" }, withPlace(step)))]),
-		lines.length > 0 && [el("h3", {}, say("explanation")), el("ol", { class: "event-log" }, ...lines.map(({ event, text }) => el("li", {}, eventLine(run.times[event], text, go))))]);
+	const { failure } = run,
+		{ name, rest } = promiseOf(failure),
+		lines = run.explanation[languageName()];
+	return el(
+		"section",
+		{ class: "card bad", id: "broken", tabindex: "-1", "aria-labelledby": "broken-name" },
+		el("p", { class: "kicker" }, say("broken")),
+		el("h2", { id: "broken-name" }, name),
+		el(
+			"dl",
+			{},
+			el("dt", {}, say("promise")),
+			el("dd", {}, rest),
+			el("dt", {}, say("happened")),
+			el("dd", { class: "violation" }, brokeText(run)),
+			steps.length > 0 && [
+				el("dt", {}, say("mistake-in")),
+				...steps.map((step) => el("dd", { class: "fault" }, withPlace(step))),
+			],
+		),
+		lines.length > 0 && [
+			el("h3", {}, say("explanation")),
+			el(
+				"ol",
+				{ class: "event-log" },
+				...lines.map(({ event, text }) =>
+					el("li", {}, eventLine(run.times[event], text, go)),
+				),
+			),
+		],
+	);
 }
 
 // The student's code crashed, or did not return.
 export function faultCard(fault) {
 	const words = fault.words ? inLanguage(fault.words) : fault.message;
-	return el("section", { class: "card bad", id: "fault", tabindex: "-1" }, el("p", { class: "kicker" }, say("fault")),
-		el("h2", {}, fault.step ?? say("fault-title")), el("p", { class: "violation" }, words), el("p", {}, say("fault-why")));
+	return el(
+		"section",
+		{ class: "card bad", id: "fault", tabindex: "-1" },
+		el("p", { class: "kicker" }, say("fault")),
+		el("h2", {}, fault.step ?? say("fault-title")),
+		el("p", { class: "violation" }, words),
+		el("p", {}, say("fault-why")),
+	);
 }

@@ -4,40 +4,97 @@ import { el, iconButton } from "../../parts/dom.js";
 import { showPlaying, textButton, timeButtons } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
 
-const SLOWEST = -4, QUICKEST = 3; // powers of two
+const SLOWEST = -4,
+	QUICKEST = 3; // powers of two
 
-const wide = (id, word, key, action) => textButton(word, action, { id, class: "text-button quiet", title: `${say(word)} (${key})` });
+const wide = (id, word, key, action) =>
+	textButton(word, action, { id, class: "text-button quiet", title: `${say(word)} (${key})` });
 
 export class Controls {
 	constructor(game) {
 		this.game = game;
-		const buttons = timeButtons((way) => game.step(way), () => game.play());
+		const buttons = timeButtons(
+			(way) => game.step(way),
+			() => game.play(),
+		);
 		this.play = buttons.querySelector("#play");
 		// Lecture mode shows only nodes, logs and text. Two small buttons serve users without a
 		// keyboard.
-		this.playInLecture = iconButton("pause", say("pause"), () => game.play(), { id: "lecture-play" });
-		this.inLecture = el("div", { class: "in-lecture" }, this.playInLecture, iconButton("close", say("lecture-end"), () => game.setLecture(false), { id: "lecture-end" }));
-		this.slider = el("input", { type: "range", id: "time-slider", min: 0, max: 1000, step: 1, "aria-label": say("slider"), oninput: () => game.seek(Number(this.slider.value)) });
+		this.playInLecture = iconButton("pause", say("pause"), () => game.play(), {
+			id: "lecture-play",
+		});
+		this.inLecture = el(
+			"div",
+			{ class: "in-lecture" },
+			this.playInLecture,
+			iconButton("close", say("lecture-end"), () => game.setLecture(false), {
+				id: "lecture-end",
+			}),
+		);
+		this.slider = el("input", {
+			type: "range",
+			id: "time-slider",
+			min: 0,
+			max: 1000,
+			step: 1,
+			"aria-label": say("slider"),
+			oninput: () => game.seek(Number(this.slider.value)),
+		});
 		this.clock = el("output", { class: "clock", id: "clock" });
-		this.speed = el("input", { type: "range", id: "speed", min: SLOWEST, max: QUICKEST, step: 1, value: Math.log2(game.pace.speed), "aria-label": say("speed"), oninput: () => game.setSpeed(2 ** Number(this.speed.value)) });
+		this.speed = el("input", {
+			type: "range",
+			id: "speed",
+			min: SLOWEST,
+			max: QUICKEST,
+			step: 1,
+			value: Math.log2(game.pace.speed),
+			"aria-label": say("speed"),
+			oninput: () => game.setSpeed(2 ** Number(this.speed.value)),
+		});
 		this.speedText = el("span", { class: "speed-text", "aria-hidden": "true" });
-		this.element = el("div", { class: "controls", role: "toolbar", "aria-label": say("time") },
+		this.element = el(
+			"div",
+			{ class: "controls", role: "toolbar", "aria-label": say("time") },
 			buttons,
 			el("div", { class: "group grows" }, this.slider, this.clock),
-			el("label", { class: "group speed" }, el("span", {}, say("speed")), this.speed, this.speedText),
-			iconButton("fit", say("demos"), (event) => game.input.chooseDemo(event.currentTarget), { id: "demos", "aria-haspopup": "dialog" }),
-			iconButton("axis", say("as-timeline"), () => game.openTimeline(), { id: "as-timeline" }));
+			el(
+				"label",
+				{ class: "group speed" },
+				el("span", {}, say("speed")),
+				this.speed,
+				this.speedText,
+			),
+			iconButton("fit", say("demos"), (event) => game.input.chooseDemo(event.currentTarget), {
+				id: "demos",
+				"aria-haspopup": "dialog",
+			}),
+			iconButton("axis", say("as-timeline"), () => game.openTimeline(), {
+				id: "as-timeline",
+			}),
+		);
 		this.heal = wide("heal", "heal-all", "h", () => game.input.heal());
 		this.undo = wide("undo", "undo", "z", () => game.undo());
-		this.toolbar = el("div", { class: "cluster-tools", role: "toolbar", "aria-label": say("cluster"), "data-above": true },
-			wide("write", "write", "W", () => game.input.write()), this.heal, wide("add", "add-node", "+", () => game.input.add()),
-			wide("flying", "in-flight", "m", () => game.flyingList.open()), this.undo);
+		this.toolbar = el(
+			"div",
+			{
+				class: "cluster-tools",
+				role: "toolbar",
+				"aria-label": say("cluster"),
+				"data-above": true,
+			},
+			wide("write", "write", "W", () => game.input.write()),
+			this.heal,
+			wide("add", "add-node", "+", () => game.input.add()),
+			wide("flying", "in-flight", "m", () => game.flyingList.open()),
+			this.undo,
+		);
 	}
 
 	update(scene) {
-		const { game, slider } = this, { now } = game, speed = game.pace.speed;
-		for (const button of [this.play, this.playInLecture])
-			showPlaying(button, game.playing);
+		const { game, slider } = this,
+			{ now } = game,
+			speed = game.pace.speed;
+		for (const button of [this.play, this.playInLecture]) showPlaying(button, game.playing);
 		slider.max = String(Math.max(1, Math.ceil(now)));
 		slider.value = String(Math.floor(scene.time));
 		slider.style.setProperty("--share", `${100 * Math.min(1, scene.time / Math.max(1, now))}%`);

@@ -7,7 +7,14 @@ import { Scene } from "../../stage/scene.js";
 // thousandths of a tick between a script's checks; fixed, so that all machines show the same run
 const SLICE = 50;
 const ELECTION_TIMEOUT_MILLITICKS = 1000; // the time within which a requested election begins
-const FIGURE_8 = ["set voters 5", "set election-tick 20", "set entries-per-message 1", "live", "0.000 campaign 1", ""].join("\n");
+const FIGURE_8 = [
+	"set voters 5",
+	"set election-tick 20",
+	"set entries-per-message 1",
+	"live",
+	"0.000 campaign 1",
+	"",
+].join("\n");
 
 const links = (word, a, others) => others.flatMap((b) => bothWays(word, a, b));
 
@@ -15,40 +22,73 @@ const links = (word, a, others) => others.flatMap((b) => bothWays(word, a, b));
 // to wait. sceneNow() returns the current scene.
 
 function* splitVote(sceneNow) {
-	const begin = sceneNow(), { leader, voters } = begin, gone = leader ?? (voters.length % 2 ? voters.at(-1) : null);
-	yield [...healLines(begin), ...voters.filter((node) => !node.isUp && node !== gone).map(({ id }) => `restart ${id}`), ...(gone?.isUp ? [`crash ${gone.id}`] : [])];
+	const begin = sceneNow(),
+		{ leader, voters } = begin,
+		gone = leader ?? (voters.length % 2 ? voters.at(-1) : null);
+	yield [
+		...healLines(begin),
+		...voters.filter((node) => !node.isUp && node !== gone).map(({ id }) => `restart ${id}`),
+		...(gone?.isUp ? [`crash ${gone.id}`] : []),
+	];
 	const [one, other, ...others] = voters.filter((node) => node !== gone);
 	yield [one, other].filter(Boolean).map(({ id }) => `campaign ${id}`);
-	for (let k = 0; k < 4; k++) // answer the pre-votes at once
-		yield sceneNow().flying().filter(({ m }) => m.type.startsWith("MsgPreVote")).map(({ number }) => `now ${number}`);
+	for (let k = 0; k < 4; k++)
+		// answer the pre-votes at once
+		yield sceneNow()
+			.flying()
+			.filter(({ m }) => m.type.startsWith("MsgPreVote"))
+			.map(({ number }) => `now ${number}`);
 	// the candidate that each other node hears first
 	const first = new Map(others.map(({ place }, i) => [place, [one, other][i % 2].place]));
-	yield sceneNow().flying().filter(({ m }) => m.type === "MsgVote" && first.get(m.to) === m.from).map(({ number }) => `now ${number}`);
+	yield sceneNow()
+		.flying()
+		.filter(({ m }) => m.type === "MsgVote" && first.get(m.to) === m.from)
+		.map(({ number }) => `now ${number}`);
 }
 
 // Leaves the leader in a minority.
 function* partition(sceneNow) {
-	const scene = sceneNow(), nodes = scene.nodes.filter((node) => node.isSeen), few = Math.max(1, Math.floor((scene.voters.length - 1) / 2));
-	const ids = [...nodes.filter((node) => node === scene.leader), ...nodes.filter((node) => node !== scene.leader)].map(({ id }) => id);
-	yield [...healLines(scene), ...ids.slice(0, few).flatMap((id) => links("cut", id, ids.slice(few)))];
+	const scene = sceneNow(),
+		nodes = scene.nodes.filter((node) => node.isSeen),
+		few = Math.max(1, Math.floor((scene.voters.length - 1) / 2));
+	const ids = [
+		...nodes.filter((node) => node === scene.leader),
+		...nodes.filter((node) => node !== scene.leader),
+	].map(({ id }) => id);
+	yield [
+		...healLines(scene),
+		...ids.slice(0, few).flatMap((id) => links("cut", id, ids.slice(few))),
+	];
 }
 
 function* figure8(sceneNow) {
-	const view = (id) => sceneNow().nodes[id - 1].view, leads = (id) => view(id).role === "L";
-	const termAt = (id, index) => sceneNow().run.cellsAt(id - 1, sceneNow().event, index, index).get(index)?.[0];
+	const view = (id) => sceneNow().nodes[id - 1].view,
+		leads = (id) => view(id).role === "L";
+	const termAt = (id, index) =>
+		sceneNow()
+			.run.cellsAt(id - 1, sceneNow().event, index, index)
+			.get(index)?.[0];
 	function* until(is) {
-		while (!is())
-			yield null;
+		while (!is()) yield null;
 	}
-	function* elect(id) { // tries again if the next term is already taken
+	function* elect(id) {
+		// tries again if the next term is already taken
 		while (!leads(id)) {
 			const since = sceneNow().time;
 			yield [`campaign ${id}`];
-			yield* until(() => leads(id) || (sceneNow().time > since + ELECTION_TIMEOUT_MILLITICKS && !sceneNow().flying().some(({ m }) => m.type.startsWith("MsgVote"))));
+			yield* until(
+				() =>
+					leads(id) ||
+					(sceneNow().time > since + ELECTION_TIMEOUT_MILLITICKS &&
+						!sceneNow()
+							.flying()
+							.some(({ m }) => m.type.startsWith("MsgVote"))),
+			);
 		}
 	}
 	yield* until(() => leads(1) && [1, 2, 3, 4, 5].every((id) => view(id).commit === view(1).last));
-	const place = view(1).last + 1, { term } = view(1);
+	const place = view(1).last + 1,
+		{ term } = view(1);
 	yield [...links("cut", 1, [3, 4, 5]), "put 1 a=1"];
 	yield* until(() => termAt(2, place) === term);
 	yield ["crash 1"];
@@ -64,7 +104,13 @@ function* figure8(sceneNow) {
 	yield ["restart 1", ...links("heal", 1, [3])];
 	yield* elect(1);
 	yield* until(() => termAt(3, place) === term);
-	yield ["crash 1", ...sceneNow().flying().filter(({ m }) => m.from === 0).map(({ number }) => `lose ${number}`)];
+	yield [
+		"crash 1",
+		...sceneNow()
+			.flying()
+			.filter(({ m }) => m.from === 0)
+			.map(({ number }) => `lose ${number}`),
+	];
 	yield "figure-8-c";
 	yield ["restart 5", ...links("heal", 5, [2, 3, 4])];
 	yield* elect(5);
@@ -73,7 +119,9 @@ function* figure8(sceneNow) {
 }
 
 export const DEMOS = [
-	{ name: "split-vote", key: "S", script: splitVote }, { name: "partition", key: "P", script: partition }, { name: "figure-8", key: "F", script: figure8, text: FIGURE_8 },
+	{ name: "split-vote", key: "S", script: splitVote },
+	{ name: "partition", key: "P", script: partition },
+	{ name: "figure-8", key: "F", script: figure8, text: FIGURE_8 },
 ];
 
 export class Demos {
@@ -83,11 +131,12 @@ export class Demos {
 
 	// Returns whether there is a demonstration of that name.
 	async start(name) {
-		const demo = DEMOS.find((one) => one.name === name), { game } = this;
-		if (!demo)
-			return false;
+		const demo = DEMOS.find((one) => one.name === name),
+			{ game } = this;
+		if (!demo) return false;
 		this.name = name;
-		const { cluster } = game, before = { text: cluster.engine.text(), time: game.now, engine: cluster.engine };
+		const { cluster } = game,
+			before = { text: cluster.engine.text(), time: game.now, engine: cluster.engine };
 		if (demo.text) {
 			game.announce(`show=${name}`);
 			await game.begin(demo.text);
@@ -103,23 +152,21 @@ export class Demos {
 
 	// Stops the demonstration when the player does something else.
 	stop() {
-		if (!this.acts)
-			Object.assign(this, { script: null, caption: "" });
+		if (!this.acts) Object.assign(this, { script: null, caption: "" });
 	}
 
 	// Runs the cluster until that moment, or until there is something to explain. Returns the
 	// moment reached.
 	advance(time) {
-		const { game } = this, { cluster } = game;
+		const { game } = this,
+			{ cluster } = game;
 		while (this.script && !cluster.broken) {
 			const next = (Math.floor(cluster.now / SLICE) + 1) * SLICE;
-			if (next > time)
-				return time;
+			if (next > time) return time;
 			cluster.advance(next);
 			game.time = cluster.now;
 			this.turn();
-			if (!game.playing)
-				return cluster.now;
+			if (!game.playing) return cluster.now;
 		}
 		cluster.advance(time);
 		return time;
@@ -131,14 +178,12 @@ export class Demos {
 		this.caption = "";
 		while (this.script) {
 			const { value, done } = this.script.next();
-			if (done)
-				this.script = null;
+			if (done) this.script = null;
 			if (typeof value === "string") {
 				this.caption = value;
 				game.pause();
 			}
-			if (!Array.isArray(value))
-				return;
+			if (!Array.isArray(value)) return;
 			this.acts = true;
 			game.act(value);
 			this.acts = false;

@@ -7,15 +7,25 @@ import { say } from "../../parts/words.js";
 export class Dialog {
 	constructor(game, id) {
 		this.game = game;
-		this.element = el("dialog", { class: "dialog", id, "aria-labelledby": `${id}-title`, onclose: () => game.hold(id, false) });
+		this.element = el("dialog", {
+			class: "dialog",
+			id,
+			"aria-labelledby": `${id}-title`,
+			onclose: () => game.hold(id, false),
+		});
 	}
 
 	// Opens the dialog with this content, or replaces the content if it is open.
 	show(title, ...content) {
-		const { element } = this, header = el("header", {}, el("h2", { id: `${element.id}-title` }, say(title)), closeButton(() => element.close()));
+		const { element } = this,
+			header = el(
+				"header",
+				{},
+				el("h2", { id: `${element.id}-title` }, say(title)),
+				closeButton(() => element.close()),
+			);
 		this.game.hold(element.id, true);
 		element.replaceChildren(header, ...content.filter(Boolean));
-		if (!element.open)
-			element.showModal();
+		if (!element.open) element.showModal();
 	}
 }

@@ -13,11 +13,33 @@ export class FlyingList extends Dialog {
 	}
 
 	open() {
-		const { game } = this, { run } = game.recording, flying = game.scene.flying();
-		const item = ({ number, m }) => el("li", {}, el("span", {}, messageText(run, m)), el("div", { class: "row" },
-			...messageActions(number).map((action) => textButton(action.word, () => this.take(action), { "data-do": action.word })),
-			textButton("do-lines", () => this.showLines(number), { "data-do": "do-lines" })));
-		this.show("in-flight", el("ul", { class: "flying" }, ...(flying.length ? flying.map(item) : [el("li", {}, say("none-in-flight"))])));
+		const { game } = this,
+			{ run } = game.recording,
+			flying = game.scene.flying();
+		const item = ({ number, m }) =>
+			el(
+				"li",
+				{},
+				el("span", {}, messageText(run, m)),
+				el(
+					"div",
+					{ class: "row" },
+					...messageActions(number).map((action) =>
+						textButton(action.word, () => this.take(action), {
+							"data-do": action.word,
+						}),
+					),
+					textButton("do-lines", () => this.showLines(number), { "data-do": "do-lines" }),
+				),
+			);
+		this.show(
+			"in-flight",
+			el(
+				"ul",
+				{ class: "flying" },
+				...(flying.length ? flying.map(item) : [el("li", {}, say("none-in-flight"))]),
+			),
+		);
 	}
 
 	showLines(number) {
@@ -29,6 +51,9 @@ export class FlyingList extends Dialog {
 	take(action) {
 		this.game.act(action.lines);
 		this.open();
-		(this.element.querySelector(".flying button") ?? this.element.querySelector("header button")).focus();
+		(
+			this.element.querySelector(".flying button") ??
+			this.element.querySelector("header button")
+		).focus();
 	}
 }

@@ -6,7 +6,8 @@ import { el } from "../../parts/dom.js";
 import { inLanguage, learnWords, say } from "../../parts/words.js";
 import { GLOSSARY, MESSAGES } from "./glossary_words.js";
 
-const NOT_THERE = "button, select, textarea, pre, code, kbd, h1, canvas, .word, .words, .unseen, .tip, .toast";
+const NOT_THERE =
+	"button, select, textarea, pre, code, kbd, h1, canvas, .word, .words, .unseen, .tip, .toast";
 const SENTENCE = "h2, h3, p, dd, dt, li, label, legend";
 const TOGETHER = ".event-log, .reading, .reached"; // sentences that are read one after the other
 const MESSAGE = /^(Msg\w+?)(?: (\d+)→(\d+))?$/;
@@ -15,7 +16,9 @@ const FROM_EDGE = 8; // pixels
 
 // One regular expression for each language, which matches all spellings.
 const patterns = [0, 1].map((language) => {
-	const words = GLOSSARY.flatMap(([names]) => names[language].split("|")).sort((a, b) => b.length - a.length).map((word) => (/^\w/.test(word) ? `\\b${word}\\b` : word));
+	const words = GLOSSARY.flatMap(([names]) => names[language].split("|"))
+		.sort((a, b) => b.length - a.length)
+		.map((word) => (/^\w/.test(word) ? `\\b${word}\\b` : word));
 	return new RegExp(`Msg[A-Z]\\w+(?: \\d+→\\d+)?|${words.join("|")}`, "g");
 });
 
@@ -23,7 +26,17 @@ const patterns = [0, 1].map((language) => {
 function meaningOf(word) {
 	const [, type, from, to] = MESSAGE.exec(word) ?? [];
 	if (type)
-		return MESSAGES[type] && { name: word, definition: say(from ? "word-message" : "word-message-kind", inLanguage(MESSAGES[type]), from, to) };
+		return (
+			MESSAGES[type] && {
+				name: word,
+				definition: say(
+					from ? "word-message" : "word-message-kind",
+					inLanguage(MESSAGES[type]),
+					from,
+					to,
+				),
+			}
+		);
 	const found = GLOSSARY.find(([names]) => inLanguage(names).split("|").includes(word));
 	return found && { name: inLanguage(found[0]).split("|")[0], definition: inLanguage(found[1]) };
 }
@@ -35,7 +48,8 @@ export function allMeanings() {
 
 // Returns a message's text with its explanation, for places where you can't point at a word.
 export function withMeaning(text) {
-	const [word] = text.match(inLanguage(patterns)) ?? [], meaning = word && meaningOf(word);
+	const [word] = text.match(inLanguage(patterns)) ?? [],
+		meaning = word && meaningOf(word);
 	return meaning ? `${text}. ${meaning.definition}` : text;
 }
 
@@ -45,10 +59,21 @@ function marked(text, known) {
 	let from = 0;
 	for (const { 0: word, index } of text.matchAll(inLanguage(patterns))) {
 		const meaning = meaningOf(word);
-		if (!meaning || known.has(meaning.name))
-			continue;
+		if (!meaning || known.has(meaning.name)) continue;
 		known.add(meaning.name);
-		pieces.push(text.slice(from, index), el("dfn", { class: "word", tabindex: "0", "data-word": meaning.name, "aria-describedby": "word-tip" }, word));
+		pieces.push(
+			text.slice(from, index),
+			el(
+				"dfn",
+				{
+					class: "word",
+					tabindex: "0",
+					"data-word": meaning.name,
+					"aria-describedby": "word-tip",
+				},
+				word,
+			),
+		);
 		from = index + word.length;
 	}
 	return pieces.length ? [...pieces, text.slice(from)] : null;
@@ -59,39 +84,59 @@ export class Glossary {
 	// reading, so time should stop.
 	constructor(root, reading) {
 		learnWords({
-			"word-message": ["Node {1} says to node {2}: “{0}”", "节点 {1} 对节点 {2} 说：“{0}”"], "word-message-kind": ["A message that says: “{0}”", "一条消息：“{0}”"],
-			"words": ["Words", "词汇"],
+			"word-message": ["Node {1} says to node {2}: “{0}”", "节点 {1} 对节点 {2} 说：“{0}”"],
+			"word-message-kind": ["A message that says: “{0}”", "一条消息：“{0}”"],
+			words: ["Words", "词汇"],
 		});
 		Object.assign(this, { root, reading, word: null });
 		this.tip = el("div", { class: "word-tip", id: "word-tip", role: "tooltip", hidden: true });
-		this.observer = new MutationObserver((changes) => this.mark(changes.flatMap(({ addedNodes }) => [...addedNodes])));
+		this.observer = new MutationObserver((changes) =>
+			this.mark(changes.flatMap(({ addedNodes }) => [...addedNodes])),
+		);
 		this.observer.observe(root, { childList: true, subtree: true });
-		root.addEventListener("pointerover", (event) => event.pointerType === "mouse" && this.point(event.target.closest(".word")));
-		root.addEventListener("focusin", ({ target }) => target.matches(".word") && this.show(target));
+		root.addEventListener(
+			"pointerover",
+			(event) => event.pointerType === "mouse" && this.point(event.target.closest(".word")),
+		);
+		root.addEventListener(
+			"focusin",
+			({ target }) => target.matches(".word") && this.show(target),
+		);
 		root.addEventListener("focusout", () => this.close());
-		root.addEventListener("click", (event) => event.target.closest(".word") && this.touch(event));
-		addEventListener("keydown", (event) => event.key === "Escape" && this.word && this.escape(event), true);
+		root.addEventListener(
+			"click",
+			(event) => event.target.closest(".word") && this.touch(event),
+		);
+		addEventListener(
+			"keydown",
+			(event) => event.key === "Escape" && this.word && this.escape(event),
+			true,
+		);
 		addEventListener("scroll", () => this.close(), true);
 	}
 
 	mark(nodes) {
-		const texts = nodes.filter((node) => node.isConnected).flatMap((node) => {
-			const walker = document.createTreeWalker(node, NodeFilter.SHOW_TEXT), found = node.nodeType === Node.TEXT_NODE ? [node] : [];
-			while (walker.nextNode())
-				found.push(walker.currentNode);
-			return found;
-		});
+		const texts = nodes
+			.filter((node) => node.isConnected)
+			.flatMap((node) => {
+				const walker = document.createTreeWalker(node, NodeFilter.SHOW_TEXT),
+					found = node.nodeType === Node.TEXT_NODE ? [node] : [];
+				while (walker.nextNode()) found.push(walker.currentNode);
+				return found;
+			});
 		for (const text of new Set(texts)) {
 			const sentence = text.parentElement?.closest(SENTENCE);
-			if (!sentence || text.parentElement.closest(NOT_THERE))
-				continue;
-			const known = new Set([...(sentence.closest(TOGETHER) ?? sentence).querySelectorAll(".word")].map((word) => word.dataset.word)), pieces = marked(text.data, known);
-			if (pieces)
-				text.replaceWith(...pieces);
+			if (!sentence || text.parentElement.closest(NOT_THERE)) continue;
+			const known = new Set(
+					[...(sentence.closest(TOGETHER) ?? sentence).querySelectorAll(".word")].map(
+						(word) => word.dataset.word,
+					),
+				),
+				pieces = marked(text.data, known);
+			if (pieces) text.replaceWith(...pieces);
 		}
 		this.observer.takeRecords(); // ignore our own changes
-		if (this.word && !this.word.isConnected)
-			this.close();
+		if (this.word && !this.word.isConnected) this.close();
 	}
 
 	// The mouse is over this word, or over no word.
@@ -115,13 +160,15 @@ export class Glossary {
 
 	show(word) {
 		clearTimeout(this.later);
-		if (!word.isConnected)
-			return;
-		const { tip } = this, { name, definition } = meaningOf(word.textContent) ?? {};
+		if (!word.isConnected) return;
+		const { tip } = this,
+			{ name, definition } = meaningOf(word.textContent) ?? {};
 		tip.replaceChildren(el("b", {}, name), ` ${definition}`);
 		tip.hidden = false;
 		(word.closest("dialog") ?? this.root).append(tip); // otherwise a dialog would cover the tip
-		const at = word.getBoundingClientRect(), { offsetWidth: width, offsetHeight: height } = tip, below = at.bottom + FROM_EDGE + height < innerHeight;
+		const at = word.getBoundingClientRect(),
+			{ offsetWidth: width, offsetHeight: height } = tip,
+			below = at.bottom + FROM_EDGE + height < innerHeight;
 		tip.style.left = `${Math.max(FROM_EDGE, Math.min(innerWidth - width - FROM_EDGE, at.left))}px`;
 		tip.style.top = `${below ? at.bottom + 6 : at.top - height - 6}px`;
 		this.word = word;
@@ -130,8 +177,7 @@ export class Glossary {
 
 	close() {
 		clearTimeout(this.later);
-		if (!this.word)
-			return;
+		if (!this.word) return;
 		this.word = null;
 		this.tip.hidden = true;
 		this.reading(false);

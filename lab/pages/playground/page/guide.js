@@ -16,32 +16,73 @@ const SIGN = 24;
 
 const HELP_KEYS = [
 	["space", "stop time, continue", "时间停止、继续"],
-	["← →", "one event back, forward; with a node in focus: the next node", "上一个、下一个事件；焦点在节点上时：下一个节点"],
+	[
+		"← →",
+		"one event back, forward; with a node in focus: the next node",
+		"上一个、下一个事件；焦点在节点上时：下一个节点",
+	],
 	["[  ]", "slower, faster", "更慢、更快"],
 	["End", "back to now", "回到现在"],
 	["1 … 9", "choose a node; Enter opens its menu", "选择节点；回车打开它的菜单"],
-	["↑ ↓", "with a node in focus: its links; c cuts or heals a link", "焦点在节点上时：它的链路；c 断开或恢复"],
-	["s  p  e", "the node in focus: stop or start, pause or resume, let its timer expire", "焦点节点：停止或启动、暂停或继续、让它的计时器到时"],
+	[
+		"↑ ↓",
+		"with a node in focus: its links; c cuts or heals a link",
+		"焦点在节点上时：它的链路；c 断开或恢复",
+	],
+	[
+		"s  p  e",
+		"the node in focus: stop or start, pause or resume, let its timer expire",
+		"焦点节点：停止或启动、暂停或继续、让它的计时器到时",
+	],
 	["w  r", "write, read at that node", "在该节点写入、读取"],
-	["o  i  k  x", "let it lead, cut it off, take a snapshot, remove it", "让它当领导者、隔离、做快照、移除"],
-	["W  +  h", "write to the leader, add a node, heal all links", "向领导者写入、添加节点、恢复所有链路"],
-	["m", "the messages on their way: lose, delay, repeat, deliver now", "途中的消息：丢失、延迟、重复、立即到达"],
+	[
+		"o  i  k  x",
+		"let it lead, cut it off, take a snapshot, remove it",
+		"让它当领导者、隔离、做快照、移除",
+	],
+	[
+		"W  +  h",
+		"write to the leader, add a node, heal all links",
+		"向领导者写入、添加节点、恢复所有链路",
+	],
+	[
+		"m",
+		"the messages on their way: lose, delay, repeat, deliver now",
+		"途中的消息：丢失、延迟、重复、立即到达",
+	],
 	["z  Z", "undo, redo", "撤销、重做"],
-	["v", "the whole run as a timeline, with the log lines of raft.c", "整个运行的时间线，包括 raft.c 的日志"],
+	[
+		"v",
+		"the whole run as a timeline, with the log lines of raft.c",
+		"整个运行的时间线，包括 raft.c 的日志",
+	],
 	["S  P  F", "a split vote, a partition, Figure 8 of the paper", "选票分散、网络分区、论文图 8"],
 	["Q", "questions: predict, then watch", "题目：先预测，再观看"],
-	["L  n", "only nodes, logs and the headline, for a lecture; the leader’s view of the logs", "只显示节点、日志和说明，用于讲课；领导者对各日志的了解"],
+	[
+		"L  n",
+		"only nodes, logs and the headline, for a lecture; the leader’s view of the logs",
+		"只显示节点、日志和说明，用于讲课；领导者对各日志的了解",
+	],
 	["t  l  ?", "dark or light; 中文; this help", "深色或浅色；English；本帮助"],
 ];
 
 const EXPLAINED = [
-	["Each circle is a computer, called a node. All nodes keep the same list of writes, their log: the cells below. One node leads and the others follow, so that they agree.",
-		"每个圆是一台计算机，称为节点。所有节点保存同一份写入记录，即日志：下面的方格。为了保持一致，一个节点当领导者，其他节点跟随。"],
-	["The ring around a follower is its election timer. Each message from the leader restarts it. If the timer expires, the node starts a new term and asks the others for their votes. With more than half of the votes, it becomes the leader.",
-		"跟随者周围的圆环是它的选举计时器。领导者的每条消息都会重置它。计时器到时，节点就开启新的任期，请求其他节点投票。得到过半数的选票，它就成为领导者。"],
-	["An entry with a dashed frame may still be lost. When a leader knows that more than half of the nodes have an entry of its own term, that entry and all earlier ones are committed. Their frames become solid. A green line marks the entries that a node has applied. Colour and number show the term in which an entry was made.",
-		"虚线框的日志条目仍可能丢失。当领导者得知过半数的节点拥有它自己任期的某个条目时，该条目及之前的所有条目就提交了，边框变为实线。绿线标出节点已经应用的条目。颜色和数字表示产生该条目的任期。"],
-	["Drag a line across the picture to cut all links that it crosses.", "在图上划一条线，可以切断它经过的所有链路。"],
+	[
+		"Each circle is a computer, called a node. All nodes keep the same list of writes, their log: the cells below. One node leads and the others follow, so that they agree.",
+		"每个圆是一台计算机，称为节点。所有节点保存同一份写入记录，即日志：下面的方格。为了保持一致，一个节点当领导者，其他节点跟随。",
+	],
+	[
+		"The ring around a follower is its election timer. Each message from the leader restarts it. If the timer expires, the node starts a new term and asks the others for their votes. With more than half of the votes, it becomes the leader.",
+		"跟随者周围的圆环是它的选举计时器。领导者的每条消息都会重置它。计时器到时，节点就开启新的任期，请求其他节点投票。得到过半数的选票，它就成为领导者。",
+	],
+	[
+		"An entry with a dashed frame may still be lost. When a leader knows that more than half of the nodes have an entry of its own term, that entry and all earlier ones are committed. Their frames become solid. A green line marks the entries that a node has applied. Colour and number show the term in which an entry was made.",
+		"虚线框的日志条目仍可能丢失。当领导者得知过半数的节点拥有它自己任期的某个条目时，该条目及之前的所有条目就提交了，边框变为实线。绿线标出节点已经应用的条目。颜色和数字表示产生该条目的任期。",
+	],
+	[
+		"Drag a line across the picture to cut all links that it crosses.",
+		"在图上划一条线，可以切断它经过的所有链路。",
+	],
 ];
 
 export class Guide extends Dialog {
@@ -52,10 +93,36 @@ export class Guide extends Dialog {
 
 	openHelp() {
 		const { colours } = this.game;
-		this.show("help", textButton("tour", () => this.takeTour(), { class: "text-button main", id: "help-tour" }), el("div", { class: "reading" }, ...EXPLAINED.map((text) => el("p", {}, inLanguage(text)))),
-			el("ul", { class: "kinds" }, ...GROUPS.map(({ id }, group) => SHOWN_KINDS.includes(id) && el("li", {}, markerSign(colours, { group }, SIGN, 7), say(`kind-${id}`)))),
+		this.show(
+			"help",
+			textButton("tour", () => this.takeTour(), {
+				class: "text-button main",
+				id: "help-tour",
+			}),
+			el(
+				"div",
+				{ class: "reading" },
+				...EXPLAINED.map((text) => el("p", {}, inLanguage(text))),
+			),
+			el(
+				"ul",
+				{ class: "kinds" },
+				...GROUPS.map(
+					({ id }, group) =>
+						SHOWN_KINDS.includes(id) &&
+						el("li", {}, markerSign(colours, { group }, SIGN, 7), say(`kind-${id}`)),
+				),
+			),
 			keyList(HELP_KEYS),
-			el("h3", {}, say("words")), el("dl", { class: "words" }, ...allMeanings().map(({ name, definition }) => el("div", {}, el("dt", {}, name), el("dd", {}, definition)))));
+			el("h3", {}, say("words")),
+			el(
+				"dl",
+				{ class: "words" },
+				...allMeanings().map(({ name, definition }) =>
+					el("div", {}, el("dt", {}, name), el("dd", {}, definition)),
+				),
+			),
+		);
 	}
 
 	takeTour() {
@@ -64,11 +131,35 @@ export class Guide extends Dialog {
 	}
 
 	openNew() {
-		const choice = (type, name, value, text, checked) => el("label", {}, el("input", { type, name, value, checked }), el("span", {}, text));
-		const form = el("form", { method: "dialog" },
-			el("fieldset", {}, el("legend", {}, say("how-many")), ...SIZES.map((size) => choice("radio", "size", size, String(size), size === this.size))),
-			el("fieldset", { class: "options" }, el("legend", {}, say("options")), ...OPTIONS.map((option) => choice("checkbox", "option", option, say(`option-${option}`), this.options.has(option)))),
-			el("button", { type: "submit", class: "text-button main", id: "begin" }, say("begin")));
+		const choice = (type, name, value, text, checked) =>
+			el("label", {}, el("input", { type, name, value, checked }), el("span", {}, text));
+		const form = el(
+			"form",
+			{ method: "dialog" },
+			el(
+				"fieldset",
+				{},
+				el("legend", {}, say("how-many")),
+				...SIZES.map((size) =>
+					choice("radio", "size", size, String(size), size === this.size),
+				),
+			),
+			el(
+				"fieldset",
+				{ class: "options" },
+				el("legend", {}, say("options")),
+				...OPTIONS.map((option) =>
+					choice(
+						"checkbox",
+						"option",
+						option,
+						say(`option-${option}`),
+						this.options.has(option),
+					),
+				),
+			),
+			el("button", { type: "submit", class: "text-button main", id: "begin" }, say("begin")),
+		);
 		form.addEventListener("submit", async () => {
 			const data = new FormData(form);
 			this.size = Number(data.get("size"));
@@ -81,6 +172,15 @@ export class Guide extends Dialog {
 
 	// Returns the text of a new run.
 	text(seed = FIRST_SEED) {
-		return [`set voters ${this.size}`, "set spares 2", "set election-tick 6", "set heartbeat-tick 2", ...[...this.options].map((option) => `set ${option} 1`), `set seed ${seed}`, "live", ""].join("\n");
+		return [
+			`set voters ${this.size}`,
+			"set spares 2",
+			"set election-tick 6",
+			"set heartbeat-tick 2",
+			...[...this.options].map((option) => `set ${option} 1`),
+			`set seed ${seed}`,
+			"live",
+			"",
+		].join("\n");
 	}
 }

@@ -10,29 +10,59 @@ const SETTLED = 2.5; // ticks with a leader before the first hint
 // when: whether the player can try it now; node: the node to try it on; did: the start of a line
 // that follows the hint.
 const HINTS = [
-	{ name: "stop", when: ({ leader }) => leader, node: ({ leader }) => leader.place, did: /^crash/ },
+	{
+		name: "stop",
+		when: ({ leader }) => leader,
+		node: ({ leader }) => leader.place,
+		did: /^crash/,
+	},
 	{ name: "write", when: ({ leader }) => leader, did: /^put/ },
-	{ name: "start", when: ({ nodes }) => nodes.some((node) => node.isMember && !node.isUp), node: ({ nodes }) => nodes.find((node) => node.isMember && !node.isUp).place, did: /^restart/ },
+	{
+		name: "start",
+		when: ({ nodes }) => nodes.some((node) => node.isMember && !node.isUp),
+		node: ({ nodes }) => nodes.find((node) => node.isMember && !node.isUp).place,
+		did: /^restart/,
+	},
 	{ name: "knife", when: ({ leader, cut }) => leader && !cut.size, did: /^cut/ },
-	{ name: "heal", when: ({ cut, leader, oldLeaders }) => cut.size && (leader || oldLeaders.length), did: /^heal/ },
+	{
+		name: "heal",
+		when: ({ cut, leader, oldLeaders }) => cut.size && (leader || oldLeaders.length),
+		did: /^heal/,
+	},
 	{ name: "past", when: ({ time }) => time > 30000, did: /^past/ },
 	{ name: "message", when: ({ leader }) => leader, did: /^(lose|delay|again|now)/ },
-	{ name: "missions", when: ({ leader }) => leader && document.querySelector("[data-mission]"), did: /^mission/ },
+	{
+		name: "missions",
+		when: ({ leader }) => leader && document.querySelector("[data-mission]"),
+		did: /^mission/,
+	},
 ];
 
 export class Hints {
 	constructor() {
 		this.text = el("span");
-		this.element = el("p", { class: "hint", id: "hint", hidden: true, "data-above": true }, this.text,
-			el("button", { type: "button", "aria-label": say("hint-close"), title: say("hint-close"), onclick: () => this.did(this.now?.name ?? "", true) }, icon("close")));
+		this.element = el(
+			"p",
+			{ class: "hint", id: "hint", hidden: true, "data-above": true },
+			this.text,
+			el(
+				"button",
+				{
+					type: "button",
+					"aria-label": say("hint-close"),
+					title: say("hint-close"),
+					onclick: () => this.did(this.now?.name ?? "", true),
+				},
+				icon("close"),
+			),
+		);
 		this.done = keptNames(KEPT);
 	}
 
 	// Records that a line was executed, or that a hint was dismissed.
 	did(line, away = false) {
 		for (const hint of HINTS)
-			if (away ? hint.name === line : hint.did.test(line))
-				this.done.add(hint.name);
+			if (away ? hint.name === line : hint.did.test(line)) this.done.add(hint.name);
 		keepNames(KEPT, this.done);
 	}
 

@@ -4,13 +4,22 @@
 import { messageText } from "../../viewer/describe.js";
 import { el } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
-import { addLines, healLines, knifeLines, linkActions, messageActions, nodeActions, writeLines } from "./actions.js";
+import {
+	addLines,
+	healLines,
+	knifeLines,
+	linkActions,
+	messageActions,
+	nodeActions,
+	writeLines,
+} from "./actions.js";
 import { DEMOS } from "./demos.js";
 import { withMeaning } from "./glossary.js";
 import { Menu } from "./menu.js";
 import { watchPointing } from "./pointing.js";
 
-const TIP = 290, TIP_HEIGHT = 64; // the most pixels that the tip needs, with its margin
+const TIP = 290,
+	TIP_HEIGHT = 64; // the most pixels that the tip needs, with its margin
 
 export class StageInput {
 	constructor(game, stage) {
@@ -23,53 +32,112 @@ export class StageInput {
 			game.hold("menu", false);
 		});
 		watchPointing(stage, {
-			press: (is) => game.hold("press", is), choose: (found, x, y) => this.choose(found, x, y),
-			cut: (points) => this.cut(points), hover: (found, x, y) => this.point(found, x, y),
+			press: (is) => game.hold("press", is),
+			choose: (found, x, y) => this.choose(found, x, y),
+			cut: (points) => this.cut(points),
+			hover: (found, x, y) => this.point(found, x, y),
 		});
 	}
 
 	choose(found, x, y) {
-		if (found.message !== undefined)
-			this.chooseMessage(found.message, x, y);
-		else
-			this.chooseLink(found.link, x, y);
+		if (found.message !== undefined) this.chooseMessage(found.message, x, y);
+		else this.chooseLink(found.link, x, y);
 	}
 
 	open(chosen, menu) {
 		this.stage.chosen = chosen;
 		this.game.hold("menu", true);
 		const { left, top } = this.stage.element.getBoundingClientRect();
-		this.menu.open({ ...menu, x: left + menu.x, y: top + menu.y }, (action) => this.game.act(action.lines));
+		this.menu.open({ ...menu, x: left + menu.x, y: top + menu.y }, (action) =>
+			this.game.act(action.lines),
+		);
 	}
 
 	// Opens the menu for lectures, below its button.
 	chooseDemo(button) {
-		const { left, width, top } = button.getBoundingClientRect(), lecture = { key: "L", word: "lecture", reason: "" };
+		const { left, width, top } = button.getBoundingClientRect(),
+			lecture = { key: "L", word: "lecture", reason: "" };
 		this.game.hold("menu", true);
-		this.menu.open({ title: say("demos"), actions: [...DEMOS.map(({ name, key }) => ({ key, word: `demo-${name}`, reason: "", name })), lecture], x: left + width / 2, y: top, beside: 0 },
-			(action) => (action.name ? this.game.demos.start(action.name) : this.game.setLecture(!this.game.isLecture)));
+		this.menu.open(
+			{
+				title: say("demos"),
+				actions: [
+					...DEMOS.map(({ name, key }) => ({
+						key,
+						word: `demo-${name}`,
+						reason: "",
+						name,
+					})),
+					lecture,
+				],
+				x: left + width / 2,
+				y: top,
+				beside: 0,
+			},
+			(action) =>
+				action.name
+					? this.game.demos.start(action.name)
+					: this.game.setLecture(!this.game.isLecture),
+		);
 	}
 
 	chooseNode(place) {
 		const spot = this.stage.ring.spots.get(place);
-		this.open({ place }, { title: this.stage.buttons.get(place).getAttribute("aria-label"), actions: this.allowed(nodeActions(this.game.scene, place)), ...spot, beside: this.stage.ring.r + 14 });
+		this.open(
+			{ place },
+			{
+				title: this.stage.buttons.get(place).getAttribute("aria-label"),
+				actions: this.allowed(nodeActions(this.game.scene, place)),
+				...spot,
+				beside: this.stage.ring.r + 14,
+			},
+		);
 	}
 
 	chooseLink(link, x, y) {
 		const [a, b] = link.map((place) => this.game.scene.nodes[place].id);
-		this.open({ link }, { title: say("link", a, b), actions: this.allowed(linkActions(this.game.scene, link)), x, y, beside: 14 });
+		this.open(
+			{ link },
+			{
+				title: say("link", a, b),
+				actions: this.allowed(linkActions(this.game.scene, link)),
+				x,
+				y,
+				beside: 14,
+			},
+		);
 	}
 
 	chooseMessage(number, x, y) {
 		// lines.js listens for this
 		dispatchEvent(new CustomEvent("lines:message", { detail: number }));
-		this.open({ message: number }, { title: say("message"), note: messageText(this.game.recording.run, this.game.recording.run.messages[number]), actions: this.allowed(messageActions(number)), x, y, beside: 20 });
+		this.open(
+			{ message: number },
+			{
+				title: say("message"),
+				note: messageText(
+					this.game.recording.run,
+					this.game.recording.run.messages[number],
+				),
+				actions: this.allowed(messageActions(number)),
+				x,
+				y,
+				beside: 20,
+			},
+		);
 	}
 
 	// Some missions don't allow all actions.
 	allowed(actions) {
 		const permitted = this.game.missionState?.hands;
-		return permitted ? actions.map((action) => (action.reason || action.lines.every((line) => permitted.includes(line.split(" ")[0])) ? action : { ...action, reason: say("why-mission") })) : actions;
+		return permitted
+			? actions.map((action) =>
+					action.reason ||
+					action.lines.every((line) => permitted.includes(line.split(" ")[0]))
+						? action
+						: { ...action, reason: say("why-mission") },
+				)
+			: actions;
 	}
 
 	cut(points) {
@@ -96,9 +164,10 @@ export class StageInput {
 		this.stage.pointed = found;
 		this.stage.element.classList.toggle("on-something", Boolean(found));
 		this.tip.hidden = found?.message === undefined || this.menu.isOpen;
-		if (this.tip.hidden)
-			return;
-		this.tip.textContent = withMeaning(messageText(this.game.recording.run, this.game.recording.run.messages[found.message]));
+		if (this.tip.hidden) return;
+		this.tip.textContent = withMeaning(
+			messageText(this.game.recording.run, this.game.recording.run.messages[found.message]),
+		);
 		const { left, top } = this.stage.element.getBoundingClientRect();
 		this.tip.style.left = `${Math.min(left + x + 14, innerWidth - TIP)}px`;
 		this.tip.style.top = `${Math.min(top + y + 16, innerHeight - TIP_HEIGHT)}px`;

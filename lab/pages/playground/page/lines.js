@@ -17,12 +17,19 @@ const PASSING = 160; // milliseconds to wait, because a drag along the timeline 
 const WITHOUT_CODE = /^\s*[{}\s]*(\/\*.*\*\/\s*)?$/;
 
 learnWords({
-	"lines": ["Which lines did that?", "是哪些行做的？"],
-	"lines-sent": ["It was sent", "它被发送"], "lines-arrived": ["It arrived", "它到达"],
+	lines: ["Which lines did that?", "是哪些行做的？"],
+	"lines-sent": ["It was sent", "它被发送"],
+	"lines-arrived": ["It arrived", "它到达"],
 	"do-lines": ["Its lines", "相关的行"],
 	"lines-none": ["No line of {0} ran.", "{0} 中没有任何一行运行。"],
-	"lines-marked": ["The editor marks these lines until you edit them. Choose a function to go there.", "编辑器中已标出，直到你在那里修改。选择一个函数即可跳到那里。"],
-	"lines-old": ["The raft.c in the editor has changed. Play again to see the lines marked there.", "编辑器中的 raft.c 已改变：再次运行后会在那里标出。"],
+	"lines-marked": [
+		"The editor marks these lines until you edit them. Choose a function to go there.",
+		"编辑器中已标出，直到你在那里修改。选择一个函数即可跳到那里。",
+	],
+	"lines-old": [
+		"The raft.c in the editor has changed. Play again to see the lines marked there.",
+		"编辑器中的 raft.c 已改变：再次运行后会在那里标出。",
+	],
 	"lines-wrong": ["{0} last ran here:", "{0} 最后一次运行是在这里："],
 	"lines-never": ["{0} has never run: {1}", "{0} 从未运行：{1}"],
 	"lines-crash": ["It ended here: {0}", "在这里终止：{0}"],
@@ -31,7 +38,10 @@ learnWords({
 
 // Returns the functions of a text in order, as { name, line } with their first lines.
 function functionsOf(text) {
-	return text.split("\n").map((line, i) => ({ name: /^\w[^;=]*?\b(\w+)\(/.exec(line)?.[1], line: i + 1 })).filter(({ name }) => name);
+	return text
+		.split("\n")
+		.map((line, i) => ({ name: /^\w[^;=]*?\b(\w+)\(/.exec(line)?.[1], line: i + 1 }))
+		.filter(({ name }) => name);
 }
 
 export class Lines {
@@ -40,16 +50,23 @@ export class Lines {
 		this.source = JSON.parse(document.getElementById("source").textContent);
 		this.texts = ["", ...this.source.text.split("\n")];
 		this.functions = functionsOf(this.source.text);
-		this.element = el("section", { class: "lines", id: "lines", "aria-labelledby": "lines-title" });
+		this.element = el("section", {
+			class: "lines",
+			id: "lines",
+			"aria-labelledby": "lines-title",
+		});
 		this.beside = new Beside(() => this.draw({ marked: true }));
 		this.close();
-		const hear = (name, answer) => addEventListener(`lines:${name}`, ({ detail }) => this.soon(() => answer(detail)));
+		const hear = (name, answer) =>
+			addEventListener(`lines:${name}`, ({ detail }) => this.soon(() => answer(detail)));
 		hear("seek", () => this.showTime());
 		// The answer comes a moment later, when another run may have begun.
 		hear("message", (number) => this.run.messages[number] && this.ofMessage(number));
 		hear("broken", (steps) => this.run.failure && this.ofSteps(steps));
 		hear("fault", (fault) => this.ofFault(fault));
-		new MutationObserver(() => this.draw()).observe(document.documentElement, { attributeFilter: ["lang"] });
+		new MutationObserver(() => this.draw()).observe(document.documentElement, {
+			attributeFilter: ["lang"],
+		});
 	}
 
 	soon(answer) {
@@ -64,34 +81,48 @@ export class Lines {
 	}
 
 	showTime() {
-		const { game, run } = this, time = game.steps[0]?.to ?? game.time;
+		const { game, run } = this,
+			time = game.steps[0]?.to ?? game.time;
 		let event = Math.max(0, lastAtMost(run.times, time));
-		while (event > 0 && !game.scene.nodes[run.place[event]].isSeen) // spare nodes tick, too
+		while (event > 0 && !game.scene.nodes[run.place[event]].isSeen)
+			// spare nodes tick, too
 			event--;
-		if (game.playing)
-			this.close();
-		else
-			this.show({ event });
+		if (game.playing) this.close();
+		else this.show({ event });
 	}
 
 	ofMessage(number) {
-		const m = this.run.messages[number], hasArrived = m.delivery === ARRIVED && m.end >= 0;
-		this.show({ event: hasArrived ? m.end : m.sentEvent, reason: () => say(hasArrived ? "lines-arrived" : "lines-sent") });
+		const m = this.run.messages[number],
+			hasArrived = m.delivery === ARRIVED && m.end >= 0;
+		this.show({
+			event: hasArrived ? m.end : m.sentEvent,
+			reason: () => say(hasArrived ? "lines-arrived" : "lines-sent"),
+		});
 	}
 
 	// Shows where these steps last ran, or else where they are in the file. Without steps, shows
 	// what broke the promise.
 	ofSteps(names) {
-		const { run } = this, steps = this.engine.steps.filter(({ name }) => names.includes(name));
-		const isIn = ({ file, line }) => steps.some((step) => step.file === file && step.first <= line && line <= step.last);
-		const ran = this.ranUntil(run.count - 1).filter(isIn), last = Math.max(...ran.map(({ event }) => event)), list = names.join(say("comma"));
+		const { run } = this,
+			steps = this.engine.steps.filter(({ name }) => names.includes(name));
+		const isIn = ({ file, line }) =>
+			steps.some((step) => step.file === file && step.first <= line && line <= step.last);
+		const ran = this.ranUntil(run.count - 1).filter(isIn),
+			last = Math.max(...ran.map(({ event }) => event)),
+			list = names.join(say("comma"));
 		const wrong = ran.filter(({ event }) => event === last).map(({ line }) => line);
 		if (wrong.length)
-			this.show({ event: Math.max(0, last - run.starts), wrong, reason: () => say("lines-wrong", list) });
+			this.show({
+				event: Math.max(0, last - run.starts),
+				wrong,
+				reason: () => say("lines-wrong", list),
+			});
 		else if (steps.length)
-			this.show({ wrong: [steps[0].first], reason: () => say("lines-never", list, `${steps[0].file}:${steps[0].first}`) });
-		else
-			this.show({ event: run.failure.event });
+			this.show({
+				wrong: [steps[0].first],
+				reason: () => say("lines-never", list, `${steps[0].file}:${steps[0].first}`),
+			});
+		else this.show({ event: run.failure.event });
 	}
 
 	ofFault({ file, line }) {
@@ -109,7 +140,12 @@ export class Lines {
 	// replay may crash.
 	ranUntil(event) {
 		try {
-			return this.engine.ran(event && event + this.run.starts).filter(({ file, line }) => file === this.source.path && !WITHOUT_CODE.test(this.texts[line]));
+			return this.engine
+				.ran(event && event + this.run.starts)
+				.filter(
+					({ file, line }) =>
+						file === this.source.path && !WITHOUT_CODE.test(this.texts[line]),
+				);
 		} catch {
 			return [];
 		}
@@ -118,19 +154,32 @@ export class Lines {
 	// event: the event whose lines are shown; wrong: lines with a mistake; why(): the text above
 	// the lines.
 	show({ event, wrong = [], reason = () => "" }) {
-		if (this.game.rafts.name !== "raft") { // another raft.c is running, and its source is not shown here
+		if (this.game.rafts.name !== "raft") {
+			// another raft.c is running, and its source is not shown here
 			this.close();
 			return;
 		}
-		const number = event && event + this.run.starts, ran = event === undefined ? wrong.map((line) => ({ line, times: 0 })) : this.ranUntil(event).filter((one) => one.event === number);
-		const own = ran.find(({ line }) => (wrong.length ? wrong.includes(line) : this.stepAt(line)));
+		const number = event && event + this.run.starts,
+			ran =
+				event === undefined
+					? wrong.map((line) => ({ line, times: 0 }))
+					: this.ranUntil(event).filter((one) => one.event === number);
+		const own = ran.find(({ line }) =>
+			wrong.length ? wrong.includes(line) : this.stepAt(line),
+		);
 		this.shown = { run: this.run, event, wrong, reason, ran };
-		this.beside.mark(this.source.text, { ran: ran.map(({ line, times }) => [line, times]), wrong, show: own?.line ?? 0 });
+		this.beside.mark(this.source.text, {
+			ran: ran.map(({ line, times }) => [line, times]),
+			wrong,
+			show: own?.line ?? 0,
+		});
 		this.draw({ marked: false });
 	}
 
 	stepAt(line) {
-		return this.engine.steps.find(({ file, first, last }) => file === this.source.path && first <= line && line <= last)?.name;
+		return this.engine.steps.find(
+			({ file, first, last }) => file === this.source.path && first <= line && line <= last,
+		)?.name;
 	}
 
 	close() {
@@ -144,14 +193,29 @@ export class Lines {
 	// marked: whether the editor shows the lines.
 	draw({ marked = this.marked } = {}) {
 		this.marked = marked;
-		if (!this.shown)
-			return;
-		const { run, event, reason, ran } = this.shown, what = event === undefined ? "" : `${say("tick-at", (run.times[event] / run.tick).toFixed(1))}: ${eventText(run, event)}`;
+		if (!this.shown) return;
+		const { run, event, reason, ran } = this.shown,
+			what =
+				event === undefined
+					? ""
+					: `${say("tick-at", (run.times[event] / run.tick).toFixed(1))}: ${eventText(run, event)}`;
 		this.element.replaceChildren(
-			el("header", {}, el("h2", { id: "lines-title" }, say("lines")), closeButton(() => this.close())),
+			el(
+				"header",
+				{},
+				el("h2", { id: "lines-title" }, say("lines")),
+				closeButton(() => this.close()),
+			),
 			el("p", {}, [reason(), what].filter(Boolean).join(" ")),
-			...(!this.beside.isThere ? [] : [el("p", { class: "soft" }, say(marked ? "lines-marked" : "lines-old"))]),
-			...(ran.length ? this.byFunction(ran).map((one) => (marked ? this.drawName(one) : this.drawLines(one))) : [el("p", {}, say("lines-none", this.source.path))]));
+			...(!this.beside.isThere
+				? []
+				: [el("p", { class: "soft" }, say(marked ? "lines-marked" : "lines-old"))]),
+			...(ran.length
+				? this.byFunction(ran).map((one) =>
+						marked ? this.drawName(one) : this.drawLines(one),
+					)
+				: [el("p", {}, say("lines-none", this.source.path))]),
+		);
 		this.element.hidden = false;
 		this.game.card.after(this.element);
 	}
@@ -159,22 +223,60 @@ export class Lines {
 	byFunction(ran) {
 		const found = new Map();
 		for (const one of ran) {
-			const head = this.functions.findLast(({ line }) => line <= one.line) ?? { name: this.source.path, line: 1 };
+			const head = this.functions.findLast(({ line }) => line <= one.line) ?? {
+				name: this.source.path,
+				line: 1,
+			};
 			found.set(head, [...(found.get(head) ?? []), one]);
 		}
-		const all = [...found].map(([{ name }, lines]) => ({ name, lines, steps: [...new Set(lines.map(({ line }) => this.stepAt(line)).filter(Boolean))] }));
-		const rank = ({ lines, steps }) => 2 * lines.some(({ line }) => this.shown.wrong.includes(line)) + (steps.length > 0);
+		const all = [...found].map(([{ name }, lines]) => ({
+			name,
+			lines,
+			steps: [...new Set(lines.map(({ line }) => this.stepAt(line)).filter(Boolean))],
+		}));
+		const rank = ({ lines, steps }) =>
+			2 * lines.some(({ line }) => this.shown.wrong.includes(line)) + (steps.length > 0);
 		return all.sort((a, b) => rank(b) - rank(a)); // mistakes first, then steps of the lab
 	}
 
 	drawName({ name, lines, steps }) {
 		const first = lines.find(({ line }) => this.stepAt(line)) ?? lines[0];
-		return el("button", { type: "button", class: "function", onclick: () => this.beside.go(first.line) }, el("code", {}, `${name}()`), el("small", {}, steps.join(say("comma"))));
+		return el(
+			"button",
+			{ type: "button", class: "function", onclick: () => this.beside.go(first.line) },
+			el("code", {}, `${name}()`),
+			el("small", {}, steps.join(say("comma"))),
+		);
 	}
 
 	drawLines({ name, lines, steps }) {
-		return el("details", { open: steps.length > 0 }, el("summary", {}, el("code", {}, `${name}()`), " ", el("small", {}, steps.join(say("comma")))),
-			el("ol", {}, ...lines.map(({ line, times }) => el("li", { class: this.shown.wrong.includes(line) && "wrong" },
-				el("span", { class: "times", title: say("lines-times", line, times) }, times ? `${times}×` : ""), el("span", { class: "number-of-line" }, line), el("code", {}, this.texts[line].replace(/\t/g, "  "))))));
+		return el(
+			"details",
+			{ open: steps.length > 0 },
+			el(
+				"summary",
+				{},
+				el("code", {}, `${name}()`),
+				" ",
+				el("small", {}, steps.join(say("comma"))),
+			),
+			el(
+				"ol",
+				{},
+				...lines.map(({ line, times }) =>
+					el(
+						"li",
+						{ class: this.shown.wrong.includes(line) && "wrong" },
+						el(
+							"span",
+							{ class: "times", title: say("lines-times", line, times) },
+							times ? `${times}×` : "",
+						),
+						el("span", { class: "number-of-line" }, line),
+						el("code", {}, this.texts[line].replace(/\t/g, "  ")),
+					),
+				),
+			),
+		);
 	}
 }

@@ -7,14 +7,25 @@ const MOST_RUN_BYTES = 1000000; // a link can unpack to a thousand times its siz
 
 // Packs the run's text for #r= in the address.
 export async function packText(text) {
-	const bytes = new Uint8Array(await new Response(new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw"))).arrayBuffer());
-	return btoa(String.fromCharCode(...bytes)).replace(/\+/g, "-").replace(/\//g, "_").replace(/=+$/, "");
+	const bytes = new Uint8Array(
+		await new Response(
+			new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw")),
+		).arrayBuffer(),
+	);
+	return btoa(String.fromCharCode(...bytes))
+		.replace(/\+/g, "-")
+		.replace(/\//g, "_")
+		.replace(/=+$/, "");
 }
 
 // Throws if packed is not a packed text.
 export async function unpackText(packed) {
-	const bytes = Uint8Array.from(atob(packed.replace(/-/g, "+").replace(/_/g, "/")), (c) => c.charCodeAt(0));
-	return new TextDecoder("utf-8", { fatal: true }).decode(await inflated(bytes, "deflate-raw", MOST_RUN_BYTES));
+	const bytes = Uint8Array.from(atob(packed.replace(/-/g, "+").replace(/_/g, "/")), (c) =>
+		c.charCodeAt(0),
+	);
+	return new TextDecoder("utf-8", { fatal: true }).decode(
+		await inflated(bytes, "deflate-raw", MOST_RUN_BYTES),
+	);
 }
 
 const ownAddress = () => new URL(outerSite?.url ?? location.href.split("#")[0]);
@@ -23,8 +34,7 @@ const ownAddress = () => new URL(outerSite?.url ?? location.href.split("#")[0]);
 // (another page has generated and embedded this one).
 export function linkReaches() {
 	const { protocol, hostname } = ownAddress();
-	if (!/^https?:$/.test(protocol))
-		return protocol === "file:" ? "here" : "nobody";
+	if (!/^https?:$/.test(protocol)) return protocol === "file:" ? "here" : "nobody";
 	return /^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname) ? "here" : "all";
 }
 
@@ -35,8 +45,7 @@ export async function linkTo(text) {
 // Returns a copy of this page with a run in it. The file shows the run without any address.
 export async function pageWith(text) {
 	const page = document.documentElement.cloneNode(true);
-	for (const made of page.querySelectorAll(".page, #quiz, #reload, #compiler"))
-		made.remove();
+	for (const made of page.querySelectorAll(".page, #quiz, #reload, #compiler")) made.remove();
 	for (const { name } of [...page.attributes].filter((attribute) => attribute.name !== "lang"))
 		page.removeAttribute(name);
 	page.querySelector("#run").textContent = await packText(text);
@@ -54,7 +63,6 @@ export function watchDrops(open) {
 	addEventListener("drop", async (event) => {
 		event.preventDefault();
 		const [file] = event.dataTransfer.files;
-		if (file)
-			open(await file.text());
+		if (file) open(await file.text());
 	});
 }

@@ -21,13 +21,25 @@ export class LongRun {
 	// Called while time runs.
 	watch() {
 		const { count } = this.game.recording.run;
-		if (count > MOST_EVENTS && !this.begins && (count > 1.5 * MOST_EVENTS || performance.now() - this.used > IN_USE))
+		if (
+			count > MOST_EVENTS &&
+			!this.begins &&
+			(count > 1.5 * MOST_EVENTS || performance.now() - this.used > IN_USE)
+		)
 			this.renew();
 	}
 
 	async renew() {
-		const { game } = this, { cluster, missions } = game, { engine } = cluster, before = { text: engine.text(), time: game.now };
-		const next = readText(before.text).head.map((line) => line.replace(/^(set seed) (\d+)$/, (_, words, seed) => `${words} ${(Number(seed) + 1) % 1e9}`));
+		const { game } = this,
+			{ cluster, missions } = game,
+			{ engine } = cluster,
+			before = { text: engine.text(), time: game.now };
+		const next = readText(before.text).head.map((line) =>
+			line.replace(
+				/^(set seed) (\d+)$/,
+				(_, words, seed) => `${words} ${(Number(seed) + 1) % 1e9}`,
+			),
+		);
 		this.begins = true;
 		await game.begin(missions.current?.begin ?? `${next.join("\n")}\n`);
 		this.begins = false;

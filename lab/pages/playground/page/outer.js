@@ -8,18 +8,22 @@ import { outerSite } from "./address.js";
 
 // follow() shows what the address names.
 export function joinSite(game, follow) {
-	const { documentElement: root } = document, { quiz } = game;
+	const { documentElement: root } = document,
+		{ quiz } = game;
 	// Makes language and colours equal on both sides, with the function for each that changes one
 	// side.
 	const match = (switchLanguage, switchColours) => {
-		if (root.lang !== outerRoot.lang)
-			switchLanguage();
-		if (root.dataset.theme !== outerRoot.dataset.theme)
-			switchColours();
+		if (root.lang !== outerRoot.lang) switchLanguage();
+		if (root.dataset.theme !== outerRoot.dataset.theme) switchColours();
 	};
-	const inner = { follow, match: () => match(() => (quiz.element.open ? quiz : game).switchLanguage(), toggleTheme) };
+	const inner = {
+		follow,
+		match: () => match(() => (quiz.element.open ? quiz : game).switchLanguage(), toggleTheme),
+	};
 	inner.match();
-	new MutationObserver(() => match(() => outerSite.speak(languageName()), outerSite.switchColours)).observe(root, { attributeFilter: ["lang", "data-theme"] });
+	new MutationObserver(() =>
+		match(() => outerSite.speak(languageName()), outerSite.switchColours),
+	).observe(root, { attributeFilter: ["lang", "data-theme"] });
 	quiz.element.addEventListener("close", () => !quiz.element.open && game.header());
 	outerSite.join(inner);
 }

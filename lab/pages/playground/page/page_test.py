@@ -23,8 +23,13 @@ from lab.pages.viewer.timeline_test import in_browser
 HERE = os.path.dirname(os.path.abspath(__file__))
 AGAIN = "python3 -B -m lab.pages.playground.page.page_test"
 SCRIPTS = ("page_browser.mjs", "tour_browser.mjs", "quiz_browser.mjs")
-FORGETS_ITS_VOTE = ("bool can_vote = r->vote == m->from ||", "bool can_vote = true || r->vote == m->from ||")
-BLANK = re.compile(r"(/\* RaftLab Election Step5: .*?\*/\n).*?(\t/\* RaftLab Election Step5 end \*/)", re.S)
+FORGETS_ITS_VOTE = (
+    "bool can_vote = r->vote == m->from ||",
+    "bool can_vote = true || r->vote == m->from ||",
+)
+BLANK = re.compile(
+    r"(/\* RaftLab Election Step5: .*?\*/\n).*?(\t/\* RaftLab Election Step5 end \*/)", re.S
+)
 COUNTS_NOBODY = "raft_log_commit_to(&r->raft_log, raft_log_last_index(&r->raft_log));\n"
 LOOPS = r"\1	for (volatile int i = 0;; i++)\n		;\n\2"
 
@@ -32,7 +37,7 @@ LOOPS = r"\1	for (volatile int i = 0;; i++)\n		;\n\2"
 def faulty(right: str) -> bytes:
     """Returns a module that has a mistake in Replication Step4, and can identify that step."""
     blank = Source(right).blanks["r4"]
-    text = right[:blank.start] + COUNTS_NOBODY + right[blank.start + len(blank.text):]
+    text = right[: blank.start] + COUNTS_NOBODY + right[blank.start + len(blank.text) :]
     with tempfile.NamedTemporaryFile("w", suffix=".c", encoding="utf-8") as file:
         file.write(text)
         file.flush()
@@ -42,11 +47,24 @@ def faulty(right: str) -> bytes:
 def pages() -> dict[str, str]:
     """The pages that the browser opens, by name."""
     right = read_source(os.path.join(TOP, RAFT_C))
-    wrong, empty, endless = right.replace(*FORGETS_ITS_VOTE), BLANK.sub(r"\1\2", right), BLANK.sub(LOOPS, right)
+    wrong, empty, endless = (
+        right.replace(*FORGETS_ITS_VOTE),
+        BLANK.sub(r"\1\2", right),
+        BLANK.sub(LOOPS, right),
+    )
     assert len({right, wrong, empty, endless}) == 4, "raft.c has other lines now"
-    made = {name: page_of(compile_module(text))
-            for name, text in (("right", right), ("wrong", wrong), ("empty", empty), ("endless", endless))}
-    student = re.sub(r'(id="blanks">)[^<]*', r'\1{"student": true, "empty": ["Election Step5"]}', made["empty"])
+    made = {
+        name: page_of(compile_module(text))
+        for name, text in (
+            ("right", right),
+            ("wrong", wrong),
+            ("empty", empty),
+            ("endless", endless),
+        )
+    }
+    student = re.sub(
+        r'(id="blanks">)[^<]*', r'\1{"student": true, "empty": ["Election Step5"]}', made["empty"]
+    )
     assert student != made["empty"]
     return {**made, "empty": student, "faulty": page_of(faulty(right))}
 

@@ -10,7 +10,11 @@ const near = (event) => (event.pointerType === "mouse" ? 7 : 18);
 // on: { press(is), choose(found, x, y), cut(points), hover(found, x, y) }
 export function watchPointing(stage, on) {
 	const { element } = stage;
-	let down = null, found = null, ownClick = false, isKnife = false, later = 0;
+	let down = null,
+		found = null,
+		ownClick = false,
+		isKnife = false,
+		later = 0;
 	// elements above the stage are not part of it
 	const outside = (event) => event.target.closest?.("[data-above]");
 	const draw = () => {
@@ -21,8 +25,7 @@ export function watchPointing(stage, on) {
 	};
 
 	element.addEventListener("pointerdown", (event) => {
-		if (event.button > 0 || !event.isPrimary || outside(event))
-			return;
+		if (event.button > 0 || !event.isPrimary || outside(event)) return;
 		down = pointIn(element, event);
 		found = stage.at(down.x, down.y, near(event));
 		ownClick = Boolean(found && !("place" in found));
@@ -44,8 +47,7 @@ export function watchPointing(stage, on) {
 		}
 		if (!isKnife && Math.hypot(now.x - down.x, now.y - down.y) > TAP) {
 			clearTimeout(later);
-			if (event.pointerType !== "mouse")
-				return;
+			if (event.pointerType !== "mouse") return;
 			draw();
 			element.setPointerCapture(event.pointerId);
 			on.hover(null);
@@ -54,32 +56,39 @@ export function watchPointing(stage, on) {
 	});
 	const up = (event) => {
 		clearTimeout(later);
-		if (!down)
-			return;
-		const { knife } = stage, { x, y } = down;
+		if (!down) return;
+		const { knife } = stage,
+			{ x, y } = down;
 		element.classList.remove("cuts");
 		down = stage.knife = null;
 		on.press(false);
-		if (event.type === "pointercancel") // the page scrolls
+		if (event.type === "pointercancel")
+			// the page scrolls
 			return;
-		if (knife?.length > 1)
-			on.cut(knife);
-		else if (found && !("place" in found)) // a node's button handles its own click
+		if (knife?.length > 1) on.cut(knife);
+		else if (found && !("place" in found))
+			// a node's button handles its own click
 			on.choose(found, x, y);
-		else
-			ownClick = false;
+		else ownClick = false;
 	};
 	element.addEventListener("pointerup", up);
 	element.addEventListener("pointercancel", up);
 	element.addEventListener("pointerleave", () => on.hover(null));
 	// else the page would scroll
-	element.addEventListener("touchmove", (event) => isKnife && down && event.cancelable && event.preventDefault(), { passive: false });
+	element.addEventListener(
+		"touchmove",
+		(event) => isKnife && down && event.cancelable && event.preventDefault(),
+		{ passive: false },
+	);
 	element.addEventListener("contextmenu", (event) => down && event.preventDefault());
 	// A click that ends a stroke, or that hits a message in front of a node, must not reach the
 	// node.
-	element.addEventListener("click", (event) => {
-		if (ownClick && event.detail && event.target.closest(".node"))
-			event.stopPropagation();
-		ownClick = false;
-	}, true);
+	element.addEventListener(
+		"click",
+		(event) => {
+			if (ownClick && event.detail && event.target.closest(".node")) event.stopPropagation();
+			ownClick = false;
+		},
+		true,
+	);
 }

@@ -15,23 +15,32 @@ const NO_ACTION = /^\s*($|#|set\s|expect\s)/;
 // The run's text up to the situation that the question describes.
 function situationOf({ run, moment: count }) {
 	let actions = 0;
-	return run.split("\n").filter((line) => NO_ACTION.test(line) || ++actions <= count).join("\n");
+	return run
+		.split("\n")
+		.filter((line) => NO_ACTION.test(line) || ++actions <= count)
+		.join("\n");
 }
 
 // Returns the new time of each event, and the time at which its wave began. first is the first
 // event of the answer.
 function newTimes({ events, messages }, first) {
-	const senders = new Set(messages.map(({ se }) => se)), isLink = ({ k }) => k === "cut" || k === "heal";
-	let now = 0, wave = { event: 0, time: 0 };
+	const senders = new Set(messages.map(({ se }) => se)),
+		isLink = ({ k }) => k === "cut" || k === "heal";
+	let now = 0,
+		wave = { event: 0, time: 0 };
 	return events.map((event, e) => {
-		const travels = "m" in event && "m" in events[wave.event] && messages[event.m].se < wave.event && (e < first || event.n !== events[e - 1].n);
-		const isUnseen = event.k === "drop" || (event.k === "tick" && !senders.has(e)) || (isLink(event) && isLink(events[e - 1]));
-		if (event.k === "start")
-			now = 0;
-		else if (e === first || !(travels || isUnseen))
-			wave = { event: e, time: now += WAVE };
-		else
-			now += travels ? IN_WAVE : UNSEEN;
+		const travels =
+			"m" in event &&
+			"m" in events[wave.event] &&
+			messages[event.m].se < wave.event &&
+			(e < first || event.n !== events[e - 1].n);
+		const isUnseen =
+			event.k === "drop" ||
+			(event.k === "tick" && !senders.has(e)) ||
+			(isLink(event) && isLink(events[e - 1]));
+		if (event.k === "start") now = 0;
+		else if (e === first || !(travels || isUnseen)) wave = { event: e, time: (now += WAVE) };
+		else now += travels ? IN_WAVE : UNSEEN;
 		return { time: now, wave: wave.time };
 	});
 }
@@ -43,9 +52,12 @@ function retimed(message, times, first, ends) {
 	const sent = times[message.se].time;
 	if (message.d === "lost" || (!("ae" in message) && message.se < first))
 		return { ...message, a: sent, due: sent, b: undefined, d: undefined };
-	if (!("ae" in message))
-		return { ...message, a: sent, due: sent + (ends - sent) / HANGS };
-	return { ...message, a: Math.max(sent, times[Math.min(message.ae, first)].wave - WAVE), b: times[message.ae].time };
+	if (!("ae" in message)) return { ...message, a: sent, due: sent + (ends - sent) / HANGS };
+	return {
+		...message,
+		a: Math.max(sent, times[Math.min(message.ae, first)].wave - WAVE),
+		b: times[message.ae].time,
+	};
 }
 
 // Plays a question's run in the engine. Returns { recording, asks, ends }: the playback, the moment
@@ -54,7 +66,10 @@ export function playbackOf(engine, question) {
 	engine.begin(situationOf(question));
 	const first = engine.takeUpdate().events.length;
 	engine.begin(question.run);
-	const update = engine.takeUpdate(), times = newTimes(update, first), asks = times[first - 1].time + WAVE / 2, ends = times.at(-1).time + WAVE / 2;
+	const update = engine.takeUpdate(),
+		times = newTimes(update, first),
+		asks = times[first - 1].time + WAVE / 2,
+		ends = times.at(-1).time + WAVE / 2;
 	const events = update.events.map((event, e) => ({ ...event, t: times[e].time }));
 	const messages = update.messages.map((message) => retimed(message, times, first, ends));
 	return { recording: new Recording({ ...update, now: ends, events, messages }, ""), asks, ends };

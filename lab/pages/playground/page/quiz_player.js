@@ -9,7 +9,8 @@ import { Stage } from "../../stage/stage.js";
 import { QuizLogs } from "./quiz_logs.js";
 import { isolatedOf, messagesOf, subjectOf } from "./quiz_text.js";
 
-const LEAD_IN = 2500, ANSWER = 9000; // the most milliseconds that these parts of a playback take
+const LEAD_IN = 2500,
+	ANSWER = 9000; // the most milliseconds that these parts of a playback take
 const LEISURELY = 0.7; // ticks a second
 const WORDS_ACROSS = 15; // the stage is at least this many times as large as its words
 
@@ -29,8 +30,11 @@ class PlaybackScene extends Scene {
 	// Numbered messages on the same link keep a distance.
 	flying() {
 		return super.flying().map((one) => {
-			const link = [...this.numbers.keys()].filter(({ from }) => from === one.m.from), rank = link.indexOf(one.m);
-			return link.length > 1 && rank >= 0 ? { ...one, share: one.share ** (0.6 + 0.7 * rank), stillShare: 0.7 * 0.55 ** rank } : one;
+			const link = [...this.numbers.keys()].filter(({ from }) => from === one.m.from),
+				rank = link.indexOf(one.m);
+			return link.length > 1 && rank >= 0
+				? { ...one, share: one.share ** (0.6 + 0.7 * rank), stillShare: 0.7 * 0.55 ** rank }
+				: one;
 		});
 	}
 
@@ -80,8 +84,15 @@ class VeiledScene extends PlaybackScene {
 // The messages that are the question's numbered events: a Map of message to number. It is empty if
 // they are not clear.
 function numberedMessages(question, { recording: { run }, asks }) {
-	const named = messagesOf(question), arriving = run.messages.filter((m) => run.ids[m.to] === subjectOf(question) && m.from !== m.to && m.arrived > asks).sort((a, b) => a.end - b.end);
-	const isClear = named.length === arriving.length && named.every(({ from }, i) => from === run.ids[arriving[i].from]);
+	const named = messagesOf(question),
+		arriving = run.messages
+			.filter(
+				(m) => run.ids[m.to] === subjectOf(question) && m.from !== m.to && m.arrived > asks,
+			)
+			.sort((a, b) => a.end - b.end);
+	const isClear =
+		named.length === arriving.length &&
+		named.every(({ from }, i) => from === run.ids[arriving[i].from]);
 	return new Map(isClear ? arriving.map((m, i) => [m, named[i].number]) : []);
 }
 
@@ -95,7 +106,11 @@ export class QuizPlayer extends ClusterPlayer {
 		this.sizes = new ResizeObserver(() => {
 			const { stage } = this;
 			stage.resized();
-			stage.ring.leastWord = Math.min(Number.parseFloat(getComputedStyle(stage.element).fontSize), stage.width / WORDS_ACROSS, stage.height / WORDS_ACROSS);
+			stage.ring.leastWord = Math.min(
+				Number.parseFloat(getComputedStyle(stage.element).fontSize),
+				stage.width / WORDS_ACROSS,
+				stage.height / WORDS_ACROSS,
+			);
 			this.frames.wake();
 		});
 	}
@@ -118,7 +133,11 @@ export class QuizPlayer extends ClusterPlayer {
 
 	// Plays the playback of a question up to its moment. isStill: only that moment is shown.
 	begin(question, playback, isStill = stillness.matches) {
-		this.marks = { subject: subjectOf(question), isolated: isolatedOf(question), numbers: numberedMessages(question, playback) };
+		this.marks = {
+			subject: subjectOf(question),
+			isolated: isolatedOf(question),
+			numbers: numberedMessages(question, playback),
+		};
 		this.stage.hinted = playback.recording.run.placeOf.get(this.marks.subject);
 		Object.assign(this.cluster, { recording: playback.recording, now: playback.ends });
 		Object.assign(this, { question, playback, isVeiled: true, flying: [], shown: "" });
@@ -132,7 +151,12 @@ export class QuizPlayer extends ClusterPlayer {
 	}
 
 	playPart(from, to, longest) {
-		Object.assign(this, { time: from, halt: to, playing: from < to, stepped: performance.now() });
+		Object.assign(this, {
+			time: from,
+			halt: to,
+			playing: from < to,
+			stepped: performance.now(),
+		});
 		this.pace.speed = Math.max(LEISURELY, (to - from) / longest);
 		this.scene = this.sceneAt(from);
 		this.drawBeside();
@@ -150,18 +174,16 @@ export class QuizPlayer extends ClusterPlayer {
 	}
 
 	drawBeside() {
-		if (this.isVeiled)
-			this.logs.showGiven(this.question);
-		else
-			this.logs.showScene(this.question, this.scene, this.playback.asks);
+		if (this.isVeiled) this.logs.showGiven(this.question);
+		else this.logs.showScene(this.question, this.scene, this.playback.asks);
 	}
 
 	putWords() {
 		this.stage.nameButtons();
-		for (const button of this.stage.buttons.values()) // a node can be read here, but not pressed
+		for (const button of this.stage.buttons.values())
+			// a node can be read here, but not pressed
 			Object.assign(button, { disabled: true, role: "img", ariaHasPopup: null });
 		this.stage.element.toggleAttribute("data-rests", !this.playing);
-		if (!this.isVeiled && !this.playing)
-			this.ended();
+		if (!this.isVeiled && !this.playing) this.ended();
 	}
 }

@@ -7,8 +7,12 @@ const KEPT_ANSWERED = "raftlab-playground-answered";
 
 // Takes one from each group in turn.
 function inTurn(questions, groupOf) {
-	const counts = new Map(), turnOf = (group) => counts.set(group, (counts.get(group) ?? 0) + 1).get(group);
-	return questions.map((question) => [turnOf(groupOf(question)), question]).sort(([a], [b]) => a - b).map(([, question]) => question);
+	const counts = new Map(),
+		turnOf = (group) => counts.set(group, (counts.get(group) ?? 0) + 1).get(group);
+	return questions
+		.map((question) => [turnOf(groupOf(question)), question])
+		.sort(([a], [b]) => a - b)
+		.map(([, question]) => question);
 }
 
 export class QuizPool {
@@ -19,7 +23,10 @@ export class QuizPool {
 
 	// Neighbours differ in topic, and within a topic in kind.
 	constructor(questions) {
-		this.questions = inTurn(inTurn(questions, ({ kind }) => kind), ({ topic }) => topic);
+		this.questions = inTurn(
+			inTurn(questions, ({ kind }) => kind),
+			({ topic }) => topic,
+		);
 		this.topics = [...new Set(questions.map(({ topic }) => topic))];
 		this.answered = keptNames(KEPT_ANSWERED);
 	}
@@ -36,8 +43,12 @@ export class QuizPool {
 	// all have been answered, the round begins again. An empty group means all questions.
 	next(group, last) {
 		const after = this.questions.indexOf(last) + 1;
-		const round = [...this.questions.slice(after), ...this.questions.slice(0, after)].filter(({ topic, kind }) => ["", topic, kind].includes(group));
-		return round.find(({ name }) => !this.answered.has(name) && name !== last?.name) ?? round[0];
+		const round = [...this.questions.slice(after), ...this.questions.slice(0, after)].filter(
+			({ topic, kind }) => ["", topic, kind].includes(group),
+		);
+		return (
+			round.find(({ name }) => !this.answered.has(name) && name !== last?.name) ?? round[0]
+		);
 	}
 
 	answer({ name }) {

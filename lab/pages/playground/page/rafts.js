@@ -7,10 +7,15 @@ import { Engine, packedModule } from "../../stage/engine.js";
 import { blanks } from "../../stage/missing.js";
 import { missionName } from "../../stage/recording.js";
 
-const OWN = "raft", FINISHED = "finished";
+const OWN = "raft",
+	FINISHED = "finished";
 
 function moduleOf(name) {
-	return name === OWN ? packedModule(OWN) : name === FINISHED ? finishedModule() : bugModule(name);
+	return name === OWN
+		? packedModule(OWN)
+		: name === FINISHED
+			? finishedModule()
+			: bugModule(name);
 }
 
 export class Rafts {
@@ -36,8 +41,11 @@ export class Rafts {
 
 	// Switches to the raft.c that a run needs. The text of a bug's run names the bug.
 	useFor(text) {
-		const mission = missionName(text), isTour = /^# tour$/m.test(text);
-		return this.use(isBug(mission) ? mission : isTour && blanks.empty.length && hasBugs ? FINISHED : OWN);
+		const mission = missionName(text),
+			isTour = /^# tour$/m.test(text);
+		return this.use(
+			isBug(mission) ? mission : isTour && blanks.empty.length && hasBugs ? FINISHED : OWN,
+		);
 	}
 
 	// The tour needs a raft.c with all steps filled in.
@@ -48,8 +56,7 @@ export class Rafts {
 	// Returns the steps at fault for a broken promise, if the module can identify them, or else the
 	// empty steps.
 	blame() {
-		if (this.name !== OWN)
-			return [];
+		if (this.name !== OWN) return [];
 		const steps = this.engine.blame?.() ?? [];
 		return steps.length ? steps : blanks.empty;
 	}
@@ -61,13 +68,27 @@ export class Rafts {
 
 	// Lets a student switch to a raft.c with all steps correct. on() is called after a switch.
 	chooser(on) {
-		const own = "raft/raft.c", { length } = blanks.empty;
-		if (!blanks.student || !hasBugs)
-			return el("span", { class: "whose" }, blanks.text && own);
-		const option = (name, text) => el("option", { value: name, selected: name === this.chosen }, text);
-		return el("span", { class: "whose" }, el("select", { id: "whose", "aria-label": say("whose"), onchange: (event) => {
-			this.chosen = event.target.value;
-			on();
-		} }, option(OWN, length ? `${own} · ${say("still-empty", length)}` : own), option(FINISHED, say("finished-raft"))));
+		const own = "raft/raft.c",
+			{ length } = blanks.empty;
+		if (!blanks.student || !hasBugs) return el("span", { class: "whose" }, blanks.text && own);
+		const option = (name, text) =>
+			el("option", { value: name, selected: name === this.chosen }, text);
+		return el(
+			"span",
+			{ class: "whose" },
+			el(
+				"select",
+				{
+					id: "whose",
+					"aria-label": say("whose"),
+					onchange: (event) => {
+						this.chosen = event.target.value;
+						on();
+					},
+				},
+				option(OWN, length ? `${own} · ${say("still-empty", length)}` : own),
+				option(FINISHED, say("finished-raft")),
+			),
+		);
 	}
 }

@@ -9,16 +9,27 @@ import { View } from "../../viewer/view.js";
 const TICK = 46; // pixels
 const TALL_LANE_PX = 46; // pixels that a lane needs to show votes and commits
 // pixels; play.css leaves room for one row of clients
-const CUT_ROW = 18, ASKED_ROW = 17, LEAST_LANE = 23;
+const CUT_ROW = 18,
+	ASKED_ROW = 17,
+	LEAST_LANE = 23;
 const BEGIN = -0.3; // where the axis begins, so that there is room for its first number
 const AHEAD = 26; // free pixels to the right of the present
 
 class Picture extends Diagram {
 	// A line that moves with time, not from event to event.
 	drawCursor(pen) {
-		const { app } = this, x = app.view.x(app.time / app.run.tick), fill = app.colours.accent;
+		const { app } = this,
+			x = app.view.x(app.time / app.run.tick),
+			fill = app.colours.accent;
 		pen.box(x - 1, AXIS_HEIGHT - 8, 2, app.lanes.bottom, { fill });
-		pen.line([[x - 7, AXIS_HEIGHT - 11], [x + 7, AXIS_HEIGHT - 11], [x, AXIS_HEIGHT - 2]], { fill });
+		pen.line(
+			[
+				[x - 7, AXIS_HEIGHT - 11],
+				[x + 7, AXIS_HEIGHT - 11],
+				[x, AXIS_HEIGHT - 2],
+			],
+			{ fill },
+		);
 	}
 }
 
@@ -30,19 +41,25 @@ export class Strip {
 		this.element = el("div", { class: "strip", id: "strip" }, this.canvas);
 		this.picture = new Picture(this, this.canvas, this.element);
 		this.view = Object.assign(new View(), { scale: TICK, width: 0 });
-		Object.assign(this, { hidden: new Set(), chosen: -1, pointed: null, seen: [], density: { draw: () => {} } });
+		Object.assign(this, {
+			hidden: new Set(),
+			chosen: -1,
+			pointed: null,
+			seen: [],
+			density: { draw: () => {} },
+		});
 		this.watch(go);
 	}
 
 	watch(go) {
 		let drags = false;
-		const { element, view } = this, drag = (event) => {
-			const x = pointIn(element, event).x - this.lanes.gutter;
-			go(view.position(Math.max(0, x)) * this.run.tick);
-		};
+		const { element, view } = this,
+			drag = (event) => {
+				const x = pointIn(element, event).x - this.lanes.gutter;
+				go(view.position(Math.max(0, x)) * this.run.tick);
+			};
 		element.addEventListener("pointerdown", (event) => {
-			if (event.button > 0)
-				return;
+			if (event.button > 0) return;
 			drags = true;
 			element.setPointerCapture(event.pointerId);
 			drag(event);
@@ -60,15 +77,30 @@ export class Strip {
 
 	// Lays out the lanes of the nodes on the stage.
 	layOut(places, width, height) {
-		const { run } = this, cuts = run.cuts.length ? CUT_ROW : 0, { rows } = this.clients, key = [places, width, height, cuts, rows].join();
-		if (this.layout === key)
-			return;
+		const { run } = this,
+			cuts = run.cuts.length ? CUT_ROW : 0,
+			{ rows } = this.clients,
+			key = [places, width, height, cuts, rows].join();
+		if (this.layout === key) return;
 		this.layout = key;
-		const narrow = width < 640, top = AXIS_HEIGHT + cuts + rows * ASKED_ROW + (rows ? 4 : 0), lane = (height - top) / Math.max(1, places.length);
+		const narrow = width < 640,
+			top = AXIS_HEIGHT + cuts + rows * ASKED_ROW + (rows ? 4 : 0),
+			lane = (height - top) / Math.max(1, places.length);
 		this.lanes = {
-			width, height, narrow, lane, bottom: height, gutter: narrow ? 34 : 80, cutTop: AXIS_HEIGHT, cutHeight: cuts,
-			clientTop: AXIS_HEIGHT + cuts + 2, clientRow: ASKED_ROW, clientRows: rows,
-			y: run.ids.map((_, place) => (places.includes(place) ? top + lane * (places.indexOf(place) + 0.5) : -1000)),
+			width,
+			height,
+			narrow,
+			lane,
+			bottom: height,
+			gutter: narrow ? 34 : 80,
+			cutTop: AXIS_HEIGHT,
+			cutHeight: cuts,
+			clientTop: AXIS_HEIGHT + cuts + 2,
+			clientRow: ASKED_ROW,
+			clientRows: rows,
+			y: run.ids.map((_, place) =>
+				places.includes(place) ? top + lane * (places.indexOf(place) + 0.5) : -1000,
+			),
 		};
 		for (const mark of ["vote", "commit", "note"])
 			this.hidden[lane < TALL_LANE_PX ? "add" : "delete"](`mark:${mark}`);
@@ -80,11 +112,12 @@ export class Strip {
 			this.places = places.length;
 			this.element.style.setProperty("--lanes", places.length);
 		}
-		const { run, view, axis, element } = this, { clientWidth: width, clientHeight: height } = element;
-		if (!width || !height)
-			return;
+		const { run, view, axis, element } = this,
+			{ clientWidth: width, clientHeight: height } = element;
+		if (!width || !height) return;
 		Object.assign(this, { colours, time: scene.time, cursor: scene.event });
-		const spare = height - AXIS_HEIGHT - CUT_ROW - 4 - places.length * LEAST_LANE, rows = Math.max(1, Math.min(2, Math.floor(spare / ASKED_ROW)));
+		const spare = height - AXIS_HEIGHT - CUT_ROW - 4 - places.length * LEAST_LANE,
+			rows = Math.max(1, Math.min(2, Math.floor(spare / ASKED_ROW)));
 		const ops = [run.ops.length, run.answeredBy.size, rows].join();
 		if (this.ops !== ops) {
 			this.ops = ops;
@@ -92,17 +125,21 @@ export class Strip {
 		}
 		this.layOut(places, width, height);
 		// The present is at the right edge. The view scrolls back if an earlier moment is chosen.
-		const span = (view.width - AHEAD) / view.scale, at = scene.time / run.tick;
-		if (at >= axis.end - 0.001)
-			view.left = Math.max(BEGIN, axis.end - span);
-		else if (at < view.left + span * 0.1)
-			view.left = Math.max(BEGIN, at - span * 0.1);
-		else if (at > view.left + span)
-			view.left = at - span;
+		const span = (view.width - AHEAD) / view.scale,
+			at = scene.time / run.tick;
+		if (at >= axis.end - 0.001) view.left = Math.max(BEGIN, axis.end - span);
+		else if (at < view.left + span * 0.1) view.left = Math.max(BEGIN, at - span * 0.1);
+		else if (at > view.left + span) view.left = at - span;
 		// A change of less than half a pixel needs no new drawing.
-		const key = [Math.round(2 * at * view.scale), Math.round(2 * view.left * view.scale), run.count, run.messages.length, colours.panel, this.layout].join();
-		if (this.drawn === key)
-			return;
+		const key = [
+			Math.round(2 * at * view.scale),
+			Math.round(2 * view.left * view.scale),
+			run.count,
+			run.messages.length,
+			colours.panel,
+			this.layout,
+		].join();
+		if (this.drawn === key) return;
 		this.drawn = key;
 		this.picture.draw();
 	}

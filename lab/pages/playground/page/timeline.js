@@ -9,12 +9,24 @@ const MOST_KEPT = 60000; // milliseconds that a page has to open
 
 // text: the run's text; event: the event at which the timeline opens.
 export async function openTimeline({ raw, run }, text, event) {
-	const [head, tail] = new TextDecoder().decode(await unpacked(document.getElementById("timeline").textContent)).split("\0");
+	const [head, tail] = new TextDecoder()
+		.decode(await unpacked(document.getElementById("timeline").textContent))
+		.split("\0");
 	const whole = {
-		...raw, format: 1, tick: run.tick, end: run.end, title: { en: say("playground"), zh: say("playground") }, open: { e: event + run.starts, a: "time" },
-		options: optionsOf(text), command: "build/sim --replay run.sim", source: JSON.parse(document.getElementById("source").textContent),
+		...raw,
+		format: 1,
+		tick: run.tick,
+		end: run.end,
+		title: { en: say("playground"), zh: say("playground") },
+		open: { e: event + run.starts, a: "time" },
+		options: optionsOf(text),
+		command: "build/sim --replay run.sim",
+		source: JSON.parse(document.getElementById("source").textContent),
 	};
-	const page = new Blob([head, JSON.stringify(whole).replace(/</g, "\\u003c"), tail], { type: "text/html" }), url = URL.createObjectURL(page);
+	const page = new Blob([head, JSON.stringify(whole).replace(/</g, "\\u003c"), tail], {
+			type: "text/html",
+		}),
+		url = URL.createObjectURL(page);
 	window.open(url);
 	setTimeout(() => URL.revokeObjectURL(url), MOST_KEPT);
 }

@@ -17,8 +17,7 @@ const FOR_OTHERS = "dialog[open], .menu, input, select, textarea, [data-place], 
 
 // The parts of the tour: { part, steps: their indexes }.
 const TOUR_PARTS = STEPS.reduce((parts, { part }, index) => {
-	if (part)
-		parts.push({ part, steps: [] });
+	if (part) parts.push({ part, steps: [] });
 	parts.at(-1).steps.push(index);
 	return parts;
 }, []);
@@ -37,8 +36,7 @@ export class Tour {
 	// Offers the tour to a first-time visitor before anything moves. An embedded page does not,
 	// because the outer page has its own reason to show it.
 	offer() {
-		if (parent !== window || !this.game.rafts.canTour || kept(KEPT_TOUR))
-			return;
+		if (parent !== window || !this.game.rafts.canTour || kept(KEPT_TOUR)) return;
 		this.isOffered = true;
 		this.began = this.game.now;
 		this.game.playing = false;
@@ -72,15 +70,15 @@ export class Tour {
 		await this.game.rafts.useFor(SINGLE_NODE);
 		this.plan = new TourPlan(this.game.rafts.engine);
 		const exists = number - 1 in STEPS;
-		if (!exists)
-			this.game.toast.show(say("tour-no-step", STEPS.length));
+		if (!exists) this.game.toast.show(say("tour-no-step", STEPS.length));
 		await this.show(exists ? number - 1 : 0);
 		return true;
 	}
 
 	// Shows a step from its beginning.
 	async show(at) {
-		const { game } = this, step = this.find(at);
+		const { game } = this,
+			step = this.find(at);
 		if (!step) {
 			await game.begin(this.plan.steps.at(-1)?.text ?? game.guide.text());
 			this.leave();
@@ -105,10 +103,8 @@ export class Tour {
 	}
 
 	next() {
-		if (this.leadsOn && this.at + 1 >= STEPS.length - LAST_STEPS)
-			outerSite.prepare();
-		if (this.at + 1 < STEPS.length)
-			return this.show(this.at + 1);
+		if (this.leadsOn && this.at + 1 >= STEPS.length - LAST_STEPS) outerSite.prepare();
+		if (this.at + 1 < STEPS.length) return this.show(this.at + 1);
 		return this.leadsOn ? outerSite.openCourse() : this.leave();
 	}
 
@@ -123,79 +119,174 @@ export class Tour {
 	}
 
 	close() {
-		const isNamed = readAddress().tour !== null || (this.isWelcome && outerSite.isWelcome && !outerSite.parts().length);
+		const isNamed =
+			readAddress().tour !== null ||
+			(this.isWelcome && outerSite.isWelcome && !outerSite.parts().length);
 		this.keep();
 		this.at = -1;
 		this.game.halt = Infinity;
-		if (isNamed)
-			writeAddress();
+		if (isNamed) writeAddress();
 		this.build();
 	}
 
 	// Checks at each moment whether the player has done something else.
 	update() {
 		const { game } = this;
-		if (this.isOpen && game.done.length)
-			this.leave();
-		else if (this.isWelcome && game.isLecture)
-			this.close();
-		else if (this.isOpen || this.isWelcome ? game.recording !== this.recording : this.isOffered && (game.playing || game.now > this.began))
+		if (this.isOpen && game.done.length) this.leave();
+		else if (this.isWelcome && game.isLecture) this.close();
+		else if (
+			this.isOpen || this.isWelcome
+				? game.recording !== this.recording
+				: this.isOffered && (game.playing || game.now > this.began)
+		)
 			this.close();
 	}
 
 	// ---- drawing
 
 	build() {
-		const { element, game, isOpen, isWelcome } = this, had = element.contains(document.activeElement), shown = isOpen || this.isOffered || isWelcome;
+		const { element, game, isOpen, isWelcome } = this,
+			had = element.contains(document.activeElement),
+			shown = isOpen || this.isOffered || isWelcome;
 		element.hidden = !shown;
 		element.setAttribute("aria-label", say("tour"));
 		game.root.classList.toggle("touring", isOpen || isWelcome);
 		game.root.classList.toggle("welcome", isWelcome);
 		game.headline.element.hidden = shown && !isWelcome;
-		element.replaceChildren(...(isOpen ? this.step() : isWelcome ? this.invitation() : shown ? this.question() : []));
-		if (shown && (isOpen || had))
-			element.querySelector(".main").focus({ preventScroll: true });
-		const way = element.querySelector(".tour-where"), current = way?.querySelector("[aria-current]");
+		element.replaceChildren(
+			...(isOpen
+				? this.step()
+				: isWelcome
+					? this.invitation()
+					: shown
+						? this.question()
+						: []),
+		);
+		if (shown && (isOpen || had)) element.querySelector(".main").focus({ preventScroll: true });
+		const way = element.querySelector(".tour-where"),
+			current = way?.querySelector("[aria-current]");
 		way?.scrollTo(current.offsetLeft + (current.offsetWidth - way.clientWidth) / 2, 0);
 	}
 
 	text(key, values = [], more = key) {
-		return el("div", { class: "tour-text", "aria-live": "polite" }, el("h2", {}, say(`tour-${key}`, ...values)), el("p", {}, say(`tour-${more}-why`, ...values)));
+		return el(
+			"div",
+			{ class: "tour-text", "aria-live": "polite" },
+			el("h2", {}, say(`tour-${key}`, ...values)),
+			el("p", {}, say(`tour-${more}-why`, ...values)),
+		);
 	}
 
 	question() {
-		return [this.text("offer"), el("div", { class: "tour-keys" },
-			textButton("tour-play", () => this.leave(), { id: "tour-play", class: "text-button quiet" }),
-			textButton("tour-take", () => this.open(), { id: "tour-take", class: "text-button main" }))];
+		return [
+			this.text("offer"),
+			el(
+				"div",
+				{ class: "tour-keys" },
+				textButton("tour-play", () => this.leave(), {
+					id: "tour-play",
+					class: "text-button quiet",
+				}),
+				textButton("tour-take", () => this.open(), {
+					id: "tour-take",
+					class: "text-button main",
+				}),
+			),
+		];
 	}
 
 	invitation() {
-		return [this.text("offer", [], "welcome"), el("div", { class: "tour-keys" },
-			textButton("tour-see", () => this.open(), { id: "tour-take", class: "text-button main" }),
-			textButton("tour-to-code", () => outerSite.openCourse(), { id: "tour-to-code", class: "text-button quiet" }))];
+		return [
+			this.text("offer", [], "welcome"),
+			el(
+				"div",
+				{ class: "tour-keys" },
+				textButton("tour-see", () => this.open(), {
+					id: "tour-take",
+					class: "text-button main",
+				}),
+				textButton("tour-to-code", () => outerSite.openCourse(), {
+					id: "tour-to-code",
+					class: "text-button quiet",
+				}),
+			),
+		];
 	}
 
 	// All steps, by part, with a button for each.
 	way() {
-		const button = (index) => el("button", { type: "button", class: index <= this.at && "done", "aria-current": index === this.at && "step",
-			"aria-label": say("tour-step", index + 1, STEPS.length), onclick: () => this.show(index) }, el("span", {}, String(index + 1)));
-		return el("nav", { class: "tour-where", "aria-label": say("tour-steps") }, TOUR_PARTS.map(({ part, steps }) =>
-			el("div", { role: "group", "aria-label": say(`tour-part-${part}`) }, el("small", { "aria-hidden": "true" }, say(`tour-part-${part}`)), steps.map(button))));
+		const button = (index) =>
+			el(
+				"button",
+				{
+					type: "button",
+					class: index <= this.at && "done",
+					"aria-current": index === this.at && "step",
+					"aria-label": say("tour-step", index + 1, STEPS.length),
+					onclick: () => this.show(index),
+				},
+				el("span", {}, String(index + 1)),
+			);
+		return el(
+			"nav",
+			{ class: "tour-where", "aria-label": say("tour-steps") },
+			TOUR_PARTS.map(({ part, steps }) =>
+				el(
+					"div",
+					{ role: "group", "aria-label": say(`tour-part-${part}`) },
+					el("small", { "aria-hidden": "true" }, say(`tour-part-${part}`)),
+					steps.map(button),
+				),
+			),
+		);
 	}
 
 	step() {
-		const { at } = this, { name, values } = this.plan.steps[at], isLast = at + 1 === STEPS.length, leadsOn = isLast && this.leadsOn;
-		const other = (word, onclick) => textButton(word, onclick, { id: word, class: "text-button quiet" });
-		return [this.way(), iconButton("close", say("tour-leave"), () => this.leave(), { id: "tour-leave" }), this.text(leadsOn ? "end" : name, values), el("div", { class: "tour-keys" },
-			textButton("tour-back", () => this.back(), { id: "tour-back", title: "←", disabled: at === 0 }),
-			leadsOn && other("tour-rules", () => outerSite.openRules()),
-			isLast && other("tour-mission", () => this.game.beginMission(this.game.missions.first)),
-			textButton(leadsOn ? "tour-now-write" : isLast ? "tour-play-on" : "tour-next", () => this.next(), { id: "tour-next", class: "text-button main", title: "→" }))];
+		const { at } = this,
+			{ name, values } = this.plan.steps[at],
+			isLast = at + 1 === STEPS.length,
+			leadsOn = isLast && this.leadsOn;
+		const other = (word, onclick) =>
+			textButton(word, onclick, { id: word, class: "text-button quiet" });
+		return [
+			this.way(),
+			iconButton("close", say("tour-leave"), () => this.leave(), { id: "tour-leave" }),
+			this.text(leadsOn ? "end" : name, values),
+			el(
+				"div",
+				{ class: "tour-keys" },
+				textButton("tour-back", () => this.back(), {
+					id: "tour-back",
+					title: "←",
+					disabled: at === 0,
+				}),
+				leadsOn && other("tour-rules", () => outerSite.openRules()),
+				isLast &&
+					other("tour-mission", () => this.game.beginMission(this.game.missions.first)),
+				textButton(
+					leadsOn ? "tour-now-write" : isLast ? "tour-play-on" : "tour-next",
+					() => this.next(),
+					{ id: "tour-next", class: "text-button main", title: "→" },
+				),
+			),
+		];
 	}
 
 	keyDown(event) {
-		const { key, target } = event, action = { ArrowRight: () => this.next(), Enter: () => this.next(), ArrowLeft: () => this.back(), Escape: () => this.leave() }[key];
-		if (!this.isOpen || !action || hasModifier(event) || target.closest?.(FOR_OTHERS) || (key === "Enter" && target.closest?.("button, a")))
+		const { key, target } = event,
+			action = {
+				ArrowRight: () => this.next(),
+				Enter: () => this.next(),
+				ArrowLeft: () => this.back(),
+				Escape: () => this.leave(),
+			}[key];
+		if (
+			!this.isOpen ||
+			!action ||
+			hasModifier(event) ||
+			target.closest?.(FOR_OTHERS) ||
+			(key === "Enter" && target.closest?.("button, a"))
+		)
 			return;
 		event.preventDefault();
 		event.stopPropagation();

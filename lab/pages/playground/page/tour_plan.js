@@ -10,26 +10,42 @@ const MOST = 30; // ticks within which a step must end
 
 // The runs are marked as the tour's, because a student's raft.c may not be able to run them
 // (rafts.js).
-export const SINGLE_NODE = "# tour\nset voters 1\nset election-tick 6\nset seed 1\nlive\n0.000 campaign 1\n1.000 put 1 a=1\n2.000 put 1 b=2\n4.000 stop\n";
-const SEVERAL = "# tour\nset voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n0.000 stop\n";
+export const SINGLE_NODE =
+	"# tour\nset voters 1\nset election-tick 6\nset seed 1\nlive\n0.000 campaign 1\n1.000 put 1 a=1\n2.000 put 1 b=2\n4.000 stop\n";
+const SEVERAL =
+	"# tour\nset voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n0.000 stop\n";
 
 // All nodes that the leader reaches know it and have caught up with it, and no message about that
 // is still on its way.
 function isSettled(scene) {
 	const { leader } = scene;
-	return Boolean(leader) && scene.reached(leader).every(({ view }) => view.lead === leader.id && view.applied === leader.view.last) &&
-		scene.flying().every(({ m }) => m.from !== leader.place);
+	return (
+		Boolean(leader) &&
+		scene
+			.reached(leader)
+			.every(({ view }) => view.lead === leader.id && view.applied === leader.view.last) &&
+		scene.flying().every(({ m }) => m.from !== leader.place)
+	);
 }
 
 const broken = ({ voters }) => voters.find((node) => !node.isUp);
 const isStanding = ({ candidates }) => candidates.length > 0;
 const leads = ({ leader }) => Boolean(leader);
-const standing = (scene) => [scene.candidates[0].id, scene.electorate(scene.candidates[0]).needed, scene.voters.length, scene.candidates[0].view.term];
+const standing = (scene) => [
+	scene.candidates[0].id,
+	scene.electorate(scene.candidates[0]).needed,
+	scene.voters.length,
+	scene.candidates[0].view.term,
+];
 
 // Cuts the leader and its neighbour on the ring off from the other nodes.
 function splitLines({ leader, voters }) {
 	const few = [leader, voters[(voters.indexOf(leader) + 1) % voters.length]];
-	return few.flatMap((node) => voters.filter((other) => !few.includes(other)).flatMap((other) => bothWays("cut", node.id, other.id)));
+	return few.flatMap((node) =>
+		voters
+			.filter((other) => !few.includes(other))
+			.flatMap((other) => bothWays("cut", node.id, other.id)),
+	);
 }
 
 // name: the key of the step's texts (tour_words.js). part: the key of a part of the tour that
@@ -45,18 +61,60 @@ export const STEPS = [
 	{ name: "asks", before: leads, values: standing },
 	{ name: "leads", until: isSettled, values: ({ leader }) => [leader.id, leader.view.term] },
 	{ name: "beats", lasts: 4, until: isSettled },
-	{ name: "write", part: "write", action: ({ leader }) => `put ${leader.id} a=1`, before: ({ leader, voters }) => voters.some((node) => node !== leader && node.view.last === leader.view.last) },
+	{
+		name: "write",
+		part: "write",
+		action: ({ leader }) => `put ${leader.id} a=1`,
+		before: ({ leader, voters }) =>
+			voters.some((node) => node !== leader && node.view.last === leader.view.last),
+	},
 	{ name: "copies", before: ({ leader }) => leader.view.commit === leader.view.last },
 	{ name: "committed", until: isSettled },
-	{ name: "breaks", part: "crash", action: ({ leader }) => `crash ${leader.id}`, before: isStanding, values: (scene) => [broken(scene).id] },
+	{
+		name: "breaks",
+		part: "crash",
+		action: ({ leader }) => `crash ${leader.id}`,
+		before: isStanding,
+		values: (scene) => [broken(scene).id],
+	},
 	{ name: "again", before: leads, values: standing },
 	{ name: "next-leader", until: isSettled, values: ({ leader }) => [leader.id] },
-	{ name: "returns", action: (scene) => `restart ${broken(scene).id}`, until: isSettled, values: (scene, last) => [broken(last).id, scene.leader.view.term, scene.leader.id] },
-	{ name: "split", part: "split", action: splitLines, lasts: 1.5, values: ({ leader }) => [leader.id] },
-	{ name: "minority", action: ({ leader }) => `put ${leader.id} a=2`, before: isStanding, values: ({ leader }) => [leader.id] },
-	{ name: "majority", until: (scene) => scene.oldLeaders.length > 0 && isSettled(scene), values: (scene) => [scene.candidates[0].id, scene.leader.id] },
-	{ name: "two", action: ({ leader }) => `put ${leader.id} a=3`, until: isSettled, values: ({ leader, oldLeaders }) => [leader.id, oldLeaders[0].id] },
-	{ name: "heals", action: healLines, until: isSettled, values: ({ leader, oldLeaders }) => [oldLeaders[0].id, leader.view.term] },
+	{
+		name: "returns",
+		action: (scene) => `restart ${broken(scene).id}`,
+		until: isSettled,
+		values: (scene, last) => [broken(last).id, scene.leader.view.term, scene.leader.id],
+	},
+	{
+		name: "split",
+		part: "split",
+		action: splitLines,
+		lasts: 1.5,
+		values: ({ leader }) => [leader.id],
+	},
+	{
+		name: "minority",
+		action: ({ leader }) => `put ${leader.id} a=2`,
+		before: isStanding,
+		values: ({ leader }) => [leader.id],
+	},
+	{
+		name: "majority",
+		until: (scene) => scene.oldLeaders.length > 0 && isSettled(scene),
+		values: (scene) => [scene.candidates[0].id, scene.leader.id],
+	},
+	{
+		name: "two",
+		action: ({ leader }) => `put ${leader.id} a=3`,
+		until: isSettled,
+		values: ({ leader, oldLeaders }) => [leader.id, oldLeaders[0].id],
+	},
+	{
+		name: "heals",
+		action: healLines,
+		until: isSettled,
+		values: ({ leader, oldLeaders }) => [oldLeaders[0].id, leader.view.term],
+	},
 	{ name: "yours" },
 ];
 
@@ -69,9 +127,7 @@ export class TourPlan {
 	// Returns the step at this index, after finding all earlier ones, or undefined if this raft.c
 	// does not get that far.
 	stepAt(index) {
-		while (this.steps.length <= index)
-			if (!this.find())
-				return undefined;
+		while (this.steps.length <= index) if (!this.find()) return undefined;
 		return this.steps[index];
 	}
 
@@ -79,14 +135,23 @@ export class TourPlan {
 	// values }. The engine may have done other work since the last call. Returns undefined if this
 	// raft.c does not get that far.
 	find() {
-		const { name, run, action, lasts = 0, until, before, values } = STEPS[this.steps.length], last = this.recording && new Scene(this.recording, this.at), isOver = until ?? before;
-		if (run || action)
-			this.play(run ?? stoppedAt(this.text, this.at), action?.(last));
-		const { recording, at } = this, scene = new Scene(recording, at), least = at + lasts * 1000;
-		const over = isOver ? recording.run.times.find((time) => time > least && isOver(new Scene(recording, time))) : least;
-		if (over === undefined)
-			return undefined;
-		this.steps.push({ name, text: stoppedAt(this.text, at), ends: before ? over - 1 : over, values: values?.(scene, last) ?? [] });
+		const { name, run, action, lasts = 0, until, before, values } = STEPS[this.steps.length],
+			last = this.recording && new Scene(this.recording, this.at),
+			isOver = until ?? before;
+		if (run || action) this.play(run ?? stoppedAt(this.text, this.at), action?.(last));
+		const { recording, at } = this,
+			scene = new Scene(recording, at),
+			least = at + lasts * 1000;
+		const over = isOver
+			? recording.run.times.find((time) => time > least && isOver(new Scene(recording, time)))
+			: least;
+		if (over === undefined) return undefined;
+		this.steps.push({
+			name,
+			text: stoppedAt(this.text, at),
+			ends: before ? over - 1 : over,
+			values: values?.(scene, last) ?? [],
+		});
 		this.at = over;
 		return this.steps.at(-1);
 	}
@@ -95,8 +160,7 @@ export class TourPlan {
 	play(run, action = []) {
 		const { engine } = this;
 		engine.begin(run);
-		for (const line of [action].flat())
-			engine.intervene(line);
+		for (const line of [action].flat()) engine.intervene(line);
 		this.text = engine.text();
 		const update = engine.takeUpdate();
 		this.recording = new Recording(update, this.text);

@@ -11,21 +11,32 @@ import { deflateRawSync } from "node:zlib";
 
 const [, , module, chromiumPath, path, out, kind] = process.argv;
 const { chromium } = await import(pathToFileURL(module));
-const WIDTH = 820, HEIGHT = 500;
-const CLUSTER = "set voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n";
-const PREVIEW = "8.000 put 3 a=1\n9.000 put 3 a=2\n10.000 crash 4\n11.000 put 3 a=3\n12.000 put 3 a=4\n12.150 stop\n";
+const WIDTH = 820,
+	HEIGHT = 500;
+const CLUSTER =
+	"set voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n";
+const PREVIEW =
+	"8.000 put 3 a=1\n9.000 put 3 a=2\n10.000 crash 4\n11.000 put 3 a=3\n12.000 put 3 a=4\n12.150 stop\n";
 const START = "4.500 stop\n"; // skips most of the wait for the first election
-const BEGIN = 60000, FRAME = 100; // milliseconds
+const BEGIN = 60000,
+	FRAME = 100; // milliseconds
 const STYLE = `
 	.in-lecture { display: none !important; }
 	#hand { position: fixed; z-index: 99; top: 0; left: 0; width: 26px; pointer-events: none; }`;
 
 const browser = await chromium.launch({ executablePath: chromiumPath });
-const viewport = kind === "preview" ? { width: 1200, height: 630 } : { width: WIDTH, height: HEIGHT };
-const page = await browser.newPage({ viewport, colorScheme: kind === "dark" ? "dark" : "light", locale: "en-US" });
+const viewport =
+	kind === "preview" ? { width: 1200, height: 630 } : { width: WIDTH, height: HEIGHT };
+const page = await browser.newPage({
+	viewport,
+	colorScheme: kind === "dark" ? "dark" : "light",
+	locale: "en-US",
+});
 
 async function open(actions) {
-	await page.goto(`${pathToFileURL(path).href}#lecture&r=${deflateRawSync(CLUSTER + actions).toString("base64url")}`);
+	await page.goto(
+		`${pathToFileURL(path).href}#lecture&r=${deflateRawSync(CLUSTER + actions).toString("base64url")}`,
+	);
 	await page.waitForSelector(".page:not([inert])");
 }
 
@@ -36,7 +47,12 @@ if (kind === "preview") {
 	await browser.close();
 	process.exit();
 }
-await page.addInitScript(() => localStorage.setItem("raftlab-playground-hints", '["stop","write","start","knife","heal","past","message","missions"]'));
+await page.addInitScript(() =>
+	localStorage.setItem(
+		"raftlab-playground-hints",
+		'["stop","write","start","knife","heal","past","message","missions"]',
+	),
+);
 await page.clock.install({ time: 0 });
 await open(START);
 await page.clock.pauseAt(BEGIN); // from now on, only the script advances time
@@ -44,11 +60,18 @@ await page.evaluate((css) => {
 	const sheet = new CSSStyleSheet(); // the page's policy allows no other style
 	sheet.replaceSync(css);
 	document.adoptedStyleSheets = [sheet];
-	const space = "http://www.w3.org/2000/svg", hand = document.createElementNS(space, "svg"), arrow = document.createElementNS(space, "path");
+	const space = "http://www.w3.org/2000/svg",
+		hand = document.createElementNS(space, "svg"),
+		arrow = document.createElementNS(space, "path");
 	hand.id = "hand";
 	hand.setAttribute("viewBox", "0 0 24 30");
 	arrow.setAttribute("d", "M2 2v21l5.5-5 3.6 8.4 4-1.7-3.6-8.2H19z");
-	for (const [name, value] of [["fill", "#111"], ["stroke", "#fff"], ["stroke-width", "2"], ["stroke-linejoin", "round"]])
+	for (const [name, value] of [
+		["fill", "#111"],
+		["stroke", "#fff"],
+		["stroke-width", "2"],
+		["stroke-linejoin", "round"],
+	])
 		arrow.setAttribute(name, value);
 	hand.append(arrow);
 	document.body.append(hand);
@@ -56,18 +79,23 @@ await page.evaluate((css) => {
 
 await page.keyboard.press(" "); // a run opens paused
 
-let count = 0, hand = { x: WIDTH - 70, y: HEIGHT + 30 };
+let count = 0,
+	hand = { x: WIDTH - 70, y: HEIGHT + 30 };
 
 async function picture(milliseconds = FRAME) {
 	const name = join(out, `${String(count++).padStart(4, "0")}.png`);
-	await page.evaluate(({ x, y }) => (document.getElementById("hand").style.transform = `translate(${x}px, ${y}px)`), hand);
+	await page.evaluate(
+		({ x, y }) =>
+			(document.getElementById("hand").style.transform = `translate(${x}px, ${y}px)`),
+		hand,
+	);
 	await page.screenshot({ path: name, clip: { x: 0, y: 0, width: WIDTH, height: HEIGHT } });
 	console.log(`${name} ${milliseconds}`);
 }
 
 // Records until the headline matches the pattern, and a while longer.
 async function until(pattern, longer = 0) {
-	for (let after = -1; after < longer; ) {
+	for (let after = -1; after < longer;) {
 		await page.clock.runFor(FRAME);
 		await picture();
 		if (after >= 0 || pattern.test(await page.textContent("#headline")))
@@ -107,7 +135,7 @@ await until(/asks for votes/);
 await until(/leads term/);
 await setSpeed(0);
 await until(/leads term/, 1700);
-const leader = (await page.getAttribute('[aria-label*="leader"]', "data-place"));
+const leader = await page.getAttribute('[aria-label*="leader"]', "data-place");
 await click(`[data-place="${leader}"]`, 700);
 await click('[data-do="do-stop"]', FRAME);
 await moveTo(WIDTH - 60, HEIGHT + 30, 6);

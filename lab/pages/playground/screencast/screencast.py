@@ -24,18 +24,48 @@ def screencast(colours: str) -> str:
     """Makes the screencast in this colour scheme, and returns its path."""
     out = os.path.join(TOP, "Documentation", "img", f"playground-{colours}.webp")
     with tempfile.TemporaryDirectory() as folder:
-        shot = subprocess.run(["node", os.path.join(HERE, "screencast.mjs"), playwright(), CHROMIUM, PAGE, folder,
-                               colours], stdout=subprocess.PIPE, text=True, check=True)
-        frames = [part for line in shot.stdout.splitlines()
-                  for name, milliseconds in [line.rsplit(" ", 1)] for part in ("-d", milliseconds, *HOW, name)]
-        subprocess.run(["img2webp", "-loop", "0", "-min_size", *frames, "-o", out], capture_output=True, check=True)
+        shot = subprocess.run(
+            [
+                "node",
+                os.path.join(HERE, "screencast.mjs"),
+                playwright(),
+                CHROMIUM,
+                PAGE,
+                folder,
+                colours,
+            ],
+            stdout=subprocess.PIPE,
+            text=True,
+            check=True,
+        )
+        frames = [
+            part
+            for line in shot.stdout.splitlines()
+            for name, milliseconds in [line.rsplit(" ", 1)]
+            for part in ("-d", milliseconds, *HOW, name)
+        ]
+        subprocess.run(
+            ["img2webp", "-loop", "0", "-min_size", *frames, "-o", out],
+            capture_output=True,
+            check=True,
+        )
     return out
 
 
 def preview() -> str:
     """Takes the preview picture for links, and returns its path."""
-    subprocess.run(["node", os.path.join(HERE, "screencast.mjs"), playwright(), CHROMIUM, PAGE, PREVIEW, "preview"],
-                   check=True)
+    subprocess.run(
+        [
+            "node",
+            os.path.join(HERE, "screencast.mjs"),
+            playwright(),
+            CHROMIUM,
+            PAGE,
+            PREVIEW,
+            "preview",
+        ],
+        check=True,
+    )
     return PREVIEW
 
 

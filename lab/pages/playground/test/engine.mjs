@@ -13,10 +13,8 @@ function answer([name, ...args]) {
 	try {
 		return engine[name](...args) ?? null;
 	} catch (error) {
-		if (error instanceof Refusal)
-			return { refused: error.message };
-		if (error instanceof Fault)
-			return { fault: { ...error, message: error.message } };
+		if (error instanceof Refusal) return { refused: error.message };
+		if (error instanceof Fault) return { fault: { ...error, message: error.message } };
 		throw error;
 	}
 }

@@ -17,10 +17,14 @@ class Preview(unittest.TestCase):
 
     def test_a_page_whose_address_is_known_has_a_picture_beside_it(self):
         with tempfile.TemporaryDirectory() as folder:
-            for address, picture in (("https://example.org/raft/", "https://example.org/raft/five.png"),
-                                     ("https://example.org/a&b/five.html", "https://example.org/a&amp;b/five.png")):
-                self.assertIn(f'<meta property="og:image" content="{picture}">',
-                              preview(os.path.join(folder, "five.html"), address))
+            for address, picture in (
+                ("https://example.org/raft/", "https://example.org/raft/five.png"),
+                ("https://example.org/a&b/five.html", "https://example.org/a&amp;b/five.png"),
+            ):
+                self.assertIn(
+                    f'<meta property="og:image" content="{picture}">',
+                    preview(os.path.join(folder, "five.html"), address),
+                )
             with open(os.path.join(folder, "five.png"), "rb") as copy, open(PREVIEW, "rb") as whole:
                 self.assertEqual(whole.read(), copy.read())
 

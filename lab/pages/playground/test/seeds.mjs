@@ -9,13 +9,13 @@ const wasi = new WASI({ version: "preview1", args: process.argv.slice(2) });
 let program;
 
 function attempt(fn, arg) {
-	const { __stack_pointer: stack, __indirect_function_table: table } = program.exports, was = stack.value;
+	const { __stack_pointer: stack, __indirect_function_table: table } = program.exports,
+		was = stack.value;
 	try {
 		table.get(fn)(arg);
 		return 1;
 	} catch (error) {
-		if (error !== ESCAPE)
-			throw error;
+		if (error !== ESCAPE) throw error;
 		stack.value = was;
 		return 0;
 	}
@@ -26,6 +26,8 @@ function escape() {
 }
 
 const playground = { try: attempt, survive: attempt, escape, fault: escape };
-program = await WebAssembly.instantiate(await WebAssembly.compile(await readFile(process.argv[2])),
-	{ wasi_snapshot_preview1: wasi.wasiImport, playground });
+program = await WebAssembly.instantiate(
+	await WebAssembly.compile(await readFile(process.argv[2])),
+	{ wasi_snapshot_preview1: wasi.wasiImport, playground },
+);
 wasi.start(program);

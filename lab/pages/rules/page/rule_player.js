@@ -26,7 +26,12 @@ export class RulePlayer extends Player {
 	// on by itself.
 	constructor(stepped) {
 		super();
-		Object.assign(this, { stepped, stage: new Picture(""), colours: readColours(), evidence: el("div", { class: "evidence" }) });
+		Object.assign(this, {
+			stepped,
+			stage: new Picture(""),
+			colours: readColours(),
+			evidence: el("div", { class: "evidence" }),
+		});
 		this.caption = el("section", { class: "caption", id: "caption", "aria-live": "polite" });
 		this.stage.element.role = "img";
 		new ResizeObserver(() => {
@@ -37,7 +42,9 @@ export class RulePlayer extends Player {
 			this.colours = readColours();
 			this.frames.wake();
 		});
-		new IntersectionObserver((seen) => this.hold("away", !seen.at(-1).isIntersecting), { threshold: 0.5 }).observe(this.stage.element);
+		new IntersectionObserver((seen) => this.hold("away", !seen.at(-1).isIntersecting), {
+			threshold: 0.5,
+		}).observe(this.stage.element);
 	}
 
 	load(rule, isOn) {
@@ -47,11 +54,25 @@ export class RulePlayer extends Player {
 
 	// The controls for the loaded run, in the page's language.
 	controls() {
-		const buttons = timeButtons((way) => this.choose(this.step + way), () => this.toggle()), count = this.steps.length;
+		const buttons = timeButtons(
+				(way) => this.choose(this.step + way),
+				() => this.toggle(),
+			),
+			count = this.steps.length;
 		this.playButton = buttons.querySelector("#play");
 		this.playButton.ariaLabel = "";
-		this.dots = this.steps.map((_, i) => el("button", { type: "button", "aria-label": say("rule-step", i + 1, count), onclick: () => this.choose(i) }));
-		return [iconButton("first", say("rule-replay"), () => this.replay(), { id: "replay" }), buttons, el("div", { class: "dots" }, this.dots)];
+		this.dots = this.steps.map((_, i) =>
+			el("button", {
+				type: "button",
+				"aria-label": say("rule-step", i + 1, count),
+				onclick: () => this.choose(i),
+			}),
+		);
+		return [
+			iconButton("first", say("rule-replay"), () => this.replay(), { id: "replay" }),
+			buttons,
+			el("div", { class: "dots" }, this.dots),
+		];
 	}
 
 	get step() {
@@ -65,21 +86,28 @@ export class RulePlayer extends Player {
 	// Plays from the beginning of one step to the end of another. With reduced motion, each step is
 	// a still picture.
 	play(first, last = this.steps.length - 1) {
-		Object.assign(this, { time: this.steps[first].from, halt: this.steps[last].to, playing: true, last: undefined });
+		Object.assign(this, {
+			time: this.steps[first].from,
+			halt: this.steps[last].to,
+			playing: true,
+			last: undefined,
+		});
 		this.frames.wake();
 	}
 
 	// Shows the end of a step, and stays there.
 	rest(step) {
-		Object.assign(this, { time: this.steps[Math.max(0, Math.min(this.steps.length - 1, step))].to, playing: false });
+		Object.assign(this, {
+			time: this.steps[Math.max(0, Math.min(this.steps.length - 1, step))].to,
+			playing: false,
+		});
 		this.frames.wake();
 	}
 
 	choose(step) {
 		if (step === this.step + 1 && step < this.steps.length && !stillness.matches)
 			this.play(step, step);
-		else
-			this.rest(step);
+		else this.rest(step);
 		this.stepped(this.step);
 	}
 
@@ -102,8 +130,7 @@ export class RulePlayer extends Player {
 	}
 
 	move(real, passed) {
-		if (this.stands)
-			return;
+		if (this.stands) return;
 		this.time = Math.min(this.halt, this.time + passed);
 		this.playing = this.time < this.halt;
 	}
@@ -114,19 +141,44 @@ export class RulePlayer extends Player {
 	}
 
 	draw() {
-		const step = this.steps[this.step], rests = stillness.matches || (!this.playing && this.time === step.to);
-		this.scene = new RuleScene(this.recording, rests ? step.to : this.time, step, rests, this.isAtResult ? this.run.harm : null);
-		if (this.stage.width)
-			this.stage.draw(this.scene, this.colours, false, this.stands);
+		const step = this.steps[this.step],
+			rests = stillness.matches || (!this.playing && this.time === step.to);
+		this.scene = new RuleScene(
+			this.recording,
+			rests ? step.to : this.time,
+			step,
+			rests,
+			this.isAtResult ? this.run.harm : null,
+		);
+		if (this.stage.width) this.stage.draw(this.scene, this.colours, false, this.stands);
 		return this.stands && !this.stage.moves ? Infinity : 0;
 	}
 
 	putWords() {
-		const { rule, run, step, scene, isAtResult } = this, key = [rule.name, this.isOn, step, languageName()].join();
-		refill(this.evidence, `${key} ${scene.event}`, () => (run.ops.length ? logsOf(scene) : ballotsOf(scene)));
+		const { rule, run, step, scene, isAtResult } = this,
+			key = [rule.name, this.isOn, step, languageName()].join();
+		refill(this.evidence, `${key} ${scene.event}`, () =>
+			run.ops.length ? logsOf(scene) : ballotsOf(scene),
+		);
 		refill(this.caption, key, () => [
-			el("h3", {}, isAtResult ? say(`harm-${run.harm?.kind ?? "none"}`) : say("rule-step", step + 1, this.steps.length)),
-			el("p", {}, inLanguage(run.captions[step]), isAtResult && run.harm && [" ", el("span", { class: "promise" }, say("breaks", say(rule.promise)))])]);
+			el(
+				"h3",
+				{},
+				isAtResult
+					? say(`harm-${run.harm?.kind ?? "none"}`)
+					: say("rule-step", step + 1, this.steps.length),
+			),
+			el(
+				"p",
+				{},
+				inLanguage(run.captions[step]),
+				isAtResult &&
+					run.harm && [
+						" ",
+						el("span", { class: "promise" }, say("breaks", say(rule.promise))),
+					],
+			),
+		]);
 		const tone = !isAtResult ? "" : run.harm ? "bad" : "good";
 		this.caption.dataset.tone = document.body.dataset.result = tone;
 		this.evidence.dataset.nodes = scene.nodes.length;

@@ -5,6 +5,5 @@
 export function redraw(element, ...children) {
 	const name = element.contains(document.activeElement) && document.activeElement.dataset.name;
 	element.replaceChildren(...children.flat().filter(Boolean));
-	if (name)
-		element.querySelector(`[data-name="${name}"]`)?.focus({ preventScroll: true });
+	if (name) element.querySelector(`[data-name="${name}"]`)?.focus({ preventScroll: true });
 }

@@ -29,21 +29,30 @@ export class Site {
 	// by course: a promise of its Page. A page stays, so no work is lost while another view is
 	// shown.
 	#pages = new Map();
-	#view = null; #turn = 0; #isLoading = false;
+	#view = null;
+	#turn = 0;
+	#isLoading = false;
 	#hasActed = false; // whether the user has pressed something since the address changed
 	#isNew = !kept(COURSE);
 	#compiling = null; // the page whose compiler runs
 	#notice = el("div", { class: "notice", role: "alert" }); // about the address
 	#update = el("div", { class: "notice", role: "alert" }); // about the site's version
 	// Resolves when the service worker runs.
-	#stored = watchUpdates((...offer) => this.#notify(this.#update, ...offer), () => {
-		this.#compiling?.lab.loadAgain();
-		this.#compiling?.nodes?.loadAgain();
+	#stored = watchUpdates(
+		(...offer) => this.#notify(this.#update, ...offer),
+		() => {
+			this.#compiling?.lab.loadAgain();
+			this.#compiling?.nodes?.loadAgain();
+		},
+	);
+	#skip = el("a", {
+		class: "skip",
+		href: "#",
+		onclick: (event) => {
+			event.preventDefault();
+			this.#view.skip();
+		},
 	});
-	#skip = el("a", { class: "skip", href: "#", onclick: (event) => {
-		event.preventDefault();
-		this.#view.skip();
-	} });
 
 	constructor() {
 		this.watch(window);
@@ -64,26 +73,50 @@ export class Site {
 
 	// Shows what the address names.
 	async follow() {
-		const { words } = this, asked = location.hash, turn = ++this.#turn, keys = [...words.keys()].filter((key) => key !== "embed");
-		const isCourse = OF_COURSE.some((key) => words.has(key)) && (words.has("play") || !isExplore(words));
-		const isKnown = !keys.length || (isCourse ? Object.hasOwn(COURSES, words.get("course") ?? this.#course) : isExplore(words));
-		if (words.has("rule") || words.has("rules")) { // that gallery is a file of its own
+		const { words } = this,
+			asked = location.hash,
+			turn = ++this.#turn,
+			keys = [...words.keys()].filter((key) => key !== "embed");
+		const isCourse =
+			OF_COURSE.some((key) => words.has(key)) && (words.has("play") || !isExplore(words));
+		const isKnown =
+			!keys.length ||
+			(isCourse
+				? Object.hasOwn(COURSES, words.get("course") ?? this.#course)
+				: isExplore(words));
+		if (words.has("rule") || words.has("rules")) {
+			// that gallery is a file of its own
 			location.replace(`${RULES_PAGE}${asked}`);
 			return;
 		}
 		this.#isLoading = true;
 		try {
-			const shared = words.has("shared") && (await import("./sharing/shared_view.js")).sharedView(this, words.get("shared"));
-			const view = await (shared || (isCourse || (!this.#isNew && !isExplore(words)) ? this.pageOf(this.#course) : this.#explore.load()));
-			if (turn !== this.#turn)
-				return;
+			const shared =
+				words.has("shared") &&
+				(await import("./sharing/shared_view.js")).sharedView(this, words.get("shared"));
+			const view = await (shared ||
+				(isCourse || (!this.#isNew && !isExplore(words))
+					? this.pageOf(this.#course)
+					: this.#explore.load()));
+			if (turn !== this.#turn) return;
 			this.#show(view);
 			this.#isLoading = this.#hasActed = false;
 			if (!view.follow(words) || !(isKnown || shared))
-				this.#notify(this.#notice, say("no-address", { address: asked.length > MOST_QUOTED ? `${asked.slice(0, MOST_QUOTED)}…` : asked }));
+				this.#notify(
+					this.#notice,
+					say("no-address", {
+						address:
+							asked.length > MOST_QUOTED ? `${asked.slice(0, MOST_QUOTED)}…` : asked,
+					}),
+				);
 		} catch (error) {
 			this.#isLoading = false;
-			this.#notify(this.#notice, say("not-loaded", { reason: error.message }), say("load-again"), () => location.reload());
+			this.#notify(
+				this.#notice,
+				say("not-loaded", { reason: error.message }),
+				say("load-again"),
+				() => location.reload(),
+			);
 		}
 	}
 
@@ -92,26 +125,30 @@ export class Site {
 	// undoes one action.
 	write(view, address, mayPush = true) {
 		const hash = `#${address}${this.words.has("embed") ? "&embed" : ""}`;
-		if (view !== this.#view || this.#isLoading || hash === location.hash)
-			return;
-		if (this.#hasActed)
-			this.#notice.remove();
+		if (view !== this.#view || this.#isLoading || hash === location.hash) return;
+		if (this.#hasActed) this.#notice.remove();
 		history[mayPush && this.#hasActed ? "pushState" : "replaceState"](null, "", hash);
 		this.#hasActed &&= !mayPush;
 		this.#drawAddress();
 	}
 
 	#drawAddress() {
-		document.body.classList.toggle("bare", this.words.has("lecture") || this.words.has("embed"));
+		document.body.classList.toggle(
+			"bare",
+			this.words.has("lecture") || this.words.has("embed"),
+		);
 		this.#explore.drawAddress();
-		this.#skip.textContent = say(this.#view === this.#explore ? "skip-to-nodes" : "skip-to-code");
+		this.#skip.textContent = say(
+			this.#view === this.#explore ? "skip-to-nodes" : "skip-to-code",
+		);
 		document.title = `RaftLab: ${this.#view.title}`;
 	}
 
 	// ---- The views
 
 	#show(view) {
-		const before = this.#view, main = view.elements.at(-1);
+		const before = this.#view,
+			main = view.elements.at(-1);
 		this.#notice.remove();
 		document.querySelector("dialog[open]")?.close();
 		if (view !== before) {
@@ -119,18 +156,16 @@ export class Site {
 			before?.elements.forEach((element) => element.remove());
 			this.#view = view;
 			document.body.prepend(this.#skip, ...view.elements);
-			if (this.#update.isConnected)
-				main.before(this.#update);
+			if (this.#update.isConnected) main.before(this.#update);
 			view.speak();
 			main.tabIndex = -1;
-			if (before) // the focus was in the view that has gone
+			if (before)
+				// the focus was in the view that has gone
 				main.focus();
 		}
 		this.#drawAddress();
-		if (view.lab && !view.shared)
-			keep(COURSE, view.name);
-		if (view.lab)
-			this.#compile(view);
+		if (view.lab && !view.shared) keep(COURSE, view.name);
+		if (view.lab) this.#compile(view);
 	}
 
 	get #course() {
@@ -140,13 +175,15 @@ export class Site {
 	// Resolves to the Page of a course.
 	pageOf(name) {
 		const load = async () => {
-			const [{ Page }, course] = await Promise.all([import("./course/page.js"), fetch(COURSES[name].texts).then((answer) => answer.json())]);
+			const [{ Page }, course] = await Promise.all([
+				import("./course/page.js"),
+				fetch(COURSES[name].texts).then((answer) => answer.json()),
+			]);
 			const page = new Page(this, name, course);
 			await page.begin();
 			return page;
 		};
-		if (!this.#pages.has(name))
-			this.#pages.set(name, load());
+		if (!this.#pages.has(name)) this.#pages.set(name, load());
 		return this.#pages.get(name).catch((error) => {
 			this.#pages.delete(name);
 			throw error;
@@ -156,8 +193,7 @@ export class Site {
 	// Starts the compiler for a page. It needs much memory, so it runs for one course at a time.
 	async #compile(page) {
 		await this.#stored;
-		if (page === this.#compiling || (this.#compiling && page !== this.#view))
-			return;
+		if (page === this.#compiling || (this.#compiling && page !== this.#view)) return;
 		this.#compiling?.lab.leave();
 		this.#compiling = page;
 		page.lab.begin();
@@ -167,7 +203,10 @@ export class Site {
 	prepare() {
 		if (!navigator.connection?.saveData)
 			// opening the course tries again
-			this.pageOf(this.#course).then((page) => this.#compile(page), () => {});
+			this.pageOf(this.#course).then(
+				(page) => this.#compile(page),
+				() => {},
+			);
 	}
 
 	speak(language) {
@@ -179,7 +218,11 @@ export class Site {
 
 	// Shows a message with a button, below the header.
 	#notify(notice, text, label = say("close"), onclick = () => notice.remove()) {
-		notice.replaceChildren(text, " ", el("button", { class: "text-button quiet", onclick }, label));
+		notice.replaceChildren(
+			text,
+			" ",
+			el("button", { class: "text-button quiet", onclick }, label),
+		);
 		document.body.insertBefore(notice, this.#view?.elements.at(-1) ?? null);
 	}
 }

@@ -11,7 +11,8 @@ import { ARGUMENTS, browser, newContext, run, until } from "./testing_browser.mj
 const [site, policy, ...words] = ARGUMENTS;
 const TYPES = { html: "text/html", js: "text/javascript", css: "text/css" };
 const MOST_BYTES = 1.5e6;
-let sent = 0, wantsCompiler = false;
+let sent = 0,
+	wantsCompiler = false;
 
 const server = createServer(async ({ url }, answer) => {
 	const name = url.replace(/^\/lab\/|\?.*/g, "") || "index.html";
@@ -19,19 +20,29 @@ const server = createServer(async ({ url }, answer) => {
 		wantsCompiler = true;
 		return;
 	}
-	const bytes = url === "/outer.html" ? '<iframe src="lab/#tour=3" width="1000" height="700"></iframe>' : await readFile(`${site}/${name}`).catch(() => "");
+	const bytes =
+		url === "/outer.html"
+			? '<iframe src="lab/#tour=3" width="1000" height="700"></iframe>'
+			: await readFile(`${site}/${name}`).catch(() => "");
 	sent += bytes.length;
-	answer.writeHead(bytes ? 200 : 404, { "content-type": TYPES[name.split(".").pop()] ?? "application/octet-stream", "content-security-policy": policy }).end(bytes);
+	answer
+		.writeHead(bytes ? 200 : 404, {
+			"content-type": TYPES[name.split(".").pop()] ?? "application/octet-stream",
+			"content-security-policy": policy,
+		})
+		.end(bytes);
 });
 await new Promise((done) => server.listen(0, "127.0.0.1", done));
 const address = `http://127.0.0.1:${server.address().port}/lab/`;
 
 const inner = (page) => page.frameLocator("main iframe");
 const runs = (page) => inner(page).locator(".page:not([inert])").waitFor();
-const at = (page, hash) => page.waitForFunction((wanted) => new RegExp(`^${wanted}$`).test(location.hash), hash);
+const at = (page, hash) =>
+	page.waitForFunction((wanted) => new RegExp(`^${wanted}$`).test(location.hash), hash);
 const go = (page, hash) => page.evaluate((wanted) => (location.hash = wanted), hash);
 const link = (page, name) => page.getByRole("link", { name, exact: true }).click();
-const picture = (page, number) => inner(page).locator(`#tour [aria-current]:has-text("${number}")`).waitFor();
+const picture = (page, number) =>
+	inner(page).locator(`#tour [aria-current]:has-text("${number}")`).waitFor();
 
 async function back(page, hash) {
 	await page.evaluate(() => history.back());
@@ -41,7 +52,9 @@ async function back(page, hash) {
 // Each test begins with the address in its name, in a browser that has not seen the site.
 const TESTS = {
 	"a first visit shows a cluster that runs, and is small": async (page) => {
-		await inner(page).locator(".headline", { hasText: /leads|leader/ }).waitFor();
+		await inner(page)
+			.locator(".headline", { hasText: /leads|leader/ })
+			.waitFor();
 		await page.evaluate(() => navigator.serviceWorker.ready);
 		await inner(page).locator("#tour-take").click();
 		await at(page, "#tour=1");
@@ -91,17 +104,30 @@ const TESTS = {
 	"#ask=votes has one header, one language and one theme": async (page) => {
 		await at(page, "#ask=(?!votes$).+");
 		await runs(page);
-		const first = new URL(page.url()).hash, root = inner(page).locator("html");
-		equal([await page.locator(".brand").count(), await inner(page).locator(".brand, .top:visible").count(), await page.inputValue("#quiz-topic")], [1, 0, "votes"]);
+		const first = new URL(page.url()).hash,
+			root = inner(page).locator("html");
+		equal(
+			[
+				await page.locator(".brand").count(),
+				await inner(page).locator(".brand, .top:visible").count(),
+				await page.inputValue("#quiz-topic"),
+			],
+			[1, 0, "votes"],
+		);
 		await page.keyboard.press("n");
 		await at(page, `(?!${first}$).*`);
 		await back(page, first);
-		await inner(page).locator(`[data-question="${first.slice(5)}"]`).waitFor();
+		await inner(page)
+			.locator(`[data-question="${first.slice(5)}"]`)
+			.waitFor();
 		await page.keyboard.press("t");
 		await page.locator("html[data-theme=dark]").waitFor();
 		await page.click("[data-name=language]");
 		await page.click("header > .icon-button");
-		equal([await root.getAttribute("lang"), await root.getAttribute("data-theme")], ["zh-CN", "light"]);
+		equal(
+			[await root.getAttribute("lang"), await root.getAttribute("data-theme")],
+			["zh-CN", "light"],
+		);
 	},
 	"#play leads to missions, whose runs can be shared": async (page) => {
 		await inner(page).locator("[data-mission=figure-8]").click();
@@ -117,10 +143,16 @@ const TESTS = {
 	},
 	"#lecture&show=figure-8 keeps its address, and has no header": async (page) => {
 		await runs(page);
-		for (let i = 0; i < 3; i++)
-			await page.keyboard.press("]");
+		for (let i = 0; i < 3; i++) await page.keyboard.press("]");
 		await inner(page).locator(".headline", { hasText: "(a)" }).waitFor();
-		equal([await inner(page).locator("html").getAttribute("data-address"), new URL(page.url()).hash, await page.isVisible(".top")], [null, "#lecture&show=figure-8", false]);
+		equal(
+			[
+				await inner(page).locator("html").getAttribute("data-address"),
+				new URL(page.url()).hash,
+				await page.isVisible(".top"),
+			],
+			[null, "#lecture&show=figure-8", false],
+		);
 		await page.keyboard.press("L");
 		await page.locator(".top").waitFor();
 	},
@@ -146,15 +178,23 @@ const TESTS = {
 	},
 };
 
-await run(TESTS, async (body, name) => {
-	const context = await newContext({ serviceWorkers: "allow", ...name.includes("first visit") && { reducedMotion: "no-preference" } });
-	const page = await context.newPage(), errors = [];
-	[sent, wantsCompiler] = [0, false];
-	page.on("pageerror", ({ message }) => errors.push(message));
-	await page.goto(address + (/^#\S+/.exec(name)?.[0] ?? ""));
-	await body(page).finally(() => context.close());
-	equal(errors, []);
-}, words);
+await run(
+	TESTS,
+	async (body, name) => {
+		const context = await newContext({
+			serviceWorkers: "allow",
+			...(name.includes("first visit") && { reducedMotion: "no-preference" }),
+		});
+		const page = await context.newPage(),
+			errors = [];
+		[sent, wantsCompiler] = [0, false];
+		page.on("pageerror", ({ message }) => errors.push(message));
+		await page.goto(address + (/^#\S+/.exec(name)?.[0] ?? ""));
+		await body(page).finally(() => context.close());
+		equal(errors, []);
+	},
+	words,
+);
 await browser.close();
 server.closeAllConnections();
 server.close();

@@ -51,10 +51,16 @@ def served(folder: str) -> Iterator[str]:
 @locked("site")
 def make(*goals: str) -> None:
     """Makes the site or parts of it. Raises Absent without its tools."""
-    if missing := subprocess.check_output(["./build.sh", "--missing", "site"], cwd=TOP, text=True).split():
+    if missing := subprocess.check_output(
+        ["./build.sh", "--missing", "site"], cwd=TOP, text=True
+    ).split():
         raise Absent(f"there is no {missing[0]} (./build.sh --deps site)")
-    subprocess.run(["make", "-s", "-C", TOP, *goals], check=True, stdout=subprocess.DEVNULL,
-                   env={k: v for k, v in os.environ.items() if not k.startswith("MAKE")})
+    subprocess.run(
+        ["make", "-s", "-C", TOP, *goals],
+        check=True,
+        stdout=subprocess.DEVNULL,
+        env={k: v for k, v in os.environ.items() if not k.startswith("MAKE")},
+    )
 
 
 def built_site() -> str:
@@ -80,11 +86,15 @@ def holds(name: str, wrong: str) -> bool:
     return not wrong
 
 
-def results_of(script: str, *arguments: str, other: Callable[[Any], list[bool]] = lambda _: [False]) -> Iterator[bool]:
+def results_of(
+    script: str, *arguments: str, other: Callable[[Any], list[bool]] = lambda _: [False]
+) -> Iterator[bool]:
     """Runs a script of this folder, and yields its results. other() judges the lines that are not
     {name, wrong}."""
     argv = ["node", str(Path(__file__).with_name(script)), *arguments]
-    with subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True) as node:
+    with subprocess.Popen(
+        argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True
+    ) as node:
         assert node.stdout
         for found in map(json.loads, node.stdout):
             yield from [holds(found["name"], found["wrong"])] if "wrong" in found else other(found)

@@ -15,23 +15,42 @@ const SESSION = { pageLoadStrategy: "none", timeouts: { script: LONG } };
 const SIZE = { width: 1440, height: 980 };
 // Spares WebKit the emulation of a graphics card, and its last optimiser, which takes minutes on a
 // busy machine.
-const THRIFTY = { WEBKIT_DISABLE_COMPOSITING_MODE: "1", WEBKIT_SKIA_ENABLE_CPU_RENDERING: "1", JSC_useOMGJIT: "false" };
+const THRIFTY = {
+	WEBKIT_DISABLE_COMPOSITING_MODE: "1",
+	WEBKIT_SKIA_ENABLE_CPU_RENDERING: "1",
+	JSC_useOMGJIT: "false",
+};
 // The commands that are used: {Marionette's name: the path in HTTP}
-const PATHS = { Navigate: "url", ExecuteScript: "execute/sync", PerformActions: "actions",
-	SetWindowRect: "window/rect", TakeScreenshot: "screenshot" };
+const PATHS = {
+	Navigate: "url",
+	ExecuteScript: "execute/sync",
+	PerformActions: "actions",
+	SetWindowRect: "window/rect",
+	TakeScreenshot: "screenshot",
+};
 // Marionette switches off updates and reports. The proxy does not exist, so any other request stays
 // on this machine.
-const preferences = (port, proxy) => ({ "marionette.port": port, "intl.accept_languages": "en-US", "layout.frame_rate": 15, "network.proxy.type": 1,
-	"network.proxy.http": "127.0.0.1", "network.proxy.http_port": proxy, "network.proxy.ssl": "127.0.0.1",
-	"network.proxy.ssl_port": proxy, "network.proxy.failover_direct": false, "network.proxy.allow_bypass": false, "network.trr.mode": 5,
-	"network.captive-portal-service.enabled": false, "network.connectivity-service.enabled": false });
+const preferences = (port, proxy) => ({
+	"marionette.port": port,
+	"intl.accept_languages": "en-US",
+	"layout.frame_rate": 15,
+	"network.proxy.type": 1,
+	"network.proxy.http": "127.0.0.1",
+	"network.proxy.http_port": proxy,
+	"network.proxy.ssl": "127.0.0.1",
+	"network.proxy.ssl_port": proxy,
+	"network.proxy.failover_direct": false,
+	"network.proxy.allow_bypass": false,
+	"network.trr.mode": 5,
+	"network.captive-portal-service.enabled": false,
+	"network.connectivity-service.enabled": false,
+});
 
 // Asks until the answer is true, and returns it.
 export async function until(ask, what) {
 	for (const end = Date.now() + LONG; Date.now() < end; await sleep(200)) {
 		const answer = await ask();
-		if (answer)
-			return answer;
+		if (answer) return answer;
 	}
 	throw new Error(`waited in vain for ${what}`);
 }
@@ -48,29 +67,42 @@ async function freePort() {
 // its children.
 async function start([program, ...argv], port, home) {
 	const env = { PATH: process.env.PATH, HOME: home, TMPDIR: home, LANG: "C.UTF-8", ...THRIFTY };
-	const child = spawn(program, argv, { env, detached: true, stdio: "ignore" }), ended = once(child, "exit");
-	const isOver = () => (child.exitCode ?? child.signalCode) !== null, kill = () => isOver() || process.kill(-child.pid);
+	const child = spawn(program, argv, { env, detached: true, stdio: "ignore" }),
+		ended = once(child, "exit");
+	const isOver = () => (child.exitCode ?? child.signalCode) !== null,
+		kill = () => isOver() || process.kill(-child.pid);
 	process.on("exit", kill);
 	const socket = await until(() => {
-		if (isOver())
-			throw new Error(`${program} has ended`);
+		if (isOver()) throw new Error(`${program} has ended`);
 		const one = connect(port, "127.0.0.1");
-		return once(one, "connect").then(() => one, () => null);
+		return once(one, "connect").then(
+			() => one,
+			() => null,
+		);
 	}, program);
 	return { socket: socket.on("error", () => {}), end: () => kill() && ended };
 }
 
-for (const signal of ["SIGINT", "SIGTERM"])
-	process.on(signal, () => process.exit(1));
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
 
 // Serves a folder with Debian's types. Returns: {address, end}
 export async function nginx(folder, scratch) {
-	const home = mkdtempSync(`${scratch}/nginx.`), port = await freePort();
-	const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`).join(" ");
-	writeFileSync(`${home}/nginx.conf`, `daemon off; master_process off; pid pid; events {}
+	const home = mkdtempSync(`${scratch}/nginx.`),
+		port = await freePort();
+	const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
+		.map((name) => `${name}_temp_path ${name};`)
+		.join(" ");
+	writeFileSync(
+		`${home}/nginx.conf`,
+		`daemon off; master_process off; pid pid; events {}
 		http { include /etc/nginx/mime.types; default_type application/octet-stream; access_log off; ${paths}
-			server { listen 127.0.0.1:${port}; location /lab/ { alias "${folder}/"; } } }`);
-	const { socket, end } = await start(["nginx", "-p", home, "-e", "errors", "-c", "nginx.conf"], port, home);
+			server { listen 127.0.0.1:${port}; location /lab/ { alias "${folder}/"; } } }`,
+	);
+	const { socket, end } = await start(
+		["nginx", "-p", home, "-e", "errors", "-c", "nginx.conf"],
+		port,
+		home,
+	);
 	socket.destroy();
 	return { address: `http://127.0.0.1:${port}/lab/`, end };
 }
@@ -83,8 +115,7 @@ async function* messagesOf(socket) {
 		rest = Buffer.concat([rest, part]);
 		for (let at; (at = rest.indexOf(":") + 1) > 0;) {
 			const end = at + parseInt(rest.subarray(0, at), 10);
-			if (rest.length < end)
-				break;
+			if (rest.length < end) break;
 			yield JSON.parse(rest.subarray(at, end));
 			rest = rest.subarray(end);
 		}
@@ -92,36 +123,67 @@ async function* messagesOf(socket) {
 }
 
 async function firefox(home, port) {
-	writeFileSync(`${home}/user.js`, Object.entries(preferences(port, await freePort()))
-		.map(([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});\n`).join(""));
-	const { socket, end } = await start(["firefox-esr", "--headless", "--marionette", "--no-remote", "--profile", home], port, home);
-	const messages = messagesOf(socket), send = async (name, values) => {
-		const text = JSON.stringify([0, 1, `WebDriver:${name}`, values]);
-		socket.write(`${Buffer.byteLength(text)}:${text}`);
-		const [, , error, result] = (await messages.next()).value ?? [1, 1, { message: "Firefox has ended" }];
-		if (error)
-			throw new Error(error.message);
-		return result?.value;
-	};
+	writeFileSync(
+		`${home}/user.js`,
+		Object.entries(preferences(port, await freePort()))
+			.map(([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});\n`)
+			.join(""),
+	);
+	const { socket, end } = await start(
+		["firefox-esr", "--headless", "--marionette", "--no-remote", "--profile", home],
+		port,
+		home,
+	);
+	const messages = messagesOf(socket),
+		send = async (name, values) => {
+			const text = JSON.stringify([0, 1, `WebDriver:${name}`, values]);
+			socket.write(`${Buffer.byteLength(text)}:${text}`);
+			const [, , error, result] = (await messages.next()).value ?? [
+				1,
+				1,
+				{ message: "Firefox has ended" },
+			];
+			if (error) throw new Error(error.message);
+			return result?.value;
+		};
 	await messages.next(); // a greeting
 	await send("NewSession", SESSION);
 	return { send, end };
 }
 
 async function webkit(home, port) {
-	const { socket, end } = await start(["xvfb-run", "-a", "-s", `-screen 0 ${SIZE.width}x${SIZE.height}x24`, "WebKitWebDriver", `--port=${port}`], port, home);
+	const { socket, end } = await start(
+		[
+			"xvfb-run",
+			"-a",
+			"-s",
+			`-screen 0 ${SIZE.width}x${SIZE.height}x24`,
+			"WebKitWebDriver",
+			`--port=${port}`,
+		],
+		port,
+		home,
+	);
 	const ask = async (method, path, values, milliseconds = LONG) => {
 		const body = method === "POST" ? JSON.stringify(values) : null;
-		const response = await fetch(`http://127.0.0.1:${port}/${path}`, { method, body, signal: AbortSignal.timeout(milliseconds) });
+		const response = await fetch(`http://127.0.0.1:${port}/${path}`, {
+			method,
+			body,
+			signal: AbortSignal.timeout(milliseconds),
+		});
 		const { value } = await response.json();
-		if (!response.ok)
-			throw new Error(`${value.error}: ${value.message}`);
+		if (!response.ok) throw new Error(`${value.error}: ${value.message}`);
 		return value;
 	};
 	socket.destroy();
 	const { sessionId } = await ask("POST", "session", { capabilities: { alwaysMatch: SESSION } });
 	return {
-		send: (name, ...more) => ask(name === "TakeScreenshot" ? "GET" : "POST", `session/${sessionId}/${PATHS[name]}`, ...more),
+		send: (name, ...more) =>
+			ask(
+				name === "TakeScreenshot" ? "GET" : "POST",
+				`session/${sessionId}/${PATHS[name]}`,
+				...more,
+			),
 		end: () => ask("DELETE", `session/${sessionId}`, null, DURING_LOAD).then(end, end),
 	};
 }
@@ -131,7 +193,11 @@ export class Browser {
 	#send;
 
 	static async open(engine, scratch) {
-		const browser = new Browser(), { send, end } = await { Firefox: firefox, WebKit: webkit }[engine](mkdtempSync(`${scratch}/${engine}.`), await freePort());
+		const browser = new Browser(),
+			{ send, end } = await { Firefox: firefox, WebKit: webkit }[engine](
+				mkdtempSync(`${scratch}/${engine}.`),
+				await freePort(),
+			);
 		[browser.#send, browser.end] = [send, end];
 		await send("SetWindowRect", SIZE);
 		return browser;
@@ -142,15 +208,29 @@ export class Browser {
 	// The page rewrites the part after "#".
 	async go(address) {
 		for (const url of ["about:blank", address]) {
-			const script = 'return location.href.startsWith(arguments[0]) && document.readyState === "complete"';
-			await this.#send("Navigate", { url }, DURING_LOAD).catch((error) => error.name === "TimeoutError" || Promise.reject(error));
-			await until(() => this.#send("ExecuteScript", { script, args: [url.split("#")[0]] }, DURING_LOAD).catch(() => false), url);
+			const script =
+				'return location.href.startsWith(arguments[0]) && document.readyState === "complete"';
+			await this.#send("Navigate", { url }, DURING_LOAD).catch(
+				(error) => error.name === "TimeoutError" || Promise.reject(error),
+			);
+			await until(
+				() =>
+					this.#send(
+						"ExecuteScript",
+						{ script, args: [url.split("#")[0]] },
+						DURING_LOAD,
+					).catch(() => false),
+				url,
+			);
 		}
 	}
 
 	// Calls a function in the page.
 	run(call, ...values) {
-		return this.#send("ExecuteScript", { script: "return window.eval(arguments[0])", args: [`(${call})(...${JSON.stringify(values)})`] });
+		return this.#send("ExecuteScript", {
+			script: "return window.eval(arguments[0])",
+			args: [`(${call})(...${JSON.stringify(values)})`],
+		});
 	}
 
 	until(call, ...values) {
@@ -160,19 +240,35 @@ export class Browser {
 	// Clicks the first visible element that has this selector, and whose name begins with this
 	// text.
 	async click(selector, text = "") {
-		const [x, y] = await this.until((wanted, name) => {
-			const found = [...document.querySelectorAll(wanted)].find((one) => one.checkVisibility() && (one.ariaLabel ?? one.textContent).startsWith(name));
-			found?.scrollIntoView({ block: "nearest" });
-			const box = found?.getBoundingClientRect();
-			return box && [box.x + box.width / 2, box.y + box.height / 2].map(Math.round);
-		}, selector, text);
-		const actions = [{ type: "pointerMove", x, y }, { type: "pointerDown", button: 0 }, { type: "pointerUp", button: 0 }];
-		await this.#send("PerformActions", { actions: [{ type: "pointer", id: "mouse", actions }] });
+		const [x, y] = await this.until(
+			(wanted, name) => {
+				const found = [...document.querySelectorAll(wanted)].find(
+					(one) =>
+						one.checkVisibility() &&
+						(one.ariaLabel ?? one.textContent).startsWith(name),
+				);
+				found?.scrollIntoView({ block: "nearest" });
+				const box = found?.getBoundingClientRect();
+				return box && [box.x + box.width / 2, box.y + box.height / 2].map(Math.round);
+			},
+			selector,
+			text,
+		);
+		const actions = [
+			{ type: "pointerMove", x, y },
+			{ type: "pointerDown", button: 0 },
+			{ type: "pointerUp", button: 0 },
+		];
+		await this.#send("PerformActions", {
+			actions: [{ type: "pointer", id: "mouse", actions }],
+		});
 	}
 
 	// Presses these keys one after the other. A key may be an array of keys that are held together.
 	async type(keys) {
-		const actions = [...keys].flatMap((key) => ["keyDown", "keyUp"].flatMap((type) => [key].flat().map((value) => ({ type, value }))));
+		const actions = [...keys].flatMap((key) =>
+			["keyDown", "keyUp"].flatMap((type) => [key].flat().map((value) => ({ type, value }))),
+		);
 		await this.#send("PerformActions", { actions: [{ type: "key", id: "keys", actions }] });
 	}
 

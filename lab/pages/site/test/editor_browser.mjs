@@ -5,30 +5,59 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import * as site from "./testing_browser.mjs";
 
-const [address, ...words] = site.ARGUMENTS, COURSES = await site.coursesAt(address);
-const [FIRST, SECOND] = Object.keys(COURSES), SOLVED = site.inTree("raft/raft.c");
-const END = "/* RaftLab Election Step1 end */", LINE = "r->election_elapsed++;";
+const [address, ...words] = site.ARGUMENTS,
+	COURSES = await site.coursesAt(address);
+const [FIRST, SECOND] = Object.keys(COURSES),
+	SOLVED = site.inTree("raft/raft.c");
+const END = "/* RaftLab Election Step1 end */",
+	LINE = "r->election_elapsed++;";
 let page;
 
-const [key, inMenu, inEditor, text, put] = [site.press, site.inMenu, site.inEditor, site.textOf, site.put].map((action) => (...values) => action(page, ...values));
+const [key, inMenu, inEditor, text, put] = [
+	site.press,
+	site.inMenu,
+	site.inEditor,
+	site.textOf,
+	site.put,
+].map(
+	(action) =>
+		(...values) =>
+			action(page, ...values),
+);
 const press = async (...keys) => {
-	for (const one of keys)
-		await page.keyboard.press(one);
+	for (const one of keys) await page.keyboard.press(one);
 };
 const remark = () => page.textContent(".editor-remark");
 
 // Puts the cursor after these words.
-const after = (some) => inEditor((view, wanted) => {
-	view.dispatch({ selection: { anchor: view.state.doc.toString().indexOf(wanted) + wanted.length }, scrollIntoView: true });
-	view.focus();
-}, some);
+const after = (some) =>
+	inEditor((view, wanted) => {
+		view.dispatch({
+			selection: { anchor: view.state.doc.toString().indexOf(wanted) + wanted.length },
+			scrollIntoView: true,
+		});
+		view.focus();
+	}, some);
 
-const transfer = (kind, content) => inEditor((view, [type, data]) => {
-	const transferred = new DataTransfer(), { left, top } = view.coordsAtPos(view.state.selection.main.head);
-	transferred.setData("text/plain", data);
-	view.contentDOM.dispatchEvent(type === "paste" ? new ClipboardEvent(type, { clipboardData: transferred, bubbles: true })
-		: new DragEvent(type, { dataTransfer: transferred, clientX: left, clientY: top + 4, bubbles: true }));
-}, [kind, content]);
+const transfer = (kind, content) =>
+	inEditor(
+		(view, [type, data]) => {
+			const transferred = new DataTransfer(),
+				{ left, top } = view.coordsAtPos(view.state.selection.main.head);
+			transferred.setData("text/plain", data);
+			view.contentDOM.dispatchEvent(
+				type === "paste"
+					? new ClipboardEvent(type, { clipboardData: transferred, bubbles: true })
+					: new DragEvent(type, {
+							dataTransfer: transferred,
+							clientX: left,
+							clientY: top + 4,
+							bubbles: true,
+						}),
+			);
+		},
+		[kind, content],
+	);
 
 async function open(course = FIRST) {
 	await page.goto("about:blank");
@@ -53,12 +82,24 @@ const TESTS = {
 	"text from far away goes into the chosen blank: pasted, dropped or composed": async (given) => {
 		const ime = await page.context().newCDPSession(page);
 		const compose = async () => {
-			await ime.send("Input.dispatchKeyEvent", { type: "rawKeyDown", windowsVirtualKeyCode: 229, key: "Process" });
+			await ime.send("Input.dispatchKeyEvent", {
+				type: "rawKeyDown",
+				windowsVirtualKeyCode: 229,
+				key: "Process",
+			});
 			for (const some of ["n", "ni"])
-				await ime.send("Input.imeSetComposition", { text: some, selectionStart: some.length, selectionEnd: some.length });
+				await ime.send("Input.imeSetComposition", {
+					text: some,
+					selectionStart: some.length,
+					selectionEnd: some.length,
+				});
 			await ime.send("Input.insertText", { text: "你" });
 		};
-		for (const enter of [() => transfer("paste", `你${END}`), () => transfer("drop", "你"), compose]) {
+		for (const enter of [
+			() => transfer("paste", `你${END}`),
+			() => transfer("drop", "你"),
+			compose,
+		]) {
 			await put(given);
 			await after("#include");
 			await enter();
@@ -69,12 +110,24 @@ const TESTS = {
 	"no key changes the given text": async (given) => {
 		const before = filled(given, LINE);
 		await put(before);
-		for (const [place, ...keys] of [["by one. */\n", "Backspace"], [`${LINE}`, "Delete"], [LINE, "Alt+ArrowUp"], [END, "Backspace"],
-			[END, "Control+/"], [END, "Control+x"], [END, "Control+Shift+k"], ["#include", "Enter"], ["#include", "Tab"],
-			[LINE, "Control+a", "Delete"], [LINE, "Control+a", "Control+x"], [LINE, "Control+a", "Tab"], [LINE, "Control+a", "Control+/"]]) {
+		for (const [place, ...keys] of [
+			["by one. */\n", "Backspace"],
+			[`${LINE}`, "Delete"],
+			[LINE, "Alt+ArrowUp"],
+			[END, "Backspace"],
+			[END, "Control+/"],
+			[END, "Control+x"],
+			[END, "Control+Shift+k"],
+			["#include", "Enter"],
+			["#include", "Tab"],
+			[LINE, "Control+a", "Delete"],
+			[LINE, "Control+a", "Control+x"],
+			[LINE, "Control+a", "Tab"],
+			[LINE, "Control+a", "Control+/"],
+		]) {
 			await after(place === LINE ? `*/\n\t${LINE}` : place);
 			await press(...keys);
-			equal(await text() === before, true, `${keys} after ${place}`);
+			equal((await text()) === before, true, `${keys} after ${place}`);
 		}
 		await key("Go to the blank");
 		// the whole line, with its line break
@@ -113,7 +166,13 @@ const TESTS = {
 		await put(SOLVED);
 		await page.locator(".way").getByRole("button").nth(3).click();
 		await key("Reset this step");
-		equal(await text(), SOLVED.replace(/raft_become_candidate\(r\);\n\t\tvote_msg = MSG_VOTE;\n\t\tterm = r->term;/, "return;"));
+		equal(
+			await text(),
+			SOLVED.replace(
+				/raft_become_candidate\(r\);\n\t\tvote_msg = MSG_VOTE;\n\t\tterm = r->term;/,
+				"return;",
+			),
+		);
 		await key("Undo");
 		equal(await text(), SOLVED);
 		const given = await open(SECOND);
@@ -126,28 +185,46 @@ const TESTS = {
 	},
 	"a version of an earlier release has a preview, and comes back": async (given) => {
 		const old = filled(given, "<b>old</b>");
-		await page.evaluate((versions) => new Promise((resolve) => {
-			indexedDB.open("raftlab /", 1).onsuccess = ({ target }) => {
-				const transaction = target.result.transaction("versions", "readwrite");
-				versions.forEach((one) => transaction.objectStore("versions").put(one));
-				transaction.oncomplete = resolve;
-			};
-		}), [{ time: 1, text: old, why: "checked" }, { time: 2, text: SOLVED, why: "checked", passed: 10 }]);
+		await page.evaluate(
+			(versions) =>
+				new Promise((resolve) => {
+					indexedDB.open("raftlab /", 1).onsuccess = ({ target }) => {
+						const transaction = target.result.transaction("versions", "readwrite");
+						versions.forEach((one) => transaction.objectStore("versions").put(one));
+						transaction.oncomplete = resolve;
+					};
+				}),
+			[
+				{ time: 1, text: old, why: "checked" },
+				{ time: 2, text: SOLVED, why: "checked", passed: 10 },
+			],
+		);
 		await inMenu("Earlier versions");
 		await page.getByRole("radio", { name: "10 of 10 steps passed" }).waitFor();
 		equal(await page.locator(".preview h3").count(), 10);
 		await press("ArrowDown");
-		deepEqual(await page.locator(".preview :is(h3, ins, del)").allTextContents(), ["A tick passes", "<b>old</b>"]);
+		deepEqual(await page.locator(".preview :is(h3, ins, del)").allTextContents(), [
+			"A tick passes",
+			"<b>old</b>",
+		]);
 		equal(await text(), given);
 		await key("Restore this version");
 		equal(await text(), old);
 	},
 	"a task wraps as one paragraph, and the student's comment does not": async (given) => {
-		const mine = "/* This comment of a student is long enough to be taken for prose, and\n\t * has two lines. */";
+		const mine =
+			"/* This comment of a student is long enough to be taken for prose, and\n\t * has two lines. */";
 		await put(filled(given, mine));
 		await after(mine);
-		await page.locator(".cm-line", { hasText: "Increase the election timer, election_elapsed, by one." }).waitFor();
-		equal(await page.locator(".cm-line", { hasText: "has two lines" }).textContent(), "\t * has two lines. */");
+		await page
+			.locator(".cm-line", {
+				hasText: "Increase the election timer, election_elapsed, by one.",
+			})
+			.waitFor();
+		equal(
+			await page.locator(".cm-line", { hasText: "has two lines" }).textContent(),
+			"\t * has two lines. */",
+		);
 	},
 	"members are completed, with their comments": async (given) => {
 		await key("Show in the editor");
@@ -156,21 +233,49 @@ const TESTS = {
 		await page.waitForTimeout(200); // CodeMirror ignores keys right after the list has opened
 		await press("Tab");
 		equal(await text(), filled(given, "r->raft_log.committed"));
-		const names = (code) => page.evaluate(async ([before, name]) => {
-			const { beside } = await (await fetch(name)).json(), { membersAfter } = await import("./members.js");
-			return membersAfter(before, Object.values(beside))?.members.map((one) => one.name).join() ?? "";
-		}, [`void f(struct raft *r, const struct raft_message *m, struct raft_entry *es)\n{\n\t${code}`, COURSES[FIRST].texts]);
-		for (const [code, wanted] of [["r->", /^id,term,vote,read_states,read_states_len,read_states_cap,.*,tick,step,.*applied_at_start$/],
-			["if (m->", /^type,reject,to,/], ["es[i + 1].", /^term,index,type,len,data,buf$/], ["m->entries.v[0].", /^term,index,/],
-			["struct raft_message a = {\n.to = m->from,\n.", /^type,reject,to,/], ["r->term.", /^$/], ["x = 1.", /^$/], ["unknown->", /^$/]])
+		const names = (code) =>
+			page.evaluate(
+				async ([before, name]) => {
+					const { beside } = await (await fetch(name)).json(),
+						{ membersAfter } = await import("./members.js");
+					return (
+						membersAfter(before, Object.values(beside))
+							?.members.map((one) => one.name)
+							.join() ?? ""
+					);
+				},
+				[
+					`void f(struct raft *r, const struct raft_message *m, struct raft_entry *es)\n{\n\t${code}`,
+					COURSES[FIRST].texts,
+				],
+			);
+		for (const [code, wanted] of [
+			[
+				"r->",
+				/^id,term,vote,read_states,read_states_len,read_states_cap,.*,tick,step,.*applied_at_start$/,
+			],
+			["if (m->", /^type,reject,to,/],
+			["es[i + 1].", /^term,index,type,len,data,buf$/],
+			["m->entries.v[0].", /^term,index,/],
+			["struct raft_message a = {\n.to = m->from,\n.", /^type,reject,to,/],
+			["r->term.", /^$/],
+			["x = 1.", /^$/],
+			["unknown->", /^$/],
+		])
 			match(await names(code), wanted, code);
 	},
 };
 
-await site.run(TESTS, async (body) => {
-	const context = await site.newContext();
-	await site.withoutCompiler(context);
-	page = await context.newPage();
-	await open().then(body).finally(() => context.close());
-}, words);
+await site.run(
+	TESTS,
+	async (body) => {
+		const context = await site.newContext();
+		await site.withoutCompiler(context);
+		page = await context.newPage();
+		await open()
+			.then(body)
+			.finally(() => context.close());
+	},
+	words,
+);
 await site.browser.close();

@@ -8,7 +8,19 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { equal } from "../../browser/harness.mjs";
-import { ARGUMENTS, browser, choose, inMenu, newContext, open as openAt, press, ready, run, saved, until } from "./testing_browser.mjs";
+import {
+	ARGUMENTS,
+	browser,
+	choose,
+	inMenu,
+	newContext,
+	open as openAt,
+	press,
+	ready,
+	run,
+	saved,
+	until,
+} from "./testing_browser.mjs";
 
 const [folder, policy, ...words] = ARGUMENTS;
 // in place of worker.js: the page then stores all files
@@ -16,7 +28,12 @@ const READY = "postMessage({ ready: true });";
 const NEWER = "There is a newer version of this page.";
 const PIECE = 50000; // bytes
 // as nginx has them
-const TYPES = { html: "text/html", css: "text/css", js: "text/javascript", json: "application/json" };
+const TYPES = {
+	html: "text/html",
+	css: "text/css",
+	js: "text/javascript",
+	json: "application/json",
+};
 
 // A server of static files that lets browsers and proxies keep everything for a year, and redirects
 // /index.html.
@@ -44,7 +61,9 @@ class Host {
 	async #send(response, data) {
 		for (let at = 0; at < data.length && !response.destroyed; at += PIECE) {
 			const piece = data.subarray(at, at + PIECE);
-			await (this.line = Promise.resolve(this.line).then(() => this.pause && sleep(this.pause * piece.length / PIECE)));
+			await (this.line = Promise.resolve(this.line).then(
+				() => this.pause && sleep((this.pause * piece.length) / PIECE),
+			));
 			this.bytes += piece.length;
 			response.write(piece);
 		}
@@ -54,10 +73,11 @@ class Host {
 	async #answer({ url }, response) {
 		const name = new URL(url, this.address).pathname.replace("/lab/", "") || "index.html";
 		this.asked.push(name);
-		if (name === "sw.js")
-			await this.held;
+		if (name === "sw.js") await this.held;
 		if (this.isLoggedOut) {
-			response.writeHead(200, { "content-type": "text/html" }).end("<!DOCTYPE html><title>Log in</title>Log in");
+			response
+				.writeHead(200, { "content-type": "text/html" })
+				.end("<!DOCTYPE html><title>Log in</title>Log in");
 			return;
 		}
 		if (url.startsWith("/lab/index.html")) {
@@ -66,8 +86,11 @@ class Host {
 		}
 		try {
 			const data = this.missing.has(name) ? null : this.read(name);
-			response.writeHead(data ? 200 : 404, { "content-type": TYPES[name.split(".").pop()] ?? "application/octet-stream",
-				"content-security-policy": policy, "cache-control": name === "sw.js" ? "no-cache" : "max-age=31536000" });
+			response.writeHead(data ? 200 : 404, {
+				"content-type": TYPES[name.split(".").pop()] ?? "application/octet-stream",
+				"content-security-policy": policy,
+				"cache-control": name === "sw.js" ? "no-cache" : "max-age=31536000",
+			});
 			this.#send(response, Buffer.from(data ?? ""));
 		} catch {
 			response.writeHead(404).end();
@@ -76,7 +99,8 @@ class Host {
 
 	// Publishes new content for a file, and updates its hash in sw.js as build.py would.
 	publish(name, text) {
-		const hash = (data) => createHash("sha256").update(data).digest("hex"), old = hash(this.read(name));
+		const hash = (data) => createHash("sha256").update(data).digest("hex"),
+			old = hash(this.read(name));
 		this.changed[name] = text;
 		this.changed["sw.js"] = this.read("sw.js").toString().replaceAll(old, hash(text));
 	}
@@ -84,16 +108,28 @@ class Host {
 	// Publishes an index.html with a new title and stamp. The host then serves it as rewrite()
 	// makes it.
 	publishPage(title, rewrite) {
-		const renew = (text) => text.toString().replaceAll("write Raft in this page", title).replace(/(raftlab-page-)\w{4}/g, "$1ffff");
+		const renew = (text) =>
+			text
+				.toString()
+				.replaceAll("write Raft in this page", title)
+				.replace(/(raftlab-page-)\w{4}/g, "$1ffff");
 		this.publish("index.html", renew(this.read("index.html")));
-		Object.assign(this.changed, { "sw.js": renew(this.read("sw.js")), "index.html": rewrite(this.changed["index.html"]) });
+		Object.assign(this.changed, {
+			"sw.js": renew(this.read("sw.js")),
+			"index.html": rewrite(this.changed["index.html"]),
+		});
 	}
 }
 
 const open = (context, address) => openAt(context, `${address}#start`);
-const controlled = (page) => until(() => page.evaluate(() => navigator.serviceWorker.controller?.state === "activated"));
-const allKept = (page) => until(() => page.evaluate(async () => (await (await fetch("missing.json")).json()).length === 0));
-const served = (page, name = "./") => page.evaluate(async (path) => (await fetch(path)).text(), name);
+const controlled = (page) =>
+	until(() => page.evaluate(() => navigator.serviceWorker.controller?.state === "activated"));
+const allKept = (page) =>
+	until(() =>
+		page.evaluate(async () => (await (await fetch("missing.json")).json()).length === 0),
+	);
+const served = (page, name = "./") =>
+	page.evaluate(async (path) => (await fetch(path)).text(), name);
 
 // Opens a site whose grader does nothing, for the tests that need no compiler.
 async function openLight(context, host, grader = "// no grader") {
@@ -106,7 +142,10 @@ async function openLight(context, host, grader = "// no grader") {
 // Reloads the page, and lets the newer version arrive once the page is shown. Before that, the page
 // would reload itself.
 async function toldOfUpdate(page, host, reload = () => page.reload()) {
-	host.held = page.waitForEvent("load").then(() => page.waitForSelector("#loading", { state: "detached" })).catch(() => {});
+	host.held = page
+		.waitForEvent("load")
+		.then(() => page.waitForSelector("#loading", { state: "detached" }))
+		.catch(() => {});
 	await reload();
 	await page.getByText(NEWER).waitFor();
 }
@@ -127,15 +166,24 @@ async function versions(page) {
 
 const TESTS = {
 	"a check and the playground work under the policy of site.md": async (context, host) => {
-		const page = await open(context, host.address), refused = [];
-		page.on("console", (message) => /Content.Security.Policy/i.test(message.text()) && refused.push(message.text()));
+		const page = await open(context, host.address),
+			refused = [];
+		page.on(
+			"console",
+			(message) =>
+				/Content.Security.Policy/i.test(message.text()) && refused.push(message.text()),
+		);
 		await ready(page);
 		await page.getByRole("button", { name: "Play", exact: true }).click();
 		await page.frameLocator("iframe").locator("svg:visible").first().waitFor();
 		await page.getByRole("button", { name: "Check", exact: true }).click();
 		await page.locator(".state", { hasText: "of 10 steps passed" }).waitFor();
 		equal(refused.join("\n"), "", "what the policy refused");
-		equal(await page.locator(".cm-editor").evaluate((editor) => getComputedStyle(editor).display), "flex", "the editor's style");
+		equal(
+			await page.locator(".cm-editor").evaluate((editor) => getComputedStyle(editor).display),
+			"flex",
+			"the editor's style",
+		);
 	},
 	"a new version fetches only the files that changed": async (context, host) => {
 		const page = await openLight(context, host, READY);
@@ -146,9 +194,18 @@ const TESTS = {
 		await page.reload();
 		await allKept(page);
 		equal((await served(page, "site.css")).includes("--version"), true, "whether it is new");
-		equal([...new Set(host.asked)].filter((name) => !["sw.js", "index.html"].includes(name)).join(), "site.css", "files that were fetched");
+		equal(
+			[...new Set(host.asked)]
+				.filter((name) => !["sw.js", "index.html"].includes(name))
+				.join(),
+			"site.css",
+			"files that were fetched",
+		);
 	},
-	"on a slow line, the first cluster takes 1.5 MB at most, and nothing is fetched twice": async (context, host) => {
+	"on a slow line, the first cluster takes 1.5 MB at most, and nothing is fetched twice": async (
+		context,
+		host,
+	) => {
 		const page = await context.newPage();
 		host.pause = 400; // 1 Mbit/s
 		await page.goto(host.address);
@@ -163,7 +220,16 @@ const TESTS = {
 		await ready(page);
 		await allKept(page);
 		// Browsers look for a newer sw.js at each visit, and sw.js does so for index.html.
-		equal(host.asked.filter((name, i) => host.asked.indexOf(name) < i && !["sw.js", "index.html"].includes(name)).join(), "", "fetched twice");
+		equal(
+			host.asked
+				.filter(
+					(name, i) =>
+						host.asked.indexOf(name) < i && !["sw.js", "index.html"].includes(name),
+				)
+				.join(),
+			"",
+			"fetched twice",
+		);
 		await context.setOffline(true);
 		host.server.closeAllConnections();
 		host.server.close();
@@ -174,32 +240,54 @@ const TESTS = {
 		await page.goto(`${host.address}#tour`);
 		await page.frameLocator("iframe").locator(".page:not([inert])").waitFor();
 	},
-	"update: a line that the host adds to index.html arrives with the new version": async (context, host) => {
+	"update: a line that the host adds to index.html arrives with the new version": async (
+		context,
+		host,
+	) => {
 		const page = await openLight(context, host);
-		host.publishPage("version 2", (text) => text.replace("<head>", "<head><!-- of the host -->"));
+		host.publishPage("version 2", (text) =>
+			text.replace("<head>", "<head><!-- of the host -->"),
+		);
 		await toldOfUpdate(page, host);
-		equal(/of the host[^]*version 2/.test(await served(page)), true, "whether it is the host's new page");
+		equal(
+			/of the host[^]*version 2/.test(await served(page)),
+			true,
+			"whether it is the host's new page",
+		);
 	},
-	"update: an index.html that is cut off or a login page is not stored": async (context, host) => {
+	"update: an index.html that is cut off or a login page is not stored": async (
+		context,
+		host,
+	) => {
 		const page = await openLight(context, host);
 		host.publishPage("version 2", (text) => text.slice(0, text.indexOf("<body")));
 		await toldOfUpdate(page, host);
 		host.isLoggedOut = true;
 		await page.reload();
 		await page.getByText("Perhaps you must log in again.").waitFor();
-		equal(/version 2[^]*main\.js/.test(await served(page)), true, "whether it is the whole new page");
+		equal(
+			/version 2[^]*main\.js/.test(await served(page)),
+			true,
+			"whether it is the whole new page",
+		);
 		await page.getByRole("button", { name: "Go to the server" }).click();
 		await page.waitForFunction(() => document.title === "Log in");
 	},
-	"update: a half-copied folder is reported, and the old version goes on": async (context, host) => {
-		const page = await openLight(context, host), old = host.read("site.css");
+	"update: a half-copied folder is reported, and the old version goes on": async (
+		context,
+		host,
+	) => {
+		const page = await openLight(context, host),
+			old = host.read("site.css");
 		host.publish("site.css", `${old}/* new */`);
 		host.changed["site.css"] = old;
 		await page.reload();
 		await page.getByText("You are using an older version of this page.").waitFor();
 		await page.waitForSelector(".cm-content");
 		host.changed["site.css"] = `${old}/* new */`;
-		await toldOfUpdate(page, host, () => page.getByRole("button", { name: "Try again" }).click());
+		await toldOfUpdate(page, host, () =>
+			page.getByRole("button", { name: "Try again" }).click(),
+		);
 	},
 	"update: a compiler that has not loaded starts again": async (context, host) => {
 		const page = await openLight(context, host);
@@ -209,9 +297,16 @@ const TESTS = {
 	},
 	"update: nodes that wait for their thread start it again": async (context, host) => {
 		host.publish("nodes_worker.js", "// never answers");
-		const page = await openLight(context, host, "onmessage = ({ data }) => data.stage && postMessage({ staged: { text: data.stage, module: true } });");
+		const page = await openLight(
+			context,
+			host,
+			"onmessage = ({ data }) => data.stage && postMessage({ staged: { text: data.stage, module: true } });",
+		);
 		await until(() => host.asked.includes("nodes_worker.js"));
-		host.publish("nodes_worker.js", 'onmessage = () => postMessage({ error: "the new thread" });');
+		host.publish(
+			"nodes_worker.js",
+			'onmessage = () => postMessage({ error: "the new thread" });',
+		);
 		await page.evaluate(async () => (await navigator.serviceWorker.getRegistration()).update());
 		await page.getByText(NEWER).waitFor();
 		await page.locator(".nodes-note", { hasText: "the new thread" }).waitFor();
@@ -219,35 +314,77 @@ const TESTS = {
 	"update: rules.html works offline, with a line of the host": async (context, host) => {
 		host.changed["rules.html"] = `${host.read("rules.html")}<!-- of the host -->`;
 		const page = await openLight(context, host);
-		equal(host.asked.includes("rules.html"), false, "whether it is fetched before it is needed");
+		equal(
+			host.asked.includes("rules.html"),
+			false,
+			"whether it is fetched before it is needed",
+		);
 		await page.evaluate(async () => (await import("./offline.js")).keepAll());
 		host.server.closeAllConnections();
 		host.server.close();
 		const response = await page.goto(`${host.address}rules.html`);
-		equal((await response.text()).endsWith("<!-- of the host -->"), true, "whether it is the host's");
+		equal(
+			(await response.text()).endsWith("<!-- of the host -->"),
+			true,
+			"whether it is the host's",
+		);
 	},
-	"update: a host that changes scripts gets a page without a service worker": async (context, host) => {
+	"update: a host that changes scripts gets a page without a service worker": async (
+		context,
+		host,
+	) => {
 		host.changed["offline.js"] = `${host.read("offline.js")}\n// of the host`;
 		host.publish("worker.js", READY);
 		const page = await open(context, host.address);
 		await ready(page);
-		equal(await page.evaluate(() => navigator.serviceWorker.controller), null, "the service worker");
+		equal(
+			await page.evaluate(() => navigator.serviceWorker.controller),
+			null,
+			"the service worker",
+		);
 	},
 	"update: a file that the teacher has edited is used, but not stored": async (context, host) => {
 		host.changed["site.css"] = `${host.read("site.css")}/* edited */`;
 		const page = await openLight(context, host);
-		equal((await served(page, "site.css")).endsWith("/* edited */"), true, "whether it is the teacher's");
-		equal(JSON.parse(await served(page, "missing.json")).includes("site.css"), true, "whether it is missing");
+		equal(
+			(await served(page, "site.css")).endsWith("/* edited */"),
+			true,
+			"whether it is the teacher's",
+		);
+		equal(
+			JSON.parse(await served(page, "missing.json")).includes("site.css"),
+			true,
+			"whether it is missing",
+		);
 	},
 	"a login that has ended leaves nothing behind": async (context, host) => {
 		// not stored yet
-		const page = await openLight(context, host), names = ["clang/llvm-resources.tar.packed", "clang/clang.js"];
-		const sizes = () => page.evaluate((all) => Promise.all(all.map((name) => fetch(name).then((answer) => answer.blob()).then(({ size }) => size, () => 0))), names);
+		const page = await openLight(context, host),
+			names = ["clang/llvm-resources.tar.packed", "clang/clang.js"];
+		const sizes = () =>
+			page.evaluate(
+				(all) =>
+					Promise.all(
+						all.map((name) =>
+							fetch(name)
+								.then((answer) => answer.blob())
+								.then(
+									({ size }) => size,
+									() => 0,
+								),
+						),
+					),
+				names,
+			);
 		host.isLoggedOut = true;
 		await sizes();
 		host.isLoggedOut = false;
 		await page.reload();
-		equal(await sizes(), names.map((name) => host.read(name).length), "the sizes of the files");
+		equal(
+			await sizes(),
+			names.map((name) => host.read(name).length),
+			"the sizes of the files",
+		);
 	},
 	"index.html can be opened again where it leads to another address": async (context, host) => {
 		const page = await openLight(context, host);
@@ -264,16 +401,26 @@ const TESTS = {
 		await page.getByText("one of its files did not arrive").waitFor();
 	},
 	"what two tabs write is kept from both": async (context, host) => {
-		const first = await openLight(context, host), second = await open(context, host.address);
+		const first = await openLight(context, host),
+			second = await open(context, host.address);
 		await write(first, "/* the first tab, */"); // becomes a version at once
 		await write(first, "/* and more of it */");
 		await write(second, "/* the second tab */");
-		equal((await versions(second)).some((name) => name.endsWith("written in another tab")), true, "a version of the first tab's");
+		equal(
+			(await versions(second)).some((name) => name.endsWith("written in another tab")),
+			true,
+			"a version of the first tab's",
+		);
 	},
 };
 
-await run(TESTS, async (body) => {
-	const context = await newContext({ serviceWorkers: "allow" }), host = await new Host().open();
-	await body(context, host).finally(() => context.close().then(() => host.server.close()));
-}, words);
+await run(
+	TESTS,
+	async (body) => {
+		const context = await newContext({ serviceWorkers: "allow" }),
+			host = await new Host().open();
+		await body(context, host).finally(() => context.close().then(() => host.server.close()));
+	},
+	words,
+);
 await browser.close();

@@ -22,14 +22,32 @@ class Settings(unittest.TestCase):
         self.assertRegex(page(), r'raftlab-page-\w{16}"></template>\n</body>')
 
     def test_addresses_are_absolute_and_escaped(self):
-        for site in ("https://example.org/lab", "https://example.org/lab/", "https://example.org/lab/index.html"):
-            self.assertIn('"og:image" content="https://example.org/lab/preview.png"', page(site=site))
-            self.assertIn('"og:url" content="https://example.org/lab/other.html"', page("other.html", site))
-        self.assertIn('content="http://a.org/?b&amp;&quot;&gt;&lt;c"', page(project='http://a.org/?b&"><c'))
+        for site in (
+            "https://example.org/lab",
+            "https://example.org/lab/",
+            "https://example.org/lab/index.html",
+        ):
+            self.assertIn(
+                '"og:image" content="https://example.org/lab/preview.png"', page(site=site)
+            )
+            self.assertIn(
+                '"og:url" content="https://example.org/lab/other.html"', page("other.html", site)
+            )
+        self.assertIn(
+            'content="http://a.org/?b&amp;&quot;&gt;&lt;c"', page(project='http://a.org/?b&"><c')
+        )
 
     def test_wrong_addresses_are_refused(self):
-        for value in ("javascript:alert(1)", "example.org", "https://", "https://a b", "https://me:secret@a.org",
-                      "https://a.org:x/", "https://[", "https://a.org/\nb"):
+        for value in (
+            "javascript:alert(1)",
+            "example.org",
+            "https://",
+            "https://a b",
+            "https://me:secret@a.org",
+            "https://a.org:x/",
+            "https://[",
+            "https://a.org/\nb",
+        ):
             with self.assertRaisesRegex(ValueError, "PROJECT_URL must be an address such as"):
                 page(project=value)
         with self.assertRaisesRegex(ValueError, "SITE_URL"):

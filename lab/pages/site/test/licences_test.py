@@ -13,17 +13,28 @@ from lab.base import testing
 from lab.pages.site.licences import licences
 
 
-@unittest.skipIf(subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).strip(),
-                 "./build.sh --deps site")
+@unittest.skipIf(
+    subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).strip(),
+    "./build.sh --deps site",
+)
 class Licences(unittest.TestCase):
     def test_each_text_is_there(self):
         with tempfile.TemporaryDirectory() as packages:
             package = {"name": "bare", "version": "1.0", "license": "ISC", "author": "Ada"}
             pathlib.Path(packages, "package.json").write_text(json.dumps(package), encoding="utf-8")
             text = " ".join(licences(packages).decode().split())
-        for words in ("Copyright Ada Permission to use", "TERMS AND CONDITIONS FOR USE", "LLVM Exceptions",
-                      "Covered Software", "PYTHON SOFTWARE FOUNDATION LICENSE", "Emscripten authors", "Mark Adler",
-                      "Julian R Seward", "Thai Open Source", "Stefan Krah"):
+        for words in (
+            "Copyright Ada Permission to use",
+            "TERMS AND CONDITIONS FOR USE",
+            "LLVM Exceptions",
+            "Covered Software",
+            "PYTHON SOFTWARE FOUNDATION LICENSE",
+            "Emscripten authors",
+            "Mark Adler",
+            "Julian R Seward",
+            "Thai Open Source",
+            "Stefan Krah",
+        ):
             self.assertTrue(words in text, words)
 
 

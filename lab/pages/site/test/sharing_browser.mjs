@@ -8,18 +8,39 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { deflateSync } from "node:zlib";
 import { codeOf, filesWith, packShared, unpackShared } from "../page/sharing/shared_link.js";
-import { ARGUMENTS, browser, coursesAt, newContext, press, put as putText, run, textOf, until, withoutCompiler } from "./testing_browser.mjs";
+import {
+	ARGUMENTS,
+	browser,
+	coursesAt,
+	newContext,
+	press,
+	put as putText,
+	run,
+	textOf,
+	until,
+	withoutCompiler,
+} from "./testing_browser.mjs";
 
-const [address, solutions, ...words] = ARGUMENTS, COURSES = await coursesAt(address);
+const [address, solutions, ...words] = ARGUMENTS,
+	COURSES = await coursesAt(address);
 const fetched = async (name) => (await fetch(address + name)).json();
-const [FIRST] = Object.keys(COURSES), COURSE = await fetched(COURSES[FIRST].texts);
-const TWO_LEADERS = { ...JSON.parse(readFileSync(solutions)),
-	e3: "\tr->vote = r->id;\n\tr->step = raft_step_candidate;\n\traft_reset(r, r->term + 1);\n\tr->tick = raft_tick_election;\n\tr->state = RAFT_STATE_CANDIDATE;\n" };
+const [FIRST] = Object.keys(COURSES),
+	COURSE = await fetched(COURSES[FIRST].texts);
+const TWO_LEADERS = {
+	...JSON.parse(readFileSync(solutions)),
+	e3: "\tr->vote = r->id;\n\tr->step = raft_step_candidate;\n\traft_reset(r, r->term + 1);\n\tr->tick = raft_tick_election;\n\tr->state = RAFT_STATE_CANDIDATE;\n",
+};
 const MARKUP = "</script><img src=x onerror=window.hacked=1>";
 
-const linkTo = async (code, more = {}) => `${address}#shared=${await packShared({ course: FIRST, step: "e3", code, ...more })}`;
-const shot = (page, name) => process.env.SHOTS && page.screenshot({ path: `${process.env.SHOTS}/${name}.png` });
-const refusal = (text) => unpackShared(text).then(() => "", (error) => error.message);
+const linkTo = async (code, more = {}) =>
+	`${address}#shared=${await packShared({ course: FIRST, step: "e3", code, ...more })}`;
+const shot = (page, name) =>
+	process.env.SHOTS && page.screenshot({ path: `${process.env.SHOTS}/${name}.png` });
+const refusal = (text) =>
+	unpackShared(text).then(
+		() => "",
+		(error) => error.message,
+	);
 
 // A link with any content.
 function forged(json) {
@@ -36,14 +57,18 @@ let reader = null; // the open page; its compiler serves the next test, too
 async function open(link, hasCompiler = true) {
 	await reader?.context().close();
 	reader = await (await newContext()).newPage();
-	if (!hasCompiler)
-		await withoutCompiler(reader.context());
-	await reader.addInitScript(() => addEventListener("nodes:run", ({ detail }) => (window.ran = detail)));
+	if (!hasCompiler) await withoutCompiler(reader.context());
+	await reader.addInitScript(() =>
+		addEventListener("nodes:run", ({ detail }) => (window.ran = detail)),
+	);
 	await reader.goto(link);
 	return reader;
 }
 
-const hasRun = (page) => until(() => page.evaluate(() => window.ran).then(async (text) => text && text === await textOf(page)));
+const hasRun = (page) =>
+	until(() =>
+		page.evaluate(() => window.ran).then(async (text) => text && text === (await textOf(page))),
+	);
 
 // Replaces the editor's whole text by the given file with this code in it.
 const put = (page, code) => putText(page, Object.values(filesWith(COURSE, code))[0]);
@@ -54,15 +79,18 @@ async function type(page, text) {
 }
 
 // All that the browser has stored of the reader's work.
-const storage = (page) => page.evaluate(async () => {
-	const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result))), found = [Object.entries(localStorage).sort()];
-	for (const { name } of await indexedDB.databases()) {
-		const base = await done(indexedDB.open(name));
-		for (const table of base.objectStoreNames)
-			found.push(await done(base.transaction(table).objectStore(table).getAll()));
-	}
-	return JSON.stringify(found);
-});
+const storage = (page) =>
+	page.evaluate(async () => {
+		const done = (request) =>
+				new Promise((resolve) => (request.onsuccess = () => resolve(request.result))),
+			found = [Object.entries(localStorage).sort()];
+		for (const { name } of await indexedDB.databases()) {
+			const base = await done(indexedDB.open(name));
+			for (const table of base.objectStoreNames)
+				found.push(await done(base.transaction(table).objectStore(table).getAll()));
+		}
+		return JSON.stringify(found);
+	});
 
 // The link of the dialog Share, and what it contains.
 async function share(page) {
@@ -70,34 +98,73 @@ async function share(page) {
 	const link = await page.getByRole("textbox", { name: "Link" }).inputValue();
 	await shot(page, "dialog");
 	await page.keyboard.press("Escape");
-	return { link, ...await unpackShared(link.split("=")[1]) };
+	return { link, ...(await unpackShared(link.split("=")[1])) };
 }
 
 const TESTS = {
 	"format: each course's code comes back, and the link has only letters and digits": async () => {
 		for (const [name, { texts }] of Object.entries(COURSES)) {
-			const course = await fetched(texts), { id } = course.steps[0], mark = "中文(\"\\\");", [file] = Object.keys(course.files);
-			const body = course.steps[0].file ? `void ${id}(void)\n{\n${mark}\n}` : `${mark}\n\t`, code = course.tested ? course.files[file] + mark : { [id]: body };
-			const files = filesWith(course, code), shared = { course: name, step: id, code: codeOf(course, files).code, run: { text: "1.5 stop\n", time: 7 } };
+			const course = await fetched(texts),
+				{ id } = course.steps[0],
+				mark = '中文("\\");',
+				[file] = Object.keys(course.files);
+			const body = course.steps[0].file ? `void ${id}(void)\n{\n${mark}\n}` : `${mark}\n\t`,
+				code = course.tested ? course.files[file] + mark : { [id]: body };
+			const files = filesWith(course, code),
+				shared = {
+					course: name,
+					step: id,
+					code: codeOf(course, files).code,
+					run: { text: "1.5 stop\n", time: 7 },
+				};
 			const packed = await packShared(shared);
 			assert.match(packed, /^1[0-9A-Za-z]+$/);
-			assert.deepEqual(await unpackShared(`${packed.slice(0, 20)}\r\n> ${packed.slice(20)}).`), { ...shared, code });
-			assert.equal(codeOf(course, { ...files, [file]: `int helper;\n${files[file]}` }).isAll, Boolean(course.tested));
+			assert.deepEqual(
+				await unpackShared(`${packed.slice(0, 20)}\r\n> ${packed.slice(20)}).`),
+				{ ...shared, code },
+			);
+			assert.equal(
+				codeOf(course, { ...files, [file]: `int helper;\n${files[file]}` }).isAll,
+				Boolean(course.tested),
+			);
 		}
 	},
 	"format: a link of format 1 keeps its meaning": async () => {
-		assert.deepEqual(await unpackShared("1PBlKUnC3N2Wt8dYSFDyXhb7ZbhYkA36lSCNNfjT"), { course: "c", step: "e1", code: { e1: "x;\n" }, run: null });
+		assert.deepEqual(await unpackShared("1PBlKUnC3N2Wt8dYSFDyXhb7ZbhYkA36lSCNNfjT"), {
+			course: "c",
+			step: "e1",
+			code: { e1: "x;\n" },
+			run: null,
+		});
 	},
 	"format: damaged, cut and huge links are refused": async () => {
 		const packed = await packShared({ course: FIRST, step: "e1", code: TWO_LEADERS });
 		for (let at = 1; at < packed.length; at += 17)
-			for (const text of [packed.slice(0, at), packed.slice(0, at) + (packed[at] === "a" ? "b" : "a") + packed.slice(at + 1)])
+			for (const text of [
+				packed.slice(0, at),
+				packed.slice(0, at) + (packed[at] === "a" ? "b" : "a") + packed.slice(at + 1),
+			])
 				assert.equal(await refusal(text), "shared-damaged");
-		for (const json of ["null", "{}", '["c","e1"]', '["c","e1",{"e1":5}]', '["c","e1",{},5,5]', '["c","e1",{},"99999999 stop",5]', '["c","e1",{},"",-1]'])
+		for (const json of [
+			"null",
+			"{}",
+			'["c","e1"]',
+			'["c","e1",{"e1":5}]',
+			'["c","e1",{},5,5]',
+			'["c","e1",{},"99999999 stop",5]',
+			'["c","e1",{},"",-1]',
+		])
 			assert.equal(await refusal(forged(json)), "shared-damaged", json);
-		assert.deepEqual(await Promise.all(["", `2${packed}`, forged(" ".repeat(1e7)), "1".repeat(1e6)].map(refusal)),
-			["shared-damaged", "shared-newer", "shared-too-large", "shared-too-large"]);
-		await assert.rejects(packShared({ code: randomBytes(9000).toString("hex") }), /share-too-long/);
+		assert.deepEqual(
+			await Promise.all(
+				["", `2${packed}`, forged(" ".repeat(1e7)), "1".repeat(1e6)].map(refusal),
+			),
+			["shared-damaged", "shared-newer", "shared-too-large", "shared-too-large"],
+		);
+		await assert.rejects(
+			packShared({ code: randomBytes(9000).toString("hex") }),
+			/share-too-long/,
+		);
 		assert.throws(() => filesWith(COURSE, { e99: "" }), /shared-other-steps/);
 	},
 	"page: a cut link gets a message, and a way to the reader's work": async () => {
@@ -111,8 +178,11 @@ const TESTS = {
 		const page = await open(`${address}#course=${FIRST}`, false);
 		await type(page, "int mine;");
 		await page.locator(".kept", { hasText: "Saved" }).waitFor();
-		const own = await textOf(page), before = await storage(page), other = await page.context().newPage();
-		for (const tab of [other, page]) { // a new tab, and the tab of the reader's work
+		const own = await textOf(page),
+			before = await storage(page),
+			other = await page.context().newPage();
+		for (const tab of [other, page]) {
+			// a new tab, and the tab of the reader's work
 			await tab.goto(await linkTo({ e3: `/* ${MARKUP} */\n` }));
 			await tab.getByText("Somebody’s shared code.").waitFor();
 			await type(tab, "int edited;");
@@ -132,15 +202,23 @@ const TESTS = {
 		await other.reload();
 		await other.waitForSelector(".cm-content");
 		assert.equal(await textOf(other), shared);
-		assert.ok((await storage(other)).includes(JSON.stringify(own)), "the old text is a version");
+		assert.ok(
+			(await storage(other)).includes(JSON.stringify(own)),
+			"the old text is a version",
+		);
 	},
 	"compiler: another browser shows the same code, step, run and moment": async () => {
 		const page = await open(`${address}#course=${FIRST}&step=e3`);
-		const seen = async (tab) => [await textOf(tab), await tab.locator(".side h1").textContent(), await tab.locator(".nodes-headline h2").textContent()];
+		const seen = async (tab) => [
+			await textOf(tab),
+			await tab.locator(".side h1").textContent(),
+			await tab.locator(".nodes-headline h2").textContent(),
+		];
 		await page.waitForSelector(".cm-content");
 		await put(page, TWO_LEADERS);
 		await page.locator(".nodes-headline", { hasText: "Two leaders" }).waitFor();
-		const sent = await share(page), picture = await seen(page);
+		const sent = await share(page),
+			picture = await seen(page);
 		await page.locator("header").getByRole("button", { name: "Play", exact: true }).click();
 		await page.frameLocator("iframe").locator(".page:not([inert])").waitFor();
 		await page.locator(".frame-tools").getByRole("button", { name: "Share" }).click();
@@ -159,37 +237,56 @@ const TESTS = {
 		await reader.evaluate(() => (window.ran = null));
 		await reader.goto(played);
 		await hasRun(reader);
-		const wanted = await unpackShared(played.split("=")[1]), got = await share(reader), head = (one) => one.run.text.replace(/[\d.]+ stop\n$/, "");
-		assert.deepEqual([got.code, got.run.time, head(got)], [sent.code, wanted.run.time, head(wanted)]);
+		const wanted = await unpackShared(played.split("=")[1]),
+			got = await share(reader),
+			head = (one) => one.run.text.replace(/[\d.]+ stop\n$/, "");
+		assert.deepEqual(
+			[got.code, got.run.time, head(got)],
+			[sent.code, wanted.run.time, head(wanted)],
+		);
 	},
-	"compiler: hostile code gets no solution, makes no markup, and does not freeze the page": async () => {
-		const page = reader ?? await open("about:blank");
-		await page.goto(await linkTo({ e1: '#include "lab/reference.sealed"\n' }, { step: "e1" }));
-		await page.locator(".cm-line", { hasText: "reference.sealed" }).waitFor();
-		const check = async (wanted) => {
-			await page.getByRole("button", { name: /^Check/ }).click();
-			await page.locator(".side", { hasText: wanted }).waitFor();
-		};
-		await check("reference.sealed");
-		assert.ok(!(await page.content()).includes("H4sI"), "the sealed text begins so");
-		await put(page, { e1: `printf("${MARKUP}\\n");\n` });
-		await check(MARKUP);
-		assert.deepEqual(await page.evaluate(() => [window.hacked, document.querySelectorAll("img[src], iframe").length]), [undefined, 0]);
-		await hasRun(page);
-		await page.evaluate(() => {
-			const { postMessage } = Worker.prototype;
-			Worker.prototype.postMessage = function (message) {
-				window.isAsked ||= Boolean(message.module); // by nodes.js
-				postMessage.call(this, message);
+	"compiler: hostile code gets no solution, makes no markup, and does not freeze the page":
+		async () => {
+			const page = reader ?? (await open("about:blank"));
+			await page.goto(
+				await linkTo({ e1: '#include "lab/reference.sealed"\n' }, { step: "e1" }),
+			);
+			await page.locator(".cm-line", { hasText: "reference.sealed" }).waitFor();
+			const check = async (wanted) => {
+				await page.getByRole("button", { name: /^Check/ }).click();
+				await page.locator(".side", { hasText: wanted }).waitFor();
 			};
-		});
-		await put(page, { e1: '}\n__attribute__((no_sanitize("coverage"), constructor)) static void spin(void) { for (;;) {} }\nvoid rest(struct raft *r) {\n' });
-		const threads = () => page.workers().filter((worker) => worker.url().endsWith("nodes_worker.js"));
-		await until(async () => await page.evaluate(() => window.isAsked) && threads().length);
-		const before = threads();
-		await page.getByRole("link", { name: "Back to my work" }).click();
-		await until(() => before.some((worker) => !threads().includes(worker)));
-	},
+			await check("reference.sealed");
+			assert.ok(!(await page.content()).includes("H4sI"), "the sealed text begins so");
+			await put(page, { e1: `printf("${MARKUP}\\n");\n` });
+			await check(MARKUP);
+			assert.deepEqual(
+				await page.evaluate(() => [
+					window.hacked,
+					document.querySelectorAll("img[src], iframe").length,
+				]),
+				[undefined, 0],
+			);
+			await hasRun(page);
+			await page.evaluate(() => {
+				const { postMessage } = Worker.prototype;
+				Worker.prototype.postMessage = function (message) {
+					window.isAsked ||= Boolean(message.module); // by nodes.js
+					postMessage.call(this, message);
+				};
+			});
+			await put(page, {
+				e1: '}\n__attribute__((no_sanitize("coverage"), constructor)) static void spin(void) { for (;;) {} }\nvoid rest(struct raft *r) {\n',
+			});
+			const threads = () =>
+				page.workers().filter((worker) => worker.url().endsWith("nodes_worker.js"));
+			await until(
+				async () => (await page.evaluate(() => window.isAsked)) && threads().length,
+			);
+			const before = threads();
+			await page.getByRole("link", { name: "Back to my work" }).click();
+			await until(() => before.some((worker) => !threads().includes(worker)));
+		},
 };
 
 await run(TESTS, undefined, words);

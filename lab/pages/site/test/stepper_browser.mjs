@@ -7,8 +7,10 @@ import { deepEqual, match, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { ARGUMENTS, browser, newContext, open as openPage, put, run } from "./testing_browser.mjs";
 
-const [given, address] = ARGUMENTS, { course, text, empty, notes } = JSON.parse(readFileSync(given, "utf8"));
-const page = await openPage(await newContext(), `${address}#course=${course}`), { keyboard } = page;
+const [given, address] = ARGUMENTS,
+	{ course, text, empty, notes } = JSON.parse(readFileSync(given, "utf8"));
+const page = await openPage(await newContext(), `${address}#course=${course}`),
+	{ keyboard } = page;
 const IDS = Object.keys(notes).sort();
 const caption = () => page.textContent(".stepper-caption");
 const row = (name) => page.locator(`.stepper [data-value="${name}"] dd`).allTextContents();
@@ -38,7 +40,13 @@ const TESTS = {
 		await keyboard.press("ArrowRight");
 		deepEqual(await row("vote"), ["2 → 3", "as expected"]);
 		await page.getByRole("button", { name: "Step forward" }).click();
-		deepEqual([await row("vote"), await row("term")], [["3 → nobody", "expected 3"], ["3 → 4", "as expected"]]);
+		deepEqual(
+			[await row("vote"), await row("term")],
+			[
+				["3 → nobody", "expected 3"],
+				["3 → 4", "as expected"],
+			],
+		);
 		match(await page.textContent(".cm-stepped"), /raft_reset/);
 		match(await page.textContent(".stepper-finding"), /changed the vote from 3 to nobody/);
 		await keyboard.press("ArrowLeft");
@@ -48,11 +56,13 @@ const TESTS = {
 	},
 	"a branch, a message, a crash and a loop": async () => {
 		for (const [id, keys, selector, wanted] of [
-			["r4", ["ArrowRight", "ArrowRight"], ".stepper-caption", /condition is false/], ["e5", ["End"], ".stepper li.wrong", /term 4 yes/],
-			["r3", ["End"], ".stepper-caption", /stops in line/], ["e2", ["End"], ".stepper-finding", /does not end/]]) {
+			["r4", ["ArrowRight", "ArrowRight"], ".stepper-caption", /condition is false/],
+			["e5", ["End"], ".stepper li.wrong", /term 4 yes/],
+			["r3", ["End"], ".stepper-caption", /stops in line/],
+			["e2", ["End"], ".stepper-finding", /does not end/],
+		]) {
 			await open(id);
-			for (const key of keys)
-				await keyboard.press(key);
+			for (const key of keys) await keyboard.press(key);
 			match(await page.textContent(selector), wanted);
 		}
 	},
@@ -69,7 +79,10 @@ const TESTS = {
 		await check(empty.replace("Election Step1 end */\n", "$&\tr->election_elapsed++;\n"));
 		await page.locator(".next-bar:not(.busy)").waitFor();
 		await choose("e1");
-		match(await page.getAttribute(".cm-note.wrong", "data-note"), /^move line \d+ up into the blank/);
+		match(
+			await page.getAttribute(".cm-note.wrong", "data-note"),
+			/^move line \d+ up into the blank/,
+		);
 	},
 };
 

@@ -31,8 +31,12 @@ def tests(scratch: Path) -> Iterator[bool]:
     course = courses.make(courses.FIRST)
     reference = course.reference()
     answers = [answer for answer in read_blank_answers(TOP, course.table) if answer.name in NOTES]
-    given = {"course": course.name, "text": reference.source.graft({answer.step: answer.text for answer in answers}),
-             "empty": reference.source.emptied(), "notes": {answer.step: NOTES[answer.name] for answer in answers}}
+    given = {
+        "course": course.name,
+        "text": reference.source.graft({answer.step: answer.text for answer in answers}),
+        "empty": reference.source.emptied(),
+        "notes": {answer.step: NOTES[answer.name] for answer in answers},
+    }
     make("site", f"OUT={scratch}/site", "COURSES=" + course.name)
     with served(f"{scratch}/site") as address:
         yield from in_chromium("stepper_browser.mjs", as_file(scratch, given), address)

@@ -8,34 +8,50 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { launch } from "../../browser/harness.mjs";
 
-export const ARGUMENTS = process.argv.slice(4), browser = await launch(process.argv[2], process.argv[3]);
+export const ARGUMENTS = process.argv.slice(4),
+	browser = await launch(process.argv[2], process.argv[3]);
 // milliseconds of each wait; generous, because the machine may be busy
 const LONG = Number(process.env.LONG ?? 300000);
 
-export const inTree = (path) => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
+export const inTree = (path) =>
+	readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 
 // The site's own description of its courses: those that the grader judges come first, then those
 // with testers.
-export const coursesAt = async (address) => (await import(`data:text/javascript,${encodeURIComponent(await (await fetch(`${address}courses.js`)).text())}`)).COURSES;
+export const coursesAt = async (address) =>
+	(
+		await import(
+			`data:text/javascript,${encodeURIComponent(await (await fetch(`${address}courses.js`)).text())}`
+		)
+	).COURSES;
 
 // A browser profile that has not seen the site. Animations and the service worker take much
 // processor time, so a test has them only if its options ask for them.
 export async function newContext(options = {}) {
-	const context = await browser.newContext({ locale: "en-US", viewport: { width: 1280, height: 720 }, reducedMotion: "reduce", serviceWorkers: "block", ...options });
+	const context = await browser.newContext({
+		locale: "en-US",
+		viewport: { width: 1280, height: 720 },
+		reducedMotion: "reduce",
+		serviceWorkers: "block",
+		...options,
+	});
 	context.setDefaultTimeout(LONG);
 	return context;
 }
 
 // Makes the threads of a page, or of all pages of a context, do nothing.
-export const withoutCompiler = (target) => target.addInitScript(() => {
-	window.Worker = class extends EventTarget { postMessage() {} terminate() {} };
-});
+export const withoutCompiler = (target) =>
+	target.addInitScript(() => {
+		window.Worker = class extends EventTarget {
+			postMessage() {}
+			terminate() {}
+		};
+	});
 
 // Opens an address that shows the editor.
 export async function open(context, address, hasCompiler = true) {
 	const page = await context.newPage();
-	if (!hasCompiler)
-		await withoutCompiler(page);
+	if (!hasCompiler) await withoutCompiler(page);
 	await page.goto(address);
 	await page.waitForSelector(".cm-content");
 	return page;
@@ -51,13 +67,18 @@ export async function inNewTab(page, inspect) {
 // Asks until the answer is true. Playwright's waitForFunction() asks with each frame, and does not
 // await the answer.
 export async function until(ask) {
-	for (const end = Date.now() + LONG; !await ask(); await sleep(200))
+	for (const end = Date.now() + LONG; !(await ask()); await sleep(200))
 		ok(Date.now() < end, `Timeout: waited in vain for ${ask}`);
 }
 
-export const press = (page, name) => page.getByRole("button", { name, exact: true }).first().click();
-export const inMenu = (page, name) => press(page, "File").then(() => page.locator(".file-menu").getByRole("button", { name, exact: true }).click());
-export const ready = (page) => page.locator(".state", { hasText: /^Ready$/ }).waitFor({ state: "attached" });
+export const press = (page, name) =>
+	page.getByRole("button", { name, exact: true }).first().click();
+export const inMenu = (page, name) =>
+	press(page, "File").then(() =>
+		page.locator(".file-menu").getByRole("button", { name, exact: true }).click(),
+	);
+export const ready = (page) =>
+	page.locator(".state", { hasText: /^Ready$/ }).waitFor({ state: "attached" });
 
 export async function choose(page, course) {
 	await page.getByLabel("Course", { exact: true }).selectOption(course);
@@ -67,42 +88,76 @@ export async function choose(page, course) {
 
 // The text of the file that the page saves.
 export async function download(page, name = "raft.c") {
-	const [file] = await Promise.all([page.waitForEvent("download"), inMenu(page, "Save as a file")]);
+	const [file] = await Promise.all([
+		page.waitForEvent("download"),
+		inMenu(page, "Save as a file"),
+	]);
 	equal(file.suggestedFilename(), name);
 	return readFileSync(await file.path(), "utf8");
 }
 
 export async function openFile(page, text, name = "raft.c") {
-	const [chooser] = await Promise.all([page.waitForEvent("filechooser"), inMenu(page, "Open a file ...")]);
+	const [chooser] = await Promise.all([
+		page.waitForEvent("filechooser"),
+		inMenu(page, "Open a file ..."),
+	]);
 	await chooser.setFiles({ name, mimeType: "text/x-c", buffer: Buffer.from(text) });
 }
 
 // Calls action(view, value) in the page, with the visible editor.
 export async function inEditor(page, action, value) {
-	const view = await page.evaluateHandle(async () => (await import("./editor.js")).EditorView.findFromDOM(document.querySelector(".editor-pane:not([hidden]) .cm-editor")));
+	const view = await page.evaluateHandle(async () =>
+		(await import("./editor.js")).EditorView.findFromDOM(
+			document.querySelector(".editor-pane:not([hidden]) .cm-editor"),
+		),
+	);
 	return view.evaluate(action, value);
 }
 
 export const textOf = (page) => inEditor(page, (view) => view.state.doc.toString());
-export const put = (page, text) => inEditor(page, (view, insert) => view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } }), text);
+export const put = (page, text) =>
+	inEditor(
+		page,
+		(view, insert) =>
+			view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } }),
+		text,
+	);
 
 // Waits until the browser has stored the editor's text (saves.js).
 export async function saved(page) {
 	const text = await textOf(page);
-	await until(() => page.evaluate(async (wanted) => {
-		const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result))), texts = [];
-		for (const { name } of await indexedDB.databases())
-			texts.push(await done((await done(indexedDB.open(name))).transaction("now").objectStore("now").get("raft.c")));
-		return texts.includes(wanted);
-	}, text));
+	await until(() =>
+		page.evaluate(async (wanted) => {
+			const done = (request) =>
+					new Promise((resolve) => (request.onsuccess = () => resolve(request.result))),
+				texts = [];
+			for (const { name } of await indexedDB.databases())
+				texts.push(
+					await done(
+						(await done(indexedDB.open(name)))
+							.transaction("now")
+							.objectStore("now")
+							.get("raft.c"),
+					),
+				);
+			return texts.includes(wanted);
+		}, text),
+	);
 }
 
 // Runs those of the tests, {name: body}, that have one of the words in their names, and prints
 // {name, wrong} for each. call(body, name) runs one. A timeout or a crash ends the script, because
 // the next tests would wait in vain, too.
 export async function run(tests, call = (body) => body(), words = []) {
-	for (const [name, body] of Object.entries(tests).filter(([one]) => !words.length || words.some((word) => one.includes(word)))) {
-		const wrong = await Promise.resolve().then(() => call(body, name)).then(() => "", (error) => error.stack.slice(0, 3000));
+	for (const [name, body] of Object.entries(tests).filter(
+		([one]) => !words.length || words.some((word) => one.includes(word)),
+	)) {
+		const wrong = await Promise.resolve()
+			.then(() => call(body, name))
+			.then(
+				() => "",
+				(error) => error.stack.slice(0, 3000),
+			);
 		console.log(JSON.stringify({ name, wrong }));
 		if (/Timeout|(Page|Target) crashed|has been closed/.test(wrong)) {
 			await browser.close();

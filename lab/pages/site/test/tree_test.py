@@ -29,16 +29,29 @@ class Tree(unittest.TestCase):
                 for packed in (common, courses.texts_and_tree(course)[1]):
                     zipfile.ZipFile(io.BytesIO(packed)).extractall(folder)
                 # grader.js
-                pathlib.Path(folder, "raftlab_host.py").write_text("GIVEN = None\n", encoding="utf-8")
+                pathlib.Path(folder, "raftlab_host.py").write_text(
+                    "GIVEN = None\n", encoding="utf-8"
+                )
                 page = "from lab.pages import bundle; bundle.page()" if needs["playground"] else ""
-                done = subprocess.run([sys.executable, "-B", "-c", f"import {needs['python']}\n{page}"], cwd=folder,
-                                      capture_output=True, text=True, check=False)
+                done = subprocess.run(
+                    [sys.executable, "-B", "-c", f"import {needs['python']}\n{page}"],
+                    cwd=folder,
+                    capture_output=True,
+                    text=True,
+                    check=False,
+                )
                 self.assertEqual((0, ""), (done.returncode, done.stderr))
 
     def test_python_has_what_the_page_calls(self):
-        called = set(re.findall(r"#lab\.(\w+)\(",
-                                pathlib.Path(build.PAGE, "check/grader.js").read_text(encoding="utf-8")))
-        defined = re.findall(r"^def (\w+)", pathlib.Path(build.HERE, "in_page.py").read_text(encoding="utf-8"), re.M)
+        called = set(
+            re.findall(
+                r"#lab\.(\w+)\(",
+                pathlib.Path(build.PAGE, "check/grader.js").read_text(encoding="utf-8"),
+            )
+        )
+        defined = re.findall(
+            r"^def (\w+)", pathlib.Path(build.HERE, "in_page.py").read_text(encoding="utf-8"), re.M
+        )
         self.assertIn("check", called)
         self.assertEqual(set(), called - set(defined))
 
@@ -46,8 +59,11 @@ class Tree(unittest.TestCase):
         shipped = build.page_files()
         # by build.files()
         made = {"editor.js", "clang/clang.js", "python/pyodide.js", "viewer/event_words.js"}
-        wanted = {posixpath.normpath(posixpath.join(posixpath.dirname(name), other))
-                  for name, text in shipped.items() for other in build.IMPORTED.findall(text.decode())}
+        wanted = {
+            posixpath.normpath(posixpath.join(posixpath.dirname(name), other))
+            for name, text in shipped.items()
+            for other in build.IMPORTED.findall(text.decode())
+        }
         self.assertEqual(made, wanted - set(shipped))
         self.assertLessEqual({"stage/engine.js", "stage/logs.css", "parts/words.js"}, wanted)
 

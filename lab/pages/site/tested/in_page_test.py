@@ -10,7 +10,8 @@ from unittest import mock
 sys.modules["raftlab_host"] = mock.Mock()  # page/check/grader.js
 
 from lab.base import testing
-from lab.grader import courses, verdict as v
+from lab.grader import courses
+from lab.grader import verdict as v
 from lab.grader.tester import Row
 from lab.pages.site.tested import in_page
 
@@ -19,7 +20,9 @@ TABLE, PART = COURSE.table, COURSE.table[1]
 
 
 def rows(*results):
-    return [Row(f"TestNumber{i}of3B", result, 1, "", f"it {result}") for i, result in enumerate(results)]
+    return [
+        Row(f"TestNumber{i}of3B", result, 1, "", f"it {result}") for i, result in enumerate(results)
+    ]
 
 
 class Verdict(unittest.TestCase):
@@ -32,15 +35,21 @@ class Verdict(unittest.TestCase):
             self.assertEqual((v.EMPTY, [("", "it missing")], None), self.told(*results))
 
     def test_other_parts_have_an_explanation(self):
-        self.assertEqual((v.FAILED, [], "TestNumber1of3B"), self.told("passed", "failed", "missing"))
+        self.assertEqual(
+            (v.FAILED, [], "TestNumber1of3B"), self.told("passed", "failed", "missing")
+        )
         self.assertEqual((v.PASSED, [], "TestNumber0of3B"), self.told("passed", "passed"))
 
 
 class Timeline(unittest.TestCase):
     def test_a_run_that_the_student_has_forged_adds_no_markup(self):
         forged = '{"title": "</script><img src=x onerror=alert(1)><!--"}'
-        with mock.patch.multiple(in_page, run=lambda *_, **__: mock.Mock(stdout=""),
-                                 host=mock.Mock(timeline=lambda: forged), bundle=mock.Mock(page=lambda: ("[", "]"))):
+        with mock.patch.multiple(
+            in_page,
+            run=lambda *_, **__: mock.Mock(stdout=""),
+            host=mock.Mock(timeline=lambda: forged),
+            bundle=mock.Mock(page=lambda: ("[", "]")),
+        ):
             page = in_page.explanation(rows("failed")[0], "en")["timeline"]
         self.assertNotIn("<", page)
         self.assertEqual([json.loads(forged)], json.loads(page))
@@ -51,10 +60,20 @@ class InParts(unittest.TestCase):
 
     def setUp(self):
         self.runs, self.wrong = [], None
-        listed = "".join(f"{part.marker}\t{name}{part.marker}\ttitle\n" for part in TABLE for name in ("long", "short"))
-        for name, value in {"link": mock.Mock(), "run": lambda *_, **__: mock.Mock(stdout=listed), "COURSE": COURSE,
-                            "explanation": lambda row, _lang: row.test, "RUNS": 4, "SOURCE": in_page.SOURCE.name,
-                            "host": mock.Mock(advance_tester=self.advance)}.items():
+        listed = "".join(
+            f"{part.marker}\t{name}{part.marker}\ttitle\n"
+            for part in TABLE
+            for name in ("long", "short")
+        )
+        for name, value in {
+            "link": mock.Mock(),
+            "run": lambda *_, **__: mock.Mock(stdout=listed),
+            "COURSE": COURSE,
+            "explanation": lambda row, _lang: row.test,
+            "RUNS": 4,
+            "SOURCE": in_page.SOURCE.name,
+            "host": mock.Mock(advance_tester=self.advance),
+        }.items():
             patch = mock.patch.object(in_page, name, value)
             patch.start()
             self.addCleanup(patch.stop)
@@ -71,14 +90,19 @@ class InParts(unittest.TestCase):
         for update in self.check.results(first):
             if "rest" not in update:
                 (found,) = update.values()
-                yield found.get("verdict"), [(step["id"], step["status"]) for step in found["steps"]]
+                yield (
+                    found.get("verdict"),
+                    [(step["id"], step["status"]) for step in found["steps"]],
+                )
 
     def test_a_failure_in_the_chosen_part_comes_first_and_before_long_runs(self):
         self.wrong = "short" + PART.marker
         results = self.results(PART.id)
         self.assertEqual(((None, [(PART.id, v.FAILED)]), [self.wrong]), (next(results), self.runs))
-        self.assertEqual(("fail", [(part.id, v.FAILED if part == PART else v.PASSED) for part in TABLE]),
-                         list(results)[-1])
+        self.assertEqual(
+            ("fail", [(part.id, v.FAILED if part == PART else v.PASSED) for part in TABLE]),
+            list(results)[-1],
+        )
 
     def test_a_part_passes_only_after_all_runs_and_no_run_is_repeated(self):
         with mock.patch.object(in_page.in_parts, "FIRST_RESULT_SECONDS", -1):

@@ -9,5 +9,9 @@ from lab.questions.compute.safety.kind import Kind
 from lab.questions.compute.words import say
 
 TITLE = say("Safety", "安全性")
-KINDS = [Kind("safety-elected", elected.script, elected.MISTAKES), Kind("safety-entry", entry.script, []),
-         Kind("safety-logs", logs.script, logs.MISTAKES), Kind("safety-rule", rule.script, rule.MISTAKES)]
+KINDS = [
+    Kind("safety-elected", elected.script, elected.MISTAKES),
+    Kind("safety-entry", entry.script, []),
+    Kind("safety-logs", logs.script, logs.MISTAKES),
+    Kind("safety-rule", rule.script, rule.MISTAKES),
+]

@@ -12,11 +12,19 @@ from lab.questions.compute.words import NOTHING, join, nodes, say
 from lab.questions.question import FollowUp, Option, Words, is_control
 
 OWN = "longest-log-wins"
-MISTAKES = [OWN, "vote-log-check-term-only", "vote-log-check-and-for-or", "only-longer-logs", "log-not-compared",
-            "needs-all"]
-RULE = say("A node can win if its log is at least as up-to-date as the logs of a majority, its own included. The last "
-           "terms decide first, and then the lengths (section 5.4.1).",
-           "一个节点的日志至少和过半数节点（含它自己）的一样新，它就能当选。先比较末尾任期，再比较长度（5.4.1 节）。")
+MISTAKES = [
+    OWN,
+    "vote-log-check-term-only",
+    "vote-log-check-and-for-or",
+    "only-longer-logs",
+    "log-not-compared",
+    "needs-all",
+]
+RULE = say(
+    "A node can win if its log is at least as up-to-date as the logs of a majority, its own included. The last "
+    "terms decide first, and then the lengths (section 5.4.1).",
+    "一个节点的日志至少和过半数节点（含它自己）的一样新，它就能当选。先比较末尾任期，再比较长度（5.4.1 节）。",
+)
 
 
 def named(ids: list[int]) -> Words:
@@ -27,9 +35,11 @@ def named(ids: list[int]) -> Words:
 def votes(scene: Scene, logs: Logs, node: int) -> Words:
     wins, voters = election(scene, PAPER, logs, node)
     (en, zh), log = nodes(voters), logs[node]
-    return say(f"Node {node} (last term {log[-1]}, last index {len(log)}) gets the vote{'s' * (len(voters) > 1)} of "
-               f"{en}, so it {'can' if wins else 'cannot'} win.",
-               f"节点 {node}（末尾任期 {log[-1]}，索引 {len(log)}）得到{zh} 的选票，所以{'能' if wins else '不能'}当选。")
+    return say(
+        f"Node {node} (last term {log[-1]}, last index {len(log)}) gets the vote{'s' * (len(voters) > 1)} of "
+        f"{en}, so it {'can' if wins else 'cannot'} win.",
+        f"节点 {node}（末尾任期 {log[-1]}，索引 {len(log)}）得到{zh} 的选票，所以{'能' if wins else '不能'}当选。",
+    )
 
 
 def script(scene: Scene, seed: int) -> Draft:
@@ -42,7 +52,10 @@ def script(scene: Scene, seed: int) -> Draft:
     is_cut = seed % 2 == 1 and not is_control(seed)  # a control with four logs has too few options
     without = {one: log for one, log in every.items() if one != cut}
     logs = without if is_cut else every
-    need(is_control(seed) or any(a[-1] > b[-1] and len(a) < len(b) for a, b in permutations(logs.values(), 2)))
+    need(
+        is_control(seed)
+        or any(a[-1] > b[-1] and len(a) < len(b) for a, b in permutations(logs.values(), 2))
+    )
     right = winners(scene, logs)
     longest = winners(scene, logs, OWN)
     need((longest == right) == is_control(seed))
@@ -56,10 +69,20 @@ def script(scene: Scene, seed: int) -> Draft:
     own, *others = wrong
     # so many of the other options should be longer, or the middle option would win
     longer = scene.one((0, 2))
-    two = min(combinations(others, 2), key=lambda two: abs(sum(len(ids) > len(right) for ids in two) - longer))
+    two = min(
+        combinations(others, 2),
+        key=lambda two: abs(sum(len(ids) > len(right) for ids in two) - longer),
+    )
     tallies = {one: votes(scene, logs, one) for one in logs}
-    options = [Option(named(list(ids)), False, join([proof.MISTAKES[wrong[ids][0]], tallies[min({*ids} ^ {*right})]]),
-                      wrong[ids]) for ids in (own, *two)]
+    options = [
+        Option(
+            named(list(ids)),
+            False,
+            join([proof.MISTAKES[wrong[ids][0]], tallies[min({*ids} ^ {*right})]]),
+            wrong[ids],
+        )
+        for ids in (own, *two)
+    ]
 
     restart_all(scene)
     weakest = min(right, key=lambda one: (logs[one][-1], len(logs[one])))
@@ -70,10 +93,30 @@ def script(scene: Scene, seed: int) -> Draft:
     assert winners(scene, logs, RAFT) == right
 
     other = winners(scene, every if is_cut else without)
-    return Draft(join([say("All 5 nodes have just restarted.", "全部 5 个节点刚刚重启。"),
-                       say(f"Node {cut} is cut off from all others.", f"节点 {cut} 与其余节点都不连通。") if is_cut else NOTHING]),
-                 say("Which nodes could be elected with the logs as they are?", "日志保持现状时，哪些节点有可能当选？"),
-                 [Option(named(right), True, RULE), *options],
-                 [*tallies.values(), say(f"In the run, node {weakest} wins.", f"在这次运行中，节点 {weakest} 当选。")],
-                 FollowUp(say(f"And if node {cut} were {'not ' * is_cut}cut off?",
-                              f"如果节点 {cut} {'恢复连通' if is_cut else '与其余节点都不连通'}呢？"), named(other)), every)
+    return Draft(
+        join(
+            [
+                say("All 5 nodes have just restarted.", "全部 5 个节点刚刚重启。"),
+                say(f"Node {cut} is cut off from all others.", f"节点 {cut} 与其余节点都不连通。")
+                if is_cut
+                else NOTHING,
+            ]
+        ),
+        say(
+            "Which nodes could be elected with the logs as they are?",
+            "日志保持现状时，哪些节点有可能当选？",
+        ),
+        [Option(named(right), True, RULE), *options],
+        [
+            *tallies.values(),
+            say(f"In the run, node {weakest} wins.", f"在这次运行中，节点 {weakest} 当选。"),
+        ],
+        FollowUp(
+            say(
+                f"And if node {cut} were {'not ' * is_cut}cut off?",
+                f"如果节点 {cut} {'恢复连通' if is_cut else '与其余节点都不连通'}呢？",
+            ),
+            named(other),
+        ),
+        every,
+    )

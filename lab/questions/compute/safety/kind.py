@@ -42,11 +42,26 @@ class Kind:
             except Unfit:
                 continue
             rng.shuffle(draft.options)
-            table = [Log(say(f"node {one}", f"节点 {one}"), 1, log) for one, log in draft.logs.items()]
-            return Question(self.name, seed, topic, [draft.situation], table, draft.ask, draft.options,
-                            draft.explanation, scene.schedule, scene.setup_actions, [TABLE] * bool(table),
-                            draft.follow_up)
-        raise ValueError(f"no run gives a question of the kind {self.name}; questions need a right raft/raft.c")
+            table = [
+                Log(say(f"node {one}", f"节点 {one}"), 1, log) for one, log in draft.logs.items()
+            ]
+            return Question(
+                self.name,
+                seed,
+                topic,
+                [draft.situation],
+                table,
+                draft.ask,
+                draft.options,
+                draft.explanation,
+                scene.schedule,
+                scene.setup_actions,
+                [TABLE] * bool(table),
+                draft.follow_up,
+            )
+        raise ValueError(
+            f"no run gives a question of the kind {self.name}; questions need a right raft/raft.c"
+        )
 
 
 def logs_of(nodes: dict[int, Node]) -> Logs:
@@ -57,15 +72,29 @@ def logs_of(nodes: dict[int, Node]) -> Logs:
 def spelled(logs: Logs) -> Words:
     """The logs as a sentence."""
     each = [f"{one}: {terms(log)}" for one, log in logs.items()]
-    return join([say("The nodes' logs are", "各节点的日志是 "), say(", ".join(each) + ".", "，".join(each) + "。")])
+    return join(
+        [
+            say("The nodes' logs are", "各节点的日志是 "),
+            say(", ".join(each) + ".", "，".join(each) + "。"),
+        ]
+    )
 
 
-def play(scene: Scene, version: str, nodes: Iterable[Node], steps: Sequence[list[str]]) -> list[View]:
+def play(
+    scene: Scene, version: str, nodes: Iterable[Node], steps: Sequence[list[str]]
+) -> list[View]:
     """The views of fresh nodes of a version, before the first step and after each step. For raft.c,
     these nodes replace the scene's cluster, so the scene must have ended."""
     show = f"show {mask(scene.ids)}"
-    scene.versions.send(version, [command("new", *scene.options.values()), *(node.load(0) for node in nodes), show,
-                                  *(line for step in steps for line in (*step, show))])
+    scene.versions.send(
+        version,
+        [
+            command("new", *scene.options.values()),
+            *(node.load(0) for node in nodes),
+            show,
+            *(line for step in steps for line in (*step, show)),
+        ],
+    )
     output = scene.versions.receive(version, len(steps) + 1)
     need(output)
     return list(map(View.of, output or ()))
@@ -76,9 +105,16 @@ def election(scene: Scene, version: str, logs: Logs, candidate: int) -> tuple[bo
     and no message is lost. So a candidate that loses this election loses each election with these
     logs."""
     term = max(log[-1] for log in logs.values())
-    nodes = [Node(one, FOLLOWER, term, 0, 0, 1, 0, [mask(scene.ids), 0, 0], log, []) for one, log in logs.items()]
-    after = play(scene, version, nodes, [[f"campaign {candidate}", *scene.flow(logs, VOTES)]])[-1].nodes
-    return after[candidate].role == LEADER, [one for one in logs if after[one].agreed or one == candidate]
+    nodes = [
+        Node(one, FOLLOWER, term, 0, 0, 1, 0, [mask(scene.ids), 0, 0], log, [])
+        for one, log in logs.items()
+    ]
+    after = play(scene, version, nodes, [[f"campaign {candidate}", *scene.flow(logs, VOTES)]])[
+        -1
+    ].nodes
+    return after[candidate].role == LEADER, [
+        one for one in logs if after[one].agreed or one == candidate
+    ]
 
 
 def winners(scene: Scene, logs: Logs, version: str = PAPER) -> list[int]:

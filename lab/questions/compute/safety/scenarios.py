@@ -8,7 +8,15 @@ from dataclasses import dataclass
 
 from lab.questions.compute.safety.kind import play
 from lab.questions.compute.scene import Scene
-from lab.questions.compute.state import APPEND, APPEND_REPLY, HEARTBEATS, LEADER, VOTES, Message, View
+from lab.questions.compute.state import (
+    APPEND,
+    APPEND_REPLY,
+    HEARTBEATS,
+    LEADER,
+    VOTES,
+    Message,
+    View,
+)
 from lab.questions.compute.words import nodes, say, terms
 from lab.questions.question import Words
 
@@ -30,7 +38,12 @@ class Scenario:
         the rule."""
         scene.keep(step.message for step in self.steps if step.message)
         right = [View(scene.nodes, [])]
-        wrong = play(scene, version, scene.nodes.values(), [*(step.commands for step in self.steps), list(more)])
+        wrong = play(
+            scene,
+            version,
+            scene.nodes.values(),
+            [*(step.commands for step in self.steps), list(more)],
+        )
         for step in self.steps:
             scene.do(*([f"pass {step.message.id}"] if step.message else step.commands))
             right.append(View(scene.nodes, []))
@@ -39,19 +52,36 @@ class Scenario:
 
 def receives(m: Message) -> Step:
     if m.type == APPEND_REPLY:
-        return Step(say(f"Node {m.sender} acknowledges entry {m.at} to node {m.to}, the leader of term {m.term}.",
-                        f"节点 {m.sender} 向任期 {m.term} 的领导者节点 {m.to} 确认条目 {m.at}。"), [m.load()], m)
+        return Step(
+            say(
+                f"Node {m.sender} acknowledges entry {m.at} to node {m.to}, the leader of term {m.term}.",
+                f"节点 {m.sender} 向任期 {m.term} 的领导者节点 {m.to} 确认条目 {m.at}。",
+            ),
+            [m.load()],
+            m,
+        )
     fields = f"prevLogIndex {m.at}", f"prevLogTerm {m.log_term}", f"entries {terms(m.entries)}"
-    return Step(say(f"Node {m.to} receives AppendEntries of term {m.term} from node {m.sender}: {', '.join(fields)}.",
-                    f"节点 {m.to} 收到节点 {m.sender} 在任期 {m.term} 的 AppendEntries：{'，'.join(fields)}。"), [m.load()], m)
+    return Step(
+        say(
+            f"Node {m.to} receives AppendEntries of term {m.term} from node {m.sender}: {', '.join(fields)}.",
+            f"节点 {m.to} 收到节点 {m.sender} 在任期 {m.term} 的 AppendEntries：{'，'.join(fields)}。",
+        ),
+        [m.load()],
+        m,
+    )
 
 
 def asks(scene: Scene, node: int, voters: list[int]) -> Step:
     """A node campaigns in the term after those of the situation."""
     term, was, (en, zh) = scene.next_term(), scene.nodes[node], nodes(voters)
     restart = [f"crash {node}", f"restart {node}"] * (was.role == LEADER)
-    return Step(say(f"Node {node} campaigns in term {term}, and asks {en}.", f"节点 {node} 竞选任期 {term}，向{zh} 请求投票。"),
-                [*restart, *[f"campaign {node}"] * (term - was.term), *scene.flow([node, *voters], VOTES)])
+    return Step(
+        say(
+            f"Node {node} campaigns in term {term}, and asks {en}.",
+            f"节点 {node} 竞选任期 {term}，向{zh} 请求投票。",
+        ),
+        [*restart, *[f"campaign {node}"] * (term - was.term), *scene.flow([node, *voters], VOTES)],
+    )
 
 
 def feed(scene: Scene, leader: int, follower: int, index: int) -> None:
@@ -60,7 +90,10 @@ def feed(scene: Scene, leader: int, follower: int, index: int) -> None:
     scene.do(f"beat {leader}", scene.flow([leader, follower], HEARTBEATS)[0])
     for _ in range(2 * index):
         scene.do(f"deliver {follower}->{leader} MsgAppResp", f"deliver {leader}->{follower} MsgApp")
-        if any(m.sender == follower and not m.reject and m.at >= index for m in scene.inbox(leader, APPEND_REPLY)):
+        if any(
+            m.sender == follower and not m.reject and m.at >= index
+            for m in scene.inbox(leader, APPEND_REPLY)
+        ):
             return
 
 
@@ -89,15 +122,23 @@ def old_entry(scene: Scene) -> Scenario:
     """An entry of an earlier term reaches a majority. Then a node without it campaigns."""
     _, rival, leader = figure_8(scene, scene.one((3, 5)))
     replies = list({m.sender: m for m in scene.inbox(leader, APPEND_REPLY)}.values())
-    return Scenario([*map(receives, replies), asks(scene, rival, scene.others(rival))],
-                 say(f"Node {rival} wins, too, but node {leader} has not committed the entry.",
-                     f"节点 {rival} 同样当选，但节点 {leader} 并没有提交那个条目。"))
+    return Scenario(
+        [*map(receives, replies), asks(scene, rival, scene.others(rival))],
+        say(
+            f"Node {rival} wins, too, but node {leader} has not committed the entry.",
+            f"节点 {rival} 同样当选，但节点 {leader} 并没有提交那个条目。",
+        ),
+    )
 
 
 def _loses(scene: Scene, node: int) -> Scenario:
-    return Scenario([asks(scene, node, scene.others(node))],
-                 say(f"Node {node} loses, because a majority has more up-to-date logs.",
-                     f"节点 {node} 落选，因为过半数节点的日志比它的新。"))
+    return Scenario(
+        [asks(scene, node, scene.others(node))],
+        say(
+            f"Node {node} loses, because a majority has more up-to-date logs.",
+            f"节点 {node} 落选，因为过半数节点的日志比它的新。",
+        ),
+    )
 
 
 def stale_candidate(scene: Scene) -> Scenario:
@@ -126,10 +167,17 @@ def two_candidates(scene: Scene, restarts: bool = False) -> Scenario:
     scene.begin(3)
     scene.converge()
     first, second, voter = scene.some(scene.ids, 3)
-    restart = Step(say(f"Node {voter} restarts.", f"节点 {voter} 重启。"), [f"crash {voter}", f"restart {voter}"])
-    return Scenario([asks(scene, first, [voter]), *[restart] * restarts, asks(scene, second, [voter])],
-                 say(f"Node {voter} refuses node {second}, because it has voted for node {first}.",
-                     f"节点 {voter} 拒绝节点 {second}，因为它已投票给节点 {first}。"))
+    restart = Step(
+        say(f"Node {voter} restarts.", f"节点 {voter} 重启。"),
+        [f"crash {voter}", f"restart {voter}"],
+    )
+    return Scenario(
+        [asks(scene, first, [voter]), *[restart] * restarts, asks(scene, second, [voter])],
+        say(
+            f"Node {voter} refuses node {second}, because it has voted for node {first}.",
+            f"节点 {voter} 拒绝节点 {second}，因为它已投票给节点 {first}。",
+        ),
+    )
 
 
 def bare_majority(scene: Scene) -> Scenario:
@@ -152,10 +200,20 @@ def conflict(scene: Scene, matches: bool = False) -> Scenario:
         scene.spread(leader, scene.others(node), away=node)
     m = scene.inbox(node, APPEND)[-1]
     if matches:
-        return Scenario([receives(m)], say(f"Node {node} deletes its entries from index {m.at + 1} on, and appends.",
-                                        f"节点 {node} 先删除从索引 {m.at + 1} 起的所有条目，然后才追加。"))
-    return Scenario([receives(m)], say(f"Node {node} refuses: it has no entry of term {m.log_term} at index {m.at}.",
-                                    f"节点 {node} 拒绝请求：它在索引 {m.at} 处没有任期 {m.log_term} 的条目。"))
+        return Scenario(
+            [receives(m)],
+            say(
+                f"Node {node} deletes its entries from index {m.at + 1} on, and appends.",
+                f"节点 {node} 先删除从索引 {m.at + 1} 起的所有条目，然后才追加。",
+            ),
+        )
+    return Scenario(
+        [receives(m)],
+        say(
+            f"Node {node} refuses: it has no entry of term {m.log_term} at index {m.at}.",
+            f"节点 {node} 拒绝请求：它在索引 {m.at} 处没有任期 {m.log_term} 的条目。",
+        ),
+    )
 
 
 def minority(scene: Scene) -> Scenario:
@@ -168,5 +226,10 @@ def minority(scene: Scene) -> Scenario:
     scene.campaign(others[0], scene.next_term())
     scene.do(*scene.flow(others))
     m = scene.one([m for m in scene.inbox(node, APPEND) if m.entries])
-    return Scenario([receives(m)], say(f"Node {node} appends the entry, but does not apply it.",
-                                    f"节点 {node} 追加该条目，但不应用它。"))
+    return Scenario(
+        [receives(m)],
+        say(
+            f"Node {node} appends the entry, but does not apply it.",
+            f"节点 {node} 追加该条目，但不应用它。",
+        ),
+    )

@@ -5,12 +5,30 @@ share."""
 from collections.abc import Sequence
 
 from lab.questions.compute.scene import Scene, need
-from lab.questions.compute.state import APPEND, APPEND_REPLY, CANDIDATE, LEADER, VOTE, VOTE_REPLY, Message
+from lab.questions.compute.state import (
+    APPEND,
+    APPEND_REPLY,
+    CANDIDATE,
+    LEADER,
+    VOTE,
+    VOTE_REPLY,
+    Message,
+)
 
 # The wrong ways to compare two logs, and to count copies in raft/.
-COMPARING = ["longest-log-wins", "vote-log-check-term-only", "vote-log-check-and-for-or", "only-longer-logs",
-             "log-not-compared"]
-COUNTING = ["quorum-commit-by-half", "r4-two-have-it", "quorum-commit-by-all", "quorum-commit-by-one"]
+COMPARING = [
+    "longest-log-wins",
+    "vote-log-check-term-only",
+    "vote-log-check-and-for-or",
+    "only-longer-logs",
+    "log-not-compared",
+]
+COUNTING = [
+    "quorum-commit-by-half",
+    "r4-two-have-it",
+    "quorum-commit-by-all",
+    "quorum-commit-by-one",
+]
 
 
 def voter(scene: Scene) -> int:
@@ -86,7 +104,12 @@ def ballots(scene: Scene, candidate: int, rivals: Sequence[int]) -> list[Message
     in random order."""
     term = scene.next_term()
     scene.campaign(candidate, term)
-    scene.do(*(f"deliver {candidate}->{one} MsgVote" for one in scene.some(scene.others(candidate), 0, 2)))
+    scene.do(
+        *(
+            f"deliver {candidate}->{one} MsgVote"
+            for one in scene.some(scene.others(candidate), 0, 2)
+        )
+    )
     scene.do(f"hold {candidate}", *scene.flow(()))
     rival = scene.one(rivals)
     scene.campaign(rival, term + 1)

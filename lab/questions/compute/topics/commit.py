@@ -11,8 +11,11 @@ from lab.questions.compute.topics import acknowledgements, repair
 from lab.questions.compute.words import nodes, say
 from lab.questions.question import Words
 
-WRITES = say("If a write reaches some nodes, the leader appends it, replicates its whole log to only these nodes, and "
-             "receives their replies.", "“写入到达某些节点”指：领导者追加该写入，把整个日志只复制到这些节点，并收到它们的响应。")
+WRITES = say(
+    "If a write reaches some nodes, the leader appends it, replicates its whole log to only these nodes, and "
+    "receives their replies.",
+    "“写入到达某些节点”指：领导者追加该写入，把整个日志只复制到这些节点，并收到它们的响应。",
+)
 
 
 def counted(scene: Scene, leader: int) -> list[Part]:
@@ -43,8 +46,13 @@ def _old_entries(scene: Scene, replies: int) -> int:
 
     def reply(one: int) -> Message:
         scene.do(*[f"deliver {leader}->{one} MsgApp"] * scene.rng.randint(1, 3))
-        return scene.one([m for m in scene.inbox(leader, APPEND_REPLY)
-                          if m.sender == one and m.at > scene.nodes[leader].match[one - 1]][-1:])
+        return scene.one(
+            [
+                m
+                for m in scene.inbox(leader, APPEND_REPLY)
+                if m.sender == one and m.at > scene.nodes[leader].match[one - 1]
+            ][-1:]
+        )
 
     followers = scene.some(scene.others(leader), 2, 3)
     for _ in range(scene.one((0, 1, 2)) if len(scene.ids) > 3 else 0):
@@ -53,7 +61,9 @@ def _old_entries(scene: Scene, replies: int) -> int:
     scene.keep([m for one in followers for m in scene.inbox(one, APPEND)])
     for _ in range(replies):
         node = scene.nodes[leader]
-        scene.receive(reply(scene.one([one for one in followers if node.match[one - 1] < len(node.log)])))
+        scene.receive(
+            reply(scene.one([one for one in followers if node.match[one - 1] < len(node.log)]))
+        )
     return leader
 
 
@@ -75,7 +85,10 @@ def follower(scene: Scene) -> list[Part]:
     scene.describe(m.to, "log", "commit")
     scene.receive(m)
     # To copy leaderCommit is to commit beyond the log, which no option may show.
-    return [parts.commit(m.to), *[parts.last_index(m.to)] * ("commit-min-missing" not in scene.about)]
+    return [
+        parts.commit(m.to),
+        *[parts.last_index(m.to)] * ("commit-min-missing" not in scene.about),
+    ]
 
 
 def reaching(scene: Scene, leader: int, reached: list[int]) -> list[tuple[Words, list[int]]]:
@@ -83,12 +96,17 @@ def reaching(scene: Scene, leader: int, reached: list[int]) -> list[tuple[Words,
     at, missed = len(scene.events) + 1, scene.others(leader, *reached)
     more = [(nodes(missed[:n]), reached + missed[:n]) for n in range(1, min(len(missed), 2) + 1)]
     fewer = [(nodes(reached[:n]), reached[n:]) for n in range(1, min(len(reached), 2) + 1)]
-    return [(say(f"({at}) also reached {en}", f"({at}) 还到达了{zh}"), some) for (en, zh), some in more] + [
-        (say(f"({at}) did not reach {en}", f"({at}) 没有到达{zh}"), some) for (en, zh), some in fewer]
+    return [
+        (say(f"({at}) also reached {en}", f"({at}) 还到达了{zh}"), some) for (en, zh), some in more
+    ] + [
+        (say(f"({at}) did not reach {en}", f"({at}) 没有到达{zh}"), some)
+        for (en, zh), some in fewer
+    ]
 
 
 def write(scene: Scene, leader: int) -> None:
     """An event: the leader replicates a write to some followers."""
+
     def commands(followers: list[int]) -> list[str]:
         return [put, *scene.flow([leader, *followers], (APPEND, APPEND_REPLY))]
 
@@ -98,8 +116,14 @@ def write(scene: Scene, leader: int) -> None:
     reached = scene.some(scene.others(leader), 1, len(scene.ids) - 2)
     put, (en, zh) = scene.put(leader, client=2), nodes(reached)
     scene.conventions += [WRITES] * (WRITES not in scene.conventions)
-    scene.event(say(f"Write a={scene.value} reaches {en}.", f"写入 a={scene.value} 到达{zh}。"), commands(reached), explain,
-                others=[Event(text, commands(some), explain) for text, some in reaching(scene, leader, reached)])
+    scene.event(
+        say(f"Write a={scene.value} reaches {en}.", f"写入 a={scene.value} 到达{zh}。"),
+        commands(reached),
+        explain,
+        others=[
+            Event(text, commands(some), explain) for text, some in reaching(scene, leader, reached)
+        ],
+    )
 
 
 def partition(scene: Scene) -> list[Part]:
@@ -113,20 +137,41 @@ def partition(scene: Scene) -> list[Part]:
 
 
 TITLE = say("Commit", "提交")
-MAJORITY = ["half-commits", "leader-not-counted", "commits-with-one-follower", "quorum-commit-by-all",
-            "quorum-commit-by-one", "r4-one-too-few", "r4-one-too-many"]
-RULE = say("A leader commits the highest entry of its own term that more than half of the nodes are known to have, "
-           "itself included. This commits all earlier entries, too (figure 2, section 5.4.2).",
-           "领导者提交的是已知被过半数节点（含它自己）拥有的、本任期的最高条目。之前的所有条目随之提交（图 2，5.4.2 节）。")
+MAJORITY = [
+    "half-commits",
+    "leader-not-counted",
+    "commits-with-one-follower",
+    "quorum-commit-by-all",
+    "quorum-commit-by-one",
+    "r4-one-too-few",
+    "r4-one-too-many",
+]
+RULE = say(
+    "A leader commits the highest entry of its own term that more than half of the nodes are known to have, "
+    "itself included. This commits all earlier entries, too (figure 2, section 5.4.2).",
+    "领导者提交的是已知被过半数节点（含它自己）拥有的、本任期的最高条目。之前的所有条目随之提交（图 2，5.4.2 节）。",
+)
 KINDS = [
     Kind("commit-count", count, MAJORITY, RULE, own=3),
     Kind("commit-old-term", old_term, ["figure-8", *MAJORITY], RULE),
     Kind("commit-old-entry", old_entry, ["figure-8", *MAJORITY], RULE),
-    Kind("commit-follower", follower, ["commit-min-missing", "commit-all-new-entries", "commit-not-from-append",
-                                       "no-consistency-check", "never-truncates", "appends-at-the-end"],
-         say("A follower that accepts entries raises its commitIndex to leaderCommit, but not beyond the last new "
-             "entry. A refused request changes no commitIndex (figure 2).",
-             "跟随者接受条目后把 commitIndex 提高到 leaderCommit，但不超过最后一个新条目。被拒绝的请求不改变 commitIndex（图 2）。"),
-         own=3),
+    Kind(
+        "commit-follower",
+        follower,
+        [
+            "commit-min-missing",
+            "commit-all-new-entries",
+            "commit-not-from-append",
+            "no-consistency-check",
+            "never-truncates",
+            "appends-at-the-end",
+        ],
+        say(
+            "A follower that accepts entries raises its commitIndex to leaderCommit, but not beyond the last new "
+            "entry. A refused request changes no commitIndex (figure 2).",
+            "跟随者接受条目后把 commitIndex 提高到 leaderCommit，但不超过最后一个新条目。被拒绝的请求不改变 commitIndex（图 2）。",
+        ),
+        own=3,
+    ),
     Kind("commit-partition", partition, MAJORITY, RULE, own=3),
 ]

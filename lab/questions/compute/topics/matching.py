@@ -16,7 +16,10 @@ def append(scene: Scene) -> list[Part]:
     scene.describe(m.to, "log", "commit")
     scene.receive(m)
     # To keep entries after a conflict gives a log whose terms fall, which no option may show.
-    return [parts.last_index(m.to) if "never-truncates" in scene.about else parts.log(m.to), parts.commit(m.to)]
+    return [
+        parts.last_index(m.to) if "never-truncates" in scene.about else parts.log(m.to),
+        parts.commit(m.to),
+    ]
 
 
 def late(scene: Scene) -> list[Part]:
@@ -29,14 +32,24 @@ def late(scene: Scene) -> list[Part]:
     arrived = scene.one((2, 3))
     scene.do(*(f"repeat {m.id}" for m in requests[:arrived]))
     scene.describe(node, "log")
-    again = requests[arrived - 1] if scene.is_control else scene.one(requests[:arrived - 1])
-    due, early = requests[arrived], scene.one(requests[arrived + 2:])
-    events = scene.one(([again, due, early], [again, due, early], [again, early, due], [early, again, due],
-                        [due, again, early], [early, due, again]))
+    again = requests[arrived - 1] if scene.is_control else scene.one(requests[: arrived - 1])
+    due, early = requests[arrived], scene.one(requests[arrived + 2 :])
+    events = scene.one(
+        (
+            [again, due, early],
+            [again, due, early],
+            [again, early, due],
+            [early, again, due],
+            [due, again, early],
+            [early, due, again],
+        )
+    )
     scene.receive(*events)
     at = {m.id: number for number, m in enumerate(events, 1)}
     is_due_at_stake = at[again.id] < at[due.id] and not scene.is_control
-    other = parts.accepts(node, at[due.id]) if is_due_at_stake else parts.last_index(node, at[again.id])
+    other = (
+        parts.accepts(node, at[due.id]) if is_due_at_stake else parts.last_index(node, at[again.id])
+    )
     return sorted([parts.accepts(node, at[early.id]), other], key=lambda part: part.event)
 
 
@@ -60,31 +73,71 @@ def index(scene: Scene) -> list[Part]:
         requests = scene.inbox(follower, APPEND)
         lost = scene.one(requests[1:])
         scene.do(*(f"pass {m.id}" for m in requests if m != lost))
-        replies += scene.some([m for m in scene.inbox(leader, APPEND_REPLY) if m.sender == follower], 2, 2)
+        replies += scene.some(
+            [m for m in scene.inbox(leader, APPEND_REPLY) if m.sender == follower], 2, 2
+        )
     scene.describe(leader, "log", "match")
     scene.receive(*scene.some(replies, 4))
     return [parts.match(leader, follower) for follower in followers]
 
 
 TITLE = say("Log matching", "日志匹配")
-APPENDING = ["no-consistency-check", "always-truncates", "never-truncates", "log-conflict-not-replaced",
-             "appends-at-the-end"]
+APPENDING = [
+    "no-consistency-check",
+    "always-truncates",
+    "never-truncates",
+    "log-conflict-not-replaced",
+    "appends-at-the-end",
+]
 COMMITTING = ["commit-min-missing", "commit-all-new-entries", "commit-not-from-append"]
-RULE = say("A follower accepts entries only from a leader whose term is not lower, and only if it has the entry "
-           "before them. It deletes entries only from a conflict on. Its commitIndex rises to leaderCommit, "
-           "but not beyond the last new entry (figure 2).",
-           "跟随者只接受任期不低于自己的领导者的条目，而且必须已有这些条目之前的那个条目。它只从冲突处起删除条目。"
-           "它的 commitIndex 升到 leaderCommit，但不超过最后一个新条目（图 2）。")
+RULE = say(
+    "A follower accepts entries only from a leader whose term is not lower, and only if it has the entry "
+    "before them. It deletes entries only from a conflict on. Its commitIndex rises to leaderCommit, "
+    "but not beyond the last new entry (figure 2).",
+    "跟随者只接受任期不低于自己的领导者的条目，而且必须已有这些条目之前的那个条目。它只从冲突处起删除条目。"
+    "它的 commitIndex 升到 leaderCommit，但不超过最后一个新条目（图 2）。",
+)
 KINDS = [
-    Kind("match-append", append, ["no-consistency-check", "never-truncates", "log-conflict-not-replaced",
-                                  "appends-at-the-end", *COMMITTING], RULE, own=3),
-    Kind("match-late", late, ["always-truncates", "gaps-are-filled-later"],
-         say("A follower accepts a request if it has the entry at prevLogIndex, also a repeated request. It deletes "
-             "entries only from a conflict on (figure 2).",
-             "跟随者只要有 prevLogIndex 处的条目就接受请求，重复的请求也一样。它只从冲突处起删除条目（图 2）。"),
-         own=2, is_about_all=True),
-    Kind("match-leaders", leaders, ["obeys-old-leaders", *APPENDING, *COMMITTING, "commit-goes-back"], RULE),
-    Kind("match-index", index, ["match-goes-back", "match-is-log-now", "ack-rejection-counts"],
-         say("matchIndex is the highest entry that the follower has acknowledged. It never falls within a term "
-             "(figure 2).", "matchIndex 是跟随者已确认的最高条目，在一个任期内从不减小（图 2）。"), own=3),
+    Kind(
+        "match-append",
+        append,
+        [
+            "no-consistency-check",
+            "never-truncates",
+            "log-conflict-not-replaced",
+            "appends-at-the-end",
+            *COMMITTING,
+        ],
+        RULE,
+        own=3,
+    ),
+    Kind(
+        "match-late",
+        late,
+        ["always-truncates", "gaps-are-filled-later"],
+        say(
+            "A follower accepts a request if it has the entry at prevLogIndex, also a repeated request. It deletes "
+            "entries only from a conflict on (figure 2).",
+            "跟随者只要有 prevLogIndex 处的条目就接受请求，重复的请求也一样。它只从冲突处起删除条目（图 2）。",
+        ),
+        own=2,
+        is_about_all=True,
+    ),
+    Kind(
+        "match-leaders",
+        leaders,
+        ["obeys-old-leaders", *APPENDING, *COMMITTING, "commit-goes-back"],
+        RULE,
+    ),
+    Kind(
+        "match-index",
+        index,
+        ["match-goes-back", "match-is-log-now", "ack-rejection-counts"],
+        say(
+            "matchIndex is the highest entry that the follower has acknowledged. It never falls within a term "
+            "(figure 2).",
+            "matchIndex 是跟随者已确认的最高条目，在一个任期内从不减小（图 2）。",
+        ),
+        own=3,
+    ),
 ]

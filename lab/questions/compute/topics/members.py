@@ -15,7 +15,9 @@ from lab.questions.compute.topics.commit import counted
 from lab.questions.compute.words import say
 
 
-def _joint(scene: Scene, sizes: Sequence[tuple[int, int]] = ((3, 2), (3, 2), (4, 2), (4, 1), (5, 2))) -> int:
+def _joint(
+    scene: Scene, sizes: Sequence[tuple[int, int]] = ((3, 2), (3, 2), (4, 2), (4, 1), (5, 2))
+) -> int:
     """Enters a joint configuration, which may remove the leader. sizes: of C_old, and how many
     nodes join.
 
@@ -23,7 +25,9 @@ def _joint(scene: Scene, sizes: Sequence[tuple[int, int]] = ((3, 2), (3, 2), (4,
     voters, added = scene.one(sizes)
     scene.begin(voters, added)
     leader = scene.converge()
-    changes = [f"+{one}" for one in scene.ids[voters:]] + [f"-{one}" for one in scene.some(scene.ids[:voters], 1, 2)]
+    changes = [f"+{one}" for one in scene.ids[voters:]] + [
+        f"-{one}" for one in scene.some(scene.ids[:voters], 1, 2)
+    ]
     scene.do(f"change {leader} {' '.join(changes)} explicit")
     scene.spread(leader, scene.ids)
     return leader
@@ -57,20 +61,47 @@ def learners(scene: Scene) -> list[Part]:
 
 
 TITLE = say("Members", "成员变更")
-JOINT = ["r4-one-majority-of-both-halves", "joint-commit-by-incoming", "quorum-commit-by-all", "joint-index-by-either",
-         "quorum-commit-by-half", "r4-two-have-it", "quorum-commit-by-one"]
-RULE = say("In a joint configuration, an election and a commit each need more than half of C_old and also more than "
-           "half of C_new. A node counts only where it is a member (section 6).",
-           "在联合配置中，选举和提交都既需要 C_old 的过半数，也需要 C_new 的过半数。节点只在它所属的配置中计数（第 6 节）。")
+JOINT = [
+    "r4-one-majority-of-both-halves",
+    "joint-commit-by-incoming",
+    "quorum-commit-by-all",
+    "joint-index-by-either",
+    "quorum-commit-by-half",
+    "r4-two-have-it",
+    "quorum-commit-by-one",
+]
+RULE = say(
+    "In a joint configuration, an election and a commit each need more than half of C_old and also more than "
+    "half of C_new. A node counts only where it is a member (section 6).",
+    "在联合配置中，选举和提交都既需要 C_old 的过半数，也需要 C_new 的过半数。节点只在它所属的配置中计数（第 6 节）。",
+)
 KINDS = [
     Kind("joint-commit", joint_commit, [*JOINT, "r4-one-too-few"], RULE, in_figure=False, own=3),
     Kind("joint-replies", joint_replies, JOINT, RULE, in_figure=False, own=3),
-    Kind("joint-election", joint_election, ["joint-votes-by-either", "quorum-votes-all", "term-late-vote-counted",
-                                            "quorum-votes-half", "quorum-counts-responses",
-                                            "quorum-votes-one-too-many"], RULE, in_figure=False, own=2),
-    Kind("learner-commit", learners, ["learner-counts-for-commit", *COUNTING, "r4-one-too-few"],
-         say("A leader commits an entry of its term when more than half of the voters have it. Non-voting members "
-             "receive entries, but do not count (section 6).",
-             "过半数的有投票权的节点拥有本任期的条目时，领导者就提交它。没有投票权的成员接收条目，但不计入（第 6 节）。"),
-         in_figure=False),
+    Kind(
+        "joint-election",
+        joint_election,
+        [
+            "joint-votes-by-either",
+            "quorum-votes-all",
+            "term-late-vote-counted",
+            "quorum-votes-half",
+            "quorum-counts-responses",
+            "quorum-votes-one-too-many",
+        ],
+        RULE,
+        in_figure=False,
+        own=2,
+    ),
+    Kind(
+        "learner-commit",
+        learners,
+        ["learner-counts-for-commit", *COUNTING, "r4-one-too-few"],
+        say(
+            "A leader commits an entry of its term when more than half of the voters have it. Non-voting members "
+            "receive entries, but do not count (section 6).",
+            "过半数的有投票权的节点拥有本任期的条目时，领导者就提交它。没有投票权的成员接收条目，但不计入（第 6 节）。",
+        ),
+        in_figure=False,
+    ),
 ]

@@ -15,8 +15,10 @@ from lab.questions.compute.words import say
 def vote(scene: Scene) -> list[Part]:
     """A node votes and restarts. Then more candidates ask, and perhaps the same one again."""
     node, term = voter(scene), scene.next_term()
-    first, rival, *others = (scene.request(one, term + scene.one((0, int(at > 1))), node)
-                             for at, one in enumerate(scene.some(scene.others(node), 2, 3)))
+    first, rival, *others = (
+        scene.request(one, term + scene.one((0, int(at > 1))), node)
+        for at, one in enumerate(scene.some(scene.others(node), 2, 3))
+    )
     if scene.one((True, False, False)):
         scene.describe(node, "vote", "log")
         scene.keep([first, rival])
@@ -58,9 +60,16 @@ def install(scene: Scene) -> list[Part]:
     scene.spread(leader, scene.ids if matches else scene.others(node))
     scene.write(leader, scene.one((2, 3, 4)) if matches else scene.one((0, 1)))
     for one in scene.others(leader, node):
-        scene.do(*[f"deliver {leader}->{one} MsgApp", f"deliver {one}->{leader} MsgAppResp"] * scene.one((1, 2)))
-    scene.do(f"compact {leader}", f"unreachable {leader}->{node}", f"beat {leader}",
-             *scene.flow([leader, node], HEARTBEATS)[:1])
+        scene.do(
+            *[f"deliver {leader}->{one} MsgApp", f"deliver {one}->{leader} MsgAppResp"]
+            * scene.one((1, 2))
+        )
+    scene.do(
+        f"compact {leader}",
+        f"unreachable {leader}->{node}",
+        f"beat {leader}",
+        *scene.flow([leader, node], HEARTBEATS)[:1],
+    )
     scene.do(*(f"pass {m.id}" for m in scene.inbox(node, APPEND) if matches and m.entries))
     snapshot = scene.one(scene.inbox(node, SNAPSHOT))
     need(scene.nodes[node].commit < snapshot.at < len(scene.nodes[node].log))
@@ -77,39 +86,90 @@ def compacted(scene: Scene) -> list[Part]:
     node = voter(scene)
     commit = scene.nodes[node].commit
     need(commit > 2)
-    requests = [scene.request(one, scene.next_term(), node) for one in scene.some(scene.others(node), 2, 2)]
+    requests = [
+        scene.request(one, scene.next_term(), node) for one in scene.some(scene.others(node), 2, 2)
+    ]
     scene.describe(node, "vote", "log", "commit")
     scene.keep(requests)
-    scene.event(say(f"Node {node} takes a snapshot through index {commit}.",
-                    f"节点 {node} 生成到索引 {commit} 为止的快照。"), [f"compact {node}"],
-                lambda _, new: say(f"The snapshot keeps the index {commit} and the term "
-                                   f"{new.nodes[node].log[commit - 1]} of its last entry.",
-                                   f"快照保留其末尾条目的索引 {commit} 和任期 {new.nodes[node].log[commit - 1]}。"))
+    scene.event(
+        say(
+            f"Node {node} takes a snapshot through index {commit}.",
+            f"节点 {node} 生成到索引 {commit} 为止的快照。",
+        ),
+        [f"compact {node}"],
+        lambda _, new: say(
+            f"The snapshot keeps the index {commit} and the term "
+            f"{new.nodes[node].log[commit - 1]} of its last entry.",
+            f"快照保留其末尾条目的索引 {commit} 和任期 {new.nodes[node].log[commit - 1]}。",
+        ),
+    )
     scene.restart(node)
     scene.receive(*requests)
     return [parts.grants(node, 3), parts.grants(node, 4)]
 
 
 TITLE = say("Snapshots and restarts", "快照与重启")
-LAST_ENTRY = say("The last index also counts entries in a snapshot.", "末尾索引把快照中的条目也算在内。")
-PERSISTENT = say("A node persists its term, its vote and its log before it replies. A restart changes none of them "
-                 "(figure 2).", "节点在响应之前把任期、投票和日志写入磁盘。重启不改变其中任何一项（图 2）。")
+LAST_ENTRY = say(
+    "The last index also counts entries in a snapshot.", "末尾索引把快照中的条目也算在内。"
+)
+PERSISTENT = say(
+    "A node persists its term, its vote and its log before it replies. A restart changes none of them "
+    "(figure 2).",
+    "节点在响应之前把任期、投票和日志写入磁盘。重启不改变其中任何一项（图 2）。",
+)
 KINDS = [
-    Kind("restart-vote", vote, ["vote-not-read", "term-not-read", "log-not-read", "vote-twice-refused",
-                                "refusal-uses-the-vote", *COMPARING, "vote-for-ever"], PERSISTENT),
-    Kind("restart-state", state, ["vote-not-read", "higher-term-not-saved", "election-not-saved",
-                                  "followers-do-not-save", "log-not-read", "term-not-read", "vote-for-ever",
-                                  "refusal-uses-the-vote", "no-consistency-check", "gaps-are-filled-later",
-                                  "e3-term-raised-twice"], PERSISTENT),
-    Kind("snapshot-install", install, ["snapshot-cuts-the-log", "snapshot-keeps-conflicts", "votes-by-length",
-                                       *COMPARING],
-         say("A follower keeps the entries after a snapshot only if it has the snapshot's last entry (figure 13). Its "
-             "last entry, in the log or in the snapshot, decides its votes.",
-             "跟随者只有在拥有快照的末尾条目时，才保留快照之后的条目（图 13）。它的末尾条目（在日志或快照中）决定它如何投票。"),
-         own=2),
-    Kind("snapshot-vote", compacted, ["votes-by-length", "snapshot-term-not-read", "snapshot-forgets-the-rest",
-                                      *COMPARING],
-         say("A snapshot keeps the index and the term of its last entry, and later entries stay. So the node votes as "
-             "it would with its whole log (section 7).",
-             "快照保留其末尾条目的索引和任期，之后的条目也都保留。所以节点的投票与拥有完整日志时相同（第 7 节）。"), own=3),
+    Kind(
+        "restart-vote",
+        vote,
+        [
+            "vote-not-read",
+            "term-not-read",
+            "log-not-read",
+            "vote-twice-refused",
+            "refusal-uses-the-vote",
+            *COMPARING,
+            "vote-for-ever",
+        ],
+        PERSISTENT,
+    ),
+    Kind(
+        "restart-state",
+        state,
+        [
+            "vote-not-read",
+            "higher-term-not-saved",
+            "election-not-saved",
+            "followers-do-not-save",
+            "log-not-read",
+            "term-not-read",
+            "vote-for-ever",
+            "refusal-uses-the-vote",
+            "no-consistency-check",
+            "gaps-are-filled-later",
+            "e3-term-raised-twice",
+        ],
+        PERSISTENT,
+    ),
+    Kind(
+        "snapshot-install",
+        install,
+        ["snapshot-cuts-the-log", "snapshot-keeps-conflicts", "votes-by-length", *COMPARING],
+        say(
+            "A follower keeps the entries after a snapshot only if it has the snapshot's last entry (figure 13). Its "
+            "last entry, in the log or in the snapshot, decides its votes.",
+            "跟随者只有在拥有快照的末尾条目时，才保留快照之后的条目（图 13）。它的末尾条目（在日志或快照中）决定它如何投票。",
+        ),
+        own=2,
+    ),
+    Kind(
+        "snapshot-vote",
+        compacted,
+        ["votes-by-length", "snapshot-term-not-read", "snapshot-forgets-the-rest", *COMPARING],
+        say(
+            "A snapshot keeps the index and the term of its last entry, and later entries stay. So the node votes as "
+            "it would with its whole log (section 7).",
+            "快照保留其末尾条目的索引和任期，之后的条目也都保留。所以节点的投票与拥有完整日志时相同（第 7 节）。",
+        ),
+        own=3,
+    ),
 ]

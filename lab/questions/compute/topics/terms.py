@@ -38,8 +38,13 @@ def asked_twice(scene: Scene, skipped_terms: Sequence[int]) -> tuple[int, list[M
     older log."""
     voter(scene)
     last, term = {one: node.last for one, node in scene.nodes.items()}, scene.next_term()
-    node, *candidates = scene.one([ids for ids in itertools.permutations(scene.ids, 3)
-                                   if scene.is_control or last[ids[1]] < last[ids[0]]])
+    node, *candidates = scene.one(
+        [
+            ids
+            for ids in itertools.permutations(scene.ids, 3)
+            if scene.is_control or last[ids[1]] < last[ids[0]]
+        ]
+    )
     return node, [scene.request(one, term + scene.one(skipped_terms), node) for one in candidates]
 
 
@@ -54,7 +59,10 @@ def timeouts(scene: Scene) -> list[Part]:
             scene.receive(m)
         else:
             scene.timeout(node)
-    return [parts.term(node), *scene.some([parts.vote(node, at) for at, m in enumerate(events, 1) if m], 2)]
+    return [
+        parts.term(node),
+        *scene.some([parts.vote(node, at) for at, m in enumerate(events, 1) if m], 2),
+    ]
 
 
 def vote(scene: Scene) -> list[Part]:
@@ -63,28 +71,72 @@ def vote(scene: Scene) -> list[Part]:
     need(scene.nodes[node].vote)
     scene.describe(node, "vote", "log")
     scene.receive(*scene.some(requests, 2))
-    return scene.one(([parts.term(node, 1), parts.vote(node)], [parts.vote(node, 1), parts.term(node)]))
+    return scene.one(
+        ([parts.term(node, 1), parts.vote(node)], [parts.vote(node, 1), parts.term(node)])
+    )
 
 
 TITLE = say("Terms", "任期")
 NEW_TERM = ["refusal-keeps-the-term", "vote-for-ever"]
 TERMS = ["vote-request-changes-no-term", "term-higher-not-taken", "old-terms-entered"]
 KINDS = [
-    Kind("term-leader", leader, ["leads-on-in-new-term", "old-leaders-depose", "refusal-keeps-the-term", *TERMS],
-         say("A higher term in any message makes a leader a follower in that term. A lower term changes nothing "
-             "(section 5.1).", "任何消息中更高的任期都会使领导者成为该任期的跟随者。更低的任期不改变任何状态（5.1 节）。"), own=3),
-    Kind("term-candidate", candidate, ["candidate-goes-on", "old-terms-entered", "equal-term-deposes",
-                                       *TERMS[:2], "term-not-incremented", "e3-term-raised-twice"],
-         say("A candidate steps down for a higher term, or for the leader of its own term. Each election begins the "
-             "next term (section 5.2).", "候选人遇到更高的任期或本任期的领导者时退为跟随者。每次选举都开启下一个任期（5.2 节）。"),
-         own=2),
-    Kind("term-timeouts", timeouts, [*NEW_TERM, *TERMS, "term-not-incremented", "e3-term-raised-twice"],
-         say("A node enters each higher term that it sees, and adds one for each election that it starts. A new term "
-             "clears votedFor (figure 2).", "节点见到更高的任期就进入该任期，每发起一次选举任期加一。新任期会清空 votedFor（图 2）。"),
-         own=2, is_about_all=True),
-    Kind("term-vote", vote, [*NEW_TERM, "refusal-uses-the-vote", "log-not-compared", "old-candidates-get-votes",
-                             *TERMS],
-         say("A node enters a higher term even if it refuses its vote. A new term clears votedFor, and only a granted "
-             "vote sets it (figure 2).",
-             "即使拒绝投票，节点也要进入更高的任期。新任期会清空 votedFor，只有同意投票才会设置它（图 2）。"), own=2, is_about_all=True),
+    Kind(
+        "term-leader",
+        leader,
+        ["leads-on-in-new-term", "old-leaders-depose", "refusal-keeps-the-term", *TERMS],
+        say(
+            "A higher term in any message makes a leader a follower in that term. A lower term changes nothing "
+            "(section 5.1).",
+            "任何消息中更高的任期都会使领导者成为该任期的跟随者。更低的任期不改变任何状态（5.1 节）。",
+        ),
+        own=3,
+    ),
+    Kind(
+        "term-candidate",
+        candidate,
+        [
+            "candidate-goes-on",
+            "old-terms-entered",
+            "equal-term-deposes",
+            *TERMS[:2],
+            "term-not-incremented",
+            "e3-term-raised-twice",
+        ],
+        say(
+            "A candidate steps down for a higher term, or for the leader of its own term. Each election begins the "
+            "next term (section 5.2).",
+            "候选人遇到更高的任期或本任期的领导者时退为跟随者。每次选举都开启下一个任期（5.2 节）。",
+        ),
+        own=2,
+    ),
+    Kind(
+        "term-timeouts",
+        timeouts,
+        [*NEW_TERM, *TERMS, "term-not-incremented", "e3-term-raised-twice"],
+        say(
+            "A node enters each higher term that it sees, and adds one for each election that it starts. A new term "
+            "clears votedFor (figure 2).",
+            "节点见到更高的任期就进入该任期，每发起一次选举任期加一。新任期会清空 votedFor（图 2）。",
+        ),
+        own=2,
+        is_about_all=True,
+    ),
+    Kind(
+        "term-vote",
+        vote,
+        [
+            *NEW_TERM,
+            "refusal-uses-the-vote",
+            "log-not-compared",
+            "old-candidates-get-votes",
+            *TERMS,
+        ],
+        say(
+            "A node enters a higher term even if it refuses its vote. A new term clears votedFor, and only a granted "
+            "vote sets it (figure 2).",
+            "即使拒绝投票，节点也要进入更高的任期。新任期会清空 votedFor，只有同意投票才会设置它（图 2）。",
+        ),
+        own=2,
+        is_about_all=True,
+    ),
 ]

@@ -43,9 +43,14 @@ def diverged(scene: Scene) -> dict[int, tuple[int, int]]:
 def logs(scene: Scene) -> list[Part]:
     """Two candidates ask, each in a new term."""
     last = diverged(scene)
-    node, *candidates = scene.one([
-        (node, *pair) for node, *pair in itertools.permutations(scene.ids, 3)
-        if scene.is_control or {misleads(last[node], last[one]) for one in pair} == {"term", "length"}])
+    node, *candidates = scene.one(
+        [
+            (node, *pair)
+            for node, *pair in itertools.permutations(scene.ids, 3)
+            if scene.is_control
+            or {misleads(last[node], last[one]) for one in pair} == {"term", "length"}
+        ]
+    )
     requests = [scene.request(one, scene.next_term(), node) for one in candidates]
     scene.describe(node, "log")
     scene.receive(*requests)
@@ -79,8 +84,17 @@ def election(scene: Scene) -> list[Part]:
     """A candidate asks all nodes."""
     last = diverged(scene)
     # With equal lengths and different terms, it is open what a student does who compares lengths.
-    node = scene.one([one for one, its in last.items() if all(own == its or own[1] != its[1] for own in last.values())
-                      and (scene.is_control or {misleads(own, its) for own in last.values()} >= {"term", "length"})])
+    node = scene.one(
+        [
+            one
+            for one, its in last.items()
+            if all(own == its or own[1] != its[1] for own in last.values())
+            and (
+                scene.is_control
+                or {misleads(own, its) for own in last.values()} >= {"term", "length"}
+            )
+        ]
+    )
     scene.campaign(node, scene.next_term())
     scene.do(*scene.flow(()))
     scene.describe(node)
@@ -90,29 +104,63 @@ def election(scene: Scene) -> list[Part]:
     scene.situation.append(say("No node has a higher term.", "没有节点的任期比它高。"))
 
     def explain(old: View, new: View) -> Words:
-        return join(sentences.vote(old.nodes[one], node, old.nodes[node].last, bool(new.nodes[one].agreed))
-                    for one in scene.others(node))
+        return join(
+            sentences.vote(old.nodes[one], node, old.nodes[node].last, bool(new.nodes[one].agreed))
+            for one in scene.others(node)
+        )
 
     scene.timeout(node)
-    scene.event(say("Its RequestVote reaches all nodes.", "它的 RequestVote 到达所有节点。"),
-                scene.flow(scene.ids, [VOTE])[:1], explain)
+    scene.event(
+        say("Its RequestVote reaches all nodes.", "它的 RequestVote 到达所有节点。"),
+        scene.flow(scene.ids, [VOTE])[:1],
+        explain,
+    )
     return [parts.voters(node)]
 
 
 TITLE = say("Votes", "投票")
-NEWER = say("A voter compares the terms of the last entries first, and the lengths only if these terms are equal. The "
-            "candidate's log must be at least as up-to-date as the voter's (section 5.4.1).",
-            "投票者先比较末尾条目的任期，任期相同时才比较长度。候选人的日志必须至少和投票者的一样新（5.4.1 节）。")
+NEWER = say(
+    "A voter compares the terms of the last entries first, and the lengths only if these terms are equal. The "
+    "candidate's log must be at least as up-to-date as the voter's (section 5.4.1).",
+    "投票者先比较末尾条目的任期，任期相同时才比较长度。候选人的日志必须至少和投票者的一样新（5.4.1 节）。",
+)
 KINDS = [
     Kind("vote-logs", logs, [*COMPARING, "vote-for-ever"], NEWER, own=2, is_about_all=True),
-    Kind("vote-once", once, ["vote-twice-refused", "refusal-uses-the-vote", "vote-given-twice", *COMPARING],
-         say("In one term a node votes for at most one candidate: the first whose log is at least as up-to-date as its "
-             "own. That candidate may ask again (figure 2).",
-             "一个节点在一个任期内至多投票给一个候选人：第一个日志至少和它一样新的候选人。该候选人可以再次请求（图 2）。"), own=3),
-    Kind("vote-count", count, ["old-votes-count", "counts-answers", "half-is-a-majority", "no-vote-for-itself",
-                               "majority-too-small", "needs-all"],
-         say("A candidate needs the votes of more than half of all nodes, in its current term. Its own vote counts "
-             "(section 5.2).", "候选人需要在当前任期得到过半数节点的选票，它自己的一票也算在内（5.2 节）。"), own=4),
-    Kind("vote-election", election, [*COMPARING[:2], "log-not-compared", *COMPARING[2:4], "asks-with-current-term"],
-         NEWER, own=3, is_about_all=True),
+    Kind(
+        "vote-once",
+        once,
+        ["vote-twice-refused", "refusal-uses-the-vote", "vote-given-twice", *COMPARING],
+        say(
+            "In one term a node votes for at most one candidate: the first whose log is at least as up-to-date as its "
+            "own. That candidate may ask again (figure 2).",
+            "一个节点在一个任期内至多投票给一个候选人：第一个日志至少和它一样新的候选人。该候选人可以再次请求（图 2）。",
+        ),
+        own=3,
+    ),
+    Kind(
+        "vote-count",
+        count,
+        [
+            "old-votes-count",
+            "counts-answers",
+            "half-is-a-majority",
+            "no-vote-for-itself",
+            "majority-too-small",
+            "needs-all",
+        ],
+        say(
+            "A candidate needs the votes of more than half of all nodes, in its current term. Its own vote counts "
+            "(section 5.2).",
+            "候选人需要在当前任期得到过半数节点的选票，它自己的一票也算在内（5.2 节）。",
+        ),
+        own=4,
+    ),
+    Kind(
+        "vote-election",
+        election,
+        [*COMPARING[:2], "log-not-compared", *COMPARING[2:4], "asks-with-current-term"],
+        NEWER,
+        own=3,
+        is_about_all=True,
+    ),
 ]

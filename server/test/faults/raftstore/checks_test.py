@@ -19,8 +19,10 @@ from server.test.faults.raftstore.clients import Request, Sighting, mismatches  
 from server.test.faults.raftstore.nodes import Range  # noqa: E402
 
 ONE, TWO = ("01", Pair(7, 1, 1, 1)), ("02", Pair(8, 2, 2, 1))
-PUTS = [Request("a0", "a", "put", "01", 1, value=7, ret=2, revision=1),
-        Request("a0", "a", "put", "02", 3, value=8, ret=4, revision=2)]
+PUTS = [
+    Request("a0", "a", "put", "01", 1, value=7, ret=2, revision=1),
+    Request("a0", "a", "put", "02", 3, value=8, ret=4, revision=2),
+]
 SCAN = Request("b0", "b", "get", "00", 5, ret=6, end="05", pairs=[ONE, TWO], count=2)
 
 
@@ -30,15 +32,26 @@ def promises(violations):
 
 def broken(puts=PUTS, **changes):
     scan = dataclasses.replace(SCAN, **changes)
-    return promises([*checks.check_scan(scan), *checks.check_once([*puts, scan]),
-                     *check_order(checks.per_key([*puts, scan]))[1]])
+    return promises(
+        [
+            *checks.check_scan(scan),
+            *checks.check_once([*puts, scan]),
+            *check_order(checks.per_key([*puts, scan]))[1],
+        ]
+    )
 
 
 def test_scans():
     equal(set(), broken())
     equal(set(), broken(limit=1, pairs=[ONE], more=True))
-    for changes in ({"pairs": [TWO, ONE]}, {"pairs": [ONE, ONE, TWO], "count": 3}, {"end": "02"}, {"count": 3},
-                    {"limit": 1}, {"more": True}):
+    for changes in (
+        {"pairs": [TWO, ONE]},
+        {"pairs": [ONE, ONE, TWO], "count": 3},
+        {"end": "02"},
+        {"count": 3},
+        {"limit": 1},
+        {"more": True},
+    ):
         equal({checks.SCAN}, broken(**changes), changes)
 
 
@@ -64,8 +77,18 @@ def test_gaps_and_overlaps():
     equal([("", "1"), ("4", "3"), ("5", "~")], mismatches(ranges(("1", "4"), ("3", "5"))))
     equal({checks.OWNER}, promises(checks.check_ranges([Sighting("a", "a", "4", "3", 1, 2)])))
     long_gap = [Sighting("a", "a", "3", "5", 10, 11), Sighting("a", "a", "3", "5", 20, 21)]
-    for start, call, wanted in (("4", 15, {checks.MAJORITY}), ("5", 15, set()), ("4", 10, set()), ("4", 20, set())):
-        equal(wanted, promises(checks.check_ranges([*long_gap, Sighting("b", "b", start, "6", call, call + 1)])))
+    for start, call, wanted in (
+        ("4", 15, {checks.MAJORITY}),
+        ("5", 15, set()),
+        ("4", 10, set()),
+        ("4", 20, set()),
+    ):
+        equal(
+            wanted,
+            promises(
+                checks.check_ranges([*long_gap, Sighting("b", "b", start, "6", call, call + 1)])
+            ),
+        )
 
 
 def test_databases():

@@ -25,6 +25,7 @@ STREAM = "KV.RangeStream"
 class Request(Op):
     """Its kind is put, delete, get, or stream for KV.RangeStream. It is for the keys from `key` on,
     before `end`."""
+
     end: str = ""  # "": only for `key`
     limit: int = 0
     # of a write: from before it
@@ -38,6 +39,7 @@ class Request(Op):
 
 class Sighting(NamedTuple):
     """A node has listed a gap or an overlap between two of its ranges."""
+
     member: str
     node: str
     start: str  # of a gap: before its end; of an overlap: after it
@@ -75,7 +77,9 @@ class NodeClient(Client):
     def use_current_node(self) -> None:
         self.connection.close()
         self.node = next(node for node in self.cluster.nodes if node.name == self.member.name)
-        self.connection = self.TRANSPORT(self.node.host.address, self.node.options.request_timeout_ms / 1000)
+        self.connection = self.TRANSPORT(
+            self.node.host.address, self.node.options.request_timeout_ms / 1000
+        )
 
     def step(self) -> None:
         raise NotImplementedError
@@ -98,10 +102,20 @@ class Writer(NodeClient):
 
     def draw(self) -> Request:
         kind, many = self.rng.choices(
-            (("put", False), ("get", False), ("get", True), ("stream", True), ("delete", False), ("delete", True)),
-            (60, 20, 11, 4, 3, 2))[0]
+            (
+                ("put", False),
+                ("get", False),
+                ("get", True),
+                ("stream", True),
+                ("delete", False),
+                ("delete", True),
+            ),
+            (60, 20, 11, 4, 3, 2),
+        )[0]
         newest = newest_key(self.node.options)
-        first = self.rng.randint(max(0, newest + 1 - RECENT_KEYS) if self.rng.random() < 0.85 else 0, newest)
+        first = self.rng.randint(
+            max(0, newest + 1 - RECENT_KEYS) if self.rng.random() < 0.85 else 0, newest
+        )
         request = Request(self.name, self.node.name, kind, key_of(first), now())
         if kind == "put":
             self.last += 1
@@ -115,7 +129,9 @@ class Writer(NodeClient):
     def read_all(self) -> bool:
         self.use_current_node()
         self.connection.seconds = STUCK_SECONDS
-        return self.ask(Request(self.name, self.node.name, "get", key_of(0), now(), end=AFTER_DIGITS))
+        return self.ask(
+            Request(self.name, self.node.name, "get", key_of(0), now(), end=AFTER_DIGITS)
+        )
 
     def ask(self, request: Request) -> bool:
         """Returns: whether it was answered."""
@@ -125,7 +141,10 @@ class Writer(NodeClient):
             self.use_current_node()
             return False
         except NoAnswer as err:
-            request.error, request.refused = str(err), now() if err.code == DEADLINE_EXCEEDED else None
+            request.error, request.refused = (
+                str(err),
+                now() if err.code == DEADLINE_EXCEEDED else None,
+            )
         else:
             request.ret, request.revision = now(), int(answer["header"].get("revision", 0))
             request.pairs = [(decode(each["key"]), pair_of(each)) for each in found]
@@ -136,21 +155,32 @@ class Writer(NodeClient):
 
     def exchange(self, request: Request) -> tuple[Message, list[Message]]:
         """Returns: the answer, and its pairs."""
-        keys: Message = {"key": encode(request.key), **({"range_end": encode(request.end)} if request.end else {})}
+        keys: Message = {
+            "key": encode(request.key),
+            **({"range_end": encode(request.end)} if request.end else {}),
+        }
         if request.kind == "put":
-            answer = self.connection.ask("/v3/kv/put", {**keys, "value": self.text_of(request.value), "prev_kv": True})
+            answer = self.connection.ask(
+                "/v3/kv/put", {**keys, "value": self.text_of(request.value), "prev_kv": True}
+            )
             return answer, [answer["prev_kv"]] if "prev_kv" in answer else []
         if request.kind == "delete":
             answer = self.connection.ask("/v3/kv/deleterange", {**keys, "prev_kv": True})
             return answer, answer.get("prev_kvs", [])
-        answer = self.connection.ask(STREAM if request.kind == "stream" else "/v3/kv/range",
-                                     {**keys, "limit": str(request.limit)})
+        answer = self.connection.ask(
+            STREAM if request.kind == "stream" else "/v3/kv/range",
+            {**keys, "limit": str(request.limit)},
+        )
         return answer, answer.get("kvs", [])
 
     def text_of(self, value: int) -> str:
         options = self.node.options
         bulk = options.large_values and value % 32 == 0
-        return encode(str(value).ljust(BULK_BYTES if bulk else self.rng.randint(1, options.raftstore.value_bytes)))
+        return encode(
+            str(value).ljust(
+                BULK_BYTES if bulk else self.rng.randint(1, options.raftstore.value_bytes)
+            )
+        )
 
 
 class RangeWatcher(NodeClient):
@@ -178,9 +208,14 @@ class RangeWatcher(NodeClient):
             return
         self.node.view = view
         # A new node lacks ranges until they have moved to it.
-        complete = not self.node.node_name[1:] or view.states.get(self.node.cluster_flags[-1]) == "removed"
-        found = [Sighting(self.node.name, name, start, end, call, now())
-                 for start, end in mismatches(view.ranges) if complete or start > end]
+        complete = (
+            not self.node.node_name[1:] or view.states.get(self.node.cluster_flags[-1]) == "removed"
+        )
+        found = [
+            Sighting(self.node.name, name, start, end, call, now())
+            for start, end in mismatches(view.ranges)
+            if complete or start > end
+        ]
         self.node.has_gap = bool(found)
         self.sightings += found
 

@@ -10,6 +10,7 @@ MDB_NEXT, MDB_NOTFOUND = 8, -30798
 
 class Value(ctypes.Structure):
     """MDB_val."""
+
     _fields_ = [("size", ctypes.c_size_t), ("data", ctypes.c_void_p)]
 
     def __bytes__(self) -> bytes:
@@ -18,12 +19,18 @@ class Value(ctypes.Structure):
 
 def read(path: str) -> dict[str, bytes]:
     """The keys of the clients, and their encoded values. Raises OSError."""
+
     def check(status: int) -> None:
         if status:
             raise OSError(f"{path}: LMDB has returned {status}")
 
     lmdb, at = ctypes.CDLL("liblmdb.so.0"), ctypes.byref
-    env, txn, cursor, bucket = ctypes.c_void_p(), ctypes.c_void_p(), ctypes.c_void_p(), ctypes.c_uint()
+    env, txn, cursor, bucket = (
+        ctypes.c_void_p(),
+        ctypes.c_void_p(),
+        ctypes.c_void_p(),
+        ctypes.c_uint(),
+    )
     key, value, pairs = Value(), Value(), {}
     check(lmdb.mdb_env_create(at(env)))
     check(lmdb.mdb_env_set_maxdbs(env, 1))

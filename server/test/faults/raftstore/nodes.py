@@ -25,6 +25,7 @@ OWN_POINTS = crash_points.names(raftstore=True)
 
 class Range(NamedTuple):
     """A range, as a node lists it. The end "" stands for no limit."""
+
     start: str
     end: str
     id: str
@@ -37,6 +38,7 @@ class Range(NamedTuple):
 
 class View(NamedTuple):
     """A node's /ranges.json."""
+
     id: int
     states: dict[str, str]  # of all nodes that the cluster has had, by their names
     ranges: list[Range]
@@ -55,9 +57,23 @@ class Pages(Connection):
         if not text.startswith("{"):
             raise NoAnswer(text)
         page = json.loads(text)
-        return View(page["self"], {node["name"]: node["state"] for node in page["nodes"]},
-                    [Range(decode(r["start"]), decode(r["end"]), r["id"], tuple(r["members"]), r["learner"], r["bytes"],
-                           r["leader"], r["asleep"]) for r in page["ranges"]])
+        return View(
+            page["self"],
+            {node["name"]: node["state"] for node in page["nodes"]},
+            [
+                Range(
+                    decode(r["start"]),
+                    decode(r["end"]),
+                    r["id"],
+                    tuple(r["members"]),
+                    r["learner"],
+                    r["bytes"],
+                    r["leader"],
+                    r["asleep"],
+                )
+                for r in page["ranges"]
+            ],
+        )
 
 
 def key_of(number: int) -> str:
@@ -93,7 +109,10 @@ class Node(Member):
             return str(pages.ask(path, {})["text"])
 
     def fetch_view(self, seconds: float = 5) -> View | None:
-        with contextlib.closing(Pages(self.host.address, seconds)) as pages, contextlib.suppress(NotSent, NoAnswer):
+        with (
+            contextlib.closing(Pages(self.host.address, seconds)) as pages,
+            contextlib.suppress(NotSent, NoAnswer),
+        ):
             return pages.view()
         return None
 
@@ -103,13 +122,21 @@ class StoreCluster(Cluster):
 
     MEMBER = Node
 
-    def __init__(self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options,
-                 more_flags: Sequence[str] = ()) -> None:
+    def __init__(
+        self,
+        machines: Mapping[str, Machine],
+        programs: dict[str, str],
+        options: Options,
+        more_flags: Sequence[str] = (),
+    ) -> None:
         self.replaced: list[str] = []  # names of nodes
         self.newest: Node | None = None  # of those that have replaced another
         self.retired: list[Node] = []  # were replaced while they ran
         for faults in map(faults_of, range(1, HOSTS)):  # of the spare machines, too
-            faults.preempt_per_mille, faults.preempt_max_ns = options.preempt_per_mille, options.preempt_max_ms * MS_NS
+            faults.preempt_per_mille, faults.preempt_max_ns = (
+                options.preempt_per_mille,
+                options.preempt_max_ms * MS_NS,
+            )
             faults.sync_delay_ns = options.raftstore.sync_ms * MS_NS
             for link in faults.links[1:]:
                 link.delay_ns = options.raftstore.latency_ms * MS_NS
@@ -126,17 +153,29 @@ class StoreCluster(Cluster):
         assert isinstance(member, Node)
         options, store = member.options, member.options.raftstore
         member.cluster_flags = member.cluster_flags or ["--initial-cluster", self.everybody()]
-        return ["--name", member.node_name, "--data-dir", f"{member.host.disk}/data", *member.cluster_flags,
-                "--listen-client-urls", f"http://{member.host.address}:{PORT}",
-                f"--heartbeat-interval={options.heartbeat_ms}", f"--election-timeout={options.election_ms}",
-                f"--initial-ranges={store.initial_ranges}", f"--range-bytes={store.range_bytes}",
-                f"--log-bytes={store.log_bytes}", f"--move-bytes={store.move_bytes}"]
+        return [
+            "--name",
+            member.node_name,
+            "--data-dir",
+            f"{member.host.disk}/data",
+            *member.cluster_flags,
+            "--listen-client-urls",
+            f"http://{member.host.address}:{PORT}",
+            f"--heartbeat-interval={options.heartbeat_ms}",
+            f"--election-timeout={options.election_ms}",
+            f"--initial-ranges={store.initial_ranges}",
+            f"--range-bytes={store.range_bytes}",
+            f"--log-bytes={store.log_bytes}",
+            f"--move-bytes={store.move_bytes}",
+        ]
 
     def leader(self) -> Member | None:
         """The first node that reports that it leads the range of the newest key."""
         for node in self.nodes:
             view, key = node.fetch_view(0.5), key_of(newest_key(node.options))
-            if view and any(r.start <= key < (r.end or "~") and r.leader == view.id for r in view.ranges):
+            if view and any(
+                r.start <= key < (r.end or "~") and r.leader == view.id for r in view.ranges
+            ):
                 return node
         return None
 
@@ -147,8 +186,12 @@ class StoreCluster(Cluster):
     def check_can_lose(self, node: Node) -> None:
         """While ranges move, the manual allows only the loss of the new node. Raises Busy."""
         moved = all(self.has_moved(other.view) for other in self.nodes)
-        known = all(node.node_name in other.view.states for other in self.nodes if other is not node)
-        allowed = moved and not any(old.runs() for old in self.retired) or node is self.newest and known
+        known = all(
+            node.node_name in other.view.states for other in self.nodes if other is not node
+        )
+        allowed = (
+            moved and not any(old.runs() for old in self.retired) or node is self.newest and known
+        )
         if not allowed or node.failing_disks:  # that fault will restart it
             raise Busy
 

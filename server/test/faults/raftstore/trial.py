@@ -29,7 +29,9 @@ class StoreTrial(Trial):
     draw_faults = staticmethod(draw.draw_faults)
     describe = staticmethod(draw.describe)
 
-    def __init__(self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options, seed: int) -> None:
+    def __init__(
+        self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options, seed: int
+    ) -> None:
         super().__init__(machines, programs, options, seed)
         self.writers: list[Writer] = []
         self.watchers: list[RangeWatcher] = []
@@ -41,7 +43,9 @@ class StoreTrial(Trial):
 
     def start_clients(self) -> None:
         for node in self.cluster.nodes:
-            self.writers += [Writer(n, node, self.cluster, self.seed) for n in range(node.options.writers)]
+            self.writers += [
+                Writer(n, node, self.cluster, self.seed) for n in range(node.options.writers)
+            ]
             self.watchers.append(RangeWatcher(node, self.cluster, self.seed))
         for client in (*self.writers, *self.watchers):
             client.start()
@@ -51,7 +55,9 @@ class StoreTrial(Trial):
             client.ends.set()
         for client in (*self.writers, *self.watchers):
             client.join()
-        self.history.ops = sorted((each for writer in self.writers for each in writer.requests), key=lambda r: r.call)
+        self.history.ops = sorted(
+            (each for writer in self.writers for each in writer.requests), key=lambda r: r.call
+        )
 
     def collect_history(self) -> None:
         """Each node must serve all keys, and all must come to rest with the same ranges. Raises
@@ -77,7 +83,9 @@ class StoreTrial(Trial):
                 return f"the ranges have not moved: member {node.name} has the nodes {view.states}"
             if wrong := mismatches(view.ranges):
                 return f"the ranges of member {node.name} have gaps or overlaps: {wrong}"
-            if busy := [each for each in view.ranges if not each.asleep or not each.leader or each.learner]:
+            if busy := [
+                each for each in view.ranges if not each.asleep or not each.leader or each.learner
+            ]:
                 return f"member {node.name} has ranges that do not sleep under a leader: {busy}"
             if place and (different := set(view.ranges) ^ set(self.ranges)):
                 return f"member {node.name} and the one before it have different ranges: {sorted(different)}"
@@ -95,8 +103,14 @@ class StoreTrial(Trial):
         super().end(member)
 
     def judge(self) -> tuple[str, list[Violation]]:
-        requests = sorted((each for writer in self.writers for each in writer.requests), key=lambda r: r.call)
+        requests = sorted(
+            (each for writer in self.writers for each in writer.requests), key=lambda r: r.call
+        )
         word, order = check_order(checks.per_key(requests))
-        return word, [*checks.check_once(requests), *(found for each in requests for found in checks.check_scan(each)),
-                      *order, *checks.check_ranges(each for watcher in self.watchers for each in watcher.sightings),
-                      *checks.check_databases(self.databases, self.ranges)]
+        return word, [
+            *checks.check_once(requests),
+            *(found for each in requests for found in checks.check_scan(each)),
+            *order,
+            *checks.check_ranges(each for watcher in self.watchers for each in watcher.sightings),
+            *checks.check_databases(self.databases, self.ranges),
+        ]

@@ -5,17 +5,27 @@ import { concatenated } from "./bytes.js";
 
 export const TARGET = "--target=wasm32-wasip1";
 // Given code is compiled in the same way (site.mk).
-export const GIVEN = ["-fsanitize=null", "-fsanitize-trap=null", "-fsanitize-coverage=trace-pc,no-prune"];
+export const GIVEN = [
+	"-fsanitize=null",
+	"-fsanitize-trap=null",
+	"-fsanitize-coverage=trace-pc,no-prune",
+];
 // The stack is first in memory, so an overflow traps and damages nothing. host.h also defines
 // HOST_MEMORY.
 const HOST_MEMORY = 300 << 20;
 const WRAPPED = ["malloc", "free", "calloc", "realloc", "abort"]; // by system.c
-const LINK = [TARGET, "-mexec-model=reactor", "-Wl,--export-table,--export=__stack_pointer,--stack-first",
-	`-Wl,-z,stack-size=1048576,--max-memory=${HOST_MEMORY}`, ...WRAPPED.map((name) => `-Wl,--wrap=${name}`)];
+const LINK = [
+	TARGET,
+	"-mexec-model=reactor",
+	"-Wl,--export-table,--export=__stack_pointer,--stack-first",
+	`-Wl,-z,stack-size=1048576,--max-memory=${HOST_MEMORY}`,
+	...WRAPPED.map((name) => `-Wl,--wrap=${name}`),
+];
 const DECODER = new TextDecoder();
 
 export class Compiler {
-	#run; #commands = new Map();
+	#run;
+	#commands = new Map();
 
 	// run is runLLVM() of @yowasp/clang, with its files loaded. headers is {name: text or folder}.
 	constructor(run, headers) {
@@ -25,22 +35,28 @@ export class Compiler {
 
 	// Runs clang or lld. Returns: {ok, log, out}; out is the program's standard output.
 	#call(argv, files, stdin, isLastTry = false) {
-		const printed = [], print = (bytes) => bytes && printed.push(DECODER.decode(bytes, { stream: false }));
+		const printed = [],
+			print = (bytes) => bytes && printed.push(DECODER.decode(bytes, { stream: false }));
 		const parts = [];
 		let read = 0;
-		const given = (length) => { // null at its end
+		const given = (length) => {
+			// null at its end
 			const part = stdin.subarray(read, read + length);
 			read += part.length;
 			return part.length ? part : null;
 		};
 		try {
 			this.#run(argv, files, {
-				synchronously: true, stdin: stdin ? given : null, stdout: (bytes) => bytes && parts.push(bytes), stderr: print,
+				synchronously: true,
+				stdin: stdin ? given : null,
+				stdout: (bytes) => bytes && parts.push(bytes),
+				stderr: print,
 				decodeASCII: false,
 			});
 			return { ok: true, log: printed.join(""), out: concatenated(parts) };
 		} catch (error) {
-			if (error.code === undefined && !isLastTry) // no exit status: the engine has failed, and not the student's code
+			if (error.code === undefined && !isLastTry)
+				// no exit status: the engine has failed, and not the student's code
 				return this.#call(argv, files, stdin, true);
 			return { ok: false, log: printed.join("") || String(error) };
 		}
@@ -52,12 +68,13 @@ export class Compiler {
 		if (!this.#commands.has(key)) {
 			const { log } = this.#call(["clang", "-###", ...argv], { ...files });
 			const line = log.split("\n").findLast((text) => text.startsWith(' "')) ?? "";
-			const words = [...line.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word]) => word.replace(/\\(.)/g, "$1"));
+			const words = [...line.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word]) =>
+				word.replace(/\\(.)/g, "$1"),
+			);
 			// @yowasp/clang copies a file on every small write. Standard output is not copied, so
 			// use that.
 			const command = words.map((word, i) => (words[i - 1] === "-o" ? "-" : word));
-			if (!command.length)
-				return { error: log };
+			if (!command.length) return { error: log };
 			this.#commands.set(key, command[0] === "" ? command.slice(1) : command);
 		}
 		return { command: this.#commands.get(key) };
@@ -66,8 +83,7 @@ export class Compiler {
 	// Compiles a text. In argv, the input is "-" and the output is "out". Returns: {ok, log, out}
 	compile(argv, text) {
 		const { command, error } = this.#commandOf([TARGET, "-Ilab/pages/site/system", ...argv]);
-		if (error)
-			return { ok: false, log: error };
+		if (error) return { ok: false, log: error };
 		const made = this.#call(command, { ...this.headers }, text);
 		return argv.includes("-E") ? { ...made, log: made.log + DECODER.decode(made.out) } : made;
 	}
@@ -76,8 +92,7 @@ export class Compiler {
 	link(objects, more = [], way = LINK) {
 		const argv = [...way, ...more, "-o", "out", ...Object.keys(objects), "-lsetjmp"];
 		const { command, error } = this.#commandOf(argv, objects);
-		if (error)
-			return { ok: false, log: error };
+		if (error) return { ok: false, log: error };
 		return this.#call(command, { ...objects });
 	}
 }

@@ -6,15 +6,22 @@ import { languageName } from "../../../parts/words.js";
 const modules = new Map(); // clang and Python, as earlier threads have compiled them (worker.js)
 
 export class Lab {
-	#course; #worker = null; #wanted = null; #hear; #ended = false;
+	#course;
+	#worker = null;
+	#wanted = null;
+	#hear;
+	#ended = false;
 	// the text of the check that has not ended, its number, and when it began
-	#checked = null; #serial = 0; #began = 0;
+	#checked = null;
+	#serial = 0;
+	#began = 0;
 	#written = null; // the editor's text
 	// from a check's first result to its end: {part, runs} that are left, or {part, failed}, or {}
 	rest = null;
 	#unstaged = null; // the text that the stage waits for
 	// by ticket: {request, resolve} of each ask() that has no answer yet
-	#asking = new Map(); #tickets = 0;
+	#asking = new Map();
+	#tickets = 0;
 
 	// course is the course's name. hear is called with each message from worker.js.
 	constructor(course, hear) {
@@ -31,44 +38,39 @@ export class Lab {
 
 	begin() {
 		this.#ended = false;
-		this.#worker = new Worker("worker.js", { type: "module", name: modules.size ? `${this.#course} again` : this.#course });
+		this.#worker = new Worker("worker.js", {
+			type: "module",
+			name: modules.size ? `${this.#course} again` : this.#course,
+		});
 		this.#worker.onmessage = ({ data }) => this.#take(data);
 		this.#worker.onerror = (event) => this.#take({ broken: event.message ?? "worker.js" });
-		if (modules.size)
-			this.#worker.postMessage({ modules });
-		if (this.#wanted)
-			this.#worker.postMessage(this.#wanted);
-		else if (this.#written !== null)
-			this.written(this.#written);
-		if (this.#unstaged !== null)
-			this.stage(this.#unstaged);
+		if (modules.size) this.#worker.postMessage({ modules });
+		if (this.#wanted) this.#worker.postMessage(this.#wanted);
+		else if (this.#written !== null) this.written(this.#written);
+		if (this.#unstaged !== null) this.stage(this.#unstaged);
 		this.#asking.forEach(({ request }) => this.#worker.postMessage(request));
 	}
 
 	#take(data) {
-		if (data.compiled)
-			modules.set(data.compiled.hash, data.compiled.module);
-		if ((data.serial ?? this.#serial) !== this.#serial) // a check that was given up
+		if (data.compiled) modules.set(data.compiled.hash, data.compiled.module);
+		if ((data.serial ?? this.#serial) !== this.#serial)
+			// a check that was given up
 			return;
 		const result = data.verdict ?? data.interim;
-		if (result && this.#checked !== null) // the grader's own time leaves out the pauses
+		if (result && this.#checked !== null)
+			// the grader's own time leaves out the pauses
 			result.seconds = (performance.now() - this.#began) / 1000;
-		if (data.interim || data.rest && this.rest)
-			this.rest = data.rest ?? {};
-		if (data.verdict || data.stopped || data.broken)
-			this.rest = this.#checked = null;
-		if (data.ready)
-			this.#began = performance.now();
-		if (data.total)
-			this.percent = Math.floor(100 * data.loaded / data.total);
+		if (data.interim || (data.rest && this.rest)) this.rest = data.rest ?? {};
+		if (data.verdict || data.stopped || data.broken) this.rest = this.#checked = null;
+		if (data.ready) this.#began = performance.now();
+		if (data.total) this.percent = Math.floor((100 * data.loaded) / data.total);
 		this.ready ||= Boolean(data.ready);
-		if (result || data.stopped || data.played || data.broken)
-			this.#wanted = null;
-		if (data.staged?.text === this.#unstaged)
-			this.#unstaged = null;
+		if (result || data.stopped || data.played || data.broken) this.#wanted = null;
+		if (data.staged?.text === this.#unstaged) this.#unstaged = null;
 		this.#asking.get(data.ticket)?.resolve(data.questions);
 		this.#asking.delete(data.ticket);
-		if (data.broken) // after any such error, Python may be damaged
+		if (data.broken)
+			// after any such error, Python may be damaged
 			this.#end();
 		this.#hear(data);
 	}
@@ -82,8 +84,7 @@ export class Lab {
 	// Reports an edited text, which may be checked soon.
 	written(text) {
 		this.#written = text;
-		if (this.rest && text !== this.#checked)
-			this.stop();
+		if (this.rest && text !== this.#checked) this.stop();
 		this.#worker?.postMessage({ written: text, lang: languageName() });
 	}
 
@@ -97,8 +98,7 @@ export class Lab {
 
 	// Resolves to the questions about a step of this text, or to null if the thread ends first.
 	ask(text, id) {
-		if (this.#ended)
-			this.begin();
+		if (this.#ended) this.begin();
 		return new Promise((resolve) => {
 			const request = { about: text, id, ticket: ++this.#tickets };
 			this.#asking.set(request.ticket, { request, resolve });
@@ -113,10 +113,8 @@ export class Lab {
 
 	#want(wanted) {
 		this.#wanted = wanted;
-		if (this.#ended)
-			this.begin();
-		else
-			this.#worker?.postMessage(wanted);
+		if (this.#ended) this.begin();
+		else this.#worker?.postMessage(wanted);
 	}
 
 	#end() {
@@ -137,8 +135,7 @@ export class Lab {
 	// during that change never gets its script, and reports no error. A thread that is still
 	// loading would also mix the files of two versions.
 	loadAgain() {
-		if (this.ready)
-			return;
+		if (this.ready) return;
 		this.leave();
 		this.begin();
 	}
@@ -148,10 +145,8 @@ export class Lab {
 		const { rest } = this;
 		this.#wanted = this.#checked = this.rest = null;
 		this.#serial++;
-		if (rest)
-			this.#worker.postMessage({ stop: true });
-		if (rest || !this.#worker)
-			return;
+		if (rest) this.#worker.postMessage({ stop: true });
+		if (rest || !this.#worker) return;
 		this.#end();
 		this.begin();
 	}

@@ -9,14 +9,17 @@ const TYPES = { wasm: "application/wasm", js: "text/javascript", json: "applicat
 // arrived.
 export async function unpacked(url, progress = () => {}, ask = fetch) {
 	const response = await ask(`${url}.packed`);
-	if (!response.ok)
-		throw new Error(`${url}: ${response.status}`);
-	const counted = response.body.pipeThrough(new TransformStream({
-		transform(part, controller) {
-			progress(part.length);
-			controller.enqueue(part);
-		},
-	}));
+	if (!response.ok) throw new Error(`${url}: ${response.status}`);
+	const counted = response.body.pipeThrough(
+		new TransformStream({
+			transform(part, controller) {
+				progress(part.length);
+				controller.enqueue(part);
+			},
+		}),
+	);
 	const type = TYPES[String(url).split(".").pop()] ?? "application/octet-stream";
-	return new Response(counted.pipeThrough(new DecompressionStream("gzip")), { headers: { "content-type": type } });
+	return new Response(counted.pipeThrough(new DecompressionStream("gzip")), {
+		headers: { "content-type": type },
+	});
 }

@@ -9,18 +9,34 @@
 import { concatenated } from "./bytes.js";
 import { Instance, Left } from "./instance.js";
 
-const RESULTS = ["none", "pass", "fail", "timeout", "crash", "panic", "exit", "leak", "memory", "forbidden",
-	"reference"]; // runner_kit.h
+const RESULTS = [
+	"none",
+	"pass",
+	"fail",
+	"timeout",
+	"crash",
+	"panic",
+	"exit",
+	"leak",
+	"memory",
+	"forbidden",
+	"reference",
+]; // runner_kit.h
 const DECODER = new TextDecoder();
 // Limits on a test's output, in bytes: how much is kept, and how much counts as endless.
-const MOST_PRINTED = 1 << 20, ENDLESS = 8 << 20;
+const MOST_PRINTED = 1 << 20,
+	ENDLESS = 8 << 20;
 const PLACES = 8192; // in runner.c, too
 // bytes reported from the start and end of the output (runner_run.c)
-const HEAD = 2048, TAIL = 12288;
+const HEAD = 2048,
+	TAIL = 12288;
 
 class Test extends Instance {
 	#bottom;
-	#printed = []; #length = 0; #forgotten = 0; #lost = 0;
+	#printed = [];
+	#length = 0;
+	#forgotten = 0;
+	#lost = 0;
 	#constants; // the constant data after the stack
 
 	constructor(module, environment) {
@@ -50,12 +66,10 @@ class Test extends Instance {
 	}
 
 	#write(file, bytes) {
-		if (file > 2)
-			this.exports.forbidden(this.give("write"));
+		if (file > 2) this.exports.forbidden(this.give("write"));
 		if (this.#lost || this.#length + bytes.length > MOST_PRINTED) {
 			this.#lost += bytes.length;
-			if (this.#lost > ENDLESS)
-				this.exports.endless();
+			if (this.#lost > ENDLESS) this.exports.endless();
 			return;
 		}
 		this.#printed.push(bytes.slice());
@@ -78,12 +92,18 @@ class Test extends Instance {
 		try {
 			run(this.give(name));
 		} catch (error) {
-			const places = [...(error.stack ?? "").matchAll(/([\w$]+)(?: \(|@)[^\n]*wasm-function\[\d+\]:0x([\da-f]+)/g)];
+			const places = [
+				...(error.stack ?? "").matchAll(
+					/([\w$]+)(?: \(|@)[^\n]*wasm-function\[\d+\]:0x([\da-f]+)/g,
+				),
+			];
 			if (!(error instanceof Left)) {
 				stack.value = this.#bottom;
 				try {
 					crashed(this.give(Test.#signal(error)));
-				} catch { /* the call exits, too, or the instance is too damaged to report */ }
+				} catch {
+					/* the call exits, too, or the instance is too damaged to report */
+				}
 			}
 			return places.map(([, within, byte]) => [within, parseInt(byte, 16)]);
 		}
@@ -92,7 +112,8 @@ class Test extends Instance {
 
 	#output() {
 		const all = concatenated(this.#printed);
-		return all.length <= HEAD + TAIL ? DECODER.decode(all)
+		return all.length <= HEAD + TAIL
+			? DECODER.decode(all)
 			: `${DECODER.decode(all.subarray(0, HEAD))}\0${DECODER.decode(all.subarray(-TAIL))}`;
 	}
 
@@ -101,19 +122,34 @@ class Test extends Instance {
 	}
 
 	run(name) {
-		const places = this.#play(name), exports = this.exports, result = RESULTS[exports.result()];
+		const places = this.#play(name),
+			exports = this.exports,
+			result = RESULTS[exports.result()];
 		if (this.#damaged)
 			return {
-				name, result: "crash", places: places ?? [], message: "Segmentation fault", place: "", notes: "",
-				printed: "", outside: false, callers: false,
+				name,
+				result: "crash",
+				places: places ?? [],
+				message: "Segmentation fault",
+				place: "",
+				notes: "",
+				printed: "",
+				outside: false,
+				callers: false,
 			};
 		const message = result === "pass" ? "" : this.take(exports.message());
 		const wrong = result !== "pass" && exports.in_reference();
 		return {
-			name, result: wrong ? "reference" : result === "none" ? "crash" : result, places: places ?? [],
-			message: wrong ? `${result}: ${message}` : message || (result === "none" ? "Segmentation fault" : ""),
+			name,
+			result: wrong ? "reference" : result === "none" ? "crash" : result,
+			places: places ?? [],
+			message: wrong
+				? `${result}: ${message}`
+				: message || (result === "none" ? "Segmentation fault" : ""),
 			place: exports.line() ? `${this.take(exports.file())}:${exports.line()}` : "",
-			notes: this.take(exports.notes()), printed: this.#output(), outside: this.#forgotten > 0,
+			notes: this.take(exports.notes()),
+			printed: this.#output(),
+			outside: this.#forgotten > 0,
 			callers: Boolean(exports.callers()),
 		};
 	}
@@ -136,7 +172,11 @@ export class Program {
 	// (lab/labkit/line_trace.h).
 	run(request, environment, inspect = () => {}) {
 		const [name, event] = request.split(" ");
-		const test = new Test(this.#module, { ...environment, ...event && { RAFTLAB_LINES: event } }), found = test.run(name);
+		const test = new Test(this.#module, {
+				...environment,
+				...(event && { RAFTLAB_LINES: event }),
+			}),
+			found = test.run(name);
 		inspect(test.places);
 		return found;
 	}

@@ -30,27 +30,34 @@ import { unpacked } from "./packed.js";
 import { REACHED_DELAY_MS } from "../editor/reached.js";
 
 const ask = globalThis.fetch.bind(globalThis);
-const [courseName, isAgain] = globalThis.name.split(" "), course = COURSES[courseName], objects = [...course.tests, ...course.playground];
+const [courseName, isAgain] = globalThis.name.split(" "),
+	course = COURSES[courseName],
+	objects = [...course.tests, ...course.playground];
 
 let modules; // from earlier threads, by the hashes of their files
 
 // clang and Python fetch their files. The site stores those files packed, so they are unpacked
 // here. The file of a known module is not fetched: the response has only its hash.
 function unpackFiles({ packed, large }) {
-	const wanted = Object.entries(packed).filter(([name]) => /^(clang|python)\//.test(name) || objects.includes(name));
+	const wanted = Object.entries(packed).filter(
+		([name]) => /^(clang|python)\//.test(name) || objects.includes(name),
+	);
 	const total = wanted.reduce((sum, [, size]) => sum + size, 0);
 	let loaded = 0;
-	const percent = () => Math.floor(100 * loaded / total), progress = (more) => {
-		const before = percent();
-		loaded += more;
-		if (percent() !== before)
-			postMessage({ loaded, total });
-	};
+	const percent = () => Math.floor((100 * loaded) / total),
+		progress = (more) => {
+			const before = percent();
+			loaded += more;
+			if (percent() !== before) postMessage({ loaded, total });
+		};
 	globalThis.fetch = async (address, options) => {
-		const name = new URL(address.url ?? address, location.href).href.replace(new URL(".", location.href).href, "");
-		if (!(name in packed))
-			return ask(address, options);
-		const hash = large[`${name}.packed`] ?? "", isKnown = modules.has(hash);
+		const name = new URL(address.url ?? address, location.href).href.replace(
+			new URL(".", location.href).href,
+			"",
+		);
+		if (!(name in packed)) return ask(address, options);
+		const hash = large[`${name}.packed`] ?? "",
+			isKnown = modules.has(hash);
 		const response = isKnown ? new Response("") : await unpacked(name, progress, ask);
 		progress(isKnown ? packed[name] : 0);
 		response.headers.set("hash", hash);
@@ -62,11 +69,14 @@ function unpackFiles({ packed, large }) {
 function reuseModules() {
 	const { compileStreaming } = WebAssembly;
 	WebAssembly.compileStreaming = async (source) => {
-		const response = await source, hash = response.headers.get("hash"), module = modules.get(hash) ?? await compileStreaming(response);
+		const response = await source,
+			hash = response.headers.get("hash"),
+			module = modules.get(hash) ?? (await compileStreaming(response));
 		try {
-			if (hash)
-				postMessage({ compiled: { hash, module } });
-		} catch { /* this browser can't send a module */ }
+			if (hash) postMessage({ compiled: { hash, module } });
+		} catch {
+			/* this browser can't send a module */
+		}
 		return module;
 	};
 	WebAssembly.instantiateStreaming = async (source, imports) => {
@@ -76,26 +86,45 @@ function reuseModules() {
 }
 
 async function begin() {
-	const first = isAgain && await new Promise((resolve) => ["message", "messageerror"].forEach((type) => addEventListener(type, resolve, { once: true })));
+	const first =
+		isAgain &&
+		(await new Promise((resolve) =>
+			["message", "messageerror"].forEach((type) =>
+				addEventListener(type, resolve, { once: true }),
+			),
+		));
 	modules = first?.data?.modules ?? new Map();
 	reuseModules();
 	unpackFiles(await (await ask("files.json")).json());
 	const bytes = async (name) => new Uint8Array(await (await fetch(name)).arrayBuffer());
-	const [{ runLLVM }, { loadPyodide }] = await Promise.all([import("./clang/clang.js"), import("./python/pyodide.js")]);
-	const [python, trees, linked] = await Promise.all([loadPyodide({ indexURL: new URL("python/", location.href).href }),
-		Promise.all(course.trees.map(bytes)), Promise.all(objects.map(bytes)), runLLVM(null, {}, { fetchProgress() {} })]);
-	for (const tree of trees)
-		python.unpackArchive(tree, "zip", { extractDir: "/tree" });
-	return new Grader(python, runLLVM, course, Object.fromEntries(objects.map((name, i) => [name, linked[i]])),
-		(known, wrong) => postMessage({ known, wrong }));
+	const [{ runLLVM }, { loadPyodide }] = await Promise.all([
+		import("./clang/clang.js"),
+		import("./python/pyodide.js"),
+	]);
+	const [python, trees, linked] = await Promise.all([
+		loadPyodide({ indexURL: new URL("python/", location.href).href }),
+		Promise.all(course.trees.map(bytes)),
+		Promise.all(objects.map(bytes)),
+		runLLVM(null, {}, { fetchProgress() {} }),
+	]);
+	for (const tree of trees) python.unpackArchive(tree, "zip", { extractDir: "/tree" });
+	return new Grader(
+		python,
+		runLLVM,
+		course,
+		Object.fromEntries(objects.map((name, i) => [name, linked[i]])),
+		(known, wrong) => postMessage({ known, wrong }),
+	);
 }
 
 const grader = begin();
-grader.then((begun) => {
-	postMessage({ ready: true });
-	chores.warmUp = () => begun.warmUp();
-	doLater(PAUSE);
-}).catch((error) => postMessage({ broken: String(error?.message ?? error) }));
+grader
+	.then((begun) => {
+		postMessage({ ready: true });
+		chores.warmUp = () => begun.warmUp();
+		doLater(PAUSE);
+	})
+	.catch((error) => postMessage({ broken: String(error?.message ?? error) }));
 
 const PAUSE = 400; // milliseconds without typing
 const BREATH = 5; // milliseconds between two pieces of work, in which a request can arrive
@@ -111,16 +140,19 @@ let running = null; // {text, serial, updates, rest} of the check that has not e
 function doLater(time) {
 	const name = Object.keys(chores).find((one) => chores[one]);
 	clearTimeout(later);
-	if (!name)
-		return;
-	later = setTimeout(() => {
-		try {
-			chores[name] = chores[name]();
-		} catch { // a real request will report the error
-			chores[name] = null;
-		}
-		doLater(BREATH);
-	}, name === "unreached" ? REACHED_DELAY_MS : time);
+	if (!name) return;
+	later = setTimeout(
+		() => {
+			try {
+				chores[name] = chores[name]();
+			} catch {
+				// a real request will report the error
+				chores[name] = null;
+			}
+			doLater(BREATH);
+		},
+		name === "unreached" ? REACHED_DELAY_MS : time,
+	);
 }
 
 function staging(begun, text, traced) {
@@ -133,7 +165,9 @@ function staging(begun, text, traced) {
 	};
 	return orFails(() => {
 		begun.prepareStage(text, traced);
-		return orFails(() => postMessage({ staged: { text, traced, ...begun.stage(text, traced) } }));
+		return orFails(() =>
+			postMessage({ staged: { text, traced, ...begun.stage(text, traced) } }),
+		);
 	});
 }
 
@@ -144,15 +178,15 @@ function endCheck() {
 
 // Does a piece of the running check. Returns: the chore that continues it, or null.
 function goOn(begun) {
-	const { text, serial, updates } = running, until = performance.now() + PIECE;
+	const { text, serial, updates } = running,
+		until = performance.now() + PIECE;
 	let update;
 	do {
 		update = updates.next().value;
 		running.rest = update.rest ?? running.rest;
 	} while (update.rest?.runs && performance.now() < until);
 	postMessage({ ...update, rest: running.rest, checked: text, serial });
-	if (!update.verdict)
-		return () => goOnOrBreak(begun);
+	if (!update.verdict) return () => goOnOrBreak(begun);
 	endCheck();
 	chores.unreached = () => postMessage({ unreached: begun.unreached(text, update.verdict) });
 	return null;
@@ -166,36 +200,63 @@ function goOnOrBreak(begun) {
 	}
 }
 
-addEventListener("message", async ({ data: { check, first, serial, stop, play, written, stage, traced, lang, ids, about, id, ticket, modules: known } }) => {
-	if (known) // begin() takes them
-		return;
-	try {
-		const begun = await grader, isEdit = (written ?? stage) !== undefined;
-		if (about !== undefined) {
-			postMessage({ questions: begun.ask(about, id), ticket });
+addEventListener(
+	"message",
+	async ({
+		data: {
+			check,
+			first,
+			serial,
+			stop,
+			play,
+			written,
+			stage,
+			traced,
+			lang,
+			ids,
+			about,
+			id,
+			ticket,
+			modules: known,
+		},
+	}) => {
+		if (known)
+			// begin() takes them
 			return;
+		try {
+			const begun = await grader,
+				isEdit = (written ?? stage) !== undefined;
+			if (about !== undefined) {
+				postMessage({ questions: begun.ask(about, id), ticket });
+				return;
+			}
+			chores.unreached = null;
+			if ((written ?? check) !== undefined)
+				// that warms up, too
+				chores.warmUp = null;
+			if (running && (stop || (written ?? running.text) !== running.text)) {
+				postMessage({ stopped: true, serial: running.serial });
+				endCheck();
+			}
+			if (written !== undefined)
+				chores.prepare = () =>
+					postMessage({ prepared: { text: written, ...begun.prepare(written, lang) } });
+			else if (stage !== undefined)
+				chores.stage = course.playground.length ? staging(begun, stage, traced) : null;
+			else if (play) postMessage({ played: begun.play(play, lang) });
+			else if (!stop) {
+				endCheck();
+				running = {
+					text: check,
+					serial,
+					updates: begun.checkInParts(check, lang, ids, first),
+				};
+				chores.prepare = null;
+				chores.check = goOn(begun);
+			}
+			doLater(isEdit ? PAUSE : BREATH);
+		} catch (error) {
+			postMessage({ broken: String(error?.message ?? error) });
 		}
-		chores.unreached = null;
-		if ((written ?? check) !== undefined) // that warms up, too
-			chores.warmUp = null;
-		if (running && (stop || (written ?? running.text) !== running.text)) {
-			postMessage({ stopped: true, serial: running.serial });
-			endCheck();
-		}
-		if (written !== undefined)
-			chores.prepare = () => postMessage({ prepared: { text: written, ...begun.prepare(written, lang) } });
-		else if (stage !== undefined)
-			chores.stage = course.playground.length ? staging(begun, stage, traced) : null;
-		else if (play)
-			postMessage({ played: begun.play(play, lang) });
-		else if (!stop) {
-			endCheck();
-			running = { text: check, serial, updates: begun.checkInParts(check, lang, ids, first) };
-			chores.prepare = null;
-			chores.check = goOn(begun);
-		}
-		doLater(isEdit ? PAUSE : BREATH);
-	} catch (error) {
-		postMessage({ broken: String(error?.message ?? error) });
-	}
-});
+	},
+);

@@ -6,18 +6,20 @@ import { keep, kept } from "../../../parts/dom.js";
 // A short number that changes with the text (FNV-1a).
 function digest(text) {
 	let hash = 0x811c9dc5;
-	for (let i = 0; i < text.length; i++)
-		hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+	for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
 	return hash;
 }
 
 const OPEN = ["so-far", "not-checked", "not-filled", "not-begun"];
 
 // The shape that tells a status: "passed", "failed" or "open".
-export const shapeOf = (status) => (status === "passed" ? status : OPEN.includes(status) ? "open" : "failed");
+export const shapeOf = (status) =>
+	status === "passed" ? status : OPEN.includes(status) ? "open" : "failed";
 
 export class Progress {
-	#course; #workspace; #key;
+	#course;
+	#workspace;
+	#key;
 	#asked = null; // the digests of the text that is being checked: {whole, steps}
 	#early = new Map(); // while tests run: the first failure of each step, or ""
 	// The part that outlasts a visit. steps is {id: [status, digest of its code]}; whole is the
@@ -37,13 +39,17 @@ export class Progress {
 		this.#key = name && `raftlab progress ${new URL(".", location.href).pathname} ${name}`;
 		try {
 			Object.assign(this.#kept, JSON.parse((this.#key && kept(this.#key)) ?? "{}"));
-		} catch { /* the next check finds it out again */ }
+		} catch {
+			/* the next check finds it out again */
+		}
 		this.step = this.find(this.#kept.step) ?? course.steps[0];
 	}
 
 	// Only passed steps are stored, because a failure is of no use without its explanation.
 	#keep() {
-		const passed = Object.entries(this.#kept.steps).filter(([, [status]]) => status === "passed");
+		const passed = Object.entries(this.#kept.steps).filter(
+			([, [status]]) => status === "passed",
+		);
 		if (this.#key)
 			keep(this.#key, JSON.stringify({ ...this.#kept, steps: Object.fromEntries(passed) }));
 	}
@@ -64,7 +70,9 @@ export class Progress {
 
 	// Records that a check of the editor's text begins.
 	ask() {
-		const steps = Object.fromEntries(this.#course.steps.map((step) => [step.id, this.#digestOf(step)]));
+		const steps = Object.fromEntries(
+			this.#course.steps.map((step) => [step.id, this.#digestOf(step)]),
+		);
 		this.#asked = { whole: digest(this.#workspace.text), steps };
 		this.checkedStep = this.step;
 		this.#hasResult = false;
@@ -85,20 +93,36 @@ export class Progress {
 	// Records the grader's verdict, or an interim result on some steps. Returns: the ids of the
 	// steps that did not pass before.
 	take(result) {
-		const before = this.#kept.steps, passed = result.steps.filter(({ status }) => status === "passed").map(({ id }) => id);
-		const isWhole = "verdict" in result, isSame = this.#kept.whole === this.#asked.whole, hadFailed = this.having("failed").length > 0;
-		const earlier = !isWhole && isSame && this.verdict || { steps: [], tests: {} }, isNew = ({ id }) => !result.steps.some((step) => step.id === id);
+		const before = this.#kept.steps,
+			passed = result.steps.filter(({ status }) => status === "passed").map(({ id }) => id);
+		const isWhole = "verdict" in result,
+			isSame = this.#kept.whole === this.#asked.whole,
+			hadFailed = this.having("failed").length > 0;
+		const earlier = (!isWhole && isSame && this.verdict) || { steps: [], tests: {} },
+			isNew = ({ id }) => !result.steps.some((step) => step.id === id);
 		// Until their turn, steps that passed with another text count as old, and other results are
 		// dropped.
-		const others = Object.entries(isWhole ? {} : before).filter(([, [status]]) => isSame || status === "passed")
+		const others = Object.entries(isWhole ? {} : before)
+			.filter(([, [status]]) => isSame || status === "passed")
 			.map(([id, [status, code]]) => [id, [status, isSame ? code : null]]);
-		this.verdict = { ...result, steps: [...earlier.steps.filter(isNew), ...result.steps], tests: { ...earlier.tests, ...result.tests } };
+		this.verdict = {
+			...result,
+			steps: [...earlier.steps.filter(isNew), ...result.steps],
+			tests: { ...earlier.tests, ...result.tests },
+		};
 		this.#early.clear();
 		Object.assign(this.#kept, {
-			steps: Object.fromEntries([...others, ...result.steps.map(({ id, status }) => [id, [status, this.#asked.steps[id]]])]),
-			whole: this.#asked.whole, isPass: result.verdict === "pass", begun: [...new Set([...this.#kept.begun, ...passed])],
+			steps: Object.fromEntries([
+				...others,
+				...result.steps.map(({ id, status }) => [id, [status, this.#asked.steps[id]]]),
+			]),
+			whole: this.#asked.whole,
+			isPass: result.verdict === "pass",
+			begun: [...new Set([...this.#kept.begun, ...passed])],
 		});
-		this.needsAttention = !this.#hasResult || this.step === this.checkedStep && !hadFailed && this.having("failed").length > 0;
+		this.needsAttention =
+			!this.#hasResult ||
+			(this.step === this.checkedStep && !hadFailed && this.having("failed").length > 0);
 		this.#hasResult = true;
 		this.#keep();
 		return passed.filter((id) => before[id]?.[0] !== "passed");
@@ -107,10 +131,21 @@ export class Progress {
 	// A tester runs all parts on one file, so parts fail that the student has not begun. A part is
 	// begun once it has passed, or was chosen during a check.
 	statusOf(step) {
-		const { id } = step, early = this.#early.get(id), { steps, tested } = this.#course;
-		const status = early === undefined ? this.#kept.steps[id]?.[0] ?? "not-checked" : early ? "failed" : "passed";
+		const { id } = step,
+			early = this.#early.get(id),
+			{ steps, tested } = this.#course;
+		const status =
+			early === undefined
+				? (this.#kept.steps[id]?.[0] ?? "not-checked")
+				: early
+					? "failed"
+					: "passed";
 		const isBegun = !tested || id === steps[0].id || this.#kept.begun.includes(id);
-		if (status === "passed" && (this.#workspace.placeOf(step)?.isEmpty ?? this.#workspace.isUntouched)) // the student has begun anew
+		if (
+			status === "passed" &&
+			(this.#workspace.placeOf(step)?.isEmpty ?? this.#workspace.isUntouched)
+		)
+			// the student has begun anew
 			return "not-checked";
 		return shapeOf(status) === "failed" && !isBegun ? "not-begun" : status;
 	}
@@ -122,7 +157,9 @@ export class Progress {
 	// The grader's words on a step: {says, failure, story}, each of which may be missing.
 	foundOf({ id }) {
 		const early = this.#early.get(id);
-		return early ? { says: [["", early]] } : this.verdict?.steps.find((step) => step.id === id) ?? {};
+		return early
+			? { says: [["", early]] }
+			: (this.verdict?.steps.find((step) => step.id === id) ?? {});
 	}
 
 	// Whether a step has been edited since its verdict.
@@ -146,7 +183,11 @@ export class Progress {
 
 	// The first wrong step, or else the next open one.
 	get next() {
-		const { steps } = this.#course, at = steps.indexOf(this.step);
-		return this.having("failed")[0] ?? this.having("open", [...steps.slice(at + 1), ...steps.slice(0, at)])[0];
+		const { steps } = this.#course,
+			at = steps.indexOf(this.step);
+		return (
+			this.having("failed")[0] ??
+			this.having("open", [...steps.slice(at + 1), ...steps.slice(0, at)])[0]
+		);
 	}
 }

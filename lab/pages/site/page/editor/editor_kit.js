@@ -5,6 +5,13 @@ export { acceptCompletion } from "@codemirror/autocomplete";
 export { cpp } from "@codemirror/lang-cpp";
 export { indentWithTab, isolateHistory, undo } from "@codemirror/commands";
 export { HighlightStyle, indentUnit, syntaxHighlighting } from "@codemirror/language";
-export { Compartment, EditorState, RangeSet, StateEffect, StateField, Transaction } from "@codemirror/state";
+export {
+	Compartment,
+	EditorState,
+	RangeSet,
+	StateEffect,
+	StateField,
+	Transaction,
+} from "@codemirror/state";
 export { Decoration, gutter, GutterMarker, keymap, WidgetType } from "@codemirror/view";
 export { tags } from "@lezer/highlight";

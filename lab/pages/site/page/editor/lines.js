@@ -1,7 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Marks lines of raft.c in the editor: the lines that an event of the playground ran, with their
 // counts, and the student's lines that no test has run.
-import { Decoration, EditorView, gutter, GutterMarker, RangeSet, StateEffect, StateField, WidgetType } from "./editor.js";
+import {
+	Decoration,
+	EditorView,
+	gutter,
+	GutterMarker,
+	RangeSet,
+	StateEffect,
+	StateField,
+	WidgetType,
+} from "./editor.js";
 import { say } from "../../../parts/words.js";
 
 class Times extends GutterMarker {
@@ -17,7 +26,9 @@ class Times extends GutterMarker {
 	toDOM() {
 		const label = document.createElement("span");
 		label.textContent = `${this.wrong ? "✗ " : ""}${this.times ? `${this.times}×` : ""}`;
-		label.title = [this.wrong && say("wrong"), this.times && say("times", { n: this.times })].filter(Boolean).join(" ");
+		label.title = [this.wrong && say("wrong"), this.times && say("times", { n: this.times })]
+			.filter(Boolean)
+			.join(" ");
 		return label;
 	}
 }
@@ -35,7 +46,11 @@ class Word extends WidgetType {
 	}
 }
 
-const LINES = { ran: Decoration.line({ class: "cm-ran" }), wrong: Decoration.line({ class: "cm-ran cm-wrong" }), unreached: Decoration.line({ class: "cm-unreached" }) };
+const LINES = {
+	ran: Decoration.line({ class: "cm-ran" }),
+	wrong: Decoration.line({ class: "cm-ran cm-wrong" }),
+	unreached: Decoration.line({ class: "cm-unreached" }),
+};
 
 // A set of marks that an effect replaces. changed(marks, changes) returns the marks that remain
 // after an edit.
@@ -50,62 +65,113 @@ function marks(effect, none, changed, of = (value) => value) {
 	});
 }
 
-const putRan = StateEffect.define(), putUnreached = StateEffect.define();
+const putRan = StateEffect.define(),
+	putUnreached = StateEffect.define();
 const NOTHING = { lines: Decoration.none, times: RangeSet.empty };
-const ran = marks(putRan, NOTHING, () => NOTHING, ({ lines }) => lines);
+const ran = marks(
+	putRan,
+	NOTHING,
+	() => NOTHING,
+	({ lines }) => lines,
+);
 
 // After an edit, marks stay only on unchanged lines.
 const unreached = marks(putUnreached, Decoration.none, (lines, changes) => {
 	const touched = [];
 	changes.iterChangedRanges((_from, _to, from, to) => touched.push([from, to]));
-	return lines.map(changes).update({ filter: (at) => !touched.some(([from, to]) => from <= at && at <= to) });
+	return lines
+		.map(changes)
+		.update({ filter: (at) => !touched.some(([from, to]) => from <= at && at <= to) });
 });
 
 export const lineMarks = [
-	gutter({ class: "cm-times", markers: ({ state }) => state.field(ran).times }), ran, unreached,
+	gutter({ class: "cm-times", markers: ({ state }) => state.field(ran).times }),
+	ran,
+	unreached,
 	EditorView.baseTheme({
-		".cm-times .cm-gutterElement": { padding: "0 4px", textAlign: "right", fontWeight: "bold", color: "var(--accent)" },
-		".cm-ran": { backgroundColor: "color-mix(in srgb, var(--accent) 16%, transparent)", boxShadow: "inset 3px 0 var(--accent)" },
-		".cm-wrong": { backgroundColor: "color-mix(in srgb, var(--bad) 18%, transparent)", boxShadow: "inset 3px 0 var(--bad)" },
+		".cm-times .cm-gutterElement": {
+			padding: "0 4px",
+			textAlign: "right",
+			fontWeight: "bold",
+			color: "var(--accent)",
+		},
+		".cm-ran": {
+			backgroundColor: "color-mix(in srgb, var(--accent) 16%, transparent)",
+			boxShadow: "inset 3px 0 var(--accent)",
+		},
+		".cm-wrong": {
+			backgroundColor: "color-mix(in srgb, var(--bad) 18%, transparent)",
+			boxShadow: "inset 3px 0 var(--bad)",
+		},
 		".cm-unreached, .cm-unreached span": { color: "var(--soft)", fontStyle: "italic" },
-		".cm-word": { marginLeft: "2em", padding: "0 .5em", border: "1px dashed", borderRadius: "4px", fontFamily: "system-ui, sans-serif", fontSize: ".85em" },
+		".cm-word": {
+			marginLeft: "2em",
+			padding: "0 .5em",
+			border: "1px dashed",
+			borderRadius: "4px",
+			fontFamily: "system-ui, sans-serif",
+			fontSize: ".85em",
+		},
 	}),
 ];
 
 // Marks the lines that the playground reports (lab/pages/playground/page/beside.js). Without a
 // report, clears them.
 export function markRan(view, { ran: lines = [], wrong = [], show = 0 } = {}) {
-	const { doc } = view.state, at = (line) => doc.line(line).from, known = lines.filter(([line]) => line <= doc.lines);
-	view.dispatch({ effects: [
-		putRan.of({
-			lines: Decoration.set(known.map(([line]) => LINES[wrong.includes(line) ? "wrong" : "ran"].range(at(line)))),
-			times: RangeSet.of(known.map(([line, times]) => new Times(times, wrong.includes(line)).range(at(line)))),
-		}),
-		...(show ? [EditorView.scrollIntoView(at(show), { y: "center" })] : []),
-		...(known.length ? [EditorView.announce.of(say("marked", { n: known.length, first: show || known[0][0] }))] : []),
-	] });
+	const { doc } = view.state,
+		at = (line) => doc.line(line).from,
+		known = lines.filter(([line]) => line <= doc.lines);
+	view.dispatch({
+		effects: [
+			putRan.of({
+				lines: Decoration.set(
+					known.map(([line]) =>
+						LINES[wrong.includes(line) ? "wrong" : "ran"].range(at(line)),
+					),
+				),
+				times: RangeSet.of(
+					known.map(([line, times]) =>
+						new Times(times, wrong.includes(line)).range(at(line)),
+					),
+				),
+			}),
+			...(show ? [EditorView.scrollIntoView(at(show), { y: "center" })] : []),
+			...(known.length
+				? [
+						EditorView.announce.of(
+							say("marked", { n: known.length, first: show || known[0][0] }),
+						),
+					]
+				: []),
+		],
+	});
 }
 
 // Dims these lines, and adds a label after the first line of each group.
 export function markUnreached(view, lines) {
-	const { doc } = view.state, found = lines.filter((line) => line <= doc.lines).map((line) => doc.line(line));
-	view.dispatch({ effects: putUnreached.of(Decoration.set(found.flatMap(({ from, to, number }) => [
-		LINES.unreached.range(from),
-		...(lines.includes(number - 1) ? [] : [Decoration.widget({ widget: new Word(), side: 1 }).range(to)]),
-	]))) });
+	const { doc } = view.state,
+		found = lines.filter((line) => line <= doc.lines).map((line) => doc.line(line));
+	view.dispatch({
+		effects: putUnreached.of(
+			Decoration.set(
+				found.flatMap(({ from, to, number }) => [
+					LINES.unreached.range(from),
+					...(lines.includes(number - 1)
+						? []
+						: [Decoration.widget({ widget: new Word(), side: 1 }).range(to)]),
+				]),
+			),
+		),
+	});
 }
 
 // Handles requests from the playground's frame. writing is an editor; there may be several.
 export function hearPlayground(writing) {
 	let isMarked = false;
 	addEventListener("message", ({ source, origin, data }) => {
-		if (origin !== location.origin || !data)
-			return;
-		if (data.mark)
-			isMarked = writing.mark(data.mark);
-		if (data.mark && isMarked)
-			source?.postMessage({ marked: true }, origin);
-		if (data.go && isMarked)
-			writing.show(data.go);
+		if (origin !== location.origin || !data) return;
+		if (data.mark) isMarked = writing.mark(data.mark);
+		if (data.mark && isMarked) source?.postMessage({ marked: true }, origin);
+		if (data.go && isMarked) writing.show(data.go);
 	});
 }

@@ -18,7 +18,10 @@ export const putLock = StateEffect.define();
 const refusal = StateEffect.define();
 
 export class Lock {
-	#markers; #code; #chosen; #field;
+	#markers;
+	#code;
+	#chosen;
+	#field;
 
 	// given is the handout's text. chosen() returns the marker of the chosen step. refused({marker,
 	// isMoved}) is called after an attempt outside the blanks; isMoved means that its text went
@@ -30,24 +33,33 @@ export class Lock {
 		this.#field = StateField.define({
 			create: ({ doc }) => ({ ...this.#read(doc), choice: null }),
 			update: (value, { docChanged, newDoc, effects }) => {
-				const now = docChanged ? this.#read(newDoc) : value, put = effects.find((one) => one.is(putLock));
+				const now = docChanged ? this.#read(newDoc) : value,
+					put = effects.find((one) => one.is(putLock));
 				// by undo, or by another file
 				const isNewDamage = value.choice && !now.isIntact && now.outside !== value.outside;
 				return { ...now, choice: put ? put.value : isNewDamage ? null : value.choice };
 			},
 		});
 		this.extension = [
-			this.#field, EditorState.transactionFilter.of((transaction) => this.#filter(transaction)),
-			EditorView.domEventObservers({ keydown: ({ keyCode }, view) => keyCode === COMPOSING && this.#beforeComposing(view) }),
+			this.#field,
+			EditorState.transactionFilter.of((transaction) => this.#filter(transaction)),
+			EditorView.domEventObservers({
+				keydown: ({ keyCode }, view) =>
+					keyCode === COMPOSING && this.#beforeComposing(view),
+			}),
 			EditorView.updateListener.of(({ transactions }) => {
-				for (const { value } of transactions.flatMap(({ effects }) => effects).filter((one) => one.is(refusal)))
+				for (const { value } of transactions
+					.flatMap(({ effects }) => effects)
+					.filter((one) => one.is(refusal)))
 					refused(value);
 			}),
 		];
 	}
 
 	#read(doc) {
-		const text = doc.toString(), insides = insidesOf(text, this.#markers), outside = insides && outsideOf(text, insides);
+		const text = doc.toString(),
+			insides = insidesOf(text, this.#markers),
+			outside = insides && outsideOf(text, insides);
 		return { insides, outside, isIntact: Boolean(insides) && codeOf(outside) === this.#code };
 	}
 
@@ -55,67 +67,128 @@ export class Lock {
 	// around them.
 	of(state) {
 		const { insides, isIntact, choice } = state.field(this.#field);
-		return { isLocked: Boolean(insides) && (choice ?? isIntact), isIntact, canLock: Boolean(insides) };
+		return {
+			isLocked: Boolean(insides) && (choice ?? isIntact),
+			isIntact,
+			canLock: Boolean(insides),
+		};
 	}
 
 	// Undo and redo pass no filter. They only restore texts that the editor has had.
 	#filter(transaction) {
 		const { startState: state, docChanged, newDoc } = transaction;
-		if (!docChanged || !this.of(state).isLocked)
-			return transaction;
-		const { insides, outside } = state.field(this.#field), next = this.#read(newDoc), changes = [];
-		transaction.changes.iterChanges((from, to, _from, _to, text) => changes.push({ from, to, text: text.toString() }));
-		const [{ from, to, text }] = changes, isWhole = from === 0 && to === state.doc.length;
-		if (next.outside === outside || isWhole && (next.insides || !["input", "delete"].some((kind) => transaction.isUserEvent(kind))))
+		if (!docChanged || !this.of(state).isLocked) return transaction;
+		const { insides, outside } = state.field(this.#field),
+			next = this.#read(newDoc),
+			changes = [];
+		transaction.changes.iterChanges((from, to, _from, _to, text) =>
+			changes.push({ from, to, text: text.toString() }),
+		);
+		const [{ from, to, text }] = changes,
+			isWhole = from === 0 && to === state.doc.length;
+		if (
+			next.outside === outside ||
+			(isWhole &&
+				(next.insides ||
+					!["input", "delete"].some((kind) => transaction.isUserEvent(kind))))
+		)
 			return transaction; // a whole file replaces the text as one that is opened
-		const touched = insides.filter((blank) => from <= blank.to && blank.from <= to), insert = text.replace(MARKER, "");
-		const { blank, isNear } = this.#blankFor(state, from, to), refuse = (isMoved) => refusal.of({ marker: blank.marker, isMoved });
+		const touched = insides.filter((blank) => from <= blank.to && blank.from <= to),
+			insert = text.replace(MARKER, "");
+		const { blank, isNear } = this.#blankFor(state, from, to),
+			refuse = (isMoved) => refusal.of({ marker: blank.marker, isMoved });
 		// as in "(|)"
-		const behind = insert === text ? Math.max(0, Math.min(from + text.length - transaction.newSelection.main.head, text.length)) : 0;
+		const behind =
+			insert === text
+				? Math.max(
+						0,
+						Math.min(
+							from + text.length - transaction.newSelection.main.head,
+							text.length,
+						),
+					)
+				: 0;
 		const edit = (change, effects) => ({
-			changes: change, effects, selection: { anchor: change.from + change.insert.length - Math.min(behind, change.insert.length) },
-			scrollIntoView: true, userEvent: change.insert ? "input.type" : "delete",
+			changes: change,
+			effects,
+			selection: {
+				anchor: change.from + change.insert.length - Math.min(behind, change.insert.length),
+			},
+			scrollIntoView: true,
+			userEvent: change.insert ? "input.type" : "delete",
 		});
 		if (changes.length > 1 || !BY_HAND.test(transaction.annotation(Transaction.userEvent)))
 			return { effects: refuse(false) };
-		if (touched.length === 1) { // such as a selection of whole lines: only its part in the blank changes
+		if (touched.length === 1) {
+			// such as a selection of whole lines: only its part in the blank changes
 			const change = { from: Math.max(from, blank.from), to: Math.min(to, blank.to), insert };
-			const isBeyond = /\S/.test(state.sliceDoc(from, change.from) + state.sliceDoc(change.to, to)) || insert !== text;
-			return change.from === change.to && !insert ? { effects: refuse(false) } : edit(change, isBeyond ? refuse(false) : []);
+			const isBeyond =
+				/\S/.test(state.sliceDoc(from, change.from) + state.sliceDoc(change.to, to)) ||
+				insert !== text;
+			return change.from === change.to && !insert
+				? { effects: refuse(false) }
+				: edit(change, isBeyond ? refuse(false) : []);
 		}
-		if (insert.trim() || insert && isNear)
-			return edit(this.#appended(state, blank, insert.trim() ? insert.replace(/^\s+|\n$/g, "") : ""), refuse(true));
+		if (insert.trim() || (insert && isNear))
+			return edit(
+				this.#appended(state, blank, insert.trim() ? insert.replace(/^\s+|\n$/g, "") : ""),
+				refuse(true),
+			);
 		return { effects: refuse(false) };
 	}
 
 	// The blank that an edit was probably meant for: one next to it, or else the chosen one.
 	#blankFor(state, from, to) {
-		const { insides } = state.field(this.#field), text = state.doc.toString(), line = (at) => state.doc.lineAt(at).number;
+		const { insides } = state.field(this.#field),
+			text = state.doc.toString(),
+			line = (at) => state.doc.lineAt(at).number;
 		const distance = ({ marker }) => {
 			const place = blankIn(text, marker);
 			return Math.max(0, line(place.from) - line(to), line(from) - line(place.to));
 		};
-		const near = insides.filter((one) => distance(one) <= NEAR).sort((a, b) => distance(a) - distance(b));
-		const touched = insides.filter((one) => from <= one.to && one.from <= to), chosen = insides.find(({ marker }) => marker === this.#chosen());
-		return { blank: (touched.length === 1 ? touched[0] : touched.length === 0 && near[0]) || chosen || insides[0], isNear: near.length > 0 };
+		const near = insides
+			.filter((one) => distance(one) <= NEAR)
+			.sort((a, b) => distance(a) - distance(b));
+		const touched = insides.filter((one) => from <= one.to && one.from <= to),
+			chosen = insides.find(({ marker }) => marker === this.#chosen());
+		return {
+			blank:
+				(touched.length === 1 ? touched[0] : touched.length === 0 && near[0]) ||
+				chosen ||
+				insides[0],
+			isNear: near.length > 0,
+		};
 	}
 
 	// The change that puts a text on a line of its own at the end of a blank. It replaces the
 	// blank's stub.
 	#appended(state, { marker, to, indent }, text) {
-		const { isEmpty, anchor, cursor } = blankIn(state.doc.toString(), marker), last = state.doc.lineAt(to);
-		if (isEmpty && anchor < cursor)
-			return { from: anchor, to: cursor, insert: text };
-		return last.text.trim() ? { from: to, to, insert: `\n${indent}${text}` } : { from: last.from, to, insert: indent + text };
+		const { isEmpty, anchor, cursor } = blankIn(state.doc.toString(), marker),
+			last = state.doc.lineAt(to);
+		if (isEmpty && anchor < cursor) return { from: anchor, to: cursor, insert: text };
+		return last.text.trim()
+			? { from: to, to, insert: `\n${indent}${text}` }
+			: { from: last.from, to, insert: indent + text };
 	}
 
 	// An input method can't follow text that moves, so the cursor moves first.
 	#beforeComposing(view) {
-		const { state } = view, { from, to } = state.selection.main;
-		if (view.composing || !this.of(state).isLocked || state.field(this.#field).insides.some((one) => one.from <= from && to <= one.to))
+		const { state } = view,
+			{ from, to } = state.selection.main;
+		if (
+			view.composing ||
+			!this.of(state).isLocked ||
+			state.field(this.#field).insides.some((one) => one.from <= from && to <= one.to)
+		)
 			return;
-		const { blank } = this.#blankFor(state, from, to), changes = this.#appended(state, blank, "");
-		view.dispatch({ changes, selection: { anchor: changes.from + changes.insert.length }, scrollIntoView: true, userEvent: "input.type",
-			effects: refusal.of({ marker: blank.marker, isMoved: true }) });
+		const { blank } = this.#blankFor(state, from, to),
+			changes = this.#appended(state, blank, "");
+		view.dispatch({
+			changes,
+			selection: { anchor: changes.from + changes.insert.length },
+			scrollIntoView: true,
+			userEvent: "input.type",
+			effects: refusal.of({ marker: blank.marker, isMoved: true }),
+		});
 	}
 }

@@ -4,7 +4,12 @@
 // (lab/pages/site/reached.py).
 
 export const REACHED_DELAY_MS = 1500; // milliseconds after a verdict
-export const WITH_LINES = ["-gline-tables-only", "-gdwarf-4", "-mllvm", "-use-unknown-locations=Enable"];
+export const WITH_LINES = [
+	"-gline-tables-only",
+	"-gdwarf-4",
+	"-mllvm",
+	"-use-unknown-locations=Enable",
+];
 
 export class Reached {
 	#paths = new Map(); // by program: the numbers of the places in raft.c that its tests reached
@@ -16,8 +21,7 @@ export class Reached {
 
 	// places says for each place whether a test reached it.
 	note(path, places) {
-		if (!this.#paths.has(path))
-			this.#paths.set(path, new Set());
+		if (!this.#paths.has(path)) this.#paths.set(path, new Set());
 		const been = this.#paths.get(path);
 		places.forEach((is, place) => is && been.add(place));
 	}

@@ -1,7 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // The editor of one file.
-import { acceptCompletion, basicSetup, Compartment, cpp, EditorState, EditorView, HighlightStyle, indentUnit, indentWithTab,
-	isolateHistory, keymap, syntaxHighlighting, tags, undo } from "./editor.js";
+import {
+	acceptCompletion,
+	basicSetup,
+	Compartment,
+	cpp,
+	EditorState,
+	EditorView,
+	HighlightStyle,
+	indentUnit,
+	indentWithTab,
+	isolateHistory,
+	keymap,
+	syntaxHighlighting,
+	tags,
+	undo,
+} from "./editor.js";
 import { hearPlayground, lineMarks, markRan, markUnreached } from "./lines.js";
 import { putLock } from "./lock.js";
 import { completeMembers } from "./members.js";
@@ -9,56 +23,82 @@ import { mistakeIn, paragraphs, putBands, putNotes, putRemarks, stepMarks } from
 
 const COLOURS = HighlightStyle.define([
 	{ tag: tags.comment, color: "var(--comment)" },
-	{ tag: [tags.keyword, tags.processingInstruction, tags.controlKeyword], color: "var(--keyword)" },
-	{ tag: [tags.string, tags.character, tags.number, tags.bool, tags.null], color: "var(--literal)" },
+	{
+		tag: [tags.keyword, tags.processingInstruction, tags.controlKeyword],
+		color: "var(--keyword)",
+	},
+	{
+		tag: [tags.string, tags.character, tags.number, tags.bool, tags.null],
+		color: "var(--literal)",
+	},
 	{ tag: [tags.typeName, tags.standard(tags.typeName)], color: "var(--type)" },
 ]);
 
 export class Writing {
-	#view; #lock; #label = new Compartment();
+	#view;
+	#lock;
+	#label = new Compartment();
 	#text = null; // the document as a string, until the next edit
 
 	// changed(isTyped) is called after each edit. Without it, the file is read-only. Ctrl+Enter
 	// calls press(). given is the file as it was handed out. texts() returns all files, for
 	// completion. lock is a Lock, if the file has one.
 	constructor(parent, text, { changed, press, given, texts, lock }) {
-		const keys = keymap.of([{ key: "Mod-Enter", run: () => (press(), true) }, ...(changed ? [{ key: "Tab", run: acceptCompletion }, indentWithTab] : [])]);
+		const keys = keymap.of([
+			{ key: "Mod-Enter", run: () => (press(), true) },
+			...(changed ? [{ key: "Tab", run: acceptCompletion }, indentWithTab] : []),
+		]);
 		const completion = [{ autocomplete: completeMembers(texts) }];
 		this.#lock = lock;
 		const listener = EditorView.updateListener.of(({ docChanged, transactions }) => {
-			if (!docChanged)
-				return;
+			if (!docChanged) return;
 			this.#text = null;
-			changed(transactions.some((one) => one.isUserEvent("input") || one.isUserEvent("delete")));
+			changed(
+				transactions.some((one) => one.isUserEvent("input") || one.isUserEvent("delete")),
+			);
 		});
 		this.#view = new EditorView({
 			parent,
 			state: EditorState.create({
 				doc: text,
-				extensions: [keys, lineMarks, stepMarks, paragraphs(given), basicSetup, cpp(), indentUnit.of("\t"), syntaxHighlighting(COLOURS),
-					EditorState.readOnly.of(!changed), EditorState.languageData.of(() => completion), this.#label.of([]), listener,
-					lock?.extension ?? []], // the last filter runs first
+				extensions: [
+					keys,
+					lineMarks,
+					stepMarks,
+					paragraphs(given),
+					basicSetup,
+					cpp(),
+					indentUnit.of("\t"),
+					syntaxHighlighting(COLOURS),
+					EditorState.readOnly.of(!changed),
+					EditorState.languageData.of(() => completion),
+					this.#label.of([]),
+					listener,
+					lock?.extension ?? [],
+				], // the last filter runs first
 			}),
 		});
-		if (changed)
-			hearPlayground(this);
+		if (changed) hearPlayground(this);
 	}
 
 	get text() {
-		return this.#text ??= this.#view.state.doc.toString();
+		return (this.#text ??= this.#view.state.doc.toString());
 	}
 
 	// Replaces only the part that differs, so that the notes on other steps stay. One undo takes it
 	// back.
 	set text(text) {
-		const old = this.text, most = Math.min(old.length, text.length);
-		let from = 0, tail = 0;
-		while (from < most && old[from] === text[from])
-			from++;
-		while (from + tail < most && old.at(-1 - tail) === text.at(-1 - tail))
-			tail++;
-		this.#view.dispatch({ changes: { from, to: old.length - tail, insert: text.slice(from, text.length - tail) },
-			filter: false, annotations: isolateHistory.of("full") });
+		const old = this.text,
+			most = Math.min(old.length, text.length);
+		let from = 0,
+			tail = 0;
+		while (from < most && old[from] === text[from]) from++;
+		while (from + tail < most && old.at(-1 - tail) === text.at(-1 - tail)) tail++;
+		this.#view.dispatch({
+			changes: { from, to: old.length - tail, insert: text.slice(from, text.length - tail) },
+			filter: false,
+			annotations: isolateHistory.of("full"),
+		});
 	}
 
 	undo() {
@@ -81,7 +121,11 @@ export class Writing {
 
 	// Sets the editor's name for screen readers.
 	label(text) {
-		this.#view.dispatch({ effects: this.#label.reconfigure(EditorView.contentAttributes.of({ "aria-label": text })) });
+		this.#view.dispatch({
+			effects: this.#label.reconfigure(
+				EditorView.contentAttributes.of({ "aria-label": text }),
+			),
+		});
 	}
 
 	// Lines count from 1.
@@ -101,11 +145,20 @@ export class Writing {
 	// Selects anchor..cursor, and scrolls it into the upper half of the editor. It may stand lower
 	// to keep `from` in sight.
 	select({ cursor, anchor = cursor, from = cursor }, focus = true) {
-		const { scrollDOM: { clientHeight }, defaultLineHeight } = this.#view, above = (this.lineAt(cursor) - this.lineAt(from) + 1) * defaultLineHeight;
-		const yMargin = Math.max(Math.min(200, 0.4 * clientHeight), Math.min(above, 0.7 * clientHeight));
-		this.#view.dispatch({ selection: { anchor, head: cursor }, effects: EditorView.scrollIntoView(cursor, { y: "start", yMargin }) });
-		if (focus)
-			this.focus();
+		const {
+				scrollDOM: { clientHeight },
+				defaultLineHeight,
+			} = this.#view,
+			above = (this.lineAt(cursor) - this.lineAt(from) + 1) * defaultLineHeight;
+		const yMargin = Math.max(
+			Math.min(200, 0.4 * clientHeight),
+			Math.min(above, 0.7 * clientHeight),
+		);
+		this.#view.dispatch({
+			selection: { anchor, head: cursor },
+			effects: EditorView.scrollIntoView(cursor, { y: "start", yMargin }),
+		});
+		if (focus) this.focus();
 	}
 
 	// Moves the cursor to the end of a line.
@@ -119,8 +172,7 @@ export class Writing {
 		const line = mistakeIn(this.#view.state, place?.from ?? 0, place?.to ?? Infinity);
 		if (line || place)
 			this.select(line ? { cursor: line.to, from: place?.from } : place, focus);
-		else if (focus)
-			this.focus();
+		else if (focus) this.focus();
 	}
 
 	// Marks the lines that have run (lines.js), if the editor still has the text that ran. Returns:
@@ -144,7 +196,12 @@ export class Writing {
 	// Shows [{line, above, text, isWrong}] below their lines (notes.js). With isVerdict, they
 	// replace the red notes, too.
 	note(notes, isVerdict) {
-		const placed = notes.map(({ line, above, text, isWrong }) => ({ at: this.#line(line).from, above, text, kind: isWrong ? "wrong" : "remark" }));
+		const placed = notes.map(({ line, above, text, isWrong }) => ({
+			at: this.#line(line).from,
+			above,
+			text,
+			kind: isWrong ? "wrong" : "remark",
+		}));
 		this.#view.dispatch({ effects: (isVerdict ? putNotes : putRemarks).of(placed) });
 	}
 }

@@ -4,26 +4,49 @@
 import { unpacked } from "../check/packed.js";
 import { PlaygroundFrame } from "./playground_frame.js";
 import { redraw } from "../redraw.js";
-import { coloursButton, home, languageButton, menuOf, NARROW, placeLinks, WIDE } from "../header/site_header.js";
+import {
+	coloursButton,
+	home,
+	languageButton,
+	menuOf,
+	NARROW,
+	placeLinks,
+	WIDE,
+} from "../header/site_header.js";
 import { el } from "../../../parts/dom.js";
 import { courseLink, placeOfAddress } from "../../../parts/site_links.js";
 import { versionLabel } from "../../../parts/widgets.js";
 import { say } from "../../../parts/words.js";
 
-const KEYS = ["welcome", "play", "missions", "tour", "ask", "mission", "bug", "nodes", "show", "lecture", "r"];
+const KEYS = [
+	"welcome",
+	"play",
+	"missions",
+	"tour",
+	"ask",
+	"mission",
+	"bug",
+	"nodes",
+	"show",
+	"lecture",
+	"r",
+];
 
 // Whether an address belongs to this view. The playground's address.js reads it.
 export const isExplore = (words) => KEYS.some((key) => words.has(key));
 
 export class Explore {
-	#site; #html = null; #frame = null;
-	#header = el("header", { class: "top" }); #tools = el("div", { class: "frame-tools" }); #main = el("main", { class: "playground" });
+	#site;
+	#html = null;
+	#frame = null;
+	#header = el("header", { class: "top" });
+	#tools = el("div", { class: "frame-tools" });
+	#main = el("main", { class: "playground" });
 	elements = [this.#header, this.#main];
 
 	constructor(site) {
 		this.#site = site;
-		for (const width of [NARROW, WIDE])
-			width.addEventListener("change", () => this.speak());
+		for (const width of [NARROW, WIDE]) width.addEventListener("change", () => this.speak());
 	}
 
 	async load() {
@@ -40,7 +63,8 @@ export class Explore {
 		if (!this.#frame) {
 			this.#frame = new PlaygroundFrame(this.#site, this.#html, {
 				tools: this.#tools,
-				write: (parts, mayPush) => this.#site.write(this, parts.join("&") || "play", mayPush),
+				write: (parts, mayPush) =>
+					this.#site.write(this, parts.join("&") || "play", mayPush),
 			});
 			this.#main.append(this.#frame.element);
 		}
@@ -49,10 +73,25 @@ export class Explore {
 	}
 
 	speak() {
-		const write = courseLink(), settings = [languageButton(this.#site), coloursButton()], places = placeLinks();
-		redraw(this.#header, home(), WIDE.matches ? el("nav", { class: "places", "aria-label": say("explore") }, places)
-			: menuOf("explore", places, NARROW.matches && [write, el("hr"), ...settings], el("hr"), versionLabel()), this.#tools,
-			versionLabel(), !NARROW.matches && [write, ...settings]);
+		const write = courseLink(),
+			settings = [languageButton(this.#site), coloursButton()],
+			places = placeLinks();
+		redraw(
+			this.#header,
+			home(),
+			WIDE.matches
+				? el("nav", { class: "places", "aria-label": say("explore") }, places)
+				: menuOf(
+						"explore",
+						places,
+						NARROW.matches && [write, el("hr"), ...settings],
+						el("hr"),
+						versionLabel(),
+					),
+			this.#tools,
+			versionLabel(),
+			!NARROW.matches && [write, ...settings],
+		);
 		this.drawAddress();
 		this.#frame?.match();
 	}
@@ -60,7 +99,8 @@ export class Explore {
 	drawAddress() {
 		this.#header.classList.toggle("of-welcome", !placeOfAddress(this.#site.words));
 		for (const link of this.#header.querySelectorAll("[data-place]"))
-			link.ariaCurrent = link.dataset.place === placeOfAddress(this.#site.words) ? "page" : null;
+			link.ariaCurrent =
+				link.dataset.place === placeOfAddress(this.#site.words) ? "page" : null;
 	}
 
 	skip() {

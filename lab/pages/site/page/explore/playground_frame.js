@@ -22,7 +22,8 @@ export function frameOf(html, title) {
 
 export class PlaygroundFrame {
 	#inner = null; // the playground's { follow(), match() }, once it runs
-	#tools; #outer;
+	#tools;
+	#outer;
 
 	// tools is the element that gets the playground's buttons. write(parts, mayPush) records its
 	// address. text is the student's raft.c that it runs, if any, and share() makes a link to it
@@ -32,8 +33,17 @@ export class PlaygroundFrame {
 		this.#tools = tools;
 		this.element = frameOf(html, say("nodes-frame"));
 		this.element.outerSite = this.#outer = {
-			url: location.href.split("#")[0], text, share, write, switchColours, isWelcome: false,
-			parts: () => location.hash.slice(1).split("&").filter((part) => part && !OF_SITE.test(part)),
+			url: location.href.split("#")[0],
+			text,
+			share,
+			write,
+			switchColours,
+			isWelcome: false,
+			parts: () =>
+				location.hash
+					.slice(1)
+					.split("&")
+					.filter((part) => part && !OF_SITE.test(part)),
 			showTools: (elements) => tools.replaceChildren(...elements),
 			watch: (target) => site.watch(target),
 			speak: (language) => site.speak(language),
@@ -57,7 +67,12 @@ export class PlaygroundFrame {
 	// The playground has keys of its own. It does not take them from a student who types, or from
 	// an outer page.
 	#takeKeys() {
-		if (this.#inner && !this.#outer.isWelcome && (parent === window || document.hasFocus()) && !document.activeElement.isContentEditable)
+		if (
+			this.#inner &&
+			!this.#outer.isWelcome &&
+			(parent === window || document.hasFocus()) &&
+			!document.activeElement.isContentEditable
+		)
 			this.focus();
 	}
 

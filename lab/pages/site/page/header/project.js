@@ -8,5 +8,18 @@ learnWords({ project: ["Project", "项目主页"] });
 // Returns null if the teacher has set no address.
 export function projectLink() {
 	const href = document.querySelector("meta[name=project]")?.content;
-	return href ? el("a", { class: "text-button", href, target: "_blank", rel: "noopener", "data-name": "project" }, say("project"), icon("open")) : null;
+	return href
+		? el(
+				"a",
+				{
+					class: "text-button",
+					href,
+					target: "_blank",
+					rel: "noopener",
+					"data-name": "project",
+				},
+				say("project"),
+				icon("open"),
+			)
+		: null;
 }

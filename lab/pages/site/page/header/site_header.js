@@ -18,27 +18,53 @@ export function switchColours() {
 	keepColours();
 }
 
-export const home = () => el("a", { class: "brand", href: "#welcome", "aria-label": "RaftLab" }, brand());
+export const home = () =>
+	el("a", { class: "brand", href: "#welcome", "aria-label": "RaftLab" }, brand());
 
 export const placeLinks = () => [...siteLinks(), projectLink()].filter(Boolean);
 
 export function languageButton(site) {
 	const other = languageName() === "en" ? "zh" : "en";
-	return textButton("language", () => site.speak(other), { "data-name": "language", lang: other, "aria-label": say("language-label") });
+	return textButton("language", () => site.speak(other), {
+		"data-name": "language",
+		lang: other,
+		"aria-label": say("language-label"),
+	});
 }
 
 export function coloursButton() {
-	return NARROW.matches ? textButton("colours", switchColours) : iconButton("theme", say("colours"), switchColours);
+	return NARROW.matches
+		? textButton("colours", switchColours)
+		: iconButton("theme", say("colours"), switchColours);
 }
 
 // Returns a button, and the menu that it opens.
 export function menuOf(word, ...items) {
-	const menu = el("div", { class: `file-menu ${word}`, id: `${word}-menu`, popover: true, onclick: ({ target }) => {
-		if (target.closest("button, a") && menu.isConnected)
-			menu.hidePopover();
-	} }, ...items.flat());
-	const button = el("button", { class: "text-button", popovertarget: menu.id, "data-name": word, onclick: () => { // the menu opens below it
-		menu.style.setProperty("--at", `${button.getBoundingClientRect().left}px`);
-	} }, say(word), icon("down"));
+	const menu = el(
+		"div",
+		{
+			class: `file-menu ${word}`,
+			id: `${word}-menu`,
+			popover: true,
+			onclick: ({ target }) => {
+				if (target.closest("button, a") && menu.isConnected) menu.hidePopover();
+			},
+		},
+		...items.flat(),
+	);
+	const button = el(
+		"button",
+		{
+			class: "text-button",
+			popovertarget: menu.id,
+			"data-name": word,
+			onclick: () => {
+				// the menu opens below it
+				menu.style.setProperty("--at", `${button.getBoundingClientRect().left}px`);
+			},
+		},
+		say(word),
+		icon("down"),
+	);
 	return [button, menu];
 }

@@ -14,13 +14,15 @@ const isWrong = ({ status }) => status !== "passed" && status !== "not-filled";
 // A thread of nodes_worker.js. It answers only its latest request: if it still works on an older
 // one, it is replaced.
 class Thread {
-	#worker = null; #take;
+	#worker = null;
+	#take;
 	request = null; // the request that has no answer yet
 
 	// take(playback) gets the answer.
 	ask(request, take) {
 		const answer = (playback) => {
-			if (playback.error) // a thread that has failed is not used again
+			if (playback.error)
+				// a thread that has failed is not used again
 				this.cancel();
 			this.request = null;
 			take(playback);
@@ -34,13 +36,11 @@ class Thread {
 	}
 
 	askAgain() {
-		if (this.request)
-			this.ask(this.request, this.#take);
+		if (this.request) this.ask(this.request, this.#take);
 	}
 
 	cancel() {
-		if (!this.request)
-			return;
+		if (!this.request) return;
 		this.#worker.onerror = this.#worker.onmessage = null;
 		this.#worker.terminate();
 		this.#worker = this.request = null;
@@ -48,12 +48,15 @@ class Thread {
 }
 
 export class Nodes {
-	#lab; #course; #player;
+	#lab;
+	#course;
+	#player;
 	#text = null; // the editor's text
 	#built = null; // the last text that compiled: { text, module, empty, traced }
 	// New runs and the student's actions have a thread each, so that neither can displace the
 	// other.
-	#beginning = new Thread(); #continuing = new Thread();
+	#beginning = new Thread();
+	#continuing = new Thread();
 	#checked = null; // the last verdict: { text, steps }
 	// { passed, celebrates }: the step whose effect is played as soon as the editor's text runs
 	#passed = null;
@@ -70,8 +73,7 @@ export class Nodes {
 			choose,
 			show: (place) => {
 				const step = course.steps.find(({ marker }) => marker === place.step);
-				if (step)
-					choose(step.id);
+				if (step) choose(step.id);
 				goTo(this.#lineOf(place));
 			},
 			act: (run, line) => this.#act(run, line),
@@ -83,12 +85,16 @@ export class Nodes {
 
 	// Call this with the first text, and after each edit.
 	written(text) {
-		if (text === this.#text)
-			return;
+		if (text === this.#text) return;
 		this.#text = text;
 		this.#passed = null;
 		this.#lab.stage(text);
-		this.#player.know({ wrong: this.#wrongStep(), stale: null, isBehind: text !== this.#shownText, isNew: text === this.#course.files["raft.c"] });
+		this.#player.know({
+			wrong: this.#wrongStep(),
+			stale: null,
+			isBehind: text !== this.#shownText,
+			isNew: text === this.#course.files["raft.c"],
+		});
 	}
 
 	// Call this with each message of worker.js.
@@ -97,10 +103,13 @@ export class Nodes {
 			this.#checked = { text: checked, steps: verdict.steps };
 			this.#player.know({ wrong: this.#wrongStep() });
 		}
-		if (!staged)
-			return;
-		if (staged.text === this.#text) // an error in an older text may be mended by now
-			this.#player.know({ stale: staged.module || staged.error ? null : { line: staged.line }, error: staged.error });
+		if (!staged) return;
+		if (staged.text === this.#text)
+			// an error in an older text may be mended by now
+			this.#player.know({
+				stale: staged.module || staged.error ? null : { line: staged.line },
+				error: staged.error,
+			});
 		if (staged.module) {
 			this.#built = staged;
 			this.#begin();
@@ -144,8 +153,7 @@ export class Nodes {
 	passed(id, celebrates = false) {
 		this.#passed = { passed: id, celebrates };
 		this.#shown = "";
-		if (this.#built?.text === this.#text)
-			this.#begin();
+		if (this.#built?.text === this.#text) this.#begin();
 	}
 
 	// Plays the first write. Confetti falls when it is committed.
@@ -162,9 +170,9 @@ export class Nodes {
 	// The editor's line for { step, line }. After an edit, a line number may be out of date, so the
 	// step is used.
 	#lineOf({ step, line, isCurrent }) {
-		if (line && (isCurrent || !step || this.#built.text === this.#text))
-			return line;
-		const lines = this.#text.split("\n"), begin = lines.findIndex((text) => text.includes(`RaftLab ${step}:`));
+		if (line && (isCurrent || !step || this.#built.text === this.#text)) return line;
+		const lines = this.#text.split("\n"),
+			begin = lines.findIndex((text) => text.includes(`RaftLab ${step}:`));
 		return lines.findIndex((text, i) => i >= begin && text.includes("*/")) + 2;
 	}
 
@@ -174,40 +182,56 @@ export class Nodes {
 		const { text, module, empty, traced } = this.#built;
 		thread.ask({ ...request, module, empty }, (playback) => {
 			this.#player.know({ error: playback.error });
-			if (playback.fault && !traced && text === this.#text)
-				this.#lab.stage(text, true); // to find the line
-			if (!playback.error)
-				take(playback, text);
+			if (playback.fault && !traced && text === this.#text) this.#lab.stage(text, true); // to find the line
+			if (!playback.error) take(playback, text);
 		});
 	}
 
 	#begin() {
-		const { traced } = this.#built, shared = !this.#passed && this.#shared?.text === this.#built.text ? this.#shared.run : null;
+		const { traced } = this.#built,
+			shared =
+				!this.#passed && this.#shared?.text === this.#built.text ? this.#shared.run : null;
 		this.#ask(this.#beginning, { run: shared?.text }, (playback, text) => {
-			const isCurrent = text === this.#text, shown = JSON.stringify(playback);
-			if (!isCurrent && (this.#passed || this.#shownText === this.#text)) // a better playback will follow
+			const isCurrent = text === this.#text,
+				shown = JSON.stringify(playback);
+			if (!isCurrent && (this.#passed || this.#shownText === this.#text))
+				// a better playback will follow
 				return;
-			if (shown !== this.#shown) { // an edit that changes nothing does not restart the nodes
+			if (shown !== this.#shown) {
+				// an edit that changes nothing does not restart the nodes
 				this.#continuing.cancel();
-				this.#player.begin(playback, shared ? { isStill: true, at: shared.time } : this.#passed ?? {});
+				this.#player.begin(
+					playback,
+					shared ? { isStill: true, at: shared.time } : (this.#passed ?? {}),
+				);
 			}
 			this.#shown = shown;
 			this.#shownText = text;
 			this.#passed = null;
 			this.#player.know({ isBehind: !isCurrent });
-			if (!playback.fault || traced) // otherwise, the same run follows with the line of the fault
-				this.element.dispatchEvent(new CustomEvent("nodes:run", { bubbles: true, detail: text }));
+			if (!playback.fault || traced)
+				// otherwise, the same run follows with the line of the fault
+				this.element.dispatchEvent(
+					new CustomEvent("nodes:run", { bubbles: true, detail: text }),
+				);
 		});
 	}
 
 	// Continues a run with the student's action, and with earlier ones that have no playback yet.
 	#act(run, line) {
-		const { request } = this.#continuing, lines = [...request?.lines ?? [], line];
-		this.#ask(this.#continuing, { run: lines.length > 1 ? request.run : run, lines }, (playback) => this.#player.goOn(playback));
+		const { request } = this.#continuing,
+			lines = [...(request?.lines ?? []), line];
+		this.#ask(
+			this.#continuing,
+			{ run: lines.length > 1 ? request.run : run, lines },
+			(playback) => this.#player.goOn(playback),
+		);
 	}
 
 	#extend(run) {
 		if (!this.#continuing.request)
-			this.#ask(this.#continuing, { run, lines: [] }, (playback) => this.#player.extend(playback));
+			this.#ask(this.#continuing, { run, lines: [] }, (playback) =>
+				this.#player.extend(playback),
+			);
 	}
 }

@@ -21,7 +21,8 @@ const AHEAD = 15000; // thousandths of a tick before its end at which a playback
 const LONGEST = 600000;
 
 export class NodesPlayer extends ClusterPlayer {
-	#steps; #on;
+	#steps;
+	#on;
 	#playback = null;
 	#first = null; // the playback before the student's actions
 	#resumes = false; // whether time runs when the next playback of this run arrives
@@ -38,7 +39,9 @@ export class NodesPlayer extends ClusterPlayer {
 		this.cluster.broken = true; // a playback is all there is: this thread has no engine
 		this.element = el("div", { class: "nodes" });
 		this.sizes = new ResizeObserver(() => this.#resized());
-		new IntersectionObserver((seen) => this.hold("away", !seen.at(-1).isIntersecting)).observe(this.element);
+		new IntersectionObserver((seen) => this.hold("away", !seen.at(-1).isIntersecting)).observe(
+			this.element,
+		);
 		watchTheme(() => this.#resized());
 		this.playing = false; // sleeping nodes are shown until a playback begins
 		this.#load(firstRecording(textOfRun()), 0);
@@ -47,32 +50,70 @@ export class NodesPlayer extends ClusterPlayer {
 
 	// Makes all elements, in the page's language.
 	build() {
-		const button = (name, onclick, ...children) => el("button", { type: "button", class: `nodes-${name}`, onclick: () => {
-			onclick();
-			this.frames.wake();
-		} }, ...children);
+		const button = (name, onclick, ...children) =>
+			el(
+				"button",
+				{
+					type: "button",
+					class: `nodes-${name}`,
+					onclick: () => {
+						onclick();
+						this.frames.wake();
+					},
+				},
+				...children,
+			);
 		const named = (one, word) => Object.assign(one, { ariaLabel: say(word), title: say(word) });
 		this.headline = new Headline();
 		this.headline.element.className = "nodes-headline";
 		this.link = button("link", () => this.#on.show(this.summary.place), say("nodes-show"));
 		this.headline.element.append(this.link);
-		this.stage = new Stage(say("nodes-stage"), (place) => this.#switchNode(this.scene.nodes[place]));
+		this.stage = new Stage(say("nodes-stage"), (place) =>
+			this.#switchNode(this.scene.nodes[place]),
+		);
 		this.stage.element.className = "nodes-ring";
 		this.logs = new Logs(() => this.frames.wake());
 		this.viewport = el("div", { class: "nodes-viewport" }, this.stage.element);
 		this.note = el("p", { class: "nodes-note" });
 		this.below = el("div", { class: "nodes-below" });
 		this.keys = {
-			back: named(button("key", () => this.#stepTo(-1), icon("back")), "nodes-back"),
+			back: named(
+				button("key", () => this.#stepTo(-1), icon("back")),
+				"nodes-back",
+			),
 			play: button("key", () => this.#switchPlaying()),
-			next: named(button("key", () => this.#stepTo(1), icon("next")), "nodes-next"),
-			write: button("action", () => this.#act(writeLine(this.scene)), icon("pen"), say("nodes-write")),
-			stop: button("action", () => this.#switchNode(this.scene.leader), icon("power"), say("nodes-stop")),
+			next: named(
+				button("key", () => this.#stepTo(1), icon("next")),
+				"nodes-next",
+			),
+			write: button(
+				"action",
+				() => this.#act(writeLine(this.scene)),
+				icon("pen"),
+				say("nodes-write"),
+			),
+			stop: button(
+				"action",
+				() => this.#switchNode(this.scene.leader),
+				icon("power"),
+				say("nodes-stop"),
+			),
 			again: button("action", () => this.#again(), say("nodes-again")),
 		};
 		this.toolbar = el("div", { class: "nodes-toolbar" }, ...Object.values(this.keys));
 		this.headline.spoken.className = "nodes-spoken";
-		this.element.replaceChildren(el("div", { class: "nodes-parts" }, this.headline.element, this.viewport, this.note, this.below, this.toolbar), this.headline.spoken);
+		this.element.replaceChildren(
+			el(
+				"div",
+				{ class: "nodes-parts" },
+				this.headline.element,
+				this.viewport,
+				this.note,
+				this.below,
+				this.toolbar,
+			),
+			this.headline.spoken,
+		);
 		this.sizes.disconnect();
 		this.sizes.observe(this.viewport);
 		this.sizes.observe(this.logs.scroll);
@@ -81,8 +122,14 @@ export class NodesPlayer extends ClusterPlayer {
 	}
 
 	#resized() {
-		const { clientWidth: width, clientHeight: height } = this.viewport, scale = Math.min(1, Math.min(width, height) / LEAST) || 1, colours = readColours();
-		Object.assign(this.stage.element.style, { width: `${width / scale}px`, height: `${height / scale}px`, scale });
+		const { clientWidth: width, clientHeight: height } = this.viewport,
+			scale = Math.min(1, Math.min(width, height) / LEAST) || 1,
+			colours = readColours();
+		Object.assign(this.stage.element.style, {
+			width: `${width / scale}px`,
+			height: `${height / scale}px`,
+			scale,
+		});
 		this.colours = { ...colours, panel: colours.ground };
 		this.stage.resized();
 		this.logs.resized();
@@ -109,7 +156,12 @@ export class NodesPlayer extends ClusterPlayer {
 		recording.maySleep = true;
 		Object.assign(this.cluster, { recording, now: end });
 		// new words at once
-		Object.assign(this, { halt: end, shown: "", worded: -Infinity, time: Math.min(this.time, end) });
+		Object.assign(this, {
+			halt: end,
+			shown: "",
+			worded: -Infinity,
+			time: Math.min(this.time, end),
+		});
 		this.scene = new Scene(recording, this.time);
 		this.frames.wake();
 	}
@@ -117,8 +169,12 @@ export class NodesPlayer extends ClusterPlayer {
 	// Plays a playback from shortly before its first interesting moment. passed is the id of a step
 	// to show off, or null. celebrates: confetti falls when that step shows. at replaces the first
 	// moment.
-	begin(playback, { passed = null, celebrates = false, isStill = stillness.matches, at = null } = {}) {
-		const recording = new Recording(playback.update, playback.text), { from, still, cheer } = cueOf(playback, recording.run, passed);
+	begin(
+		playback,
+		{ passed = null, celebrates = false, isStill = stillness.matches, at = null } = {},
+	) {
+		const recording = new Recording(playback.update, playback.text),
+			{ from, still, cheer } = cueOf(playback, recording.run, passed);
 		this.#playback = this.#first = playback;
 		this.#cheer = cheer;
 		this.#celebrates = celebrates && !isStill;
@@ -160,7 +216,13 @@ export class NodesPlayer extends ClusterPlayer {
 
 	get #canGrow() {
 		const playback = this.#playback;
-		return this.#isAwake && !playback.fault && !playback.update.failure && !this.#known.error && this.halt < LONGEST;
+		return (
+			this.#isAwake &&
+			!playback.fault &&
+			!playback.update.failure &&
+			!this.#known.error &&
+			this.halt < LONGEST
+		);
 	}
 
 	// ---- what the student can do
@@ -177,30 +239,27 @@ export class NodesPlayer extends ClusterPlayer {
 	}
 
 	#switchNode({ id, isUp, isAsleep }) {
-		if (this.#playback && !isAsleep)
-			this.#act(`${isUp ? "crash" : "restart"} ${id}`);
+		if (this.#playback && !isAsleep) this.#act(`${isUp ? "crash" : "restart"} ${id}`);
 	}
 
 	#switchPlaying() {
 		this.#resumes = false;
-		if (this.time >= this.halt && !this.#canGrow)
-			this.#again();
-		else
-			this.playing = !this.playing;
+		if (this.time >= this.halt && !this.#canGrow) this.#again();
+		else this.playing = !this.playing;
 	}
 
 	// Goes to the previous or the next event that changes more than a timer.
 	#stepTo(way) {
-		const { times, quiet } = this.recording.run, isAhead = (time, e) => !quiet[e] && (time - this.time) * way > 0;
+		const { times, quiet } = this.recording.run,
+			isAhead = (time, e) => !quiet[e] && (time - this.time) * way > 0;
 		this.playing = false;
-		this.seek(way > 0 ? times.find(isAhead) ?? this.halt : times.findLast(isAhead) ?? 0);
+		this.seek(way > 0 ? (times.find(isAhead) ?? this.halt) : (times.findLast(isAhead) ?? 0));
 	}
 
 	// ---- each frame
 
 	frame(real) {
-		if (this.stage.width)
-			return super.frame(real);
+		if (this.stage.width) return super.frame(real);
 		this.putWords(); // the stage is hidden
 		return Infinity;
 	}
@@ -213,30 +272,33 @@ export class NodesPlayer extends ClusterPlayer {
 			this.#celebrates = false;
 			this.stage.celebrated = performance.now();
 		}
-		if (this.time < this.halt - AHEAD || !this.#canGrow)
-			return;
+		if (this.time < this.halt - AHEAD || !this.#canGrow) return;
 		this.#resumes = !this.playing;
 		this.#on.extend(stoppedAt(this.#playback.text, this.halt));
 	}
 
 	drawBeside() {
-		if (this.logs.element.isConnected)
-			this.logs.draw(this.scene, false);
+		if (this.logs.element.isConnected) this.logs.draw(this.scene, false);
 	}
 
 	putWords() {
-		const { scene } = this, playback = this.#playback, known = this.#known;
-		const summary = this.summary = headlineOf(scene, playback, { ...known, steps: this.#steps, cheer: this.#cheer });
+		const { scene } = this,
+			playback = this.#playback,
+			known = this.#known;
+		const summary = (this.summary = headlineOf(scene, playback, {
+			...known,
+			steps: this.#steps,
+			cheer: this.#cheer,
+		}));
 		this.headline.show(summary);
-		if (summary.isOutcome) // a screen reader gets the outcome of a run, and not each event
+		if (summary.isOutcome)
+			// a screen reader gets the outcome of a run, and not each event
 			this.headline.speak(`${summary.title}. ${summary.reason}`);
 		this.link.hidden = !summary.place;
-		if (this.stage.hinted !== summary.node)
-			this.frames.wake();
+		if (this.stage.hinted !== summary.node) this.frames.wake();
 		this.stage.hinted = summary.node;
 		this.stage.nameButtons();
-		for (const button of this.stage.buttons.values())
-			button.removeAttribute("aria-haspopup");
+		for (const button of this.stage.buttons.values()) button.removeAttribute("aria-haspopup");
 		this.element.classList.toggle("is-stale", Boolean(known.isBehind && playback));
 		this.#putNote(noteOf(playback, known, summary));
 		this.#putBelow(summary);
@@ -244,9 +306,12 @@ export class NodesPlayer extends ClusterPlayer {
 	}
 
 	#putControls() {
-		const { scene, keys } = this, playback = this.#playback;
+		const { scene, keys } = this,
+			playback = this.#playback;
 		const isOver = this.time >= this.halt && !this.#canGrow;
-		const word = this.playing ? "nodes-pause" : "nodes-play", canAct = Boolean(scene.leader) && !(isOver && (playback.fault ?? playback.update.failure));
+		const word = this.playing ? "nodes-pause" : "nodes-play",
+			canAct =
+				Boolean(scene.leader) && !(isOver && (playback.fault ?? playback.update.failure));
 		refill(keys.play, word, () => [icon(this.playing ? "pause" : "play")]);
 		keys.play.ariaLabel = keys.play.title = say(word);
 		this.toolbar.classList.toggle("is-asleep", !this.#isAwake);
@@ -257,29 +322,38 @@ export class NodesPlayer extends ClusterPlayer {
 
 	// Shows or hides a button. The focus stays among the controls.
 	#offer(button, is) {
-		if (!is && button === document.activeElement)
-			this.keys.play.focus();
+		if (!is && button === document.activeElement) this.keys.play.focus();
 		button.hidden = !is;
 	}
 
 	#putNote(note) {
 		this.note.hidden = !note;
-		if (!note)
-			return;
-		const link = () => el("button", { type: "button", class: "nodes-link", onclick: () => this.#on.show(note.place) }, say("nodes-show"));
+		if (!note) return;
+		const link = () =>
+			el(
+				"button",
+				{ type: "button", class: "nodes-link", onclick: () => this.#on.show(note.place) },
+				say("nodes-show"),
+			);
 		refill(this.note, JSON.stringify(note), () => [note.text, " ", note.place ? link() : ""]);
 	}
 
 	// Below the ring is the explanation of a failure, or the logs once they can have entries, or
 	// else what the nodes can do.
 	#putBelow({ hasExplanation }) {
-		const { run } = this.recording, { passed } = this.#known, fresh = this.#cheer?.id;
-		const put = (word, key, make) => refill(this.below, `${word} ${key}`, () => [el("h3", {}, say(word)), make()]);
+		const { run } = this.recording,
+			{ passed } = this.#known,
+			fresh = this.#cheer?.id;
+		const put = (word, key, make) =>
+			refill(this.below, `${word} ${key}`, () => [el("h3", {}, say(word)), make()]);
 		if (hasExplanation)
-			put("explanation", JSON.stringify(run.explanation.en), () => explanation(run, (time) => this.seek(time)));
-		else if (run.ops.length)
-			put("nodes-logs", "", () => this.logs.element);
+			put("explanation", JSON.stringify(run.explanation.en), () =>
+				explanation(run, (time) => this.seek(time)),
+			);
+		else if (run.ops.length) put("nodes-logs", "", () => this.logs.element);
 		else
-			put(passed.length ? "nodes-can" : "nodes-will", [passed, fresh], () => abilities(passed, fresh, this.#on.choose));
+			put(passed.length ? "nodes-can" : "nodes-will", [passed, fresh], () =>
+				abilities(passed, fresh, this.#on.choose),
+			);
 	}
 }

@@ -13,9 +13,17 @@ const FINISHED = { student: false }; // keeps summarize() from looking for missi
 
 // ---- the moments at which the steps show
 
-const eventWhere = (run, is) => run.events.findIndex((_, e) => run.previous[e] && is(run.after[e], run.previous[e], run.events[e]));
-const sending = (run, type, since = 0) => run.messages.find((m) => m.type === type && m.from !== m.to && m.sentEvent >= since)?.sentEvent;
-const timeout = (run) => eventWhere(run, (now, before, { k, l }) => k === "tick" && l?.length && before.e + 1 >= before.et);
+const eventWhere = (run, is) =>
+	run.events.findIndex(
+		(_, e) => run.previous[e] && is(run.after[e], run.previous[e], run.events[e]),
+	);
+const sending = (run, type, since = 0) =>
+	run.messages.find((m) => m.type === type && m.from !== m.to && m.sentEvent >= since)?.sentEvent;
+const timeout = (run) =>
+	eventWhere(
+		run,
+		(now, before, { k, l }) => k === "tick" && l?.length && before.e + 1 >= before.et,
+	);
 
 // By step: the first event of a run that the step makes possible, or nothing.
 const EFFECTS = {
@@ -36,7 +44,9 @@ const ROLES = { e2: "FC", e3: "FC", e4: "C", e6: "L", r2: "L" };
 
 function effectOf(run, id) {
 	const event = EFFECTS[id]?.(run);
-	return event >= 0 ? { id, event, time: run.times[event], node: run.ids[run.place[event]] } : null;
+	return event >= 0
+		? { id, event, time: run.times[event], node: run.ids[run.place[event]] }
+		: null;
 }
 
 // Where a playback begins (from), the one moment to show with reduced motion (still), and the
@@ -44,10 +54,15 @@ function effectOf(run, id) {
 export function cueOf({ update, fault, missing, empty }, run, passed) {
 	if (update.failure || fault)
 		return { from: Math.max(0, update.now - LAST), still: update.now, cheer: null };
-	const cheer = effectOf(run, passed), isReplication = !passed || passed.startsWith("r");
+	const cheer = effectOf(run, passed),
+		isReplication = !passed || passed.startsWith("r");
 	const isWaking = passed === "e1" || empty.includes("Election Step2");
 	const first = isWaking ? null : (isReplication && effectOf(run, "r1")) || effectOf(run, "e2");
-	return { from: Math.max(0, (first?.time ?? 0) - BEFORE), still: cheer?.time ?? missing?.time ?? update.now, cheer };
+	return {
+		from: Math.max(0, (first?.time ?? 0) - BEFORE),
+		still: cheer?.time ?? missing?.time ?? update.now,
+		cheer,
+	};
 }
 
 // ---- headlines
@@ -55,49 +70,102 @@ export function cueOf({ update, fault, missing, empty }, run, passed) {
 // Names the step that is to blame. An empty step is no mistake, so it is not red.
 function blaming(title, step, playback, { cause, ...more } = {}) {
 	const isEmpty = playback.empty.includes(step);
-	const reason = [cause, step && say(isEmpty ? "nodes-empty" : "nodes-look", step)].filter(Boolean).join(" ");
-	return { tone: isEmpty ? "none" : "bad", title, reason, place: step && { step }, isOutcome: true, ...more };
+	const reason = [cause, step && say(isEmpty ? "nodes-empty" : "nodes-look", step)]
+		.filter(Boolean)
+		.join(" ");
+	return {
+		tone: isEmpty ? "none" : "bad",
+		title,
+		reason,
+		place: step && { step },
+		isOutcome: true,
+		...more,
+	};
 }
 
 function describeFailure(scene, playback) {
-	const { failure, explanation } = scene.run, step = playback.blamed.find((name) => !playback.empty.includes(name)) ?? playback.blamed[0], two = describeSameTerm(scene);
-	const title = two?.title ?? (failure.property === "panic" ? say("nodes-panic") : `${say("broken")}: ${promiseOf(failure).name}`);
-	return blaming(title, step, playback, { cause: two?.reason, hasExplanation: explanation.en.length > 0 });
+	const { failure, explanation } = scene.run,
+		step = playback.blamed.find((name) => !playback.empty.includes(name)) ?? playback.blamed[0],
+		two = describeSameTerm(scene);
+	const title =
+		two?.title ??
+		(failure.property === "panic"
+			? say("nodes-panic")
+			: `${say("broken")}: ${promiseOf(failure).name}`);
+	return blaming(title, step, playback, {
+		cause: two?.reason,
+		hasExplanation: explanation.en.length > 0,
+	});
 }
 
 function describeFault({ run }, playback, { wrong }) {
-	const { kind, action, words, line, step = wrong?.marker } = playback.fault, id = Number(/^(?:tick|put|restart|campaign) (\d)|->(\d)/.exec(action)?.slice(1).join(""));
-	const more = { tone: "bad", place: (step || line) && { step, line }, node: run.placeOf.get(id) };
-	if (!["loop", "memory"].includes(kind))
-		return blaming(inLanguage(words), step, playback, more);
-	return blaming(say(`nodes-${kind}`), step, playback, { ...more, cause: say("nodes-sentence", inLanguage(words)) });
+	const { kind, action, words, line, step = wrong?.marker } = playback.fault,
+		id = Number(/^(?:tick|put|restart|campaign) (\d)|->(\d)/.exec(action)?.slice(1).join(""));
+	const more = {
+		tone: "bad",
+		place: (step || line) && { step, line },
+		node: run.placeOf.get(id),
+	};
+	if (!["loop", "memory"].includes(kind)) return blaming(inLanguage(words), step, playback, more);
+	return blaming(say(`nodes-${kind}`), step, playback, {
+		...more,
+		cause: say("nodes-sentence", inLanguage(words)),
+	});
 }
 
 // Until a follower has answered once, the leader sends it nothing between heartbeats.
 function describeCheer({ run }, { id, event, node }) {
 	const reason = id === "r2" && event !== run.ops[0].call ? "nodes-repeats" : `nodes-${id}-why`;
-	return { tone: "passed", title: say(`nodes-${id}`, node), reason: say(reason), isOutcome: true };
+	return {
+		tone: "passed",
+		title: say(`nodes-${id}`, node),
+		reason: say(reason),
+		isOutcome: true,
+	};
 }
 
 // Describes a run in which something is missing. The title says what is missing at this moment, or
 // else what happens. Several steps can have the same effect. A check knows more than a run does, so
 // its verdicts decide between them.
 function describeMissing(scene, playback, { wrong, passed, steps }) {
-	const { missing } = playback, now = missing.key === "nodes-no-winner" && !scene.leader && scene.canElect ? missing : missingAt(scene, playback.empty);
-	const { key, node, steps: causes } = now ?? missing, isPassed = (name) => passed.includes(steps.find(({ marker }) => marker === name).id);
-	const step = causes.find((name) => name === wrong?.marker) ?? causes.find((name) => playback.empty.includes(name)) ??
-		wrong?.marker ?? causes.find((name) => !isPassed(name)) ?? causes[0];
+	const { missing } = playback,
+		now =
+			missing.key === "nodes-no-winner" && !scene.leader && scene.canElect
+				? missing
+				: missingAt(scene, playback.empty);
+	const { key, node, steps: causes } = now ?? missing,
+		isPassed = (name) => passed.includes(steps.find(({ marker }) => marker === name).id);
+	const step =
+		causes.find((name) => name === wrong?.marker) ??
+		causes.find((name) => playback.empty.includes(name)) ??
+		wrong?.marker ??
+		causes.find((name) => !isPassed(name)) ??
+		causes[0];
 	// see LENT in in_page.py
-	const lent = key === "nodes-no-writes" && playback.empty.includes(step) && { reason: say("nodes-lent", step) };
+	const lent = key === "nodes-no-writes" &&
+		playback.empty.includes(step) && { reason: say("nodes-lent", step) };
 	const title = now ? say(key, node?.id) : summarize(scene, FINISHED).title;
-	return blaming(title, step, playback, { node: now && key !== "missing-clock" ? node?.place : undefined, isOutcome: Boolean(now), ...lent });
+	return blaming(title, step, playback, {
+		node: now && key !== "missing-clock" ? node?.place : undefined,
+		isOutcome: Boolean(now),
+		...lent,
+	});
 }
 
 // Describes a run in which nothing is missing so far. Some reasons predict what Raft will do. This
 // raft.c may not do it, so they give way to plain facts.
 function describeUsual(scene, playback) {
-	const summary = summarize(scene, FINISHED), fact = scene.candidates.length ? "" : scene.leader ? scene.waiting() && "nodes-uncommitted" : "nodes-timers";
-	return { ...summary, ...playback.missing && fact && { reason: say(fact) }, isOutcome: scene.time >= playback.settled };
+	const summary = summarize(scene, FINISHED),
+		fact = scene.candidates.length
+			? ""
+			: scene.leader
+				? scene.waiting() && "nodes-uncommitted"
+				: "nodes-timers";
+	return {
+		...summary,
+		...(playback.missing && fact && { reason: say(fact) }),
+		isOutcome: scene.time >= playback.settled,
+	};
 }
 
 // { tone, title, reason }, and if they apply:
@@ -107,16 +175,30 @@ function describeUsual(scene, playback) {
 //	isOutcome  whether a screen reader should say it
 //	hasExplanation  whether the run's explanation explains it
 export function headlineOf(scene, playback, known) {
-	const { time } = scene, { cheer, steps: [{ marker: first }] } = known, isOver = time >= playback?.update.now;
+	const { time } = scene,
+		{
+			cheer,
+			steps: [{ marker: first }],
+		} = known,
+		isOver = time >= playback?.update.now;
 	if (playback ? known.isBehind : !known.isNew)
-		return { tone: "none", title: say(known.stale || known.error ? "nodes-held" : "nodes-waiting"), reason: playback ? say("nodes-before") : known.error ? "" : say("nodes-waiting-why") };
+		return {
+			tone: "none",
+			title: say(known.stale || known.error ? "nodes-held" : "nodes-waiting"),
+			reason: playback ? say("nodes-before") : known.error ? "" : say("nodes-waiting-why"),
+		};
 	if (!playback || playback.empty.includes(first))
 		return { tone: "none", title: say("nodes-asleep"), reason: say("nodes-asleep-why") };
-	if (isOver && playback.update.failure)
-		return describeFailure(scene, playback);
-	if (isOver && playback.fault)
-		return describeFault(scene, playback, known);
-	if (cheer && time >= cheer.time && time < cheer.time + CHEER && (ROLES[cheer.id] ?? "FCL").includes(scene.nodes[scene.run.placeOf.get(cheer.node)].view.role))
+	if (isOver && playback.update.failure) return describeFailure(scene, playback);
+	if (isOver && playback.fault) return describeFault(scene, playback, known);
+	if (
+		cheer &&
+		time >= cheer.time &&
+		time < cheer.time + CHEER &&
+		(ROLES[cheer.id] ?? "FCL").includes(
+			scene.nodes[scene.run.placeOf.get(cheer.node)].view.role,
+		)
+	)
 		return describeCheer(scene, cheer);
 	if (playback.missing && (time >= playback.missing.time || missingAt(scene, playback.empty)))
 		return describeMissing(scene, playback, known);
@@ -125,16 +207,22 @@ export function headlineOf(scene, playback, known) {
 
 // A remark below the ring: { text, place }, or null. summary is the headline.
 export function noteOf(playback, { stale, error, wrong, isBehind }, summary) {
-	if (error)
-		return { text: say("nodes-error", error) };
+	if (error) return { text: say("nodes-error", error) };
 	if (stale) {
 		const { line } = stale;
-		return { text: line ? say("nodes-stale-line", line) : say("nodes-stale"), place: line && { line, isCurrent: true } };
+		return {
+			text: line ? say("nodes-stale-line", line) : say("nodes-stale"),
+			place: line && { line, isCurrent: true },
+		};
 	}
-	if (isBehind)
-		return null;
-	if (playback?.trial && !summary.hasExplanation)
-		return { text: say(`nodes-${playback.trial}`) };
-	const shows = playback && (playback.fault || playback.update.failure || (playback.missing?.steps.includes(wrong?.marker)));
-	return wrong && playback && !shows ? { text: say("nodes-hidden", wrong.marker), place: { step: wrong.marker } } : null;
+	if (isBehind) return null;
+	if (playback?.trial && !summary.hasExplanation) return { text: say(`nodes-${playback.trial}`) };
+	const shows =
+		playback &&
+		(playback.fault ||
+			playback.update.failure ||
+			playback.missing?.steps.includes(wrong?.marker));
+	return wrong && playback && !shows
+		? { text: say("nodes-hidden", wrong.marker), place: { step: wrong.marker } }
+		: null;
 }

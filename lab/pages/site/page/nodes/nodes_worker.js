@@ -10,7 +10,11 @@ addEventListener("message", async ({ data: { module, empty, run, lines } }) => {
 	try {
 		const engine = await Engine.load(module);
 		const first = !lines && firstPlayback(engine, empty);
-		postMessage(first && (run ?? first.text) === first.text ? first : continuedPlayback(engine, empty, run, lines ?? []));
+		postMessage(
+			first && (run ?? first.text) === first.text
+				? first
+				: continuedPlayback(engine, empty, run, lines ?? []),
+		);
 	} catch (error) {
 		postMessage({ error: String(error?.message ?? error) });
 	}

@@ -7,7 +7,9 @@ const CLAIM_MS = 10000; // after a forced reload, an older service worker may no
 // Resolves when a new worker controls the page, or has failed. Returns: whether it has failed.
 function hasFailed(worker) {
 	return new Promise((resolve) => {
-		const check = () => ["activated", "redundant"].includes(worker.state) && resolve(worker.state === "redundant");
+		const check = () =>
+			["activated", "redundant"].includes(worker.state) &&
+			resolve(worker.state === "redundant");
 		worker.addEventListener("statechange", check);
 		check();
 	});
@@ -20,11 +22,20 @@ async function update(registration) {
 	try {
 		await registration.update();
 	} catch {
-		const answer = await fetch("sw.js", { cache: "no-store", redirect: "manual" }).catch(() => null);
-		return answer && !(answer.ok && /javascript/.test(answer.headers.get("content-type"))) ? "refused" : "";
+		const answer = await fetch("sw.js", { cache: "no-store", redirect: "manual" }).catch(
+			() => null,
+		);
+		return answer && !(answer.ok && /javascript/.test(answer.headers.get("content-type")))
+			? "refused"
+			: "";
 	}
 	const { installing } = registration;
-	return installing && await hasFailed(installing) && !registration.installing && navigator.onLine ? "incomplete" : "";
+	return installing &&
+		(await hasFailed(installing)) &&
+		!registration.installing &&
+		navigator.onLine
+		? "incomplete"
+		: "";
 }
 
 // Resolves when the service worker controls the page, or when there will be none. The compiler's
@@ -33,31 +44,41 @@ async function update(registration) {
 // reasons.
 export async function withServiceWorker(updated, failed = () => {}) {
 	const workers = navigator.serviceWorker;
-	if (!workers)
-		return;
+	if (!workers) return;
 	let { controller } = workers;
-	const controlled = new Promise((resolve) => workers.addEventListener("controllerchange", () => {
-		resolve();
-		if (controller)
-			updated();
-		({ controller } = workers);
-	}));
+	const controlled = new Promise((resolve) =>
+		workers.addEventListener("controllerchange", () => {
+			resolve();
+			if (controller) updated();
+			({ controller } = workers);
+		}),
+	);
 	try {
-		const registration = await workers.getRegistration().then((found) => (controller && found?.scope === new URL(".", location.href).href ? found : workers.register("sw.js")));
+		const registration = await workers
+			.getRegistration()
+			.then((found) =>
+				controller && found?.scope === new URL(".", location.href).href
+					? found
+					: workers.register("sw.js"),
+			);
 		const { installing, waiting, active } = registration;
-		if (active)
-			update(registration).then((reason) => reason && failed(reason));
-		if (workers.controller && active)
-			return;
+		if (active) update(registration).then((reason) => reason && failed(reason));
+		if (workers.controller && active) return;
 		active?.postMessage("claim");
-		await Promise.race([controlled, active ? new Promise((resolve) => setTimeout(resolve, CLAIM_MS)) : hasFailed(installing ?? waiting)]);
-	} catch { /* a private window, or no https: continue without it */ }
+		await Promise.race([
+			controlled,
+			active
+				? new Promise((resolve) => setTimeout(resolve, CLAIM_MS))
+				: hasFailed(installing ?? waiting),
+		]);
+	} catch {
+		/* a private window, or no https: continue without it */
+	}
 }
 
 // Stores the files that were not needed yet, so that every course works offline.
 export async function keepAll() {
-	if (!navigator.serviceWorker?.controller)
-		return;
+	if (!navigator.serviceWorker?.controller) return;
 	for (const name of await (await fetch("missing.json")).json())
 		await (await fetch(name)).body.pipeTo(new WritableStream());
 }

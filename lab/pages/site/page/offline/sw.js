@@ -7,9 +7,17 @@
 const { small, large } = "@FILES@";
 // {name: stamp} of the HTML files, and index.html; from html_pages.py
 const { stamps, indexText } = "@PAGES@";
-const FILES = { ...small, ...large }, HERE = registration.scope;
-const NAME = `raftlab ${HERE} `, KEPT = `${NAME}files`; // several folders may share an origin
-const TYPES = { html: "text/html", css: "text/css", js: "text/javascript", json: "application/json", txt: "text/plain" };
+const FILES = { ...small, ...large },
+	HERE = registration.scope;
+const NAME = `raftlab ${HERE} `,
+	KEPT = `${NAME}files`; // several folders may share an origin
+const TYPES = {
+	html: "text/html",
+	css: "text/css",
+	js: "text/javascript",
+	json: "application/json",
+	txt: "text/plain",
+};
 const INDEX = "index.html";
 const MISSING = "missing.json"; // not a file: the names of the files that are not stored yet
 const COMPILER = /^(clang|python)\//; // the page asks for these files only through this worker
@@ -19,11 +27,13 @@ const plainAddressOf = (name) => `${HERE}${name === INDEX ? "" : name}`;
 // This address has the hash in it, so no cache on the way can answer with an older file.
 const addressOf = (name) => `${plainAddressOf(name)}?${FILES[name]}`;
 const typeOf = (name) => TYPES[name.split(".").pop()];
-const responseOf = (name, body) => new Response(body, { headers: { "content-type": typeOf(name) ?? "application/octet-stream" } });
+const responseOf = (name, body) =>
+	new Response(body, { headers: { "content-type": typeOf(name) ?? "application/octet-stream" } });
 const stored = async (name) => (await caches.open(KEPT)).match(addressOf(name));
 
 // If the storage is full, the next request tries again.
-const store = async (name, body) => (await caches.open(KEPT)).put(addressOf(name), responseOf(name, body)).catch(() => {});
+const store = async (name, body) =>
+	(await caches.open(KEPT)).put(addressOf(name), responseOf(name, body)).catch(() => {});
 
 async function hashOf(bytes) {
 	const hash = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
@@ -33,9 +43,11 @@ async function hashOf(bytes) {
 // Stores the bytes if they are the published file, and returns whether they are. Hosts add lines to
 // HTML, or minify it. So a page only needs the stamp that stands at its end.
 async function storeIfRight(name, bytes) {
-	const stamp = stamps[name], isRight = await hashOf(bytes) === FILES[name] || Boolean(stamp && new TextDecoder().decode(bytes).includes(stamp));
-	if (isRight)
-		await store(name, bytes);
+	const stamp = stamps[name],
+		isRight =
+			(await hashOf(bytes)) === FILES[name] ||
+			Boolean(stamp && new TextDecoder().decode(bytes).includes(stamp));
+	if (isRight) await store(name, bytes);
 	return isRight;
 }
 
@@ -43,8 +55,10 @@ async function storeIfRight(name, bytes) {
 // a cache mode of fetch(). WebKit may ask the server instead. Returns: whether the file was there,
 // and right.
 async function storeCopy(name, cache = "only-if-cached") {
-	const response = await fetch(plainAddressOf(name), { cache, mode: "same-origin" }).catch(() => null);
-	const bytes = response?.ok && await response.arrayBuffer().catch(() => null);
+	const response = await fetch(plainAddressOf(name), { cache, mode: "same-origin" }).catch(
+		() => null,
+	);
+	const bytes = response?.ok && (await response.arrayBuffer().catch(() => null));
 	return Boolean(bytes) && storeIfRight(name, bytes);
 }
 
@@ -52,22 +66,31 @@ async function storeCopy(name, cache = "only-if-cached") {
 // passed on, because the teacher may have edited it. The stream of any other file then ends in an
 // error.
 async function fetched(name) {
-	const found = await stored(name) ?? (!COMPILER.test(name) && await storeCopy(name) && await stored(name));
-	if (found)
-		return found;
-	const response = await fetch(addressOf(name), { cache: "no-cache" }), parts = [];
-	if (!response.ok)
-		return response;
-	return responseOf(name, response.body.pipeThrough(new TransformStream({
-		transform(part, out) {
-			parts.push(part);
-			out.enqueue(part);
-		},
-		async flush() {
-			if (!await storeIfRight(name, await new Blob(parts).arrayBuffer()) && !typeOf(name))
-				throw new TypeError(`${name} is not the file that was published`);
-		},
-	})));
+	const found =
+		(await stored(name)) ??
+		(!COMPILER.test(name) && (await storeCopy(name)) && (await stored(name)));
+	if (found) return found;
+	const response = await fetch(addressOf(name), { cache: "no-cache" }),
+		parts = [];
+	if (!response.ok) return response;
+	return responseOf(
+		name,
+		response.body.pipeThrough(
+			new TransformStream({
+				transform(part, out) {
+					parts.push(part);
+					out.enqueue(part);
+				},
+				async flush() {
+					if (
+						!(await storeIfRight(name, await new Blob(parts).arrayBuffer())) &&
+						!typeOf(name)
+					)
+						throw new TypeError(`${name} is not the file that was published`);
+				},
+			}),
+		),
+	);
 }
 
 const arriving = new Map(); // by name: {response, ended} of each file that is being fetched
@@ -76,27 +99,31 @@ const arriving = new Map(); // by name: {response, ended} of each file that is b
 // for the file again.
 async function storedOrFetched(name, event) {
 	const found = await stored(name);
-	if (found)
-		return found;
+	if (found) return found;
 	if (!arriving.has(name)) {
-		const response = fetched(name), ended = response.then((begun) => begun.clone().body?.pipeTo(new WritableStream()));
-		arriving.set(name, { response, ended: ended.catch(() => {}).then(() => arriving.delete(name)) });
+		const response = fetched(name),
+			ended = response.then((begun) => begun.clone().body?.pipeTo(new WritableStream()));
+		arriving.set(name, {
+			response,
+			ended: ended.catch(() => {}).then(() => arriving.delete(name)),
+		});
 	}
 	const { response, ended } = arriving.get(name);
-	event.waitUntil(Promise.race([ended, new Promise((resolve) => setTimeout(resolve, LONGEST_EVENT_MS))]));
+	event.waitUntil(
+		Promise.race([ended, new Promise((resolve) => setTimeout(resolve, LONGEST_EVENT_MS))]),
+	);
 	return (await response).clone();
 }
 
 async function install(name, isUpdate, event) {
-	if (await stored(name))
-		return;
-	if (name === INDEX) { // this worker has its own copy, too
-		if (!await storeCopy(name) && isUpdate)
-			await storeCopy(name, "no-cache");
+	if (await stored(name)) return;
+	if (name === INDEX) {
+		// this worker has its own copy, too
+		if (!(await storeCopy(name)) && isUpdate) await storeCopy(name, "no-cache");
 		return;
 	}
 	const response = await storedOrFetched(name, event);
-	if (await hashOf(await response.arrayBuffer()) !== FILES[name])
+	if ((await hashOf(await response.arrayBuffer())) !== FILES[name])
 		throw new TypeError(`${name} is not the file that was published`);
 }
 
@@ -104,20 +131,25 @@ async function install(name, isUpdate, event) {
 // only one script, which the page has loaded: if the host changes all scripts, no update could
 // succeed, so the page works without this worker.
 addEventListener("install", (event) => {
-	const isUpdate = Boolean(registration.active), names = isUpdate ? Object.keys(small) : [INDEX, "offline.js"];
-	event.waitUntil(Promise.all(names.map((name) => install(name, isUpdate, event))).then(() => skipWaiting()));
+	const isUpdate = Boolean(registration.active),
+		names = isUpdate ? Object.keys(small) : [INDEX, "offline.js"];
+	event.waitUntil(
+		Promise.all(names.map((name) => install(name, isUpdate, event))).then(() => skipWaiting()),
+	);
 });
 
-addEventListener("activate", (event) => event.waitUntil((async () => {
-	for (const name of await caches.keys())
-		if (name.startsWith(NAME) && name !== KEPT)
-			await caches.delete(name);
-	const cache = await caches.open(KEPT), wanted = new Set(Object.keys(FILES).map(addressOf));
-	for (const { url } of await cache.keys())
-		if (!wanted.has(url))
-			await cache.delete(url);
-	await clients.claim();
-})()));
+addEventListener("activate", (event) =>
+	event.waitUntil(
+		(async () => {
+			for (const name of await caches.keys())
+				if (name.startsWith(NAME) && name !== KEPT) await caches.delete(name);
+			const cache = await caches.open(KEPT),
+				wanted = new Set(Object.keys(FILES).map(addressOf));
+			for (const { url } of await cache.keys()) if (!wanted.has(url)) await cache.delete(url);
+			await clients.claim();
+		})(),
+	),
+);
 
 // After a forced reload, the page has no service worker, and asks for this one.
 addEventListener("message", (event) => event.waitUntil(clients.claim()));
@@ -132,15 +164,22 @@ async function index(event) {
 
 async function missing() {
 	const has = new Set((await (await caches.open(KEPT)).keys()).map(({ url }) => url));
-	return responseOf(MISSING, JSON.stringify(Object.keys(FILES).filter((name) => name !== INDEX && !has.has(addressOf(name)))));
+	return responseOf(
+		MISSING,
+		JSON.stringify(
+			Object.keys(FILES).filter((name) => name !== INDEX && !has.has(addressOf(name))),
+		),
+	);
 }
 
 addEventListener("fetch", (event) => {
-	const { method, url } = event.request, [, path, query] = /^([^?#]*)([^#]*)/.exec(url.slice(HERE.length)), name = path || INDEX;
-	if (method !== "GET" || !url.startsWith(HERE) || query === "?login") // updates.js leads to the host's login page
+	const { method, url } = event.request,
+		[, path, query] = /^([^?#]*)([^#]*)/.exec(url.slice(HERE.length)),
+		name = path || INDEX;
+	if (method !== "GET" || !url.startsWith(HERE) || query === "?login")
+		// updates.js leads to the host's login page
 		return;
-	if (name === MISSING)
-		event.respondWith(missing());
+	if (name === MISSING) event.respondWith(missing());
 	else if (Object.hasOwn(FILES, name))
 		event.respondWith(name === INDEX ? index(event) : storedOrFetched(name, event));
 });

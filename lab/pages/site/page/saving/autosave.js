@@ -5,7 +5,11 @@ import { isLasting, Saves } from "./saves.js";
 const PAUSE = 400; // milliseconds without typing
 
 export class Autosave {
-	#saves = null; #later = 0; #unkept = null; #changed; #passed;
+	#saves = null;
+	#later = 0;
+	#unkept = null;
+	#changed;
+	#passed;
 	#checked = null; // the text of the latest check
 	isKept = true; // whether the editor's text is stored
 	isLasting = null; // whether the browser promises to keep it; null until a text has been stored
@@ -37,20 +41,26 @@ export class Autosave {
 
 	// Stores the latest text at once. Resolves when it is stored.
 	async flush() {
-		const text = this.#unkept, { isKept: wasKept, isLasting: wasLasting } = this;
+		const text = this.#unkept,
+			{ isKept: wasKept, isLasting: wasLasting } = this;
 		this.#unkept = null;
-		if (text === null || !this.#saves)
-			return;
-		this.isKept = await this.#saves.keep(text, this.#passed()).then(() => true, () => false);
-		if (this.isKept !== wasKept)
-			this.#changed();
+		if (text === null || !this.#saves) return;
+		this.isKept = await this.#saves.keep(text, this.#passed()).then(
+			() => true,
+			() => false,
+		);
+		if (this.isKept !== wasKept) this.#changed();
 		if (this.isKept && wasLasting === null) {
 			this.isLasting = false;
 			this.#changed();
-			isLasting().then((is) => { // a browser may ask the student first
-				this.isLasting = is;
-				this.#changed();
-			}, () => {});
+			isLasting().then(
+				(is) => {
+					// a browser may ask the student first
+					this.isLasting = is;
+					this.#changed();
+				},
+				() => {},
+			);
 		}
 	}
 
@@ -67,6 +77,6 @@ export class Autosave {
 	}
 
 	async versions() {
-		return await this.#saves?.versions().catch(() => []) ?? [];
+		return (await this.#saves?.versions().catch(() => [])) ?? [];
 	}
 }

@@ -8,7 +8,9 @@ export { askVersions } from "./versions.js";
 
 // Whether a text has the sign of a course's file (lab/grader/course.py).
 function has({ pattern, enough, unless }, text) {
-	const found = new Set([...text.matchAll(new RegExp(pattern, "gm"))].map((match) => match.at(-1)));
+	const found = new Set(
+		[...text.matchAll(new RegExp(pattern, "gm"))].map((match) => match.at(-1)),
+	);
 	return found.size >= enough && !new RegExp(unless).test(text);
 }
 
@@ -19,14 +21,20 @@ export function download({ workspace }, name = workspace.shown) {
 export function openFile(page) {
 	const input = el("input", { type: "file", accept: ".c,text/*" });
 	input.onchange = async () => {
-		const [file] = input.files, text = await file.text(), { sign, first } = COURSES[page.name];
+		const [file] = input.files,
+			text = await file.text(),
+			{ sign, first } = COURSES[page.name];
 		if (!has(sign, text)) {
-			page.notify(say(first ? "no-lab-file" : "other-file", { name: file.name, file: page.workspace.shown }));
+			page.notify(
+				say(first ? "no-lab-file" : "other-file", {
+					name: file.name,
+					file: page.workspace.shown,
+				}),
+			);
 			return;
 		}
 		page.notify();
-		if (page.workspace.names.includes(file.name))
-			page.workspace.show(file.name);
+		if (page.workspace.names.includes(file.name)) page.workspace.show(file.name);
 		page.replace(text.replace(/\r\n/g, "\n"));
 	};
 	input.click();
@@ -41,7 +49,11 @@ function replaceWithRemark(page, text) {
 
 // Gives the chosen step the text of the handout.
 export function resetStep(page) {
-	const { workspace, progress: { step } } = page, text = workspace.without(step);
+	const {
+			workspace,
+			progress: { step },
+		} = page,
+		text = workspace.without(step);
 	if (text !== null && text !== workspace.text) {
 		replaceWithRemark(page, text);
 		return;
@@ -57,6 +69,13 @@ export function restoreGiven(page) {
 
 // The buttons that the menu File has for the text of this course.
 export function editKeys(page) {
-	return [!page.course.tested && el("button", { class: "text-button", "data-name": "reset-step", onclick: () => resetStep(page) }, say("reset-step")),
-		page.workspace.lockKey].filter(Boolean);
+	return [
+		!page.course.tested &&
+			el(
+				"button",
+				{ class: "text-button", "data-name": "reset-step", onclick: () => resetStep(page) },
+				say("reset-step"),
+			),
+		page.workspace.lockKey,
+	].filter(Boolean);
 }

@@ -4,7 +4,8 @@ import { COURSES } from "../courses.js";
 
 // several folders may share an origin
 const NAME = `raftlab ${new URL(".", location.href).pathname}`;
-const MOST = 200, OFTEN = 5 * 60 * 1000; // versions; milliseconds between automatic versions
+const MOST = 200,
+	OFTEN = 5 * 60 * 1000; // versions; milliseconds between automatic versions
 
 function done(request) {
 	return new Promise((resolve, reject) => {
@@ -24,10 +25,17 @@ function written(transaction) {
 // Adds a version, unless it equals the latest one. Two tabs may do so within a millisecond. passed
 // is the number of steps that have passed, if it is known.
 async function add(versions, text, reason, passed) {
-	const all = await done(versions.getAll()), latest = all.at(-1);
-	if (latest?.text === text)
-		return;
-	await done(versions.put({ time: Math.max(Date.now(), (latest?.time ?? 0) + 1), text, why: reason, passed }));
+	const all = await done(versions.getAll()),
+		latest = all.at(-1);
+	if (latest?.text === text) return;
+	await done(
+		versions.put({
+			time: Math.max(Date.now(), (latest?.time ?? 0) + 1),
+			text,
+			why: reason,
+			passed,
+		}),
+	);
 	for (const { time } of all.slice(0, Math.max(0, all.length + 1 - MOST)))
 		await done(versions.delete(time));
 }
@@ -40,12 +48,16 @@ async function freeSpace() {
 }
 
 export class Saves {
-	#base; #last = 0; #channel;
+	#base;
+	#last = 0;
+	#channel;
 	#own; // the text that this tab has read or written last
 
 	// changed(text) is called when another tab has written.
 	static async open(course, changed) {
-		const saves = new Saves(), name = COURSES[course].first ? NAME : `${NAME} ${course}`, request = indexedDB.open(name, 1);
+		const saves = new Saves(),
+			name = COURSES[course].first ? NAME : `${NAME} ${course}`,
+			request = indexedDB.open(name, 1);
 		saves.#channel = new BroadcastChannel(name);
 		request.onupgradeneeded = () => {
 			request.result.createObjectStore("now");
@@ -60,14 +72,16 @@ export class Saves {
 	// full.
 	async #change(apply) {
 		const once = async () => {
-			const transaction = this.#base.transaction(["now", "versions"], "readwrite"), stored = written(transaction);
-			const [end, work] = await Promise.allSettled([stored, apply(...["now", "versions"].map((name) => transaction.objectStore(name)))]);
-			if (end.reason ?? work.reason)
-				throw end.reason ?? work.reason;
+			const transaction = this.#base.transaction(["now", "versions"], "readwrite"),
+				stored = written(transaction);
+			const [end, work] = await Promise.allSettled([
+				stored,
+				apply(...["now", "versions"].map((name) => transaction.objectStore(name))),
+			]);
+			if (end.reason ?? work.reason) throw end.reason ?? work.reason;
 		};
 		await once().catch(async (error) => {
-			if (error?.name !== "QuotaExceededError")
-				throw error;
+			if (error?.name !== "QuotaExceededError") throw error;
 			await freeSpace();
 			await once();
 		});
@@ -102,19 +116,25 @@ export class Saves {
 	// Records how many steps a check has passed, in the versions with that text.
 	async judged(text, passed) {
 		await this.#change(async (_, versions) => {
-			for (const version of (await done(versions.getAll())).filter((one) => one.text === text))
+			for (const version of (await done(versions.getAll())).filter(
+				(one) => one.text === text,
+			))
 				await done(versions.put({ ...version, passed }));
 		});
 	}
 
 	// The latest first.
 	async versions() {
-		return (await done(this.#base.transaction("versions").objectStore("versions").getAll())).reverse();
+		return (
+			await done(this.#base.transaction("versions").objectStore("versions").getAll())
+		).reverse();
 	}
 }
 
 // Whether the browser promises to keep what is stored. Safari deletes it after seven days without a
 // visit, unless it has promised that; others delete it when the disk is full.
 export async function isLasting() {
-	return await navigator.storage?.persisted?.() || await navigator.storage?.persist?.() || false;
+	return (
+		(await navigator.storage?.persisted?.()) || (await navigator.storage?.persist?.()) || false
+	);
 }

@@ -10,32 +10,56 @@ const MOST_LINES = 300; // of each side of a change
 
 // The lines without the indentation that all of them have.
 function drawLines({ removed, added }) {
-	const depth = Math.min(...[...removed, ...added].filter((line) => line.trim()).map((line) => /^\t*/.exec(line)[0].length));
-	const draw = (tag, lines) => [...lines.slice(0, MOST_LINES), ...(lines.length > MOST_LINES ? ["…"] : [])]
-		.filter((line) => line.trim()).map((line) => el(tag, {}, line.slice(line.startsWith("\t") ? depth : 0)));
+	const depth = Math.min(
+		...[...removed, ...added]
+			.filter((line) => line.trim())
+			.map((line) => /^\t*/.exec(line)[0].length),
+	);
+	const draw = (tag, lines) =>
+		[...lines.slice(0, MOST_LINES), ...(lines.length > MOST_LINES ? ["…"] : [])]
+			.filter((line) => line.trim())
+			.map((line) => el(tag, {}, line.slice(line.startsWith("\t") ? depth : 0)));
 	return el("pre", {}, draw("del", removed), draw("ins", added));
 }
 
 // The changes from the editor's text to that one, each below the name of its step.
 function drawChanges({ workspace, course }, text) {
 	const holds = (step, file, line) => {
-		const place = workspace.placeOf(step), { first, last } = place?.file === file ? workspace.linesOf(place) : {};
+		const place = workspace.placeOf(step),
+			{ first, last } = place?.file === file ? workspace.linesOf(place) : {};
 		return first <= line && line <= last;
 	};
 	let above;
-	const changes = Object.entries(workspace.split(text)).flatMap(([file, part]) => difference(workspace.textOf(file), part)
-		.filter(({ removed, added }) => [...removed, ...added].join("").trim()).flatMap((hunk) => {
-			const step = course.steps.find((one) => holds(one, file, hunk.line)), isNew = !step || step !== above;
-			above = step;
-			return [isNew && el("h3", {}, step ? inLanguage(step.title) : `${file}:${hunk.line}`), drawLines(hunk)].filter(Boolean);
-		}));
+	const changes = Object.entries(workspace.split(text)).flatMap(([file, part]) =>
+		difference(workspace.textOf(file), part)
+			.filter(({ removed, added }) => [...removed, ...added].join("").trim())
+			.flatMap((hunk) => {
+				const step = course.steps.find((one) => holds(one, file, hunk.line)),
+					isNew = !step || step !== above;
+				above = step;
+				return [
+					isNew && el("h3", {}, step ? inLanguage(step.title) : `${file}:${hunk.line}`),
+					drawLines(hunk),
+				].filter(Boolean);
+			}),
+	);
 	return [el("p", {}, say(changes.length ? "version-changes" : "version-same")), ...changes];
 }
 
 export async function askVersions(page) {
-	const versions = await page.autosave.versions(), all = page.course.steps.length;
-	const dialog = el("dialog", { class: "versions", "aria-label": say("versions"), onclose: () => dialog.remove() });
-	const preview = el("div", { class: "preview", tabindex: 0, role: "region", "aria-label": say("version-preview") });
+	const versions = await page.autosave.versions(),
+		all = page.course.steps.length;
+	const dialog = el("dialog", {
+		class: "versions",
+		"aria-label": say("versions"),
+		onclose: () => dialog.remove(),
+	});
+	const preview = el("div", {
+		class: "preview",
+		tabindex: 0,
+		role: "region",
+		"aria-label": say("version-preview"),
+	});
 	let chosen = versions.find(({ text }) => text !== page.workspace.text) ?? versions[0];
 	const restore = (text) => {
 		page.replace(text);
@@ -46,18 +70,59 @@ export async function askVersions(page) {
 		preview.replaceChildren(...drawChanges(page, version.text));
 	};
 	// Versions of earlier releases have no count.
-	const row = (version) => el("label", {},
-		el("input", { type: "radio", name: "version", checked: version === chosen, autofocus: version === chosen, onchange: () => choose(version) }),
-		version.passed !== undefined && el("b", {}, say(page.course.tested ? "version-parts" : "version-steps", { n: version.passed, all })),
-		el("span", {}, `${new Date(version.time).toLocaleString(languageName(), { dateStyle: "medium", timeStyle: "short" })}, ${say(version.why)}`));
-	const key = (word, kind, onclick) => el("button", { class: `text-button ${kind}`, onclick }, say(word));
-	dialog.append(el("h2", {}, say("versions")),
-		...(chosen ? [el("div", { class: "version-list", role: "radiogroup", "aria-label": say("versions") }, versions.map(row)), preview]
+	const row = (version) =>
+		el(
+			"label",
+			{},
+			el("input", {
+				type: "radio",
+				name: "version",
+				checked: version === chosen,
+				autofocus: version === chosen,
+				onchange: () => choose(version),
+			}),
+			version.passed !== undefined &&
+				el(
+					"b",
+					{},
+					say(page.course.tested ? "version-parts" : "version-steps", {
+						n: version.passed,
+						all,
+					}),
+				),
+			el(
+				"span",
+				{},
+				`${new Date(version.time).toLocaleString(languageName(), { dateStyle: "medium", timeStyle: "short" })}, ${say(version.why)}`,
+			),
+		);
+	const key = (word, kind, onclick) =>
+		el("button", { class: `text-button ${kind}`, onclick }, say(word));
+	dialog.append(
+		el("h2", {}, say("versions")),
+		...(chosen
+			? [
+					el(
+						"div",
+						{
+							class: "version-list",
+							role: "radiogroup",
+							"aria-label": say("versions"),
+						},
+						versions.map(row),
+					),
+					preview,
+				]
 			: [el("p", {}, say("no-versions"))]),
-		el("footer", {}, key("begin-anew", "quiet", () => restore(joined(page.course.files))), key("close", "quiet", () => dialog.close()),
-			chosen && key("version-restore", "main", () => restore(chosen.text))));
-	if (chosen)
-		choose(chosen);
+		el(
+			"footer",
+			{},
+			key("begin-anew", "quiet", () => restore(joined(page.course.files))),
+			key("close", "quiet", () => dialog.close()),
+			chosen && key("version-restore", "main", () => restore(chosen.text)),
+		),
+	);
+	if (chosen) choose(chosen);
 	document.body.append(dialog);
 	dialog.showModal();
 }

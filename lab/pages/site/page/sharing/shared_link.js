@@ -12,7 +12,9 @@ import { inflated } from "../../../parts/inflate.js";
 export const LONGEST_LINK = 10000; // characters after "#shared="; many forums allow no longer posts
 export const LONGEST_RUN = 2000000; // thousandths of a tick
 const MOST_BYTES = 100000; // of the JSON
-const FORMAT = "1", DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz", BASE = 62n;
+const FORMAT = "1",
+	DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz",
+	BASE = 62n;
 
 // Its message is a key of shared_words.js.
 export class LinkError extends Error {}
@@ -20,13 +22,21 @@ export class LinkError extends Error {}
 // zlib's first byte is not 0, so the number loses no byte.
 function toDigits(bytes) {
 	const digits = [];
-	for (let n = BigInt(`0x${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`); n; n /= BASE)
+	for (
+		let n = BigInt(
+			`0x${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`,
+		);
+		n;
+		n /= BASE
+	)
 		digits.push(DIGITS[n % BASE]);
 	return digits.reverse().join("");
 }
 
 function fromDigits(digits) {
-	const hex = [...digits].reduce((n, digit) => n * BASE + BigInt(DIGITS.indexOf(digit)), 0n).toString(16);
+	const hex = [...digits]
+		.reduce((n, digit) => n * BASE + BigInt(DIGITS.indexOf(digit)), 0n)
+		.toString(16);
 	return Uint8Array.from(hex.match(/../g), (pair) => parseInt(pair, 16));
 }
 
@@ -39,11 +49,17 @@ export function isShortRun({ text, time }) {
 
 // run is {text, time} or null. Throws a LinkError if the link would be too long.
 export async function packShared({ course, step, code, run }) {
-	const json = new Blob([JSON.stringify([course, step, code, ...(run ? [run.text, Math.floor(run.time)] : [])])]);
-	const bytes = new Uint8Array(await new Response(json.stream().pipeThrough(new CompressionStream("deflate"))).arrayBuffer());
-	const packed = json.size <= MOST_BYTES && bytes.length < LONGEST_LINK && FORMAT + toDigits(bytes);
-	if (!packed || packed.length > LONGEST_LINK)
-		throw new LinkError("share-too-long");
+	const json = new Blob([
+		JSON.stringify([course, step, code, ...(run ? [run.text, Math.floor(run.time)] : [])]),
+	]);
+	const bytes = new Uint8Array(
+		await new Response(
+			json.stream().pipeThrough(new CompressionStream("deflate")),
+		).arrayBuffer(),
+	);
+	const packed =
+		json.size <= MOST_BYTES && bytes.length < LONGEST_LINK && FORMAT + toDigits(bytes);
+	if (!packed || packed.length > LONGEST_LINK) throw new LinkError("share-too-long");
 	return packed;
 }
 
@@ -52,37 +68,45 @@ const isText = (value) => typeof value === "string";
 // Returns what packShared() was given, or throws a LinkError. Line breaks in the link and
 // punctuation after it are ignored.
 export async function unpackShared(text) {
-	if (text.length > 2 * LONGEST_LINK)
-		throw new LinkError("shared-too-large");
+	if (text.length > 2 * LONGEST_LINK) throw new LinkError("shared-too-large");
 	const packed = text.replace(/[^0-9A-Za-z]/g, "");
 	if (!packed.startsWith(FORMAT))
 		throw new LinkError(/^[2-9]/.test(packed) ? "shared-newer" : "shared-damaged");
 	try {
-		const [course, step, code, runText, time] = JSON.parse(new TextDecoder().decode(await inflated(fromDigits(packed.slice(1)), "deflate", MOST_BYTES)));
+		const [course, step, code, runText, time] = JSON.parse(
+			new TextDecoder().decode(
+				await inflated(fromDigits(packed.slice(1)), "deflate", MOST_BYTES),
+			),
+		);
 		const run = runText === undefined ? null : { text: runText, time };
-		if ([course, step, ...(isText(code) ? [] : Object.values(code))].every(isText) && (!run || (Number.isInteger(time) && isShortRun(run))))
+		if (
+			[course, step, ...(isText(code) ? [] : Object.values(code))].every(isText) &&
+			(!run || (Number.isInteger(time) && isShortRun(run)))
+		)
 			return { course, step, code, run };
 	} catch (error) {
-		if (error instanceof RangeError)
-			throw new LinkError("shared-too-large");
+		if (error instanceof RangeError) throw new LinkError("shared-too-large");
 	}
 	throw new LinkError("shared-damaged");
 }
 
 // Where a step's code is: {file, from, to}, or null if it is lost. files is {name: text}.
 function spanOf(files, { id, marker, file: own }) {
-	const file = own ?? Object.keys(files)[0], text = files[file], place = own ? functionIn(text, id) : blankIn(text, marker);
-	if (!place)
-		return null;
-	return own ? { file, from: place.from, to: place.to } : { file, from: place.begin, to: Math.max(place.begin, text.lastIndexOf("/*", place.to)) };
+	const file = own ?? Object.keys(files)[0],
+		text = files[file],
+		place = own ? functionIn(text, id) : blankIn(text, marker);
+	if (!place) return null;
+	return own
+		? { file, from: place.from, to: place.to }
+		: { file, from: place.begin, to: Math.max(place.begin, text.lastIndexOf("/*", place.to)) };
 }
 
 // The given files with a link's code in them. Throws a LinkError if the code is not for this
 // course.
 export function filesWith(course, code) {
-	const files = { ...course.files }, steps = course.tested ? [] : course.steps.filter(({ id }) => Object.hasOwn(code, id));
-	if (course.tested && isText(code))
-		return { ...files, [Object.keys(files)[0]]: code };
+	const files = { ...course.files },
+		steps = course.tested ? [] : course.steps.filter(({ id }) => Object.hasOwn(code, id));
+	if (course.tested && isText(code)) return { ...files, [Object.keys(files)[0]]: code };
 	const spans = steps.map((step) => ({ ...spanOf(files, step), text: code[step.id] }));
 	if (isText(code) || spans.length !== Object.keys(code).length)
 		throw new LinkError("shared-other-steps");
@@ -91,21 +115,22 @@ export function filesWith(course, code) {
 	return files;
 }
 
-const withoutComments = (files) => Object.values(files).join("").replace(/\/\*[^]*?\*\/|\/\/.*|\s/g, "");
+const withoutComments = (files) =>
+	Object.values(files)
+		.join("")
+		.replace(/\/\*[^]*?\*\/|\/\/.*|\s/g, "");
 
 // The code of these files for a link: {code, isAll}. isAll is false if code outside the steps has
 // been changed.
 export function codeOf(course, files) {
-	if (course.tested)
-		return { code: Object.values(files)[0], isAll: true };
-	const code = {}, textOf = (some, step) => {
-		const span = spanOf(some, step);
-		if (!span)
-			throw new LinkError("share-lost-step");
-		return some[span.file].slice(span.from, span.to);
-	};
+	if (course.tested) return { code: Object.values(files)[0], isAll: true };
+	const code = {},
+		textOf = (some, step) => {
+			const span = spanOf(some, step);
+			if (!span) throw new LinkError("share-lost-step");
+			return some[span.file].slice(span.from, span.to);
+		};
 	for (const step of course.steps)
-		if (textOf(files, step) !== textOf(course.files, step))
-			code[step.id] = textOf(files, step);
+		if (textOf(files, step) !== textOf(course.files, step)) code[step.id] = textOf(files, step);
 	return { code, isAll: withoutComments(filesWith(course, code)) === withoutComments(files) };
 }

@@ -16,7 +16,8 @@ import { el } from "../../../parts/dom.js";
 import { textButton } from "../../../parts/widgets.js";
 import { say } from "../../../parts/words.js";
 
-const backLink = (kind) => el("a", { class: `text-button ${kind}`, href: "#start" }, say("shared-back"));
+const backLink = (kind) =>
+	el("a", { class: `text-button ${kind}`, href: "#start" }, say("shared-back"));
 
 // An autosave without a storage does nothing.
 class NoAutosave extends Autosave {
@@ -37,8 +38,7 @@ class SharedPage extends Page {
 	// A check must not replace the link's run by the celebration of a passed step.
 	async begin() {
 		await super.begin();
-		if (this.nodes)
-			this.nodes.passed = () => {};
+		if (this.nodes) this.nodes.passed = () => {};
 	}
 
 	play() {
@@ -49,14 +49,21 @@ class SharedPage extends Page {
 // The site records only the addresses of its view. This view is not the page itself, so the link
 // stays the address.
 class SharedView {
-	#page; #step; #bar = el("section", { class: "shared-bar" });
+	#page;
+	#step;
+	#bar = el("section", { class: "shared-bar" });
 	shared = true;
 
 	constructor(page, step) {
 		const [header, ...rest] = page.elements;
 		this.#page = page;
 		this.#step = step;
-		Object.assign(this, { name: page.name, lab: page.lab, nodes: page.nodes, elements: [header, this.#bar, ...rest] });
+		Object.assign(this, {
+			name: page.name,
+			lab: page.lab,
+			nodes: page.nodes,
+			elements: [header, this.#bar, ...rest],
+		});
 	}
 
 	get title() {
@@ -70,14 +77,20 @@ class SharedView {
 
 	speak() {
 		this.#bar.ariaLabel = this.title;
-		this.#bar.replaceChildren(el("p", {}, el("b", {}, say("shared-title")), " ", say("shared-about")), backLink("quiet"),
-			textButton("shared-copy", () => this.#copy(), { class: "text-button quiet" }));
+		this.#bar.replaceChildren(
+			el("p", {}, el("b", {}, say("shared-title")), " ", say("shared-about")),
+			backLink("quiet"),
+			textButton("shared-copy", () => this.#copy(), { class: "text-button quiet" }),
+		);
 		this.#page.speak();
 	}
 
 	// Replaces the reader's text, but only after it has been stored as a version.
 	async #copy() {
-		const { site, name, workspace, progress } = this.#page, own = await site.pageOf(name), old = own.workspace.text, hasWork = !own.workspace.isUntouched;
+		const { site, name, workspace, progress } = this.#page,
+			own = await site.pageOf(name),
+			old = own.workspace.text,
+			hasWork = !own.workspace.isUntouched;
 		if (hasWork) {
 			own.autosave.version(old, "replaced");
 			if (!(await own.autosave.versions()).some(({ text }) => text === old)) {
@@ -87,8 +100,7 @@ class SharedView {
 		}
 		own.workspace.text = workspace.text;
 		await own.autosave.flush();
-		if (hasWork)
-			own.notify(say("shared-copied"));
+		if (hasWork) own.notify(say("shared-copied"));
 		location.hash = `course=${name}&step=${progress.step.id}`;
 	}
 
@@ -113,7 +125,12 @@ function failedView(reason) {
 			return say("shared-failed");
 		},
 		follow: () => true,
-		speak: () => main.replaceChildren(el("h1", {}, say("shared-failed")), el("p", { role: "alert" }, say(reason), " ", say("shared-unchanged")), backLink("main")),
+		speak: () =>
+			main.replaceChildren(
+				el("h1", {}, say("shared-failed")),
+				el("p", { role: "alert" }, say(reason), " ", say("shared-unchanged")),
+				backLink("main"),
+			),
 		skip: () => main.querySelector("a").focus(),
 		leave() {},
 	};
@@ -123,16 +140,18 @@ function failedView(reason) {
 export async function sharedView(site, packed) {
 	try {
 		const { course: name, step, code, run } = await unpackShared(packed);
-		if (!Object.hasOwn(COURSES, name))
-			throw new LinkError("shared-other-steps");
-		const page = new SharedPage(site, name, await (await fetch(COURSES[name].texts)).json(), code);
+		if (!Object.hasOwn(COURSES, name)) throw new LinkError("shared-other-steps");
+		const page = new SharedPage(
+			site,
+			name,
+			await (await fetch(COURSES[name].texts)).json(),
+			code,
+		);
 		await page.begin();
-		if (run)
-			page.nodes?.replay(run);
+		if (run) page.nodes?.replay(run);
 		return new SharedView(page, step);
 	} catch (error) {
-		if (!(error instanceof LinkError))
-			throw error;
+		if (!(error instanceof LinkError)) throw error;
 		return failedView(error.message);
 	}
 }

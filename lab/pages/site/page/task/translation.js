@@ -6,12 +6,21 @@ import { languageName } from "../../../parts/words.js";
 
 // The verdict, with the words of a later result on the same text.
 function withWords(verdict, result) {
-	const same = (step) => result.steps.find(({ id, status }) => id === step.id && status === step.status) ?? step;
-	const sameTest = (part, test) => { // a test that has not run again has only its title
+	const same = (step) =>
+		result.steps.find(({ id, status }) => id === step.id && status === step.status) ?? step;
+	const sameTest = (part, test) => {
+		// a test that has not run again has only its title
 		const found = result.tests?.[part]?.find(({ name }) => name === test.name);
-		return found?.result === test.result ? found : { ...test, title: found?.title ?? test.title };
+		return found?.result === test.result
+			? found
+			: { ...test, title: found?.title ?? test.title };
 	};
-	const tests = Object.fromEntries(Object.entries(verdict.tests ?? {}).map(([part, all]) => [part, all.map((test) => sameTest(part, test))]));
+	const tests = Object.fromEntries(
+		Object.entries(verdict.tests ?? {}).map(([part, all]) => [
+			part,
+			all.map((test) => sameTest(part, test)),
+		]),
+	);
 	const { text, outside } = "verdict" in result ? result : verdict;
 	return { ...verdict, text, outside, steps: verdict.steps.map(same), tests };
 }
@@ -41,16 +50,22 @@ export class Translation {
 	// Puts the verdict into the page's language as far as its words are known, and asks for those
 	// that are missing. Returns whether the verdict has changed.
 	update() {
-		const { progress, lab, course } = this.#page, { step, verdict: before } = progress, judged = this.#judged;
-		if (!judged)
-			return false;
-		const isOther = languageName() !== judged.language, isLarge = Boolean(course.parts[0].label);
+		const { progress, lab, course } = this.#page,
+			{ step, verdict: before } = progress,
+			judged = this.#judged;
+		if (!judged) return false;
+		const isOther = languageName() !== judged.language,
+			isLarge = Boolean(course.parts[0].label);
 		progress.verdict = isOther ? judged.other : judged.verdict;
-		const isWanted = isOther && !judged.tried.has(step.part) && (!isLarge || progress.foundOf(step).says?.length || progress.foundOf(step).story);
-		if (isWanted && lab.rest && !this.#part) // the check has not ended, so it begins again
+		const isWanted =
+			isOther &&
+			!judged.tried.has(step.part) &&
+			(!isLarge || progress.foundOf(step).says?.length || progress.foundOf(step).story);
+		if (isWanted && lab.rest && !this.#part)
+			// the check has not ended, so it begins again
 			this.#page.check();
 		else if (isWanted && !lab.busy && !lab.rest) {
-			judged.tried.add(this.#part = step.part);
+			judged.tried.add((this.#part = step.part));
 			lab.check(judged.text, languageName(), step.id);
 		}
 		return progress.verdict !== before;
@@ -58,15 +73,13 @@ export class Translation {
 
 	// Returns whether a message of worker.js belongs to a request for words.
 	hear({ known, rest, interim, verdict }) {
-		const { lab, course } = this.#page, judged = this.#judged, result = interim ?? verdict;
-		if (!this.#part || !(known || rest || result))
-			return false;
-		if (result?.steps)
-			judged.other = withWords(judged.other, result);
-		if (verdict)
-			course.parts.forEach(({ id }) => judged.tried.add(id));
-		else if (lab.rest && rest?.part && rest.part !== this.#part)
-			lab.stop();
+		const { lab, course } = this.#page,
+			judged = this.#judged,
+			result = interim ?? verdict;
+		if (!this.#part || !(known || rest || result)) return false;
+		if (result?.steps) judged.other = withWords(judged.other, result);
+		if (verdict) course.parts.forEach(({ id }) => judged.tried.add(id));
+		else if (lab.rest && rest?.part && rest.part !== this.#part) lab.stop();
 		return true;
 	}
 }
