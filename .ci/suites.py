@@ -95,7 +95,8 @@ class Run:
 
     def run(self, suite: Suite) -> None:
         """Runs one suite to its end, and counts."""
-        start, failures = time.monotonic(), Failures()
+        start = time.monotonic()
+        failures = Failures()
         with (
             open(suite.log, "wb") as log,
             subprocess.Popen(
@@ -123,7 +124,8 @@ class Run:
         counts = COUNTS.findall(output)
         passed, failed = map(int, counts[-1]) if counts else (0, 0)
         if not counts or status and not failed:
-            failed, shown = failed + 1, []
+            failed = failed + 1
+            shown = []
         failed = failed or len(shown)
         if failed and not shown:
             self.say(
@@ -241,7 +243,8 @@ def parse() -> argparse.Namespace:
 
 def build_and_run(options: argparse.Namespace) -> int:
     """Returns: the exit status."""
-    suites, run = table(options.words), Run()
+    suites = table(options.words)
+    run = Run()
     if not suites:
         print("no suite has any of these words in its name: " + " ".join(options.words))
         return run.sum()

@@ -14,7 +14,7 @@ import declared
 
 sys.path.insert(0, declared.TOP)
 
-from lab.base import testing  # noqa: E402 (the path comes first)
+from lab.base import testing
 
 PASS = "echo '1 passed, 0 failed'"
 

@@ -32,7 +32,9 @@ PACKAGES = {
     "ubuntu-24.04": ("gcc=13", "sysroot_linux-64=2.39"),
     "oldest": ("gcc=11", "sysroot_linux-64=2.34"),
 }
-SEED, WHOLE, TURNS = int(os.environ.get("SEED") or 1), bool(os.environ.get("WHOLE")), 4
+SEED = int(os.environ.get("SEED") or 1)
+WHOLE = bool(os.environ.get("WHOLE"))
+TURNS = 4
 OUTER = (
     "MAKEFLAGS",
     "MFLAGS",

@@ -43,7 +43,8 @@ def build_step(name: str, lang: str) -> str:
     ids = options.parse(argv, course.table).ids
     if len(ids) != 1:
         return words.say(lang, "gdb-which")
-    step, reference = ids[0], course.reference(own=True)
+    step = ids[0]
+    reference = course.reference(own=True)
     build = courses.build(course, "", lambda: print(words.say(lang, "waiting")))
     with course.case(course.read(), RAFT_C, reference, lang, ids, build, own_outside=True) as case:
         case.verdict_for_debugging(step)

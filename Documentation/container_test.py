@@ -63,7 +63,8 @@ def main() -> int:
         print("nothing here is compiled with sanitizers\n0 passed, 0 failed")
         return 0
     tally = Tally("python3 Documentation/container_test.py")
-    containerfile, enter = read("Containerfile"), read(".devcontainer/enter.sh")
+    containerfile = read("Containerfile")
+    enter = read(".devcontainer/enter.sh")
     missing = {
         "make",
         "gcc",

@@ -45,11 +45,12 @@ const importsExist = {
 			"ImportDeclaration[source.value=/^[.]/]"({ source, specifiers }) {
 				const path = join(dirname(context.filename), source.value);
 				if (!existsSync(path)) {
-					if (!GENERATED.includes(basename(path)))
+					if (!GENERATED.includes(basename(path))) {
 						context.report({
 							node: source,
 							message: `There is no file ${source.value}.`,
 						});
+					}
 					return;
 				}
 				let names;
@@ -64,11 +65,12 @@ const importsExist = {
 				}
 				for (const node of specifiers.filter(
 					({ imported }) => imported && !names.includes(imported.name),
-				))
+				)) {
 					context.report({
 						node,
 						message: `${source.value} does not export ${node.imported.name}.`,
 					});
+				}
 			},
 		};
 	},

@@ -14,9 +14,9 @@ from collections.abc import Callable
 sys.path.append(
     os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test")
 )
-import testlib  # noqa: E402
-from ports import free_port  # noqa: E402
-from testlib import Server, equal, until  # noqa: E402
+import testlib
+from ports import free_port
+from testlib import Server, equal, until
 
 CTL = os.path.join(testlib.BIN, "etcdctl")
 

@@ -76,7 +76,8 @@ def silence():
             stack.callback(program.proc.kill)
             return program
 
-        behind, direct = "127.0.0.1:%d" % port, servers[0].ep
+        behind = "127.0.0.1:%d" % port
+        direct = servers[0].ep
         holder = start(direct, "lock", "l")
         holder.says(2)
         watch, mirror, waiter = (

@@ -17,7 +17,10 @@ sys.path.append(
 )
 import h2
 
-NO_ERROR, INTERNAL_ERROR, REFUSED_STREAM, CANCEL = 0, 2, 7, 8
+NO_ERROR = 0
+INTERNAL_ERROR = 2
+REFUSED_STREAM = 7
+CANCEL = 8
 
 # What the client is sent in place of the server's word, for a stream.
 Word = Callable[[int], bytes]
@@ -55,7 +58,8 @@ class _Side:
     """One way through a connection."""
 
     def __init__(self, sock: socket.socket) -> None:
-        self.sock, self.lock = sock, threading.Lock()
+        self.sock = sock
+        self.lock = threading.Lock()
 
     def send(self, data: bytes) -> None:
         with self.lock, contextlib.suppress(OSError):
@@ -68,7 +72,9 @@ class _Side:
 
 class _Connection:
     def __init__(self, proxy: "Proxy", client: socket.socket, server: socket.socket) -> None:
-        self.proxy, self.client, self.server = proxy, _Side(client), _Side(server)
+        self.proxy = proxy
+        self.client = _Side(client)
+        self.server = _Side(server)
         # streams on which the server has said something, and the client may say more
         self.begun: Set[int] = set()
         self.half: Dict[int, bool] = {}  # whether the client has said all, by stream
@@ -89,7 +95,9 @@ class _Connection:
         with contextlib.suppress(OSError, ValueError):
             while len(head := file.read(9)) == 9:
                 payload = file.read(int.from_bytes(head[:3], "big"))
-                kind, flags, stream = head[3], head[4], int.from_bytes(head[5:], "big")
+                kind = head[3]
+                flags = head[4]
+                stream = int.from_bytes(head[5:], "big")
                 if kind == h2.PING:  # each side counts those that come without need
                     back.send(h2.frame(h2.PING, h2.ACK, 0, payload))
                 # (fields of headers are numbered by all that came before)
@@ -178,7 +186,8 @@ class Tunnel:
     that. A context manager."""
 
     def __init__(self, port: int, refusal: str = "") -> None:
-        self.to, self.refusal = port, refusal
+        self.to = port
+        self.refusal = refusal
         self.asked: List[str] = []  # the heads of the requests
         self.sock = socket.create_server(("127.0.0.1", 0))
         self.ep = "127.0.0.1:%d" % self.sock.getsockname()[1]

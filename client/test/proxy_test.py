@@ -119,10 +119,8 @@ def outages():
             w.says(12)
             w.proc.terminate()
             got = w.result()
-            events, want = (
-                got[1].split(b"PUT\n")[1:],
-                [b"a1\n1\n", b"a2\n1\n", b"a1\n2\n", b"a2\n3\n"],
-            )
+            events = got[1].split(b"PUT\n")[1:]
+            want = [b"a1\n1\n", b"a2\n1\n", b"a1\n2\n", b"a2\n3\n"]
             if w is typed:  # has a watch for each key, and only what one of them sees has an order
                 events, want = (
                     sorted(some, key=lambda event: event[:2]) for some in (events, want)
@@ -141,10 +139,8 @@ def turns():
         b.streams(2)  # its lease has one, too
         first = start(b.proxy, "elect", "e", "first")
         first.says(2)
-        listener, second = (
-            start(b.proxy, "elect", "-l", "e"),
-            start(b.proxy, "elect", "e", "second"),
-        )
+        listener = start(b.proxy, "elect", "-l", "e")
+        second = start(b.proxy, "elect", "e", "second")
         b.streams(7)
         for word in (reset(CANCEL), trailer(4, "upstream timed out"), end_of_data):
             asked = b.proxy.streams

@@ -17,8 +17,8 @@ from collections.abc import Callable, Iterator
 sys.path.append(
     os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test")
 )
-import testlib  # noqa: E402
-from testlib import Server, equal  # noqa: E402
+import testlib
+from testlib import Server, equal
 
 CTL = os.path.join(testlib.BIN, "etcdctl")
 OLD = b"what was there before"

@@ -34,11 +34,13 @@ def expand(
             *(f'#pragma pop_macro("{name}")\n' for name in names),
         ]
     found: dict[str, Lines] = {}
-    file, number = "", 0
+    file = ""
+    number = 0
     for line in build.preprocess("".join(text), scratch).split("\n"):
         place = PLACE.fullmatch(line)
         if place:
-            file, number = place[2], int(place[1])
+            file = place[2]
+            number = int(place[1])
             if file.startswith("blank-"):
                 found.setdefault(file[6:], [])
         elif file.startswith("blank-"):

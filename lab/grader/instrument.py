@@ -131,7 +131,9 @@ class _Statements:
         self.at += 1
 
     def statement(self) -> None:
-        word, mark, outer = self.word(), self.mark(), self.variables
+        word = self.word()
+        mark = self.mark()
+        outer = self.variables
         if word == "{":
             self.at += 1
             while self.word() != "}":

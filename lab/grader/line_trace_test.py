@@ -14,7 +14,8 @@ from lab.grader.explain import step_lines
 from lab.grader.prepared import Lab
 
 CANDIDATE = "r->step = raft_step_candidate;\nr->tick = raft_tick_election;\nr->state = RAFT_STATE_CANDIDATE;\n"
-RESET, VOTE = "raft_reset(r, r->term + 1);\n", "r->vote = r->id;\n"
+RESET = "raft_reset(r, r->term + 1);\n"
+VOTE = "r->vote = r->id;\n"
 # Each kind of statement, without braces. Only the last assignment is wrong.
 FORMS = """\
 int n = 0;

@@ -71,7 +71,9 @@ def characters(text: str, first: int, lang: str) -> list[str]:
 def early_return(text: str) -> tuple[int, bool]:
     """(the offset of a `return` that is always reached, whether more code follows it); (-1, False)
     if there is none."""
-    depth, before, found = 0, ";", -1
+    depth = 0
+    before = ";"
+    found = -1
     for token in ctokens.tokens(text):
         if token.kind in ("space", "newline", "comment", "unclosed"):
             continue

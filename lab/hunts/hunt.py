@@ -94,7 +94,8 @@ class Hunt:
 def recognised(text: str) -> Hunt | None:
     """The hunt that a line of the text names. Raises LacksSeed."""
     for student, id_, code in LINE.findall(form.plain(text)):
-        name, fitting = "/".join(filter(None, [student, id_, code])), [""]
+        name = "/".join(filter(None, [student, id_, code]))
+        fitting = [""]
         if code[16:]:
             if digest(name[:-4])[:4] != code[20:]:
                 continue

@@ -129,7 +129,10 @@ def is_whole(tokens: list[str]) -> bool:
 
 def wrapped(line: Line, width: int) -> str:
     """The line, broken where its parts bind least."""
-    text, rest, tabs, depth = "", line.tokens, line.tabs, 0
+    text = ""
+    rest = line.tokens
+    tabs = line.tabs
+    depth = 0
     while 8 * tabs + len("".join(rest)) > width and " " in rest:
         column = 8 * tabs
         breaks: list[tuple[bool, bool, int, int]] = []  # how good each place is, and the place
@@ -141,7 +144,8 @@ def wrapped(line: Line, width: int) -> str:
             column += len(token)
         at = max(breaks)[-1]
         text += "\t" * tabs + "".join(rest[:at]) + "\n"
-        rest, tabs = rest[at + 1 :], line.tabs + 1 + (line.tokens[0] in CONTROL)
+        rest = rest[at + 1 :]
+        tabs = line.tabs + 1 + (line.tokens[0] in CONTROL)
     return text + "\t" * tabs * bool(rest) + "".join(rest) + "\n"
 
 
@@ -167,7 +171,8 @@ def swap_stores(lines: list[Line], rng: random.Random) -> None:
     """Swaps neighbours such as `r->lead = lead;` and `r->state = RAFT_STATE_FOLLOWER;`."""
     for at in range(1, len(lines) - 1):
         before, one, other = lines[at - 1 : at + 2]
-        first, second = STORE.fullmatch(one.text), STORE.fullmatch(other.text)
+        first = STORE.fullmatch(one.text)
+        second = STORE.fullmatch(other.text)
         if (
             first
             and second
@@ -181,10 +186,14 @@ def swap_stores(lines: list[Line], rng: random.Random) -> None:
 
 def turn_comparison(tokens: list[str], at: int, rng: random.Random) -> None:
     """Makes `b > a` or `!(a >= b)` of `a < b`, or leaves it."""
-    first, last, drawn = operand_end(tokens, at, -1), operand_end(tokens, at, 1), rng.random()
+    first = operand_end(tokens, at, -1)
+    last = operand_end(tokens, at, 1)
+    drawn = rng.random()
     if first is None or last is None:
         return
-    left, sign, right = tokens[first : at - 1], tokens[at], tokens[at + 2 : last + 1]
+    left = tokens[first : at - 1]
+    sign = tokens[at]
+    right = tokens[at + 2 : last + 1]
     is_constant = len(right) == 1 and not right[0].islower()
     if drawn < (0.2 if is_constant else 0.5):
         tokens[first : last + 1] = [*right, " ", MIRRORED[sign], " ", *left]
@@ -197,7 +206,8 @@ def operand_end(tokens: list[str], at: int, step: int) -> int | None:
     certain."""
     if tokens[at + step] != " ":
         return None
-    depth, end = 0, None
+    depth = 0
+    end = None
     for place in range(at + 2 * step, len(tokens) if step > 0 else -1, step):
         token = tokens[place]
         depth += step * DEPTH.get(token, 0)

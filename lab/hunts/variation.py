@@ -54,7 +54,8 @@ def varied(run: Run, salt: str) -> Run:
     old = [str(node) for node in range(1, voters + 1)]
     new = dict(zip(old, sorted(old, key=lambda _: below(1 << 32))))
     added = below(8)
-    actions, time = [], 0
+    actions = []
+    time = 0
     for _, action in events:
         action = re.sub(r"(?<==)\d+", lambda value: str(int(value[0]) + added), action)
         time += 1 + below(6)

@@ -42,7 +42,8 @@ def main(argv: list[str], lang: str, course: Any) -> int:
         raise UsageError(say(lang, "no-option", option=file_name(unknown[0])))
     if len(argv) > 1:
         raise UsageError(say(lang, "ask-one"))
-    terminal, wanted = Terminal(lang), "".join(argv).lower()
+    terminal = Terminal(lang)
+    wanted = "".join(argv).lower()
     step = next(
         (
             step.id
@@ -118,7 +119,8 @@ def matching(some: list[Question], wanted: str, lang: str) -> list[Question]:
 def least_recent(some: list[Question]) -> Question:
     """A question that was never asked, or else the one that was asked longest ago. If the folder
     can't be written, the choice is random."""
-    path, asked = FOLDER / "asked.txt", []
+    path = FOLDER / "asked.txt"
+    asked = []
     with contextlib.suppress(OSError):
         asked = path.read_text(encoding="utf-8", errors="replace").split()
     when = {name: n for n, name in enumerate(asked)}
@@ -170,7 +172,8 @@ def draw(question: Question, course: InRaft, build: Build, lang: str) -> Path:
         # the simulator needs no more
         texts = [text for name, text in files.items() if os.path.dirname(name) == "raft"]
         objects = {os.path.join(scratch, f"{n}.o"): text for n, text in enumerate(texts)}
-        joined, program = os.path.join(scratch, "raft.o"), os.path.join(scratch, "sim")
+        joined = os.path.join(scratch, "raft.o")
+        program = os.path.join(scratch, "sim")
         made = [
             *(build.compile(text, to) for to, text in objects.items()),
             build.join(list(objects), joined),
@@ -192,7 +195,8 @@ def draw(question: Question, course: InRaft, build: Build, lang: str) -> Path:
 
 def log_lines(logs: list[Log], lang: str) -> list[str]:
     """The logs as a table, with a column for each index."""
-    first, end = min(log.first for log in logs), max(log.first + len(log.terms) for log in logs)
+    first = min(log.first for log in logs)
+    end = max(log.first + len(log.terms) for log in logs)
     rows: list[tuple[str, list[Any]]] = [(say(lang, "ask-index"), list(range(first, end)))]
     rows += [
         (log.label[lang], [""] * (log.first - first) + [*map(str, log.terms or "-")])
@@ -209,7 +213,9 @@ class Terminal:
     """Prints a question and its explanation, and reads the answer."""
 
     def __init__(self, lang: str) -> None:
-        self.lang, self.columns, self.paint = lang, columns_of(sys.stdout), Paint(sys.stdout)
+        self.lang = lang
+        self.columns = columns_of(sys.stdout)
+        self.paint = Paint(sys.stdout)
 
     def write(self, text: str, label: str = "", colour: str = "") -> None:
         """Prints a paragraph. Its further lines are indented as far as the label goes."""

@@ -24,7 +24,8 @@ from server.simulation.simulation import Host
 
 SEED = 1
 CHECKPOINT_NS = 100_000_000
-CLIENT_PORT, PEER_PORT = 2379, 2380
+CLIENT_PORT = 2379
+PEER_PORT = 2380
 TOKEN = "raftlab-2651"  # with it, the id of each member begins with the member's name
 # The time that a packet takes. Since c is farther away, the answers of b arrive first.
 DELAY_NS = {"ab": 4_000_000, "ac": 12_000_000, "bc": 12_000_000}

@@ -129,7 +129,8 @@ def debug_node(lang: str, blanks: dict[str, Any]) -> None:
         reserved_port() as port,
         reserved_port() as peer_port,
     ):
-        url, peer_url = f"http://127.0.0.1:{port}", f"http://127.0.0.1:{peer_port}"
+        url = f"http://127.0.0.1:{port}"
+        peer_url = f"http://127.0.0.1:{peer_port}"
         env = environment(lang, port=port, **blanks) | {"ETCDCTL_ENDPOINTS": url}
         program = [
             PROGRAM,

@@ -56,7 +56,8 @@ def show(path: str) -> None:
 def watch(out: str, lang: str, course: Any, address: str) -> None:
     """Rewrites the page after each save. Never returns."""
     first, *others = (os.path.join(TOP, name) for name in course.files)
-    file, built = SavedFile(first, course.read, others), False
+    file = SavedFile(first, course.read, others)
+    built = False
     print(say(lang, "watching", file=" ".join(course.files)), flush=True)
     while True:
         file.wait()
@@ -76,7 +77,8 @@ def main(argv: list[str], lang: str, course: Any) -> int:
     if {"-h", "--help"} & set(argv):
         print(say(lang, "usage-play"))
         return 0
-    watched, address = "--watch" in argv, ""
+    watched = "--watch" in argv
+    address = ""
     names = [arg for arg in argv if arg != "--watch"]
     if "--at" in names:
         at = names.index("--at")

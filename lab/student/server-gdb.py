@@ -72,7 +72,8 @@ class Node:
             )
             self.pending_output += say("node-ready")
         elif self.request and self.request.is_answered():
-            self.pending_output, self.request = answer_text(self.request.answer()), None
+            self.pending_output = answer_text(self.request.answer())
+            self.request = None
         elif self.ticks >= MAX_TICKS and (self.request or not self.ready):
             self.pending_output = say(
                 "node-no-answer" if self.request else "node-not-ready", ticks=self.ticks
@@ -95,7 +96,9 @@ class Node:
         self.pending_output = ""
 
     def on_exit(self, _event: gdb.ExitedEvent) -> None:
-        self.server, self.ready, self.request = None, False, None
+        self.server = None
+        self.ready = False
+        self.request = None
         self.arm(True)  # for the next `run`
         gdb.set_convenience_variable("rn", None)
 

@@ -55,7 +55,8 @@ LAYOUTS = {
 
 def packed(members):
     """{name: data}, with the members of each archive in that archive."""
-    found, archives = {}, {}
+    found = {}
+    archives = {}
     for name, data in members.items():
         outer, is_packed, inner = name.partition(".zip/")
         if is_packed:

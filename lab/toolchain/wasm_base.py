@@ -62,7 +62,8 @@ def groups(texts: dict[str, str]) -> list[list[str]]:
             if len(files) < most and not names & taken and in_raft(path) == in_raft(files[0]):
                 break
         else:
-            files, taken = [], set()
+            files = []
+            taken = set()
             made.append((files, taken))
         files.append(path)
         taken |= names

@@ -11,11 +11,11 @@ import ssl
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
-import testlib  # noqa: E402 (the path comes first)
-from grpc_test import Authority, TlsServer, openssl  # noqa: E402
-from http_client_test import ask  # noqa: E402
-from net_test import Clients  # noqa: E402
-from testlib import PATIENCE, equal  # noqa: E402
+import testlib
+from grpc_test import Authority, TlsServer, openssl
+from http_client_test import ask
+from net_test import Clients
+from testlib import PATIENCE, equal
 
 
 class Issuing(Clients):
@@ -92,8 +92,10 @@ def test_authority_below_another():
     """The file has the one that signs, and none above it: that is enough, for clients and for
     servers."""
     with Authority() as root, Issuing(root) as issuing, Authority() as stranger:
-        good, revoked = issuing.sign("good", "/CN=good", 77), issuing.sign("bad", "/CN=bad", 78)
-        above, other = root.give("above", "above"), stranger.give("other", "other")
+        good = issuing.sign("good", "/CN=good", 77)
+        revoked = issuing.sign("bad", "/CN=bad", 78)
+        above = root.give("above", "above")
+        other = stranger.give("other", "other")
         crl = issuing.revoke(78)
         args = ["--client-cert-auth", "--trusted-ca-file", issuing.ca, "--client-crl-file", crl]
         with TlsServer(revoked, args) as s:
@@ -126,7 +128,8 @@ def test_authority_signed_by_several():
     """Whatever certificates of it a client shows: one leads to who is trusted."""
     with Authority() as old, Authority() as new, Issuing(old) as issuing:
         leaf, key = issuing.sign("leaf", "/CN=leaf", 5)
-        by_old, by_new = issuing.ca, issuing.signed_by(new)
+        by_old = issuing.ca
+        by_new = issuing.signed_by(new)
         ways = [
             joined(issuing.dir + "/way%d" % i, leaf, *between)
             for i, between in enumerate(((by_old, by_new), (by_new, by_old), (by_old,)))
@@ -153,7 +156,8 @@ def test_lists_of_several_authorities():
     with Clients() as root, Issuing(root) as issuing, Issuing(root) as lost:
         lost.signed_by(root, lost.ca, serial=9)
         lists = joined(root.dir + "/lists", issuing.revoke(78), root.revoke(9))
-        good, bad = issuing.sign("good", "/CN=good", 77), issuing.sign("bad", "/CN=bad", 78)
+        good = issuing.sign("good", "/CN=good", 77)
+        bad = issuing.sign("bad", "/CN=bad", 78)
         leaf, key = lost.sign("leaf", "/CN=leaf", 77)
         below = joined(lost.dir + "/chain", leaf, lost.ca), key
         trusted = joined(root.dir + "/trusted", root.ca, issuing.ca)

@@ -18,9 +18,9 @@ import sys
 import threading
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
-import testlib  # noqa: E402 (the path comes first)
-from grpc_test import Authority, TlsServer  # noqa: E402
-from testlib import BIN, PATIENCE, REAL, VERSION_PAGE, Server, equal, thorough  # noqa: E402
+import testlib
+from grpc_test import Authority, TlsServer
+from testlib import BIN, PATIENCE, REAL, VERSION_PAGE, Server, equal, thorough
 
 # Beside the programs' folder: build/address/bin has build/address/request.
 REQUEST = os.path.join(
@@ -140,7 +140,8 @@ def test_whom_we_trust():
         Authority() as stranger,
         TlsServer(authority.give("server", "member")) as s,
     ):
-        url, ca = s.url + "/version", {"trusted_ca_file": authority.ca}
+        url = s.url + "/version"
+        ca = {"trusted_ca_file": authority.ca}
         for want, options in (
             ("", ca),
             ("", {"anybody": 1}),
@@ -167,7 +168,8 @@ def test_whom_we_trust():
 def test_who_we_are():
     """Our certificate is shown; a renewed one with the next connection, a broken one never."""
     with Authority() as authority, Authority() as stranger:
-        good, bad = authority.give("client", "somebody"), stranger.give("client", "somebody")
+        good = authority.give("client", "somebody")
+        bad = stranger.give("client", "somebody")
         cert = authority.dir + "/ours.pem", authority.dir + "/ours-key.pem"
         args = ["--client-cert-auth", "--trusted-ca-file", authority.ca]
         with TlsServer(authority.give("server", "server"), args) as s:

@@ -13,12 +13,13 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
-import h2  # noqa: E402 (the path comes first)
-import testlib  # noqa: E402
-from h2 import Connection, field, frame, message  # noqa: E402
-from testlib import GATE, PATIENCE, Server, b64, equal, thorough, until  # noqa: E402
+import h2
+import testlib
+from h2 import Connection, field, frame, message
+from testlib import GATE, PATIENCE, Server, b64, equal, thorough, until
 
-PUT, RANGE = "/etcdserverpb.KV/Put", "/etcdserverpb.KV/Range"
+PUT = "/etcdserverpb.KV/Put"
+RANGE = "/etcdserverpb.KV/Range"
 GET = b"GET /version HTTP/1.1\r\nHost: x\r\n\r\n"
 
 
@@ -73,7 +74,8 @@ def test_slow_download():
         fill(s, 380)
         body = b'{"key":"aw==","range_end":"bA=="}'
         c.sendall(b"POST /v3/kv/range HTTP/1.0\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
-        end, n = time.time() + 40, 0
+        end = time.time() + 40
+        n = 0
         while time.time() < end:
             n += len(c.recv(10000))
             time.sleep(0.1)

@@ -10,9 +10,9 @@ import subprocess
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
-import dns  # noqa: E402 (the path comes first)
-import testlib  # noqa: E402
-from testlib import OURS, PATIENCE, Server, equal, free_port  # noqa: E402
+import dns
+import testlib
+from testlib import OURS, PATIENCE, Server, equal, free_port
 
 
 def reached(port):
@@ -32,7 +32,9 @@ class Wide(Server):
     """It listens on the given hosts for clients, members and metrics."""
 
     def __init__(self, *hosts):
-        clients, peers, self.metrics_port = free_port(), free_port(), free_port()
+        clients = free_port()
+        peers = free_port()
+        self.metrics_port = free_port()
 
         def urls(port):
             return ",".join("http://%s:%d" % (host, port) for host in hosts)
@@ -48,7 +50,8 @@ class Wide(Server):
                 urls(self.metrics_port),
             ],
         )
-        self.port, self.peer_port = clients, peers
+        self.port = clients
+        self.peer_port = peers
         self.wait_healthy()
 
     def reached(self):

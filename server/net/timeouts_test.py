@@ -78,9 +78,11 @@ INCOMPLETE = {
 
 def expect_ends(s, clients):
     def end_of(first, drip, *_):
-        sock, began = socket.create_connection((s.address, PORT), timeout=1), time.monotonic()
+        sock = socket.create_connection((s.address, PORT), timeout=1)
+        began = time.monotonic()
         sock.sendall(first)
-        received, data = b"", b"?"
+        received = b""
+        data = b"?"
         while data and RESET not in received and time.monotonic() < began + 400:
             try:
                 received += (data := sock.recv(65536))
@@ -127,8 +129,10 @@ def open_watch(s):
 @simulated.test
 def test_half_a_request_ends_in_time():
     """Slow uploads and idle connections of gRPC are not affected."""
-    s, pool = Server(*FEW_TICKS), ThreadPoolExecutor()
-    idle, check_watch = s.grpc(), open_watch(s)
+    s = Server(*FEW_TICKS)
+    pool = ThreadPoolExecutor()
+    idle = s.grpc()
+    check_watch = open_watch(s)
     equal("0", idle.call(PUT, field(1, "k")).result[0])
     json = b'{"key":"dXA=","value":"' + b"eHh4" * 30000 + b'"}'
     uploads = [

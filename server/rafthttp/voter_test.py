@@ -13,8 +13,8 @@ import sys
 import tempfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
-import testlib  # noqa: E402 (the path comes first)
-from testlib import BIN, REAL, equal, free_port, thorough, until  # noqa: E402
+import testlib
+from testlib import BIN, REAL, equal, free_port, thorough, until
 
 # Beside the programs' folder: build/address/bin has build/address/voter.
 VOTER = os.path.join(os.path.dirname(BIN), "voter" if "/address" in BIN else "build/voter")

@@ -200,7 +200,8 @@ def test_one_node_of_an_earlier_cluster_cannot_remove_a_node():
     wait_for_move(cluster)
     for node in a, b, c:
         node.stop()
-    a.node_name, a.cluster_flags = "a", b.cluster_flags
+    a.node_name = "a"
+    a.cluster_flags = b.cluster_flags
     a.host.clear_disk()
     b.host.clear_disk()
     for node in c, a, b:
@@ -261,7 +262,8 @@ def test_mistakes_in_replacing():
     cluster, a, _, c = start()
     put(cluster, a, "v")
     c.stop()
-    c.node_name, c.cluster_flags = "d", []
+    c.node_name = "d"
+    c.cluster_flags = []
     new = [*cluster.flags(c), "--data-dir", "c/new"]
     for flags, want in (
         (["--replaces=x"], 'no node \\"x\\". Check --replaces'),

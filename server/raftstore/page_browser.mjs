@@ -5,8 +5,8 @@
 import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 
-const [, , module, executablePath] = process.argv,
-	errors = [];
+const [, , module, executablePath] = process.argv;
+const errors = [];
 const { chromium } = await import(pathToFileURL(module));
 const browser = await chromium.launch({
 	executablePath,
@@ -21,8 +21,8 @@ page.on(
 );
 
 for await (const line of createInterface({ input: process.stdin })) {
-	const [path, ...values] = JSON.parse(line),
-		[method, part] = path.split(".").reverse();
+	const [path, ...values] = JSON.parse(line);
+	const [method, part] = path.split(".").reverse();
 	const result = await (part ? page[part] : page)[method](...values);
 	console.log(JSON.stringify({ result: method === "evaluate" ? result : null, errors }));
 }

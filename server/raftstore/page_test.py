@@ -16,7 +16,7 @@ from raftstore_test import Cluster, page
 from testlib import PATIENCE, ROOT, equal, main, until
 
 sys.path.insert(0, ROOT)
-from lab.pages.browser.chromium import (  # noqa: E402 (the path comes first)
+from lab.pages.browser.chromium import (
     CHROMIUM,
     Absent,
     playwright,

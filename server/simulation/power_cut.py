@@ -14,7 +14,8 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator
 from typing import BinaryIO, NamedTuple
 
-SECTOR, PAGE = 512, 4096
+SECTOR = 512
+PAGE = 4096
 HEAD = struct.Struct("6Q")  # struct record
 
 # `length` bytes were written at `offset` of a file that had `size`; the payload was there before
@@ -44,7 +45,8 @@ class Record(NamedTuple):
     def pieces(self, unit: int) -> Iterator[tuple[int, int, bytes]]:
         """For each sector or page that the change touches: its number, and the offset and old bytes
         of the part."""
-        at, end = self.offset, self.offset + self.length
+        at = self.offset
+        end = self.offset + self.length
         while at < end:
             stop = min(end, (at // unit + 1) * unit)
             yield (
@@ -77,7 +79,8 @@ class File:
 
     def undo(self, file: BinaryIO, first_lost: Callable[[], int]) -> None:
         """first_lost() chooses a position in the journal: the changes from there on are lost."""
-        size, sizes_lost = file.seek(0, os.SEEK_END), first_lost()
+        size = file.seek(0, os.SEEK_END)
+        sizes_lost = first_lost()
         # Nothing that was written after a lost truncation survives.
         all_lost = min(
             (r.position for r in self.unsynced if r.kind == CUT_OFF and r.position >= sizes_lost),
@@ -101,7 +104,8 @@ class File:
 
 
 def records(journal: bytes) -> Iterator[Record]:
-    view, position = memoryview(journal), 0
+    view = memoryview(journal)
+    position = 0
     while position < len(journal):
         *fields, payload_length = HEAD.unpack_from(journal, position)
         start = position + HEAD.size

@@ -95,8 +95,11 @@ class Host:
     def __init__(self, name: str, number: int, power_cuts: bool = True) -> None:
         """Without power_cuts, the disk is faster, and lose_power() must not be called."""
         assert 0 < number < HOSTS
-        self.name, self.number, self.address = name, number, f"127.99.0.{number}"
-        self.disk, self.log = name, f"{name}.log"
+        self.name = name
+        self.number = number
+        self.address = f"127.99.0.{number}"
+        self.disk = name
+        self.log = f"{name}.log"
         self.journal = f"{name}.journal" if power_cuts else ""
         self.faults = faults_of(number)
         self.clear_disk()

@@ -118,7 +118,8 @@ def test_links_are_slow_cut_and_reset():
     assert round_trip(connection) < 0.001
     link.delay_ns = 10**9
     assert 0.8 <= round_trip(connection) < 1.001
-    link.delay_ns, link.cut = 0, True
+    link.delay_ns = 0
+    link.cut = True
     threading.Timer(2, setattr, [link, "cut", False]).start()
     equal(3.0, round(round_trip(connection), 1), "retransmissions after 0.2, 0.4, 0.8 and 1.6 s")
     link.refused = True
@@ -199,7 +200,8 @@ def contents(path):
 
 @unsanitized
 def test_a_power_cut_tears_only_what_is_not_synced():
-    old, new = b"o" * 512, b"n" * 512
+    old = b"o" * 512
+    new = b"n" * 512
     found = after_power_cuts(
         "f = create('f'); sync_names(); os.write(f, b'o' * 1536); os.fdatasync(f)\n"
         "os.pwrite(f, b'n' * 1024, 512)"
@@ -249,9 +251,11 @@ def test_disks_are_full_slow_and_failing():
     host = Host("a", 1)
     host.faults.disk_full = True
     run_to_end(host, write)
-    host.faults.disk_full, host.faults.disk_error_percent = False, 100
+    host.faults.disk_full = False
+    host.faults.disk_error_percent = 100
     run_to_end(host, write)
-    host.faults.disk_error_percent, host.faults.sync_delay_ns = 0, 10 * 10**9
+    host.faults.disk_error_percent = 0
+    host.faults.sync_delay_ns = 10 * 10**9
     began = time.monotonic()
     equal(
         ["No space left on device", "Input/output error", "ok"],

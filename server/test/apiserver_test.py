@@ -15,25 +15,28 @@ from testlib import OURS, Server, equal, until
 from tls_test import ask, context
 
 BINARY = os.environ.get("ETCD", OURS)
-KV, MAINTENANCE, WATCH = (
-    "/etcdserverpb.KV/",
-    "/etcdserverpb.Maintenance/",
-    "/etcdserverpb.Watch/Watch",
-)
-PODS, PODS_END = "/registry/pods/", "/registry/pods0"
-EQUAL, VERSION, MOD = 0, 0, 2
+KV = "/etcdserverpb.KV/"
+MAINTENANCE = "/etcdserverpb.Maintenance/"
+WATCH = "/etcdserverpb.Watch/Watch"
+PODS = "/registry/pods/"
+PODS_END = "/registry/pods0"
+EQUAL = 0
+VERSION = 0
+MOD = 2
 
 
 def fields(data):
     """A protobuf message: the values of each field by its number, integers or bytes."""
-    out, at = {}, 0
+    out = {}
+    at = 0
 
     def varint():
         nonlocal at
         value = shift = 0
         while True:
             value |= (data[at] & 0x7F) << shift
-            at, shift = at + 1, shift + 7
+            at = at + 1
+            shift = shift + 7
             if data[at - 1] < 0x80:
                 return value
 
@@ -131,7 +134,8 @@ class OfKubeadm(TlsServer):
     """A member with the flags that kubeadm gives it."""
 
     def __init__(self, authority):
-        self.authority, self.probes = authority, testlib.free_port()
+        self.authority = authority
+        self.probes = testlib.free_port()
         super().__init__(authority.give("server", "server"))
 
     def start(self, wait=True):
@@ -187,7 +191,9 @@ def test_lists():
     with Server(BINARY) as s, Apiserver(s.port) as c:
         for i in range(25):
             c.put(PODS + "%02d" % i, str(i), 0)
-        found, start, revision = [], PODS, 0
+        found = []
+        start = PODS
+        revision = 0
         while start:
             page = c.range(start, PODS_END, limit=10, revision=revision)
             revision = revision or c.revision(page)
@@ -221,7 +227,8 @@ class Watching:
     progress."""
 
     def __init__(self, c, start, key=field(1, PODS) + field(2, PODS_END)):
-        self.c, self.events = c, []
+        self.c = c
+        self.events = []
         create = key + field(3, start) + field(4, 1) + field(6, 1)
         self.number = c.open(
             WATCH, message(field(1, create)), end=False, extra=[("hasleader", "true")]

@@ -14,11 +14,11 @@ from testlib import equal
 
 sys.path.insert(0, testlib.ROOT)
 
-from server.simulation import simulation  # noqa: E402
-from server.test import simulated  # noqa: E402
-from server.test.faults.api import PORT, NoAnswer, NotSent, decode, encode  # noqa: E402
-from server.test.faults.cluster import until  # noqa: E402
-from server.test.simulated import http_request, log, put, roles  # noqa: E402
+from server.simulation import simulation
+from server.test import simulated
+from server.test.faults.api import PORT, NoAnswer, NotSent, decode, encode
+from server.test.faults.cluster import until
+from server.test.simulated import http_request, log, put, roles
 
 READY = "ready to serve client requests"
 

@@ -22,10 +22,10 @@ from testlib import equal
 
 sys.path.insert(0, testlib.ROOT)
 
-from server.simulation import simulation  # noqa: E402
-from server.test import simulated  # noqa: E402
-from server.test.faults.api import NoAnswer, NotSent  # noqa: E402
-from server.test.faults.trial import WRITE  # noqa: E402
+from server.simulation import simulation
+from server.test import simulated
+from server.test.faults.api import NoAnswer, NotSent
+from server.test.faults.trial import WRITE
 
 END_OF_STEP = re.compile(r"/\* RaftLab (\w+ Step\d+) end")
 MISTAKE = r'if (strcmp(getenv("WRONG_STEP"), "\1") == 0) r->raft_log.committed = 1; \g<0>'

@@ -145,7 +145,8 @@ def found_beside(spoiled):
     real = sorted(set(PROGRAMS) - {"ours"})[0]
     with Cluster(("ours", real, "ours"), [at_start, "--experimental-corrupt-check-time=1s"]) as c:
         c.settle()
-        first, wrong = c.members[0], c.members[spoiled]
+        first = c.members[0]
+        wrong = c.members[spoiled]
         for value in ("good", "more"):
             first.put("k", value)
         until(

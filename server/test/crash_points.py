@@ -34,7 +34,8 @@ class CrashPoints:
 
     def __init__(self, path: str, more: Sequence[str] = ()) -> None:
         """path: a new file. more: places that bin/etcd does not have."""
-        self.path, self.names = path, [*names(), *more]
+        self.path = path
+        self.names = [*names(), *more]
         self.env = {"CRASH_POINTS": path}
         with open(path, "wb") as file:
             for name in self.names:

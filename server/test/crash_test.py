@@ -23,13 +23,13 @@ from testlib import ROOT, equal, thorough, unsanitized
 
 sys.path.insert(0, ROOT)
 
-from server.simulation import simulation  # noqa: E402
-from server.test import simulated  # noqa: E402
-from server.test.crash_points import PLACE, names  # noqa: E402
-from server.test.faults.api import NoAnswer, NotSent, WatchStream, encode, revision  # noqa: E402
-from server.test.faults.cluster import until  # noqa: E402
-from server.test.faults.options import Options  # noqa: E402
-from server.test.faults.trial import EVERYTHING, WRITE  # noqa: E402
+from server.simulation import simulation
+from server.test import simulated
+from server.test.crash_points import PLACE, names
+from server.test.faults.api import NoAnswer, NotSent, WatchStream, encode, revision
+from server.test.faults.cluster import until
+from server.test.faults.options import Options
+from server.test.faults.trial import EVERYTHING, WRITE
 
 # With these settings, rare steps are frequent.
 OPTIONS = Options(
@@ -99,7 +99,8 @@ def recover(cluster, member):
     cluster.start(member)
     cluster.ask_one_of([member], "/v3/kv/range", EVERYTHING)
     write(member)
-    first, last = 2, acknowledged[-1]
+    first = 2
+    last = acknowledged[-1]
     while first <= last:
         with contextlib.closing(WatchStream(member.host.address, 10)) as watch:
             watch.send({"create_request": {**EVERYTHING, "start_revision": str(first)}})
@@ -201,7 +202,8 @@ def test_before_there_is_anything():
 @simulated.under_load("a", OPTIONS._replace(writers=6, think_ms=2), **ENV)
 def test_at_random_times(cluster):
     """Under full load, and then again while it starts."""
-    a, rng = cluster.members["a"], random.Random(simulated.SEED)
+    a = cluster.members["a"]
+    rng = random.Random(simulated.SEED)
     for _ in range(3 if testlib.GATE else 25):
         time.sleep(rng.uniform(0, 0.05))
         rng.choice((a.kill, a.lose_power))()
@@ -226,7 +228,8 @@ def test_a_compaction_survives_once_it_is_acknowledged():
             equal("etcdserver: mvcc: required revision has been compacted", str(error))
 
 
-LEADING, FOLLOWING = "raft_before_leader_send", "raft_before_follower_send"
+LEADING = "raft_before_leader_send"
+FOLLOWING = "raft_before_follower_send"
 # The points of one list follow each other: the leader sends its snapshot again until the WAL has
 # the record of it.
 RECEIVING = [

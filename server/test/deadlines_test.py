@@ -17,12 +17,11 @@ from server.simulation import simulation
 from server.test import simulated
 from server.test.simulated_server import Server, error, ok, peer_url, takes, until
 
-PUT, LOCK, CAMPAIGN = (
-    "/etcdserverpb.KV/Put",
-    "/v3lockpb.Lock/Lock",
-    "/v3electionpb.Election/Campaign",
-)
-EXPIRED, TIMED_OUT = (504, "context deadline exceeded"), (503, "etcdserver: request timed out")
+PUT = "/etcdserverpb.KV/Put"
+LOCK = "/v3lockpb.Lock/Lock"
+CAMPAIGN = "/v3electionpb.Election/Campaign"
+EXPIRED = (504, "context deadline exceeded")
+TIMED_OUT = (503, "etcdserver: request timed out")
 # A write that has met no leader has certainly not happened, so its error lets the client retry.
 WITHOUT_A_LEADER = [
     ("kv/put", {"key": "aw=="}, EXPIRED),
@@ -100,7 +99,8 @@ def test_health_without_a_leader():
 
 @simulated.test
 def test_grpc_timeout():
-    c, timeout = Server().grpc(), [("grpc-timeout", "50m")]
+    c = Server().grpc()
+    timeout = [("grpc-timeout", "50m")]
     for path, body, end in ("/grpc.health.v1.Health/Watch", message(b""), True), (PUT, b"", False):
         with takes(0.05):
             equal("4", c.wait(c.open(path, body, end, extra=timeout)).result[0])

@@ -14,7 +14,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from lab.base import testing  # noqa: E402 (the path comes first)
+from lab.base import testing
 
 BUILD = """#!/bin/sh
 umask 022

@@ -82,7 +82,8 @@ def terminal(*argv):
 
     def type_keys(keys, pattern):
         os.write(fd, keys.encode())
-        output, end = "", time.monotonic() + PATIENCE
+        output = ""
+        end = time.monotonic() + PATIENCE
         while not re.search(pattern, output):
             assert "[Inferior 1" not in output, output  # the program has ended
             assert select.select([fd], [], [], max(0, end - time.monotonic()))[0], output
@@ -153,7 +154,9 @@ def test_gdb_says_how_to_load_the_commands_of_raft():
 def test_each_line_of_each_blank():
     """Member a runs in gdb. It wins the election, takes a put, and then votes for b and follows
     it."""
-    peers, url_a, url_b = {"a": new_url(), "b": new_url()}, new_url(), new_url()
+    peers = {"a": new_url(), "b": new_url()}
+    url_a = new_url()
+    url_b = new_url()
     with (
         tempfile.TemporaryDirectory(prefix="raftlab-") as folder,
         open(folder + "/out", "w+", encoding="utf-8") as out,

@@ -13,12 +13,18 @@ import threading
 from typing import Dict, List, Tuple
 
 # <sched.h>, <sys/mount.h>, <net/if.h>, <linux/sockios.h>
-CLONE_NEWNS, CLONE_NEWUSER, CLONE_NEWNET = 0x20000, 0x10000000, 0x40000000
-MS_BIND, MS_REC, MS_PRIVATE = 0x1000, 0x4000, 0x40000
-IFF_UP, SIOCSIFFLAGS = 1, 0x8914
+CLONE_NEWNS = 0x20000
+CLONE_NEWUSER = 0x10000000
+CLONE_NEWNET = 0x40000000
+MS_BIND = 0x1000
+MS_REC = 0x4000
+MS_PRIVATE = 0x40000
+IFF_UP = 1
+SIOCSIFFLAGS = 0x8914
 
 ADDRESS, SERVICE = 1, 33  # types of records: A and SRV
-NO_ERROR, NO_SUCH_NAME = 0, 3
+NO_ERROR = 0
+NO_SUCH_NAME = 3
 libc = ctypes.CDLL(None, use_errno=True)
 
 
@@ -98,11 +104,13 @@ class NameServer:
                 self.socket.sendto(self.answer(query), sender)
 
     def answer(self, query: bytes) -> bytes:
-        end, parts = 12, []
+        end = 12
+        parts = []
         while query[end]:
             parts.append(query[end + 1 : end + 1 + query[end]].decode().lower())
             end += 1 + query[end]
-        name, kind = ".".join(parts), int.from_bytes(query[end + 1 : end + 3], "big")
+        name = ".".join(parts)
+        kind = int.from_bytes(query[end + 1 : end + 3], "big")
         found = self.records.get((name, kind), [])
         code = NO_ERROR if any(known == name for known, _ in self.records) else NO_SUCH_NAME
         head = query[:2] + struct.pack(">HHHHH", 0x8580 | code, 1, len(found), 0, 0)

@@ -17,7 +17,7 @@ from testlib import ROOT, equal, thorough, unsanitized, until
 
 sys.path.insert(0, ROOT)
 
-from server.test.faults import (  # noqa: E402  # noqa: E402
+from server.test.faults import (
     check_leases,
     check_members,
     check_requests,
@@ -26,8 +26,8 @@ from server.test.faults import (  # noqa: E402  # noqa: E402
     schedule,
     wal,
 )
-from server.test.faults.check_watches import check_listing, check_watch  # noqa: E402
-from server.test.faults.history import (  # noqa: E402  # noqa: E402
+from server.test.faults.check_watches import check_listing, check_watch
+from server.test.faults.history import (
     ALL,
     NOTHING,
     Compaction,
@@ -40,7 +40,7 @@ from server.test.faults.history import (  # noqa: E402  # noqa: E402
     Pair,
     Watch,
 )
-from server.test.faults.truth import Truth  # noqa: E402
+from server.test.faults.truth import Truth
 
 BUILD = os.path.dirname(os.environ.get("BIN_DIR", "bin")) or "build"
 check_requests.CHECKER = os.path.join(ROOT, BUILD, "linearizable")
@@ -57,7 +57,10 @@ def event(revision, at=0, before=None, **pairs):
 
 
 # What has happened: k = 5, l = 6, k = 7, k is deleted, k = 8.
-FIVE, SIX, SEVEN, EIGHT = Pair(5, 2, 2, 1), Pair(6, 3, 3, 1), Pair(7, 2, 4, 2), Pair(8, 6, 6, 1)
+FIVE = Pair(5, 2, 2, 1)
+SIX = Pair(6, 3, 3, 1)
+SEVEN = Pair(7, 2, 4, 2)
+EIGHT = Pair(8, 6, 6, 1)
 EVENTS = [
     event(2, k=FIVE),
     event(3, l=SIX),
@@ -286,12 +289,11 @@ def test_the_judge_sees_wrong_answers_about_compaction():
 
 
 def test_the_judge_sees_a_change_that_no_request_explains():
-    five, seven, eight = (
-        op("put", 1, 2, 5, revision=2),
-        op("swap", 1, None, 7, seen=5),
-        op("put", 1, None, 8),
-    )
-    delete, refused = op("delete", 1, None), op("put", 1, None, 8, refused=2)
+    five = op("put", 1, 2, 5, revision=2)
+    seven = op("swap", 1, None, 7, seen=5)
+    eight = op("put", 1, None, 8)
+    delete = op("delete", 1, None)
+    refused = op("put", 1, None, 8, refused=2)
     for good in delete, op("delete", 1, 2, seen=1, revision=5):
         equal([], broken(check_requests.check_effects([five, seven, eight, good], TRUTH)))
     for bad in [five, seven, delete], [five, seven, delete, refused], [five, seven, eight]:
@@ -475,7 +477,8 @@ def test_a_cluster_survives_the_faults():
 
 def descendants(pid):
     """Processes that it has started, and they."""
-    children, found = {}, [pid]
+    children = {}
+    found = [pid]
     for line in subprocess.run(
         ["ps", "-eo", "pid=,ppid="], capture_output=True, text=True
     ).stdout.splitlines():

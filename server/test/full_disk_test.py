@@ -19,12 +19,12 @@ from testlib import equal, thorough
 
 sys.path.insert(0, testlib.ROOT)
 
-from server.simulation import simulation  # noqa: E402
-from server.test import crash_points, simulated  # noqa: E402
-from server.test.faults import inject  # noqa: E402
-from server.test.faults.api import NoAnswer, NotSent, encode, revision  # noqa: E402
-from server.test.faults.cluster import until  # noqa: E402
-from server.test.faults.options import Options  # noqa: E402
+from server.simulation import simulation
+from server.test import crash_points, simulated
+from server.test.faults import inject
+from server.test.faults.api import NoAnswer, NotSent, encode, revision
+from server.test.faults.cluster import until
+from server.test.faults.options import Options
 
 OPTIONS = Options(snapshot_count=5, catchup_entries=1, segment_bytes=4000, max_wals=1)
 KEYS = {"key": encode("k"), "range_end": encode("l"), "keys_only": True}

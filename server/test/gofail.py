@@ -79,7 +79,8 @@ def listen(host: str, port: int) -> ThreadingHTTPServer:
 
 def serve(host: str, port: int) -> None:
     """In a process that ends with the server."""
-    server, parent = listen(host, port), os.getpid()
+    server = listen(host, port)
+    parent = os.getpid()
     if os.fork():
         return
     signal.signal(signal.SIGTERM, end)

@@ -93,7 +93,8 @@ def uninstall(ours=True, other="", enabled="enabled", active="active"):
     """Returns: the commands with which it changes the service. systemctl is a script that records
     them."""
     with tempfile.TemporaryDirectory(prefix="raftlab ") as top:
-        calls, unit = top + "/calls", f"{top}/place/{UNIT}"
+        calls = top + "/calls"
+        unit = f"{top}/place/{UNIT}"
         os.makedirs(os.path.dirname(unit))
         for path, data in [(top + "/systemctl", SYSTEMCTL), (calls, "")] + [(unit, "")] * ours:
             with open(path, "w", encoding="utf-8") as file:

@@ -21,7 +21,9 @@ class Http1:
     def __init__(self, s, path, length=None):
         self.sock = socket.create_connection(("127.0.0.1", s.port), timeout=PATIENCE)
         self.file = self.sock.makefile("rb")
-        self.chunked, self.head, self.rest = length is None, None, b""
+        self.chunked = length is None
+        self.head = None
+        self.rest = b""
         how = "Transfer-Encoding: chunked" if self.chunked else "Content-Length: %d" % length
         self.sock.sendall(("POST %s HTTP/1.1\r\nHost: x\r\n%s\r\n\r\n" % (path, how)).encode())
 
@@ -59,7 +61,8 @@ class WithLength(Http1):
 
 class Http2:
     def __init__(self, s, path):
-        self.connection, self.read = h2.Connection(s.port, timeout=PATIENCE), 0
+        self.connection = h2.Connection(s.port, timeout=PATIENCE)
+        self.read = 0
         self.connection.step()  # the settings, with the size of windows
         self.sent = 0
         self.number = self.connection.open(path, b"", end=False, content_type="application/json")

@@ -16,8 +16,8 @@ process.stdin.on("end", () => browser.close().then(() => process.exit())).resume
 await page.exposeFunction("printLine", (text) => console.log(text));
 await page.goto(url);
 await page.evaluate(() => {
-	const sentence = document.querySelector("h2"),
-		report = () => window.printLine(sentence.textContent);
+	const sentence = document.querySelector("h2");
+	const report = () => window.printLine(sentence.textContent);
 	new MutationObserver(report).observe(sentence, {
 		childList: true,
 		characterData: true,

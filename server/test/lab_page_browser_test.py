@@ -13,7 +13,7 @@ from lab_page_test import Member
 from testlib import ROOT
 
 sys.path.insert(0, ROOT)
-from lab.pages.browser.chromium import (  # noqa: E402 (the path comes first)
+from lab.pages.browser.chromium import (
     CHROMIUM,
     Absent,
     playwright,

@@ -15,13 +15,13 @@ from testlib import equal
 
 sys.path.insert(0, testlib.ROOT)
 
-from server.simulation import simulation  # noqa: E402
-from server.test import simulated  # noqa: E402
-from server.test.faults import inject  # noqa: E402
-from server.test.faults.api import PORT, NoAnswer  # noqa: E402
-from server.test.faults.options import Options  # noqa: E402
-from server.test.faults.trial import WRITE  # noqa: E402
-from server.test.simulated import http_request, log, roles  # noqa: E402
+from server.simulation import simulation
+from server.test import simulated
+from server.test.faults import inject
+from server.test.faults.api import PORT, NoAnswer
+from server.test.faults.options import Options
+from server.test.faults.trial import WRITE
+from server.test.simulated import http_request, log, roles
 
 
 @simulated.test

@@ -23,7 +23,10 @@ class Member(Server):
 
     def __init__(self, name, others, state="existing", args=(), port=None, **more):
         self.given_port = port
-        self.name, self.others, self.state, self.more = name, dict(others), state, list(args)
+        self.name = name
+        self.others = dict(others)
+        self.state = state
+        self.more = list(args)
         super().__init__(**more)
 
     def start(self, wait=True):

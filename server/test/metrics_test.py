@@ -78,7 +78,8 @@ def cluster(binary):
 
 def compare(what, ask):
     """Ours has all that etcd has, and says of it the same."""
-    want, got = RECORDS.answer(what, lambda: ask(REAL)), ask(OURS)
+    want = RECORDS.answer(what, lambda: ask(REAL))
+    got = ask(OURS)
     for name, family in want.items():
         if not ABSENT.match(name):
             equal(family, got.get(name), name)

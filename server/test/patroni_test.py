@@ -23,7 +23,8 @@ from ports import free_port
 from testlib import OURS, PATIENCE, Server, b64, equal
 
 STORE = os.environ.get("ETCD", OURS)
-PATRONI, PATRONICTL = "/usr/bin/patroni", "/usr/bin/patronictl"
+PATRONI = "/usr/bin/patroni"
+PATRONICTL = "/usr/bin/patronictl"
 # The newest PostgreSQL there is.
 POSTGRES = max(
     glob.glob("/usr/lib/postgresql/*/bin"), key=lambda path: int(path.split("/")[4]), default=None
@@ -43,9 +44,12 @@ class Node:
     """One Patroni and the PostgreSQL that it runs."""
 
     def __init__(self, folder, name, store):
-        self.name, self.proc = name, None
-        self.data, self.log = os.path.join(folder, name), os.path.join(folder, name + ".log")
-        self.config, self.port = os.path.join(folder, name + ".json"), free_port()
+        self.name = name
+        self.proc = None
+        self.data = os.path.join(folder, name)
+        self.log = os.path.join(folder, name + ".log")
+        self.config = os.path.join(folder, name + ".json")
+        self.port = free_port()
         rest = "127.0.0.1:%d" % free_port()
         settings = {"fsync": "off", "shared_buffers": "16MB", "unix_socket_directories": folder}
         config = {

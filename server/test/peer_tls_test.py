@@ -83,10 +83,8 @@ def test_the_certificate_is_for_the_address():
 
 def test_allowed_names():
     with Authority() as authority:
-        one, two = (
-            authority.give("one", "one"),
-            authority.give("two", "two", "IP:127.0.0.1,DNS:two.example"),
-        )
+        one = authority.give("one", "one")
+        two = authority.give("two", "two", "IP:127.0.0.1,DNS:two.example")
         with TlsMember(authority, ["--peer-cert-allowed-cn=one,three"]) as s:
             equal((True, False), (s.lets_in(one), s.lets_in(two)))
         for host in ("two.example", "127.0.0.1"):
@@ -125,7 +123,8 @@ def revoke(authority, *certs):
 
 def test_revoked():
     with Authority() as authority:
-        one, two = authority.give("one", "one"), authority.give("two", "two")
+        one = authority.give("one", "one")
+        two = authority.give("two", "two")
         with TlsMember(authority, ["--peer-crl-file", revoke(authority, one[0])]) as s:
             equal((False, True), (s.lets_in(one), s.lets_in(two)))
             revoke(authority, one[0], two[0])  # while it runs
@@ -135,10 +134,8 @@ def test_revoked():
 @thorough("asks a real etcd")
 def test_beside_a_real_one():
     with Authority() as authority:
-        member, stranger = (
-            authority.give("member", "member"),
-            authority.give("stranger", "m", "IP:127.0.0.7"),
-        )
+        member = authority.give("member", "member")
+        stranger = authority.give("stranger", "m", "IP:127.0.0.7")
 
         def flags(cert):  # those of kubeadm
             return [

@@ -15,14 +15,14 @@ from testlib import equal
 
 sys.path.insert(0, testlib.ROOT)
 
-from server.simulation import simulation  # noqa: E402
-from server.test import simulated  # noqa: E402
-from server.test.faults import inject  # noqa: E402
-from server.test.faults.api import PORT, NoAnswer, decode, encode  # noqa: E402
-from server.test.faults.inject import MS_NS  # noqa: E402
-from server.test.faults.options import Options  # noqa: E402
-from server.test.faults.trial import WRITE  # noqa: E402
-from server.test.simulated import http_request, log, put, roles  # noqa: E402
+from server.simulation import simulation
+from server.test import simulated
+from server.test.faults import inject
+from server.test.faults.api import PORT, NoAnswer, decode, encode
+from server.test.faults.inject import MS_NS
+from server.test.faults.options import Options
+from server.test.faults.trial import WRITE
+from server.test.simulated import http_request, log, put, roles
 
 GET = {"key": encode("k")}
 LAX = ["--strict-reconfig-check=false"]
@@ -53,9 +53,11 @@ def test_a_late_heartbeat_response_confirms_no_later_read():
     cluster = simulated.cluster()
     put(cluster, "old")
     old, b, c = roles(cluster)
-    from_b, from_c = old.host.link_from(b.host), old.host.link_from(c.host)
+    from_b = old.host.link_from(b.host)
+    from_c = old.host.link_from(c.host)
     old.host.set_drift(-950_000)  # so it does not step down for lack of a quorum
-    from_c.delay_ns, b.host.link_from(old.host).delay_ns = 12_000 * MS_NS, 350 * MS_NS
+    from_c.delay_ns = 12_000 * MS_NS
+    b.host.link_from(old.host).delay_ns = 350 * MS_NS
     with ThreadPoolExecutor() as pool:
         pool.submit(b.ask, "/v3/kv/range", GET)
         time.sleep(0.4)  # b has responded to the heartbeat, and has no answer yet
@@ -114,7 +116,8 @@ def test_a_write_may_expire_before_it_is_proposed():
     meanwhile."""
     cluster = simulated.cluster("a", Options(heartbeat_ms=2, election_ms=1000))
     (member,) = roles(cluster)
-    member.host.faults.preempt_per_mille, member.host.faults.preempt_max_ns = 1000, 500 * MS_NS
+    member.host.faults.preempt_per_mille = 1000
+    member.host.faults.preempt_max_ns = 500 * MS_NS
     statuses = {
         http_request(member, PORT, "/v3/kv/put", '{"key": "aw=="}', **{"Grpc-Timeout": "2m"})[0]
         for _ in range(150)

@@ -10,7 +10,8 @@ import testlib
 from differential import protobuf
 from testlib import Beside, Server, b64, equal
 
-TARGETS, ORDERS = ("KEY", "VERSION", "CREATE", "MOD", "VALUE"), ("NONE", "ASCEND", "DESCEND")
+TARGETS = ("KEY", "VERSION", "CREATE", "MOD", "VALUE")
+ORDERS = ("NONE", "ASCEND", "DESCEND")
 LIMITS = (0, 1, 3, 7, 8, 2**63 - 1)  # of eight keys
 # Each key has its own place in each order, and some share a version or a value.
 PUTS = "h3 c1 f5 a4 g2 c6 x1 e1 d7 a4 b2 f1 g8 a9 x2 d7 c5"

@@ -94,7 +94,8 @@ def test_a_member_moves():
 
 @simulated.test
 def test_the_strict_check_wants_all_members_connected_for_five_seconds():
-    a, unhealthy = Server(), (503, "etcdserver: unhealthy cluster")
+    a = Server()
+    unhealthy = (503, "etcdserver: unhealthy cluster")
     ok(add(a, "b"))
     b = Server(EXISTING, name="b", peers="ab")
     time.sleep(4.9)

@@ -52,7 +52,8 @@ class Records:
 
     def begin(self, test: str) -> None:
         """What is asked from here on belongs to this test."""
-        self.test, self.asked = test, {}
+        self.test = test
+        self.asked = {}
 
     def answer(self, what: str, ask: Callable[[], object]) -> object:
         """What etcd answers. ask() asks a real one, and is only called where one may be asked."""
@@ -77,7 +78,8 @@ class Records:
         if not self.asks or not self.new:
             return True
         new = self.new if whole else {**self.known, **self.new}
-        before, after = text_of(self.known), text_of(new)
+        before = text_of(self.known)
+        after = text_of(new)
         if before == after:
             return True
         path = os.path.join(ROOT, "build", "records", self.asks, self.name)
@@ -89,7 +91,8 @@ class Records:
             for line in difflib.unified_diff(before, after, n=0)
             if line[:1] in "+-"
         ][2:]
-        kept, made = os.path.relpath(self.path, ROOT), os.path.relpath(path, ROOT)
+        kept = os.path.relpath(self.path, ROOT)
+        made = os.path.relpath(path, ROOT)
         same = self.asks == self.version
         print(
             "%s etcd %s answers otherwise than %s says"

@@ -121,7 +121,8 @@ def test_ids():
         start(c)
         m = c.members[0]
         m.put("k", "1")
-        snapshot, copy = save(m, c.dir + "/snapshot"), c.dir + "/copy"
+        snapshot = save(m, c.dir + "/snapshot")
+        copy = c.dir + "/copy"
         with open(snapshot, "rb") as f, open(copy, "wb") as without_hash:
             without_hash.write(f.read()[:-32])
         m.put("k", "2")

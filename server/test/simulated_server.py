@@ -24,7 +24,8 @@ Answer = tuple[int, Message]  # the HTTP status and the body
 def takes(least: float, most: float | None = None) -> Iterator[None]:
     """The block must take so many simulated seconds. By default it has 20 ms more for packets,
     syncs and polling."""
-    began, most = time.monotonic(), most or least + 0.02
+    began = time.monotonic()
+    most = most or least + 0.02
     yield
     took = time.monotonic() - began
     assert least <= took <= most, f"it took {took:.4f} s, and should take {least} to {most} s"
@@ -54,12 +55,14 @@ class Server(simulation.Host):
 
     def __init__(self, *flags: str, name: str = "a", peers: str = "a") -> None:
         super().__init__(name, ord(name) - ord("a") + 1, power_cuts=False)
-        self.flags, self.peers = list(flags), peers
+        self.flags = list(flags)
+        self.peers = peers
         self.launch()
 
     def launch(self) -> None:
         """Starts the process, and gives it 70 ms to listen."""
-        client, peer = f"http://{self.address}:{PORT}", peer_url(self.name)
+        client = f"http://{self.address}:{PORT}"
+        peer = peer_url(self.name)
         self.start(
             [
                 ETCD,

@@ -115,10 +115,8 @@ def fill_log(s):
 def leave(where, binary=REAL, args=()):
     """A data directory at where/data as an etcd leaves it that is killed."""
     os.makedirs(where, exist_ok=True)
-    often, never = (
-        ["--snapshot-count=20"],
-        ["--backend-batch-interval=1h", "--backend-batch-limit=1000000"],
-    )
+    often = ["--snapshot-count=20"]
+    never = ["--backend-batch-interval=1h", "--backend-batch-limit=1000000"]
     with Server(binary, [*often, *args], data_dir=where) as s:
         fill(s)
         s.stop()

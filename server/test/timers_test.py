@@ -21,7 +21,8 @@ from server.test.faults.api import decode
 from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream
 from server.test.simulated_server import Server, error, ok, takes
 
-PUT, LEASE = "/etcdserverpb.KV/Put", "/etcdserverpb.Lease/Lease"
+PUT = "/etcdserverpb.KV/Put"
+LEASE = "/etcdserverpb.Lease/Lease"
 DAY = 86400
 
 
@@ -121,7 +122,8 @@ def test_many_leases_expire_at_once():
     """At most 500 are revoked each half second, while a client revokes some too. A key that has
     moved stays."""
     s = Server()
-    c, many = s.grpc(), range(1, 1201)
+    c = s.grpc()
+    many = range(1, 1201)
     grant(s, 5000, 1000)
     clock.restart()
     for path, body in (

@@ -11,7 +11,8 @@ from h2 import Connection, field, message
 from testlib import PATIENCE, Server, b64, equal
 from web_socket import WebSocket
 
-EMPTY, INVALID = "etcdserver: user name is empty", "etcdserver: invalid auth token"
+EMPTY = "etcdserver: user name is empty"
+INVALID = "etcdserver: invalid auth token"
 CREATE = json.dumps({"create_request": {"key": b64("a")}})
 
 

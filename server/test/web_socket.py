@@ -9,7 +9,8 @@ from types import TracebackType
 from typing import Any
 
 MASK = b"\1\2\3\4"
-TEXT, CLOSE = 1, 8
+TEXT = 1
+CLOSE = 8
 
 
 class WebSocket:

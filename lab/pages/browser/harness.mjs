@@ -14,8 +14,9 @@ export function test(name, body, options = {}) {
 }
 
 export function equal(got, want, what) {
-	if (JSON.stringify(got) !== JSON.stringify(want))
+	if (JSON.stringify(got) !== JSON.stringify(want)) {
 		throw new Error(`${what}: wanted ${JSON.stringify(want)}, got ${JSON.stringify(got)}`);
+	}
 }
 
 export function truth(value, what) {
@@ -48,15 +49,17 @@ export const POOR = () => {
 			!e.checkVisibility() ||
 			e.closest("script, style, .cell.unstable, .unseen") ||
 			!e.offsetWidth
-		)
+		) {
 			continue;
+		}
 		const [a, b] = [light(parse(getComputedStyle(e).color)), light(ground(e))].sort(
 			(x, y) => y - x,
 		);
-		if ((a + 0.05) / (b + 0.05) < 4.5)
+		if ((a + 0.05) / (b + 0.05) < 4.5) {
 			poor.push(
 				`${e.className || e.tagName} "${text.slice(0, 20)}" ${((a + 0.05) / (b + 0.05)).toFixed(2)}`,
 			);
+		}
 	}
 	return poor;
 };
@@ -80,31 +83,32 @@ export async function launch(module, executablePath) {
 // Lets a page draw some 15 frames a second. At 60, drawing without a graphics card would take a
 // whole core.
 const FEW_FRAMES = () => {
-	const ask = requestAnimationFrame,
-		waiting = [];
+	const ask = requestAnimationFrame;
+	const waiting = [];
 	window.requestAnimationFrame = (draw) =>
 		waiting.push(draw) > 1 ||
 		setTimeout(() => waiting.splice(0).forEach((one) => ask(one)), 50);
 };
 
 async function perform(browser, driver, { name, body, options }) {
-	const begin = Date.now(),
-		wrong = [],
-		context = await browser.newContext({
-			viewport: options.viewport ?? DESKTOP,
-			colorScheme: options.colorScheme ?? "light",
-			locale: options.locale ?? "en-US",
-			hasTouch: Boolean(options.touch),
-			reducedMotion: options.reducedMotion ?? "no-preference",
-		});
+	const begin = Date.now();
+	const wrong = [];
+	const context = await browser.newContext({
+		viewport: options.viewport ?? DESKTOP,
+		colorScheme: options.colorScheme ?? "light",
+		locale: options.locale ?? "en-US",
+		hasTouch: Boolean(options.touch),
+		reducedMotion: options.reducedMotion ?? "no-preference",
+	});
 	await context.addInitScript(FEW_FRAMES);
 	const page = await context.newPage();
 	page.setDefaultTimeout(120000); // a busy machine may take long to open a page
 	page.on("console", (message) => wrong.push(`the console says: ${message.text()}`));
 	page.on("pageerror", (error) => wrong.push(`an error: ${error.message}`));
 	page.on("request", (request) => {
-		if (!/^(file|blob):/.test(request.url()) || request.resourceType() !== "document")
+		if (!/^(file|blob):/.test(request.url()) || request.resourceType() !== "document") {
 			wrong.push(`it asks for ${request.url()}`);
+		}
 	});
 	try {
 		await body(driver(page));
@@ -118,8 +122,8 @@ async function perform(browser, driver, { name, body, options }) {
 
 // Runs two tests at a time. driver(page) makes the argument of each test's body.
 export async function runTests(module, chromiumPath, driver) {
-	const browser = await launch(module, chromiumPath),
-		only = new RegExp(process.env.TESTS ?? "");
+	const browser = await launch(module, chromiumPath);
+	const only = new RegExp(process.env.TESTS ?? "");
 	const wanted = tests.filter((t) => only.test(t.name));
 	await Promise.all(
 		[1, 2].map(async () => {

@@ -16,8 +16,9 @@ function shortNames(members) {
 	while (
 		names.length > 1 &&
 		names.every((n) => n.length > same + 1 && n[same] === names[0][same])
-	)
+	) {
 		same++;
+	}
 	return names.map((n) => n.slice(same, same + 2));
 }
 
@@ -35,10 +36,10 @@ function roleText({ state, member }) {
 }
 
 function cell(index, state, entries) {
-	const term = termAt(state.log, index),
-		committed = index <= state.commit,
-		applied = index <= state.applied,
-		entry = entries.at(index, term);
+	const term = termAt(state.log, index);
+	const committed = index <= state.commit;
+	const applied = index <= state.applied;
+	const entry = entries.at(index, term);
 	const title = say(
 		"cell",
 		index,
@@ -59,8 +60,8 @@ function cell(index, state, entries) {
 
 function cells(state, low, high, entries) {
 	return Array.from({ length: high - low + 1 }, (_, k) => {
-		const index = low + k,
-			begins = Math.max(state.first, state.log[0]?.[0] ?? Infinity);
+		const index = low + k;
+		const begins = Math.max(state.first, state.log[0]?.[0] ?? Infinity);
 		if (index > state.last) return el("span", { class: "cell none" });
 		return index < begins
 			? el("span", { class: "cell compacted" })
@@ -78,8 +79,8 @@ export class Board {
 
 	row(id) {
 		if (!this.rows.has(id)) {
-			const who = el("div", { class: "who", "aria-hidden": "true" }),
-				words = el("p", { class: "unseen" });
+			const who = el("div", { class: "who", "aria-hidden": "true" });
+			const words = el("p", { class: "unseen" });
 			this.rows.set(id, {
 				who,
 				words,
@@ -101,8 +102,8 @@ export class Board {
 	}
 
 	update(all, entries, unit) {
-		const rows = all.map(({ member }) => this.row(member.id)),
-			order = all.map(({ member }) => member.id).join();
+		const rows = all.map(({ member }) => this.row(member.id));
+		const order = all.map(({ member }) => member.id).join();
 		if (this.order !== order) {
 			this.order = order;
 			this.lanes.replaceChildren(...rows.map((r) => r.lane));
@@ -110,8 +111,8 @@ export class Board {
 		}
 		this.logs.classList.toggle("many", all.length > 6);
 		const short = shortNames(all.map(({ member }) => member));
-		const high = Math.max(1, ...all.map(({ state }) => state?.last ?? 0)),
-			low = Math.max(1, high - this.capacity(unit) + 1);
+		const high = Math.max(1, ...all.map(({ state }) => state?.last ?? 0));
+		const low = Math.max(1, high - this.capacity(unit) + 1);
 		refill(this.indexes, `${low} ${high}`, () =>
 			Array.from({ length: high - low + 1 }, (_, k) => el("span", {}, String(low + k))),
 		);
@@ -122,8 +123,8 @@ export class Board {
 	}
 
 	updateWho(row, { member, state }, entries, short) {
-		const role = state?.role ?? "-",
-			text = roleText({ member, state });
+		const role = state?.role ?? "-";
+		const text = roleText({ member, state });
 		refill(row.who, [short, member.name, text, state?.term, member.view].join(), () => [
 			el("span", { class: `badge role-${role === "-" ? "down" : role}` }, short),
 			el(

@@ -30,11 +30,13 @@ function partsOf({ does, key, value }) {
 	if (does === "put") return [part("name", key), part("value", value)];
 	if (does === "delete") return [part("name", key), { kind: "word", text: say("deleted") }];
 	if (does === "delete-from")
-		// a range, usually all keys with this prefix
+	// a range, usually all keys with this prefix
+	{
 		return [
 			part("name", typeof key === "string" ? `${key}…` : key),
 			{ kind: "word", text: say("deleted") },
 		];
+	}
 	return [{ kind: "word", text: say(`does-${does}`) }];
 }
 

@@ -47,8 +47,8 @@ export class Feed {
 			if (answer.status === 401 || answer.status === 403) return (await answer.text()).trim();
 			if (!answer.ok) return "";
 			this.on.begin();
-			const reader = answer.body.getReader(),
-				decoder = new TextDecoder();
+			const reader = answer.body.getReader();
+			const decoder = new TextDecoder();
 			for (let rest = ""; ;) {
 				const { done, value } = await reader.read();
 				if (done) return "";

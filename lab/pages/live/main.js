@@ -24,12 +24,13 @@ class Page extends Player {
 		this.eventLog = [];
 		this.playback = new Playback((change) => {
 			const line = eventLine(this.playback, change);
-			if (line)
+			if (line) {
 				this.eventLog.splice(placeAt(this.eventLog, change.x) + 1, 0, {
 					...line,
 					change,
 					x: change.x,
 				});
+			}
 			this.eventLog.splice(0, this.eventLog.length - MOST_EVENTS);
 		});
 		this.feed = new Feed({
@@ -122,8 +123,9 @@ class Page extends Player {
 
 	changeLanguage() {
 		switchLanguage();
-		for (const line of this.eventLog)
+		for (const line of this.eventLog) {
 			Object.assign(line, eventLine(this.playback, line.change));
+		}
 		this.build();
 	}
 
@@ -205,8 +207,8 @@ class Page extends Player {
 
 	// mayTry: the cluster can survive the loss of its leader.
 	putEventLog(time, mayTry) {
-		const shown = this.eventLog.filter((line) => line.x <= time).reverse(),
-			key = `${shown.length} ${shown[0]?.x} ${languageName()} ${mayTry}`;
+		const shown = this.eventLog.filter((line) => line.x <= time).reverse();
+		const key = `${shown.length} ${shown[0]?.x} ${languageName()} ${mayTry}`;
 		const item = ({ tone, parts, x }) =>
 			el(
 				"li",

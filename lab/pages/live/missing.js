@@ -32,36 +32,41 @@ function diagnoseElection(playback, now, x) {
 	// names the same member for a while
 	const who = (messages) =>
 		named(playback.list().find((m) => messages.some(({ from }) => from === m.id)));
-	const asked = sent("MsgPreVote", "MsgVote"),
-		won = heard("MsgVoteResp").filter((m) => !m.line.reject);
+	const asked = sent("MsgPreVote", "MsgVote");
+	const won = heard("MsgVoteResp").filter((m) => !m.line.reject);
 	if (!asked.length) return ["missing-clock", [], ["Election Step1", "Election Step2"]];
-	if (!sent("MsgPreVoteResp", "MsgVoteResp").length && heard("MsgPreVote", "MsgVote").length)
+	if (!sent("MsgPreVoteResp", "MsgVoteResp").length && heard("MsgPreVote", "MsgVote").length) {
 		return ["missing-grant", [who(asked)], ["Election Step5"]];
-	if (!sent("MsgVote").length && heard("MsgPreVoteResp").length)
+	}
+	if (!sent("MsgVote").length && heard("MsgPreVoteResp").length) {
 		return ["missing-request", [who(asked)], ["Election Step4"]];
+	}
 	if (
 		sent("MsgVote").length &&
 		!playback
 			.list()
 			.some((m) => m.bands.some((band) => band.role === "C" && band.from > x - WINDOW_MS))
-	)
+	) {
 		return ["missing-candidate", [who(sent("MsgVote"))], ["Election Step3"]];
-	if (won.length && now.needed <= 1 + new Set(won.map((m) => m.from)).size)
+	}
+	if (won.length && now.needed <= 1 + new Set(won.map((m) => m.from)).size) {
 		return ["missing-win", [named(playback.member(won.at(-1).to))], ["Election Step6"]];
+	}
 	return null;
 }
 
 function diagnoseCommit(playback, now, x) {
-	const { sent, heard } = recentMessages(playback, x),
-		leader = now.leader.member,
-		who = [named(leader)];
+	const { sent, heard } = recentMessages(playback, x);
+	const leader = now.leader.member;
+	const who = [named(leader)];
 	const entries = sent("MsgApp").filter((m) => m.from === leader.id && m.line.entries);
 	if (
 		heard("MsgAppResp").some(
 			(m) => m.to === leader.id && !m.line.reject && m.line.index > now.leader.state.commit,
 		)
-	)
+	) {
 		return ["missing-commit", who, ["Replication Step4"]];
+	}
 	if (!entries.length) return ["missing-send", who, ["Replication Step2"]];
 	return ["missing-follow", who, ["Replication Step3"]];
 }
@@ -84,8 +89,8 @@ export function whatIsMissing(playback, now, x) {
 		? stuck(now.leader, x) > timeoutMs && diagnoseCommit(playback, now, x)
 		: leaderless(playback, x) > timeoutMs && diagnoseElection(playback, now, x);
 	if (!found) return null;
-	const [key, who, steps] = found,
-		empty = steps.filter((step) => blanks.empty.includes(step));
+	const [key, who, steps] = found;
+	const empty = steps.filter((step) => blanks.empty.includes(step));
 	return [
 		...sayWith(key, ...who),
 		" ",

@@ -55,14 +55,14 @@ function runUntil(playback, members, now) {
 
 // rows are the elements beside the canvas, one for each member. unit is the page's font size.
 export function drawPicture(canvas, rows, unit, playback, colours, now) {
-	const box = canvas.getBoundingClientRect(),
-		boxes = rows.map((row) => row.getBoundingClientRect());
-	const members = playback.list(),
-		high = Math.min(...boxes.map(({ height }) => height));
+	const box = canvas.getBoundingClientRect();
+	const boxes = rows.map((row) => row.getBoundingClientRect());
+	const members = playback.list();
+	const high = Math.min(...boxes.map(({ height }) => height));
 	if (!members.length || members.length !== rows.length) return; // the rows follow within a frame or two
-	const zoom = Math.max(0.8, Math.min(high / 70, unit / 10)),
-		height = box.height / zoom,
-		width = box.width / zoom - 10;
+	const zoom = Math.max(0.8, Math.min(high / 70, unit / 10));
+	const height = box.height / zoom;
+	const width = box.width / zoom - 10;
 	const spanMs = Math.max(4500, Math.min(14000, box.width * 9));
 	const pen = new Pen(canvas, width + 10, height, colours, zoom * (devicePixelRatio || 1));
 	const view = Object.assign(new View(), { width, scale: width / spanMs, left: now - spanMs });
@@ -97,13 +97,14 @@ export function drawPicture(canvas, rows, unit, playback, colours, now) {
 }
 
 function drawSlowMotion(pen, stretches, x, height) {
-	const text = say("slow-motion"),
-		font = { fill: pen.colours.cut, size: 8, weight: 600 };
+	const text = say("slow-motion");
+	const font = { fill: pen.colours.cut, size: 8, weight: 600 };
 	for (const stretch of stretches) {
-		const from = Math.max(0, x(stretch.x)),
-			to = x(stretch.end);
-		if (to - from >= 1)
+		const from = Math.max(0, x(stretch.x));
+		const to = x(stretch.end);
+		if (to - from >= 1) {
 			pen.box(from, 0, to - from, height, { fill: pen.colours["cut-ground"] });
+		}
 		if (to - from > pen.widthOf(text, font) + 8) pen.text(text, from + 4, 7, font);
 	}
 }
@@ -111,15 +112,16 @@ function drawSlowMotion(pen, stretches, x, height) {
 // Returns { delivery, end, share } of a message at `now`: share is the part of its line that it has
 // covered. Returns null for a routine message whose receipt was not recorded.
 function flightOf(playback, { x, end, to, type }, now) {
-	const share = (until) => Math.min(1, (now - x) / Math.max(1, until - x)),
-		assumed = x + (isSlow(type) ? 500 : 1);
+	const share = (until) => Math.min(1, (now - x) / Math.max(1, until - x));
+	const assumed = x + (isSlow(type) ? 500 : 1);
 	if (end <= now + LONGEST_FLIGHT_MS) return { delivery: ARRIVED, end, share: share(end) };
-	if (playback.member(to).at(Math.min(now, x + 600))?.role === "-")
+	if (playback.member(to).at(Math.min(now, x + 600))?.role === "-") {
 		return {
 			delivery: share(assumed) < 1 ? ARRIVED : DOWN,
 			end: assumed,
 			share: share(assumed),
 		};
+	}
 	if (!isSlow(type)) return null;
 	return now - x > LOST_AFTER_MS
 		? { delivery: LOST, end: assumed, share: 1 }
@@ -129,19 +131,19 @@ function flightOf(playback, { x, end, to, type }, now) {
 // Draws either the messages of elections and snapshots (slow), or the routine ones.
 function drawMessages(pen, app, playback, slow) {
 	const {
-			view,
-			run: { ids },
-			cursor: now,
-		} = app,
-		{ messages } = playback,
-		lastDrawn = new Map();
+		view,
+		run: { ids },
+		cursor: now,
+	} = app;
+	const { messages } = playback;
+	const lastDrawn = new Map();
 	for (const message of messages.slice(
 		Math.max(0, placeAt(messages, view.left - LONGEST_FLIGHT_MS)),
 	)) {
-		const { x, type, line } = message,
-			from = ids.indexOf(message.from),
-			to = ids.indexOf(message.to),
-			key = `${from} ${to} ${type}`;
+		const { x, type, line } = message;
+		const from = ids.indexOf(message.from);
+		const to = ids.indexOf(message.to);
+		const key = `${from} ${to} ${type}`;
 		const flight =
 			x <= now &&
 			isSlow(type) === slow &&
@@ -149,8 +151,9 @@ function drawMessages(pen, app, playback, slow) {
 			to >= 0 &&
 			from !== to &&
 			flightOf(playback, message, now);
-		if (!flight || (!slow && Math.abs(x - lastDrawn.get(key)) * view.scale < NEAREST_PX))
+		if (!flight || (!slow && Math.abs(x - lastDrawn.get(key)) * view.scale < NEAREST_PX)) {
 			continue;
+		}
 		lastDrawn.set(key, x);
 		const m = {
 			from,

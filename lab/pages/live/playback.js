@@ -121,8 +121,8 @@ export class Playback {
 	}
 
 	takeEvent(line, now) {
-		const m = this.member(line.id),
-			at = line.at / 1000;
+		const m = this.member(line.id);
+		const at = line.at / 1000;
 		if (line.at <= m.read) return; // another member has already reported it
 		m.read = line.at;
 		m.heard = now;
@@ -133,12 +133,16 @@ export class Playback {
 			...[...this.members.values()].map((other) => (other.gone ? Infinity : other.clock)),
 		);
 		if (before - this.clock > 5)
-			// these lines are old, and the delay of new lines is not known yet
+		// these lines are old, and the delay of new lines is not known yet
+		{
 			this.begins = now + REORDER_MS;
+		}
 		m.queue.push({ line, at });
 		if (m.queue.length > MOST_WAITING)
-			// the page is hidden, so it draws no frames
+		// the page is hidden, so it draws no frames
+		{
 			this.advance(now);
+		}
 	}
 
 	// Marks a member that is unreachable or silent.
@@ -156,18 +160,19 @@ export class Playback {
 	advance(now) {
 		if (now < this.begins) return;
 		this.settled = now > this.begins + SETTLED;
-		for (const m of this.list())
+		for (const m of this.list()) {
 			if (m.view === "live" && m.heard && now - m.heard > SILENCE) this.lose(m, now);
+		}
 		for (let next; (next = this.next(now));) this.place(next, next.queue.shift());
 		this.forget(now - KEPT);
 	}
 
 	next(now) {
-		let best = null,
-			first = now - DELAY / 2;
+		let best = null;
+		let first = now - DELAY / 2;
 		for (const m of this.members.values()) {
-			const event = m.queue[0],
-				at = event && this.natural(m, event) - DELAY;
+			const event = m.queue[0];
+			const at = event && this.natural(m, event) - DELAY;
 			if (event && at <= first && !this.isEarly(event, now - at)) {
 				best = m;
 				first = at;
@@ -214,21 +219,23 @@ export class Playback {
 	}
 
 	place(member, event) {
-		const { line } = event,
-			alignedTime = this.alignedTime(member, event),
-			natural = this.natural(member, event),
-			{ last } = member;
-		const late = last.x - natural,
-			slow = isSlow(line.heard) && late < MOST_LATE;
+		const { line } = event;
+		const alignedTime = this.alignedTime(member, event);
+		const natural = this.natural(member, event);
+		const { last } = member;
+		const late = last.x - natural;
+		const slow = isSlow(line.heard) && late < MOST_LATE;
 		const sent = line.heard && this.takeSent(line, alignedTime);
 		let x = Math.max(
 			natural,
 			last.x +
 				(late > 0 && late < MOST_LATE ? Math.max(0, natural - last.natural) / CATCH_UP : 0),
 		);
-		if (sent) x = Math.max(x, sent.x + (slow ? FLIGHT : 0));
-		else if (slow && this.member(line.from).view === "none")
+		if (sent) {
+			x = Math.max(x, sent.x + (slow ? FLIGHT : 0));
+		} else if (slow && this.member(line.from).view === "none") {
 			x = Math.max(x, this.member(line.from).last.x + FLIGHT);
+		}
 		member.last = { x, natural };
 		if (line.gone) this.push(member, { term: 0, ...member.states.at(-1), x, role: "-" });
 		else if (line.sent) this.send(line, x, alignedTime);
@@ -246,15 +253,15 @@ export class Playback {
 
 	send(line, x, alignedTime) {
 		const message = {
-				x,
-				end: Infinity,
-				from: line.id,
-				to: line.to,
-				type: line.sent,
-				line,
-				alignedTime,
-			},
-			key = this.key(line);
+			x,
+			end: Infinity,
+			from: line.id,
+			to: line.to,
+			type: line.sent,
+			line,
+			alignedTime,
+		};
+		const key = this.key(line);
 		this.messages.push(message);
 		if (!this.open.has(key)) this.open.set(key, []);
 		this.open.get(key).push(message);
@@ -268,11 +275,13 @@ export class Playback {
 	}
 
 	hear(member, line, x, sent) {
-		const from = this.member(line.from),
-			slow = isSlow(line.heard);
-		if (sent) sent.end = x;
-		else
-			// the sender has no page, or had too many events to report
+		const from = this.member(line.from);
+		const slow = isSlow(line.heard);
+		if (sent) {
+			sent.end = x;
+		} else
+		// the sender has no page, or had too many events to report
+		{
 			this.messages.push({
 				x: slow ? x - FLIGHT : x,
 				end: x,
@@ -281,6 +290,7 @@ export class Playback {
 				type: line.heard,
 				line,
 			});
+		}
 		if (slow) this.stretch(sent ? sent.x : x - FLIGHT, x);
 		if (from.view === "none") this.infer(from, line, x);
 	}
@@ -305,7 +315,7 @@ export class Playback {
 		};
 		for (const [id, match, way, active] of line.followers ?? []) {
 			const other = this.member(id);
-			if (other.view === "none" && active)
+			if (other.view === "none" && active) {
 				this.push(other, {
 					...shared,
 					role: "F",
@@ -314,9 +324,10 @@ export class Playback {
 					commit: Math.min(match, line.commit),
 					way,
 				});
+			}
 		}
 		const leader = this.members.get(line.lead);
-		if (leader && leader !== member && leader.view === "none")
+		if (leader && leader !== member && leader.view === "none") {
 			this.push(leader, {
 				...shared,
 				role: "L",
@@ -324,6 +335,7 @@ export class Playback {
 				last: line.last,
 				commit: line.commit,
 			});
+		}
 	}
 
 	// Infers the state of a member without a page from the messages that it sends to others.
@@ -340,8 +352,9 @@ export class Playback {
 		};
 		const now = heard.startsWith("MsgPreVote") ? known.term : Math.max(term, known.term);
 		const role = INFERRED[heard] ?? (now > known.term || known.role === "-" ? "F" : known.role);
-		if (role !== known.role || now !== known.term)
+		if (role !== known.role || now !== known.term) {
 			this.push(member, { ...known, x, role, term: now, inferred: true });
+		}
 	}
 
 	push(member, state) {
@@ -352,17 +365,20 @@ export class Playback {
 			if (before) member.bands.at(-1).to = state.x;
 			member.bands.push({ from: state.x, to: Infinity, role: state.role, term: state.term });
 		}
-		if (before && before.vote !== state.vote && before.role !== "-" && state.role !== "-")
+		if (before && before.vote !== state.vote && before.role !== "-" && state.role !== "-") {
 			member.votes.push({ x: state.x, to: state.vote });
+		}
 		if (before) this.onChange({ x: state.x, member, before, state });
 	}
 
 	// Returns the number of messages in the second before x that members only counted.
 	countMore(x) {
 		let more = 0;
-		for (const { states } of this.members.values())
-			for (let k = placeAt(states, x); k >= 0 && states[k].x > x - 1000; k--)
+		for (const { states } of this.members.values()) {
+			for (let k = placeAt(states, x); k >= 0 && states[k].x > x - 1000; k--) {
 				more += states[k].more ?? 0;
+			}
+		}
 		return more;
 	}
 

@@ -8,10 +8,10 @@ import { blanks, whatIsMissing } from "./missing.js";
 // Returns the cluster's state at a moment of the playback.
 export function clusterAt(playback, x) {
 	const all = playback.list().map((member) => ({ member, state: member.at(x) }));
-	const there = all.filter(({ state }) => state && state.role !== "-"),
-		gone = all.filter(({ state }) => state?.role === "-");
-	const votes = ({ member }) => !member.learner,
-		voters = all.filter(votes).length;
+	const there = all.filter(({ state }) => state && state.role !== "-");
+	const gone = all.filter(({ state }) => state?.role === "-");
+	const votes = ({ member }) => !member.learner;
+	const voters = all.filter(votes).length;
 	const leader = there
 		.filter(({ state }) => state.role === "L")
 		.sort((a, b) => b.state.term - a.state.term)[0];
@@ -35,8 +35,8 @@ function votesFor(playback, id, type, term, x) {
 }
 
 function describeLeader(now) {
-	const { all, there, votersThere, needed, leader, voters } = now,
-		missing = now.gone.map((a) => a.member);
+	const { all, there, votersThere, needed, leader, voters } = now;
+	const missing = now.gone.map((a) => a.member);
 	const behind = there
 		.filter((a) => a !== leader && leader.state.last - a.state.last > 50)
 		.map((a) => a.member);
@@ -60,16 +60,17 @@ function ledLast(playback, x) {
 
 // Returns { tone, title, text }.
 export function summarize(playback, x) {
-	const now = clusterAt(playback, x),
-		{ there, leader, needed, voters, votersThere } = now;
+	const now = clusterAt(playback, x);
+	const { there, leader, needed, voters, votersThere } = now;
 	if (!there.length) return { tone: "none", title: sayWith("waiting"), text: [] };
 	const missing = whatIsMissing(playback, now, x);
-	if (missing)
+	if (missing) {
 		return {
 			tone: "bad",
 			title: leader ? sayWith("leads", named(leader.member)) : sayWith("nobody"),
 			text: missing,
 		};
+	}
 	if (leader) {
 		const empty = blanks.empty.length
 			? [" ", ...sayWith("missing-empty", blanks.empty.join(", "))]
@@ -80,12 +81,13 @@ export function summarize(playback, x) {
 			text: [...describeLeader(now), ...empty],
 		};
 	}
-	if (votersThere < needed)
+	if (votersThere < needed) {
 		return {
 			tone: "bad",
 			title: sayWith("few"),
 			text: sayWith("few-why", votersThere, voters, needed),
 		};
+	}
 	const candidate = there
 		.filter((a) => a.state.role === "C")
 		.sort((a, b) => b.state.term - a.state.term)[0];
@@ -125,8 +127,8 @@ export function summarize(playback, x) {
 
 // Returns a line of the event log, { tone, parts }, if the change is important enough.
 export function eventLine(playback, { member, before, state, snapshot }) {
-	const who = named(member),
-		line = (tone, key, ...more) => ({ tone, parts: sayWith(key, who, ...more) });
+	const who = named(member);
+	const line = (tone, key, ...more) => ({ tone, parts: sayWith(key, who, ...more) });
 	if (snapshot) return line("none", "logged-snapshot");
 	if (state.role === "-") return before.role === "-" ? null : line("bad", "logged-gone");
 	if (before.role === "-" && !state.inferred) return line("good", "logged-back");

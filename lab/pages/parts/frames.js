@@ -36,8 +36,9 @@ export class Frames {
 	// or returns.
 	watch(page, away) {
 		new IntersectionObserver((seen) => away(!seen.at(-1).isIntersecting)).observe(page);
-		for (const name of TOUCHED)
+		for (const name of TOUCHED) {
 			addEventListener(name, () => this.wake(), { capture: true, passive: true });
+		}
 		this.wake();
 	}
 }

@@ -22,8 +22,9 @@ export class Pen {
 	// the page.
 	constructor(canvas, width, height, colours, ratio = Math.min(devicePixelRatio || 1, 2)) {
 		const size = { width: Math.round(width * ratio), height: Math.round(height * ratio) };
-		if (canvas.width !== size.width || canvas.height !== size.height)
+		if (canvas.width !== size.width || canvas.height !== size.height) {
 			Object.assign(canvas, size);
+		}
 		this.colours = colours;
 		this.c = canvas.getContext("2d");
 		this.c.setTransform(ratio, 0, 0, ratio, 0, 0);
@@ -125,11 +126,12 @@ export class Pen {
 							let at = x - height - ((x - height) % step) - step;
 							at < x + width;
 							at += step
-						)
+						) {
 							linePath(c, [
 								[at, y + height],
 								[at + height, y],
 							]);
+						}
 					},
 					{ stroke },
 				),

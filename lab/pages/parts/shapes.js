@@ -114,14 +114,15 @@ export function markerSign(colours, message, size, r, style) {
 // cut, a ring with a stroke if the receiver is down, else a cross.
 export function lossPath(c, delivery, x, y, r, dx = 0, dy = 0) {
 	if (delivery === CUT) {
-		const length = Math.hypot(dx, dy) || 1,
-			ux = dx / length,
-			uy = dy / length;
-		for (const along of [0, 4])
+		const length = Math.hypot(dx, dy) || 1;
+		const ux = dx / length;
+		const uy = dy / length;
+		for (const along of [0, 4]) {
 			linePath(
 				c,
 				[r, -r].map((aside) => [x + ux * along - uy * aside, y + uy * along + ux * aside]),
 			);
+		}
 	} else if (delivery === DOWN) {
 		circlePath(c, x, y, r);
 		strikePath(c, x, y, r * 0.7);
@@ -133,8 +134,8 @@ export function lossPath(c, delivery, x, y, r, dx = 0, dy = 0) {
 
 // The colours of a role: { fill, edge, ink }. A pre-candidate and a node that is down are hollow.
 export function roleColours(colours, role) {
-	const isDown = role === "-",
-		edge = colours[isDown ? "role-down" : `role-${role}`];
+	const isDown = role === "-";
+	const edge = colours[isDown ? "role-down" : `role-${role}`];
 	return {
 		fill: isDown || role === "P" ? colours.panel : edge,
 		edge,

@@ -4,8 +4,8 @@
 // The last position whose value is at most x, or -1. If the items are objects, field names the one
 // that is sorted.
 export function lastAtMost(items, x, field) {
-	let low = 0,
-		high = items.length;
+	let low = 0;
+	let high = items.length;
 	while (low < high) {
 		const middle = (low + high) >> 1;
 		if ((field ? items[middle][field] : items[middle]) <= x) low = middle + 1;

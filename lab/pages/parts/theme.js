@@ -67,12 +67,13 @@ export function watchPrinting(redraw) {
 	for (const [name, begins] of [
 		["beforeprint", true],
 		["afterprint", false],
-	])
+	]) {
 		addEventListener(name, () => {
 			onPaper = begins;
 			putTheme();
 			redraw();
 		});
+	}
 }
 
 dark.addEventListener("change", putTheme);
@@ -81,8 +82,8 @@ putTheme();
 // Reads the colours for drawing. theme.css has a light and a dark colour for each name; this picks
 // the current one.
 export function readColours() {
-	const style = getComputedStyle(document.documentElement),
-		isDark = themeIsDark();
+	const style = getComputedStyle(document.documentElement);
+	const isDark = themeIsDark();
 	const pick = (value) => /^light-dark\((.+?),\s*(.+)\)$/.exec(value)?.[isDark ? 2 : 1] ?? value;
 	const colours = Object.fromEntries(
 		NAMES.map((name) => [name, pick(style.getPropertyValue(`--${name}`).trim())]),

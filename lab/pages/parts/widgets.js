@@ -29,8 +29,8 @@ watchTheme(nameThemeButton);
 
 // The buttons at the top right of a page: language, colours, and the help if there is one.
 export function pageTools(switchLanguage, openHelp) {
-	const lang = languageName() === "zh" ? "en" : "zh-CN",
-		help = { id: "help", "aria-label": say("help"), title: `${say("help")} (?)` };
+	const lang = languageName() === "zh" ? "en" : "zh-CN";
+	const help = { id: "help", "aria-label": say("help"), title: `${say("help")} (?)` };
 	return [
 		textButton("language", switchLanguage, {
 			id: "language",
@@ -95,8 +95,8 @@ export function timeButtons(step, toggle) {
 
 // Makes the button that stops and starts time show what a press will do.
 export function showPlaying(button, isPlaying) {
-	const name = isPlaying ? "pause" : "play",
-		label = say(name);
+	const name = isPlaying ? "pause" : "play";
+	const label = say(name);
 	if (button.ariaLabel === label) return;
 	Object.assign(button, { ariaLabel: label, title: label });
 	button.replaceChildren(icon(name));
@@ -149,8 +149,9 @@ export function watchKeys(actions, isTaken) {
 			event.defaultPrevented ||
 			isTaken(event) ||
 			!Object.hasOwn(actions, event.key)
-		)
+		) {
 			return;
+		}
 		event.preventDefault();
 		actions[event.key](event);
 	});

@@ -19,7 +19,8 @@ class Base:
 
     def _same(self, start: int, new: bytes, at: int) -> int:
         """Returns how many bytes are equal, starting at these offsets."""
-        size, most = 0, min(len(self.data) - start, len(new) - at)
+        size = 0
+        most = min(len(self.data) - start, len(new) - at)
         while (
             size < most
             and self.data[start + size : start + size + SAME] == new[at + size : at + size + SAME]
@@ -31,7 +32,11 @@ class Base:
 
     def patch_to(self, new: bytes) -> bytes:
         """The patch that turns the base into new."""
-        steps, start, size, fresh, at = [], 0, 0, bytearray(), 0
+        steps = []
+        start = 0
+        size = 0
+        fresh = bytearray()
+        at = 0
         while at < len(new):
             follows = start + size + len(fresh)  # the next match usually continues here in the base
             here = new[at : at + SAME]
@@ -45,14 +50,17 @@ class Base:
                 at += 1
                 continue
             steps.append(STEP.pack(size, start, len(fresh)) + fresh)
-            start, size, fresh = found, self._same(found, new, at), bytearray()
+            start = found
+            size = self._same(found, new, at)
+            fresh = bytearray()
             at += size
         return b"".join([*steps, STEP.pack(size, start, len(fresh)), fresh])
 
 
 def apply_patch(base: bytes, patch: bytes) -> bytes:
     """Applies a patch, as page/bugs.js does."""
-    new, at = bytearray(), 0
+    new = bytearray()
+    at = 0
     while at < len(patch):
         size, start, fresh = STEP.unpack_from(patch, at)
         at += STEP.size

@@ -2,9 +2,9 @@
 // Runs in a page of `play --watch`. When raft.c is saved, the page reloads, or shows why raft.c
 // does not compile. The address holds the run, so the run continues with the new raft.c.
 (() => {
-	const beside = `${location.href.replace(/[?#].*/s, "")}.js`,
-		OFTEN = 250,
-		SELDOM = 3000;
+	const beside = `${location.href.replace(/[?#].*/s, "")}.js`;
+	const OFTEN = 250;
+	const SELDOM = 3000;
 	const shown = document.createElement("pre");
 	shown.id = "compiler";
 	shown.setAttribute("role", "alert");
@@ -21,11 +21,11 @@
 	};
 
 	function ask() {
-		const script = document.createElement("script"),
-			next = (wait) => () => {
-				script.remove();
-				setTimeout(ask, wait);
-			};
+		const script = document.createElement("script");
+		const next = (wait) => () => {
+			script.remove();
+			setTimeout(ask, wait);
+		};
 		script.src = `${beside}?${Date.now()}`;
 		script.onload = next(OFTEN);
 		script.onerror = next(SELDOM); // --watch is not running just now

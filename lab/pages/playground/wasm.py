@@ -13,7 +13,9 @@ from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence, Set
 
 LINES = "raft.lines"  # the section that the page reads (engine.js)
-CODE, CUSTOM, EXPORTS = 10, 0, 7
+CODE = 10
+CUSTOM = 0
+EXPORTS = 7
 STEP, STEP_AT = "steps", "steps_at"  # the functions of exports.c that each step calls
 UNKNOWN = -1  # in place of a line: code that the compiler has added
 MOST_PLACES = 8192  # numbers below it take two bytes; exports.c has room for as many
@@ -63,7 +65,9 @@ def sections(module: bytes) -> Iterator[tuple[int, str, int, int, int]]:
     names."""
     reader = Reader(module, len(HEADER))
     while reader.at < len(module):
-        begin, kind, size = reader.at, reader.fixed(1), reader.leb()
+        begin = reader.at
+        kind = reader.fixed(1)
+        size = reader.leb()
         end = reader.at + size
         name = ""
         if kind == CUSTOM:
@@ -77,12 +81,14 @@ def sections(module: bytes) -> Iterator[tuple[int, str, int, int, int]]:
 def exports(module: bytes, at: int, end: int) -> dict[str, int]:
     """Returns the numbers of the exported functions, by name. The list of exports begins at offset
     at."""
-    reader, found = Reader(module[:end], at), {}
+    reader = Reader(module[:end], at)
+    found = {}
     for _ in range(reader.leb()):
         length = reader.leb()
         name = module[reader.at : reader.at + length].decode()
         reader.at += length
-        kind, number = reader.fixed(1), reader.leb()
+        kind = reader.fixed(1)
+        number = reader.leb()
         if kind == 0:
             found[name] = number
     return found
@@ -92,7 +98,8 @@ def table(debug: bytes, files: Sequence[str]) -> list[tuple[int, int, int]]:
     """Returns (address, line, file) for each change of line or file, by ascending address. file is
     an index into files. Line 0 means code outside these files; UNKNOWN means code inside them that
     has no line."""
-    reader, found = Reader(debug), {}
+    reader = Reader(debug)
+    found = {}
     while reader.at < len(debug):
         end = reader.fixed(4) + reader.at
         for address, name, line in unit(reader, end):
@@ -112,20 +119,21 @@ def unit(reader: Reader, end: int) -> Iterator[tuple[int, str, int]]:
         return
     program = reader.fixed(4) + reader.at
     reader.at += 3  # skip the instruction lengths, which are 1, and default_is_stmt
-    line_base, line_range, opcode_base = (
-        reader.fixed(1, signed=True),
-        reader.fixed(1),
-        reader.fixed(1),
-    )
+    line_base = reader.fixed(1, signed=True)
+    line_range = reader.fixed(1)
+    opcode_base = reader.fixed(1)
     lengths = [reader.fixed(1) for _ in range(opcode_base - 1)]
-    folders, files = [""], [""]
+    folders = [""]
+    files = [""]
     while folder := reader.text():
         folders.append(folder)
     while name := reader.text():
         files.append("/".join(filter(None, (folders[reader.leb()], name))))
         reader.leb(), reader.leb()
     reader.at = program
-    address, file, line = 0, 1, 1
+    address = 0
+    file = 1
+    line = 1
     while reader.at < end:
         opcode = reader.fixed(1)
         if opcode >= opcode_base:
@@ -134,10 +142,13 @@ def unit(reader: Reader, end: int) -> Iterator[tuple[int, str, int]]:
             yield address, files[file], line
         elif opcode == 0:  # an extended opcode
             size = reader.leb()
-            behind, opcode = reader.at + size, reader.fixed(1)
+            behind = reader.at + size
+            opcode = reader.fixed(1)
             if opcode == 1:  # the end of a sequence
                 yield address, "", 0
-                address, file, line = 0, 1, 1
+                address = 0
+                file = 1
+                line = 1
             elif opcode == 2:
                 address = reader.fixed(size - 1)
             reader.at = behind
@@ -164,7 +175,8 @@ def places(
     """Returns {address of the call: [file, line, ...]} for each step in students' files: the lines
     up to the next step. ends comes from braces(): a step that ends in such a line does not run the
     rest of that line."""
-    found, starts = {}, [at for at, *_ in rows]
+    found = {}
+    starts = [at for at, *_ in rows]
     steps = [one.start() for one in re.finditer(re.escape(step), code)]
     for at, following in itertools.pairwise([*steps, len(code)]):
         here = rows[max(0, bisect_right(starts, at) - 1) : bisect_right(starts, following - 1)]
@@ -214,7 +226,8 @@ def with_places(
     if STEP_AT not in functions:
         return code, []
     step = call(functions[STEP])
-    changed, found = bytearray(code), places(code, step, rows, ends)
+    changed = bytearray(code)
+    found = places(code, step, rows, ends)
     for number, at in enumerate(found):
         changed[at : at + len(step)] = call_with(number, functions[STEP_AT])
     return bytes(changed), list(found.values())

@@ -8,8 +8,8 @@ import { keyText } from "./view.js";
 
 const NARROWEST = 7; // pixels of a column
 const FRESH = 2000; // milliseconds for which a split is marked
-const ASLEEP = 0.5,
-	FOLLOWS = 0.35; // opacities
+const ASLEEP = 0.5;
+const FOLLOWS = 0.35; // opacities
 const THIN = 0.36; // the height of a follower, as a share of a leader's
 
 export class Chart {
@@ -38,32 +38,34 @@ export class Chart {
 	// slid runs from 0 to 1 while the cuts move to their new places. chosen is the index of a part,
 	// or -1.
 	draw(slid, chosen, now) {
-		const { parts } = this.view,
-			{ pen, colours, em, each } = this,
-			cuts = [];
+		const { parts } = this.view;
+		const { pen, colours, em, each } = this;
+		const cuts = [];
 		const edge = (i) => {
-			const to = Math.min(1, i / parts.length),
-				from = parts[i]?.from ?? to;
+			const to = Math.min(1, i / parts.length);
+			const from = parts[i]?.from ?? to;
 			return (from + (to - from) * slid) * this.width;
 		};
 		for (let i = 0; i < parts.length; i += each) {
-			const column = parts.slice(i, i + each),
-				x = edge(i),
-				pitch = edge(i + each) - x,
-				space = Math.min(pitch / 6, em / 4);
-			if (chosen >= i && chosen < i + each)
+			const column = parts.slice(i, i + each);
+			const x = edge(i);
+			const pitch = edge(i + each) - x;
+			const space = Math.min(pitch / 6, em / 4);
+			if (chosen >= i && chosen < i + each) {
 				pen.box(x, 0, pitch, this.height, {
 					fill: colours.sunken,
 					stroke: colours.faint,
 					corner: 3,
 				});
+			}
 			this.drawColumn(column, x + space / 2, pitch - space);
-			if (i)
+			if (i) {
 				cuts.push({
 					x,
 					key: parts[i].start,
 					fresh: column.some((part) => now - part.cutAt < FRESH),
 				});
+			}
 		}
 		pen.line(
 			[0, this.width].map((x) => [x, this.sizes.y + 1.4 * em]),
@@ -77,17 +79,18 @@ export class Chart {
 	}
 
 	drawColumn(column, x, w) {
-		const { pen, colours, view, em, sizes, bar } = this,
-			corner = Math.min(w / 6, em / 4),
-			[first] = column;
+		const { pen, colours, view, em, sizes, bar } = this;
+		const corner = Math.min(w / 6, em / 4);
+		const [first] = column;
 		const share = (test) => column.filter(test).length / column.length;
 		const alpha = column.every((part) => part.asleep) ? ASLEEP : 1;
 		// Draws boxes [height, style] below each other, around the middle of a row.
 		const stack = (row, boxes) =>
 			boxes.reduce(
 				(y, [h, style]) => {
-					if (h > 0)
+					if (h > 0) {
 						pen.box(x, y, w, h, { ...style, corner: column.length > 1 ? 0 : corner });
+					}
 					return y + h;
 				},
 				row.y + (row.h - boxes.reduce((sum, [h]) => sum + h, 0)) / 2,
@@ -116,16 +119,17 @@ export class Chart {
 			align: "center",
 		};
 		const name = first.leader ? view.node(first.leader).name : "?";
-		if (this.each === 1 && !first.gap && pen.widthOf(name, label) + 4 < w)
+		if (this.each === 1 && !first.gap && pen.widthOf(name, label) + 4 < w) {
 			pen.text(name, x + w / 2, bar.y + bar.h / 2, {
 				...label,
 				fill: first.leader && alpha === 1 ? colours.panel : colours.ink,
 			});
+		}
 
 		view.rows.forEach((node, i) => {
-			const row = this.rows[i],
-				h = Math.min(0.7 * row.h, 3 * em),
-				fill = this.hueOf(node);
+			const row = this.rows[i];
+			const h = Math.min(0.7 * row.h, 3 * em);
+			const fill = this.hueOf(node);
 			stack(row, [
 				[
 					h * THIN * share((part) => part.learner === node.id),
@@ -144,12 +148,12 @@ export class Chart {
 
 	// Labels as many cuts as there is room for, the new ones first.
 	drawCuts(cuts) {
-		const { pen, colours, em, keys, width } = this,
-			taken = [],
-			plain = { size: 0.85 * em, fill: colours.soft };
+		const { pen, colours, em, keys, width } = this;
+		const taken = [];
+		const plain = { size: 0.85 * em, fill: colours.soft };
 		const put = (text, x, y, style) => {
-			const w = pen.widthOf(text, style),
-				left = Math.max(0, Math.min(x - w / 2, width - w));
+			const w = pen.widthOf(text, style);
+			const left = Math.max(0, Math.min(x - w / 2, width - w));
 			const fits = taken.every(
 				(other) => other.y !== y || left > other.right + em || left + w < other.left - em,
 			);
@@ -159,8 +163,8 @@ export class Chart {
 			}
 			return fits;
 		};
-		const y = keys.y + 1.1 * em,
-			bold = { ...plain, fill: colours.ink, weight: 700 };
+		const y = keys.y + 1.1 * em;
+		const bold = { ...plain, fill: colours.ink, weight: 700 };
 		for (const { x, key } of cuts.filter((cut) => cut.fresh)) {
 			pen.line(
 				[
@@ -173,8 +177,8 @@ export class Chart {
 			if (this.each === 1) put(keyText(key, 16), x, y, bold);
 		}
 		if (!cuts.length) put(say("all-keys"), width / 2, y, plain);
-		for (const { x, key } of cuts)
-			if (put(keyText(key, 16), x, y, plain))
+		for (const { x, key } of cuts) {
+			if (put(keyText(key, 16), x, y, plain)) {
 				pen.line(
 					[
 						[x, keys.y],
@@ -182,5 +186,7 @@ export class Chart {
 					],
 					{ stroke: colours.faint },
 				);
+			}
+		}
 	}
 }

@@ -10,12 +10,12 @@ import { View } from "./view.js";
 import "./ranges_words.js";
 
 // Times in milliseconds. A large answer is work for the node, so the pause grows with its size.
-const PAUSE = 400,
-	PAUSE_PER_BYTE = 0.002,
-	PAUSE_HIDDEN = 10000,
-	LATE = 3000,
-	GIVE_UP = 30000,
-	SLIDE = 350;
+const PAUSE = 400;
+const PAUSE_PER_BYTE = 0.002;
+const PAUSE_HIDDEN = 10000;
+const LATE = 3000;
+const GIVE_UP = 30000;
+const SLIDE = 350;
 
 const COMMANDS = {
 	"try-write": `for i in {1..500}; do bin/etcdctl --endpoints ${location.origin} put $RANDOM $(seq -s, 40); done`,
@@ -169,8 +169,8 @@ class Page {
 	draw() {
 		const { view, index, canvas } = this;
 		if (!view) return;
-		const facts = index < 0 ? [say("point")] : describePart(view, view.parts[index]),
-			text = facts.join(" · ");
+		const facts = index < 0 ? [say("point")] : describePart(view, view.parts[index]);
+		const text = facts.join(" · ");
 		refill(this.details, text, () =>
 			facts.map((fact, i) => el(i || index < 0 ? "span" : "b", {}, fact)),
 		);
@@ -226,8 +226,8 @@ class Page {
 		addEventListener("resize", () => this.draw());
 		this.build();
 		for (;;) {
-			const late = setTimeout(() => this.take(), LATE),
-				{ view, pause } = await askNode();
+			const late = setTimeout(() => this.take(), LATE);
+			const { view, pause } = await askNode();
 			clearTimeout(late);
 			this.take(view);
 			await new Promise((wake) => {

@@ -21,38 +21,40 @@ export function sizeText(bytes) {
 
 // Returns [tone, title, text] for the most important fact.
 export function headline(view) {
-	const { ranges, rows } = view,
-		count = (test) => ranges.filter(test).length,
-		all = counted("range", ranges.length);
+	const { ranges, rows } = view;
+	const count = (test) => ranges.filter(test).length;
+	const all = counted("range", ranges.length);
 	const stuck = count(
 		({ members }) =>
 			2 * members.filter((id) => view.node(id).state === "up").length <= members.length,
 	);
-	const leaderless = count((range) => !range.leader),
-		electing = leaderless && say("electing", counted("range", leaderless));
+	const leaderless = count((range) => !range.leader);
+	const electing = leaderless && say("electing", counted("range", leaderless));
 	const partial = ranges.length < view.parts.length && say("partial", view.self.name, all);
-	const down = rows.filter((node) => node.state === "down"),
-		leaders = rows.filter((node) => node.leads);
+	const down = rows.filter((node) => node.state === "down");
+	const leaders = rows.filter((node) => node.leads);
 	const replacement = rows.findLast((node) => rows.includes(view.node(node.replaces)));
-	if (stuck)
+	if (stuck) {
 		return ["bad", say("stuck"), say("stuck-why", view.self.name, counted("range", stuck))];
+	}
 	if (replacement?.state === "up") {
-		const old = view.node(replacement.replaces),
-			moved = count(
-				({ members }) => members.includes(replacement.id) && !members.includes(old.id),
-			);
+		const old = view.node(replacement.replaces);
+		const moved = count(
+			({ members }) => members.includes(replacement.id) && !members.includes(old.id),
+		);
 		return [
 			"good",
 			say("replacing", replacement.name, old.name),
 			partial || say("replacing-why", moved.toLocaleString("en"), all, replacement.name),
 		];
 	}
-	if (down.length)
+	if (down.length) {
 		return [
 			"bad",
 			say(down.length > 1 ? "are-down" : "is-down", listed(down)),
 			partial || electing || say("down-why", listed(leaders)),
 		];
+	}
 	return [
 		"good",
 		say("well", all, counted("node", rows.length)),
@@ -92,8 +94,9 @@ export class EventLog {
 	// Counts a range in the line of its topic. text(line) makes the sentence in the current
 	// language.
 	#grow(time, topic, range, text) {
-		if (!(time - this.#growing.get(topic)?.time < TOGETHER))
+		if (!(time - this.#growing.get(topic)?.time < TOGETHER)) {
 			this.#growing.set(topic, this.#add(time, "none"));
+		}
 		const line = this.#growing.get(topic);
 		line.count++;
 		line.leaders.add(range.leader);
@@ -102,15 +105,15 @@ export class EventLog {
 
 	// Adds the differences between two views.
 	follow(before, view, time) {
-		const { splits, takeovers } = view.follow(before, time),
-			{ nodes } = view,
-			known = before.nodes;
+		const { splits, takeovers } = view.follow(before, time);
+		const { nodes } = view;
+		const known = before.nodes;
 		const name = (id) => (nodes[id - 1] ?? { name: `#${id}` }).name;
 		for (const { id, state, replaces } of nodes.filter(
 			(node) => node.state !== known[node.id - 1]?.state,
 		)) {
-			const replacement = nodes.find((node) => node.replaces === id),
-				isNew = id > known.length;
+			const replacement = nodes.find((node) => node.replaces === id);
+			const isNew = id > known.length;
 			this.#growing.clear();
 			this.#add(time, state === "down" && !isNew ? "bad" : "good", () =>
 				isNew
@@ -118,11 +121,12 @@ export class EventLog {
 					: say(`logged-${state}`, name(id), replacement?.name),
 			);
 		}
-		for (const range of splits)
+		for (const range of splits) {
 			this.#grow(time, "split", range, ({ count }) =>
 				say(count > 1 ? "logged-splits" : "logged-split", quoted(range.start, 30), count),
 			);
-		for (const range of takeovers)
+		}
+		for (const range of takeovers) {
 			this.#grow(time, range.led, range, ({ count, leaders }) =>
 				say(
 					leaders.size > 1 ? "logged-takeovers" : "logged-takeover",
@@ -131,5 +135,6 @@ export class EventLog {
 					name(range.led),
 				),
 			);
+		}
 	}
 }

@@ -7,8 +7,8 @@ const HUES = ["app", "vote", "read", "snap", "prevote", "transfer", "prop", "oth
 
 // Leaves out the middle of a long text, because keys often begin alike.
 export function shorten(text, most) {
-	const all = [...text],
-		head = Math.floor(most / 3);
+	const all = [...text];
+	const head = Math.floor(most / 3);
 	return all.length > most
 		? [...all.slice(0, head), "…", ...all.slice(head + 1 - most)].join("")
 		: text;
@@ -42,8 +42,8 @@ export class View {
 		this.self = this.node(self);
 		this.rows = this.nodes.filter((node) => node.state !== "removed");
 		for (const node of this.rows) {
-			const isFree = (hue) => !this.rows.some((other) => other.hue === hue),
-				own = HUES[(node.id - 1) % HUES.length];
+			const isFree = (hue) => !this.rows.some((other) => other.hue === hue);
+			const own = HUES[(node.id - 1) % HUES.length];
 			node.hue = [own, ...HUES].find(isFree) ?? own;
 		}
 		// The parts cover all keys. A part is a range, or a gap: keys of which this node has no
@@ -52,8 +52,8 @@ export class View {
 		const addGap = (start, end) =>
 			this.parts.push({ gap: true, start, end, leader: 0, members: [], bytes: 0 });
 		for (const range of ranges) {
-			const start = atob(range.start),
-				covered = this.parts.at(-1)?.end ?? "";
+			const start = atob(range.start);
+			const covered = this.parts.at(-1)?.end ?? "";
 			const leader =
 				range.leader && this.node(range.leader).state === "up" ? range.leader : 0;
 			if (start !== covered) addGap(covered, start);
@@ -77,12 +77,12 @@ export class View {
 	// share of the bar, `cutAt`, the time at which a split made it, and `led`, its last known
 	// leader. Returns the new splits and changes of leader.
 	follow(before, now) {
-		const splits = [],
-			takeovers = [];
+		const splits = [];
+		const takeovers = [];
 		for (const part of this.parts) {
-			const at = before.indexOf(part.start),
-				old = before.parts[at],
-				isNew = old.start !== part.start;
+			const at = before.indexOf(part.start);
+			const old = before.parts[at];
+			const isNew = old.start !== part.start;
 			const led = old.leader || old.led;
 			Object.assign(part, {
 				from: (at + (isNew ? 0.5 : 0)) / before.parts.length,

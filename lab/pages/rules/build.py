@@ -30,7 +30,8 @@ class Recorders:
 
     def __init__(self, scratch: Path) -> None:
         # even if the tree's raft.c has empty blanks
-        self.scratch, self.source = scratch, Reference.load().solved()
+        self.scratch = scratch
+        self.source = Reference.load().solved()
         simulator.build()
         self.main = self._compile("record.c", (HERE / "record.c").read_text(encoding="utf-8"))
         self.right = {RAFT_C: self._compile("raft.c", self.source)}
@@ -72,7 +73,8 @@ def record(rule: Rule, switch: str, program: Path) -> Json:
         raise ValueError(f"{where}: {done.stdout.strip()}")
     lines = done.stdout.splitlines()
     begin = next(n for n, line in enumerate(lines) if line.startswith("{"))
-    broken, run = set(lines[:begin]), json.loads("".join(lines[begin:]))
+    broken = set(lines[:begin])
+    run = json.loads("".join(lines[begin:]))
     found = list(harms(run))
     harm = next((one for one in found if one["kind"] == rule.head["harm"]), None)
     if switch == "on" and (broken or found):

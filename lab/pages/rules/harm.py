@@ -12,7 +12,8 @@ def final_views(run: Json) -> dict[int, Json]:
     """The last view of each node. Its `entries` are (term, label) by index."""
     views: dict[int, Json] = {node: {"entries": {}} for node in run["nodes"]}
     for event in run["events"]:
-        view, changes = views[event["n"]], event.get("s", {})
+        view = views[event["n"]]
+        changes = event.get("s", {})
         view |= changes
         if "log" in changes:
             view["entries"] |= dict(

@@ -12,11 +12,11 @@ const hash = (page) => page.evaluate(() => location.hash);
 // Goes through every step of every run. Returns: the steps that need scrolling, or lack the marks
 // of their result.
 const WALK = async (mayBeTall) => {
-	const wrong = [],
-		root = document.documentElement,
-		frame = () => new Promise(requestAnimationFrame);
-	for (const rule of JSON.parse(document.getElementById("rules").textContent))
-		for (const state of ["off", "on"])
+	const wrong = [];
+	const root = document.documentElement;
+	const frame = () => new Promise(requestAnimationFrame);
+	for (const rule of JSON.parse(document.getElementById("rules").textContent)) {
+		for (const state of ["off", "on"]) {
 			for (let step = 1, last = rule[state].captions.length; step <= last; step++) {
 				const followed = new Promise((done) =>
 					addEventListener("hashchange", done, { once: true }),
@@ -24,8 +24,8 @@ const WALK = async (mayBeTall) => {
 				location.hash = `rule=${rule.name}&switch=${state}&step=${step}`;
 				await followed;
 				await frame();
-				const { textContent, dataset } = document.getElementById("caption"),
-					hasFailed = step === last && state === "off";
+				const { textContent, dataset } = document.getElementById("caption");
+				const hasFailed = step === last && state === "off";
 				const isMarked =
 					Boolean(document.querySelector(".harmed, .ops .bad")) ||
 					(rule.off.harm.kind === "two-leaders" && hasFailed);
@@ -35,9 +35,12 @@ const WALK = async (mayBeTall) => {
 					isMarked !== hasFailed ||
 					dataset.tone !== (step < last ? "" : hasFailed ? "bad" : "good") ||
 					!rule[state].captions[step - 1].some((text) => textContent.includes(text))
-				)
+				) {
 					wrong.push(location.hash);
+				}
 			}
+		}
+	}
 	return wrong;
 };
 
@@ -119,8 +122,8 @@ test(
 
 test("an embedded rule leaves the history alone", async (page) => {
 	await open(page, "blog.html");
-	const frame = page.frames()[1],
-		length = await page.evaluate(() => history.length);
+	const frame = page.frames()[1];
+	const length = await page.evaluate(() => history.length);
 	await frame.click("#switch");
 	equal(
 		[await hash(frame), await page.evaluate(() => history.length)],

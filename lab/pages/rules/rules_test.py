@@ -35,7 +35,8 @@ class Recordings(unittest.TestCase):
 
     def test_both_runs_agree_while_their_captions_do(self):
         for rule in recorded():
-            off, on = rule["off"], rule["on"]
+            off = rule["off"]
+            on = rule["on"]
             first = next(
                 n for n, caption in enumerate(off["captions"]) if caption != on["captions"][n]
             )
@@ -50,8 +51,10 @@ class Recordings(unittest.TestCase):
 
     def test_the_build_refuses_a_run_that_proves_nothing(self):
         with tempfile.TemporaryDirectory() as scratch:
-            rule, recorders = Rule("figure-8"), Recorders(Path(scratch))
-            right, wrong = recorders.link(), recorders.link(rule.head["mistake"])
+            rule = Rule("figure-8")
+            recorders = Recorders(Path(scratch))
+            right = recorders.link()
+            wrong = recorders.link(rule.head["mistake"])
             self.assertRaisesRegex(
                 ValueError, "must break leader-completeness", record, rule, "off", right
             )

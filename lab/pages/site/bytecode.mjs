@@ -10,8 +10,8 @@ import { writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 
 const [, , folder, out, ...modules] = process.argv;
-const { loadPyodide } = await import(pathToFileURL(`${folder}/pyodide.mjs`)),
-	python = await loadPyodide({ env: { PYTHONHASHSEED: "0" } });
+const { loadPyodide } = await import(pathToFileURL(`${folder}/pyodide.mjs`));
+const python = await loadPyodide({ env: { PYTHONHASHSEED: "0" } });
 python.runPython(`
 import contextlib, importlib.util, marshal, sys, zipfile
 for name in ${JSON.stringify(modules)}:

@@ -70,13 +70,13 @@ export class Cluster {
 	// discarded.
 	// Returns: the reason if no line could be executed, else "".
 	intervene(lines, time) {
-		const before = { text: this.engine.text(), time },
-			isPast = time < this.now;
-		let reason = "",
-			some = false;
+		const before = { text: this.engine.text(), time };
+		const isPast = time < this.now;
+		let reason = "";
+		let some = false;
 		if (isPast) this.begin(stoppedAt(before.text, time));
 		this.#live(() => {
-			for (const line of lines)
+			for (const line of lines) {
 				try {
 					this.engine.intervene(line);
 					some = true;
@@ -84,6 +84,7 @@ export class Cluster {
 					if (!(error instanceof Refusal)) throw error;
 					reason = error.message;
 				}
+			}
 		});
 		this.recording.readActions(this.engine.text());
 		if (!some) {

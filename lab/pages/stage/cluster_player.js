@@ -36,12 +36,12 @@ export class ClusterPlayer extends Player {
 
 	// Time is also stopped if no node runs and no message is in flight.
 	get stands() {
-		const { scene } = this,
-			isDead =
-				this.time >= this.now &&
-				!scene.nodes.some((node) => node.isSeen && node.isUp && !node.isPaused) &&
-				!this.flying.length &&
-				!scene.lost(1).length;
+		const { scene } = this;
+		const isDead =
+			this.time >= this.now &&
+			!scene.nodes.some((node) => node.isSeen && node.isUp && !node.isPaused) &&
+			!this.flying.length &&
+			!scene.lost(1).length;
 		return super.stands || isDead;
 	}
 
@@ -52,8 +52,8 @@ export class ClusterPlayer extends Player {
 
 	// Moves one event forward or back.
 	step(way) {
-		const { run } = this.recording,
-			from = this.steps[0]?.to ?? this.time;
+		const { run } = this.recording;
+		const from = this.steps[0]?.to ?? this.time;
 		this.playing = false;
 		let to =
 			way > 0
@@ -96,8 +96,8 @@ export class ClusterPlayer extends Player {
 	moveStill(real) {
 		if (real - this.stepped < STILL_STEP / this.pace.speed) return;
 		this.stepped = real;
-		const { run } = this.recording,
-			next = run.times.findIndex((time, e) => time > this.time && !run.quiet[e]);
+		const { run } = this.recording;
+		const next = run.times.findIndex((time, e) => time > this.time && !run.quiet[e]);
 		this.moveTo(next < 0 ? this.time + run.tick / 2 : run.times[next]);
 	}
 
@@ -111,17 +111,17 @@ export class ClusterPlayer extends Player {
 	}
 
 	draw() {
-		const { stands } = this,
-			key = [
-				stands,
-				this.time,
-				this.recording.version,
-				this.now,
-				this.colours.panel,
-				languageName(),
-				this.stage.cacheKey,
-			].join(),
-			isNew = this.shown !== key || this.stage.moves;
+		const { stands } = this;
+		const key = [
+			stands,
+			this.time,
+			this.recording.version,
+			this.now,
+			this.colours.panel,
+			languageName(),
+			this.stage.cacheKey,
+		].join();
+		const isNew = this.shown !== key || this.stage.moves;
 		if (isNew) {
 			this.shown = key;
 			this.scene = this.sceneAt(this.time);

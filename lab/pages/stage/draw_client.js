@@ -9,17 +9,17 @@ const CROWN = 36; // pixels above a node that requests keep clear of
 const clientScale = ({ r }) => Math.max(1, r / 36);
 
 function drawCall(pen, stage, { place, label, share, isAnswer }) {
-	const { ring, colours } = stage,
-		spot = ring.spots.get(place),
-		{ x, y } = ring.middle;
+	const { ring, colours } = stage;
+	const spot = ring.spots.get(place);
+	const { x, y } = ring.middle;
 	if (!spot) return;
-	const far = Math.hypot(spot.x - x, spot.y - y) || 1,
-		ux = (spot.x - x) / far,
-		uy = (spot.y - y) / far;
-	const begin = (17 + 14 * Math.abs(ux)) * clientScale(ring),
-		end = far - ring.r - CROWN,
-		along = begin + (end - begin) * (isAnswer ? 1 - share : share),
-		at = [x + ux * along, y + uy * along];
+	const far = Math.hypot(spot.x - x, spot.y - y) || 1;
+	const ux = (spot.x - x) / far;
+	const uy = (spot.y - y) / far;
+	const begin = (17 + 14 * Math.abs(ux)) * clientScale(ring);
+	const end = far - ring.r - CROWN;
+	const along = begin + (end - begin) * (isAnswer ? 1 - share : share);
+	const at = [x + ux * along, y + uy * along];
 	const start = isAnswer ? end : begin;
 	pen.line([[x + ux * start, y + uy * start], at], {
 		stroke: colours["kind-prop"],
@@ -37,13 +37,13 @@ function drawCall(pen, stage, { place, label, share, isAnswer }) {
 
 // calls are the requests and answers in flight. state is the state of the last request.
 export function drawClient(pen, stage, { name, calls, state }) {
-	const { ring, colours } = stage,
-		{ x, y } = ring.middle,
-		scale = clientScale(ring),
-		font = { fill: colours.ink, align: "center" };
-	const stateFont = { ...font, size: Math.round(11 * scale), weight: 650 },
-		height = 34 * scale,
-		width = Math.max(56 * scale, pen.widthOf(state ?? "", stateFont) + 10);
+	const { ring, colours } = stage;
+	const { x, y } = ring.middle;
+	const scale = clientScale(ring);
+	const font = { fill: colours.ink, align: "center" };
+	const stateFont = { ...font, size: Math.round(11 * scale), weight: 650 };
+	const height = 34 * scale;
+	const width = Math.max(56 * scale, pen.widthOf(state ?? "", stateFont) + 10);
 	const box = { left: x - width / 2, top: y - height / 2, width, height };
 	calls.forEach((call) => drawCall(pen, stage, call));
 	stage.words.push(box);

@@ -34,15 +34,15 @@ export function drawWord(
 	{ text, at: { x, y, line }, r, colour },
 ) {
 	const font = {
-			fill: colour,
-			size: Math.max(12, ring.leastWord, Math.round(ring.r * 0.26)),
-			weight: 650,
-		},
-		width = pen.widthOf(text, font) + 10,
-		height = font.size + 5;
-	const flat = Math.abs(line.ux) > 0.8,
-		left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0),
-		clamped = (at) => Math.max(2, Math.min(stageWidth - width - 2, at));
+		fill: colour,
+		size: Math.max(12, ring.leastWord, Math.round(ring.r * 0.26)),
+		weight: 650,
+	};
+	const width = pen.widthOf(text, font) + 10;
+	const height = font.size + 5;
+	const flat = Math.abs(line.ux) > 0.8;
+	const left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0);
+	const clamped = (at) => Math.max(2, Math.min(stageWidth - width - 2, at));
 	const sides = flat
 		? [y + r + 3, y - r - 3 - height].map((top) => ({
 				left: clamped(x - width / 2),
@@ -57,8 +57,8 @@ export function drawWord(
 				height,
 			}));
 	if (flat ? line.ux < 0 : !left) sides.reverse();
-	const taken = [...words, ...ring.boxes()],
-		box = sides.find((side) => !taken.some((other) => covers(side, other)));
+	const taken = [...words, ...ring.boxes()];
+	const box = sides.find((side) => !taken.some((other) => covers(side, other)));
 	if (!box) return;
 	words.push(box);
 	pen.box(box.left, box.top, width, height, { fill: colours.panel, alpha: 0.92, corner: 5 });
@@ -66,12 +66,12 @@ export function drawWord(
 }
 
 function drawOne(pen, stage, { number, m, share, stillShare = 0.6 }, loud, word) {
-	const { ring, colours, still } = stage,
-		at = placeOf(ring, m, still ? stillShare : share),
-		colour = colours.kinds[m.group];
+	const { ring, colours, still } = stage;
+	const at = placeOf(ring, m, still ? stillShare : share);
+	const colour = colours.kinds[m.group];
 	if (!at) return;
-	const r = (loud ? 9.5 : 5.5) * (ring.r > 30 ? Math.max(1, ring.r / 50) : 0.8),
-		tail = Math.min(loud ? 46 : 20, Math.hypot(at.x - at.line.x1, at.y - at.line.y1));
+	const r = (loud ? 9.5 : 5.5) * (ring.r > 30 ? Math.max(1, ring.r / 50) : 0.8);
+	const tail = Math.min(loud ? 46 : 20, Math.hypot(at.x - at.line.x1, at.y - at.line.y1));
 	pen.line(
 		[
 			[at.x - at.line.ux * tail, at.y - at.line.uy * tail],
@@ -84,8 +84,9 @@ function drawOne(pen, stage, { number, m, share, stillShare = 0.6 }, loud, word)
 			dash: m.copy ? [5, 4] : [],
 		},
 	);
-	if (stage.chosen?.message === number || stage.pointed?.message === number)
+	if (stage.chosen?.message === number || stage.pointed?.message === number) {
 		pen.circle(at.x, at.y, r + 8, { stroke: colours.accent, width: 3 });
+	}
 	drawMarker(pen, m, at.x, at.y, r);
 	stage.hits.push({ number, x: at.x, y: at.y });
 	if (loud) stage.words.push({ left: at.x - r, top: at.y - r, width: 2 * r, height: 2 * r });
@@ -93,8 +94,9 @@ function drawOne(pen, stage, { number, m, share, stillShare = 0.6 }, loud, word)
 }
 
 export function drawFlying(pen, stage, flying) {
-	const { scene } = stage,
-		worded = !stage.isSmall && flying.filter(({ m }) => scene.matters(m)).length <= MOST_WORDS;
+	const { scene } = stage;
+	const worded =
+		!stage.isSmall && flying.filter(({ m }) => scene.matters(m)).length <= MOST_WORDS;
 	for (const one of flying) {
 		const loud = scene.matters(one.m);
 		drawOne(pen, stage, one, loud, loud && worded && scene.wordOf(one.m));
@@ -103,12 +105,12 @@ export function drawFlying(pen, stage, flying) {
 
 // Draws the way of the vote that a node should not have sent.
 export function drawSecondVote(pen, stage, vote) {
-	const at = vote && placeOf(stage.ring, vote.m, 0.5),
-		colour = stage.colours.bad,
-		r = 9;
+	const at = vote && placeOf(stage.ring, vote.m, 0.5);
+	const colour = stage.colours.bad;
+	const r = 9;
 	if (!at) return;
-	const { x1, y1, x2, y2, ux, uy } = at.line,
-		style = { stroke: colour, width: 3, round: true };
+	const { x1, y1, x2, y2, ux, uy } = at.line;
+	const style = { stroke: colour, width: 3, round: true };
 	pen.line(
 		[
 			[x1, y1],
@@ -142,17 +144,19 @@ function reached(stage, m) {
 
 export function drawLost(pen, stage, lost) {
 	for (const { m, age } of lost) {
-		const flies = m.delivery === CUT && age < MEETS,
-			at = placeOf(stage.ring, m, reached(stage, m) * (flies ? age / MEETS : 1));
+		const flies = m.delivery === CUT && age < MEETS;
+		const at = placeOf(stage.ring, m, reached(stage, m) * (flies ? age / MEETS : 1));
 		if (!at) continue;
-		const alpha = m.delivery === CUT ? (1 - age) / (1 - MEETS) : 1 - age,
-			r = m.delivery === CUT ? 7 : 8;
-		if (flies) drawMarker(pen, m, at.x, at.y, stage.scene.matters(m) ? 8 : 5);
-		else
+		const alpha = m.delivery === CUT ? (1 - age) / (1 - MEETS) : 1 - age;
+		const r = m.delivery === CUT ? 7 : 8;
+		if (flies) {
+			drawMarker(pen, m, at.x, at.y, stage.scene.matters(m) ? 8 : 5);
+		} else {
 			pen.path((c) => lossPath(c, m.delivery, at.x, at.y, r, at.line.ux, at.line.uy), {
 				stroke: stage.colours.bad,
 				width: 3,
 				alpha,
 			});
+		}
 	}
 }

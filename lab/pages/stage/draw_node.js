@@ -22,9 +22,9 @@ const CROWN_CORNERS = [
 const centred = (fill, size, weight) => ({ fill, size, weight, align: "center" });
 
 function drawClock(pen, left, { x, y }, r) {
-	const { colours } = pen,
-		late = left < LATE,
-		width = Math.max(3, r * (late ? 0.17 : 0.13));
+	const { colours } = pen;
+	const late = left < LATE;
+	const width = Math.max(3, r * (late ? 0.17 : 0.13));
 	pen.circle(x, y, r + 8, { stroke: colours.rule, width });
 	pen.path(
 		(c) => c.arc(x, y, r + 8, -Math.PI / 2, -Math.PI / 2 + 2 * Math.PI * Math.max(0.001, left)),
@@ -42,19 +42,20 @@ export function drawHalo(pen, { x, y }, radius, style) {
 
 // Draws the pulse that a leader shows whenever it sends. age is from 0 to 1.
 function drawBeat(pen, { still }, age, spot, r) {
-	if (age < 1 && !still)
+	if (age < 1 && !still) {
 		drawHalo(pen, spot, r + 4 + 20 * age, {
 			stroke: pen.colours["role-L"],
 			width: 2.5,
 			alpha: 0.55 * (1 - age),
 		});
+	}
 }
 
 function drawCrown(pen, { words }, { x, y }, r) {
-	const w = r * 0.52,
-		h = r * 0.46,
-		top = y - r - h - 3,
-		gold = pen.colours["role-C"];
+	const w = r * 0.52;
+	const h = r * 0.46;
+	const top = y - r - h - 3;
+	const gold = pen.colours["role-C"];
 	words.push({ left: x - w, top, width: 2 * w, height: h });
 	const corners = CROWN_CORNERS.map(([dx, dy]) => [x + dx * w, top + dy * h]);
 	// sets it off from a message below it
@@ -70,16 +71,18 @@ function drawAsleep(pen, { x, y }, r) {
 }
 
 function drawBody(pen, { view: { role }, isPaused }, { x, y }, r) {
-	const { colours } = pen,
-		{ fill, edge } = roleColours(colours, role);
+	const { colours } = pen;
+	const { fill, edge } = roleColours(colours, role);
 	pen.circle(x, y, r, { fill });
-	if (role === "-")
+	if (role === "-") {
 		pen.inside(
 			(c) => circlePath(c, x, y, r),
 			() => pen.hatch(x - r, y - r, 2 * r, 2 * r, 8, colours.hatch),
 		);
-	if (role === "-" || role === "P")
+	}
+	if (role === "-" || role === "P") {
 		pen.circle(x, y, r - 1.5, { stroke: edge, width: 3, dash: role === "-" ? [5, 5] : [] });
+	}
 	if (isPaused) pen.circle(x, y, r, { fill: colours.panel, alpha: 0.55 });
 }
 
@@ -90,12 +93,12 @@ function drawNumbers(
 	{ x, y },
 	r,
 ) {
-	const hasTerm = !isSmall && !isAsleep,
-		ink = isAsleep
-			? colours.soft
-			: isPaused
-				? colours.ink
-				: roleColours(colours, view.role).ink;
+	const hasTerm = !isSmall && !isAsleep;
+	const ink = isAsleep
+		? colours.soft
+		: isPaused
+			? colours.ink
+			: roleColours(colours, view.role).ink;
 	const term =
 		r > ROOMY_NODE && !ring.leastWord
 			? `${say("term")} ${view.term}`
@@ -106,29 +109,30 @@ function drawNumbers(
 		y - (hasTerm ? r * 0.16 : -1),
 		centred(ink, Math.round(r * (isSmall ? 1 : 0.78)), 700),
 	);
-	if (hasTerm)
+	if (hasTerm) {
 		pen.text(
 			term,
 			x,
 			y + r * (ring.leastWord ? 0.48 : 0.42),
 			centred(ink, Math.max(9.5, ring.leastWord, Math.round(r * 0.29)), 600),
 		);
+	}
 }
 
 // Draws the word below a node. It erases what is behind it, so that no line or message crosses it.
 function drawCaption(pen, { words, ring }, { text, tone }, spot, r) {
 	if (!text) return;
-	const { colours } = pen,
-		ink = {
-			"": colours.soft,
-			bad: colours.bad,
-			leads: colours.accent,
-			asks: colours["role-P-ink"],
-		}[tone];
-	const font = centred(ink, ring.captionSize, tone ? 700 : 500),
-		width = pen.widthOf(text, font) + 8,
-		height = font.size + 5,
-		at = spot.y + r + captionDrop(r);
+	const { colours } = pen;
+	const ink = {
+		"": colours.soft,
+		bad: colours.bad,
+		leads: colours.accent,
+		asks: colours["role-P-ink"],
+	}[tone];
+	const font = centred(ink, ring.captionSize, tone ? 700 : 500);
+	const width = pen.widthOf(text, font) + 8;
+	const height = font.size + 5;
+	const at = spot.y + r + captionDrop(r);
 	const box = { left: spot.x - width / 2, top: at - height / 2, width, height };
 	words.push(box);
 	pen.erase((c) => c.roundRect(box.left, box.top, width, height, 5));
@@ -137,11 +141,11 @@ function drawCaption(pen, { words, ring }, { text, tone }, spot, r) {
 
 // The value that a client would read at the node.
 function drawValue(pen, { words }, { label, term }, { x, y }, r) {
-	const { colours } = pen,
-		font = centred(colours["term-ink"], Math.max(10.5, Math.round(r * 0.3)), 700);
-	const width = Math.max(r, pen.widthOf(label, font) + 12),
-		high = Math.max(16, r * 0.5),
-		top = y + r + 3 - high / 2;
+	const { colours } = pen;
+	const font = centred(colours["term-ink"], Math.max(10.5, Math.round(r * 0.3)), 700);
+	const width = Math.max(r, pen.widthOf(label, font) + 12);
+	const high = Math.max(16, r * 0.5);
+	const top = y + r + 3 - high / 2;
 	words.push({ left: x - width / 2, top, width, height: high });
 	pen.box(x - width / 2, top, width, high, {
 		fill: colours.terms[term % colours.terms.length],
@@ -161,42 +165,44 @@ function drawBallots(
 	{ yes, no = [], twice = [] },
 	y,
 ) {
-	const size = ballotSize(ring.r),
-		step = size * 2.5,
-		all = Math.max(scene.electorate(node).needed, yes.length),
-		width = all * step + 8;
+	const size = ballotSize(ring.r);
+	const step = size * 2.5;
+	const all = Math.max(scene.electorate(node).needed, yes.length);
+	const width = all * step + 8;
 	const x = Math.max(
-			width / 2 + 1,
-			Math.min(stageWidth - width / 2 - 1, ring.spots.get(node.place).x),
-		),
-		top = y - size * 1.15;
-	const stroke = colours[node.view.role === "P" ? "kind-prevote" : "kind-vote"],
-		hollow = { fill: colours.panel, stroke, width: 1.5 };
+		width / 2 + 1,
+		Math.min(stageWidth - width / 2 - 1, ring.spots.get(node.place).x),
+	);
+	const top = y - size * 1.15;
+	const stroke = colours[node.view.role === "P" ? "kind-prevote" : "kind-vote"];
+	const hollow = { fill: colours.panel, stroke, width: 1.5 };
 	words.push({ left: x - width / 2, top, width, height: size * 2.3 });
 	pen.box(x - width / 2, top, width, size * 2.3, { ...hollow, corner: size * 1.15 });
 	for (let i = 0; i < all; i++) {
-		const at = x - (all * step) / 2 + step * (i + 0.5),
-			half = size * 0.86;
-		if (twice.includes(yes[i]))
+		const at = x - (all * step) / 2 + step * (i + 0.5);
+		const half = size * 0.86;
+		if (twice.includes(yes[i])) {
 			pen.box(at - half, y - half, 2 * half, 2 * half, { fill: colours.bad, corner: 2 });
-		else
+		} else {
 			pen.circle(
 				at,
 				y,
 				half,
 				i < yes.length ? { ...hollow, fill: stroke } : { ...hollow, dash: [3, 3] },
 			);
-		if (i < yes.length)
+		}
+		if (i < yes.length) {
 			pen.text(
 				String(yes[i]),
 				at,
 				y + 0.5,
 				centred(colours.panel, Math.round(size * 1.15), 700),
 			);
+		}
 	}
 	if (no.length) {
-		const text = `✗ ${no.join(" ")}`,
-			font = { fill: colours.bad, size: Math.round(size * 1.1), weight: 700 };
+		const text = `✗ ${no.join(" ")}`;
+		const font = { fill: colours.bad, size: Math.round(size * 1.1), weight: 700 };
 		const isBeside = x + width / 2 + 5 + pen.widthOf(text, font) < stageWidth;
 		pen.text(text, x + (width / 2 + 5) * (isBeside ? 1 : -1), top + size * 1.2, {
 			...font,
@@ -206,20 +212,24 @@ function drawBallots(
 }
 
 export function drawNode(pen, stage, node) {
-	const { ring, colours, scene } = stage,
-		spot = ring.spots.get(node.place),
-		{ role } = node.view,
-		r = ring.r;
+	const { ring, colours, scene } = stage;
+	const spot = ring.spots.get(node.place);
+	const { role } = node.view;
+	const r = ring.r;
 	if (!spot) return;
 	const selected = stage.pointed?.place === node.place || stage.chosen?.place === node.place;
 	pen.erase((c) => circlePath(c, spot.x, spot.y, r + 11));
 	if (selected) pen.circle(spot.x, spot.y, r + 16, { fill: colours.rule });
-	if (role === "L") drawBeat(pen, stage, scene.beat(node), spot, r);
-	else if (role !== "-" && node.votes && !node.isAsleep)
+	if (role === "L") {
+		drawBeat(pen, stage, scene.beat(node), spot, r);
+	} else if (role !== "-" && node.votes && !node.isAsleep) {
 		drawClock(pen, stage.ease(`clock ${node.id}`, scene.clockLeft(node)), spot, r);
+	}
 	if (scene.isTroubled(node.place))
-		// a safety property is violated at this node
+	// a safety property is violated at this node
+	{
 		drawHalo(pen, spot, r + (role === "L" ? 11 : 15), { stroke: colours.bad, width: 4 });
+	}
 	if (node.isAsleep) drawAsleep(pen, spot, r);
 	else drawBody(pen, node, spot, role === "L" ? r + 4 : r);
 	drawNumbers(pen, stage, node, spot, r);
@@ -228,17 +238,18 @@ export function drawNode(pen, stage, node) {
 // Draws a node's crown, ballots, role and value. This comes after the messages, which would hide
 // them. If a term has had two leaders, each has its ballots in place of its role.
 export function drawNodeWords(pen, stage, node) {
-	const { ring, scene, isSmall, twoLeaders } = stage,
-		{ r } = ring,
-		spot = ring.spots.get(node.place),
-		{ role } = node.view;
+	const { ring, scene, isSmall, twoLeaders } = stage;
+	const { r } = ring;
+	const spot = ring.spots.get(node.place);
+	const { role } = node.view;
 	if (!spot) return;
-	const won = twoLeaders?.winners.find((one) => one.node === node),
-		value = !isSmall && !won && scene.valueOf(node);
+	const won = twoLeaders?.winners.find((one) => one.node === node);
+	const value = !isSmall && !won && scene.valueOf(node);
 	if (role === "L") drawCrown(pen, stage, spot, r + 4);
-	if ((role === "C" || role === "P") && !isSmall)
+	if ((role === "C" || role === "P") && !isSmall) {
 		drawBallots(pen, stage, node, scene.votesFor(node), spot.y - r - 20 - 1.15 * ballotSize(r));
-	if (won)
+	}
+	if (won) {
 		drawBallots(
 			pen,
 			stage,
@@ -246,6 +257,8 @@ export function drawNodeWords(pen, stage, node) {
 			{ yes: won.yes, twice: twoLeaders.twice },
 			spot.y + r + captionDrop(r) - 2,
 		);
-	else if (!isSmall) drawCaption(pen, stage, scene.caption(node), spot, r);
+	} else if (!isSmall) {
+		drawCaption(pen, stage, scene.caption(node), spot, r);
+	}
 	if (value) drawValue(pen, stage, value, spot, r);
 }

@@ -29,8 +29,8 @@ const FAULTS = {
 // engine returns to the state before that event, and can continue differently.
 export class Fault extends Error {
 	constructor(kind, place, action, printed) {
-		const name = place.function ? `${place.function}()` : "raft.c",
-			where = place.line ? `${place.file}:${place.line}` : "";
+		const name = place.function ? `${place.function}()` : "raft.c";
+		const where = place.line ? `${place.file}:${place.line}` : "";
 		const [en, zh] = FAULTS[kind];
 		super(`${name} ${en}${where && ` (${where})`}`);
 		Object.assign(this, {
@@ -45,8 +45,8 @@ export class Fault extends Error {
 
 const ESCAPE = new Error("raft has panicked");
 const KINDS = ["loop", "null", "bounds"]; // as exports.c numbers them
-const ENCODER = new TextEncoder(),
-	DECODER = new TextDecoder();
+const ENCODER = new TextEncoder();
+const DECODER = new TextDecoder();
 const PRINTED = 4000; // characters of the code's output that are kept
 const WRITES = 200000; // so many outputs within one call mean an endless loop
 
@@ -84,17 +84,18 @@ class Places {
 	ran(noted) {
 		const found = new Map();
 		this.places.forEach(({ file, numbers }, i) => {
-			const event = noted[2 * i] - 1,
-				times = noted[2 * i + 1];
+			const event = noted[2 * i] - 1;
+			const times = noted[2 * i + 1];
 			for (const line of event < 0 ? [] : numbers) {
-				const key = `${file}:${line}`,
-					before = found.get(key);
+				const key = `${file}:${line}`;
+				const before = found.get(key);
 				if (
 					!before ||
 					before.event < event ||
 					(before.event === event && before.times < times)
-				)
+				) {
 					found.set(key, { file, line, event, times });
+				}
 			}
 		});
 		return [...found.values()].sort((a, b) => a.file.localeCompare(b.file) || a.line - b.line);
@@ -149,8 +150,8 @@ export class Engine {
 
 	// Calls the C function fn(arg). Returns: 0 if it threw an expected exception, else 1.
 	#try(fn, arg, expected) {
-		const { __stack_pointer: stack, __indirect_function_table: table } = this.#instance,
-			was = stack.value;
+		const { __stack_pointer: stack, __indirect_function_table: table } = this.#instance;
+		const was = stack.value;
 		try {
 			table.get(fn)(arg);
 			return 1;
@@ -193,8 +194,8 @@ export class Engine {
 		const view = new DataView(this.#memory.buffer);
 		let length = 0;
 		for (let i = 0; i < count; i++) {
-			const at = view.getUint32(vectors + 8 * i, true),
-				size = view.getUint32(vectors + 8 * i + 4, true);
+			const at = view.getUint32(vectors + 8 * i, true);
+			const size = view.getUint32(vectors + 8 * i + 4, true);
 			this.#printed = (
 				this.#printed + DECODER.decode(new Uint8Array(this.#memory.buffer, at, size))
 			).slice(-PRINTED);
@@ -205,8 +206,8 @@ export class Engine {
 	}
 
 	#give(text) {
-		const bytes = ENCODER.encode(text),
-			address = this.#instance.room(bytes.length);
+		const bytes = ENCODER.encode(text);
+		const address = this.#instance.room(bytes.length);
 		new Uint8Array(this.#memory.buffer, address, bytes.length).set(bytes);
 	}
 
@@ -234,8 +235,8 @@ export class Engine {
 	// report its run.
 	#recover(error) {
 		const kind = this.#kind(error);
-		let action = "",
-			before = null;
+		let action = "";
+		let before = null;
 		this.#writes = 0;
 		try {
 			this.#instance.__stack_pointer.value = this.#stack;
@@ -308,8 +309,8 @@ export class Engine {
 	// The instance's update without the part that is already known. known has the numbers of
 	// events, messages and ops.
 	#readUpdate(known) {
-		const update = JSON.parse(this.#take(this.#instance.news())),
-			{ events, messages, ops } = known;
+		const update = JSON.parse(this.#take(this.#instance.news()));
+		const { events, messages, ops } = known;
 		const later = update.messages.slice(messages);
 		update.changed.push(
 			...update.messages
@@ -327,11 +328,13 @@ export class Engine {
 
 	// The events since the last call. `printed` is the code's output in that time.
 	takeUpdate() {
-		const update = this.#readUpdate({ events: 0, messages: 0, ops: 0 }),
-			missed = this.#missed;
-		if (missed)
-			for (const name of ["events", "changed", "messages", "ops"])
+		const update = this.#readUpdate({ events: 0, messages: 0, ops: 0 });
+		const missed = this.#missed;
+		if (missed) {
+			for (const name of ["events", "changed", "messages", "ops"]) {
 				update[name].unshift(...missed[name]);
+			}
+		}
 		this.#missed = null;
 		this.#reported.events += update.events.length;
 		this.#reported.messages += update.messages.length;
@@ -347,8 +350,8 @@ export class Engine {
 	// The same run in a separate instance, where a crash does no harm. That instance may be ahead
 	// of this one.
 	#twin() {
-		const text = this.text(),
-			[, actions, now] = /^(.*?)([\d.]+) stop\n$/s.exec(text);
+		const text = this.text();
+		const [, actions, now] = /^(.*?)([\d.]+) stop\n$/s.exec(text);
 		if (this.#second?.actions !== actions) {
 			const other = new Engine();
 			other.#module = this.#module;
@@ -356,15 +359,17 @@ export class Engine {
 			other.#start();
 			other.begin(text);
 			this.#second = { actions, other };
-		} else this.#second.other.advance(Math.round(1000 * now));
+		} else {
+			this.#second.other.advance(Math.round(1000 * now));
+		}
 		return this.#second.other;
 	}
 
 	// The names of the steps that caused a violation. The module must contain the reference as well
 	// as the student's code.
 	blame() {
-		const other = this.#twin(),
-			steps = other.#take(other.#instance.blame()).split("\n").filter(Boolean);
+		const other = this.#twin();
+		const steps = other.#take(other.#instance.blame()).split("\n").filter(Boolean);
 		this.#second = null; // the instance may be damaged
 		return steps;
 	}
@@ -378,8 +383,8 @@ export class Engine {
 	// times }]. event is the last event that ran the line, and times is how often that event ran
 	// it.
 	ran(event) {
-		const other = this.#twin(),
-			noted = other.#instance.ran(event);
+		const other = this.#twin();
+		const noted = other.#instance.ran(event);
 		return this.#places.ran(
 			new Uint32Array(other.#memory.buffer, noted, 2 * this.#places.places.length),
 		);

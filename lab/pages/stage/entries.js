@@ -27,28 +27,31 @@ export class Entries {
 	}
 
 	#see(event) {
-		const { run } = this,
-			place = run.place[event],
-			old = run.previous[event],
-			view = run.after[event];
-		if (view.commit > old.commit)
+		const { run } = this;
+		const place = run.place[event];
+		const old = run.previous[event];
+		const view = run.after[event];
+		if (view.commit > old.commit) {
 			for (const [index, [term, label]] of run.cellsAt(
 				place,
 				event,
 				old.commit + 1,
 				view.commit,
-			))
+			)) {
 				this.committed[index] ??= { term, label, event };
-		if (event && (run.events[event].s?.log || view.first !== old.first))
+			}
+		}
+		if (event && (run.events[event].s?.log || view.first !== old.first)) {
 			this.#compare(event, place, old, view);
+		}
 	}
 
 	// A write is lost if it has left the node's log and is not committed; a committed write is in
 	// the snapshot. A write that was forwarded twice may still exist in another entry.
 	#compare(event, place, old, view) {
-		const { run } = this,
-			before = run.cellsAt(place, event - 1, old.first, old.last),
-			now = run.cellsAt(place, event, view.first, view.last);
+		const { run } = this;
+		const before = run.cellsAt(place, event - 1, old.first, old.last);
+		const now = run.cellsAt(place, event, view.first, view.last);
 		const gone = [...before].filter(
 			([index, [term, label]]) =>
 				IS_WRITE.test(label) &&
@@ -57,11 +60,12 @@ export class Entries {
 				![...now.values()].some((cell) => cell[1] === label) &&
 				!this.committed.some((one) => one.label === label),
 		);
-		if (gone.length)
+		if (gone.length) {
 			this.lost.push({
 				event,
 				place,
 				labels: gone.sort(([a], [b]) => a - b).map(([, [, label]]) => label),
 			});
+		}
 	}
 }

@@ -4,11 +4,11 @@
 import { optionsOf, Recording } from "./recording.js";
 
 export function firstRecording(text) {
-	const options = optionsOf(text),
-		number = (name, otherwise) => Number(/^\d+/.exec(options[name])?.[0] ?? otherwise);
-	const voters = number("voters", 3),
-		et = number("election-tick", 10),
-		members = Array.from({ length: voters }, (_, i) => i + 1);
+	const options = optionsOf(text);
+	const number = (name, otherwise) => Number(/^\d+/.exec(options[name])?.[0] ?? otherwise);
+	const voters = number("voters", 3);
+	const et = number("election-tick", 10);
+	const members = Array.from({ length: voters }, (_, i) => i + 1);
 	const start = (n) => ({
 		t: 0,
 		n,

@@ -8,11 +8,11 @@ import { languageName, say } from "../parts/words.js";
 import "./stage_words.js";
 
 const FIRST_INDEX = 2; // a new cluster's log begins there
-const INDEXES = 20,
-	BELOW = 10; // pixels of the row of indexes, and below the last one
-const LOWEST = 26,
-	HIGHEST = 54,
-	IN_LECTURE = 100; // pixels of a row
+const INDEXES = 20;
+const BELOW = 10; // pixels of the row of indexes, and below the last one
+const LOWEST = 26;
+const HIGHEST = 54;
+const IN_LECTURE = 100; // pixels of a row
 const BROAD = 11; // the table is at least this many row heights wide
 const TALL_ROW_PX = 36; // pixels of a row that has room for the term above the value
 const AROUND = 2; // entries beyond what is in view
@@ -120,8 +120,8 @@ export class Logs {
 
 	// Shows the logs of a moment.
 	draw(scene, isLecture) {
-		const nodes = scene.nodes.filter((node) => node.isSeen),
-			known = this.hasProgress ? scene.progress() : new Map();
+		const nodes = scene.nodes.filter((node) => node.isSeen);
+		const known = this.hasProgress ? scene.progress() : new Map();
 		const key = [
 			this.width,
 			this.height,
@@ -133,12 +133,12 @@ export class Logs {
 		if (this.key === key || !this.width) return;
 		this.key = key;
 		const last = Math.max(
-				FIRST_INDEX,
-				...nodes.map(({ view }) => view.last),
-				...[...known.values()].map(({ next }) => next),
-			),
-			chars = 2 + String(scene.run.ops.length).length,
-			indexes = this.layOut(nodes.length, last, chars, isLecture);
+			FIRST_INDEX,
+			...nodes.map(({ view }) => view.last),
+			...[...known.values()].map(({ next }) => next),
+		);
+		const chars = 2 + String(scene.run.ops.length).length;
+		const indexes = this.layOut(nodes.length, last, chars, isLecture);
 		this.rows.replaceChildren(
 			el(
 				"div",
@@ -156,20 +156,20 @@ export class Logs {
 	// Makes the rows as high as the room allows, and the cells wide enough for clients' values.
 	// Returns: the indexes that are in view.
 	layOut(rows, last, chars, isLecture) {
-		const { scroll, element, width } = this,
-			high = Math.floor(
-				Math.max(
-					LOWEST,
-					Math.min(
-						isLecture ? IN_LECTURE : HIGHEST,
-						width / BROAD,
-						(this.height - INDEXES - BELOW) / rows,
-					),
+		const { scroll, element, width } = this;
+		const high = Math.floor(
+			Math.max(
+				LOWEST,
+				Math.min(
+					isLecture ? IN_LECTURE : HIGHEST,
+					width / BROAD,
+					(this.height - INDEXES - BELOW) / rows,
 				),
-			);
-		const isTall = high >= TALL_ROW_PX,
-			wide = Math.round(isTall ? high * Math.max(0.9, 0.26 * chars) + 12 : 8 * chars + 24),
-			beside = high + 4;
+			),
+		);
+		const isTall = high >= TALL_ROW_PX;
+		const wide = Math.round(isTall ? high * Math.max(0.9, 0.26 * chars) + 12 : 8 * chars + 24);
+		const beside = high + 4;
 		this.chars = chars;
 		element.classList.toggle("roomy", isTall);
 		for (const [name, value] of [
@@ -177,13 +177,14 @@ export class Logs {
 			["wide", `${wide}px`],
 			["beside", `${beside}px`],
 			["rows", rows],
-		])
+		]) {
 			element.style.setProperty(`--${name}`, value);
+		}
 		this.rows.style.width = `${beside + (last - FIRST_INDEX + 1) * wide}px`;
 		if (this.follows) scroll.scrollLeft = scroll.scrollWidth;
 		this.left = scroll.scrollLeft;
-		const low = Math.max(FIRST_INDEX, FIRST_INDEX + Math.floor(this.left / wide) - AROUND),
-			end = Math.min(last, low + Math.ceil(width / wide) + 2 * AROUND);
+		const low = Math.max(FIRST_INDEX, FIRST_INDEX + Math.floor(this.left / wide) - AROUND);
+		const end = Math.min(last, low + Math.ceil(width / wide) + 2 * AROUND);
 		element.style.setProperty("--before", `${(low - FIRST_INDEX) * wide}px`);
 		return Array.from({ length: end - low + 1 }, (_, k) => low + k);
 	}
@@ -214,9 +215,9 @@ export class Logs {
 				title: isCompacted && say("key-compacted"),
 			});
 		}
-		const [term, label] = cell,
-			isApplied = index <= view.applied,
-			isCommitted = isApplied || index <= view.commit || scene.isCommitted(index, term);
+		const [term, label] = cell;
+		const isApplied = index <= view.applied;
+		const isCommitted = isApplied || index <= view.commit || scene.isCommitted(index, term);
 		const names = [
 			"entry",
 			`term-${term % TERM_COLOURS}`,

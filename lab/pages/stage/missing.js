@@ -14,12 +14,12 @@ export const blanks = { student: false, empty: [], atWork: true, path: "raft/raf
 
 // The location of a step or function, such as "raft/raft.c:489", or "" if it is not in that file.
 export function lineOfStep(step) {
-	const lines = blanks.text.split("\n"),
-		at = lines.findIndex(
-			(line) =>
-				line.includes(`RaftLab ${step}:`) ||
-				(/^\w/.test(line) && line.includes(`${step}(`) && !line.endsWith(";")),
-		);
+	const lines = blanks.text.split("\n");
+	const at = lines.findIndex(
+		(line) =>
+			line.includes(`RaftLab ${step}:`) ||
+			(/^\w/.test(line) && line.includes(`${step}(`) && !line.endsWith(";")),
+	);
 	return at < 0 ? "" : `${blanks.path}:${at + 1}`;
 }
 
@@ -30,8 +30,13 @@ function ended({ run, time }, since, ...types) {
 	const found = [];
 	for (let i = run.messages.length - 1; i >= 0 && run.messages[i].sentEvent >= since; i--) {
 		const m = run.messages[i];
-		if (types.includes(m.type) && m.delivery === ARRIVED && m.arrived <= time - SOON * run.tick)
+		if (
+			types.includes(m.type) &&
+			m.delivery === ARRIVED &&
+			m.arrived <= time - SOON * run.tick
+		) {
 			found.push(m);
+		}
 	}
 	return found;
 }
@@ -53,27 +58,29 @@ function ranOut({ run, event }, { place, view }) {
 			isFull &&
 			views[k].role === "F" &&
 			!sentBy(run, events[k], "Msg").length
-		)
+		) {
 			return events[k];
+		}
 	}
 	return view.e > view.et ? event : -1;
 }
 
 function diagnoseElection(scene, since) {
-	const { run, needed } = scene,
-		able = scene.voters.filter((node) => node.isUp && !node.isPaused);
+	const { run, needed } = scene;
+	const able = scene.voters.filter((node) => node.isUp && !node.isPaused);
 	const winner = scene.candidates.find(
 		(node) =>
 			scene.votesFor(node).yes.length >= needed && scene.ticksSince(scene.since(node)) > SOON,
 	);
 	if (winner) return ["missing-win", winner, "Election Step6"];
-	const asked = ended(scene, since, "MsgVote"),
-		unanswered = asked.filter(
-			(m) => !sentBy(run, m.end, "MsgVoteResp").length && run.after[m.end].term === m.term,
-		);
+	const asked = ended(scene, since, "MsgVote");
+	const unanswered = asked.filter(
+		(m) => !sentBy(run, m.end, "MsgVoteResp").length && run.after[m.end].term === m.term,
+	);
 	const asker = asked.find((m) => run.after[m.sentEvent].role !== "C");
-	if (asker)
+	if (asker) {
 		return ["missing-candidate", scene.nodes[asker.from], "Election Step3", "Election Step4"];
+	}
 	const ignored = scene.candidates.find(
 		(node) =>
 			unanswered.some((m) => m.from === node.place && m.term === node.view.term) &&
@@ -83,8 +90,10 @@ function diagnoseElection(scene, since) {
 	);
 	if (ignored) return ["missing-grant", ignored, "Election Step5"];
 	if (unanswered.length)
-		// the candidate of those requests has given up
+	// the candidate of those requests has given up
+	{
 		return null;
+	}
 	const idle = able.find((node) => ranOut(scene, node) >= since);
 	if (idle) return ["missing-hup", idle, "Election Step2", "Election Step3", "Election Step4"];
 	const stopped = able.every(
@@ -96,17 +105,18 @@ function diagnoseElection(scene, since) {
 }
 
 function diagnoseCommit(scene, since) {
-	const { leader, run } = scene,
-		entries = ended(scene, since, "MsgApp").filter((m) => m.x.n && m.from === leader.place);
+	const { leader, run } = scene;
+	const entries = ended(scene, since, "MsgApp").filter((m) => m.x.n && m.from === leader.place);
 	if (!entries.length) return ["missing-send", leader, "Replication Step1", "Replication Step2"];
-	if (!entries.some((m) => sentBy(run, m.end, "MsgAppResp").length))
+	if (!entries.some((m) => sentBy(run, m.end, "MsgAppResp").length)) {
 		return ["missing-follow", leader, "Replication Step3"];
+	}
 	const have = new Set(
 		ended(scene, since, "MsgAppResp")
 			.filter((m) => m.to === leader.place && !m.x.reject && m.x.index > leader.view.commit)
 			.map((m) => m.from),
 	);
-	if (have.size + 1 < scene.needed)
+	if (have.size + 1 < scene.needed) {
 		return [
 			"missing-few",
 			leader,
@@ -114,6 +124,7 @@ function diagnoseCommit(scene, since) {
 			"Replication Step2",
 			"Replication Step3",
 		];
+	}
 	return ["missing-commit", leader, "Replication Step4"];
 }
 
@@ -153,22 +164,23 @@ const shortName = (step) =>
 // title's key, the node that the title names, and all steps that could be the cause. code is like
 // the object blanks.
 export function whatIsMissing(scene, code = blanks) {
-	const { leader } = scene,
-		since = stuckSince(scene),
-		isStuck = since >= 0 && (!leader || scene.ticksSince(since) > COMMITS);
+	const { leader } = scene;
+	const since = stuckSince(scene);
+	const isStuck = since >= 0 && (!leader || scene.ticksSince(since) > COMMITS);
 	if (
 		!code.student ||
 		!code.atWork ||
 		!(leader ? scene.reached(leader).length >= scene.needed : scene.canElect)
-	)
+	) {
 		return null;
+	}
 	const found =
 		diagnoseUnsent(scene, code.empty) ??
 		(!isStuck ? null : leader ? diagnoseCommit(scene, since) : diagnoseElection(scene, since));
 	if (!found) return null;
-	const [key, node, ...steps] = found,
-		empty = steps.find((step) => code.empty.includes(step)),
-		step = empty ?? steps[0];
+	const [key, node, ...steps] = found;
+	const empty = steps.find((step) => code.empty.includes(step));
+	const step = empty ?? steps[0];
 	return {
 		tone: "bad",
 		title: say(key, node.id),

@@ -5,8 +5,8 @@
 const FLIGHT = 1500; // milliseconds for the flight of an important message
 const FIRST_FLIGHT = 2600; // the same before the first leader, so that you can read the headline
 // ticks a second: with no leader and no message in flight; otherwise
-const WAITING = 1.9,
-	STEADY = 0.9;
+const WAITING = 1.9;
+const STEADY = 0.9;
 const QUICKENS = 700; // milliseconds that time takes to speed up again
 
 export class Pace {
@@ -21,13 +21,14 @@ export class Pace {
 				.filter(({ m }) => scene.matters(m))
 				.map(({ m }) => Math.max(120, (m.arrived ?? m.due) - m.sent)),
 		);
-		if (Number.isFinite(quickest))
+		if (Number.isFinite(quickest)) {
 			return (
 				quickest /
 				(scene.run.bands.some((bands) => bands.some((band) => band.role === "L"))
 					? FLIGHT
 					: FIRST_FLIGHT)
 			);
+		}
 		return scene.leader || flying.length ? STEADY : WAITING;
 	}
 

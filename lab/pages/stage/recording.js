@@ -9,13 +9,15 @@ const LINE = /^\s*(\d+)(?:\.(\d{1,3}))?\s+(\S.*?)\s*$/;
 // Splits a run's text into actions, which are the timed lines as [time, what], and head, which is
 // all other lines.
 export function readText(text) {
-	const head = [],
-		actions = [];
+	const head = [];
+	const actions = [];
 	for (const line of text.split("\n")) {
 		const [, ticks, thousandths = "", what] = LINE.exec(line) ?? [];
-		if (what === undefined) head.push(line);
-		else if (what !== "stop")
+		if (what === undefined) {
+			head.push(line);
+		} else if (what !== "stop") {
 			actions.push([Number(ticks) * 1000 + Number(thousandths.padEnd(3, "0")), what]);
+		}
 	}
 	return { head: head.filter((line) => line.trim()), actions };
 }

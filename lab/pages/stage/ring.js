@@ -33,14 +33,14 @@ export class Ring {
 	layOut(width, height, places, still) {
 		const key = [width, height, this.leastWord, ...places].join();
 		if (this.key === key) return false;
-		const appears = !this.key || this.width !== width || this.height !== height || still,
-			now = performance.now();
+		const appears = !this.key || this.width !== width || this.height !== height || still;
+		const now = performance.now();
 		Object.assign(this, { key, width, height, order: places });
 		const size = Math.min(width, height);
 		this.r = Math.max(21, Math.min(76, size * (places.length > 5 ? 0.082 : 0.1)));
-		const above = this.r + 24 + 2.3 * ballotSize(this.r),
-			below = this.r + captionDrop(this.r) + this.captionSize,
-			beside = Math.max(this.r + 16, 2.8 * this.leastWord);
+		const above = this.r + 24 + 2.3 * ballotSize(this.r);
+		const below = this.r + captionDrop(this.r) + this.captionSize;
+		const beside = Math.max(this.r + 16, 2.8 * this.leastWord);
 		const high = Math.max(40, (height - above - below) / 2);
 		// With an odd number of nodes, no node is at the very bottom. The ring is shifted so that
 		// the nodes are centred.
@@ -48,9 +48,9 @@ export class Ring {
 			...places.map((_, i) => -Math.cos((2 * Math.PI * i) / places.length)),
 			0.01,
 		);
-		const space = (high * 2) / (1 + lowest),
-			wide = Math.min(width / 2 - beside, space * WIDEST),
-			tall = places.length > 1 ? Math.min(space, wide * TALLEST) : 0;
+		const space = (high * 2) / (1 + lowest);
+		const wide = Math.min(width / 2 - beside, space * WIDEST);
+		const tall = places.length > 1 ? Math.min(space, wide * TALLEST) : 0;
 		const middle = above + tall + ((space - tall) * (1 + lowest)) / 2;
 		// for the client
 		this.middle = {
@@ -62,10 +62,10 @@ export class Ring {
 			places.map((place, i) => {
 				const angle = (2 * Math.PI * i) / places.length;
 				const to = {
-						x: width / 2 + wide * Math.sin(angle),
-						y: middle - tall * Math.cos(angle),
-					},
-					from = old.get(place) ?? to;
+					x: width / 2 + wide * Math.sin(angle),
+					y: middle - tall * Math.cos(angle),
+				};
+				const from = old.get(place) ?? to;
 				return [
 					place,
 					appears
@@ -81,8 +81,8 @@ export class Ring {
 	move(now) {
 		let moves = false;
 		for (const spot of this.spots.values()) {
-			const share = Math.min(1, (now - spot.since) / MOVING),
-				eased = 1 - (1 - share) ** 3;
+			const share = Math.min(1, (now - spot.since) / MOVING);
+			const eased = 1 - (1 - share) ** 3;
 			moves ||= spot.x !== spot.to.x || spot.y !== spot.to.y;
 			spot.x = spot.from.x + (spot.to.x - spot.from.x) * eased;
 			spot.y = spot.from.y + (spot.to.y - spot.from.y) * eased;
@@ -93,17 +93,17 @@ export class Ring {
 	// The line from the edge of node a to the edge of node b, shifted `aside` pixels to the right
 	// of that direction.
 	line(a, b, aside = 0) {
-		const from = this.spots.get(a),
-			to = this.spots.get(b);
+		const from = this.spots.get(a);
+		const to = this.spots.get(b);
 		if (!from || !to) return null;
-		const dx = to.x - from.x,
-			dy = to.y - from.y,
-			length = Math.hypot(dx, dy) || 1,
-			ux = dx / length,
-			uy = dy / length,
-			edge = this.r + 10;
-		const x = -uy * aside,
-			y = ux * aside;
+		const dx = to.x - from.x;
+		const dy = to.y - from.y;
+		const length = Math.hypot(dx, dy) || 1;
+		const ux = dx / length;
+		const uy = dy / length;
+		const edge = this.r + 10;
+		const x = -uy * aside;
+		const y = ux * aside;
 		return {
 			x1: from.x + ux * edge + x,
 			y1: from.y + uy * edge + y,
@@ -139,12 +139,12 @@ export class Ring {
 	}
 
 	linkAt(x, y, near) {
-		let best = null,
-			least = near;
+		let best = null;
+		let least = near;
 		for (const [a, b] of this.links()) {
-			const { x1, y1, x2, y2, ux, uy } = this.line(a, b),
-				along = (x - x1) * ux + (y - y1) * uy,
-				beside = Math.abs((y - y1) * ux - (x - x1) * uy);
+			const { x1, y1, x2, y2, ux, uy } = this.line(a, b);
+			const along = (x - x1) * ux + (y - y1) * uy;
+			const beside = Math.abs((y - y1) * ux - (x - x1) * uy);
 			if (along >= 0 && along <= Math.hypot(x2 - x1, y2 - y1) && beside < least) {
 				least = beside;
 				best = [a, b];
@@ -170,13 +170,13 @@ export class Ring {
 // Where the line from (x1, y1) to (x2, y2) crosses the line from p to q, as a fraction of the first
 // line, or null.
 function meet(x1, y1, x2, y2, p, q) {
-	const dx = x2 - x1,
-		dy = y2 - y1,
-		ex = q.x - p.x,
-		ey = q.y - p.y,
-		across = dx * ey - dy * ex;
+	const dx = x2 - x1;
+	const dy = y2 - y1;
+	const ex = q.x - p.x;
+	const ey = q.y - p.y;
+	const across = dx * ey - dy * ex;
 	if (!across) return null;
-	const share = ((p.x - x1) * ey - (p.y - y1) * ex) / across,
-		other = ((p.x - x1) * dy - (p.y - y1) * dx) / across;
+	const share = ((p.x - x1) * ey - (p.y - y1) * ex) / across;
+	const other = ((p.x - x1) * dy - (p.y - y1) * dx) / across;
 	return share >= 0 && share <= 1 && other >= 0 && other <= 1 ? share : null;
 }

@@ -70,11 +70,11 @@ export class Stage {
 
 	// Turns a jump of a value into a smooth movement.
 	ease(key, value) {
-		const before = this.eased.get(key) ?? value,
-			now =
-				this.still || value < before
-					? value
-					: before + (value - before) * Math.min(1, this.passed / EASE);
+		const before = this.eased.get(key) ?? value;
+		const now =
+			this.still || value < before
+				? value
+				: before + (value - before) * Math.min(1, this.passed / EASE);
 		this.eased.set(key, now);
 		this.moves ||= value - now > 0.003;
 		return now;
@@ -105,14 +105,15 @@ export class Stage {
 		this.drawLinks(pen);
 		this.drawHint(pen, now);
 		Object.assign(this, { words: [], labels: [], hits: [], twoLeaders: scene.twoLeaders() });
-		const flying = scene.flying(),
-			client = !this.isSmall && scene.client();
+		const flying = scene.flying();
+		const client = !this.isSmall && scene.client();
 		for (const node of scene.nodes) drawNode(pen, this, node);
 		if (client) drawClient(pen, this, client);
 		if (this.twoLeaders)
-			// the other messages would only hide the cause
+		// the other messages would only hide the cause
+		{
 			drawSecondVote(pen, this, this.twoLeaders.again);
-		else {
+		} else {
 			drawLost(pen, this, scene.lost(LOST_SEEN));
 			drawFlying(pen, this, flying);
 		}
@@ -122,8 +123,9 @@ export class Stage {
 		if (
 			this.celebrated &&
 			(still || !drawConfetti(pen, this.width, this.height, now - this.celebrated))
-		)
+		) {
 			this.celebrated = 0;
+		}
 		this.moves ||= Boolean(
 			this.celebrated || this.knife || (this.hinted !== undefined && !this.rests),
 		);
@@ -133,37 +135,40 @@ export class Stage {
 	// ---- links
 
 	drawLinks(pen) {
-		const { ring, scene, colours } = this,
-			same = (link, a, b) => link && link[0] === a && link[1] === b;
+		const { ring, scene, colours } = this;
+		const same = (link, a, b) => link && link[0] === a && link[1] === b;
 		for (const [a, b] of ring.links()) {
-			const there = !scene.isCut(a, b),
-				back = !scene.isCut(b, a),
-				line = ring.line(a, b);
+			const there = !scene.isCut(a, b);
+			const back = !scene.isCut(b, a);
+			const line = ring.line(a, b);
 			const selected = same(this.pointed?.link, a, b) || same(this.chosen?.link, a, b);
 			const style = {
 				stroke: selected ? colours.accent : there && back ? colours.rule : colours.cut,
 				width: selected ? 4 : 2,
 			};
-			if (there && back) pen.line([pointOn(line, 0), pointOn(line, 1)], style);
-			else
+			if (there && back) {
+				pen.line([pointOn(line, 0), pointOn(line, 1)], style);
+			} else {
 				this.drawCut(pen, line, this.scarOf(a, b), there - back, { ...style, alpha: 0.75 });
+			}
 		}
 	}
 
 	// Draws a cut link. An arrow shows the direction that still works. way is 1 or -1 along the
 	// line, or 0 for none.
 	drawCut(pen, line, scar, way, style) {
-		const { x1, y1, x2, y2, ux, uy } = line,
-			gap = 13 / Math.max(40, Math.hypot(x2 - x1, y2 - y1)),
-			[x, y] = pointOn(line, scar);
+		const { x1, y1, x2, y2, ux, uy } = line;
+		const gap = 13 / Math.max(40, Math.hypot(x2 - x1, y2 - y1));
+		const [x, y] = pointOn(line, scar);
 		for (const part of [
 			[0, Math.max(0, scar - gap)],
 			[1, Math.min(1, scar + gap)],
-		])
+		]) {
 			pen.line(
 				part.map((share) => pointOn(line, share)),
 				{ ...style, dash: [7, 5] },
 			);
+		}
 		const at = (along, aside) => [x + ux * along - uy * aside, y + uy * along + ux * aside];
 		const sign = way
 			? [[at(-7 * way, -6), at(6 * way, 0), at(-7 * way, 6)]]
@@ -172,35 +177,37 @@ export class Stage {
 	}
 
 	drawKnife(pen) {
-		const { knife, ring } = this,
-			colour = this.colours.cut;
+		const { knife, ring } = this;
+		const colour = this.colours.cut;
 		if (!knife) return;
 		const points = knife.map(({ x, y }) => [x, y]);
 		pen.line(points, { stroke: colour, width: 11, alpha: 0.2, round: true });
 		pen.line(points, { stroke: colour, width: 3, round: true });
-		for (const { a, b, share } of ring.crossed(knife))
+		for (const { a, b, share } of ring.crossed(knife)) {
 			pen.circle(...pointOn(ring.line(a, b), share), 6, { fill: colour });
+		}
 		pen.circle(...points.at(-1), 8, { fill: colour });
 	}
 
 	// Highlights the node that the user is invited to try.
 	drawHint(pen, now) {
-		const spot = this.ring.spots.get(this.hinted),
-			share = this.rests ? 0.4 : (now % 1600) / 1600;
-		if (spot)
+		const spot = this.ring.spots.get(this.hinted);
+		const share = this.rests ? 0.4 : (now % 1600) / 1600;
+		if (spot) {
 			drawHalo(pen, spot, this.ring.r + 13 + 16 * share, {
 				stroke: this.colours.accent,
 				width: 3,
 				alpha: 1 - share,
 			});
+		}
 	}
 
 	// ---- buttons
 
 	placeButtons() {
-		const { ring } = this,
-			size = Math.max(44, 2 * ring.r + 14);
-		for (const place of ring.order)
+		const { ring } = this;
+		const size = Math.max(44, 2 * ring.r + 14);
+		for (const place of ring.order) {
 			if (!this.buttons.has(place)) {
 				const button = el("button", {
 					type: "button",
@@ -211,6 +218,7 @@ export class Stage {
 				});
 				this.buttons.set(place, button);
 			}
+		}
 		for (const [place, button] of this.buttons) {
 			const spot = ring.spots.get(place);
 			if (!spot) {
@@ -222,8 +230,9 @@ export class Stage {
 			button.style.transform = `translate(${spot.x - size / 2}px, ${spot.y - size / 2}px)`;
 		}
 		const order = ring.order.map((place) => this.buttons.get(place));
-		if (order.some((button, i) => this.element.children[i + 1] !== button))
+		if (order.some((button, i) => this.element.children[i + 1] !== button)) {
 			this.canvas.after(...order);
+		}
 	}
 
 	// Sets each node's text for screen readers, if it has changed.
@@ -236,8 +245,8 @@ export class Stage {
 
 	// The thing at a point: { message }, { place } or { link }. near is the tolerance.
 	at(x, y, near) {
-		let best = null,
-			least = near + 8;
+		let best = null;
+		let least = near + 8;
 		for (const hit of this.hits) {
 			const away = Math.hypot(hit.x - x, hit.y - y);
 			if (away < least) {

@@ -32,10 +32,10 @@ export function listed(ids) {
 // and was not elected.
 // old: a leader of an older term whose messages still reach the node.
 function electionCause(scene, node) {
-	const { run } = scene,
-		{ place, view } = node,
-		since = scene.asksSince(node),
-		before = run.previous[since];
+	const { run } = scene;
+	const { place, view } = node;
+	const since = scene.asksSince(node);
+	const before = run.previous[since];
 	if (run.events[since].k !== "tick" || run.place[since] !== place) return {};
 	const heard = (leader) =>
 		run.messages.some(
@@ -58,15 +58,15 @@ function electionCause(scene, node) {
 }
 
 function describeCandidates(scene) {
-	const { candidates } = scene,
-		first = candidates.reduce((a, b) => (b.view.term > a.view.term ? b : a));
-	const { id, view } = first,
-		{ needed, voters } = scene.electorate(first),
-		asksFirst = view.role === "P",
-		rivals = candidates.filter(
-			(one) => one.view.term === view.term && one.view.role === view.role,
-		);
-	if (rivals.length > 1)
+	const { candidates } = scene;
+	const first = candidates.reduce((a, b) => (b.view.term > a.view.term ? b : a));
+	const { id, view } = first;
+	const { needed, voters } = scene.electorate(first);
+	const asksFirst = view.role === "P";
+	const rivals = candidates.filter(
+		(one) => one.view.term === view.term && one.view.role === view.role,
+	);
+	if (rivals.length > 1) {
 		return headlineFor(
 			"vote",
 			asksFirst ? "summary-both-ask" : "summary-rivals",
@@ -74,27 +74,32 @@ function describeCandidates(scene) {
 			asksFirst ? "summary-both-ask-why" : "summary-rivals-why",
 			[view.term],
 		);
-	const { yes, coming } = scene.votesFor(first),
-		{ clock, again, old } = electionCause(scene, first),
-		reached = scene.reached(first, voters);
+	}
+	const { yes, coming } = scene.votesFor(first);
+	const { clock, again, old } = electionCause(scene, first);
+	const reached = scene.reached(first, voters);
 	const key = `${asksFirst ? "summary-asks" : "summary-stands"}${again ? "-again" : clock ? "" : "-now"}`;
-	if (new Set([...reached.map((node) => node.id), ...yes, ...coming]).size < needed)
+	if (new Set([...reached.map((node) => node.id), ...yes, ...coming]).size < needed) {
 		return headlineFor("bad", key, [id, view.term], "summary-stands-vain", [
 			reached.length,
 			voters.length,
 			needed,
 		]);
+	}
 	if (yes.length >= needed)
-		// only with an unfinished raft.c
+	// only with an unfinished raft.c
+	{
 		return headlineFor("vote", key, [id, view.term], "votes-enough", [
 			yes.length,
 			voters.length,
 		]);
-	if (old)
+	}
+	if (old) {
 		return headlineFor("vote", key, [id, view.term], "summary-stands-deaf", [
 			old.id,
 			old.view.term,
 		]);
+	}
 	return headlineFor(
 		"vote",
 		key,
@@ -107,7 +112,7 @@ function describeCandidates(scene) {
 // Describes a client's request that the leader has not committed yet. An entry of an earlier term
 // must wait for an entry of the leader's own term.
 function describeWaiting({ leader }, { term, label }) {
-	if (term < leader.view.term)
+	if (term < leader.view.term) {
 		return describeEntry(
 			label,
 			"summary-inherited",
@@ -115,6 +120,7 @@ function describeWaiting({ leader }, { term, label }) {
 			"summary-inherited-why",
 			[term, leader.view.term],
 		);
+	}
 	return describeEntry(label, "summary-write", "summary-change", "summary-write-why");
 }
 
@@ -132,14 +138,14 @@ function describeTwoLeaders({ needed, voters }, old, { id, view }) {
 }
 
 function describeLeader(scene) {
-	const { leader, oldLeaders, needed, voters } = scene,
-		{ id, view } = leader,
-		reached = scene.reached(leader),
-		since = scene.since(leader);
+	const { leader, oldLeaders, needed, voters } = scene;
+	const { id, view } = leader;
+	const reached = scene.reached(leader);
+	const since = scene.since(leader);
 	const old = oldLeaders.find((one) => one.view.term !== view.term);
 	if (leader.isPaused) return headlineFor("bad", "summary-paused", [id], "summary-paused-why");
 	if (old) return describeTwoLeaders(scene, old, leader);
-	if (reached.length < needed)
+	if (reached.length < needed) {
 		return headlineFor(
 			"bad",
 			"summary-alone",
@@ -147,10 +153,11 @@ function describeLeader(scene) {
 			"summary-alone-why",
 			[needed],
 		);
-	const waiting = scene.waiting(),
-		done = scene.committed(DONE);
+	}
+	const waiting = scene.waiting();
+	const done = scene.committed(DONE);
 	if (waiting) return describeWaiting(scene, waiting);
-	if (done)
+	if (done) {
 		return describeEntry(
 			done,
 			"summary-done",
@@ -159,6 +166,7 @@ function describeLeader(scene) {
 			[needed, voters.length],
 			"summary-changed-why",
 		);
+	}
 	if (since > 0 && scene.ticksSince(since) < NEWLY) {
 		// the members may have changed since
 		const then = scene.electorate({ view: scene.run.previous[since] });
@@ -171,9 +179,9 @@ function describeLeader(scene) {
 		);
 	}
 	const away = voters.filter((node) => !reached.includes(node)).map((node) => node.id);
-	const ahead = reached.find((node) => node.view.term > view.term),
-		unheard = reached.find((node) => node !== leader && node.view.lead !== id);
-	if (away.length)
+	const ahead = reached.find((node) => node.view.term > view.term);
+	const unheard = reached.find((node) => node !== leader && node.view.lead !== id);
+	if (away.length) {
 		return headlineFor(
 			"good",
 			"summary-leads",
@@ -181,16 +189,19 @@ function describeLeader(scene) {
 			away.length > 1 ? "summary-without-more" : "summary-without",
 			[listed(away), reached.length, voters.length],
 		);
-	if (ahead)
+	}
+	if (ahead) {
 		return headlineFor("good", "summary-leads", [id, view.term], "summary-ahead", [
 			ahead.id,
 			ahead.view.term,
 			view.term,
 		]);
-	if (unheard)
+	}
+	if (unheard) {
 		return headlineFor("good", "summary-leads", [id, view.term], "summary-unheard", [
 			unheard.id,
 		]);
+	}
 	return headlineFor(
 		"good",
 		"summary-leads",
@@ -200,10 +211,11 @@ function describeLeader(scene) {
 }
 
 function describeNoLeader(scene) {
-	const { needed, voters } = scene,
-		last = scene.ledLast()?.node;
-	if (!scene.canElect)
+	const { needed, voters } = scene;
+	const last = scene.ledLast()?.node;
+	if (!scene.canElect) {
 		return headlineFor("bad", "summary-few", [], "summary-few-why", [needed, voters.length]);
+	}
 	if (!last) return headlineFor("none", "summary-begin", [], "summary-begin-why");
 	return last.isUp
 		? headlineFor("none", "summary-nobody", [], "summary-begin-why")
@@ -214,10 +226,11 @@ function describeNoLeader(scene) {
 export function describeSameTerm(scene) {
 	const { term, winners, twice: [voter] = [] } = scene.twoLeaders() ?? {};
 	if (!winners) return null;
-	const ids = winners.map(({ node }) => node.id),
-		headline = (...reason) => headlineFor("bad", "same-term", [term], ...reason);
-	if (ids.includes(voter))
+	const ids = winners.map(({ node }) => node.id);
+	const headline = (...reason) => headlineFor("bad", "same-term", [term], ...reason);
+	if (ids.includes(voter)) {
 		return headline("same-term-own", [voter, ids.find((id) => id !== voter)]);
+	}
 	if (voter) return headline("same-term-twice", [voter, ...ids]);
 	const early = winners.find(({ node, yes }) => yes.length < scene.electorate(node).needed);
 	return early
@@ -232,23 +245,27 @@ export function describeSameTerm(scene) {
 // { tone, title, reason }. code describes the raft.c that runs, as the object blanks does.
 export function summarize(scene, code = blanks) {
 	if (!scene.nodes.some((node) => node.isSeen && node.isUp))
-		// spare nodes are not members yet
+	// spare nodes are not members yet
+	{
 		return headlineFor("bad", "summary-dark", [], "summary-dark-why");
+	}
 	const missing = describeSameTerm(scene) ?? whatIsMissing(scene, code);
 	if (missing) return missing;
-	const { candidates, leader } = scene,
-		lost = scene.lostWrites(NEWLY);
-	if (lost)
+	const { candidates, leader } = scene;
+	const lost = scene.lostWrites(NEWLY);
+	if (lost) {
 		return headlineFor(
 			"bad",
 			"summary-gone",
 			[lost.id, listed(lost.labels)],
 			"summary-gone-why",
 		);
+	}
 	if (
 		candidates.length &&
 		(!leader || candidates.some(({ view }) => view.term > leader.view.term))
-	)
+	) {
 		return describeCandidates(scene);
+	}
 	return leader ? describeLeader(scene) : describeNoLeader(scene);
 }

@@ -110,8 +110,8 @@ export class App {
 	}
 
 	header() {
-		const { run } = this,
-			options = run.options.filter(([, value]) => value !== "0" && value !== "");
+		const { run } = this;
+		const options = run.options.filter(([, value]) => value !== "0" && value !== "");
 		const facts = [
 			say("count-nodes", run.ids.length),
 			say("count-events", Math.max(0, run.count - 1).toLocaleString("en")),
@@ -208,8 +208,8 @@ export class App {
 	// Shows the place that the address names, or else the run's own starting place. A small run is
 	// shown whole.
 	begin() {
-		const { run, view } = this,
-			asked = readHash();
+		const { run, view } = this;
+		const asked = readHash();
 		view.fit();
 		if (Number.isInteger(asked.e) && asked.e >= 0) {
 			this.obeyHash();
@@ -224,16 +224,17 @@ export class App {
 		if (asked.z) this.view.scale = asked.z;
 		if ("p" in asked) this.view.left = asked.p;
 		this.view.clamp();
-		if ("e" in asked)
+		if ("e" in asked) {
 			this.go(Math.round(asked.e), { still: "p" in asked, near: !("z" in asked) });
+		}
 	}
 
 	go(e, { near = false, still = false } = {}) {
 		const { run, view, axis } = this;
 		if (!run.count) return this.changed();
 		this.cursor = Math.min(run.count - 1, Math.max(0, e));
-		const at = axis.at[this.cursor],
-			least = Math.max(view.least, NEAR[axis.mode]);
+		const at = axis.at[this.cursor];
+		const least = Math.max(view.least, NEAR[axis.mode]);
 		if (near && view.scale < least) {
 			view.scale = least;
 			// with room for the callout
@@ -249,15 +250,18 @@ export class App {
 
 	step(way, important = false) {
 		const { run, cursor, chosen } = this;
-		for (let e = cursor + way; e >= 0 && e < run.count; e += way)
-			if ((chosen < 0 || run.place[e] === chosen) && (!important || run.important[e]))
+		for (let e = cursor + way; e >= 0 && e < run.count; e += way) {
+			if ((chosen < 0 || run.place[e] === chosen) && (!important || run.important[e])) {
 				return this.go(e);
+			}
+		}
 		return this.stop();
 	}
 
 	stepFault(way) {
-		for (let e = this.cursor + way; e >= 0 && e < this.run.count; e += way)
+		for (let e = this.cursor + way; e >= 0 && e < this.run.count; e += way) {
 			if (this.run.faults[e]) return this.go(e);
+		}
 		return undefined;
 	}
 
@@ -277,7 +281,7 @@ export class App {
 
 	chooseNext(way) {
 		const n = this.run.ids.length;
-		if (n)
+		if (n) {
 			this.choose(
 				this.chosen < 0
 					? way > 0
@@ -285,6 +289,7 @@ export class App {
 						: n - 1
 					: Math.min(n - 1, Math.max(0, this.chosen + way)),
 			);
+		}
 	}
 
 	toggle(key) {
@@ -311,8 +316,8 @@ export class App {
 	}
 
 	switchAxis() {
-		const { view } = this,
-			shown = view.width / view.scale / this.axis.end;
+		const { view } = this;
+		const shown = view.width / view.scale / this.axis.end;
 		this.useAxis(this.axis.mode === "time" ? "event" : "time");
 		view.scale = view.width / (shown * this.axis.end);
 		view.left = (this.axis.at[this.cursor] ?? 0) - view.width / view.scale / 2;
@@ -406,10 +411,11 @@ export class App {
 
 	update() {
 		const { run, cursor } = this;
-		for (const part of [this.overview, this.explanation, this.now, this.nodes, this.legend])
+		for (const part of [this.overview, this.explanation, this.now, this.nodes, this.legend]) {
 			part.update();
-		const axis = say(`axis-${this.axis.mode}`),
-			playing = Boolean(this.playing);
+		}
+		const axis = say(`axis-${this.axis.mode}`);
+		const playing = Boolean(this.playing);
 		this.axisButton.lastChild.textContent = axis;
 		this.axisButton.title = say("axis-label", axis);
 		this.playButton.replaceChildren(icon(playing ? "pause" : "play"));
@@ -423,11 +429,12 @@ export class App {
 			),
 			el("span", { class: "tick-at" }, say("tick-at", timeText(run, run.times[cursor] ?? 0))),
 		);
-		if (this.chosen >= 0)
+		if (this.chosen >= 0) {
 			this.counter.append(
 				el("span", { class: "only" }, say("of-node", run.ids[this.chosen])),
 			);
-		if (run.count)
+		}
+		if (run.count) {
 			this.readOut.textContent = [
 				eventText(run, cursor),
 				...changeTexts(run, cursor),
@@ -436,7 +443,9 @@ export class App {
 					? [`${say("it-broke-here")}: ${brokeText(run)}`]
 					: []),
 			].join(". ");
-		else this.readOut.textContent = say("nothing");
+		} else {
+			this.readOut.textContent = say("nothing");
+		}
 	}
 
 	// Sets the thing under the mouse: {event, message?, op?} or null.
@@ -449,11 +458,12 @@ export class App {
 		this.canvas.classList.toggle("on-something", Boolean(found));
 		this.tip.hidden = !found;
 		if (found) {
-			if (!same)
+			if (!same) {
 				this.tip.textContent =
 					found.message !== undefined
 						? messageText(this.run, this.run.messages[found.message])
 						: eventText(this.run, found.event);
+			}
 			const right = x > this.lanes.width - 300;
 			this.tip.style.left = right ? "" : `${x + 14}px`;
 			this.tip.style.right = right ? `${this.lanes.width - x + 14}px` : "";

@@ -18,8 +18,8 @@ export function messageHidden(app, m) {
 
 // The line of message i on the screen: [x1, y1, x2, y2], or null.
 export function arrowOf(app, i) {
-	const { axis, view, run } = app,
-		m = run.messages[i];
+	const { axis, view, run } = app;
+	const m = run.messages[i];
 	return m.from === m.to
 		? null
 		: lineBetween(app, m, view.x(axis.begin[i]), view.x(axis.finish[i]));
@@ -28,10 +28,10 @@ export function arrowOf(app, i) {
 // The line of a message that is sent at x1 and is due at x2.
 export function lineBetween({ view, lanes }, m, x1, x2) {
 	const way = m.to > m.from ? 1 : -1;
-	const edge = halfIn(lanes, "L") + 1,
-		y1 = lanes.y[m.from] + way * edge,
-		y2 = lanes.y[m.to] - way * (edge + 1),
-		far = y2 - y1;
+	const edge = halfIn(lanes, "L") + 1;
+	const y1 = lanes.y[m.from] + way * edge;
+	const y2 = lanes.y[m.to] - way * (edge + 1);
+	const far = y2 - y1;
 	switch (m.delivery) {
 		case LOST:
 			return [x1, y1, x2, lanes.y[m.to] - way * lanes.lane * 0.45]; // between two lanes
@@ -61,13 +61,13 @@ const pointsOf = ([x1, y1, x2, y2]) => [
 
 // Draws many messages: all lines of one colour at once, then the markers.
 export function drawArrows(pen, app, seen) {
-	const { run, colours } = app,
-		alike = new Map(),
-		marks = seen.length < MOST_MARKED,
-		ends = [];
+	const { run, colours } = app;
+	const alike = new Map();
+	const marks = seen.length < MOST_MARKED;
+	const ends = [];
 	for (const i of seen) {
-		const m = run.messages[i],
-			line = arrowOf(app, i);
+		const m = run.messages[i];
+		const line = arrowOf(app, i);
 		if (!line) continue;
 		const key = m.group * 4 + (m.copy ? 1 : m.delivery === ON_WAY ? 2 : 0);
 		if (!alike.has(key)) alike.set(key, { m, lines: [] });
@@ -88,12 +88,12 @@ export function drawArrows(pen, app, seen) {
 
 function drawEnds(pen, ends, r) {
 	GROUPS.forEach(({ shape }, group) => {
-		const own = ends.filter(({ m }) => m.group === group),
-			style = { stroke: pen.colours.kinds[group], width: 1.4 };
+		const own = ends.filter(({ m }) => m.group === group);
+		const style = { stroke: pen.colours.kinds[group], width: 1.4 };
 		for (const [answer, fill] of [
 			[false, style.stroke],
 			[true, pen.colours.panel],
-		])
+		]) {
 			pen.path(
 				(c) =>
 					own.forEach(
@@ -101,6 +101,7 @@ function drawEnds(pen, ends, r) {
 					),
 				{ ...style, fill },
 			);
+		}
 		pen.path(
 			(c) => own.forEach(({ m, x, y }) => m.x.reject && strikePath(c, x, y, r * 1.6)),
 			style,
@@ -115,10 +116,11 @@ export function drawLosses(pen, app, seen) {
 	pen.path(
 		(c) => {
 			for (const i of seen) {
-				const { delivery } = app.run.messages[i],
-					line = delivery !== ARRIVED && delivery !== ON_WAY && arrowOf(app, i);
-				if (line)
+				const { delivery } = app.run.messages[i];
+				const line = delivery !== ARRIVED && delivery !== ON_WAY && arrowOf(app, i);
+				if (line) {
 					lossOf(c, delivery, line, seen.length < FEW && !isLow(app.lanes) ? 4.5 : 3);
+				}
 			}
 		},
 		{ stroke: app.colours.bad, width: 2 },
@@ -129,13 +131,15 @@ export function drawLosses(pen, app, seen) {
 // loss sign.
 export function drawArrow(pen, m, line, { width, marker, loss, lossWidth, alpha }) {
 	pen.line(pointsOf(line), { stroke: pen.colours.kinds[m.group], width, dash: dashOf(m), alpha });
-	if (m.delivery === ARRIVED) drawMarker(pen, m, line[2], line[3], marker, { alpha });
-	else if (m.delivery !== ON_WAY)
+	if (m.delivery === ARRIVED) {
+		drawMarker(pen, m, line[2], line[3], marker, { alpha });
+	} else if (m.delivery !== ON_WAY) {
 		pen.path((c) => lossOf(c, m.delivery, line, loss), {
 			stroke: pen.colours.bad,
 			width: lossWidth,
 			alpha,
 		});
+	}
 }
 
 // Draws a selected message above all others, with its marker at any zoom.

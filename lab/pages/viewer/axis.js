@@ -30,8 +30,8 @@ export class Axis {
 	// Places the run's new events and messages. changed: the numbers of messages whose delivery has
 	// changed.
 	grow(changed) {
-		const { run, at } = this,
-			byTime = this.mode === "time";
+		const { run, at } = this;
+		const byTime = this.mode === "time";
 		for (let e = at.length; e < run.count; e++) {
 			const step = run.quiet[e] ? QUIET : 1;
 			at.push(byTime ? run.times[e] / run.tick : this.filled + step / 2);
@@ -40,18 +40,19 @@ export class Axis {
 		this.end = byTime ? Math.max(1, run.end / run.tick) : this.filled + 0.5;
 		for (let i = this.begin.length; i < run.messages.length; i++) this.place(i);
 		for (const i of changed) {
-			const finish = this.finish[i],
-				share = this.share(i, this.end);
+			const finish = this.finish[i];
+			const share = this.share(i, this.end);
 			this.place(i);
-			if (this.finish[i] !== finish && this.finish[i] > this.end)
+			if (this.finish[i] !== finish && this.finish[i] > this.end) {
 				this.bends.set(i, { at: this.end, share });
+			}
 		}
 	}
 
 	place(i) {
-		const { run } = this,
-			m = run.messages[i],
-			position = (time, e) => (this.mode === "time" ? time / run.tick : this.at[e]);
+		const { run } = this;
+		const m = run.messages[i];
+		const position = (time, e) => (this.mode === "time" ? time / run.tick : this.at[e]);
 		const begin = (this.begin[i] = position(m.sent, m.sentEvent) ?? 0);
 		const expected = this.goesOn
 			? Math.max(m.due / run.tick, begin)
@@ -69,11 +70,12 @@ export class Axis {
 	// Returns a message's progress, from 0 to 1. A message that is delayed on its way continues
 	// more slowly.
 	share(i, position) {
-		const begin = this.begin[i],
-			finish = this.finish[i],
-			bend = this.bends.get(i) ?? { at: begin, share: 0 };
-		if (position < bend.at && bend.at > begin)
+		const begin = this.begin[i];
+		const finish = this.finish[i];
+		const bend = this.bends.get(i) ?? { at: begin, share: 0 };
+		if (position < bend.at && bend.at > begin) {
 			return (bend.share * (position - begin)) / (bend.at - begin);
+		}
 		return bend.share + ((1 - bend.share) * (position - bend.at)) / (finish - bend.at);
 	}
 
@@ -82,8 +84,9 @@ export class Axis {
 		const { begin, finish, blocks } = this;
 		blocks.forEach((block, k) => {
 			if (block.begin > high || block.finish < low) return;
-			for (let i = k * BLOCK; i < Math.min(begin.length, (k + 1) * BLOCK); i++)
+			for (let i = k * BLOCK; i < Math.min(begin.length, (k + 1) * BLOCK); i++) {
 				if (begin[i] <= high && finish[i] >= low) see(i);
+			}
 		});
 	}
 

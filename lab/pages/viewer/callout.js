@@ -21,19 +21,19 @@ export class Callout {
 	}
 
 	place() {
-		const { app, element } = this,
-			{ run, lanes, view } = app;
+		const { app, element } = this;
+		const { run, lanes, view } = app;
 		if (!run.failure || !app.roomy) {
 			element.hidden = true;
 			return;
 		}
-		const x = view.x(app.axis.of(run.failure.event)),
-			end = view.x(app.axis.end);
+		const x = view.x(app.axis.of(run.failure.event));
+		const end = view.x(app.axis.end);
 		element.hidden =
 			app.cursor !== run.failure.event || x < 0 || x > view.width - WIDTH_OF_BOX - 20;
 		if (element.hidden) return;
-		const y = lanes.y[run.failure.places[0] ?? 0],
-			height = element.offsetHeight;
+		const y = lanes.y[run.failure.places[0] ?? 0];
+		const height = element.offsetHeight;
 		// If the end of the run is near, the box goes after it, where it hides nothing.
 		const left = end + WIDTH_OF_BOX + 14 < view.width ? end + 8 : x + 22;
 		element.style.left = `${lanes.gutter + left}px`;

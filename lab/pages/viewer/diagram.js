@@ -39,9 +39,9 @@ export class Diagram {
 
 	// Called when the frame's size or the set of hidden items has changed.
 	layOut(whole = this.app.view.whole) {
-		const { app, frame } = this,
-			width = frame.clientWidth,
-			height = frame.clientHeight;
+		const { app, frame } = this;
+		const width = frame.clientWidth;
+		const height = frame.clientHeight;
 		app.lanes = new Lanes(app, width, height);
 		app.view.resize(
 			Math.max(50, width - app.lanes.gutter),
@@ -58,24 +58,27 @@ export class Diagram {
 		for (const one of [
 			place[e],
 			...(failure?.event === e ? [...failure.places].reverse() : []),
-		])
+		]) {
 			this.revealLane(one);
+		}
 	}
 
 	revealLane(place) {
-		const { lanes } = this.app,
-			{ frame } = this,
-			y = lanes.y[place];
-		if (y - lanes.lane < frame.scrollTop) frame.scrollTop = y - lanes.lane;
-		else if (y + lanes.lane > frame.scrollTop + frame.clientHeight)
+		const { lanes } = this.app;
+		const { frame } = this;
+		const y = lanes.y[place];
+		if (y - lanes.lane < frame.scrollTop) {
+			frame.scrollTop = y - lanes.lane;
+		} else if (y + lanes.lane > frame.scrollTop + frame.clientHeight) {
 			frame.scrollTop = y + lanes.lane - frame.clientHeight;
+		}
 	}
 
 	draw() {
-		const { app } = this,
-			{ lanes, colours, view, axis } = app;
-		const pen = new Pen(this.canvas, lanes.width, lanes.height, colours),
-			x = (e) => view.x(axis.of(e));
+		const { app } = this;
+		const { lanes, colours, view, axis } = app;
+		const pen = new Pen(this.canvas, lanes.width, lanes.height, colours);
+		const x = (e) => view.x(axis.of(e));
 		pen.box(0, 0, lanes.width, lanes.height, { fill: colours.panel });
 		pen.inside(
 			(c) => c.rect(lanes.gutter, 0, view.width, lanes.height),
@@ -100,9 +103,9 @@ export class Diagram {
 	}
 
 	drawGrid(pen) {
-		const { app } = this,
-			{ view, lanes, colours, axis, run } = app,
-			step = niceStep(96 / view.scale);
+		const { app } = this;
+		const { view, lanes, colours, axis, run } = app;
+		const step = niceStep(96 / view.scale);
 		const marked = [run.failure, run.left]
 			.filter(Boolean)
 			.map(({ event }) => view.x(axis.of(event)));
@@ -120,20 +123,22 @@ export class Diagram {
 					: (run.times[axis.nearest(k * step)] ?? 0);
 			const text = timeText(run, time, axis.mode === "time" ? step : 0.1);
 			if (text !== last && marked.every((at) => Math.abs(x - at) > 78))
-				// leave room for the mark labels
+			// leave room for the mark labels
+			{
 				pen.text(text, x, 17, {
 					fill: colours.soft,
 					align: "center",
 					baseline: "alphabetic",
 				});
+			}
 			last = text;
 		}
 		pen.box(0, AXIS_HEIGHT - 1, view.width, 1, { fill: colours.rule });
 	}
 
 	drawMessages(pen) {
-		const { app } = this,
-			{ view, axis } = app;
+		const { app } = this;
+		const { view, axis } = app;
 		const inView = [];
 		axis.eachMessage(view.left, view.right, (i) => inView.push(i));
 		app.crowded = inView.length > MOST_ARROWS;
@@ -146,10 +151,10 @@ export class Diagram {
 
 	// Draws the messages of the event at the cursor, and the message under the mouse.
 	drawSelected(pen) {
-		const { app } = this,
-			{ run, cursor } = app;
-		const selected = new Set(run.sentBy.get(cursor) ?? []),
-			m = run.events[cursor]?.m;
+		const { app } = this;
+		const { run, cursor } = app;
+		const selected = new Set(run.sentBy.get(cursor) ?? []);
+		const m = run.events[cursor]?.m;
 		if (run.messages[m]) selected.add(m);
 		if (app.pointed?.message !== undefined) selected.add(app.pointed.message);
 		for (const i of selected) drawOneArrow(pen, app, i);
@@ -170,42 +175,46 @@ export class Diagram {
 	drawLeft(pen, x) {
 		const { run, lanes, colours, view } = this.app;
 		if (!run.left) return;
-		const at = x(run.left.event),
-			broke = run.failure ? x(run.failure.event) : Infinity;
-		for (let y = AXIS_HEIGHT; y < lanes.bottom; y += 8)
+		const at = x(run.left.event);
+		const broke = run.failure ? x(run.failure.event) : Infinity;
+		for (let y = AXIS_HEIGHT; y < lanes.bottom; y += 8) {
 			pen.box(at - 1, y, 2, 5, { fill: colours.accent });
-		const width = signWidth(pen, "left-path"),
-			distance = (width + signWidth(pen, "it-broke-here")) / 2;
+		}
+		const width = signWidth(pen, "left-path");
+		const distance = (width + signWidth(pen, "it-broke-here")) / 2;
 		const middle = Math.max(width / 2, Math.min(at, broke - distance - 4));
 		if (
 			at >= 0 &&
 			at <= view.width &&
 			middle + distance <= broke + 1 &&
 			Math.abs(at - middle) <= width
-		)
+		) {
 			drawSign(pen, "left-path", middle, colours.accent);
+		}
 	}
 
 	drawFailure(pen, x) {
 		const { run, lanes, colours, view } = this.app;
 		if (!run.failure) return;
-		const at = x(run.failure.event),
-			width = signWidth(pen, "it-broke-here");
-		for (const place of run.failure.places)
+		const at = x(run.failure.event);
+		const width = signWidth(pen, "it-broke-here");
+		for (const place of run.failure.places) {
 			pen.circle(at, lanes.y[place], HALF.L + 5, { stroke: colours.bad, width: 2.5 });
-		if (at >= -width && at <= view.width + width)
+		}
+		if (at >= -width && at <= view.width + width) {
 			drawSign(
 				pen,
 				"it-broke-here",
 				Math.min(Math.max(at, width / 2), view.width - width / 2),
 				colours.bad,
 			);
+		}
 	}
 
 	drawCursor(pen, x) {
-		const { lanes, colours, run, cursor } = this.app,
-			at = x(cursor),
-			fill = colours.accent;
+		const { lanes, colours, run, cursor } = this.app;
+		const at = x(cursor);
+		const fill = colours.accent;
 		if (!run.count) return;
 		pen.box(at - 0.75, AXIS_HEIGHT - 8, 1.5, lanes.bottom, { fill });
 		pen.line(
@@ -224,20 +233,21 @@ export class Diagram {
 	}
 
 	drawGutter(pen) {
-		const { run, lanes, colours, cursor, chosen } = this.app,
-			{ narrow, gutter } = lanes;
-		const r = Math.min(narrow ? 12 : 14, Math.floor(lanes.lane / 2) - 2),
-			x = narrow ? gutter / 2 : gutter - 26;
+		const { run, lanes, colours, cursor, chosen } = this.app;
+		const { narrow, gutter } = lanes;
+		const r = Math.min(narrow ? 12 : 14, Math.floor(lanes.lane / 2) - 2);
+		const x = narrow ? gutter / 2 : gutter - 26;
 		const label = (word, y, right = gutter - 10) =>
 			narrow || pen.text(say(word), right, y, { fill: colours.soft, align: "right" });
 		label("time-in-ticks", 13);
 		if (lanes.cutHeight) label("network", lanes.cutTop + 9);
-		if (lanes.clientRows)
+		if (lanes.clientRows) {
 			label("clients", lanes.clientTop + (lanes.clientRows * lanes.clientRow) / 2 - 1);
+		}
 		run.ids.forEach((id, i) => {
-			const { role } = run.viewAt(i, cursor),
-				y = lanes.y[i],
-				{ fill, edge, ink } = roleColours(colours, role);
+			const { role } = run.viewAt(i, cursor);
+			const y = lanes.y[i];
+			const { fill, edge, ink } = roleColours(colours, role);
 			pen.circle(x, y, r, { fill, stroke: edge, width: 2, dash: role === "-" ? [3, 3] : [] });
 			pen.text(String(id), x, y + 1, {
 				fill: ink,
@@ -245,8 +255,9 @@ export class Diagram {
 				weight: 600,
 				align: "center",
 			});
-			if (chosen === i)
+			if (chosen === i) {
 				pen.box(0, y - lanes.lane / 2 + 2, 4, lanes.lane - 4, { fill: colours.accent });
+			}
 			label("node", y + 1, x - r - 6);
 		});
 	}

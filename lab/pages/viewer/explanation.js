@@ -9,8 +9,8 @@ import { timeText } from "./diagram.js";
 
 // A button that goes to an event, as the key does.
 function jumpButton(app, event, id, word, key) {
-	const where = say("where", event, timeText(app.run, app.run.times[event] ?? 0)),
-		onclick = () => app.go(event, { near: true });
+	const where = say("where", event, timeText(app.run, app.run.times[event] ?? 0));
+	const onclick = () => app.go(event, { near: true });
 	return el(
 		"button",
 		{
@@ -27,9 +27,9 @@ function jumpButton(app, event, id, word, key) {
 }
 
 function failureCard(app) {
-	const { run } = app,
-		{ failure } = run;
-	if (!failure)
+	const { run } = app;
+	const { failure } = run;
+	if (!failure) {
 		return el(
 			"section",
 			{ class: "card good" },
@@ -40,6 +40,7 @@ function failureCard(app) {
 				say("no-failure"),
 			),
 		);
+	}
 	const { name, rest } = promiseOf(failure);
 	return el(
 		"section",
@@ -65,8 +66,8 @@ function failureCard(app) {
 
 // Shows the first difference from the reference, and the steps that contain the mistake.
 function leftCard(app) {
-	const { run } = app,
-		{ left } = run;
+	const { run } = app;
+	const { left } = run;
 	if (!left) return null;
 	return el(
 		"section",
@@ -100,9 +101,9 @@ function leftCard(app) {
 export class Explanation {
 	constructor(app) {
 		this.app = app;
-		const { run } = app,
-			lines = run.explanation[languageName()],
-			about = inLanguage(run.about);
+		const { run } = app;
+		const lines = run.explanation[languageName()];
+		const about = inLanguage(run.about);
 		this.items = lines.map((line, i) =>
 			el(
 				"li",
@@ -188,15 +189,16 @@ export class Explanation {
 			);
 			item.firstChild.toggleAttribute("aria-current", i === now);
 		});
-		if (this.current !== undefined && this.current !== now && now >= 0)
+		if (this.current !== undefined && this.current !== now && now >= 0) {
 			this.reveal(this.items[now]);
+		}
 		this.current = now;
 	}
 
 	reveal(item) {
-		const { element } = this,
-			box = element.getBoundingClientRect(),
-			{ top, bottom } = item.getBoundingClientRect();
+		const { element } = this;
+		const box = element.getBoundingClientRect();
+		const { top, bottom } = item.getBoundingClientRect();
 		if (top < box.top) element.scrollTop += top - box.top - 8;
 		else if (bottom > box.bottom) element.scrollTop += bottom - box.bottom + 8;
 	}

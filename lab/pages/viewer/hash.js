@@ -3,8 +3,8 @@
 // pixels, with position 88.2 at the left; a=time or a=event is how the events are spaced.
 
 export function readHash() {
-	const words = new URLSearchParams(location.hash.slice(1)),
-		found = {};
+	const words = new URLSearchParams(location.hash.slice(1));
+	const found = {};
 	for (const name of ["e", "z", "p"]) {
 		const value = words.has(name) ? Number(words.get(name)) : NaN;
 		if (Number.isFinite(value)) found[name] = value;

@@ -6,14 +6,15 @@ import { watchKeys } from "../parts/widgets.js";
 // Some parts scroll by arrow keys and have text to select; buttons take space and Enter.
 function takesKey({ target, key }) {
 	if (target.closest?.("dialog[open], textarea, [contenteditable]")) return true;
-	if (target.closest?.("[data-own-keys]"))
+	if (target.closest?.("[data-own-keys]")) {
 		return key.startsWith("Arrow") || key === "Home" || key === "End" || key === " ";
+	}
 	return (key === " " || key === "Enter") && Boolean(target.closest?.("button, a, summary"));
 }
 
 export function listenToKeys(app) {
-	const zoomIn = () => app.zoom(1.5),
-		zoomOut = () => app.zoom(1 / 1.5);
+	const zoomIn = () => app.zoom(1.5);
+	const zoomOut = () => app.zoom(1 / 1.5);
 	watchKeys(
 		{
 			ArrowLeft: ({ shiftKey }) => app.step(-1, shiftKey),

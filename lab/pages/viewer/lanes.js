@@ -4,12 +4,12 @@ import { HALF } from "../parts/kinds.js";
 import { lastAtMost } from "../parts/sorted.js";
 
 export const AXIS_HEIGHT = 26;
-const CUT_HEIGHT = 20,
-	CLIENT_ROW = 17,
-	GAP = 6;
-const LANE_LEAST = 48,
-	LANE_LEAST_MANY = 36,
-	LANE_MOST = 128;
+const CUT_HEIGHT = 20;
+const CLIENT_ROW = 17;
+const GAP = 6;
+const LANE_LEAST = 48;
+const LANE_LEAST_MANY = 36;
+const LANE_MOST = 128;
 
 // Half the height of a band. In a low lane it is less than usual, so that the messages between
 // lanes stay visible.
@@ -30,8 +30,8 @@ export class Lanes {
 		this.clientRow = CLIENT_ROW;
 		this.clientRows = app.hidden.has("mark:client") ? 0 : app.clients.rows;
 		if (this.clientRows) y += this.clientRows * CLIENT_ROW + GAP;
-		const n = Math.max(1, run.ids.length),
-			least = this.narrow || n > 6 ? LANE_LEAST_MANY : LANE_LEAST;
+		const n = Math.max(1, run.ids.length);
+		const least = this.narrow || n > 6 ? LANE_LEAST_MANY : LANE_LEAST;
 		this.top = y;
 		this.lane = Math.min(LANE_MOST, Math.max(least, (height - y - GAP) / n));
 		this.height = Math.max(height, y + n * least + GAP);
@@ -82,7 +82,8 @@ export class Clients {
 
 	each(low, high, see) {
 		const stop = lastAtMost(this.begin, high) + 1;
-		for (let i = Math.max(0, lastAtMost(this.begin, low - this.longest - 2)); i < stop; i++)
+		for (let i = Math.max(0, lastAtMost(this.begin, low - this.longest - 2)); i < stop; i++) {
 			see(i);
+		}
 	}
 }

@@ -7,8 +7,8 @@ import { Pen } from "../parts/pen.js";
 import { drawBand, drawFlag, shapePath } from "../parts/shapes.js";
 import { GROUPS, ROLES, DELIVERIES, MARKS, HALF, ARRIVED, DOWN, COPY } from "../parts/kinds.js";
 
-const WIDTH = 30,
-	HEIGHT = 22;
+const WIDTH = 30;
+const HEIGHT = 22;
 
 function roleSample(pen, role) {
 	drawBand(pen, role, 2, HEIGHT / 2, WIDTH - 4, HALF[role] - (role === "P" ? 1 : 2), {
@@ -32,10 +32,10 @@ function messageSample(pen, group, delivery = ARRIVED, copy = false) {
 }
 
 function markSample(pen, mark) {
-	const { colours } = pen,
-		x = WIDTH / 2,
-		y = HEIGHT / 2,
-		width = 1.8;
+	const { colours } = pen;
+	const x = WIDTH / 2;
+	const y = HEIGHT / 2;
+	const width = 1.8;
 	switch (mark) {
 		case "vote":
 			pen.box(x - 9, y - 7.5, 18, 15, { stroke: colours["kind-vote"], width, corner: 4 });
@@ -59,10 +59,11 @@ function markSample(pen, mark) {
 			pen.box(4, y - 5, WIDTH - 8, 10, { fill: colours["kind-prop"], alpha: 0.25 });
 			return pen.box(4, y - 5, WIDTH - 8, 10, { stroke: colours["kind-prop"], width });
 		default:
-			for (const at of [7, 12, 17, 22])
+			for (const at of [7, 12, 17, 22]) {
 				pen.box(at, at === 17 ? y - 7 : y + 3, 1.2, at === 17 ? 14 : 4, {
 					fill: colours.soft,
 				});
+			}
 	}
 }
 
@@ -70,9 +71,9 @@ export class Legend {
 	constructor(app) {
 		this.app = app;
 		this.items = [];
-		const { run } = app,
-			kinds = new Set(run.messages.map((m) => m.group)),
-			roles = new Set(run.after.map((v) => v.role));
+		const { run } = app;
+		const kinds = new Set(run.messages.map((m) => m.group));
+		const roles = new Set(run.after.map((v) => v.role));
 		const deliveries = new Set(
 			run.messages.flatMap((m) => (m.copy ? [m.delivery, COPY] : [m.delivery])),
 		);
@@ -133,8 +134,8 @@ export class Legend {
 			{ class: "legend-group", role: "group", "aria-label": say(`legend-${what}`) },
 			el("span", { class: "legend-name", "aria-hidden": "true" }, say(`legend-${what}`)),
 			...ids.map((id) => {
-				const key = `${what}:${id}`,
-					canvas = el("canvas", { "aria-hidden": "true" });
+				const key = `${what}:${id}`;
+				const canvas = el("canvas", { "aria-hidden": "true" });
 				canvas.style.width = `${WIDTH}px`;
 				canvas.style.height = `${HEIGHT}px`;
 				const button = el(
@@ -155,13 +156,15 @@ export class Legend {
 	}
 
 	draw() {
-		for (const { canvas, draw } of this.items)
+		for (const { canvas, draw } of this.items) {
 			draw(new Pen(canvas, WIDTH, HEIGHT, this.app.colours));
+		}
 	}
 
 	update() {
-		for (const { key, button } of this.items)
+		for (const { key, button } of this.items) {
 			button.setAttribute("aria-pressed", String(!this.app.hidden.has(key)));
+		}
 		this.reset.hidden = !this.app.hidden.size;
 	}
 }

@@ -15,10 +15,11 @@ function member(view, id) {
 }
 
 function clock(view, id) {
-	if (view.role === "-" || !member(view, id) || view.role === "L" || !view.et)
+	if (view.role === "-" || !member(view, id) || view.role === "L" || !view.et) {
 		return el("td", { class: "clock" }, el("span", { class: "none" }, "–"));
-	const bar = el("span", { class: "fill" }),
-		share = Math.min(1, view.e / view.et);
+	}
+	const bar = el("span", { class: "fill" });
+	const share = Math.min(1, view.e / view.et);
 	bar.style.width = `${Math.round(share * 100)}%`;
 	return el(
 		"td",
@@ -109,8 +110,8 @@ export class Nodes {
 
 	// Returns the indexes that fit, which are the last ones.
 	window(views) {
-		const last = Math.max(1, ...views.map((v) => v.last)),
-			first = Math.min(...views.map((v) => Math.min(v.first, v.last + 1)));
+		const last = Math.max(1, ...views.map((v) => v.last));
+		const first = Math.min(...views.map((v) => Math.min(v.first, v.last + 1)));
 		const facts = [...this.head.children]
 			.slice(0, -1)
 			.reduce((sum, column) => sum + column.offsetWidth, 0);
@@ -120,12 +121,12 @@ export class Nodes {
 	}
 
 	update() {
-		const { app } = this,
-			{ run, cursor } = app;
+		const { app } = this;
+		const { run, cursor } = app;
 		const views = run.ids.map((_, i) => run.viewAt(i, cursor));
 		if (!views.length) return;
-		const { low, high } = this.window(views),
-			change = run.events[cursor]?.s?.log;
+		const { low, high } = this.window(views);
+		const change = run.events[cursor]?.s?.log;
 		const indexes = Array.from({ length: Math.max(0, high - low + 1) }, (_, k) => low + k);
 		const columns = ["node", ...FACTS, "clock"].map((name) =>
 			el("th", { scope: "col", class: `col-${name}` }, say(`col-${name}`)),
@@ -152,17 +153,17 @@ export class Nodes {
 	}
 
 	row(id, place, view, low, indexes, fresh) {
-		const { app } = this,
-			{ run, cursor } = app,
-			down = view.role === "-";
+		const { app } = this;
+		const { run, cursor } = app;
+		const down = view.role === "-";
 		const old = place === run.place[cursor] ? run.previous[cursor] : view;
 		const cells = run.cellsAt(place, cursor, low, indexes[indexes.length - 1] ?? 0);
-		const hasEarlier = view.first < low,
-			before = el(
-				"span",
-				{ class: "cell-before", title: hasEarlier && say("earlier") },
-				hasEarlier && "…",
-			);
+		const hasEarlier = view.first < low;
+		const before = el(
+			"span",
+			{ class: "cell-before", title: hasEarlier && say("earlier") },
+			hasEarlier && "…",
+		);
 		const compact = indexes.filter((i) => i < view.first);
 		const log = el(
 			"span",

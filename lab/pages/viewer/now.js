@@ -22,17 +22,17 @@ export class Now {
 	}
 
 	update() {
-		const { app } = this,
-			{ run, cursor } = app;
+		const { app } = this;
+		const { run, cursor } = app;
 		if (!run.count) {
 			this.box.replaceChildren(el("p", {}, say("nothing")));
 			return;
 		}
-		const event = run.events[cursor],
-			changes = changeTexts(run, cursor),
-			handler = app.source.handlerOf(cursor);
-		const broke = run.failure?.event === cursor,
-			left = run.left?.event === cursor;
+		const event = run.events[cursor];
+		const changes = changeTexts(run, cursor);
+		const handler = app.source.handlerOf(cursor);
+		const broke = run.failure?.event === cursor;
+		const left = run.left?.event === cursor;
 		this.box.replaceChildren(
 			el(
 				"p",
@@ -94,8 +94,8 @@ export class Now {
 	}
 
 	logLines(event) {
-		const { app } = this,
-			lines = Array.isArray(event.l) ? event.l : [];
+		const { app } = this;
+		const lines = Array.isArray(event.l) ? event.l : [];
 		if (!lines.length) return [];
 		const place = (line) =>
 			`${(app.run.source?.path ?? "raft.c").split("/").pop().slice(0, 30)}:${line}`;
@@ -117,8 +117,8 @@ export class Now {
 	}
 
 	sends() {
-		const { app } = this,
-			sent = app.run.sentBy.get(app.cursor) ?? [];
+		const { app } = this;
+		const sent = app.run.sentBy.get(app.cursor) ?? [];
 		if (!sent.length) return [];
 		return [
 			el("h3", {}, say("sends")),
@@ -148,16 +148,17 @@ export class Now {
 
 	// Quiet ticks are left out, except the one at the cursor.
 	updateList() {
-		const { app } = this,
-			{ run, cursor } = app;
+		const { app } = this;
+		const { run, cursor } = app;
 		const walk = (way) => {
 			const found = [];
 			for (
 				let e = cursor + way;
 				e >= 0 && e < run.count && found.length < AROUND && Math.abs(e - cursor) < 3000;
 				e += way
-			)
+			) {
 				if (!run.quiet[e]) found.push(e);
+			}
 			return found;
 		};
 		const events = [...walk(-1).reverse(), cursor, ...walk(1)];

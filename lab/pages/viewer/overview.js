@@ -37,21 +37,22 @@ export class Overview {
 	// Draws the fixed parts of the strip. They are redrawn when the run, its axis or the colours
 	// change.
 	picture() {
-		const { run, axis, colours } = this.app,
-			picture = el("canvas"),
-			pen = new Pen(picture, this.width, STRIP_HEIGHT, colours);
-		const x = (e) => this.x(axis.of(e)),
-			lane = (STRIP_HEIGHT - 8) / Math.max(1, run.ids.length);
+		const { run, axis, colours } = this.app;
+		const picture = el("canvas");
+		const pen = new Pen(picture, this.width, STRIP_HEIGHT, colours);
+		const x = (e) => this.x(axis.of(e));
+		const lane = (STRIP_HEIGHT - 8) / Math.max(1, run.ids.length);
 		pen.box(0, 0, this.width, STRIP_HEIGHT, { fill: colours.sunken });
-		for (const { from, to } of run.cuts)
+		for (const { from, to } of run.cuts) {
 			pen.box(x(from), 0, Math.max(1, x(to) - x(from)), STRIP_HEIGHT, {
 				fill: colours["cut-ground"],
 			});
+		}
 		for (const [role, share] of Object.entries(THICKNESS)) {
-			const fill = colours[role === "-" ? "faint" : `role-${role}`],
-				thick = share * Math.max(1.5, lane - 1);
+			const fill = colours[role === "-" ? "faint" : `role-${role}`];
+			const thick = share * Math.max(1.5, lane - 1);
 			run.bands.forEach((bands, place) => {
-				for (const { from, to } of bands.filter((band) => band.role === role))
+				for (const { from, to } of bands.filter((band) => band.role === role)) {
 					pen.box(
 						x(from),
 						4 + lane * (place + 0.5) - thick / 2,
@@ -59,10 +60,12 @@ export class Overview {
 						thick,
 						{ fill },
 					);
+				}
 			});
 		}
-		if (run.failure)
+		if (run.failure) {
 			pen.box(x(run.failure.event) - 1.5, 0, 3, STRIP_HEIGHT, { fill: colours.bad });
+		}
 		return picture;
 	}
 
@@ -75,14 +78,14 @@ export class Overview {
 	}
 
 	draw() {
-		const { view, colours, axis } = this.app,
-			veil = { fill: colours.panel, alpha: 0.6 };
+		const { view, colours, axis } = this.app;
+		const veil = { fill: colours.panel, alpha: 0.6 };
 		if (this.width <= 2 * BEFORE) return;
 		this.made ??= this.picture();
 		const pen = new Pen(this.canvas, this.width, STRIP_HEIGHT, colours);
 		pen.c.drawImage(this.made, 0, 0, this.width, STRIP_HEIGHT);
-		const from = Math.max(0, this.x(Math.max(0, view.left))),
-			to = Math.min(this.width, this.x(Math.min(axis.end, view.right)));
+		const from = Math.max(0, this.x(Math.max(0, view.left)));
+		const to = Math.min(this.width, this.x(Math.min(axis.end, view.right)));
 		pen.box(0, 0, from, STRIP_HEIGHT, veil);
 		pen.box(to, 0, this.width - to, STRIP_HEIGHT, veil);
 		pen.box(from + 0.75, 0.75, Math.max(3, to - from - 1.5), STRIP_HEIGHT - 1.5, {

@@ -9,23 +9,25 @@ import { lastAtMost } from "../parts/sorted.js";
 
 // Returns the node's event that is nearest to x, or -1 if it has none.
 function nearestOf(app, place, x) {
-	const events = app.eventsOf(place),
-		{ view, axis } = app;
+	const events = app.eventsOf(place);
+	const { view, axis } = app;
 	const k = lastAtMost(events, axis.nearest(view.position(x)));
 	let best = -1;
-	for (const e of [events[k], events[k + 1]])
+	for (const e of [events[k], events[k + 1]]) {
 		if (
 			e !== undefined &&
 			(best < 0 || Math.abs(view.x(axis.at[e]) - x) < Math.abs(view.x(axis.at[best]) - x))
-		)
+		) {
 			best = e;
+		}
+	}
 	return best;
 }
 
 function distance(x, y, [x1, y1, x2, y2]) {
-	const dx = x2 - x1,
-		dy = y2 - y1,
-		length = dx * dx + dy * dy;
+	const dx = x2 - x1;
+	const dy = y2 - y1;
+	const length = dx * dx + dy * dy;
 	const along = length ? Math.min(1, Math.max(0, ((x - x1) * dx + (y - y1) * dy) / length)) : 0;
 	return Math.hypot(x - x1 - along * dx, y - y1 - along * dy);
 }
@@ -33,8 +35,8 @@ function distance(x, y, [x1, y1, x2, y2]) {
 // Returns {event, message?, op?} at (x, y) of the canvas, or null. near: the greatest distance that
 // counts as a hit.
 function pick(app, x, y, near) {
-	const { run, lanes, view, axis, clients } = app,
-		at = x - lanes.gutter;
+	const { run, lanes, view, axis, clients } = app;
+	const at = x - lanes.gutter;
 	if (at < 0 || !run.count) return null;
 	if (
 		lanes.clientRows &&
@@ -48,21 +50,22 @@ function pick(app, x, y, near) {
 				clients.row[i] === row &&
 				at >= view.x(clients.begin[i]) - 3 &&
 				at <= view.x(clients.finish[i]) + near + 3
-			)
+			) {
 				found = { event: run.ops[i].call, op: i };
+			}
 		});
 		return found;
 	}
-	const place = lanes.at(y),
-		close = place >= 0 && Math.abs(y - lanes.y[place]) <= HALF.L + 2;
-	const event = place >= 0 ? nearestOf(app, place, at) : -1,
-		off = event >= 0 ? Math.abs(view.x(axis.at[event]) - at) : Infinity;
+	const place = lanes.at(y);
+	const close = place >= 0 && Math.abs(y - lanes.y[place]) <= HALF.L + 2;
+	const event = place >= 0 ? nearestOf(app, place, at) : -1;
+	const off = event >= 0 ? Math.abs(view.x(axis.at[event]) - at) : Infinity;
 	if (close && off <= near + 6) return { event };
-	let best = null,
-		least = near;
+	let best = null;
+	let least = near;
 	for (const i of app.seen) {
-		const line = arrowOf(app, i),
-			d = line ? distance(at, y, line) : Infinity;
+		const line = arrowOf(app, i);
+		const d = line ? distance(at, y, line) : Infinity;
 		if (d < least) {
 			least = d;
 			best = i;
@@ -79,8 +82,8 @@ const TAP = 6; // pixels that a finger may move during a tap
 
 export function watchPointer(app, canvas) {
 	const down = new Map();
-	let moved = 0,
-		pinch = 0;
+	let moved = 0;
+	let pinch = 0;
 	const spread = () => {
 		const [a, b] = [...down.values()];
 		return {
@@ -98,8 +101,8 @@ export function watchPointer(app, canvas) {
 		app.stop();
 	});
 	canvas.addEventListener("pointermove", (event) => {
-		const now = pointIn(canvas, event),
-			was = down.get(event.pointerId);
+		const now = pointIn(canvas, event);
+		const was = down.get(event.pointerId);
 		if (!was) {
 			if (event.pointerType === "mouse") app.point(pick(app, now.x, now.y, 7), now.x, now.y);
 			return;
@@ -120,8 +123,8 @@ export function watchPointer(app, canvas) {
 	});
 	const up = (event) => {
 		if (!down.delete(event.pointerId) || event.type === "pointercancel" || moved > TAP) return;
-		const { x, y } = pointIn(canvas, event),
-			near = event.pointerType === "mouse" ? 8 : 18;
+		const { x, y } = pointIn(canvas, event);
+		const near = event.pointerType === "mouse" ? 8 : 18;
 		if (x < app.lanes.gutter) {
 			app.choose(app.lanes.at(y));
 			return;
@@ -139,12 +142,15 @@ export function watchPointer(app, canvas) {
 	canvas.addEventListener(
 		"wheel",
 		(event) => {
-			const unit = event.deltaMode === 1 ? 16 : 1,
-				{ x } = pointIn(canvas, event);
-			if (event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY))
+			const unit = event.deltaMode === 1 ? 16 : 1;
+			const { x } = pointIn(canvas, event);
+			if (event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY)) {
 				app.view.panBy((event.deltaX || event.deltaY) * unit);
-			else if (!event.ctrlKey && scrolls()) return;
-			else app.view.zoomAt(x - app.lanes.gutter, Math.exp(-event.deltaY * unit * 0.0016));
+			} else if (!event.ctrlKey && scrolls()) {
+				return;
+			} else {
+				app.view.zoomAt(x - app.lanes.gutter, Math.exp(-event.deltaY * unit * 0.0016));
+			}
 			event.preventDefault();
 			app.moved();
 		},

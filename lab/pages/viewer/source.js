@@ -54,8 +54,9 @@ function actual(name, role) {
 function lineOf(lines, name) {
 	for (let i = 0; i < lines.length; i++) {
 		const at = lines[i].indexOf(`${name}(`);
-		if (at < 0 || /^[\s/#*]/.test(lines[i]) || (at > 0 && /\w/.test(lines[i][at - 1])))
+		if (at < 0 || /^[\s/#*]/.test(lines[i]) || (at > 0 && /\w/.test(lines[i][at - 1]))) {
 			continue;
+		}
 		const body = lines
 			.slice(i, i + 8)
 			.join("\n")
@@ -67,8 +68,9 @@ function lineOf(lines, name) {
 				.slice(i, i + 8)
 				.join("\n")
 				.slice(at)[body] === "{"
-		)
+		) {
 			return i + 1;
+		}
 	}
 	return 0;
 }
@@ -141,15 +143,21 @@ export class Source {
 
 	// [name, line] of the function that handles an event, or null.
 	handlerOf(e) {
-		const { run } = this.app,
-			event = run.events[e],
-			m = run.messageOf(e);
+		const { run } = this.app;
+		const event = run.events[e];
+		const m = run.messageOf(e);
 		if (!event) return null;
 		const tick = run.previous[e].role === "L" ? "raft_tick_heartbeat" : "raft_tick_election";
 		let names = BY_EVENT[event.k] ?? [];
-		if (event.k === "tick") names = [tick];
-		else if ((event.k === "deliver" || event.k === "copy") && m && run.previous[e].role !== "-")
+		if (event.k === "tick") {
+			names = [tick];
+		} else if (
+			(event.k === "deliver" || event.k === "copy") &&
+			m &&
+			run.previous[e].role !== "-"
+		) {
 			names = [...(Object.hasOwn(BY_MESSAGE, m.type) ? BY_MESSAGE[m.type] : []), "raft_step"];
+		}
 		// If the writer of the run knew the function, its name is the event's text.
 		const name = [event.x, ...names.map((wanted) => actual(wanted, run.previous[e].role))].find(
 			(wanted) => wanted && this.functionLine(wanted),
@@ -161,8 +169,9 @@ export class Source {
 	// line.
 	link(line, text) {
 		const { source } = this.app.run;
-		if (!source || line < 1 || line > this.lines.length)
+		if (!source || line < 1 || line > this.lines.length) {
 			return line > 0 ? el("code", {}, text) : null;
+		}
 		return el(
 			"button",
 			{

@@ -54,8 +54,8 @@ class Viewer {
 		const run = await this.page.evaluate(() =>
 			JSON.parse(document.getElementById("run").textContent),
 		);
-		const starts = run.events.filter((event) => event.k === "start").length - 1,
-			at = (e) => Math.max(0, e - starts);
+		const starts = run.events.filter((event) => event.k === "start").length - 1;
+		const at = (e) => Math.max(0, e - starts);
 		run.started = run.events.splice(0, Math.max(0, starts));
 		for (const m of run.messages) Object.assign(m, { se: at(m.se), ae: at(m.ae) });
 		for (const one of [run.open, ...run.story.en, ...run.story.zh]) if (one) one.e = at(one.e);
@@ -126,8 +126,8 @@ test("where the path was left is marked, with the step whose fault it is", async
 
 test("what happens is counted from 1, and all nodes are there before", async (v) => {
 	await v.open("good", "#e=0");
-	const { events, nodes } = await v.run(),
-		count = String(events.length - 1);
+	const { events, nodes } = await v.run();
+	const count = String(events.length - 1);
 	truth(
 		(await v.text(".facts")).replace(/,/g, "").includes(`${count} events`),
 		"another count above",
@@ -139,8 +139,8 @@ test("what happens is counted from 1, and all nodes are there before", async (v)
 
 test("the tick with which a timeout runs out is the last one of it", async (v) => {
 	await v.open("election");
-	const { events } = await v.run(),
-		last = events.findIndex((e) => e.k === "tick" && e.s?.role === "C");
+	const { events } = await v.run();
+	const last = events.findIndex((e) => e.k === "tick" && e.s?.role === "C");
 	await v.open("election", `#e=${last}`);
 	truth(/ticks: (\d+) of \1$/.test(await v.text(".now-box h2")), await v.text(".now-box h2"));
 });
@@ -149,9 +149,9 @@ test("a good run says so, and what to look at", async (v) => {
 	await v.open("good");
 	equal(await v.text(".card.good h2"), "✓No property was broken", "the card");
 	truth((await v.text(".about p")).startsWith("Watch how"), "nothing to look at");
-	const { events, nodes } = await v.run(),
-		terms = {},
-		led = [];
+	const { events, nodes } = await v.run();
+	const terms = {};
+	const led = [];
 	for (const { n, s } of events) {
 		terms[n] = s?.term ?? terms[n];
 		if (s?.role === "L") led.push(`node ${n} leads term ${terms[n]}`);
@@ -199,20 +199,21 @@ test("arrow keys step from event to event", async (v) => {
 
 test("with Shift only what is important", async (v) => {
 	await v.open("failed");
-	const { events } = await v.run(),
-		important = (e) =>
-			e.k !== "start" &&
-			(e.s?.role ||
-				e.s?.commit ||
-				e.l?.some((l) => l[2]) ||
-				["campaign", "crash", "restart", "compact"].includes(e.k));
+	const { events } = await v.run();
+	const important = (e) =>
+		e.k !== "start" &&
+		(e.s?.role ||
+			e.s?.commit ||
+			e.l?.some((l) => l[2]) ||
+			["campaign", "crash", "restart", "compact"].includes(e.k));
 	await v.press("Home");
 	for (let last = -1, steps = 0; steps < 8; steps++) {
 		await v.press("Shift+ArrowRight");
 		const now = await v.cursor();
 		truth(now > last && important(events[now]), `event ${now} is of no importance`);
-		for (let e = Math.max(3, last + 1); e < now; e++)
+		for (let e = Math.max(3, last + 1); e < now; e++) {
 			truth(!important(events[e]), `event ${e} was passed over`);
+		}
 		last = now;
 	}
 });
@@ -221,8 +222,8 @@ test("n goes from trouble to trouble, f to the failure", async (v) => {
 	await v.open("failed5");
 	const { events, messages, failure } = await v.run();
 	await v.press("Home", "n");
-	const first = await v.cursor(),
-		e = events[first];
+	const first = await v.cursor();
+	const e = events[first];
 	truth(
 		["crash", "drop", "cut"].includes(e.k) || messages[e.m]?.d === "down",
 		`event ${first} is no trouble`,
@@ -316,8 +317,8 @@ test("the parts are reached in order by Tab, and the focus is seen", async (v) =
 
 test("the slider moves the cursor, and says where it is", async (v) => {
 	await v.open("failed5");
-	const box = await v.page.locator("#slider").boundingBox(),
-		{ events } = await v.run();
+	const box = await v.page.locator("#slider").boundingBox();
+	const { events } = await v.run();
 	await v.page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
 	await v.settle();
 	const middle = await v.cursor();
@@ -331,13 +332,13 @@ test("the slider moves the cursor, and says where it is", async (v) => {
 test("the whole run, seen above the slider, stands where it stands in the slider", async (v) => {
 	await v.open("good", "#a=time");
 	await v.press("0");
-	const { events, tick } = await v.run(),
-		scale = await v.scale(),
-		left = await v.page.evaluate(() =>
-			Number(new URLSearchParams(location.hash.slice(1)).get("p")),
-		);
-	const canvas = await v.page.locator("#diagram").boundingBox(),
-		strip = await v.page.locator(".overview canvas").boundingBox();
+	const { events, tick } = await v.run();
+	const scale = await v.scale();
+	const left = await v.page.evaluate(() =>
+		Number(new URLSearchParams(location.hash.slice(1)).get("p")),
+	);
+	const canvas = await v.page.locator("#diagram").boundingBox();
+	const strip = await v.page.locator(".overview canvas").boundingBox();
 	for (const e of [20, 70, 140]) {
 		await v.page.mouse.click(strip.x + (events[e].t / tick - left) * scale, strip.y + 15);
 		await v.settle();
@@ -403,9 +404,9 @@ test("pointing at a message tells of it, a click goes there, dragging pans", asy
 	}
 	await v.settle();
 	truth(/^Msg\w+ \d→\d/.test(found), "there is no message");
-	const kind = found.split(" ")[0],
-		{ events, messages } = await v.run(),
-		at = await v.cursor();
+	const kind = found.split(" ")[0];
+	const { events, messages } = await v.run();
+	const at = await v.cursor();
 	truth(
 		messages[events[at].m]?.y === kind || messages.some((m) => m.se === at && m.y === kind),
 		`event ${at} is not about ${found}`,
@@ -438,8 +439,8 @@ test("the events may be spaced by time", async (v) => {
 
 test("the nodes are shown as they were", async (v) => {
 	await v.open("failed");
-	const { events, started } = await v.run(),
-		row = (n) => v.page.locator(`tbody tr:nth-child(${n})`);
+	const { events, started } = await v.run();
+	const row = (n) => v.page.locator(`tbody tr:nth-child(${n})`);
 	for (const e of [0, 10, 60, events.length - 1]) {
 		await v.open("failed", `#e=${e}`);
 		const want = {};
@@ -465,8 +466,8 @@ test("the nodes are shown as they were", async (v) => {
 
 test("the source opens at the line that spoke, or the function that acted", async (v) => {
 	await v.open("failed");
-	const { events, source } = await v.run(),
-		vote = events.findLastIndex((e) => e.l?.some((l) => l[1].includes("cast MsgVote")));
+	const { events, source } = await v.run();
+	const vote = events.findLastIndex((e) => e.l?.some((l) => l[1].includes("cast MsgVote")));
 	const line = events[vote].l.find((l) => l[1].includes("cast MsgVote"))[0];
 	await v.open("failed", `#e=${vote}`);
 	truth((await v.text(".log-lines")).includes("cast MsgVote"), "raft's words are missing");
@@ -545,7 +546,7 @@ test(
 
 // ---- looks
 
-for (const colorScheme of ["light", "dark"])
+for (const colorScheme of ["light", "dark"]) {
 	test(
 		`texts are readable in ${colorScheme}`,
 		async (v) => {
@@ -563,8 +564,9 @@ for (const colorScheme of ["light", "dark"])
 		},
 		{ colorScheme },
 	);
+}
 
-for (const name of ["failed", "failed5", "good", "nine", "one", "empty", "hostile"])
+for (const name of ["failed", "failed5", "good", "nine", "one", "empty", "hostile"]) {
 	test(
 		`on a phone: ${name}`,
 		async (v) => {
@@ -581,12 +583,13 @@ for (const name of ["failed", "failed5", "good", "nine", "one", "empty", "hostil
 		},
 		{ viewport: PHONE, touch: true },
 	);
+}
 
 test("the wheel zooms where all is in sight, and scrolls elsewhere", async (v) => {
 	await v.open("failed");
 	const zooms = async () => {
-		const before = await v.pixels(),
-			box = await v.page.locator("#diagram").boundingBox();
+		const before = await v.pixels();
+		const box = await v.page.locator("#diagram").boundingBox();
 		await v.page.mouse.move(box.x + 400, box.y + 100);
 		await v.page.mouse.wheel(0, -200);
 		await v.page.mouse.wheel(0, 150);
@@ -607,8 +610,8 @@ test(
 	"the cursor's lane is in sight, also if not all are",
 	async (v) => {
 		await v.open("nine");
-		const { events, nodes } = await v.run(),
-			last = events.findLastIndex((e) => e.n === nodes.at(-1));
+		const { events, nodes } = await v.run();
+		const last = events.findLastIndex((e) => e.n === nodes.at(-1));
 		await v.open("nine", `#e=${last}`);
 		truth(
 			await v.page.evaluate(() => document.querySelector(".frame").scrollTop > 0),
@@ -622,7 +625,8 @@ for (const [width, height] of [
 	[1280, 720],
 	[767, 619],
 ])
-	// the second is the frame in the lab's page, at the first size
+// the second is the frame in the lab's page, at the first size
+{
 	test(
 		`all lanes of a failed run are in sight at ${width} by ${height}, even below a long title`,
 		async (v) => {
@@ -642,6 +646,7 @@ for (const [width, height] of [
 		},
 		{ viewport: { width, height } },
 	);
+}
 
 test(
 	"on a low screen the picture is as high as that",
@@ -660,7 +665,7 @@ for (const [width, height] of [
 	[390, 844],
 	[360, 640],
 	[844, 390],
-])
+]) {
 	test(
 		`a phone of ${width} by ${height} shows why, and where`,
 		async (v) => {
@@ -680,13 +685,14 @@ for (const [width, height] of [
 		},
 		{ viewport: { width, height }, touch: true },
 	);
+}
 
 test(
 	"who turns the phone keeps the moment in view",
 	async (v) => {
 		await v.open("failed5", "#a=time");
-		const run = await v.run(),
-			at = run.events[run.failure.event].t / run.tick;
+		const run = await v.run();
+		const at = run.events[run.failure.event].t / run.tick;
 		for (const [width, height] of [
 			[844, 390],
 			[390, 844],
@@ -694,13 +700,13 @@ test(
 		]) {
 			await v.page.setViewportSize({ width, height });
 			await v.settle();
-			const scale = await v.scale(),
-				x =
-					(at -
-						(await v.page.evaluate(() =>
-							Number(new URLSearchParams(location.hash.slice(1)).get("p")),
-						))) *
-					scale;
+			const scale = await v.scale();
+			const x =
+				(at -
+					(await v.page.evaluate(() =>
+						Number(new URLSearchParams(location.hash.slice(1)).get("p")),
+					))) *
+				scale;
 			equal(await v.cursor(), run.failure.event, "the cursor");
 			truth(x > 10 && x < width - 60, `at a width of ${width} it stands at ${x}`);
 		}
@@ -712,17 +718,17 @@ test(
 	"fingers pan and pinch",
 	async (v) => {
 		await v.open("failed5");
-		const { page } = v,
-			box = await page.locator("#diagram").boundingBox(),
-			session = await page.context().newCDPSession(page);
-		const y = box.y + 120,
-			touch = (type, ...xs) =>
-				session.send("Input.dispatchTouchEvent", {
-					type,
-					touchPoints: xs.map((x, id) => ({ x, y, id })),
-				});
-		const scale = await v.scale(),
-			before = await v.pixels();
+		const { page } = v;
+		const box = await page.locator("#diagram").boundingBox();
+		const session = await page.context().newCDPSession(page);
+		const y = box.y + 120;
+		const touch = (type, ...xs) =>
+			session.send("Input.dispatchTouchEvent", {
+				type,
+				touchPoints: xs.map((x, id) => ({ x, y, id })),
+			});
+		const scale = await v.scale();
+		const before = await v.pixels();
 		await touch("touchStart", 200);
 		for (let x = 200; x < 300; x += 10) await touch("touchMove", x);
 		await touch("touchEnd");
@@ -783,11 +789,12 @@ for (const [name, reason] of [
 	["cut-off", "JSON"],
 	["other", "format is 2"],
 	["nobody", "event 0"],
-])
+]) {
 	test(`a page with a damaged run says so: ${name}`, async (v) => {
 		await v.open(name);
 		truth((await v.text("main.complaint")).includes(reason), await v.text("body"));
 	});
+}
 
 test("nothing happened, and nothing breaks", async (v) => {
 	await v.open("empty");
@@ -809,7 +816,7 @@ test("nothing happened, and nothing breaks", async (v) => {
 	truth((await v.text(".now")).includes("Nothing happened"), "it does not say so");
 });
 
-for (const name of ["nine", "one"])
+for (const name of ["nine", "one"]) {
 	test(`all keys, with ${name}`, async (v) => {
 		await v.open(name);
 		await v.press(
@@ -829,6 +836,7 @@ for (const name of ["nine", "one"])
 		);
 		equal(await v.page.locator("tbody tr").count(), name === "nine" ? 9 : 1, "nodes");
 	});
+}
 
 test("50,000 events", async (v) => {
 	await v.page.addInitScript(() => {
@@ -843,15 +851,15 @@ test("50,000 events", async (v) => {
 		}
 	});
 	await v.open("big");
-	const shapes = [],
-		FRAMES = 8;
+	const shapes = [];
+	const FRAMES = 8;
 	for (const scale of [0.02, 0.3, 1.5, 20]) {
 		await v.page.evaluate((hash) => (location.hash = hash), `#e=20000&z=${scale}&p=18000`);
 		await v.settle();
 		await v.page.evaluate(() => (window.drawn = 0));
 		await v.page.evaluate(async (frames) => {
-			const canvas = document.getElementById("diagram"),
-				box = canvas.getBoundingClientRect();
+			const canvas = document.getElementById("diagram");
+			const box = canvas.getBoundingClientRect();
 			canvas.setPointerCapture = () => {};
 			const fire = (type, x) =>
 				canvas.dispatchEvent(

@@ -22,8 +22,8 @@ export class View {
 	// the current place stays in view if it was in view.
 	resize(width, place, whole) {
 		if (width === this.width) return;
-		const x = this.x(place),
-			seen = x >= 0 && x <= this.width;
+		const x = this.x(place);
+		const seen = x >= 0 && x <= this.width;
 		const middle = this.left + this.width / this.scale / 2;
 		this.width = width;
 		if (whole) this.scale = this.least;
@@ -54,8 +54,8 @@ export class View {
 
 	clamp() {
 		this.scale = Math.min(this.most, Math.max(this.least, this.scale));
-		const least = -BEFORE / this.scale,
-			most = this.end + (this.behind - this.width) / this.scale;
+		const least = -BEFORE / this.scale;
+		const most = this.end + (this.behind - this.width) / this.scale;
 		this.left = most <= least ? least : Math.min(most, Math.max(least, this.left));
 	}
 
@@ -79,8 +79,8 @@ export class View {
 
 	// Scrolls just enough to show that position with some room around it.
 	reveal(position) {
-		const margin = Math.min(this.width * 0.15, 140),
-			x = this.x(position);
+		const margin = Math.min(this.width * 0.15, 140);
+		const x = this.x(position);
 		if (x < 0 || x > this.width) this.left = position - this.width / this.scale / 2;
 		else if (x < margin) this.left -= (margin - x) / this.scale;
 		else if (x > this.width - margin) this.left += (x - this.width + margin) / this.scale;

@@ -41,7 +41,8 @@ def category(title: str, groups: list[Group], lang: str) -> str:
 
 def moodle(title: str, groups: list[Group], lang: str) -> bytes:
     """A category for the quiz, and one in it for each group."""
-    parts, quiz = [], category(title, groups, lang)
+    parts = []
+    quiz = category(title, groups, lang)
     for group in groups:
         path = "/".join(
             re.sub("^/", " /", name).replace("/", "//")

@@ -148,7 +148,8 @@ class Online(Case):
         self.assert_html(feedback.pop("general_fb"), question.explanation[0][lang])
         # Canvas takes feedback with these words in its id for that of the whole question.
         self.assertNotRegex(" ".join(feedback), "(?i)wrong|correct|solution|general|all")
-        scores, reasons = {}, {}
+        scores = {}
+        reasons = {}
         for condition in item.iterfind(".//{*}respcondition"):
             for chosen in condition.iterfind(".//{*}varequal"):
                 self.assertEqual(

@@ -95,7 +95,8 @@ def parts(sheet: Sheet) -> list[list[tuple[int, Question]]]:
 def pages(sheet: Sheet, frame: Frame) -> Iterable[str]:
     """A front with the boxes and the conventions, and a back, for each piece of paper. A short
     sheet has no back."""
-    lang, has_back = frame.lang, len(sheet.questions) > PER_LEAF // 2
+    lang = frame.lang
+    has_back = len(sheet.questions) > PER_LEAF // 2
     top = brand(frame, version=sheet.version)
     for part in parts(sheet):
         rules = f'<p class="how">{WORDS["how"][lang]} {conventions([question for _, question in part], lang)}</p>'

@@ -58,7 +58,8 @@ def style() -> str:
 
 def key(drawing: str, kind: str, y: int) -> List[str]:
     """A row that explains the roles, or the kinds of messages, that are in the drawing."""
-    parts, x = [], 4
+    parts = []
+    x = 4
     for name, text in KEY.items():
         if not name.startswith(kind) or f'class="{name}' not in drawing:
             continue

@@ -32,8 +32,9 @@ for (const language of ["en", "zh"]) {
 				.split(/; |；/)
 				.filter((one) => !OWN.test(one))) {
 				count++;
-				if (!sentences.includes(sentence))
+				if (!sentences.includes(sentence)) {
 					console.log(`${page} ${event}: ${sentence}   (${sentences.join(" | ")})`);
+				}
 			}
 		}
 	}

@@ -170,7 +170,8 @@ class Commands:
 
     def restart(self, name: str) -> None:
         """Runs until the member has read its data."""
-        session, member = self.session, self.member(name)
+        session = self.session
+        member = self.member(name)
         self.remove_crashed()
         if member.is_up():
             raise gdb.GdbError(say("cluster-is-running", member=name))

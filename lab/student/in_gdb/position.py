@@ -56,7 +56,8 @@ def numbers(value: gdb.Value) -> Iterator[int]:
 
 def variables_of(frame: gdb.Frame, arguments: bool) -> Iterator[int]:
     """The arguments, or the local variables that are declared above the current line."""
-    block, line = frame.block(), frame.find_sal().line
+    block = frame.block()
+    line = frame.find_sal().line
     while block is not None and not block.is_static:
         for symbol in block:
             if arguments and symbol.is_argument and symbol.name == "m":

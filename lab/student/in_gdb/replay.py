@@ -25,7 +25,8 @@ def go_back(session: Session, count: int) -> None:
     target = history[-1]
     undone = [command for stop in session.history[-count - 1 :] for command in stop.commands]
     session.history = history
-    target.actions, target.commands = [], []
+    target.actions = []
+    target.commands = []
     addresses = [member.server_address for member in session.members.values()]
     with session.without_breakpoints():
         # A variable that has no value yet can differ between two runs. So each try compares fewer
@@ -42,7 +43,8 @@ def go_back(session: Session, count: int) -> None:
         delete_watchpoints()
     session.notes = [say("back-undone", commands="; ".join(undone))] if undone else []
     stop = target if missed is None else history[missed]
-    session.focus, session.ready = stop.focus, stop.ready
+    session.focus = stop.focus
+    session.ready = stop.ready
     for blank, armed in zip(session.blanks, stop.armed):
         blank.armed = armed
     if missed is not None:
@@ -66,7 +68,8 @@ def delete_watchpoints() -> None:
 
 def needed(history: list[Stop]) -> list[int]:
     """The indexes of the stops at which the run must stop."""
-    indexes, turn = [], None
+    indexes = []
+    turn = None
     for index, stop in reversed(list(enumerate(history))):
         own_turn = stop.position and stop.position.now_ns
         if stop is history[-1] or stop.actions or stop.signal or own_turn and own_turn == turn:
@@ -106,7 +109,8 @@ def reach(session: Session, stop: Stop, compared: int) -> bool:
         return False
     if not stop.position:
         return True
-    member, position = session.members[stop.member], stop.position
+    member = session.members[stop.member]
+    position = stop.position
     if not member.is_up():
         return False
     if stop.signal:

@@ -88,7 +88,8 @@ class Session:
         self.watchdog.running = True
 
     def on_stop(self, event: gdb.StopEvent) -> None:
-        self.watchdog.running, self.has_moved = False, True
+        self.watchdog.running = False
+        self.has_moved = True
         hits = list(getattr(event, "breakpoints", ()))
         signal = "exit" if self.exit_hook in hits else getattr(event, "stop_signal", "")
         member = self.processes.current()
@@ -101,7 +102,9 @@ class Session:
             if member.inferior == event.inferior:
                 member.ptid = (0, 0)
         if self.watchdog.running:  # gdb has no stop event then
-            self.watchdog.running, self.has_moved, self.event = False, True, Event()
+            self.watchdog.running = False
+            self.has_moved = True
+            self.event = Event()
 
     def on_write(self, event: gdb.MemoryChangedEvent) -> None:
         """`set variable` is repeated like an action."""
@@ -322,8 +325,10 @@ class Session:
         return say("cluster-not-ready", seconds=RUN_SECONDS) + "\n" + advice
 
     def show(self, shows_table: bool) -> None:
-        member, stop = self.event.member, self.history[-1]
-        notes, self.notes = self.notes, []
+        member = self.event.member
+        stop = self.history[-1]
+        notes = self.notes
+        self.notes = []
         for text in notes:
             print(text)
         if member and stop.signal:

@@ -42,7 +42,8 @@ class Watchdog:
         signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
     def note_progress(self) -> None:
-        self.baseline, self.interrupted_seconds = {}, 0.0
+        self.baseline = {}
+        self.interrupted_seconds = 0.0
 
     @staticmethod
     def hold_interrupts() -> None:

@@ -58,7 +58,8 @@ class Cluster:
     """Three nodes."""
 
     def __init__(self, program: str, load: str, ranges: int, scratch: str):
-        self.load, self.ranges = load, ranges
+        self.load = load
+        self.ranges = ranges
         urls = ",".join(f"{n}=http://127.0.0.1:{free_port()}" for n in NODES)
         self.nodes = []
         for name in NODES:
@@ -119,11 +120,9 @@ def measure(c: Cluster) -> Metrics:
     c.until("leaderless", 0, 0)
     found = {"s until all have leaders": time.monotonic() - began}
     c.until("awake", 0, 0)
-    cpu, batches, messages = (
-        [n.cpu() for n in c.nodes],
-        c.total("parcels_sent_total"),
-        c.total("messages_sent_total"),
-    )
+    cpu = [n.cpu() for n in c.nodes]
+    batches = c.total("parcels_sent_total")
+    messages = c.total("messages_sent_total")
     time.sleep(REST)
     found["at rest: % of a core"] = (
         100 * max(n.cpu() - before for n, before in zip(c.nodes, cpu)) / REST

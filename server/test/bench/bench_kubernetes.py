@@ -22,7 +22,7 @@ import compare
 from compare import PUT, ROOT, Metrics, Server
 
 sys.path.insert(0, str(ROOT / "server/test"))
-from h2 import (  # noqa: E402
+from h2 import (
     ACK,
     DATA,
     END_STREAM,
@@ -34,16 +34,20 @@ from h2 import (  # noqa: E402
     message,
 )
 
-RANGE, STREAM, WATCH = (
-    "/etcdserverpb.KV/Range",
-    "/etcdserverpb.KV/RangeStream",
-    "/etcdserverpb.Watch/Watch",
-)
-COMPACT, DEFRAGMENT = "/etcdserverpb.KV/Compact", "/etcdserverpb.Maintenance/Defragment"
-GRANT, KEEP = "/etcdserverpb.Lease/LeaseGrant", "/etcdserverpb.Lease/LeaseKeepAlive"
+RANGE = "/etcdserverpb.KV/Range"
+STREAM = "/etcdserverpb.KV/RangeStream"
+WATCH = "/etcdserverpb.Watch/Watch"
+COMPACT = "/etcdserverpb.KV/Compact"
+DEFRAGMENT = "/etcdserverpb.Maintenance/Defragment"
+GRANT = "/etcdserverpb.Lease/LeaseGrant"
+KEEP = "/etcdserverpb.Lease/LeaseKeepAlive"
 
-OBJECTS, OBJECT, PAGE = 100_000, 2000, 500
-WATCHERS, PREFIXES, CONNECTIONS = 10_000, 50, 50
+OBJECTS = 100_000
+OBJECT = 2000
+PAGE = 500
+WATCHERS = 10_000
+PREFIXES = 50
+CONNECTIONS = 50
 LEASES = 20_000
 MILLION = 1_000_000
 WIDE = struct.pack(">HI", 4, 1 << 30)  # the window of each stream: nobody waits for permission
@@ -68,7 +72,8 @@ class Client(Connection):
             more = self.sock.recv(1 << 20)
             if not more:
                 raise EOFError("closed by the server")
-            self.rest, self.at = self.rest[self.at :] + more, 0
+            self.rest = self.rest[self.at :] + more
+            self.at = 0
         self.at += n
         return self.rest[self.at - n : self.at]
 
@@ -78,7 +83,9 @@ class Client(Connection):
         got: list[bytes] = []
         while True:
             head = self._bytes(9)
-            size, kind, flags = int.from_bytes(head[:3], "big"), head[3], head[4]
+            size = int.from_bytes(head[:3], "big")
+            kind = head[3]
+            flags = head[4]
             body = self._bytes(size)
             if kind == SETTINGS and not flags & ACK:
                 self.send(frame(SETTINGS, ACK, 0))
@@ -97,14 +104,17 @@ def number(b: bytes, at: int) -> tuple[int, int]:
     value = shift = 0
     while True:
         value |= (b[at] & 127) << shift
-        at, shift = at + 1, shift + 7
+        at = at + 1
+        shift = shift + 7
         if b[at - 1] < 128:
             return value, at
 
 
 def pairs(response: bytes) -> tuple[int, bytes]:
     """How many a RangeResponse has, and the last one's key."""
-    at, n, last = 5, 0, b""
+    at = 5
+    n = 0
+    last = b""
     while at < len(response):
         tag, at = number(response, at)
         if tag & 7 != 2:
@@ -112,7 +122,8 @@ def pairs(response: bytes) -> tuple[int, bytes]:
             continue
         size, at = number(response, at)
         if tag >> 3 == 2:
-            n, last = n + 1, response[at : at + size]
+            n = n + 1
+            last = response[at : at + size]
         at += size
     return n, last[2 : 2 + last[1]] if last else b""
 
@@ -121,7 +132,9 @@ class Memory:
     """The most that a server takes while something lasts."""
 
     def __init__(self, server: Server):
-        self.server, self.most, self.over = server, 0, threading.Event()
+        self.server = server
+        self.most = 0
+        self.over = threading.Event()
         self.before = server.cpu()
         self.thread = threading.Thread(target=self.sample)
 
@@ -177,9 +190,11 @@ class Watchers:
         while len(self.last) < until:
             for key, _ in self.selector.select():
                 data = self.rest.get(key.fd, b"") + key.fileobj.recv(1 << 20)  # type: ignore[union-attr]
-                now, end = time.monotonic(), 0
+                now = time.monotonic()
+                end = 0
                 for found in re.finditer(rb"@(\d{6})@", data):
-                    change, end = int(found[1]), found.end()
+                    change = int(found[1])
+                    end = found.end()
                     self.heard[change] = self.heard.get(change, 0) + 1
                     if self.heard[change] == WATCHERS // PREFIXES:
                         self.last[change] = now
@@ -204,7 +219,8 @@ class Bench(compare.Load):
         client = Client(server.port)
 
         def pages() -> None:
-            start, seen = b"\0", 0
+            start = b"\0"
+            seen = 0
             while start:
                 n, last = pairs(
                     client.fetch(RANGE, field(1, start) + field(2, b"\0") + field(3, PAGE))
@@ -229,7 +245,8 @@ class Bench(compare.Load):
     def bench_watch(self, server: Server) -> Metrics:
         """10,000 watchers of 50 prefixes: how late the last one hears, and how many changes a
         second they bear."""
-        watchers, writer = Watchers(server.port), Connection(server.port)
+        watchers = Watchers(server.port)
+        writer = Connection(server.port)
         asked: dict[int, float] = {}
 
         def change(n: int) -> None:
@@ -277,7 +294,8 @@ class Bench(compare.Load):
             for stream in streams:
                 client.wait(stream)
                 del client.streams[stream]
-        cpu, began = server.cpu(), time.monotonic()
+        cpu = server.cpu()
+        began = time.monotonic()
         for first in [*range(1, LEASES + 1, 4000)] * 5:  # as many as a server lets in at once
             stream = client.open(KEEP, b"".join(message(field(1, first + i)) for i in range(4000)))
             client.wait(stream)

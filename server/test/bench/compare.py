@@ -42,7 +42,8 @@ class Server:
     """A member on a directory of its own, in scratch."""
 
     def __init__(self, program: str, scratch: str, name: str = "bench"):
-        self.program, self.name = program, name
+        self.program = program
+        self.name = name
         self.dir = tempfile.mkdtemp(dir=scratch)
         self.port = free_port()
         self.address = f"127.0.0.1:{self.port}"
@@ -126,7 +127,8 @@ class Load:
     """The load program (load_main.c), and a directory for the servers that it asks."""
 
     def __init__(self, program: str, scratch: str):
-        self.program, self.scratch = program, scratch
+        self.program = program
+        self.scratch = scratch
 
     def load(self, server: Server, op: str, **options: float) -> Metrics:
         argv = [self.program]

@@ -12,8 +12,8 @@ from typing import Any
 from compare import ROOT, Server
 
 sys.path.insert(0, str(ROOT / "server/test"))
-import h2  # noqa: E402 (the path comes first)
-from differential.protobuf import METHODS, decode, encode  # noqa: E402
+import h2
+from differential.protobuf import METHODS, decode, encode
 
 Message = dict[str, Any]  # in a request, bytes are in base64
 PREFIX_BYTES = 5  # before each gRPC message

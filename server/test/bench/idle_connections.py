@@ -23,7 +23,8 @@ import grpc_test  # noqa: E402 (the path comes first)
 from h2 import Connection, field, message  # noqa: E402
 from testlib import Server  # noqa: E402
 
-RANGE, WATCH = "/etcdserverpb.KV/Range", "/etcdserverpb.Watch/Watch"
+RANGE = "/etcdserverpb.KV/Range"
+WATCH = "/etcdserverpb.Watch/Watch"
 Context = ssl.SSLContext | None
 
 

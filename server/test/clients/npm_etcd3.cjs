@@ -70,12 +70,14 @@ async function keysAndValues(c) {
 	check("all", await c.getAll().keys());
 	check("in range", await c.getAll().inRange(new Range("p/2", "p/5")).strings());
 	check("from", await c.getAll().inRange(Range.from("p/8")).keys());
-	for (const target of ["Key", "Version", "Create", "Mod", "Value"])
-		for (const order of ["None", "Ascend", "Descend"])
+	for (const target of ["Key", "Version", "Create", "Mod", "Value"]) {
+		for (const order of ["None", "Ascend", "Descend"]) {
 			check(
 				"sort " + target + " " + order,
 				await c.getAll().prefix("p/").sort(target, order).keys(),
 			);
+		}
+	}
 	for (const at of [3, 4, 9]) check("revision " + at, await c.getAll().revision(at).keys());
 	check("serializable", await c.get("a").serializable(true), "2");
 	for (const what of [
@@ -83,8 +85,9 @@ async function keysAndValues(c) {
 		"maxModRevision",
 		"minCreateRevision",
 		"maxCreateRevision",
-	])
+	]) {
 		check(what, await c.getAll().prefix("p/")[what](14).keys());
+	}
 	check("delete", (await c.delete().key("a")).deleted, "1");
 	check("delete of nothing", (await c.delete().key("a")).deleted, "0");
 	check(
@@ -108,13 +111,15 @@ async function transactions(c) {
 		["Mod", 5],
 		["Create", 5],
 		["Lease", 0],
-	])
-		for (const cmp of ["==", "!=", "<", ">"])
+	]) {
+		for (const cmp of ["==", "!=", "<", ">"]) {
 			check(
 				`if ${column} ${cmp} ${value}`,
 				(await c.if("t", column, cmp, value).then(c.get("t")).else(c.get("a")).commit())
 					.succeeded,
 			);
+		}
+	}
 	const r = await c
 		.if("t", "Value", "==", "5")
 		.and("t", "Version", "<", 9)
@@ -325,8 +330,8 @@ async function cluster(c) {
 	await refused("remove nobody", () => c.cluster.memberRemove({ ID: 5 }));
 	await refused("add nothing", () => c.cluster.memberAdd({ peerURLs: [] }));
 	const stream = await c.maintenance.snapshot({});
-	let size = 0,
-		remaining = "";
+	let size = 0;
+	let remaining = "";
 	for await (const part of stream) {
 		size += part.blob.length;
 		remaining = part.remaining_bytes;
@@ -378,8 +383,8 @@ async function users(c) {
 	const bad = new Etcd3(options("u", "wrong"));
 	await refused("wrong password", () => bad.get("s"));
 	bad.close();
-	const user = new Etcd3(options("u", "p")),
-		admin = new Etcd3(options("root", "r"));
+	const user = new Etcd3(options("u", "p"));
+	const admin = new Etcd3(options("root", "r"));
 	check("reads", await user.get("r/1"), "readable");
 	check("reads a prefix", await user.getAll().prefix("r/").keys(), ["r/1"]);
 	await refused("reads a secret", () => user.get("s"));
@@ -424,8 +429,9 @@ async function main() {
 		namespaces,
 		cluster,
 		users,
-	])
+	]) {
 		await part(c);
+	}
 	c.close();
 	check("end", 0);
 	process.exit(0);

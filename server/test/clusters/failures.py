@@ -112,7 +112,8 @@ def check_lone_member_reports_no_leader(c: Cluster) -> None:
     """The words of etcd, by which clients know what to do. It waits seven seconds for a leader."""
     for lone in {m.kind: m for m in [*c.followers(), c.leader()]}.values():
         lone.put("alone", "before")
-        watch, indifferent = Watch(lone, "alone", HAS_LEADER), Watch(lone, "alone")
+        watch = Watch(lone, "alone", HAS_LEADER)
+        indifferent = Watch(lone, "alone")
         with killed(c, *[m for m in c.members if m is not lone]):
             until(
                 lambda m=lone: m.ask("maintenance/status").get("leader", "0") == "0",

@@ -174,7 +174,8 @@ def check_full_transaction_through_each(c: Cluster) -> None:
 
 def check_all_refuse_alike(c: Cluster) -> None:
     """What makes no sense gets the same answer everywhere, and changes nothing."""
-    key, none = b64("refused"), b64("refused/none")
+    key = b64("refused")
+    none = b64("refused/none")
     wrong: List[Tuple[str, Dict[str, Any]]] = [
         ("kv/put", {"value": key}),
         ("kv/range", {}),

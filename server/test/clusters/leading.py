@@ -79,7 +79,8 @@ def check_lead_goes_only_where_it_can(c: Cluster) -> None:
 
 
 def check_nothing_is_lost_while_the_lead_moves(c: Cluster) -> None:
-    acked, ends = {m.name: 0 for m in c.members}, threading.Event()
+    acked = {m.name: 0 for m in c.members}
+    ends = threading.Event()
 
     def write(m: Member) -> None:
         while not ends.is_set():
@@ -135,7 +136,8 @@ def check_a_full_one_stops_all(c: Cluster) -> None:
 
 def check_a_corrupt_one_stops_all(c: Cluster) -> None:
     c.ids()
-    m, other = c.members[0], c.members[1]
+    m = c.members[0]
+    other = c.members[1]
     m.call("maintenance/alarm", action="ACTIVATE", memberID=m.id, alarm="CORRUPT")
     for asked in c.members:
         equal(

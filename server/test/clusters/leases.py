@@ -54,7 +54,9 @@ def check_kept_alive_by_followers(c: Cluster) -> None:
     """Its time would have been up more than once."""
     lease = grant(c.members[0], 5)
     c.members[0].put("kept", "x", lease=lease)
-    followers, end, n = c.followers(), time.monotonic() + 8, 0
+    followers = c.followers()
+    end = time.monotonic() + 8
+    n = 0
     while time.monotonic() < end:
         before = time.monotonic()
         equal("5", renew(followers[n % 2], lease))
@@ -110,7 +112,8 @@ def check_an_id_is_taken_once(c: Cluster) -> None:
 
 def check_a_key_changes_its_lease(c: Cluster) -> None:
     a, b, last = c.members
-    old, new = grant(a), grant(b)
+    old = grant(a)
+    new = grant(b)
     a.put("moving", "x", lease=old)
     b.put("moving", "y", lease=new)
     last.call("lease/revoke", ID=old)

@@ -56,7 +56,9 @@ class Member:
     """One process of a cluster, or its data between two of them."""
 
     def __init__(self, cluster: "Cluster", name: str, kind: str) -> None:
-        self.cluster, self.name, self.kind = cluster, name, kind
+        self.cluster = cluster
+        self.name = name
+        self.kind = kind
         self.dir = os.path.join(cluster.dir, "%s-%d" % (name, free_port()))
         self.client = "http://127.0.0.1:%d" % free_port()
         self.peer = self.listens = "%s://127.0.0.1:%d" % (cluster.scheme, free_port())
@@ -261,7 +263,9 @@ class Cluster:
         begins: bool = True,
         scheme: str = "http",
     ) -> None:
-        self.kinds, self.links, self.scheme = list(kinds), links, scheme
+        self.kinds = list(kinds)
+        self.links = links
+        self.scheme = scheme
         self.flags = [*TICKS, "--strict-reconfig-check=false", *flags]
         oldest = min(kinds)  # a number comes before a word
         self.flags_of_ours = ["--max-cluster-version=" + oldest] if oldest != "ours" else []

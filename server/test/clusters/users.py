@@ -55,7 +55,9 @@ def users(c: Cluster, asked: Optional[List[Member]] = None) -> Iterator[None]:
     """We are root meanwhile, and user may read and write what is below mine/. Afterwards all is as
     before."""
     asked = asked or c.members
-    a, b, last = asked[0], asked[1], asked[-1]
+    a = asked[0]
+    b = asked[1]
+    last = asked[-1]
     a.call("auth/user/add", name="root", password="rr")
     b.call("auth/user/add", name="user", password="uu")
     last.call("auth/role/add", name="root")

@@ -21,13 +21,16 @@ class Writers:
     manager, which ends with a look whether each member has all that was acknowledged."""
 
     def __init__(self, c: Cluster, key: str, clients: int = 3) -> None:
-        self.c, self.key, self.ends = c, key, threading.Event()
+        self.c = c
+        self.key = key
+        self.ends = threading.Event()
         self.acked: List[List[str]] = [[] for _ in range(clients)]
         self.burst = [BURST] * clients  # the writes that each has left at full speed
         self.threads = [threading.Thread(target=self.write, args=(n,)) for n in range(clients)]
 
     def write(self, client: int) -> None:
-        turn, n = client, 0
+        turn = client
+        n = 0
         while not self.ends.is_set():
             members = self.c.members
             n += 1

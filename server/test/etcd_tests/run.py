@@ -31,7 +31,8 @@ THEIR_BIN = os.path.dirname(UNSTABLE)
 TESTS = os.path.join(os.path.dirname(THEIR_BIN), "tests")  # made by prepare.sh
 FOLDER = os.path.abspath("build/etcd-tests")
 # whose programs: folders in FOLDER, and the tests for them in TESTS
-OURS, THEIRS = "ours", "theirs"
+OURS = "ours"
+THEIRS = "theirs"
 SECONDS = 600  # ends a test that hangs; the slowest takes a minute
 # The network and the processes of a test end with its first process, and that with us.
 UNSHARE = [
@@ -219,7 +220,8 @@ def main() -> int:
         print(f"skip etcd's own tests: {reason}\n0 passed, 0 failed")
         return 0
     gather_programs()
-    tests, known = choose(options.tests), read_list("known.txt")
+    tests = choose(options.tests)
+    known = read_list("known.txt")
     results: dict[str, list[str]] = {"PASS": [], "FAIL": [], "SKIP": [], "SHARED": []}
     with ThreadPoolExecutor(options.j) as pool:
         for test, outcome in zip(tests, pool.map(judge, tests)):

@@ -37,7 +37,9 @@ class Transport:
     seconds: the limit of each wait for the member."""
 
     def __init__(self, address: str, seconds: float, port: int = PORT) -> None:
-        self.address, self.seconds, self.port = address, seconds, port
+        self.address = address
+        self.seconds = seconds
+        self.port = port
         self.connected = False
 
     def ask(self, path: str, message: Message) -> Message:

@@ -19,7 +19,8 @@ from server.test.faults.api import Connection, NoAnswer, NotSent, WatchStream, e
 from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream  # noqa: E402
 
 HOST = "127.0.0.1"
-KEY, ALL = {"key": encode("k")}, {"key": encode("\0"), "range_end": encode("\0")}
+KEY = {"key": encode("k")}
+ALL = {"key": encode("\0"), "range_end": encode("\0")}
 # more than the window of a stream; three are more than the client's window
 LARGE = encode("v" * 400_000)
 SWAP = {
@@ -93,9 +94,11 @@ def answers(server, transport):
     with contextlib.closing(transport(HOST, PATIENCE, server.port)) as connection:
         for path, request, status in REQUESTS:
             try:
-                code, answer = 0, masked(connection.ask("/v3/" + path, request))
+                code = 0
+                answer = masked(connection.ask("/v3/" + path, request))
             except NoAnswer as err:
-                code, answer = err.code, str(err)
+                code = err.code
+                answer = str(err)
             equal(status, code, f"{path}: {answer!s:.200}")
             yield answer
 

@@ -47,10 +47,8 @@ def check_effects(ops: list[Op], truth: Truth) -> Iterator[Violation]:
     unapplied = {op.value: op for op in possible if op.value}
     for key in sorted({op.key for op in ops}):
         deletes = [op for op in possible if op.kind == "delete" and op.key == key]
-        acknowledged, unanswered = (
-            {op.revision for op in deletes if writes(op)},
-            sum(op.ret is None for op in deletes),
-        )
+        acknowledged = {op.revision for op in deletes if writes(op)}
+        unanswered = sum(op.ret is None for op in deletes)
         for revision, pair in truth.keys.get(key, []):
             if pair == NOTHING:
                 unanswered -= revision not in acknowledged
@@ -148,7 +146,8 @@ def check_revisions(ops: list[Op]) -> Iterator[Violation]:
 def check_order(ops: list[Op]) -> tuple[str, list[Violation]]:
     """Has each read seen the latest write? Returns: the checker's word, too."""
     keys: dict[str, int] = {}
-    lines, of = [], []
+    lines = []
+    of = []
     for op in ops:
         if op.kind in ("stale", "old") or op.refused is not None:
             continue

@@ -39,7 +39,10 @@ class Member:
     TRANSPORT: type[Transport] = Connection
 
     def __init__(self, name: str, host: Machine, program: str, options: Options) -> None:
-        self.name, self.host, self.program, self.options = name, host, program, options
+        self.name = name
+        self.host = host
+        self.program = program
+        self.options = options
         self.points = CrashPoints(f"{host.disk}.points")
         self.lock = threading.Lock()
         self.quality = threading.Lock()  # a thread that loses or delays its packets holds this
@@ -171,7 +174,8 @@ class Cluster:
         member.start([*self.flags(member), *self.more_flags])
 
     def flags(self, member: Member) -> list[str]:
-        client, options = f"http://{member.host.address}:{PORT}", member.options
+        client = f"http://{member.host.address}:{PORT}"
+        options = member.options
         chosen = {
             "--early-election=false": not options.early_election,
             f"--backend-batch-interval={options.batch_ms}ms": options.batch_ms,

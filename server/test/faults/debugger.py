@@ -21,7 +21,8 @@ class Debugger:
         found = re.fullmatch(rf"([{NAMES}])(?:@(\d+(?:\.\d*)?))?", text)
         if not found:
             raise ValueError(f"GDB={text}: name a member and a second, as in GDB=b@12.5")
-        self.name, self.second = found[1], float(found[2] or 0)
+        self.name = found[1]
+        self.second = float(found[2] or 0)
         self.machine: SimulatedMachine | None = None
         self.gdb: subprocess.Popen[bytes] | None = None
 

@@ -16,7 +16,8 @@ class Disk:
     the process that makes it, and goes with that."""
 
     def __init__(self, path: str) -> None:
-        self.path, self.image = path, f"{path}.image"
+        self.path = path
+        self.image = f"{path}.image"
         os.makedirs(path)
         self.clear()
 

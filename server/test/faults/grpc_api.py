@@ -93,7 +93,8 @@ class GrpcConnection(Transport):
 
     def send(self, message: bytes, last: bool) -> None:
         """Sends one message as flow control allows, unless the server ends the call first."""
-        data, at = h2.message(message), 0
+        data = h2.message(message)
+        at = 0
         while at < len(data):
             size = min(len(data) - at, MAX_FRAME, self.stream_window, self.connection_window)
             if self.ended:
@@ -145,7 +146,8 @@ class GrpcConnection(Transport):
         if self.output:
             self.flush()
         first, flags, stream = FRAME_HEAD.unpack(self.read(FRAME_HEAD.size))
-        kind, payload = first & 0xFF, self.read(first >> 8)
+        kind = first & 0xFF
+        payload = self.read(first >> 8)
         if kind == h2.HEADERS:  # the server sends no more of them on a stream that has ended
             self.headers.update(self.decoder.decode(payload))
             self.ended = bool(flags & h2.END_STREAM)

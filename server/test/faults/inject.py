@@ -391,7 +391,10 @@ class Player(threading.Thread):
         self, cluster: Cluster, fault: Fault, begins: int, make: Callable[..., Injection]
     ) -> None:
         super().__init__(daemon=True)
-        self.cluster, self.fault, self.begins, self.make = cluster, fault, begins, make
+        self.cluster = cluster
+        self.fault = fault
+        self.begins = begins
+        self.make = make
         self.played: Played | None = None
         self.error: Exception | None = None
         self.start()

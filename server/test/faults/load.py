@@ -135,7 +135,8 @@ class Writer(Client):
             },
         )
         if not answer.get("succeeded"):
-            op.kind, op.value = "get", 0
+            op.kind = "get"
+            op.value = 0
             op.pair = pair_in(answer["responses"][0]["response_range"].get("kvs", []))
             op.seen = op.pair.value
 

@@ -36,7 +36,8 @@ class Host:
     """One host, and what is wrong with its links."""
 
     def __init__(self, name: str, number: int) -> None:
-        self.name, self.number = name, number
+        self.name = name
+        self.number = number
         self.address = f"{SUBNET}.{number}"
         # What the sets of the rules have, and for how many reasons.
         self.elements: Counter[tuple[str, str]] = Counter()

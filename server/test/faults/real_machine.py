@@ -19,8 +19,10 @@ class RealMachine:
 
     def __init__(self, host: Host, folder: str) -> None:
         """The log goes to the folder."""
-        self.host, self.address = host, host.address
-        self.disk, self.log = f"/run/disks/{host.name}", os.path.join(folder, f"{host.name}.log")
+        self.host = host
+        self.address = host.address
+        self.disk = f"/run/disks/{host.name}"
+        self.log = os.path.join(folder, f"{host.name}.log")
         self.file_system = Disk(self.disk)
         self.clock = Clock(os.path.abspath(CLOCK), f"{self.disk}.clock")
         self.process: subprocess.Popen[bytes] | None = None

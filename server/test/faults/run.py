@@ -60,7 +60,8 @@ def inside(options: argparse.Namespace) -> int:
     os.makedirs("/run/netns")
     with open(f"{options.inside}/schedule", encoding="utf-8") as file:
         faults = schedule.read(file.read())
-    began, start = time.time() - now() / 1e6, time.monotonic()
+    began = time.time() - now() / 1e6
+    start = time.monotonic()
     machines = {name: RealMachine(host, options.inside) for name, host in connect(NAMES).items()}
     trial = Trial(machines, programs(options), Options(), options.seed)
     summary = trial.run(faults)
@@ -106,9 +107,11 @@ def skip_reason() -> str:
 
 def play(options: argparse.Namespace, seed: int, faults: list[Fault]) -> int:
     """One run in a sandbox. Returns: its exit status."""
-    title, folder = f"seed {seed}", f"{FOLDER}/seed-{seed}"
+    title = f"seed {seed}"
+    folder = f"{FOLDER}/seed-{seed}"
     if options.schedule:
-        title, folder = options.schedule, f"{FOLDER}/played"
+        title = options.schedule
+        folder = f"{FOLDER}/played"
     values = {
         "SEED": seed,
         "SCHEDULE": options.schedule,

@@ -163,7 +163,8 @@ def draw(seed: int) -> list[Fault]:
     kinds = list(REAL_KINDS)
     # Few kinds at a time go deeper than a little of everything.
     kinds = rng.choices(kinds, [KINDS[k].weight for k in kinds], k=rng.randint(2, 5))
-    faults, now = [], 0.5
+    faults = []
+    now = 0.5
     while now < SECONDS - 1:
         kind = rng.choice(kinds)
         lasts = min(rng.uniform(*KINDS[kind].seconds), SECONDS - now)
@@ -207,7 +208,8 @@ def draw_simulated(
             tuple(words),
         )
 
-    faults, now = [], rng.expovariate(1 / rest)
+    faults = []
+    now = rng.expovariate(1 / rest)
     while now < SECONDS - 1:
         victim = "leader" if members > 1 and rng.random() < 0.7 else rng.choice(NAMES[:members])
         # a delay keeps messages or writes in flight, and the other faults strike meanwhile
@@ -296,7 +298,10 @@ def parse(words: list[str], kinds: Mapping[str, Kind]) -> Fault:
     """Raises ValueError or IndexError."""
     if len(words) < 3:
         raise ValueError("wanted are a second, for how many seconds, and what")
-    at, lasts, kind, rest = float(words[0]), float(words[1]), words[2], words[3:]
+    at = float(words[0])
+    lasts = float(words[1])
+    kind = words[2]
+    rest = words[3:]
     if kind not in kinds:
         raise ValueError(f"there is no trouble {kind}; there are {', '.join(kinds)}")
     if not (0 <= at <= 3600 and 0 <= lasts <= 3600):

@@ -14,7 +14,8 @@ def shrink(faults: list[Fault], fails: Callable[[list[Fault]], bool]) -> list[Fa
 
     Up to the first removed fault, the run stays the same. After it, threads take other turns, so a
     fault may have to stay only because the failure needs luck."""
-    size, runs = len(faults), 0
+    size = len(faults)
+    runs = 0
     while size and runs < MOST_RUNS:
         end = len(faults)
         while end > 0 and runs < MOST_RUNS:

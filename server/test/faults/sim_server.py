@@ -176,7 +176,8 @@ def processor_seconds() -> float:
 def run_many(args: argparse.Namespace) -> int:
     """Returns: the number of failures."""
     seeds = range(args.seed, args.seed + args.seeds)
-    failed, seconds = 0, 0.0
+    failed = 0
+    seconds = 0.0
     with contextlib.closing(run_all(args, seeds)) as outcomes:
         for seed, outcome in enumerate(outcomes, seeds.start):
             print(line(seed, outcome), flush=True)

@@ -69,7 +69,8 @@ def machines_for(plan: Plan) -> dict[str, SimulatedMachine]:
 
 def inside(plan: Plan, report: Report | None, debugger: Debugger | None) -> Outcome:
     clock.restart()
-    began, machines = time.time(), machines_for(plan)
+    began = time.time()
+    machines = machines_for(plan)
     if debugger:
         debugger.watch(machines)
     trial = PROGRAMS[plan.program](

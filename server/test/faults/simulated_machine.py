@@ -40,7 +40,8 @@ class SimulatedMachine(Host):
             link.loss_percent = percent
 
     def delay(self, milliseconds: int) -> None:
-        change, self.delay_ns = milliseconds * 1_000_000 - self.delay_ns, milliseconds * 1_000_000
+        change = milliseconds * 1_000_000 - self.delay_ns
+        self.delay_ns = milliseconds * 1_000_000
         for other in range(HOSTS):
             self.faults.links[other].delay_ns += change
             faults_of(other).links[self.number].delay_ns += change

@@ -92,10 +92,8 @@ def asked(ops: list[Op]) -> Iterator[Part]:
 
 def request(op: Op) -> Part:
     """As the page has it; the events of its call and return are still to be found."""
-    client, reads = (
-        number(op.client[0]) * 10 + int(op.client[1]),
-        op.kind in ("get", "stale", "old"),
-    )
+    client = number(op.client[0]) * 10 + int(op.client[1])
+    reads = op.kind in ("get", "stale", "old")
     return {
         "c": client,
         "k": "get" if reads else "put",

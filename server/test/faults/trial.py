@@ -95,7 +95,8 @@ class Trial:
         if not (load := self.load):
             return
         load.stop()
-        self.history.ops, self.history.leases = load.ops(), load.leases()
+        self.history.ops = load.ops()
+        self.history.leases = load.leases()
         rate = (
             1
             + max(
@@ -105,7 +106,8 @@ class Trial:
         )
         for lease in self.history.leases:
             lease.clock_rate = rate
-        self.history.listings, self.history.compactions = load.listings(), load.compactions()
+        self.history.listings = load.listings()
+        self.history.compactions = load.compactions()
         self.history.watches += load.watches() if self.history.watches else []
 
     def judge(self) -> tuple[str, list[Violation]]:
@@ -118,7 +120,8 @@ class Trial:
     def play(self, faults: list[Fault], seconds: float) -> None:
         """A fault gets its thread only just before it begins. So in the simulation it has no effect
         on the run before it, and shrink() can remove it. Raises Stuck, when all have ended."""
-        begins, waiting = now(), sorted(faults)
+        begins = now()
+        waiting = sorted(faults)
         players: list[Player] = []
         for tick in itertools.count(1):
             self.each_tick()
@@ -169,7 +172,8 @@ class Trial:
     def collect_history(self) -> None:
         """Fills the history with what watches have seen, others see only now, and members have.
         Raises Stuck."""
-        load, members = self.load, self.cluster.members.values()
+        load = self.load
+        members = self.cluster.members.values()
         assert load
         load.stop_writing()
         if load.holders and all(member.options.awaits_expiry for member in members):

@@ -35,7 +35,8 @@ def read(folder: str) -> Log:
 
 
 def take(log: Log, record: Message) -> None:
-    kind, data = record.get(1, 0), record.get(3, b"")
+    kind = record.get(1, 0)
+    data = record.get(3, b"")
     assert isinstance(data, bytes)
     message = decode(data) if kind in (ENTRY, STATE, SNAPSHOT) else {}
     if kind == ENTRY:
@@ -50,7 +51,8 @@ def take(log: Log, record: Message) -> None:
         if log.votes[-1:] != [vote]:
             log.votes.append(vote)
     elif kind == SNAPSHOT:
-        at, term = number(message, 1), number(message, 2)
+        at = number(message, 1)
+        term = number(message, 2)
         # One that a leader has sent replaces what came before.
         if at >= next(iter(log.entries), 0) and not log.entries.get(at, "").startswith(f"{term} "):
             log.entries.clear()
@@ -101,5 +103,6 @@ def varint(data: bytes, at: int) -> tuple[int, int]:
     value = shift = 0
     while data[at] & 128:
         value |= (data[at] & 127) << shift
-        at, shift = at + 1, shift + 7
+        at = at + 1
+        shift = shift + 7
     return value | data[at] << shift, at + 1

@@ -94,7 +94,8 @@ class Watcher(Client):
         """All events of one revision come together."""
         new: dict[int, Event] = {}
         for told in events:
-            entry, key = told["kv"], decode(told["kv"]["key"])
+            entry = told["kv"]
+            key = decode(told["kv"]["key"])
             event = new.setdefault(
                 int(entry["mod_revision"]), Event(int(entry["mod_revision"]), now(), {})
             )

@@ -36,7 +36,8 @@ def swapped(first: Text, second: Text) -> Text:
     """The file in which two texts, functions of the course, have changed places."""
 
     def text(course: Course) -> str:
-        a, b = first(course), second(course)
+        a = first(course)
+        b = second(course)
         return course.text.replace(a, "\0").replace(b, a).replace("\0", b)
 
     return text

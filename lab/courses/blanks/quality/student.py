@@ -16,7 +16,8 @@ NEXT = r"^Next: .*{}"
 def together(course: Course) -> Iterator[Case]:
     """The cases of all steps, whatever steps there are."""
     everything = tuple(course.ids)
-    first, last = course.steps[0].part, course.steps[-1].part
+    first = course.steps[0].part
+    last = course.steps[-1].part
     half = {id_: "" for id_ in course.part(last)}
     yield Case(
         "nothing filled in",

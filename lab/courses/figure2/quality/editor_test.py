@@ -9,7 +9,9 @@ from lab.quality import editor_testing
 
 
 class Editor(editor_testing.WithTester):
-    course, files, test = "figure2", ("figure2.c",), "TestInitialElection3A"
+    course = "figure2"
+    files = ("figure2.c",)
+    test = "TestInitialElection3A"
     statement = "reply->term = r->current_term;"
 
 

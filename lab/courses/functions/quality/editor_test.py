@@ -10,7 +10,9 @@ from lab.quality import editor_testing
 
 
 class Editor(editor_testing.WithGrader):
-    course, step, candidate = "functions", "step_vote", "raft_become_candidate"
+    course = "functions"
+    step = "step_vote"
+    candidate = "raft_become_candidate"
     files = (
         "raft/raft.c",
         "raft/log.c",

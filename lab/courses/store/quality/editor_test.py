@@ -9,7 +9,9 @@ from lab.quality import editor_testing
 
 
 class Editor(editor_testing.WithTester):
-    course, files, test = "store", ("store.c",), "TestBasic4A"
+    course = "store"
+    files = ("store.c",)
+    test = "TestBasic4A"
     statement = "rsm->applied = index;"
 
 

@@ -27,18 +27,18 @@ function linesBetween(scene, node, word, others) {
 
 // Cuts a node off from all others, or reconnects it.
 function cutOff(scene, node) {
-	const others = scene.nodes.filter((other) => other !== node && other.isSeen),
-		cut = linesBetween(scene, node, "cut", others);
+	const others = scene.nodes.filter((other) => other !== node && other.isSeen);
+	const cut = linesBetween(scene, node, "cut", others);
 	return cut.length
 		? action("i", "do-isolate", cut)
 		: action("i", "do-join", linesBetween(scene, node, "heal", others));
 }
 
 export function nodeActions(scene, place) {
-	const node = scene.nodes[place],
-		{ id, view, isUp } = node,
-		{ leader } = scene,
-		down = isUp ? "" : say("why-down");
+	const node = scene.nodes[place];
+	const { id, view, isUp } = node;
+	const { leader } = scene;
+	const down = isUp ? "" : say("why-down");
 	const nobody = leader ? "" : say("why-no-leader");
 	return [
 		isUp ? action("s", "do-stop", [`crash ${id}`]) : action("s", "do-start", [`restart ${id}`]),
@@ -84,10 +84,10 @@ function membership({ id, isMember, votes }, leader) {
 }
 
 export function linkActions(scene, [a, b]) {
-	const from = scene.nodes[a].id,
-		to = scene.nodes[b].id,
-		there = scene.isCut(a, b),
-		back = scene.isCut(b, a);
+	const from = scene.nodes[a].id;
+	const to = scene.nodes[b].id;
+	const there = scene.isCut(a, b);
+	const back = scene.isCut(b, a);
 	const one = (key, x, y, cut) => ({
 		...action(key, cut ? "do-mend-one" : "do-cut-one", [`${cut ? "heal" : "cut"} ${x}->${y}`]),
 		values: [x, y],

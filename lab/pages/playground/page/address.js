@@ -13,8 +13,8 @@ export const outerSite = outerRoot && frameElement.outerSite;
 const parts = () => outerSite?.parts() ?? location.hash.slice(1).split("&").filter(Boolean);
 
 export function readAddress() {
-	const words = new URLSearchParams(parts().join("&")),
-		bug = words.get("bug");
+	const words = new URLSearchParams(parts().join("&"));
+	const bug = words.get("bug");
 	const tour = words.get("tour") ?? (words.get("mission") === "tour" ? "" : null);
 	return {
 		tour,
@@ -44,6 +44,7 @@ export function writeAddress(...what) {
 }
 
 export function writeLecture(is) {
-	if (is !== readAddress().isLecture)
+	if (is !== readAddress().isLecture) {
 		put([...(is ? ["lecture"] : []), ...parts().filter((part) => !LECTURE.test(part))], true);
+	}
 }

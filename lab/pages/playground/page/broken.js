@@ -15,9 +15,9 @@ function withPlace(step) {
 
 // steps: the names of the steps at fault. go(time) shows a moment.
 export function brokenCard({ run }, steps, go) {
-	const { failure } = run,
-		{ name, rest } = promiseOf(failure),
-		lines = run.explanation[languageName()];
+	const { failure } = run;
+	const { name, rest } = promiseOf(failure);
+	const lines = run.explanation[languageName()];
 	return el(
 		"section",
 		{ class: "card bad", id: "broken", tabindex: "-1", "aria-labelledby": "broken-name" },

@@ -13,8 +13,8 @@ const bugOf = (name) => packed.bugs.find((bug) => bug.name === name);
 
 // Builds a module from the common base and a patch (lab/pages/playground/patch.py).
 function patched(base, patch) {
-	const numbers = new DataView(patch.buffer),
-		parts = [];
+	const numbers = new DataView(patch.buffer);
+	const parts = [];
 	for (let at = 0; at < patch.length;) {
 		const [size, start, fresh] = [0, 4, 8].map((place) => numbers.getUint32(at + place, true));
 		at += 12;

@@ -4,8 +4,8 @@ import { el, iconButton } from "../../parts/dom.js";
 import { showPlaying, textButton, timeButtons } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
 
-const SLOWEST = -4,
-	QUICKEST = 3; // powers of two
+const SLOWEST = -4;
+const QUICKEST = 3; // powers of two
 
 const wide = (id, word, key, action) =>
 	textButton(word, action, { id, class: "text-button quiet", title: `${say(word)} (${key})` });
@@ -91,9 +91,9 @@ export class Controls {
 	}
 
 	update(scene) {
-		const { game, slider } = this,
-			{ now } = game,
-			speed = game.pace.speed;
+		const { game, slider } = this;
+		const { now } = game;
+		const speed = game.pace.speed;
 		for (const button of [this.play, this.playInLecture]) showPlaying(button, game.playing);
 		slider.max = String(Math.max(1, Math.ceil(now)));
 		slider.value = String(Math.floor(scene.time));

@@ -22,9 +22,9 @@ const links = (word, a, others) => others.flatMap((b) => bothWays(word, a, b));
 // to wait. sceneNow() returns the current scene.
 
 function* splitVote(sceneNow) {
-	const begin = sceneNow(),
-		{ leader, voters } = begin,
-		gone = leader ?? (voters.length % 2 ? voters.at(-1) : null);
+	const begin = sceneNow();
+	const { leader, voters } = begin;
+	const gone = leader ?? (voters.length % 2 ? voters.at(-1) : null);
 	yield [
 		...healLines(begin),
 		...voters.filter((node) => !node.isUp && node !== gone).map(({ id }) => `restart ${id}`),
@@ -33,11 +33,13 @@ function* splitVote(sceneNow) {
 	const [one, other, ...others] = voters.filter((node) => node !== gone);
 	yield [one, other].filter(Boolean).map(({ id }) => `campaign ${id}`);
 	for (let k = 0; k < 4; k++)
-		// answer the pre-votes at once
+	// answer the pre-votes at once
+	{
 		yield sceneNow()
 			.flying()
 			.filter(({ m }) => m.type.startsWith("MsgPreVote"))
 			.map(({ number }) => `now ${number}`);
+	}
 	// the candidate that each other node hears first
 	const first = new Map(others.map(({ place }, i) => [place, [one, other][i % 2].place]));
 	yield sceneNow()
@@ -48,9 +50,9 @@ function* splitVote(sceneNow) {
 
 // Leaves the leader in a minority.
 function* partition(sceneNow) {
-	const scene = sceneNow(),
-		nodes = scene.nodes.filter((node) => node.isSeen),
-		few = Math.max(1, Math.floor((scene.voters.length - 1) / 2));
+	const scene = sceneNow();
+	const nodes = scene.nodes.filter((node) => node.isSeen);
+	const few = Math.max(1, Math.floor((scene.voters.length - 1) / 2));
 	const ids = [
 		...nodes.filter((node) => node === scene.leader),
 		...nodes.filter((node) => node !== scene.leader),
@@ -62,8 +64,8 @@ function* partition(sceneNow) {
 }
 
 function* figure8(sceneNow) {
-	const view = (id) => sceneNow().nodes[id - 1].view,
-		leads = (id) => view(id).role === "L";
+	const view = (id) => sceneNow().nodes[id - 1].view;
+	const leads = (id) => view(id).role === "L";
 	const termAt = (id, index) =>
 		sceneNow()
 			.run.cellsAt(id - 1, sceneNow().event, index, index)
@@ -87,8 +89,8 @@ function* figure8(sceneNow) {
 		}
 	}
 	yield* until(() => leads(1) && [1, 2, 3, 4, 5].every((id) => view(id).commit === view(1).last));
-	const place = view(1).last + 1,
-		{ term } = view(1);
+	const place = view(1).last + 1;
+	const { term } = view(1);
 	yield [...links("cut", 1, [3, 4, 5]), "put 1 a=1"];
 	yield* until(() => termAt(2, place) === term);
 	yield ["crash 1"];
@@ -131,12 +133,12 @@ export class Demos {
 
 	// Returns whether there is a demonstration of that name.
 	async start(name) {
-		const demo = DEMOS.find((one) => one.name === name),
-			{ game } = this;
+		const demo = DEMOS.find((one) => one.name === name);
+		const { game } = this;
 		if (!demo) return false;
 		this.name = name;
-		const { cluster } = game,
-			before = { text: cluster.engine.text(), time: game.now, engine: cluster.engine };
+		const { cluster } = game;
+		const before = { text: cluster.engine.text(), time: game.now, engine: cluster.engine };
 		if (demo.text) {
 			game.announce(`show=${name}`);
 			await game.begin(demo.text);
@@ -158,8 +160,8 @@ export class Demos {
 	// Runs the cluster until that moment, or until there is something to explain. Returns the
 	// moment reached.
 	advance(time) {
-		const { game } = this,
-			{ cluster } = game;
+		const { game } = this;
+		const { cluster } = game;
 		while (this.script && !cluster.broken) {
 			const next = (Math.floor(cluster.now / SLICE) + 1) * SLICE;
 			if (next > time) return time;

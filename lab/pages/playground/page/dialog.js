@@ -17,13 +17,13 @@ export class Dialog {
 
 	// Opens the dialog with this content, or replaces the content if it is open.
 	show(title, ...content) {
-		const { element } = this,
-			header = el(
-				"header",
-				{},
-				el("h2", { id: `${element.id}-title` }, say(title)),
-				closeButton(() => element.close()),
-			);
+		const { element } = this;
+		const header = el(
+			"header",
+			{},
+			el("h2", { id: `${element.id}-title` }, say(title)),
+			closeButton(() => element.close()),
+		);
 		this.game.hold(element.id, true);
 		element.replaceChildren(header, ...content.filter(Boolean));
 		if (!element.open) element.showModal();

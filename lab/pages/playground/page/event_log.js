@@ -10,10 +10,10 @@ const SHOWN = 60;
 
 // Returns an event's line as [tone, key, ...values], or null if the event is not important.
 function lineOf(run, e) {
-	const event = run.events[e],
-		id = run.ids[run.place[e]],
-		old = run.previous[e],
-		view = run.after[e];
+	const event = run.events[e];
+	const id = run.ids[run.place[e]];
+	const old = run.previous[e];
+	const view = run.after[e];
 	switch (event.k) {
 		case "crash":
 			return ["bad", "logged-stopped", id];
@@ -28,8 +28,8 @@ function lineOf(run, e) {
 			return null;
 		default:
 	}
-	const change = roleChangeLine(old.role, view.role),
-		votes = view.vote && (view.vote !== old.vote || view.term !== old.term);
+	const change = roleChangeLine(old.role, view.role);
+	const votes = view.vote && (view.vote !== old.vote || view.term !== old.term);
 	if (change) return [...change, id, view.term];
 	return votes ? ["vote", "logged-votes", id, view.vote, view.term] : null;
 }
@@ -75,40 +75,44 @@ export class EventLog {
 	// Adds the lines for the run's new events.
 	grow({ run, entries }) {
 		for (; this.read < run.count; this.read++) {
-			const e = this.read,
-				line = lineOf(run, e),
-				answers = (run.answeredBy.get(e) ?? []).map((i) => answerOf(run, run.ops[i]));
-			for (const one of [line, ...answers].filter(Boolean))
+			const e = this.read;
+			const line = lineOf(run, e);
+			const answers = (run.answeredBy.get(e) ?? []).map((i) => answerOf(run, run.ops[i]));
+			for (const one of [line, ...answers].filter(Boolean)) {
 				this.lines.push({ time: run.times[e], line: one });
+			}
 			const lost = entries.lastLost(e);
-			if (lost?.event === e)
+			if (lost?.event === e) {
 				this.lines.push({
 					time: run.times[e],
 					line: ["bad", "logged-lost", run.ids[lost.place], listed(lost.labels)],
 				});
-			for (const note of run.events[e].l?.filter?.((line) => line[2]) ?? [])
+			}
+			for (const note of run.events[e].l?.filter?.((line) => line[2]) ?? []) {
 				this.lines.push({
 					time: run.times[e],
 					line: ["note", "logged-note", run.ids[run.place[e]], note[1]],
 				});
+			}
 			if (run.events[e].k === "cut" || run.events[e].k === "heal") this.addLink(run, e);
 		}
 	}
 
 	// Links that are cut or restored at the same moment share one line.
 	addLink(run, e) {
-		const { k, p, n } = run.events[e],
-			key = k === "cut" ? "logged-cut" : "logged-mended",
-			before = this.lines.at(-1),
-			link = [p, n].sort().join("–");
-		if (before?.links && before.time === run.times[e] && before.line[1] === key)
+		const { k, p, n } = run.events[e];
+		const key = k === "cut" ? "logged-cut" : "logged-mended";
+		const before = this.lines.at(-1);
+		const link = [p, n].sort().join("–");
+		if (before?.links && before.time === run.times[e] && before.line[1] === key) {
 			before.links.add(link);
-		else
+		} else {
 			this.lines.push({
 				time: run.times[e],
 				links: new Set([link]),
 				line: [k === "cut" ? "bad" : "good", key],
 			});
+		}
 	}
 
 	textOf({ line: [, key, ...values], links }) {
@@ -122,9 +126,9 @@ export class EventLog {
 	}
 
 	show(time) {
-		const shown = this.lines.filter((line) => line.time <= time).slice(-SHOWN),
-			last = shown.at(-1),
-			key = `${this.lines.length} ${shown.length} ${last?.time} ${last?.links?.size} ${languageName()}`;
+		const shown = this.lines.filter((line) => line.time <= time).slice(-SHOWN);
+		const last = shown.at(-1);
+		const key = `${this.lines.length} ${shown.length} ${last?.time} ${last?.links?.size} ${languageName()}`;
 		if (this.key === key) return;
 		this.key = key;
 		this.list.replaceChildren(

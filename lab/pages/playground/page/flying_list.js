@@ -13,9 +13,9 @@ export class FlyingList extends Dialog {
 	}
 
 	open() {
-		const { game } = this,
-			{ run } = game.recording,
-			flying = game.scene.flying();
+		const { game } = this;
+		const { run } = game.recording;
+		const flying = game.scene.flying();
 		const item = ({ number, m }) =>
 			el(
 				"li",

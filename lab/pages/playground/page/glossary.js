@@ -25,7 +25,7 @@ const patterns = [0, 1].map((language) => {
 // Returns { name, why }, or undefined if the word has no explanation.
 function meaningOf(word) {
 	const [, type, from, to] = MESSAGE.exec(word) ?? [];
-	if (type)
+	if (type) {
 		return (
 			MESSAGES[type] && {
 				name: word,
@@ -37,6 +37,7 @@ function meaningOf(word) {
 				),
 			}
 		);
+	}
 	const found = GLOSSARY.find(([names]) => inLanguage(names).split("|").includes(word));
 	return found && { name: inLanguage(found[0]).split("|")[0], definition: inLanguage(found[1]) };
 }
@@ -48,8 +49,8 @@ export function allMeanings() {
 
 // Returns a message's text with its explanation, for places where you can't point at a word.
 export function withMeaning(text) {
-	const [word] = text.match(inLanguage(patterns)) ?? [],
-		meaning = word && meaningOf(word);
+	const [word] = text.match(inLanguage(patterns)) ?? [];
+	const meaning = word && meaningOf(word);
 	return meaning ? `${text}. ${meaning.definition}` : text;
 }
 
@@ -119,8 +120,8 @@ export class Glossary {
 		const texts = nodes
 			.filter((node) => node.isConnected)
 			.flatMap((node) => {
-				const walker = document.createTreeWalker(node, NodeFilter.SHOW_TEXT),
-					found = node.nodeType === Node.TEXT_NODE ? [node] : [];
+				const walker = document.createTreeWalker(node, NodeFilter.SHOW_TEXT);
+				const found = node.nodeType === Node.TEXT_NODE ? [node] : [];
 				while (walker.nextNode()) found.push(walker.currentNode);
 				return found;
 			});
@@ -128,11 +129,11 @@ export class Glossary {
 			const sentence = text.parentElement?.closest(SENTENCE);
 			if (!sentence || text.parentElement.closest(NOT_THERE)) continue;
 			const known = new Set(
-					[...(sentence.closest(TOGETHER) ?? sentence).querySelectorAll(".word")].map(
-						(word) => word.dataset.word,
-					),
+				[...(sentence.closest(TOGETHER) ?? sentence).querySelectorAll(".word")].map(
+					(word) => word.dataset.word,
 				),
-				pieces = marked(text.data, known);
+			);
+			const pieces = marked(text.data, known);
 			if (pieces) text.replaceWith(...pieces);
 		}
 		this.observer.takeRecords(); // ignore our own changes
@@ -142,8 +143,9 @@ export class Glossary {
 	// The mouse is over this word, or over no word.
 	point(word) {
 		clearTimeout(this.later);
-		if (word !== this.word)
+		if (word !== this.word) {
 			this.later = setTimeout(() => (word ? this.show(word) : this.close()), RESTS);
+		}
 	}
 
 	// Handles a tap on a word, and keeps it from the element around the word.
@@ -161,14 +163,14 @@ export class Glossary {
 	show(word) {
 		clearTimeout(this.later);
 		if (!word.isConnected) return;
-		const { tip } = this,
-			{ name, definition } = meaningOf(word.textContent) ?? {};
+		const { tip } = this;
+		const { name, definition } = meaningOf(word.textContent) ?? {};
 		tip.replaceChildren(el("b", {}, name), ` ${definition}`);
 		tip.hidden = false;
 		(word.closest("dialog") ?? this.root).append(tip); // otherwise a dialog would cover the tip
-		const at = word.getBoundingClientRect(),
-			{ offsetWidth: width, offsetHeight: height } = tip,
-			below = at.bottom + FROM_EDGE + height < innerHeight;
+		const at = word.getBoundingClientRect();
+		const { offsetWidth: width, offsetHeight: height } = tip;
+		const below = at.bottom + FROM_EDGE + height < innerHeight;
 		tip.style.left = `${Math.max(FROM_EDGE, Math.min(innerWidth - width - FROM_EDGE, at.left))}px`;
 		tip.style.top = `${below ? at.bottom + 6 : at.top - height - 6}px`;
 		this.word = word;

@@ -61,8 +61,9 @@ export class Hints {
 
 	// Records that a line was executed, or that a hint was dismissed.
 	did(line, away = false) {
-		for (const hint of HINTS)
+		for (const hint of HINTS) {
 			if (away ? hint.name === line : hint.did.test(line)) this.done.add(hint.name);
+		}
 		keepNames(KEPT, this.done);
 	}
 

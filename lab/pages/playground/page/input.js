@@ -18,8 +18,8 @@ import { withMeaning } from "./glossary.js";
 import { Menu } from "./menu.js";
 import { watchPointing } from "./pointing.js";
 
-const TIP = 290,
-	TIP_HEIGHT = 64; // the most pixels that the tip needs, with its margin
+const TIP = 290;
+const TIP_HEIGHT = 64; // the most pixels that the tip needs, with its margin
 
 export class StageInput {
 	constructor(game, stage) {
@@ -55,8 +55,8 @@ export class StageInput {
 
 	// Opens the menu for lectures, below its button.
 	chooseDemo(button) {
-		const { left, width, top } = button.getBoundingClientRect(),
-			lecture = { key: "L", word: "lecture", reason: "" };
+		const { left, width, top } = button.getBoundingClientRect();
+		const lecture = { key: "L", word: "lecture", reason: "" };
 		this.game.hold("menu", true);
 		this.menu.open(
 			{
@@ -142,8 +142,9 @@ export class StageInput {
 
 	cut(points) {
 		const crossed = this.stage.ring.crossed(points);
-		for (const { a, b, share } of crossed)
+		for (const { a, b, share } of crossed) {
 			this.stage.scars.set(a < b ? `${a} ${b}` : `${b} ${a}`, a < b ? share : 1 - share);
+		}
 		this.game.act(knifeLines(this.game.scene, crossed));
 	}
 
@@ -156,8 +157,9 @@ export class StageInput {
 	}
 
 	add() {
-		if (!this.game.act(addLines(this.game.scene)))
+		if (!this.game.act(addLines(this.game.scene))) {
 			this.game.toast.show(say(this.game.scene.leader ? "no-spare" : "why-no-leader"));
+		}
 	}
 
 	point(found, x, y) {

@@ -53,16 +53,16 @@ class LinkFocus {
 	}
 
 	show(node, k) {
-		const { game } = this,
-			{ stage } = game;
+		const { game } = this;
+		const { stage } = game;
 		this.node = node;
 		this.k = (k + this.others.length) % this.others.length;
-		const other = this.others[this.k],
-			order = stage.ring.order;
+		const other = this.others[this.k];
+		const order = stage.ring.order;
 		this.link = order.indexOf(node) < order.indexOf(other) ? [node, other] : [other, node];
-		const [a, b] = this.link,
-			{ x1, y1, x2, y2 } = stage.ring.line(a, b),
-			cut = [game.scene.isCut(a, b), game.scene.isCut(b, a)];
+		const [a, b] = this.link;
+		const { x1, y1, x2, y2 } = stage.ring.line(a, b);
+		const cut = [game.scene.isCut(a, b), game.scene.isCut(b, a)];
 		stage.element.append(this.button);
 		this.button.style.transform = `translate(${(x1 + x2) / 2 - 22}px, ${(y1 + y2) / 2 - 22}px)`;
 		this.button.setAttribute(
@@ -78,8 +78,8 @@ class LinkFocus {
 	}
 
 	open() {
-		const box = this.button.getBoundingClientRect(),
-			stage = this.game.stage.element.getBoundingClientRect();
+		const box = this.button.getBoundingClientRect();
+		const stage = this.game.stage.element.getBoundingClientRect();
 		this.game.input.chooseLink(this.link, box.left - stage.left + 22, box.top - stage.top + 22);
 	}
 
@@ -90,39 +90,47 @@ class LinkFocus {
 
 // Returns whether the focused item on the stage handled the key.
 function onStage(game, focus, event) {
-	const { stage, scene } = game,
-		{ order } = stage.ring,
-		target = event.target;
+	const { stage, scene } = game;
+	const { order } = stage.ring;
+	const target = event.target;
 	if (target === focus.button) {
 		const action = linkActions(scene, focus.link).find(({ key }) => key === event.key);
-		if (event.key === "ArrowDown" || event.key === "ArrowRight")
+		if (event.key === "ArrowDown" || event.key === "ArrowRight") {
 			focus.show(focus.node, focus.k + 1);
-		else if (event.key === "ArrowUp" || event.key === "ArrowLeft")
+		} else if (event.key === "ArrowUp" || event.key === "ArrowLeft") {
 			focus.show(focus.node, focus.k - 1);
-		else if (event.key === "Escape") stage.buttons.get(focus.node).focus();
-		else if (action) {
+		} else if (event.key === "Escape") {
+			stage.buttons.get(focus.node).focus();
+		} else if (action) {
 			game.act(action.lines);
 			game.frame(performance.now());
 			focus.show(focus.node, focus.k);
-		} else return false;
+		} else {
+			return false;
+		}
 		return true;
 	}
 	const place = Number(target.dataset?.place ?? -1);
 	if (place < 0) return false;
-	const way = { ArrowRight: 1, ArrowLeft: -1 }[event.key],
-		action = game.input.allowed(nodeActions(scene, place)).find(({ key }) => key === event.key);
-	if (way)
+	const way = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
+	const action = game.input
+		.allowed(nodeActions(scene, place))
+		.find(({ key }) => key === event.key);
+	if (way) {
 		stage.buttons
 			.get(order[(order.indexOf(place) + way + order.length) % order.length])
 			.focus();
-	else if (event.key === "ArrowDown" || event.key === "ArrowUp")
+	} else if (event.key === "ArrowDown" || event.key === "ArrowUp") {
 		focus.show(place, event.key === "ArrowDown" ? 0 : -1);
-	else if (action?.reason) game.toast.show(action.reason);
-	else if (action) {
+	} else if (action?.reason) {
+		game.toast.show(action.reason);
+	} else if (action) {
 		game.act(action.lines);
 		// the next key may come before the next frame, and needs the new scene
 		game.frame(performance.now());
-	} else return false;
+	} else {
+		return false;
+	}
 	return true;
 }
 
@@ -149,22 +157,23 @@ function watchSpace(game) {
 }
 
 export function watchKeyboard(game) {
-	const keys = everywhere(game),
-		focus = new LinkFocus(game);
+	const keys = everywhere(game);
+	const focus = new LinkFocus(game);
 	watchSpace(game);
 	document.addEventListener("keydown", (event) => {
-		const { target, key } = event,
-			own =
-				target.closest?.("dialog[open], .menu, input, select, textarea") ||
-				(target.id === "log-scroll" && /^(Arrow|Home|End)/.test(key)),
-			isButton = target.closest?.("button, a, summary");
+		const { target, key } = event;
+		const own =
+			target.closest?.("dialog[open], .menu, input, select, textarea") ||
+			(target.id === "log-scroll" && /^(Arrow|Home|End)/.test(key));
+		const isButton = target.closest?.("button, a, summary");
 		if ((event.ctrlKey || event.metaKey) && key.toLowerCase() === "z" && !own) {
 			event.preventDefault();
 			game.undo(event.shiftKey);
 			return;
 		}
-		if (hasModifier(event) || event.defaultPrevented || own || (isButton && key === "Enter"))
+		if (hasModifier(event) || event.defaultPrevented || own || (isButton && key === "Enter")) {
 			return;
+		}
 		const node =
 			/^[1-9]$/.test(key) && game.stage.buttons.get(game.scene.run.placeOf.get(Number(key)));
 		if (!onStage(game, focus, event)) {

@@ -81,19 +81,21 @@ export class Lines {
 	}
 
 	showTime() {
-		const { game, run } = this,
-			time = game.steps[0]?.to ?? game.time;
+		const { game, run } = this;
+		const time = game.steps[0]?.to ?? game.time;
 		let event = Math.max(0, lastAtMost(run.times, time));
 		while (event > 0 && !game.scene.nodes[run.place[event]].isSeen)
-			// spare nodes tick, too
+		// spare nodes tick, too
+		{
 			event--;
+		}
 		if (game.playing) this.close();
 		else this.show({ event });
 	}
 
 	ofMessage(number) {
-		const m = this.run.messages[number],
-			hasArrived = m.delivery === ARRIVED && m.end >= 0;
+		const m = this.run.messages[number];
+		const hasArrived = m.delivery === ARRIVED && m.end >= 0;
 		this.show({
 			event: hasArrived ? m.end : m.sentEvent,
 			reason: () => say(hasArrived ? "lines-arrived" : "lines-sent"),
@@ -103,31 +105,34 @@ export class Lines {
 	// Shows where these steps last ran, or else where they are in the file. Without steps, shows
 	// what broke the promise.
 	ofSteps(names) {
-		const { run } = this,
-			steps = this.engine.steps.filter(({ name }) => names.includes(name));
+		const { run } = this;
+		const steps = this.engine.steps.filter(({ name }) => names.includes(name));
 		const isIn = ({ file, line }) =>
 			steps.some((step) => step.file === file && step.first <= line && line <= step.last);
-		const ran = this.ranUntil(run.count - 1).filter(isIn),
-			last = Math.max(...ran.map(({ event }) => event)),
-			list = names.join(say("comma"));
+		const ran = this.ranUntil(run.count - 1).filter(isIn);
+		const last = Math.max(...ran.map(({ event }) => event));
+		const list = names.join(say("comma"));
 		const wrong = ran.filter(({ event }) => event === last).map(({ line }) => line);
-		if (wrong.length)
+		if (wrong.length) {
 			this.show({
 				event: Math.max(0, last - run.starts),
 				wrong,
 				reason: () => say("lines-wrong", list),
 			});
-		else if (steps.length)
+		} else if (steps.length) {
 			this.show({
 				wrong: [steps[0].first],
 				reason: () => say("lines-never", list, `${steps[0].file}:${steps[0].first}`),
 			});
-		else this.show({ event: run.failure.event });
+		} else {
+			this.show({ event: run.failure.event });
+		}
 	}
 
 	ofFault({ file, line }) {
-		if (line && file === this.source.path)
+		if (line && file === this.source.path) {
 			this.show({ wrong: [line], reason: () => say("lines-crash", `${file}:${line}`) });
+		}
 	}
 
 	// ---- finding the lines
@@ -159,11 +164,11 @@ export class Lines {
 			this.close();
 			return;
 		}
-		const number = event && event + this.run.starts,
-			ran =
-				event === undefined
-					? wrong.map((line) => ({ line, times: 0 }))
-					: this.ranUntil(event).filter((one) => one.event === number);
+		const number = event && event + this.run.starts;
+		const ran =
+			event === undefined
+				? wrong.map((line) => ({ line, times: 0 }))
+				: this.ranUntil(event).filter((one) => one.event === number);
 		const own = ran.find(({ line }) =>
 			wrong.length ? wrong.includes(line) : this.stepAt(line),
 		);
@@ -194,11 +199,11 @@ export class Lines {
 	draw({ marked = this.marked } = {}) {
 		this.marked = marked;
 		if (!this.shown) return;
-		const { run, event, reason, ran } = this.shown,
-			what =
-				event === undefined
-					? ""
-					: `${say("tick-at", (run.times[event] / run.tick).toFixed(1))}: ${eventText(run, event)}`;
+		const { run, event, reason, ran } = this.shown;
+		const what =
+			event === undefined
+				? ""
+				: `${say("tick-at", (run.times[event] / run.tick).toFixed(1))}: ${eventText(run, event)}`;
 		this.element.replaceChildren(
 			el(
 				"header",

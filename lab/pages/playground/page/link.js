@@ -46,8 +46,9 @@ export async function linkTo(text) {
 export async function pageWith(text) {
 	const page = document.documentElement.cloneNode(true);
 	for (const made of page.querySelectorAll(".page, #quiz, #reload, #compiler")) made.remove();
-	for (const { name } of [...page.attributes].filter((attribute) => attribute.name !== "lang"))
+	for (const { name } of [...page.attributes].filter((attribute) => attribute.name !== "lang")) {
 		page.removeAttribute(name);
+	}
 	page.querySelector("#run").textContent = await packText(text);
 	return `<!DOCTYPE html>\n${page.outerHTML}\n`;
 }

@@ -25,15 +25,16 @@ export class LongRun {
 			count > MOST_EVENTS &&
 			!this.begins &&
 			(count > 1.5 * MOST_EVENTS || performance.now() - this.used > IN_USE)
-		)
+		) {
 			this.renew();
+		}
 	}
 
 	async renew() {
-		const { game } = this,
-			{ cluster, missions } = game,
-			{ engine } = cluster,
-			before = { text: engine.text(), time: game.now };
+		const { game } = this;
+		const { cluster, missions } = game;
+		const { engine } = cluster;
+		const before = { text: engine.text(), time: game.now };
 		const next = readText(before.text).head.map((line) =>
 			line.replace(
 				/^(set seed) (\d+)$/,

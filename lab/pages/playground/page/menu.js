@@ -71,9 +71,9 @@ export class Menu {
 
 	// Places the menu beside the point, fully inside its container.
 	place(x, y, beside) {
-		const { element, inside } = this,
-			{ offsetWidth: width, offsetHeight: height } = element,
-			{ clientWidth, clientHeight } = inside;
+		const { element, inside } = this;
+		const { offsetWidth: width, offsetHeight: height } = element;
+		const { clientWidth, clientHeight } = inside;
 		const left =
 			x + beside + width + MARGIN < clientWidth
 				? x + beside
@@ -100,18 +100,23 @@ export class Menu {
 
 	keyDown(event) {
 		const buttons = [
-				...this.element.querySelectorAll(event.key === "Tab" ? "button, .word" : "button"),
-			],
-			at = buttons.indexOf(document.activeElement);
-		const move = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[event.key],
-			action = this.actions.find(({ key }) => key === event.key);
+			...this.element.querySelectorAll(event.key === "Tab" ? "button, .word" : "button"),
+		];
+		const at = buttons.indexOf(document.activeElement);
+		const move = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[event.key];
+		const action = this.actions.find(({ key }) => key === event.key);
 		if (hasModifier(event)) return;
-		if (move) buttons[(at + move + buttons.length) % buttons.length].focus();
-		else if (event.key === "Escape") this.close();
-		else if (event.key === "Tab")
+		if (move) {
+			buttons[(at + move + buttons.length) % buttons.length].focus();
+		} else if (event.key === "Escape") {
+			this.close();
+		} else if (event.key === "Tab") {
 			buttons[(at + (event.shiftKey ? -1 : 1) + buttons.length) % buttons.length].focus();
-		else if (action) this.take(action);
-		else return;
+		} else if (action) {
+			this.take(action);
+		} else {
+			return;
+		}
 		event.preventDefault();
 		event.stopPropagation();
 	}

@@ -43,8 +43,13 @@ export class Missions {
 	async update(state) {
 		const before = this.state;
 		this.state = state;
-		if (!this.current || !state || (before && JSON.stringify(before) === JSON.stringify(state)))
+		if (
+			!this.current ||
+			!state ||
+			(before && JSON.stringify(before) === JSON.stringify(state))
+		) {
 			return;
+		}
 		if (state.done && !before?.done) {
 			this.reached.add(this.current.name);
 			keepNames(KEPT_DONE, this.reached);
@@ -52,10 +57,12 @@ export class Missions {
 		}
 		this.build();
 		if (state.done && !before?.done)
-			// on a phone, the mission may be out of view
+		// on a phone, the mission may be out of view
+		{
 			(
 				this.element.querySelector(".changed") ?? this.element.querySelector(".well-done")
 			)?.scrollIntoView({ block: "nearest" });
+		}
 	}
 
 	build() {
@@ -92,8 +99,8 @@ export class Missions {
 					),
 				),
 			);
-		const tasks = catalogue.filter((mission) => !mission.bug),
-			bugs = catalogue.filter((mission) => mission.bug);
+		const tasks = catalogue.filter((mission) => !mission.bug);
+		const bugs = catalogue.filter((mission) => mission.bug);
 		const other = (name, sign) =>
 			el(
 				"button",
@@ -124,10 +131,10 @@ export class Missions {
 		if (!is) return [el("p", {}, say("changed-hidden", name))];
 		if (blanks.empty.includes(step)) return [el("p", {}, say("changed-step", step))];
 		const was = step && blanks.student ? [] : right;
-		const wide = [...is, ...was].map((text) => text.replaceAll("\t", "    ")),
-			margin = Math.min(
-				...wide.filter((text) => text.trim()).map((text) => text.search(/\S/)),
-			);
+		const wide = [...is, ...was].map((text) => text.replaceAll("\t", "    "));
+		const margin = Math.min(
+			...wide.filter((text) => text.trim()).map((text) => text.search(/\S/)),
+		);
 		const lines = wide.map((text, i) => [i < is.length ? "is" : "was", text.slice(margin)]);
 		return [
 			el("p", {}, say("changed", name)),
@@ -152,10 +159,10 @@ export class Missions {
 	}
 
 	underWay() {
-		const { current, state, hints } = this,
-			done = state?.done,
-			next = catalogue[catalogue.indexOf(current) + 1],
-			texts = this.answer ?? current;
+		const { current, state, hints } = this;
+		const done = state?.done;
+		const next = catalogue[catalogue.indexOf(current) + 1];
+		const texts = this.answer ?? current;
 		const count =
 			state?.best === undefined
 				? state?.moves > 0 && say("moves", state.moves)

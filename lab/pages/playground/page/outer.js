@@ -8,8 +8,8 @@ import { outerSite } from "./address.js";
 
 // follow() shows what the address names.
 export function joinSite(game, follow) {
-	const { documentElement: root } = document,
-		{ quiz } = game;
+	const { documentElement: root } = document;
+	const { quiz } = game;
 	// Makes language and colours equal on both sides, with the function for each that changes one
 	// side.
 	const match = (switchLanguage, switchColours) => {

@@ -97,8 +97,8 @@ class Player {
 	}
 
 	async between(a, b, share) {
-		const from = await this.node(a),
-			to = await this.node(b);
+		const from = await this.node(a);
+		const to = await this.node(b);
 		return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
 	}
 
@@ -115,9 +115,9 @@ class Player {
 
 	// Moves a finger along these points. held: the finger first rests until it can cut.
 	async stroke(points, held) {
-		const session = await this.page.context().newCDPSession(this.page),
-			touch = (type, at) =>
-				session.send("Input.dispatchTouchEvent", { type, touchPoints: at ? [at] : [] });
+		const session = await this.page.context().newCDPSession(this.page);
+		const touch = (type, at) =>
+			session.send("Input.dispatchTouchEvent", { type, touchPoints: at ? [at] : [] });
 		await touch("touchStart", points[0]);
 		if (held) await this.page.waitForFunction(() => document.querySelector(".stage.cuts"));
 		for (const at of points.slice(1)) await touch("touchMove", at);
@@ -151,12 +151,12 @@ test("a leader is elected before one's eyes, and it is said in words", async (p)
 
 test("a node by mouse: its actions", async (p) => {
 	await p.open("right");
-	const leader = await p.leader(),
-		other = (leader % 5) + 1,
-		choose = async (what) => {
-			await p.click(`[data-place="${other - 1}"]`);
-			await p.click(`[data-do="${what}"]`);
-		};
+	const leader = await p.leader();
+	const other = (leader % 5) + 1;
+	const choose = async (what) => {
+		await p.click(`[data-place="${other - 1}"]`);
+		await p.click(`[data-do="${what}"]`);
+	};
 	for (const what of [
 		"do-stop",
 		"do-start",
@@ -167,12 +167,13 @@ test("a node by mouse: its actions", async (p) => {
 		"do-campaign",
 		"do-isolate",
 		"do-join",
-	])
+	]) {
 		await choose(what);
-	const cuts = await p.done(),
-		[cut, heal] = ["cut", "heal"].map(
-			(word) => cuts.filter((line) => line.startsWith(`${word} `)).length,
-		);
+	}
+	const cuts = await p.done();
+	const [cut, heal] = ["cut", "heal"].map(
+		(word) => cuts.filter((line) => line.startsWith(`${word} `)).length,
+	);
 	equal(
 		cuts.slice(0, 7),
 		[
@@ -191,8 +192,8 @@ test("a node by mouse: its actions", async (p) => {
 
 test("a node by keys", async (p) => {
 	await p.open("right");
-	const leader = await p.leader(),
-		other = (leader % 5) + 1;
+	const leader = await p.leader();
+	const other = (leader % 5) + 1;
 	await p.press(String(other), "s", "s", "p", "p", "w", "r", "o");
 	await p.press("Enter");
 	truth(await p.page.isVisible("#menu"), "Enter opens nothing");
@@ -261,8 +262,8 @@ const SIDES = [
 
 // A line that has nodes 3 and 4 below it.
 async function across(p) {
-	const left = await p.between(5, 4, 0.55),
-		right = await p.between(2, 3, 0.55);
+	const left = await p.between(5, 4, 0.55);
+	const right = await p.between(2, 3, 0.55);
 	return Array.from({ length: 9 }, (_, i) => ({
 		x: left.x - 40 + ((right.x - left.x + 80) * i) / 8,
 		y: left.y + ((right.y - left.y) * i) / 8,
@@ -314,11 +315,11 @@ test(
 test("a message in flight: by mouse, and in a list by keys", async (p) => {
 	await p.open("right");
 	await p.press("W");
-	const leader = await p.leader(),
-		other = (leader % 5) + 1;
+	const leader = await p.leader();
+	const other = (leader % 5) + 1;
 	await p.press("ArrowRight"); // after one more event, the write is on its way
 	let found = false;
-	for (let share = 0.1; share < 0.95 && !found; share += 0.03)
+	for (let share = 0.1; share < 0.95 && !found; share += 0.03) {
 		for (const aside of [-7, 7]) {
 			const { x, y } = await p.between(leader, other, share);
 			await p.page.mouse.move(x, y + aside);
@@ -328,6 +329,7 @@ test("a message in flight: by mouse, and in a list by keys", async (p) => {
 				break;
 			}
 		}
+	}
 	truth(found, "no message is found between two nodes");
 	await p.click('[data-do="do-lose"]');
 	truth(/^lose \d+$/.test((await p.done()).at(-1)), "it is not lost");
@@ -347,8 +349,8 @@ test("nodes come and go", async (p) => {
 	await p.open("right", { running: true });
 	await p.click("#add");
 	await p.page.waitForSelector('[data-place="5"]');
-	const leader = await p.leader(),
-		other = (leader % 5) + 1;
+	const leader = await p.leader();
+	const other = (leader % 5) + 1;
 	await p.page.focus(`[data-place="${other - 1}"]`);
 	await p.press("x");
 	await p.settle();
@@ -364,8 +366,8 @@ test("nodes come and go", async (p) => {
 test("back in time, another future, and the old one again", async (p) => {
 	await p.open("right");
 	await p.press("1", "s");
-	const before = await p.done(),
-		now = Number((await p.text("#clock")).match(/[\d.]+/)[0]);
+	const before = await p.done();
+	const now = Number((await p.text("#clock")).match(/[\d.]+/)[0]);
 	const strip = await p.page.locator("#strip").boundingBox();
 	await p.page.mouse.click(strip.x + 140, strip.y + 60);
 	await p.settle();
@@ -381,8 +383,8 @@ test("back in time, another future, and the old one again", async (p) => {
 
 test("single events, on and back", async (p) => {
 	await p.open("right");
-	const clock = async () => Number(await p.page.inputValue("#time-slider")),
-		first = await clock();
+	const clock = async () => Number(await p.page.inputValue("#time-slider"));
+	const first = await clock();
 	await p.press("ArrowRight");
 	await p.page.waitForFunction(
 		(was) => Number(document.getElementById("time-slider").value) > was,
@@ -476,12 +478,12 @@ test("an endless loop is named, and the page lives on", async (p) => {
 test("a run is a link and a file", async (p) => {
 	await p.open("right");
 	await p.press("1", "s", "3", "p");
-	const done = await p.done(),
-		eventLog = await p.text("#event-log");
+	const done = await p.done();
+	const eventLog = await p.text("#event-log");
 	await p.click("#share");
-	const link = await p.text("#link"),
-		[download] = await Promise.all([p.page.waitForEvent("download"), p.page.click("#save")]),
-		path = await download.path();
+	const link = await p.text("#link");
+	const [download] = await Promise.all([p.page.waitForEvent("download"), p.page.click("#save")]);
+	const path = await download.path();
 	truth(readFileSync(path, "utf8").includes("crash 1"), "the file does not have it");
 	await p.page.goto("about:blank");
 	await p.page.goto(link);
@@ -530,7 +532,7 @@ for (const [colorScheme, locale, viewport] of [
 	["dark", "zh-CN", { width: 360, height: 640 }],
 	["dark", "en-US", { width: 844, height: 390 }],
 	["light", "zh-CN", { width: 1440, height: 900 }],
-])
+]) {
 	test(
 		`looks: ${viewport.width} by ${viewport.height}, ${colorScheme}, ${locale}`,
 		async (p) => {
@@ -573,6 +575,7 @@ for (const [colorScheme, locale, viewport] of [
 		},
 		{ colorScheme, locale, viewport, touch: viewport.width < 900 },
 	);
+}
 
 // ---- the logs
 
@@ -592,7 +595,7 @@ const MANY = hashOf(
 	].join(""),
 );
 
-for (const viewport of SMALL)
+for (const viewport of SMALL) {
 	test(
 		`thirty entries at five nodes, ${viewport.width} by ${viewport.height}: their values can be read`,
 		async (p) => {
@@ -600,15 +603,15 @@ for (const viewport of SMALL)
 			await p.says(/Node 3 leads/);
 			const measure = () =>
 				p.page.evaluate(() => {
-					const box = (e) => e.getBoundingClientRect(),
-						scroll = box(document.querySelector("#log-scroll")),
-						stage = box(document.querySelector("#stage"));
-					const entries = [...document.querySelectorAll("[data-log] .entry")],
-						cut = entries.filter(
-							(e) =>
-								e.scrollWidth > e.clientWidth + 1 ||
-								e.scrollHeight > e.clientHeight + 1,
-						);
+					const box = (e) => e.getBoundingClientRect();
+					const scroll = box(document.querySelector("#log-scroll"));
+					const stage = box(document.querySelector("#stage"));
+					const entries = [...document.querySelectorAll("[data-log] .entry")];
+					const cut = entries.filter(
+						(e) =>
+							e.scrollWidth > e.clientWidth + 1 ||
+							e.scrollHeight > e.clientHeight + 1,
+					);
 					const seen = [...document.querySelectorAll("[data-log]")].map((row) =>
 						[...row.querySelectorAll(".entry")]
 							.filter(
@@ -648,18 +651,19 @@ for (const viewport of SMALL)
 		},
 		{ viewport },
 	);
+}
 
 // Records the boxes of the texts in each canvas's latest picture, as canvas.texts.
 function recordTexts() {
-	const context = CanvasRenderingContext2D.prototype,
-		{ clearRect, fillText } = context;
+	const context = CanvasRenderingContext2D.prototype;
+	const { clearRect, fillText } = context;
 	context.clearRect = function (...args) {
 		this.canvas.texts = [];
 		clearRect.apply(this, args);
 	};
 	context.fillText = function (text, x, y) {
-		const size = this.measureText(text),
-			at = x + this.getTransform().e;
+		const size = this.measureText(text);
+		const at = x + this.getTransform().e;
 		this.canvas.texts.push({
 			text,
 			left: at - size.actualBoundingBoxLeft,
@@ -683,9 +687,9 @@ test(
 			),
 		});
 		const { covered, seen, rows } = await p.page.evaluate(async () => {
-			const slider = document.getElementById("time-slider"),
-				covered = [],
-				seen = new Set();
+			const slider = document.getElementById("time-slider");
+			const covered = [];
+			const seen = new Set();
 			for (let time = 6000; time <= 9500; time += 25) {
 				slider.value = String(time);
 				slider.dispatchEvent(new Event("input", { bubbles: true }));
@@ -701,8 +705,9 @@ test(
 								b.left < a.right &&
 								a.top < b.bottom &&
 								b.top < a.bottom,
-						))
+						)) {
 						covered.push(`${time}: ${a.text} on ${b.text}`);
+					}
 				});
 			}
 			return {
@@ -863,7 +868,7 @@ test("Figure 8 at one key", async (p) => {
 	}
 });
 
-for (const hash of ["", "#lecture", "#mission=figure-8"])
+for (const hash of ["", "#lecture", "#mission=figure-8"]) {
 	test(
 		`in a frame of 900 by 500 nothing is cut off ${hash}`,
 		async (p) => {
@@ -891,6 +896,7 @@ for (const hash of ["", "#lecture", "#mission=figure-8"])
 		},
 		{ viewport: { width: 900, height: 500 } },
 	);
+}
 
 test("the first picture stands before there is an engine", async (p) => {
 	await p.page.addInitScript(() => {
@@ -967,10 +973,10 @@ test("a page within another page hands itself on as a file", async (p) => {
 	await frame.locator("#share").click();
 	equal(await frame.locator("#link").count(), 0, "links that lead nowhere");
 	const [download] = await Promise.all([
-			p.page.waitForEvent("download"),
-			frame.locator("#save-page").click(),
-		]),
-		path = join(folder, "handed-on.html");
+		p.page.waitForEvent("download"),
+		frame.locator("#save-page").click(),
+	]);
+	const path = join(folder, "handed-on.html");
 	renameSync(await download.path(), path);
 	await p.page.goto(pathToFileURL(path).href);
 	await p.logs(/Node 1 is stopped/);
@@ -1036,7 +1042,7 @@ test("requests for the lines of a run that is gone show nothing", async (p) => {
 	for (const request of [
 		["lines:broken", []],
 		["lines:message", 1e6],
-	])
+	]) {
 		await p.page.evaluate(([name, detail]) => {
 			dispatchEvent(new CustomEvent(name, { detail }));
 			// after the timer of lines.js
@@ -1044,6 +1050,7 @@ test("requests for the lines of a run that is gone show nothing", async (p) => {
 				setTimeout(resolve, 200);
 			});
 		}, request);
+	}
 	truth(!(await p.page.isVisible("#lines")), "lines are shown");
 });
 

@@ -47,11 +47,9 @@ def faulty(right: str) -> bytes:
 def pages() -> dict[str, str]:
     """The pages that the browser opens, by name."""
     right = read_source(os.path.join(TOP, RAFT_C))
-    wrong, empty, endless = (
-        right.replace(*FORGETS_ITS_VOTE),
-        BLANK.sub(r"\1\2", right),
-        BLANK.sub(LOOPS, right),
-    )
+    wrong = right.replace(*FORGETS_ITS_VOTE)
+    empty = BLANK.sub(r"\1\2", right)
+    endless = BLANK.sub(LOOPS, right)
     assert len({right, wrong, empty, endless}) == 4, "raft.c has other lines now"
     made = {
         name: page_of(compile_module(text))
@@ -82,7 +80,8 @@ def main() -> None:
                     file.write(text)
             for script in SCRIPTS:
                 counts = in_browser(os.path.join(HERE, script), module, folder, AGAIN)
-                passed, failed = passed + counts[0], failed + counts[1]
+                passed = passed + counts[0]
+                failed = failed + counts[1]
     except (Absent, BuildError) as error:
         print(f"skip: the playground in a browser: {error}")
     print(f"{passed} passed, {failed} failed")

@@ -10,11 +10,11 @@ const near = (event) => (event.pointerType === "mouse" ? 7 : 18);
 // on: { press(is), choose(found, x, y), cut(points), hover(found, x, y) }
 export function watchPointing(stage, on) {
 	const { element } = stage;
-	let down = null,
-		found = null,
-		ownClick = false,
-		isKnife = false,
-		later = 0;
+	let down = null;
+	let found = null;
+	let ownClick = false;
+	let isKnife = false;
+	let later = 0;
 	// elements above the stage are not part of it
 	const outside = (event) => event.target.closest?.("[data-above]");
 	const draw = () => {
@@ -31,18 +31,20 @@ export function watchPointing(stage, on) {
 		ownClick = Boolean(found && !("place" in found));
 		isKnife = false;
 		on.press(true);
-		if (event.pointerType !== "mouse")
+		if (event.pointerType !== "mouse") {
 			later = setTimeout(() => {
 				draw();
 				navigator.vibrate?.(15);
 				on.press(true); // gives visible feedback
 			}, HELD);
+		}
 	});
 	element.addEventListener("pointermove", (event) => {
 		const now = pointIn(element, event);
 		if (!down) {
-			if (event.pointerType === "mouse")
+			if (event.pointerType === "mouse") {
 				on.hover(outside(event) ? null : stage.at(now.x, now.y, near(event)), now.x, now.y);
+			}
 			return;
 		}
 		if (!isKnife && Math.hypot(now.x - down.x, now.y - down.y) > TAP) {
@@ -57,19 +59,25 @@ export function watchPointing(stage, on) {
 	const up = (event) => {
 		clearTimeout(later);
 		if (!down) return;
-		const { knife } = stage,
-			{ x, y } = down;
+		const { knife } = stage;
+		const { x, y } = down;
 		element.classList.remove("cuts");
 		down = stage.knife = null;
 		on.press(false);
 		if (event.type === "pointercancel")
-			// the page scrolls
+		// the page scrolls
+		{
 			return;
-		if (knife?.length > 1) on.cut(knife);
-		else if (found && !("place" in found))
-			// a node's button handles its own click
+		}
+		if (knife?.length > 1) {
+			on.cut(knife);
+		} else if (found && !("place" in found))
+		// a node's button handles its own click
+		{
 			on.choose(found, x, y);
-		else ownClick = false;
+		} else {
+			ownClick = false;
+		}
 	};
 	element.addEventListener("pointerup", up);
 	element.addEventListener("pointercancel", up);

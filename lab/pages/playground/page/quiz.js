@@ -56,20 +56,22 @@ export class Quiz {
 	// wanted is the name of a question, a kind, a topic, or "". Returns whether the page has
 	// questions.
 	async open(wanted = "") {
-		const { game, element } = this,
-			packed = document.getElementById("questions").textContent;
+		const { game, element } = this;
+		const packed = document.getElementById("questions").textContent;
 		if (!hasBugs || !packed) {
 			game.toast.show(say("ask-none"));
 			return false;
 		}
 		this.pool ??= await QuizPool.load(packed);
 		this.engine ??= await Engine.load(await finishedModule());
-		const { pool } = this,
-			question = pool.named(wanted),
-			kind = wanted.replace(/-\d+$/, "");
+		const { pool } = this;
+		const question = pool.named(wanted);
+		const kind = wanted.replace(/-\d+$/, "");
 		if (question?.topic !== this.topic)
-			// Back stays within the topic
+		// Back stays within the topic
+		{
 			this.topic = pool.topics.includes(wanted) ? wanted : "";
+		}
 		if (!element.open) {
 			game.tour.close();
 			game.hold("quiz", true);
@@ -79,12 +81,14 @@ export class Quiz {
 			element.showModal();
 		}
 		this.build();
-		if (question) this.ask(question);
-		else
+		if (question) {
+			this.ask(question);
+		} else {
 			this.next(
 				[wanted, kind, ""].find((group) => pool.has(group)),
 				null,
 			);
+		}
 		if (!question && !pool.has(wanted)) this.toast.show(say("ask-unknown", wanted));
 		return true;
 	}
@@ -92,8 +96,10 @@ export class Quiz {
 	closed() {
 		const { game } = this;
 		if (this.element.open)
-			// it was opened again before the event arrived
+		// it was opened again before the event arrived
+		{
 			return;
+		}
 		this.player.scene = null; // stops its frames
 		game.hold("quiz", false);
 		if (readAddress().ask === null) return;
@@ -132,12 +138,16 @@ export class Quiz {
 
 	// Does what the last button says. A lecturer needs only this.
 	goOn() {
-		if (this.phase === "asks") this.choose(null);
-		else if (this.phase === "plays") {
+		if (this.phase === "asks") {
+			this.choose(null);
+		} else if (this.phase === "plays") {
 			this.player.skip();
 			this.explain();
-		} else if (this.more === "asked") this.followUp();
-		else this.next();
+		} else if (this.more === "asked") {
+			this.followUp();
+		} else {
+			this.next();
+		}
 	}
 
 	next(group = this.topic, last = this.question) {
@@ -154,9 +164,11 @@ export class Quiz {
 	}
 
 	watchAgain() {
-		if (this.phase === "asks" || this.more === "asked")
+		if (this.phase === "asks" || this.more === "asked") {
 			this.player.begin(this.question, this.player.playback);
-		else this.player.playAnswer();
+		} else {
+			this.player.playAnswer();
+		}
 		this.player.stage.element.scrollIntoView({ block: "nearest" });
 	}
 
@@ -180,10 +192,11 @@ export class Quiz {
 			hasModifier(event) ||
 			target.closest?.("select") ||
 			(["Enter", " "].includes(key) && target.closest?.("button"))
-		)
+		) {
 			return;
-		const goOn = () => this.goOn(),
-			hotkey = OPTION_KEYS.split("").indexOf(key.toUpperCase());
+		}
+		const goOn = () => this.goOn();
+		const hotkey = OPTION_KEYS.split("").indexOf(key.toUpperCase());
 		const action =
 			hotkey >= 0
 				? () => this.choose(this.question.options[hotkey])
@@ -252,10 +265,10 @@ export class Quiz {
 			iconButton("fit", say("ask-lecture"), () => this.switchLecture(), {
 				id: "quiz-lecture",
 			});
-		const topic = el("span", { class: "whose" }, topics),
-			leave = iconButton("close", say("ask-leave"), () => this.element.close(), {
-				id: "quiz-leave",
-			});
+		const topic = el("span", { class: "whose" }, topics);
+		const leave = iconButton("close", say("ask-leave"), () => this.element.close(), {
+			id: "quiz-leave",
+		});
 		if (outerSite) {
 			// the site's header gets the buttons
 			outerSite.showTools([this.score, topic, lecture(), leave]);
@@ -285,14 +298,14 @@ export class Quiz {
 	}
 
 	draw() {
-		const { element, question, phase, more } = this,
-			isExplained = phase === "tells";
+		const { element, question, phase, more } = this;
+		const isExplained = phase === "tells";
 		const title = el(
-				"h2",
-				{ tabindex: "-1", "aria-describedby": "quiz-situation" },
-				this.text(question.ask),
-			),
-			verdict = isExplained && this.verdict();
+			"h2",
+			{ tabindex: "-1", "aria-describedby": "quiz-situation" },
+			this.text(question.ask),
+		);
+		const verdict = isExplained && this.verdict();
 		Object.assign(element.dataset, { phase, more, question: question.name });
 		element.classList.toggle("projected", this.game.isLecture);
 		this.score.textContent = this.tried ? say("ask-score", this.right, this.tried) : "";
@@ -315,13 +328,14 @@ export class Quiz {
 		// A phone does not show both the stage and the reasons.
 		for (const shown of phase === "plays"
 			? [this.player.stage.element]
-			: element.querySelectorAll(more ? ".quiz-more" : ".quiz-options :is(.right, .wrong)"))
+			: element.querySelectorAll(more ? ".quiz-more" : ".quiz-options :is(.right, .wrong)")) {
 			shown.scrollIntoView({ block: "nearest" });
+		}
 	}
 
 	situation() {
-		const { facts, pictured, events, notes } = situationText(this.question),
-			shown = this.game.isLecture ? pictured : facts;
+		const { facts, pictured, events, notes } = situationText(this.question);
+		const shown = this.game.isLecture ? pictured : facts;
 		return el(
 			"div",
 			{ class: "quiz-situation", id: "quiz-situation" },
@@ -352,15 +366,16 @@ export class Quiz {
 			if (
 				words.scrollHeight <= words.clientHeight &&
 				logs.element.scrollWidth <= logs.element.clientWidth
-			)
+			) {
 				return;
+			}
 		}
 	}
 
 	option(option, hotkey) {
-		const isExplained = this.phase === "tells",
-			isChosen = option === this.chosen,
-			mark = isExplained && (option.is_right ? "right" : isChosen && "wrong");
+		const isExplained = this.phase === "tells";
+		const isChosen = option === this.chosen;
+		const mark = isExplained && (option.is_right ? "right" : isChosen && "wrong");
 		return el(
 			"li",
 			{ class: mark || (isChosen && "chosen") },
@@ -381,12 +396,12 @@ export class Quiz {
 
 	verdict() {
 		const {
-				question: { options },
-				chosen,
-			} = this,
-			hotkeys = [options.find((option) => option.is_right), chosen].map(
-				(option) => OPTION_KEYS[options.indexOf(option)],
-			);
+			question: { options },
+			chosen,
+		} = this;
+		const hotkeys = [options.find((option) => option.is_right), chosen].map(
+			(option) => OPTION_KEYS[options.indexOf(option)],
+		);
 		const kind = !chosen ? "answer" : chosen.is_right ? "right" : "wrong";
 		return el(
 			"p",
@@ -434,11 +449,12 @@ export class Quiz {
 	}
 
 	buttons() {
-		const { phase } = this,
-			quiet = (word, title, onclick) =>
-				textButton(word, onclick, { id: word, class: "text-button quiet", title });
-		if (phase !== "tells")
+		const { phase } = this;
+		const quiet = (word, title, onclick) =>
+			textButton(word, onclick, { id: word, class: "text-button quiet", title });
+		if (phase !== "tells") {
 			return [quiet(phase === "asks" ? "ask-watch" : "ask-skip", "→", () => this.goOn())];
+		}
 		return [
 			quiet("ask-again", "←", () => this.watchAgain()),
 			quiet("ask-similar", "s", () => this.next(this.question.kind)),

@@ -53,9 +53,9 @@ class Student {
 }
 
 test("a question hides its answer until the choice, plays it, and gives the reason, with an empty step in raft.c", async (q) => {
-	const { page } = q,
-		[question] = POOL,
-		right = question.options.find((option) => option.is_right);
+	const { page } = q;
+	const [question] = POOL;
+	const right = question.options.find((option) => option.is_right);
 	const nodes = () =>
 		page.locator("#quiz .node").evaluateAll((all) => all.map((node) => node.ariaLabel));
 	await q.open("empty", `#ask=${question.name}`);
@@ -104,8 +104,8 @@ test(
 		await q.open("right", "#nodes=3");
 		await page.keyboard.press(" ");
 		await page.keyboard.press("Q");
-		const question = await q.reaches("asks"),
-			wrong = question.options.find((option) => !option.is_right);
+		const question = await q.reaches("asks");
+		const wrong = question.options.find((option) => !option.is_right);
 		await page.keyboard.press("W"); // in the playground, it writes
 		await q.answer(keyOf(question, false));
 		truth(
@@ -141,8 +141,8 @@ test(
 test(
 	"an address names a topic, and an unknown name gets another question",
 	async (q) => {
-		const { page } = q,
-			{ topic, kind } = POOL.at(-1);
+		const { page } = q;
+		const { topic, kind } = POOL.at(-1);
 		await q.open("right", `#ask=${topic}`);
 		for (let i = 0; i < 3; i++) {
 			equal((await q.reaches("asks")).topic, topic, "the topic");
@@ -162,9 +162,9 @@ test(
 // Goes through all slides of these questions. Returns the parts that have to be scrolled, or whose
 // words are too small.
 const UNREADABLE = async (questions) => {
-	const quiz = document.getElementById("quiz"),
-		found = [],
-		frame = () => new Promise(requestAnimationFrame);
+	const quiz = document.getElementById("quiz");
+	const found = [];
+	const frame = () => new Promise(requestAnimationFrame);
 	const press = (key) =>
 		document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
 	const isUnreadable = (e) =>
@@ -188,8 +188,10 @@ const UNREADABLE = async (questions) => {
 		measure("question");
 		const { clientWidth, clientHeight } = quiz.querySelector(".stage");
 		if (Math.min(clientWidth, clientHeight) < innerHeight / 2)
-			// its words are a fifteenth of it
+		// its words are a fifteenth of it
+		{
 			found.push(`${name}: the stage is small`);
+		}
 		press(key);
 		press("PageDown");
 		measure("answer");
@@ -214,13 +216,13 @@ const wordiest = ({ options }, language) =>
 // Each question is tried on one of the projectors, and each kind of question on all. Four seeds try
 // all pairs.
 const PROJECTORS = [
-		[1280, 720, "en-US"],
-		[1280, 720, "zh-CN"],
-		[1024, 768, "en-US"],
-		[1024, 768, "zh-CN"],
-	],
-	SEED = Number(process.env.SEED ?? 1);
-for (const [number, [width, height, locale]] of PROJECTORS.entries())
+	[1280, 720, "en-US"],
+	[1280, 720, "zh-CN"],
+	[1024, 768, "en-US"],
+	[1024, 768, "zh-CN"],
+];
+const SEED = Number(process.env.SEED ?? 1);
+for (const [number, [width, height, locale]] of PROJECTORS.entries()) {
 	test(
 		`on a projector of ${width} by ${height}, each slide fits in large words, in ${locale}`,
 		async (q) => {
@@ -237,13 +239,14 @@ for (const [number, [width, height, locale]] of PROJECTORS.entries())
 		},
 		{ viewport: { width, height }, locale, reducedMotion: "reduce" },
 	);
+}
 
 test(
 	"after the answer, the question's follow-up is offered, and one key leads on",
 	async (q) => {
-		const { page } = q,
-			question = POOL.find(({ kind, follow_up: more }) => kind === "vote-count" && more),
-			{ ask, answer } = question.follow_up;
+		const { page } = q;
+		const question = POOL.find(({ kind, follow_up: more }) => kind === "vote-count" && more);
+		const { ask, answer } = question.follow_up;
 		const shown = () =>
 			q
 				.text()
@@ -266,8 +269,8 @@ test(
 test(
 	"on a phone, a finger answers, and nothing is wider than the screen",
 	async (q) => {
-		const { page } = q,
-			isWide = () => page.locator("#quiz").evaluate((e) => e.scrollWidth > e.clientWidth);
+		const { page } = q;
+		const isWide = () => page.locator("#quiz").evaluate((e) => e.scrollWidth > e.clientWidth);
 		await q.open("right", "#ask");
 		await page.waitForSelector("#quiz [data-rests]");
 		equal(

@@ -9,8 +9,8 @@ const FOUNDING_TERM = 1; // of the entry at index 1, with which each node begins
 
 // A node's row. A term of 0 stands for an entry that is in the snapshot.
 export function rowOf({ run, event }, { id, place, view }) {
-	const cells = run.cellsAt(place, event, view.first, view.last),
-		termAt = (index) => cells.get(index)?.[0] ?? (view.first === 2 ? FOUNDING_TERM : 0);
+	const cells = run.cellsAt(place, event, view.first, view.last);
+	const termAt = (index) => cells.get(index)?.[0] ?? (view.first === 2 ? FOUNDING_TERM : 0);
 	return {
 		name: say("ask-node", id),
 		first: 1,
@@ -21,11 +21,12 @@ export function rowOf({ run, event }, { id, place, view }) {
 
 function logCell({ first, terms, commit = 0 }, index) {
 	const term = terms[index - first];
-	if (!term)
+	if (!term) {
 		return el(
 			"td",
 			term === 0 ? { class: "compacted", "aria-label": say("key-compacted") } : {},
 		);
+	}
 	return el(
 		"td",
 		{ class: `term-${term % TERM_COLOURS}${index <= commit ? " committed" : ""}` },
@@ -78,11 +79,11 @@ export class QuizLogs {
 	// Shows the nodes whose logs the question gives, and those at which something happens after the
 	// moment `asks`.
 	showScene({ logs }, scene, asks) {
-		const { run } = scene,
-			acts = ({ place }) =>
-				run.place.some(
-					(at, e) => at === place && run.times[e] > asks && run.events[e].k !== "drop",
-				);
+		const { run } = scene;
+		const acts = ({ place }) =>
+			run.place.some(
+				(at, e) => at === place && run.times[e] > asks && run.events[e].k !== "drop",
+			);
 		const nodes = scene.nodes.filter(
 			(node) => acts(node) || logs.some(({ label }) => label.en === `node ${node.id}`),
 		);

@@ -24,10 +24,10 @@ function situationOf({ run, moment: count }) {
 // Returns the new time of each event, and the time at which its wave began. first is the first
 // event of the answer.
 function newTimes({ events, messages }, first) {
-	const senders = new Set(messages.map(({ se }) => se)),
-		isLink = ({ k }) => k === "cut" || k === "heal";
-	let now = 0,
-		wave = { event: 0, time: 0 };
+	const senders = new Set(messages.map(({ se }) => se));
+	const isLink = ({ k }) => k === "cut" || k === "heal";
+	let now = 0;
+	let wave = { event: 0, time: 0 };
 	return events.map((event, e) => {
 		const travels =
 			"m" in event &&
@@ -50,8 +50,9 @@ function newTimes({ events, messages }, first) {
 // appear at all.
 function retimed(message, times, first, ends) {
 	const sent = times[message.se].time;
-	if (message.d === "lost" || (!("ae" in message) && message.se < first))
+	if (message.d === "lost" || (!("ae" in message) && message.se < first)) {
 		return { ...message, a: sent, due: sent, b: undefined, d: undefined };
+	}
 	if (!("ae" in message)) return { ...message, a: sent, due: sent + (ends - sent) / HANGS };
 	return {
 		...message,
@@ -66,10 +67,10 @@ export function playbackOf(engine, question) {
 	engine.begin(situationOf(question));
 	const first = engine.takeUpdate().events.length;
 	engine.begin(question.run);
-	const update = engine.takeUpdate(),
-		times = newTimes(update, first),
-		asks = times[first - 1].time + WAVE / 2,
-		ends = times.at(-1).time + WAVE / 2;
+	const update = engine.takeUpdate();
+	const times = newTimes(update, first);
+	const asks = times[first - 1].time + WAVE / 2;
+	const ends = times.at(-1).time + WAVE / 2;
 	const events = update.events.map((event, e) => ({ ...event, t: times[e].time }));
 	const messages = update.messages.map((message) => retimed(message, times, first, ends));
 	return { recording: new Recording({ ...update, now: ends, events, messages }, ""), asks, ends };

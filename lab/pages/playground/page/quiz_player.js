@@ -9,8 +9,8 @@ import { Stage } from "../../stage/stage.js";
 import { QuizLogs } from "./quiz_logs.js";
 import { isolatedOf, messagesOf, subjectOf } from "./quiz_text.js";
 
-const LEAD_IN = 2500,
-	ANSWER = 9000; // the most milliseconds that these parts of a playback take
+const LEAD_IN = 2500;
+const ANSWER = 9000; // the most milliseconds that these parts of a playback take
 const LEISURELY = 0.7; // ticks a second
 const WORDS_ACROSS = 15; // the stage is at least this many times as large as its words
 
@@ -30,8 +30,8 @@ class PlaybackScene extends Scene {
 	// Numbered messages on the same link keep a distance.
 	flying() {
 		return super.flying().map((one) => {
-			const link = [...this.numbers.keys()].filter(({ from }) => from === one.m.from),
-				rank = link.indexOf(one.m);
+			const link = [...this.numbers.keys()].filter(({ from }) => from === one.m.from);
+			const rank = link.indexOf(one.m);
 			return link.length > 1 && rank >= 0
 				? { ...one, share: one.share ** (0.6 + 0.7 * rank), stillShare: 0.7 * 0.55 ** rank }
 				: one;
@@ -84,12 +84,10 @@ class VeiledScene extends PlaybackScene {
 // The messages that are the question's numbered events: a Map of message to number. It is empty if
 // they are not clear.
 function numberedMessages(question, { recording: { run }, asks }) {
-	const named = messagesOf(question),
-		arriving = run.messages
-			.filter(
-				(m) => run.ids[m.to] === subjectOf(question) && m.from !== m.to && m.arrived > asks,
-			)
-			.sort((a, b) => a.end - b.end);
+	const named = messagesOf(question);
+	const arriving = run.messages
+		.filter((m) => run.ids[m.to] === subjectOf(question) && m.from !== m.to && m.arrived > asks)
+		.sort((a, b) => a.end - b.end);
 	const isClear =
 		named.length === arriving.length &&
 		named.every(({ from }, i) => from === run.ids[arriving[i].from]);
@@ -181,8 +179,10 @@ export class QuizPlayer extends ClusterPlayer {
 	putWords() {
 		this.stage.nameButtons();
 		for (const button of this.stage.buttons.values())
-			// a node can be read here, but not pressed
+		// a node can be read here, but not pressed
+		{
 			Object.assign(button, { disabled: true, role: "img", ariaHasPopup: null });
+		}
 		this.stage.element.toggleAttribute("data-rests", !this.playing);
 		if (!this.isVeiled && !this.playing) this.ended();
 	}

@@ -7,8 +7,8 @@ const KEPT_ANSWERED = "raftlab-playground-answered";
 
 // Takes one from each group in turn.
 function inTurn(questions, groupOf) {
-	const counts = new Map(),
-		turnOf = (group) => counts.set(group, (counts.get(group) ?? 0) + 1).get(group);
+	const counts = new Map();
+	const turnOf = (group) => counts.set(group, (counts.get(group) ?? 0) + 1).get(group);
 	return questions
 		.map((question) => [turnOf(groupOf(question)), question])
 		.sort(([a], [b]) => a - b)

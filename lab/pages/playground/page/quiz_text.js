@@ -149,10 +149,10 @@ export function messagesOf({ situation }) {
 // does not show.
 export function situationText(question) {
 	const texts = (wanted) =>
-			question.situation
-				.filter((words) => isEvent(words) === wanted)
-				.map((words) => labText(question, words)),
-		facts = texts(false).join(" ");
+		question.situation
+			.filter((words) => isEvent(words) === wanted)
+			.map((words) => labText(question, words));
+	const facts = texts(false).join(" ");
 	const notes = question.conventions.map((words) => {
 		const key = Object.entries(CONVENTIONS).find(([start]) => words.en.startsWith(start))?.[1];
 		return key === undefined ? labText(question, words) : key && say(key);

@@ -7,8 +7,8 @@ import { Engine, packedModule } from "../../stage/engine.js";
 import { blanks } from "../../stage/missing.js";
 import { missionName } from "../../stage/recording.js";
 
-const OWN = "raft",
-	FINISHED = "finished";
+const OWN = "raft";
+const FINISHED = "finished";
 
 function moduleOf(name) {
 	return name === OWN
@@ -41,8 +41,8 @@ export class Rafts {
 
 	// Switches to the raft.c that a run needs. The text of a bug's run names the bug.
 	useFor(text) {
-		const mission = missionName(text),
-			isTour = /^# tour$/m.test(text);
+		const mission = missionName(text);
+		const isTour = /^# tour$/m.test(text);
 		return this.use(
 			isBug(mission) ? mission : isTour && blanks.empty.length && hasBugs ? FINISHED : OWN,
 		);
@@ -68,8 +68,8 @@ export class Rafts {
 
 	// Lets a student switch to a raft.c with all steps correct. on() is called after a switch.
 	chooser(on) {
-		const own = "raft/raft.c",
-			{ length } = blanks.empty;
+		const own = "raft/raft.c";
+		const { length } = blanks.empty;
 		if (!blanks.student || !hasBugs) return el("span", { class: "whose" }, blanks.text && own);
 		const option = (name, text) =>
 			el("option", { value: name, selected: name === this.chosen }, text);

@@ -9,8 +9,8 @@ import { outerSite, writeAddress } from "./address.js";
 import { Dialog } from "./dialog.js";
 import { linkReaches, linkTo, packText, pageWith } from "./link.js";
 
-const FILE = "run.sim",
-	PAGE_FILE = "raft-run.html";
+const FILE = "run.sim";
+const PAGE_FILE = "raft-run.html";
 const REMEMBERED = 500; // milliseconds after the last action
 
 export class ShareDialog extends Dialog {
@@ -28,9 +28,9 @@ export class ShareDialog extends Dialog {
 	}
 
 	async open() {
-		const { game } = this,
-			reaches = linkReaches(),
-			text = () => game.cluster.engine.text();
+		const { game } = this;
+		const reaches = linkReaches();
+		const text = () => game.cluster.engine.text();
 		const field = (id, key, value) =>
 			el(
 				"div",
@@ -70,12 +70,13 @@ export class ShareDialog extends Dialog {
 	// Returns { link, about, remarks }. If a student's raft.c runs in the lab's site, the link must
 	// contain that code.
 	async link(reaches, text) {
-		if (outerSite?.share && this.game.rafts.name === "raft")
+		if (outerSite?.share && this.game.rafts.name === "raft") {
 			return outerSite.share({
 				text: outerSite.text,
 				empty: blanks.empty,
 				run: { text, time: this.game.time },
 			});
+		}
 		return {
 			link: reaches !== "nobody" && (await linkTo(text)),
 			about: say("share-why"),
@@ -102,8 +103,10 @@ export class ShareDialog extends Dialog {
 		const own = (this.later = setTimeout(async () => {
 			const packed = await packText(this.game.cluster.engine.text());
 			if (own !== this.later)
-				// the player acted again while the run was being packed
+			// the player acted again while the run was being packed
+			{
 				return;
+			}
 			writeAddress(`r=${packed}`);
 			delete document.documentElement.dataset.address;
 		}, REMEMBERED));

@@ -9,18 +9,18 @@ import { View } from "../../viewer/view.js";
 const TICK = 46; // pixels
 const TALL_LANE_PX = 46; // pixels that a lane needs to show votes and commits
 // pixels; play.css leaves room for one row of clients
-const CUT_ROW = 18,
-	ASKED_ROW = 17,
-	LEAST_LANE = 23;
+const CUT_ROW = 18;
+const ASKED_ROW = 17;
+const LEAST_LANE = 23;
 const BEGIN = -0.3; // where the axis begins, so that there is room for its first number
 const AHEAD = 26; // free pixels to the right of the present
 
 class Picture extends Diagram {
 	// A line that moves with time, not from event to event.
 	drawCursor(pen) {
-		const { app } = this,
-			x = app.view.x(app.time / app.run.tick),
-			fill = app.colours.accent;
+		const { app } = this;
+		const x = app.view.x(app.time / app.run.tick);
+		const fill = app.colours.accent;
 		pen.box(x - 1, AXIS_HEIGHT - 8, 2, app.lanes.bottom, { fill });
 		pen.line(
 			[
@@ -53,11 +53,11 @@ export class Strip {
 
 	watch(go) {
 		let drags = false;
-		const { element, view } = this,
-			drag = (event) => {
-				const x = pointIn(element, event).x - this.lanes.gutter;
-				go(view.position(Math.max(0, x)) * this.run.tick);
-			};
+		const { element, view } = this;
+		const drag = (event) => {
+			const x = pointIn(element, event).x - this.lanes.gutter;
+			go(view.position(Math.max(0, x)) * this.run.tick);
+		};
 		element.addEventListener("pointerdown", (event) => {
 			if (event.button > 0) return;
 			drags = true;
@@ -65,8 +65,9 @@ export class Strip {
 			drag(event);
 		});
 		element.addEventListener("pointermove", (event) => drags && drag(event));
-		for (const end of ["pointerup", "pointercancel"])
+		for (const end of ["pointerup", "pointercancel"]) {
 			element.addEventListener(end, () => (drags = false));
+		}
 	}
 
 	begin({ run, axis }) {
@@ -77,15 +78,15 @@ export class Strip {
 
 	// Lays out the lanes of the nodes on the stage.
 	layOut(places, width, height) {
-		const { run } = this,
-			cuts = run.cuts.length ? CUT_ROW : 0,
-			{ rows } = this.clients,
-			key = [places, width, height, cuts, rows].join();
+		const { run } = this;
+		const cuts = run.cuts.length ? CUT_ROW : 0;
+		const { rows } = this.clients;
+		const key = [places, width, height, cuts, rows].join();
 		if (this.layout === key) return;
 		this.layout = key;
-		const narrow = width < 640,
-			top = AXIS_HEIGHT + cuts + rows * ASKED_ROW + (rows ? 4 : 0),
-			lane = (height - top) / Math.max(1, places.length);
+		const narrow = width < 640;
+		const top = AXIS_HEIGHT + cuts + rows * ASKED_ROW + (rows ? 4 : 0);
+		const lane = (height - top) / Math.max(1, places.length);
 		this.lanes = {
 			width,
 			height,
@@ -102,8 +103,9 @@ export class Strip {
 				places.includes(place) ? top + lane * (places.indexOf(place) + 0.5) : -1000,
 			),
 		};
-		for (const mark of ["vote", "commit", "note"])
+		for (const mark of ["vote", "commit", "note"]) {
 			this.hidden[lane < TALL_LANE_PX ? "add" : "delete"](`mark:${mark}`);
+		}
 		this.view.width = width - this.lanes.gutter;
 	}
 
@@ -112,12 +114,12 @@ export class Strip {
 			this.places = places.length;
 			this.element.style.setProperty("--lanes", places.length);
 		}
-		const { run, view, axis, element } = this,
-			{ clientWidth: width, clientHeight: height } = element;
+		const { run, view, axis, element } = this;
+		const { clientWidth: width, clientHeight: height } = element;
 		if (!width || !height) return;
 		Object.assign(this, { colours, time: scene.time, cursor: scene.event });
-		const spare = height - AXIS_HEIGHT - CUT_ROW - 4 - places.length * LEAST_LANE,
-			rows = Math.max(1, Math.min(2, Math.floor(spare / ASKED_ROW)));
+		const spare = height - AXIS_HEIGHT - CUT_ROW - 4 - places.length * LEAST_LANE;
+		const rows = Math.max(1, Math.min(2, Math.floor(spare / ASKED_ROW)));
 		const ops = [run.ops.length, run.answeredBy.size, rows].join();
 		if (this.ops !== ops) {
 			this.ops = ops;
@@ -125,8 +127,8 @@ export class Strip {
 		}
 		this.layOut(places, width, height);
 		// The present is at the right edge. The view scrolls back if an earlier moment is chosen.
-		const span = (view.width - AHEAD) / view.scale,
-			at = scene.time / run.tick;
+		const span = (view.width - AHEAD) / view.scale;
+		const at = scene.time / run.tick;
 		if (at >= axis.end - 0.001) view.left = Math.max(BEGIN, axis.end - span);
 		else if (at < view.left + span * 0.1) view.left = Math.max(BEGIN, at - span * 0.1);
 		else if (at > view.left + span) view.left = at - span;

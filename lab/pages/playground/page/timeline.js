@@ -24,9 +24,9 @@ export async function openTimeline({ raw, run }, text, event) {
 		source: JSON.parse(document.getElementById("source").textContent),
 	};
 	const page = new Blob([head, JSON.stringify(whole).replace(/</g, "\\u003c"), tail], {
-			type: "text/html",
-		}),
-		url = URL.createObjectURL(page);
+		type: "text/html",
+	});
+	const url = URL.createObjectURL(page);
 	window.open(url);
 	setTimeout(() => URL.revokeObjectURL(url), MOST_KEPT);
 }

@@ -77,8 +77,8 @@ export class Tour {
 
 	// Shows a step from its beginning.
 	async show(at) {
-		const { game } = this,
-			step = this.find(at);
+		const { game } = this;
+		const step = this.find(at);
 		if (!step) {
 			await game.begin(this.plan.steps.at(-1)?.text ?? game.guide.text());
 			this.leave();
@@ -132,22 +132,25 @@ export class Tour {
 	// Checks at each moment whether the player has done something else.
 	update() {
 		const { game } = this;
-		if (this.isOpen && game.done.length) this.leave();
-		else if (this.isWelcome && game.isLecture) this.close();
-		else if (
+		if (this.isOpen && game.done.length) {
+			this.leave();
+		} else if (this.isWelcome && game.isLecture) {
+			this.close();
+		} else if (
 			this.isOpen || this.isWelcome
 				? game.recording !== this.recording
 				: this.isOffered && (game.playing || game.now > this.began)
-		)
+		) {
 			this.close();
+		}
 	}
 
 	// ---- drawing
 
 	build() {
-		const { element, game, isOpen, isWelcome } = this,
-			had = element.contains(document.activeElement),
-			shown = isOpen || this.isOffered || isWelcome;
+		const { element, game, isOpen, isWelcome } = this;
+		const had = element.contains(document.activeElement);
+		const shown = isOpen || this.isOffered || isWelcome;
 		element.hidden = !shown;
 		element.setAttribute("aria-label", say("tour"));
 		game.root.classList.toggle("touring", isOpen || isWelcome);
@@ -163,8 +166,8 @@ export class Tour {
 						: []),
 		);
 		if (shown && (isOpen || had)) element.querySelector(".main").focus({ preventScroll: true });
-		const way = element.querySelector(".tour-where"),
-			current = way?.querySelector("[aria-current]");
+		const way = element.querySelector(".tour-where");
+		const current = way?.querySelector("[aria-current]");
 		way?.scrollTo(current.offsetLeft + (current.offsetWidth - way.clientWidth) / 2, 0);
 	}
 
@@ -242,10 +245,10 @@ export class Tour {
 	}
 
 	step() {
-		const { at } = this,
-			{ name, values } = this.plan.steps[at],
-			isLast = at + 1 === STEPS.length,
-			leadsOn = isLast && this.leadsOn;
+		const { at } = this;
+		const { name, values } = this.plan.steps[at];
+		const isLast = at + 1 === STEPS.length;
+		const leadsOn = isLast && this.leadsOn;
 		const other = (word, onclick) =>
 			textButton(word, onclick, { id: word, class: "text-button quiet" });
 		return [
@@ -273,21 +276,22 @@ export class Tour {
 	}
 
 	keyDown(event) {
-		const { key, target } = event,
-			action = {
-				ArrowRight: () => this.next(),
-				Enter: () => this.next(),
-				ArrowLeft: () => this.back(),
-				Escape: () => this.leave(),
-			}[key];
+		const { key, target } = event;
+		const action = {
+			ArrowRight: () => this.next(),
+			Enter: () => this.next(),
+			ArrowLeft: () => this.back(),
+			Escape: () => this.leave(),
+		}[key];
 		if (
 			!this.isOpen ||
 			!action ||
 			hasModifier(event) ||
 			target.closest?.(FOR_OTHERS) ||
 			(key === "Enter" && target.closest?.("button, a"))
-		)
+		) {
 			return;
+		}
 		event.preventDefault();
 		event.stopPropagation();
 		action();

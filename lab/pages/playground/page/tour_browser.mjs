@@ -8,8 +8,8 @@ import { deflateRawSync } from "node:zlib";
 import { equal, test, truth, runTests, POOR, PHONE } from "../../browser/harness.mjs";
 
 const [, , module, chromiumPath, folder] = process.argv;
-const SMALL = { width: 1280, height: 720 },
-	MISSIONS = fileURLToPath(new URL("../../../runs/missions/", import.meta.url));
+const SMALL = { width: 1280, height: 720 };
+const MISSIONS = fileURLToPath(new URL("../../../runs/missions/", import.meta.url));
 
 class Newcomer {
 	constructor(page) {
@@ -36,8 +36,8 @@ class Newcomer {
 	// Reports whether the whole element is visible without scrolling.
 	isWhole(selector) {
 		return this.page.evaluate((wanted) => {
-			const e = document.querySelector(wanted),
-				{ left, right, top, bottom } = e.getBoundingClientRect();
+			const e = document.querySelector(wanted);
+			const { left, right, top, bottom } = e.getBoundingClientRect();
 			const corners = [
 				[left + 4, top + 4],
 				[right - 4, top + 4],
@@ -80,13 +80,13 @@ for (const [viewport, locale] of [
 	[SMALL, "en-US"],
 	[PHONE, "en-US"],
 	[PHONE, "zh-CN"],
-])
+]) {
 	test(
 		`the tour from its beginning to its end: ${viewport.width} by ${viewport.height}, ${locale}`,
 		async (q) => {
-			const { page } = q,
-				steps = [],
-				heights = new Set();
+			const { page } = q;
+			const steps = [];
+			const heights = new Set();
 			await q.open("right");
 			await page.click("#tour-take");
 			const done = (count) =>
@@ -120,12 +120,13 @@ for (const [viewport, locale] of [
 		},
 		{ viewport, locale, touch: viewport === PHONE },
 	);
+}
 
 test(
 	"the tour's steps can be chosen and linked, and the last ones split the network",
 	async (q) => {
-		const { page } = q,
-			hash = () => page.evaluate(() => location.hash);
+		const { page } = q;
+		const hash = () => page.evaluate(() => location.hash);
 		await q.open("right", "#tour=8");
 		await q.reads(/A client writes a=1/);
 		await page.waitForFunction(
@@ -227,8 +228,8 @@ test(
 test(
 	"words are explained by mouse, by keys and by finger",
 	async (q) => {
-		const { page } = q,
-			tip = page.locator("#word-tip:not([hidden])");
+		const { page } = q;
+		const tip = page.locator("#word-tip:not([hidden])");
 		await q.open("right", "#tour");
 		await page.keyboard.press("Escape");
 		await page.waitForSelector("#headline .word");
@@ -254,8 +255,8 @@ test("the line of the step at fault is named", async (q) => {
 	await q.open("faulty");
 	await q.page.click("#tour-play");
 	await q.page.waitForSelector("#broken");
-	const fault = await q.page.textContent("#broken .fault"),
-		[, line] = /^Replication Step4 \(raft\/raft\.c:(\d+)\)$/.exec(fault) ?? [];
+	const fault = await q.page.textContent("#broken .fault");
+	const [, line] = /^Replication Step4 \(raft\/raft\.c:(\d+)\)$/.exec(fault) ?? [];
 	truth(
 		line &&
 			JSON.parse(await q.page.textContent("#source"))
@@ -272,7 +273,7 @@ function caught(bug) {
 	return `#r=${deflateRawSync(run).toString("base64url")}`;
 }
 
-for (const viewport of [SMALL, PHONE])
+for (const viewport of [SMALL, PHONE]) {
 	test(
 		`the lines that were wrong are seen at once: ${viewport.width} by ${viewport.height}`,
 		async (q) => {
@@ -286,6 +287,7 @@ for (const viewport of [SMALL, PHONE])
 		},
 		{ viewport, touch: viewport === PHONE },
 	);
+}
 
 test("students see of a step of the lab what was wrong, and not what is right", async (q) => {
 	await q.open("empty", caught(2));

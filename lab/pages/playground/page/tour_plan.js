@@ -135,13 +135,13 @@ export class TourPlan {
 	// values }. The engine may have done other work since the last call. Returns undefined if this
 	// raft.c does not get that far.
 	find() {
-		const { name, run, action, lasts = 0, until, before, values } = STEPS[this.steps.length],
-			last = this.recording && new Scene(this.recording, this.at),
-			isOver = until ?? before;
+		const { name, run, action, lasts = 0, until, before, values } = STEPS[this.steps.length];
+		const last = this.recording && new Scene(this.recording, this.at);
+		const isOver = until ?? before;
 		if (run || action) this.play(run ?? stoppedAt(this.text, this.at), action?.(last));
-		const { recording, at } = this,
-			scene = new Scene(recording, at),
-			least = at + lasts * 1000;
+		const { recording, at } = this;
+		const scene = new Scene(recording, at);
+		const least = at + lasts * 1000;
 		const over = isOver
 			? recording.run.times.find((time) => time > least && isOver(new Scene(recording, time)))
 			: least;

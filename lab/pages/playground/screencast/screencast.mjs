@@ -11,15 +11,15 @@ import { deflateRawSync } from "node:zlib";
 
 const [, , module, chromiumPath, path, out, kind] = process.argv;
 const { chromium } = await import(pathToFileURL(module));
-const WIDTH = 820,
-	HEIGHT = 500;
+const WIDTH = 820;
+const HEIGHT = 500;
 const CLUSTER =
 	"set voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n";
 const PREVIEW =
 	"8.000 put 3 a=1\n9.000 put 3 a=2\n10.000 crash 4\n11.000 put 3 a=3\n12.000 put 3 a=4\n12.150 stop\n";
 const START = "4.500 stop\n"; // skips most of the wait for the first election
-const BEGIN = 60000,
-	FRAME = 100; // milliseconds
+const BEGIN = 60000;
+const FRAME = 100; // milliseconds
 const STYLE = `
 	.in-lecture { display: none !important; }
 	#hand { position: fixed; z-index: 99; top: 0; left: 0; width: 26px; pointer-events: none; }`;
@@ -60,9 +60,9 @@ await page.evaluate((css) => {
 	const sheet = new CSSStyleSheet(); // the page's policy allows no other style
 	sheet.replaceSync(css);
 	document.adoptedStyleSheets = [sheet];
-	const space = "http://www.w3.org/2000/svg",
-		hand = document.createElementNS(space, "svg"),
-		arrow = document.createElementNS(space, "path");
+	const space = "http://www.w3.org/2000/svg";
+	const hand = document.createElementNS(space, "svg");
+	const arrow = document.createElementNS(space, "path");
 	hand.id = "hand";
 	hand.setAttribute("viewBox", "0 0 24 30");
 	arrow.setAttribute("d", "M2 2v21l5.5-5 3.6 8.4 4-1.7-3.6-8.2H19z");
@@ -71,16 +71,17 @@ await page.evaluate((css) => {
 		["stroke", "#fff"],
 		["stroke-width", "2"],
 		["stroke-linejoin", "round"],
-	])
+	]) {
 		arrow.setAttribute(name, value);
+	}
 	hand.append(arrow);
 	document.body.append(hand);
 }, STYLE);
 
 await page.keyboard.press(" "); // a run opens paused
 
-let count = 0,
-	hand = { x: WIDTH - 70, y: HEIGHT + 30 };
+let count = 0;
+let hand = { x: WIDTH - 70, y: HEIGHT + 30 };
 
 async function picture(milliseconds = FRAME) {
 	const name = join(out, `${String(count++).padStart(4, "0")}.png`);
@@ -98,8 +99,9 @@ async function until(pattern, longer = 0) {
 	for (let after = -1; after < longer;) {
 		await page.clock.runFor(FRAME);
 		await picture();
-		if (after >= 0 || pattern.test(await page.textContent("#headline")))
+		if (after >= 0 || pattern.test(await page.textContent("#headline"))) {
 			after += after < 0 ? 1 : FRAME;
+		}
 	}
 }
 

@@ -36,9 +36,9 @@ learnWords({
 	"change--": ["-{0}", ""],
 });
 
-const TICK = 1000,
-	STEP = 250,
-	END = 120 * TICK;
+const TICK = 1000;
+const STEP = 250;
+const END = 120 * TICK;
 const numbers = (text) => text.split(" ").map(Number);
 
 // ---- the facts, from the record
@@ -93,8 +93,9 @@ class History {
 	// Tests the changes between now and the player's next action.
 	later(what) {
 		const { run } = this;
-		for (let e = this.event + 1; e < run.count && run.times[e] < this.next; e++)
+		for (let e = this.event + 1; e < run.count && run.times[e] < this.next; e++) {
 			if (what(run.after[e], run.previous[e], run.ids[run.place[e]], e)) return true;
+		}
 		return false;
 	}
 
@@ -109,8 +110,9 @@ class History {
 				"FPC".includes(before.role) &&
 				before.e + 1 >= before.et &&
 				this.voters.some(({ place }) => place === run.place[e])
-			)
+			) {
 				return run.after[e].role !== "F" && run.after[e].e === 0;
+			}
 		}
 		return true;
 	}
@@ -166,8 +168,8 @@ function hasReceived({ run }, { place }, since, until, what) {
 
 // A leader has the votes of a majority of the voters that it knew.
 function wasElected(w, leader, needed, all) {
-	const { from } = w.run.bands[leader.place].findLast((band) => band.from <= w.event),
-		{ v } = w.run.previous[from].conf;
+	const { from } = w.run.bands[leader.place].findLast((band) => band.from <= w.event);
+	const { v } = w.run.previous[from].conf;
 	return (
 		all === v.length &&
 		needed === Math.floor(all / 2) + 1 &&
@@ -227,9 +229,9 @@ function commitsOnQuorum(w, leader, index) {
 // that time, because the entry may change the members.
 function gotCommitted(w, leader) {
 	const { event, commit } = w.run.commits.findLast(
-			(one) => one.place === leader.place && one.event <= w.event,
-		),
-		[term] = w.log(leader).get(commit);
+		(one) => one.place === leader.place && one.event <= w.event,
+	);
+	const [term] = w.log(leader).get(commit);
 	return [w.run.previous[event], w.run.after[event]].some(
 		({ conf: { v } }) =>
 			2 * v.filter((id) => w.has(w.node(id), commit, term)).length > v.length,
@@ -343,11 +345,15 @@ const TRUE = {
 
 // A solid frame in the picture is final: no node ever commits another entry at that index.
 function framesHold(w, scene, kept) {
-	for (const node of w.nodes)
-		for (const [index, [term]] of w.log(node))
+	for (const node of w.nodes) {
+		for (const [index, [term]] of w.log(node)) {
 			if (index <= node.commit || scene.isCommitted(index, term)) {
 				if ((kept[index] ??= term) !== term) return false;
-			} else if (kept[index] === term) return false; // it is known to be committed, and drawn as one that may be lost
+			} else if (kept[index] === term) {
+				return false;
+			}
+		}
+	} // it is known to be committed, and drawn as one that may be lost
 	return true;
 }
 
@@ -362,9 +368,9 @@ function random(seed) {
 }
 
 function action(chance, count) {
-	const a = 1 + chance(5),
-		b = 1 + ((a + chance(4)) % 5),
-		new6 = `change ${a} ${["+", "~", "-"][chance(3)]}6`;
+	const a = 1 + chance(5);
+	const b = 1 + ((a + chance(4)) % 5);
+	const new6 = `change ${a} ${["+", "~", "-"][chance(3)]}6`;
 	return [
 		[`crash ${a}`],
 		[`restart ${a}`],
@@ -396,9 +402,9 @@ function action(chance, count) {
 }
 
 async function play(seed, wasm) {
-	const chance = random(seed),
-		engine = await Engine.load(wasm),
-		meddled = [];
+	const chance = random(seed);
+	const engine = await Engine.load(wasm);
+	const meddled = [];
 	engine.begin(
 		`set voters 5\nset spares 2\nset election-tick 5\nset seed ${seed}\n${seed % 3 ? "" : "set pre-vote 1\n"}`,
 	);
@@ -406,14 +412,17 @@ async function play(seed, wasm) {
 	for (let time = STEP; time < END; time += STEP) {
 		engine.advance(time);
 		for (let actions = chance(8 + (seed % 20)) ? 0 : 1 + chance(3); actions > 0; actions--)
-			// several at the same moment, too
-			for (const line of action(chance, time / STEP))
+		// several at the same moment, too
+		{
+			for (const line of action(chance, time / STEP)) {
 				try {
 					engine.intervene(line);
 					meddled.push(time);
 				} catch (error) {
 					if (!(error instanceof Refusal)) throw error;
 				}
+			}
+		}
 		recording.add(engine.takeUpdate());
 	}
 	recording.readActions(engine.text());
@@ -422,16 +431,16 @@ async function play(seed, wasm) {
 
 // ---- checking
 
-const wasm = readFileSync(module),
-	seen = new Set();
-let told = 0,
-	wrong = 0;
+const wasm = readFileSync(module);
+const seen = new Set();
+let told = 0;
+let wrong = 0;
 for (let seed = 1; seed <= Number(runs); seed++) {
-	const { recording, meddled } = await play(seed, wasm),
-		kept = [];
+	const { recording, meddled } = await play(seed, wasm);
+	const kept = [];
 	for (let time = STEP + 1; time < END; time += STEP) {
-		const scene = new Scene(recording, time),
-			w = new History(recording, time, meddled.find((at) => at > time) ?? END);
+		const scene = new Scene(recording, time);
+		const w = new History(recording, time, meddled.find((at) => at > time) ?? END);
 		const { title, reason } = summarize(scene);
 		w.title = title.split("|");
 		const lies = [title, reason].filter(Boolean).filter((sentence) => {
@@ -442,10 +451,11 @@ for (let seed = 1; seed <= Number(runs); seed++) {
 		if (!framesHold(w, scene, kept)) lies.push("a frame");
 		told++;
 		wrong += lies.length;
-		for (const lie of lies)
+		for (const lie of lies) {
 			console.log(
 				`run ${seed}, ${time / TICK} ticks: ${lie}   (${title}; ${w.nodes.map((n) => `${n.id}${n.role}${n.term}`).join(" ")})`,
 			);
+		}
 	}
 }
 console.log(JSON.stringify({ told, wrong, kinds: [...seen].sort() }));

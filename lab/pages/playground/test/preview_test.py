@@ -35,7 +35,8 @@ class Preview(unittest.TestCase):
 
     def test_only_files_of_the_playground_are_replaced(self):
         with tempfile.TemporaryDirectory() as folder:
-            page, address = os.path.join(folder, "five.html"), "https://example.org/"
+            page = os.path.join(folder, "five.html")
+            address = "https://example.org/"
             shutil.copy(os.path.join(PAGE, "page.html"), page)
             preview(page, address)
             self.assertEqual("", in_the_way(page, True, address))

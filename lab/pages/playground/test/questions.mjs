@@ -28,13 +28,13 @@ const [
 	].map(load),
 );
 
-const engine = await Engine.load(readFileSync(module)),
-	questions = JSON.parse(readFileSync(file, "utf8"));
+const engine = await Engine.load(readFileSync(module));
+const questions = JSON.parse(readFileSync(file, "utf8"));
 
 // Whether the lab's words keep each number of each text, and leave no name of the paper's figure 2.
 function isReworded(question, language) {
-	const { situation, ask, options, story, follow_up: more } = question,
-		numbers = (text) => text.replace(/→ \d/, "").match(/\d+/g)?.sort().join();
+	const { situation, ask, options, story, follow_up: more } = question;
+	const numbers = (text) => text.replace(/→ \d/, "").match(/\d+/g)?.sort().join();
 	globalThis.document = { documentElement: {} };
 	speak(language);
 	return [
@@ -54,11 +54,11 @@ function isReworded(question, language) {
 
 // Whether the stage shows the sentences that a slide leaves out.
 function isPictured(question, { nodes }) {
-	const { facts, pictured } = situationText(question),
-		[, count] = /^(\d) nodes/.exec(facts) ?? [],
-		seen = nodes.filter((node) => node.isSeen);
-	const { role, term } = seen.find(({ id }) => id === subjectOf(question))?.view ?? {},
-		name = { F: "a follower", C: "a candidate", L: "the leader" }[role];
+	const { facts, pictured } = situationText(question);
+	const [, count] = /^(\d) nodes/.exec(facts) ?? [];
+	const seen = nodes.filter((node) => node.isSeen);
+	const { role, term } = seen.find(({ id }) => id === subjectOf(question))?.view ?? {};
+	const name = { F: "a follower", C: "a candidate", L: "the leader" }[role];
 	return (
 		facts === pictured ||
 		(seen.length === Number(count ?? seen.length) &&
@@ -69,10 +69,10 @@ function isPictured(question, { nodes }) {
 // The claims about a question, and whether each holds. The logs of safety-logs come at the end of
 // the run, or never.
 function claims(question) {
-	const { recording, asks, ends } = playbackOf(engine, question),
-		{ run } = recording,
-		asked = new Scene(recording, asks),
-		topic = `ask-topic-${question.topic}`;
+	const { recording, asks, ends } = playbackOf(engine, question);
+	const { run } = recording;
+	const asked = new Scene(recording, asks);
+	const topic = `ask-topic-${question.topic}`;
 	const actions = question.run
 		.split("\n")
 		.filter((line) => line && !/^(#|set |expect )/.test(line));
@@ -106,7 +106,9 @@ function claims(question) {
 	};
 }
 
-for (const question of questions)
-	for (const [claim, holds] of Object.entries(claims(question)))
+for (const question of questions) {
+	for (const [claim, holds] of Object.entries(claims(question))) {
 		if (!holds) console.log(`${question.name}: not true: ${claim}`);
+	}
+}
 console.log(JSON.stringify({ played: questions.length }));

@@ -9,8 +9,8 @@ const wasi = new WASI({ version: "preview1", args: process.argv.slice(2) });
 let program;
 
 function attempt(fn, arg) {
-	const { __stack_pointer: stack, __indirect_function_table: table } = program.exports,
-		was = stack.value;
+	const { __stack_pointer: stack, __indirect_function_table: table } = program.exports;
+	const was = stack.value;
 	try {
 		table.get(fn)(arg);
 		return 1;

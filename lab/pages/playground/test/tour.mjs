@@ -71,10 +71,10 @@ class ClusterState {
 
 	// The nodes that can exchange messages with this node, including itself.
 	side(id) {
-		const { place } = this.node(id),
-			{ links } = this.run.everyCut.findLast((cut) => cut.from <= this.event) ?? {
-				links: [],
-			};
+		const { place } = this.node(id);
+		const { links } = this.run.everyCut.findLast((cut) => cut.from <= this.event) ?? {
+			links: [],
+		};
 		return this.up.filter(
 			(node) =>
 				!links.some(
@@ -203,10 +203,10 @@ const AT_END = {
 		m.up.every((node) => m.writes(node) === "a=1 a=3" && node.applied === node.last),
 };
 
-const engine = await Engine.load(readFileSync(module)),
-	plan = new TourPlan(engine);
-let wrong = 0,
-	looked = 0;
+const engine = await Engine.load(readFileSync(module));
+const plan = new TourPlan(engine);
+let wrong = 0;
+let looked = 0;
 
 function say(what) {
 	wrong++;
@@ -220,10 +220,10 @@ for (const { name } of STEPS) {
 		break;
 	}
 	engine.begin(step.text);
-	const first = engine.takeUpdate(),
-		recording = new Recording(first, step.text),
-		{ run } = recording,
-		length = step.ends - first.now;
+	const first = engine.takeUpdate();
+	const recording = new Recording(first, step.text);
+	const { run } = recording;
+	const length = step.ends - first.now;
 	engine.advance(step.ends);
 	recording.add(engine.takeUpdate());
 	for (let k = 0; k <= SAMPLES; k++, looked++) {
@@ -236,13 +236,16 @@ for (const { name } of STEPS) {
 		if (
 			!TRUE[name](state, ...step.values) ||
 			(k === SAMPLES && AT_END[name]?.(state, ...step.values) === false)
-		)
+		) {
 			say(
 				`${name}, at ${state.at / 1000} ticks: ${state.nodes.map((n) => `${n.id}${n.role}${n.term}`).join(" ")}`,
 			);
+		}
 	}
-	for (const text of [`tour-${name}`, `tour-${name}-why`].flatMap((key) => TOUR_WORDS[key]))
-		for (const [, value] of text.matchAll(/\{(\d)\}/g))
+	for (const text of [`tour-${name}`, `tour-${name}-why`].flatMap((key) => TOUR_WORDS[key])) {
+		for (const [, value] of text.matchAll(/\{(\d)\}/g)) {
 			if (step.values[value] === undefined) say(`${name}: nothing stands for {${value}}`);
+		}
+	}
 }
 console.log(JSON.stringify({ steps: plan.steps.length, looked, wrong }));

@@ -66,14 +66,14 @@ const opText = ({ key, value }) => `${key}=${value}`;
 
 // A node's entries. A write that has left the log during this step is named at its place.
 function entryCells(scene, { id, place, view, isUp }, indexes) {
-	const { run, event, harm, step, recording } = scene,
-		cellsAt = (e) => run.cellsAt(place, e, indexes[0], indexes.at(-1));
-	const now = cellsAt(event),
-		before = cellsAt(lastAtMost(run.times, step.from)),
-		lost = harm?.kind === "lost" && opText(run.ops[harm.op]);
+	const { run, event, harm, step, recording } = scene;
+	const cellsAt = (e) => run.cellsAt(place, e, indexes[0], indexes.at(-1));
+	const now = cellsAt(event);
+	const before = cellsAt(lastAtMost(run.times, step.from));
+	const lost = harm?.kind === "lost" && opText(run.ops[harm.op]);
 	return indexes.map((index) => {
-		const [term, label] = now.get(index) ?? [],
-			old = before.get(index)?.[1];
+		const [term, label] = now.get(index) ?? [];
+		const old = before.get(index)?.[1];
 		const lacks =
 			lost &&
 			isUp &&
@@ -81,8 +81,8 @@ function entryCells(scene, { id, place, view, isUp }, indexes) {
 			recording.entries.committed[index]?.label === lost &&
 			(harm.nodes.includes(id) ||
 				run.events.some((_, e) => cellsAt(e).get(index)?.[1] === lost));
-		const gone = lacks ? lost : old !== label && old,
-			isCommitted = index <= view.commit || scene.isCommitted(index, term);
+		const gone = lacks ? lost : old !== label && old;
+		const isCommitted = index <= view.commit || scene.isCommitted(index, term);
 		const names = [
 			"entry",
 			term ? `term-${term % TERM_COLOURS}` : "none",
@@ -113,9 +113,9 @@ function entryCells(scene, { id, place, view, isUp }, indexes) {
 }
 
 function opItem({ harm, event }, op, number) {
-	const isPut = op.kind === "put",
-		isAnswered = op.ret >= 0 && op.ret <= event,
-		isHarmed = harm?.op === number;
+	const isPut = op.kind === "put";
+	const isAnswered = op.ret >= 0 && op.ret <= event;
+	const isHarmed = harm?.op === number;
 	const state = isHarmed
 		? say(`op-${harm.kind}`, opText(op))
 		: !isAnswered
@@ -134,9 +134,9 @@ function opItem({ harm, event }, op, number) {
 
 // The logs, as wide as they will become, and the clients' requests.
 export function logsOf(scene) {
-	const { run, event, nodes } = scene,
-		{ first } = run.viewAt(0, 0),
-		last = Math.max(...run.after.map((view) => view.last));
+	const { run, event, nodes } = scene;
+	const { first } = run.viewAt(0, 0);
+	const last = Math.max(...run.after.map((view) => view.last));
 	const indexes = Array.from({ length: last - first + 1 }, (_, i) => first + i);
 	return [
 		el(

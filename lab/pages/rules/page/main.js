@@ -20,8 +20,8 @@ const RULES = JSON.parse(document.getElementById("rules").textContent);
 // taller on a phone
 const FRAME_STYLE = "max-width: 100%; height: clamp(480px, (600px - 100vw) * 99, 760px); border: 0";
 const isEmbedded = window.top !== window;
-const page = el("div", { class: isEmbedded ? "page embedded" : "page" }),
-	toast = new Toast(2500);
+const page = el("div", { class: isEmbedded ? "page embedded" : "page" });
+const toast = new Toast(2500);
 const player = new RulePlayer((step) =>
 	history.replaceState(null, "", addressWith({ step: step + 1 })),
 );
@@ -162,11 +162,12 @@ function ruleList() {
 
 // The filled button leads from the failure to the rule, and from there to the next rule.
 function onward({ rule, isOn }) {
-	const next = RULES[RULES.indexOf(rule) + 1],
-		props = { class: "text-button onward", id: "onward" };
+	const next = RULES[RULES.indexOf(rule) + 1];
+	const props = { class: "text-button onward", id: "onward" };
 	if (!isOn) return textButton("rule-restore", flip, props);
-	if (isEmbedded)
+	if (isEmbedded) {
 		return el("a", { ...props, href: addressOf(null), target: "_blank" }, say("rules-all"));
+	}
 	return textButton(next ? "rule-next" : "rules-all", () => go(addressOf(next)), props);
 }
 
@@ -203,8 +204,8 @@ function ruleView({ rule, isOn }) {
 
 // After a flip of the switch, the run plays again from the first step that the rule changes.
 function start(before, step) {
-	const { on, off } = shown.rule,
-		isFlipped = before.rule === shown.rule && before.isOn !== shown.isOn;
+	const { on, off } = shown.rule;
+	const isFlipped = before.rule === shown.rule && before.isOn !== shown.isOn;
 	const first = isFlipped
 		? Math.min(
 				player.step,
@@ -219,9 +220,9 @@ function start(before, step) {
 
 // Shows what the address asks for.
 function follow(event) {
-	const address = asked(),
-		before = shown,
-		focused = document.activeElement?.id;
+	const address = asked();
+	const before = shown;
+	const focused = document.activeElement?.id;
 	shown = {
 		rule: RULES.find(({ name }) => name === address.get("rule")),
 		isOn: address.get("switch") === "on",
@@ -230,11 +231,13 @@ function follow(event) {
 	if (
 		address.get("theme") !== before.theme &&
 		address.get("theme") === (themeIsDark() ? "light" : "dark")
-	)
+	) {
 		toggleTheme();
+	}
 	shown.theme = address.get("theme");
-	if (shown.rule && (event || before.rule !== shown.rule || before.isOn !== shown.isOn))
+	if (shown.rule && (event || before.rule !== shown.rule || before.isOn !== shown.isOn)) {
 		start(before, parseInt(address.get("step"), 10));
+	}
 	document.title = [shown.rule && inLanguage(shown.rule.title), say("rules")]
 		.filter(Boolean)
 		.join(" – ");
@@ -246,12 +249,13 @@ function follow(event) {
 		].filter(Boolean),
 	);
 	player.frames.wake();
-	if ("rule" in before && document.hasFocus())
+	if ("rule" in before && document.hasFocus()) {
 		(
 			document.getElementById(shown.rule ? focused : `card-${before.rule?.name}`) ??
 			document.getElementById(focused) ??
 			page.querySelector("h1")
 		).focus();
+	}
 }
 
 watchKeys(

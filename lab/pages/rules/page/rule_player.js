@@ -55,10 +55,10 @@ export class RulePlayer extends Player {
 	// The controls for the loaded run, in the page's language.
 	controls() {
 		const buttons = timeButtons(
-				(way) => this.choose(this.step + way),
-				() => this.toggle(),
-			),
-			count = this.steps.length;
+			(way) => this.choose(this.step + way),
+			() => this.toggle(),
+		);
+		const count = this.steps.length;
 		this.playButton = buttons.querySelector("#play");
 		this.playButton.ariaLabel = "";
 		this.dots = this.steps.map((_, i) =>
@@ -105,9 +105,11 @@ export class RulePlayer extends Player {
 	}
 
 	choose(step) {
-		if (step === this.step + 1 && step < this.steps.length && !stillness.matches)
+		if (step === this.step + 1 && step < this.steps.length && !stillness.matches) {
 			this.play(step, step);
-		else this.rest(step);
+		} else {
+			this.rest(step);
+		}
 		this.stepped(this.step);
 	}
 
@@ -141,8 +143,8 @@ export class RulePlayer extends Player {
 	}
 
 	draw() {
-		const step = this.steps[this.step],
-			rests = stillness.matches || (!this.playing && this.time === step.to);
+		const step = this.steps[this.step];
+		const rests = stillness.matches || (!this.playing && this.time === step.to);
 		this.scene = new RuleScene(
 			this.recording,
 			rests ? step.to : this.time,
@@ -155,8 +157,8 @@ export class RulePlayer extends Player {
 	}
 
 	putWords() {
-		const { rule, run, step, scene, isAtResult } = this,
-			key = [rule.name, this.isOn, step, languageName()].join();
+		const { rule, run, step, scene, isAtResult } = this;
+		const key = [rule.name, this.isOn, step, languageName()].join();
 		refill(this.evidence, `${key} ${scene.event}`, () =>
 			run.ops.length ? logsOf(scene) : ballotsOf(scene),
 		);

@@ -51,12 +51,13 @@ export class RuleScene extends Scene {
 		if (
 			type === "MsgApp" &&
 			!this.run.cellsAt(m.from, m.sentEvent, x.last, x.last).get(x.last)?.[1]
-		)
+		) {
 			return say(
 				!x.n ? "says-commit" : x.n === 1 ? "says-entry" : "says-entries",
 				x.index + 1,
 				x.last,
 			);
+		}
 		if (type === "MsgAppResp" && x.reject) return say("says-mismatch");
 		const isLate =
 			!m.copy &&
@@ -94,17 +95,18 @@ export class RuleScene extends Scene {
 	// A node shows what its restart has lost. During an election, a follower shows its votes in
 	// this term.
 	caption(node) {
-		const { view, place } = node,
-			last = this.run.place.lastIndexOf(place, this.event),
-			disk = this.run.previous[last];
+		const { view, place } = node;
+		const last = this.run.place.lastIndexOf(place, this.event);
+		const disk = this.run.previous[last];
 		if (
 			this.run.events[last]?.k === "restart" &&
 			(view.term !== disk.term || view.vote !== disk.vote)
-		)
+		) {
 			return {
 				text: say(view.term === disk.term ? "forgot-vote" : "forgot-term", disk.term),
 				tone: "bad",
 			};
+		}
 		if (view.role !== "F" || !view.vote || view.lead) return super.caption(node);
 		const votes = new Set(
 			this.run.votes

@@ -6,20 +6,21 @@ import { Recording } from "../../stage/recording.js";
 
 const OPENS = 5000; // the situation is made at time 0, and its last traces have faded by now
 const READING = 220; // for each word of a caption
-const EVENT_GAP = 850,
-	TRAVEL = 750,
-	REST = 700;
+const EVENT_GAP = 850;
+const TRAVEL = 750;
+const REST = 700;
 const NEVER = 1e9;
 
 // Whether an event needs a beat of its own, after the events of the current beat: [event, ...],
 // which begins at `first`.
 function isNewBeat(event, beat, first, messages) {
-	if ("m" in event)
+	if ("m" in event) {
 		return (
 			!("m" in beat[0]) ||
 			messages[event.m].se >= first ||
 			beat.some(({ m }) => messages[m].o === event.n && messages[m].f === messages[event.m].f)
 		);
+	}
 	return beat[0].k !== event.k || beat.some(({ n }) => n === event.n);
 }
 
@@ -53,8 +54,8 @@ function timedEvents({ events, messages, captions }) {
 // A message flies just before it arrives. If its copy has overtaken it, it is on its way all the
 // time.
 function timedMessage(m, messages, events) {
-	const sent = events[m.se],
-		end = events[m.ae];
+	const sent = events[m.se];
+	const end = events[m.ae];
 	if (!end || m.d === "cut" || end.unseen) return { ...m, a: NEVER, b: undefined, d: undefined };
 	const isLate =
 		!m.c && messages.some((other) => other.c && other.se === m.se && other.o === m.o);
@@ -69,8 +70,8 @@ function timedMessage(m, messages, events) {
 
 // run is a rule's `on` or `off` (../build.py). Returns: { recording, steps }.
 export function timed(run) {
-	const { all: events, steps } = timedEvents(run),
-		messages = run.messages.map((m) => timedMessage(m, run.messages, events));
+	const { all: events, steps } = timedEvents(run);
+	const messages = run.messages.map((m) => timedMessage(m, run.messages, events));
 	return {
 		steps,
 		recording: new Recording(

@@ -61,8 +61,9 @@ export class Site {
 
 	// Notes the user's actions in a window.
 	watch(target) {
-		for (const name of ACTIONS)
+		for (const name of ACTIONS) {
 			target.addEventListener(name, () => (this.#hasActed = true), true);
+		}
 	}
 
 	// ---- The address
@@ -73,10 +74,10 @@ export class Site {
 
 	// Shows what the address names.
 	async follow() {
-		const { words } = this,
-			asked = location.hash,
-			turn = ++this.#turn,
-			keys = [...words.keys()].filter((key) => key !== "embed");
+		const { words } = this;
+		const asked = location.hash;
+		const turn = ++this.#turn;
+		const keys = [...words.keys()].filter((key) => key !== "embed");
 		const isCourse =
 			OF_COURSE.some((key) => words.has(key)) && (words.has("play") || !isExplore(words));
 		const isKnown =
@@ -101,7 +102,7 @@ export class Site {
 			if (turn !== this.#turn) return;
 			this.#show(view);
 			this.#isLoading = this.#hasActed = false;
-			if (!view.follow(words) || !(isKnown || shared))
+			if (!view.follow(words) || !(isKnown || shared)) {
 				this.#notify(
 					this.#notice,
 					say("no-address", {
@@ -109,6 +110,7 @@ export class Site {
 							asked.length > MOST_QUOTED ? `${asked.slice(0, MOST_QUOTED)}…` : asked,
 					}),
 				);
+			}
 		} catch (error) {
 			this.#isLoading = false;
 			this.#notify(
@@ -147,8 +149,8 @@ export class Site {
 	// ---- The views
 
 	#show(view) {
-		const before = this.#view,
-			main = view.elements.at(-1);
+		const before = this.#view;
+		const main = view.elements.at(-1);
 		this.#notice.remove();
 		document.querySelector("dialog[open]")?.close();
 		if (view !== before) {
@@ -160,8 +162,10 @@ export class Site {
 			view.speak();
 			main.tabIndex = -1;
 			if (before)
-				// the focus was in the view that has gone
+			// the focus was in the view that has gone
+			{
 				main.focus();
+			}
 		}
 		this.#drawAddress();
 		if (view.lab && !view.shared) keep(COURSE, view.name);
@@ -202,11 +206,13 @@ export class Site {
 	// Loads the course and its compiler behind the view, because the visitor will soon want them.
 	prepare() {
 		if (!navigator.connection?.saveData)
-			// opening the course tries again
+		// opening the course tries again
+		{
 			this.pageOf(this.#course).then(
 				(page) => this.#compile(page),
 				() => {},
 			);
+		}
 	}
 
 	speak(language) {

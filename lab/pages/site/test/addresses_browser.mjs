@@ -11,8 +11,8 @@ import { ARGUMENTS, browser, newContext, run, until } from "./testing_browser.mj
 const [site, policy, ...words] = ARGUMENTS;
 const TYPES = { html: "text/html", js: "text/javascript", css: "text/css" };
 const MOST_BYTES = 1.5e6;
-let sent = 0,
-	wantsCompiler = false;
+let sent = 0;
+let wantsCompiler = false;
 
 const server = createServer(async ({ url }, answer) => {
 	const name = url.replace(/^\/lab\/|\?.*/g, "") || "index.html";
@@ -104,8 +104,8 @@ const TESTS = {
 	"#ask=votes has one header, one language and one theme": async (page) => {
 		await at(page, "#ask=(?!votes$).+");
 		await runs(page);
-		const first = new URL(page.url()).hash,
-			root = inner(page).locator("html");
+		const first = new URL(page.url()).hash;
+		const root = inner(page).locator("html");
 		equal(
 			[
 				await page.locator(".brand").count(),
@@ -185,8 +185,8 @@ await run(
 			serviceWorkers: "allow",
 			...(name.includes("first visit") && { reducedMotion: "no-preference" }),
 		});
-		const page = await context.newPage(),
-			errors = [];
+		const page = await context.newPage();
+		const errors = [];
 		[sent, wantsCompiler] = [0, false];
 		page.on("pageerror", ({ message }) => errors.push(message));
 		await page.goto(address + (/^#\S+/.exec(name)?.[0] ?? ""));

@@ -67,10 +67,10 @@ async function freePort() {
 // its children.
 async function start([program, ...argv], port, home) {
 	const env = { PATH: process.env.PATH, HOME: home, TMPDIR: home, LANG: "C.UTF-8", ...THRIFTY };
-	const child = spawn(program, argv, { env, detached: true, stdio: "ignore" }),
-		ended = once(child, "exit");
-	const isOver = () => (child.exitCode ?? child.signalCode) !== null,
-		kill = () => isOver() || process.kill(-child.pid);
+	const child = spawn(program, argv, { env, detached: true, stdio: "ignore" });
+	const ended = once(child, "exit");
+	const isOver = () => (child.exitCode ?? child.signalCode) !== null;
+	const kill = () => isOver() || process.kill(-child.pid);
 	process.on("exit", kill);
 	const socket = await until(() => {
 		if (isOver()) throw new Error(`${program} has ended`);
@@ -87,8 +87,8 @@ for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exi
 
 // Serves a folder with Debian's types. Returns: {address, end}
 export async function nginx(folder, scratch) {
-	const home = mkdtempSync(`${scratch}/nginx.`),
-		port = await freePort();
+	const home = mkdtempSync(`${scratch}/nginx.`);
+	const port = await freePort();
 	const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
 		.map((name) => `${name}_temp_path ${name};`)
 		.join(" ");
@@ -134,18 +134,18 @@ async function firefox(home, port) {
 		port,
 		home,
 	);
-	const messages = messagesOf(socket),
-		send = async (name, values) => {
-			const text = JSON.stringify([0, 1, `WebDriver:${name}`, values]);
-			socket.write(`${Buffer.byteLength(text)}:${text}`);
-			const [, , error, result] = (await messages.next()).value ?? [
-				1,
-				1,
-				{ message: "Firefox has ended" },
-			];
-			if (error) throw new Error(error.message);
-			return result?.value;
-		};
+	const messages = messagesOf(socket);
+	const send = async (name, values) => {
+		const text = JSON.stringify([0, 1, `WebDriver:${name}`, values]);
+		socket.write(`${Buffer.byteLength(text)}:${text}`);
+		const [, , error, result] = (await messages.next()).value ?? [
+			1,
+			1,
+			{ message: "Firefox has ended" },
+		];
+		if (error) throw new Error(error.message);
+		return result?.value;
+	};
 	await messages.next(); // a greeting
 	await send("NewSession", SESSION);
 	return { send, end };
@@ -193,11 +193,11 @@ export class Browser {
 	#send;
 
 	static async open(engine, scratch) {
-		const browser = new Browser(),
-			{ send, end } = await { Firefox: firefox, WebKit: webkit }[engine](
-				mkdtempSync(`${scratch}/${engine}.`),
-				await freePort(),
-			);
+		const browser = new Browser();
+		const { send, end } = await { Firefox: firefox, WebKit: webkit }[engine](
+			mkdtempSync(`${scratch}/${engine}.`),
+			await freePort(),
+		);
 		[browser.#send, browser.end] = [send, end];
 		await send("SetWindowRect", SIZE);
 		return browser;

@@ -5,12 +5,12 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import * as site from "./testing_browser.mjs";
 
-const [address, ...words] = site.ARGUMENTS,
-	COURSES = await site.coursesAt(address);
-const [FIRST, SECOND] = Object.keys(COURSES),
-	SOLVED = site.inTree("raft/raft.c");
-const END = "/* RaftLab Election Step1 end */",
-	LINE = "r->election_elapsed++;";
+const [address, ...words] = site.ARGUMENTS;
+const COURSES = await site.coursesAt(address);
+const [FIRST, SECOND] = Object.keys(COURSES);
+const SOLVED = site.inTree("raft/raft.c");
+const END = "/* RaftLab Election Step1 end */";
+const LINE = "r->election_elapsed++;";
 let page;
 
 const [key, inMenu, inEditor, text, put] = [
@@ -42,8 +42,8 @@ const after = (some) =>
 const transfer = (kind, content) =>
 	inEditor(
 		(view, [type, data]) => {
-			const transferred = new DataTransfer(),
-				{ left, top } = view.coordsAtPos(view.state.selection.main.head);
+			const transferred = new DataTransfer();
+			const { left, top } = view.coordsAtPos(view.state.selection.main.head);
 			transferred.setData("text/plain", data);
 			view.contentDOM.dispatchEvent(
 				type === "paste"
@@ -87,12 +87,13 @@ const TESTS = {
 				windowsVirtualKeyCode: 229,
 				key: "Process",
 			});
-			for (const some of ["n", "ni"])
+			for (const some of ["n", "ni"]) {
 				await ime.send("Input.imeSetComposition", {
 					text: some,
 					selectionStart: some.length,
 					selectionEnd: some.length,
 				});
+			}
 			await ime.send("Input.insertText", { text: "你" });
 		};
 		for (const enter of [
@@ -236,8 +237,8 @@ const TESTS = {
 		const names = (code) =>
 			page.evaluate(
 				async ([before, name]) => {
-					const { beside } = await (await fetch(name)).json(),
-						{ membersAfter } = await import("./members.js");
+					const { beside } = await (await fetch(name)).json();
+					const { membersAfter } = await import("./members.js");
 					return (
 						membersAfter(before, Object.values(beside))
 							?.members.map((one) => one.name)
@@ -261,8 +262,9 @@ const TESTS = {
 			["r->term.", /^$/],
 			["x = 1.", /^$/],
 			["unknown->", /^$/],
-		])
+		]) {
 			match(await names(code), wanted, code);
+		}
 	},
 };
 

@@ -12,8 +12,8 @@ const TEXTS = JSON.parse(readFileSync(listed, "utf8"));
 const { COURSES } = await import(
 	`data:text/javascript,${encodeURIComponent(readFileSync(`${folder}/courses.js`, "utf8"))}`
 );
-const CONTROL = "\uE009",
-	ENTER = "\uE007"; // WebDriver's codes
+const CONTROL = "\uE009";
+const ENTER = "\uE007"; // WebDriver's codes
 
 const textOf = (page, selector) =>
 	page.run((wanted) => document.querySelector(wanted)?.textContent, selector);
@@ -201,18 +201,19 @@ const shown = (page) =>
 
 // The first failure ends the walk, because the next test would wait in vain.
 async function walk(engine) {
-	const server = await nginx(folder, scratch),
-		page = await Browser.open(engine, scratch);
+	const server = await nginx(folder, scratch);
+	const page = await Browser.open(engine, scratch);
 	for (const [name, test] of Object.entries(TESTS)) {
 		const failure = await test(page, server).then(
 			() => "",
 			async (error) => `${error.message}\nthe page shows: ${await shown(page).catch(String)}`,
 		);
 		console.log(JSON.stringify({ name: `${engine}: ${name}`, wrong: failure }));
-		if (process.env.PICTURES)
+		if (process.env.PICTURES) {
 			await page.picture(
 				`${process.env.PICTURES}/${engine}-${name.replace(/\W+/g, "-")}.png`,
 			);
+		}
 		if (failure) break;
 	}
 	await Promise.all([page.end(), server.end()]);

@@ -27,16 +27,16 @@ const STEP = 110; // thousandths of a tick
 
 // The facts at a moment, from the record alone.
 function factsAt({ run, event, nodes }, empty) {
-	const node = (id) => nodes[id - 1].view,
-		ever = (is) => run.after.some(is),
-		sent = (type) =>
-			run.messages.filter((m) => m.type === type && m.from !== m.to && m.sentEvent <= event);
+	const node = (id) => nodes[id - 1].view;
+	const ever = (is) => run.after.some(is);
+	const sent = (type) =>
+		run.messages.filter((m) => m.type === type && m.from !== m.to && m.sentEvent <= event);
 	const answers = (id) =>
 		sent("MsgVoteResp").filter((m) => m.to === id - 1 && m.term === node(id).term);
 	const votes = (id) =>
 		1 + answers(id).filter((m) => !m.x.reject && m.delivery === 0 && m.end <= event).length;
-	const leader = nodes.find(({ view }) => view.role === "L")?.view,
-		write = (label) => run.ops.find((op) => `${op.key}=${op.value}` === label);
+	const leader = nodes.find(({ view }) => view.role === "L")?.view;
+	const write = (label) => run.ops.find((op) => `${op.key}=${op.value}` === label);
 	return { run, event, nodes, empty, node, ever, sent, answers, votes, leader, write };
 }
 
@@ -133,9 +133,9 @@ const TRUE = [
 
 // Returns the false sentences of a playback. Each headline is also logged once.
 function falseIn(playback, { name, steps, empty }, passed, since = 0) {
-	const recording = new Recording(playback.update, playback.text),
-		{ from, cheer } = cueOf(playback, recording.run, passed),
-		wrong = new Set();
+	const recording = new Recording(playback.update, playback.text);
+	const { from, cheer } = cueOf(playback, recording.run, passed);
+	const wrong = new Set();
 	const known = {
 		steps,
 		cheer,
@@ -149,9 +149,9 @@ function falseIn(playback, { name, steps, empty }, passed, since = 0) {
 		(passed ? Math.min(playback.update.now, (cheer?.time ?? 0) + 7000) : playback.update.now);
 		time += STEP
 	) {
-		const scene = new Scene(recording, time),
-			{ title, reason } = headlineOf(scene, playback, known),
-			facts = { ...factsAt(scene, empty), id: Number(/\d/.exec(title)) };
+		const scene = new Scene(recording, time);
+		const { title, reason } = headlineOf(scene, playback, known);
+		const facts = { ...factsAt(scene, empty), id: Number(/\d/.exec(title)) };
 		for (const sentence of [title, reason].filter(Boolean)) {
 			const checks = TRUE.filter(([pattern]) => pattern.test(sentence));
 			if (
@@ -159,18 +159,20 @@ function falseIn(playback, { name, steps, empty }, passed, since = 0) {
 				!checks.every(([pattern, holds]) =>
 					holds(facts, ...pattern.exec(sentence).slice(1)),
 				)
-			)
+			) {
 				wrong.add(sentence);
+			}
 		}
-		if (process.env.HEADLINES && last !== title + reason)
+		if (process.env.HEADLINES && last !== title + reason) {
 			appendFileSync(
 				process.env.HEADLINES,
 				`${name}, ${passed ?? (since ? "stopped" : "")} ${time / 1000}: ${title} | ${reason}\n`,
 			);
+		}
 		last = title + reason;
 	}
-	const behind = { ...known, isBehind: true },
-		summary = headlineOf(new Scene(recording, playback.update.now), playback, behind);
+	const behind = { ...known, isBehind: true };
+	const summary = headlineOf(new Scene(recording, playback.update.now), playback, behind);
 	return [
 		...wrong,
 		...(summary.place || /Step/.test(summary.reason) || noteOf(playback, behind, summary)
@@ -180,10 +182,10 @@ function falseIn(playback, { name, steps, empty }, passed, since = 0) {
 }
 
 for (const one of JSON.parse(readFileSync(file, "utf8"))) {
-	const { name, empty, steps, last } = one,
-		engine = await Engine.load(readFileSync(one.path)),
-		playback = firstPlayback(engine, empty),
-		wrong = [];
+	const { name, empty, steps, last } = one;
+	const engine = await Engine.load(readFileSync(one.path));
+	const playback = firstPlayback(engine, empty);
+	const wrong = [];
 	const end = new Scene(new Recording(playback.update, playback.text), playback.update.now);
 	if (last) {
 		const { title, reason } = headlineOf(end, playback, { steps });
@@ -194,9 +196,10 @@ for (const one of JSON.parse(readFileSync(file, "utf8"))) {
 		for (const passed of [
 			null,
 			...steps.filter(({ marker }) => !empty.includes(marker)).map(({ id }) => id),
-		])
+		]) {
 			wrong.push(...falseIn(playback, one, passed));
-		if (end.leader)
+		}
+		if (end.leader) {
 			wrong.push(
 				...falseIn(
 					continuedPlayback(engine, empty, stoppedAt(playback.text, end.time), [
@@ -207,6 +210,7 @@ for (const one of JSON.parse(readFileSync(file, "utf8"))) {
 					end.time,
 				),
 			);
+		}
 	}
 	console.log(JSON.stringify({ name, wrong: [...new Set(wrong)].join("\n") }));
 }

@@ -99,8 +99,8 @@ class Host {
 
 	// Publishes new content for a file, and updates its hash in sw.js as build.py would.
 	publish(name, text) {
-		const hash = (data) => createHash("sha256").update(data).digest("hex"),
-			old = hash(this.read(name));
+		const hash = (data) => createHash("sha256").update(data).digest("hex");
+		const old = hash(this.read(name));
 		this.changed[name] = text;
 		this.changed["sw.js"] = this.read("sw.js").toString().replaceAll(old, hash(text));
 	}
@@ -166,8 +166,8 @@ async function versions(page) {
 
 const TESTS = {
 	"a check and the playground work under the policy of site.md": async (context, host) => {
-		const page = await open(context, host.address),
-			refused = [];
+		const page = await open(context, host.address);
+		const refused = [];
 		page.on(
 			"console",
 			(message) =>
@@ -277,8 +277,8 @@ const TESTS = {
 		context,
 		host,
 	) => {
-		const page = await openLight(context, host),
-			old = host.read("site.css");
+		const page = await openLight(context, host);
+		const old = host.read("site.css");
 		host.publish("site.css", `${old}/* new */`);
 		host.changed["site.css"] = old;
 		await page.reload();
@@ -359,8 +359,8 @@ const TESTS = {
 	},
 	"a login that has ended leaves nothing behind": async (context, host) => {
 		// not stored yet
-		const page = await openLight(context, host),
-			names = ["clang/llvm-resources.tar.packed", "clang/clang.js"];
+		const page = await openLight(context, host);
+		const names = ["clang/llvm-resources.tar.packed", "clang/clang.js"];
 		const sizes = () =>
 			page.evaluate(
 				(all) =>
@@ -401,8 +401,8 @@ const TESTS = {
 		await page.getByText("one of its files did not arrive").waitFor();
 	},
 	"what two tabs write is kept from both": async (context, host) => {
-		const first = await openLight(context, host),
-			second = await open(context, host.address);
+		const first = await openLight(context, host);
+		const second = await open(context, host.address);
 		await write(first, "/* the first tab, */"); // becomes a version at once
 		await write(first, "/* and more of it */");
 		await write(second, "/* the second tab */");
@@ -417,8 +417,8 @@ const TESTS = {
 await run(
 	TESTS,
 	async (body) => {
-		const context = await newContext({ serviceWorkers: "allow" }),
-			host = await new Host().open();
+		const context = await newContext({ serviceWorkers: "allow" });
+		const host = await new Host().open();
 		await body(context, host).finally(() => context.close().then(() => host.server.close()));
 	},
 	words,

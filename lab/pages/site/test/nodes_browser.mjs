@@ -10,15 +10,15 @@ import { deepEqual, equal, match } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as site from "./testing_browser.mjs";
 
-const [listed, address, ...words] = site.ARGUMENTS,
-	TEXTS = JSON.parse(readFileSync(listed, "utf8")),
-	{ until } = site;
-const page = await (await site.newContext({ viewport: { width: 1440, height: 900 } })).newPage(),
-	errors = [];
+const [listed, address, ...words] = site.ARGUMENTS;
+const TEXTS = JSON.parse(readFileSync(listed, "utf8"));
+const { until } = site;
+const page = await (await site.newContext({ viewport: { width: 1440, height: 900 } })).newPage();
+const errors = [];
 page.on("pageerror", (error) => errors.push(error.message));
 
-const nodes = page.locator(".nodes"),
-	key = (name) => nodes.getByRole("button", { name, exact: true });
+const nodes = page.locator(".nodes");
+const key = (name) => nodes.getByRole("button", { name, exact: true });
 const headline = async () =>
 	`${await page.textContent(".nodes-headline h2")} | ${await page.textContent(".nodes-headline p")}`;
 const tone = () => page.getAttribute(".nodes-headline", "data-tone");
@@ -186,8 +186,8 @@ const TESTS = {
 	},
 	"a stage that stands draws nothing, and one that plays does": async () => {
 		await page.evaluate(() => {
-			const context = document.querySelector(".nodes-ring canvas").getContext("2d"),
-				clear = context.clearRect.bind(context);
+			const context = document.querySelector(".nodes-ring canvas").getContext("2d");
+			const clear = context.clearRect.bind(context);
 			window.drawn = 0;
 			context.clearRect = (...area) => clear(...area, window.drawn++);
 		});
@@ -202,8 +202,8 @@ const TESTS = {
 		await write("r3");
 		await write("r4"); // it stands at the end of its playback
 		const picture = () =>
-				page.locator(".nodes-ring canvas").evaluate((canvas) => canvas.toDataURL()),
-			seen = new Set();
+			page.locator(".nodes-ring canvas").evaluate((canvas) => canvas.toDataURL());
+		const seen = new Set();
 		await key("Play the run").click();
 		await until(async () => seen.add(await picture()).size > 3);
 		equal(await count(/holds a=2/), 5);
@@ -266,8 +266,8 @@ const TESTS = {
 				(insert) =>
 					new Promise((resolve) => {
 						// the headline stands only until the text has compiled
-						const stage = document.querySelector(".nodes"),
-							view = window.editor();
+						const stage = document.querySelector(".nodes");
+						const view = window.editor();
 						new MutationObserver(
 							() =>
 								stage.matches(".is-stale") &&

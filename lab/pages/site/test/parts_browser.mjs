@@ -9,8 +9,8 @@ import { choose, inTree } from "./testing_browser.mjs";
 const check = (page, insert, part, types) =>
 	page.evaluate(
 		async (given) => {
-			const { EditorView } = await import("./editor.js"),
-				one = (selector) => document.querySelector(selector);
+			const { EditorView } = await import("./editor.js");
+			const one = (selector) => document.querySelector(selector);
 			const view = EditorView.findFromDOM(one(".editor-pane:not([hidden]) .cm-editor"));
 			const until = (holds) =>
 				new Promise((resolve) => {
@@ -30,16 +30,18 @@ const check = (page, insert, part, types) =>
 					(key) => key.querySelector(".sign")?.getAttribute("class").slice(5) ?? "",
 				),
 			});
-			if (given.insert)
+			if (given.insert) {
 				view.dispatch({
 					changes: { from: 0, to: view.state.doc.length, insert: given.insert },
 				});
+			}
 			document.querySelectorAll(".way button")[given.part].click();
 			one(".main-key").click();
 			await until(() => one(".step-verdict:not(.old)"));
 			const first = shown();
-			if (given.types)
+			if (given.types) {
 				view.dispatch({ changes: { from: 0, insert: " " }, userEvent: "input.type" });
+			}
 			if (one(".next-bar.busy")) await until(() => !one(".next-bar.busy"));
 			return { first, last: shown() };
 		},
@@ -49,8 +51,8 @@ const check = (page, insert, part, types) =>
 // The tests in a course with a tester. The page shows another course at first, whose compiler has
 // loaded.
 export function partTests(course) {
-	const SOLVED = inTree(`lab/courses/${course}/${course}.c`),
-		asked = [];
+	const SOLVED = inTree(`lab/courses/${course}/${course}.c`);
+	const asked = [];
 	return {
 		"the chosen part fails before other parts have run, and a key stops the check": async (
 			page,

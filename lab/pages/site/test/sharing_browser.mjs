@@ -21,11 +21,11 @@ import {
 	withoutCompiler,
 } from "./testing_browser.mjs";
 
-const [address, solutions, ...words] = ARGUMENTS,
-	COURSES = await coursesAt(address);
+const [address, solutions, ...words] = ARGUMENTS;
+const COURSES = await coursesAt(address);
 const fetched = async (name) => (await fetch(address + name)).json();
-const [FIRST] = Object.keys(COURSES),
-	COURSE = await fetched(COURSES[FIRST].texts);
+const [FIRST] = Object.keys(COURSES);
+const COURSE = await fetched(COURSES[FIRST].texts);
 const TWO_LEADERS = {
 	...JSON.parse(readFileSync(solutions)),
 	e3: "\tr->vote = r->id;\n\tr->step = raft_step_candidate;\n\traft_reset(r, r->term + 1);\n\tr->tick = raft_tick_election;\n\tr->state = RAFT_STATE_CANDIDATE;\n",
@@ -46,8 +46,9 @@ const refusal = (text) =>
 function forged(json) {
 	const digits = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 	let text = "";
-	for (let n = BigInt(`0x${deflateSync(json).toString("hex")}`); n; n /= 62n)
+	for (let n = BigInt(`0x${deflateSync(json).toString("hex")}`); n; n /= 62n) {
 		text = digits[n % 62n] + text;
+	}
 	return `1${text}`;
 }
 
@@ -82,12 +83,13 @@ async function type(page, text) {
 const storage = (page) =>
 	page.evaluate(async () => {
 		const done = (request) =>
-				new Promise((resolve) => (request.onsuccess = () => resolve(request.result))),
-			found = [Object.entries(localStorage).sort()];
+			new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+		const found = [Object.entries(localStorage).sort()];
 		for (const { name } of await indexedDB.databases()) {
 			const base = await done(indexedDB.open(name));
-			for (const table of base.objectStoreNames)
+			for (const table of base.objectStoreNames) {
 				found.push(await done(base.transaction(table).objectStore(table).getAll()));
+			}
 		}
 		return JSON.stringify(found);
 	});
@@ -104,19 +106,19 @@ async function share(page) {
 const TESTS = {
 	"format: each course's code comes back, and the link has only letters and digits": async () => {
 		for (const [name, { texts }] of Object.entries(COURSES)) {
-			const course = await fetched(texts),
-				{ id } = course.steps[0],
-				mark = '中文("\\");',
-				[file] = Object.keys(course.files);
-			const body = course.steps[0].file ? `void ${id}(void)\n{\n${mark}\n}` : `${mark}\n\t`,
-				code = course.tested ? course.files[file] + mark : { [id]: body };
-			const files = filesWith(course, code),
-				shared = {
-					course: name,
-					step: id,
-					code: codeOf(course, files).code,
-					run: { text: "1.5 stop\n", time: 7 },
-				};
+			const course = await fetched(texts);
+			const { id } = course.steps[0];
+			const mark = '中文("\\");';
+			const [file] = Object.keys(course.files);
+			const body = course.steps[0].file ? `void ${id}(void)\n{\n${mark}\n}` : `${mark}\n\t`;
+			const code = course.tested ? course.files[file] + mark : { [id]: body };
+			const files = filesWith(course, code);
+			const shared = {
+				course: name,
+				step: id,
+				code: codeOf(course, files).code,
+				run: { text: "1.5 stop\n", time: 7 },
+			};
 			const packed = await packShared(shared);
 			assert.match(packed, /^1[0-9A-Za-z]+$/);
 			assert.deepEqual(
@@ -139,12 +141,14 @@ const TESTS = {
 	},
 	"format: damaged, cut and huge links are refused": async () => {
 		const packed = await packShared({ course: FIRST, step: "e1", code: TWO_LEADERS });
-		for (let at = 1; at < packed.length; at += 17)
+		for (let at = 1; at < packed.length; at += 17) {
 			for (const text of [
 				packed.slice(0, at),
 				packed.slice(0, at) + (packed[at] === "a" ? "b" : "a") + packed.slice(at + 1),
-			])
+			]) {
 				assert.equal(await refusal(text), "shared-damaged");
+			}
+		}
 		for (const json of [
 			"null",
 			"{}",
@@ -153,8 +157,9 @@ const TESTS = {
 			'["c","e1",{},5,5]',
 			'["c","e1",{},"99999999 stop",5]',
 			'["c","e1",{},"",-1]',
-		])
+		]) {
 			assert.equal(await refusal(forged(json)), "shared-damaged", json);
+		}
 		assert.deepEqual(
 			await Promise.all(
 				["", `2${packed}`, forged(" ".repeat(1e7)), "1".repeat(1e6)].map(refusal),
@@ -178,9 +183,9 @@ const TESTS = {
 		const page = await open(`${address}#course=${FIRST}`, false);
 		await type(page, "int mine;");
 		await page.locator(".kept", { hasText: "Saved" }).waitFor();
-		const own = await textOf(page),
-			before = await storage(page),
-			other = await page.context().newPage();
+		const own = await textOf(page);
+		const before = await storage(page);
+		const other = await page.context().newPage();
 		for (const tab of [other, page]) {
 			// a new tab, and the tab of the reader's work
 			await tab.goto(await linkTo({ e3: `/* ${MARKUP} */\n` }));
@@ -217,8 +222,8 @@ const TESTS = {
 		await page.waitForSelector(".cm-content");
 		await put(page, TWO_LEADERS);
 		await page.locator(".nodes-headline", { hasText: "Two leaders" }).waitFor();
-		const sent = await share(page),
-			picture = await seen(page);
+		const sent = await share(page);
+		const picture = await seen(page);
 		await page.locator("header").getByRole("button", { name: "Play", exact: true }).click();
 		await page.frameLocator("iframe").locator(".page:not([inert])").waitFor();
 		await page.locator(".frame-tools").getByRole("button", { name: "Share" }).click();
@@ -237,9 +242,9 @@ const TESTS = {
 		await reader.evaluate(() => (window.ran = null));
 		await reader.goto(played);
 		await hasRun(reader);
-		const wanted = await unpackShared(played.split("=")[1]),
-			got = await share(reader),
-			head = (one) => one.run.text.replace(/[\d.]+ stop\n$/, "");
+		const wanted = await unpackShared(played.split("=")[1]);
+		const got = await share(reader);
+		const head = (one) => one.run.text.replace(/[\d.]+ stop\n$/, "");
 		assert.deepEqual(
 			[got.code, got.run.time, head(got)],
 			[sent.code, wanted.run.time, head(wanted)],

@@ -19,8 +19,8 @@ const TYPES = { html: "text/html", js: "text/javascript", css: "text/css" };
 const IDLE = 0.1; // processor seconds in a second
 let sent = 0;
 const server = createServer(async ({ url }, answer) => {
-	const name = url.replace(/^\/|\?.*/g, "") || "index.html",
-		bytes = await readFile(`${ARGUMENTS[0]}/${name}`).catch(() => "");
+	const name = url.replace(/^\/|\?.*/g, "") || "index.html";
+	const bytes = await readFile(`${ARGUMENTS[0]}/${name}`).catch(() => "");
 	sent += bytes.length;
 	answer
 		.writeHead(bytes ? 200 : 404, {
@@ -30,11 +30,11 @@ const server = createServer(async ({ url }, answer) => {
 		.end(bytes);
 });
 await new Promise((done) => server.listen(0, "127.0.0.1", done));
-const address = `http://127.0.0.1:${server.address().port}/`,
-	COURSES = await coursesAt(address),
-	[FIRST, ...OTHERS] = Object.keys(COURSES);
-const page = await (await newContext({ serviceWorkers: "allow" })).newPage(),
-	system = await browser.newBrowserCDPSession();
+const address = `http://127.0.0.1:${server.address().port}/`;
+const COURSES = await coursesAt(address);
+const [FIRST, ...OTHERS] = Object.keys(COURSES);
+const page = await (await newContext({ serviceWorkers: "allow" })).newPage();
+const system = await browser.newBrowserCDPSession();
 const processor = async () =>
 	(await system.send("SystemInfo.getProcessInfo")).processInfo.reduce(
 		(sum, { cpuTime }) => sum + cpuTime,

@@ -7,10 +7,10 @@ import { deepEqual, match, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { ARGUMENTS, browser, newContext, open as openPage, put, run } from "./testing_browser.mjs";
 
-const [given, address] = ARGUMENTS,
-	{ course, text, empty, notes } = JSON.parse(readFileSync(given, "utf8"));
-const page = await openPage(await newContext(), `${address}#course=${course}`),
-	{ keyboard } = page;
+const [given, address] = ARGUMENTS;
+const { course, text, empty, notes } = JSON.parse(readFileSync(given, "utf8"));
+const page = await openPage(await newContext(), `${address}#course=${course}`);
+const { keyboard } = page;
 const IDS = Object.keys(notes).sort();
 const caption = () => page.textContent(".stepper-caption");
 const row = (name) => page.locator(`.stepper [data-value="${name}"] dd`).allTextContents();

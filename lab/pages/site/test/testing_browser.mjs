@@ -8,8 +8,8 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { launch } from "../../browser/harness.mjs";
 
-export const ARGUMENTS = process.argv.slice(4),
-	browser = await launch(process.argv[2], process.argv[3]);
+export const ARGUMENTS = process.argv.slice(4);
+export const browser = await launch(process.argv[2], process.argv[3]);
 // milliseconds of each wait; generous, because the machine may be busy
 const LONG = Number(process.env.LONG ?? 300000);
 
@@ -67,8 +67,9 @@ export async function inNewTab(page, inspect) {
 // Asks until the answer is true. Playwright's waitForFunction() asks with each frame, and does not
 // await the answer.
 export async function until(ask) {
-	for (const end = Date.now() + LONG; !(await ask()); await sleep(200))
+	for (const end = Date.now() + LONG; !(await ask()); await sleep(200)) {
 		ok(Date.now() < end, `Timeout: waited in vain for ${ask}`);
+	}
 }
 
 export const press = (page, name) =>
@@ -129,9 +130,9 @@ export async function saved(page) {
 	await until(() =>
 		page.evaluate(async (wanted) => {
 			const done = (request) =>
-					new Promise((resolve) => (request.onsuccess = () => resolve(request.result))),
-				texts = [];
-			for (const { name } of await indexedDB.databases())
+				new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+			const texts = [];
+			for (const { name } of await indexedDB.databases()) {
 				texts.push(
 					await done(
 						(await done(indexedDB.open(name)))
@@ -140,6 +141,7 @@ export async function saved(page) {
 							.get("raft.c"),
 					),
 				);
+			}
 			return texts.includes(wanted);
 		}, text),
 	);

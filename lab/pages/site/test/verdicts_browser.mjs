@@ -6,14 +6,17 @@
 import { readFileSync } from "node:fs";
 import { ARGUMENTS, browser, newContext } from "./testing_browser.mjs";
 
-const [address, texts] = ARGUMENTS,
-	page = await (await newContext()).newPage();
+const [address, texts] = ARGUMENTS;
+const page = await (await newContext()).newPage();
 const SILENCE_MS = 600000; // without a message from the grader
 await page.goto(`${address}LICENSES.txt`); // any page of the site that does nothing
 
 const judge = await page.evaluateHandle(async (silence) => {
 	const { Lab } = await import("./lab.js");
-	let lab, of, hear, timer;
+	let lab;
+	let of;
+	let hear;
+	let timer;
 	return ({ course, text, part }) =>
 		new Promise((resolve, reject) => {
 			hear = (message) => {
@@ -23,8 +26,9 @@ const judge = await page.evaluateHandle(async (silence) => {
 					() => reject(new Error(`the grader of ${course} does not answer`)),
 					silence,
 				);
-				if (message.verdict || message.broken || hasPart)
+				if (message.verdict || message.broken || hasPart) {
 					resolve(message.verdict ?? message.interim ?? message);
+				}
 			};
 			if (course !== of) {
 				lab?.leave();
@@ -35,6 +39,7 @@ const judge = await page.evaluateHandle(async (silence) => {
 			hear({});
 		});
 }, SILENCE_MS);
-for (const text of JSON.parse(readFileSync(texts, "utf8")))
+for (const text of JSON.parse(readFileSync(texts, "utf8"))) {
 	console.log(JSON.stringify(await judge.evaluate((call, one) => call(one), text)));
+}
 await browser.close();

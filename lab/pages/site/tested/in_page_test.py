@@ -16,7 +16,8 @@ from lab.grader.tester import Row
 from lab.pages.site.tested import in_page
 
 COURSE = courses.make(next(iter(courses.WITH_TESTERS)))
-TABLE, PART = COURSE.table, COURSE.table[1]
+TABLE = COURSE.table
+PART = COURSE.table[1]
 
 
 def rows(*results):
@@ -59,7 +60,8 @@ class InParts(unittest.TestCase):
     """Each part has a test "long", whose first run is long, and a test "short"."""
 
     def setUp(self):
-        self.runs, self.wrong = [], None
+        self.runs = []
+        self.wrong = None
         listed = "".join(
             f"{part.marker}\t{name}{part.marker}\ttitle\n"
             for part in TABLE

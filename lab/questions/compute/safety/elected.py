@@ -48,7 +48,8 @@ def script(scene: Scene, seed: int) -> Draft:
     scene.write(first, scene.one((0, 1, 2)))  # a long log with an old term
     scene.spread(first, scene.some(scene.others(first), 0, 1))
     scene.history(scene.one((1, 2)), away=first)
-    every, cut = logs_of(scene.nodes), scene.one(scene.ids)
+    every = logs_of(scene.nodes)
+    cut = scene.one(scene.ids)
     is_cut = seed % 2 == 1 and not is_control(seed)  # a control with four logs has too few options
     without = {one: log for one, log in every.items() if one != cut}
     logs = without if is_cut else every

@@ -100,7 +100,8 @@ def overwrite(scene: Scene, logs: Logs, node: int, index: int) -> Words:
 def script(scene: Scene, seed: int) -> Draft:
     _, rival, node = figure_8(scene, 5)
     logs = logs_of(scene.nodes)
-    log, right = logs[node], safe(scene, logs, node)
+    log = logs[node]
+    right = safe(scene, logs, node)
     need((right == copied(logs, node, 3)) == is_control(seed))
     wrong: dict[int, list[tuple[str, Words]]] = {}
     for index, mistake in [

@@ -73,7 +73,8 @@ def draft(
 
 
 def possible(scene: Scene, is_figure_8: bool) -> Draft:
-    explanation, leaders = [], []
+    explanation = []
+    leaders = []
     for leader in scenarios.figure_8(scene, 3) if is_figure_8 else history(scene):
         term = scene.nodes[leader].term
         leaders.append(leader)
@@ -135,7 +136,8 @@ def impossible(scene: Scene, version: str) -> Draft:
     right, wrong = scenario.play(
         scene, version, *[scene.put(node)] * is_election * scene.one((1, 2))
     )
-    logs, real = logs_of(wrong[-1].nodes), logs_of(right[-1].nodes)
+    logs = logs_of(wrong[-1].nodes)
+    real = logs_of(right[-1].nodes)
     found = violations(logs)
     need([bool(one) for one in found] == [one == version for one in CAUSES])
     violation = join(one or NOTHING for one in found)

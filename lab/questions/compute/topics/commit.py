@@ -93,7 +93,8 @@ def follower(scene: Scene) -> list[Part]:
 
 def reaching(scene: Scene, leader: int, reached: list[int]) -> list[tuple[Words, list[int]]]:
     """Changes of the followers that the next event reaches."""
-    at, missed = len(scene.events) + 1, scene.others(leader, *reached)
+    at = len(scene.events) + 1
+    missed = scene.others(leader, *reached)
     more = [(nodes(missed[:n]), reached + missed[:n]) for n in range(1, min(len(missed), 2) + 1)]
     fewer = [(nodes(reached[:n]), reached[n:]) for n in range(1, min(len(reached), 2) + 1)]
     return [

@@ -33,7 +33,8 @@ def late(scene: Scene) -> list[Part]:
     scene.do(*(f"repeat {m.id}" for m in requests[:arrived]))
     scene.describe(node, "log")
     again = requests[arrived - 1] if scene.is_control else scene.one(requests[: arrived - 1])
-    due, early = requests[arrived], scene.one(requests[arrived + 2 :])
+    due = requests[arrived]
+    early = scene.one(requests[arrived + 2 :])
     events = scene.one(
         (
             [again, due, early],
@@ -68,7 +69,8 @@ def index(scene: Scene) -> list[Part]:
     scene.begin(scene.one((3, 5)))
     leader = scene.converge()
     scene.write(leader, 4)
-    followers, replies = sorted(scene.some(scene.others(leader), 2, 2)), []
+    followers = sorted(scene.some(scene.others(leader), 2, 2))
+    replies = []
     for follower in followers:
         requests = scene.inbox(follower, APPEND)
         lost = scene.one(requests[1:])

@@ -14,7 +14,8 @@ from lab.questions.compute.words import say
 
 def vote(scene: Scene) -> list[Part]:
     """A node votes and restarts. Then more candidates ask, and perhaps the same one again."""
-    node, term = voter(scene), scene.next_term()
+    node = voter(scene)
+    term = scene.next_term()
     first, rival, *others = (
         scene.request(one, term + scene.one((0, int(at > 1))), node)
         for at, one in enumerate(scene.some(scene.others(node), 2, 3))

@@ -37,7 +37,8 @@ def asked_twice(scene: Scene, skipped_terms: Sequence[int]) -> tuple[int, list[M
     """A node, and the requests of two candidates in higher terms. Except in a control, one has an
     older log."""
     voter(scene)
-    last, term = {one: node.last for one, node in scene.nodes.items()}, scene.next_term()
+    last = {one: node.last for one, node in scene.nodes.items()}
+    term = scene.next_term()
     node, *candidates = scene.one(
         [
             ids

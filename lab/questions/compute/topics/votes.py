@@ -59,11 +59,13 @@ def logs(scene: Scene) -> list[Part]:
 
 def once(scene: Scene) -> list[Part]:
     """Candidates of the same term ask, some of them twice."""
-    node, term = voter(scene), scene.next_term()
+    node = voter(scene)
+    term = scene.next_term()
     requests = [scene.request(one, term, node) for one in scene.some(scene.others(node), 2, 3)]
     scene.do(f"repeat {requests[0].id}")
     scene.describe(node, "vote", "log")
-    first, second = scene.one(requests), scene.one(requests)
+    first = scene.one(requests)
+    second = scene.one(requests)
     scene.keep([first, second])
     scene.receive(first, again=first == second)
     scene.receive(second)

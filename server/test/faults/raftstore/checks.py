@@ -25,7 +25,8 @@ def per_key(ops: Sequence[Op]) -> list[Op]:
 
 
 def parts(request: Request, keys: list[str]) -> Iterator[Op]:
-    writes, found = request.kind in ("put", "delete"), dict(request.pairs)
+    writes = request.kind in ("put", "delete")
+    found = dict(request.pairs)
     if request.ret is None and (request.refused or not writes):
         return
     last = request.pairs[-1][0] if request.more and request.pairs else "~"
@@ -117,7 +118,8 @@ def check_ranges(sightings: Iterable[Sighting]) -> Iterator[Violation]:
         # the first answer, and the last call
         gaps[place] = gaps.get(place, each)._replace(call=each.call)
     for one, other in itertools.combinations(gaps.values(), 2):
-        start, end = max(one.start, other.start), min(one.end, other.end)
+        start = max(one.start, other.start)
+        end = min(one.end, other.end)
         if one.node != other.node and start < end and one.ret < other.call and other.ret < one.call:
             at = max(one.ret, other.ret)
             yield Violation(

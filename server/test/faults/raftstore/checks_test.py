@@ -18,7 +18,8 @@ from server.test.faults.raftstore import checks  # noqa: E402
 from server.test.faults.raftstore.clients import Request, Sighting, mismatches  # noqa: E402
 from server.test.faults.raftstore.nodes import Range  # noqa: E402
 
-ONE, TWO = ("01", Pair(7, 1, 1, 1)), ("02", Pair(8, 2, 2, 1))
+ONE = ("01", Pair(7, 1, 1, 1))
+TWO = ("02", Pair(8, 2, 2, 1))
 PUTS = [
     Request("a0", "a", "put", "01", 1, value=7, ret=2, revision=1),
     Request("a0", "a", "put", "02", 3, value=8, ret=4, revision=2),

@@ -141,12 +141,11 @@ class Writer(NodeClient):
             self.use_current_node()
             return False
         except NoAnswer as err:
-            request.error, request.refused = (
-                str(err),
-                now() if err.code == DEADLINE_EXCEEDED else None,
-            )
+            request.error = str(err)
+            request.refused = now() if err.code == DEADLINE_EXCEEDED else None
         else:
-            request.ret, request.revision = now(), int(answer["header"].get("revision", 0))
+            request.ret = now()
+            request.revision = int(answer["header"].get("revision", 0))
             request.pairs = [(decode(each["key"]), pair_of(each)) for each in found]
             request.count = int(answer.get("count", answer.get("deleted", 0)))
             request.more = answer.get("more", False)
@@ -199,7 +198,8 @@ class RangeWatcher(NodeClient):
         if self.node not in self.cluster.nodes:
             self.use_current_node()
         assert isinstance(self.connection, Pages)
-        call, name = now(), self.node.node_name
+        call = now()
+        name = self.node.node_name
         try:
             view = self.connection.view()
         except (NotSent, NoAnswer):
@@ -223,5 +223,6 @@ class RangeWatcher(NodeClient):
 def mismatches(ranges: list[Range]) -> list[tuple[str, str]]:
     """The end of a range and the start of the next one, wherever they differ. "~" comes after all
     keys."""
-    ends, starts = ["", *(r.end or "~" for r in ranges)], [*(r.start for r in ranges), "~"]
+    ends = ["", *(r.end or "~" for r in ranges)]
+    starts = [*(r.start for r in ranges), "~"]
     return [(end, start) for end, start in zip(ends, starts) if end != start]

@@ -4,8 +4,11 @@
 import ctypes
 import os
 
-MDB_NOSUBDIR, MDB_RDONLY, MDB_NOLOCK = 0x4000, 0x20000, 0x400000
-MDB_NEXT, MDB_NOTFOUND = 8, -30798
+MDB_NOSUBDIR = 0x4000
+MDB_RDONLY = 0x20000
+MDB_NOLOCK = 0x400000
+MDB_NEXT = 8
+MDB_NOTFOUND = -30798
 
 
 class Value(ctypes.Structure):
@@ -24,14 +27,15 @@ def read(path: str) -> dict[str, bytes]:
         if status:
             raise OSError(f"{path}: LMDB has returned {status}")
 
-    lmdb, at = ctypes.CDLL("liblmdb.so.0"), ctypes.byref
-    env, txn, cursor, bucket = (
-        ctypes.c_void_p(),
-        ctypes.c_void_p(),
-        ctypes.c_void_p(),
-        ctypes.c_uint(),
-    )
-    key, value, pairs = Value(), Value(), {}
+    lmdb = ctypes.CDLL("liblmdb.so.0")
+    at = ctypes.byref
+    env = ctypes.c_void_p()
+    txn = ctypes.c_void_p()
+    cursor = ctypes.c_void_p()
+    bucket = ctypes.c_uint()
+    key = Value()
+    value = Value()
+    pairs = {}
     check(lmdb.mdb_env_create(at(env)))
     check(lmdb.mdb_env_set_maxdbs(env, 1))
     check(lmdb.mdb_env_set_mapsize(env, ctypes.c_size_t(os.path.getsize(path))))

@@ -133,10 +133,8 @@ class StoreCluster(Cluster):
         self.newest: Node | None = None  # of those that have replaced another
         self.retired: list[Node] = []  # were replaced while they ran
         for faults in map(faults_of, range(1, HOSTS)):  # of the spare machines, too
-            faults.preempt_per_mille, faults.preempt_max_ns = (
-                options.preempt_per_mille,
-                options.preempt_max_ms * MS_NS,
-            )
+            faults.preempt_per_mille = options.preempt_per_mille
+            faults.preempt_max_ns = options.preempt_max_ms * MS_NS
             faults.sync_delay_ns = options.raftstore.sync_ms * MS_NS
             for link in faults.links[1:]:
                 link.delay_ns = options.raftstore.latency_ms * MS_NS
@@ -151,7 +149,8 @@ class StoreCluster(Cluster):
 
     def flags(self, member: Member) -> list[str]:
         assert isinstance(member, Node)
-        options, store = member.options, member.options.raftstore
+        options = member.options
+        store = member.options.raftstore
         member.cluster_flags = member.cluster_flags or ["--initial-cluster", self.everybody()]
         return [
             "--name",
@@ -172,7 +171,8 @@ class StoreCluster(Cluster):
     def leader(self) -> Member | None:
         """The first node that reports that it leads the range of the newest key."""
         for node in self.nodes:
-            view, key = node.fetch_view(0.5), key_of(newest_key(node.options))
+            view = node.fetch_view(0.5)
+            key = key_of(newest_key(node.options))
             if view and any(
                 r.start <= key < (r.end or "~") and r.leader == view.id for r in view.ranges
             ):

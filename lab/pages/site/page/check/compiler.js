@@ -35,8 +35,8 @@ export class Compiler {
 
 	// Runs clang or lld. Returns: {ok, log, out}; out is the program's standard output.
 	#call(argv, files, stdin, isLastTry = false) {
-		const printed = [],
-			print = (bytes) => bytes && printed.push(DECODER.decode(bytes, { stream: false }));
+		const printed = [];
+		const print = (bytes) => bytes && printed.push(DECODER.decode(bytes, { stream: false }));
 		const parts = [];
 		let read = 0;
 		const given = (length) => {
@@ -56,8 +56,10 @@ export class Compiler {
 			return { ok: true, log: printed.join(""), out: concatenated(parts) };
 		} catch (error) {
 			if (error.code === undefined && !isLastTry)
-				// no exit status: the engine has failed, and not the student's code
+			// no exit status: the engine has failed, and not the student's code
+			{
 				return this.#call(argv, files, stdin, true);
+			}
 			return { ok: false, log: printed.join("") || String(error) };
 		}
 	}

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // An instance of a module that contains a student's code, and its minimal system: an environment,
 // and files to print to. All other system calls are forbidden by name.
-const ENCODER = new TextEncoder(),
-	DECODER = new TextDecoder();
+const ENCODER = new TextEncoder();
+const DECODER = new TextDecoder();
 const ROOT = 3; // the file descriptor of "/"
-const ABSENT = 8,
-	SUCCESS = 0; // of WASI's error numbers: no such file descriptor
+const ABSENT = 8;
+const SUCCESS = 0; // of WASI's error numbers: no such file descriptor
 const FORBIDDEN = {
 	fd_close: "close",
 	fd_read: "read",
@@ -43,12 +43,12 @@ export class Instance {
 	#system(write) {
 		return {
 			fd_write: (file, vectors, count, written) => {
-				const { buffer } = this.exports.memory,
-					view = new DataView(buffer);
+				const { buffer } = this.exports.memory;
+				const view = new DataView(buffer);
 				let length = 0;
 				for (let i = 0; i < count; i++) {
-					const at = view.getUint32(vectors + 8 * i, true),
-						size = view.getUint32(vectors + 8 * i + 4, true);
+					const at = view.getUint32(vectors + 8 * i, true);
+					const size = view.getUint32(vectors + 8 * i + 4, true);
 					write(file, new Uint8Array(buffer, at, size));
 					length += size;
 				}
@@ -85,8 +85,10 @@ export class Instance {
 
 	#grow(bytes) {
 		if (!bytes)
-			// growing by nothing would take as long as real growth
+		// growing by nothing would take as long as real growth
+		{
 			return this.exports.memory.buffer.byteLength;
+		}
 		try {
 			return this.exports.memory.grow(Math.ceil(bytes / 65536)) * 65536;
 		} catch {
@@ -108,8 +110,8 @@ export class Instance {
 
 	// Puts a text into the module's memory.
 	give(text) {
-		const bytes = ENCODER.encode(text),
-			address = this.exports.room(bytes.length);
+		const bytes = ENCODER.encode(text);
+		const address = this.exports.room(bytes.length);
 		this.memory.set(bytes, address);
 		return address;
 	}

@@ -54,12 +54,16 @@ export class Lab {
 	#take(data) {
 		if (data.compiled) modules.set(data.compiled.hash, data.compiled.module);
 		if ((data.serial ?? this.#serial) !== this.#serial)
-			// a check that was given up
+		// a check that was given up
+		{
 			return;
+		}
 		const result = data.verdict ?? data.interim;
 		if (result && this.#checked !== null)
-			// the grader's own time leaves out the pauses
+		// the grader's own time leaves out the pauses
+		{
 			result.seconds = (performance.now() - this.#began) / 1000;
+		}
 		if (data.interim || (data.rest && this.rest)) this.rest = data.rest ?? {};
 		if (data.verdict || data.stopped || data.broken) this.rest = this.#checked = null;
 		if (data.ready) this.#began = performance.now();
@@ -70,8 +74,10 @@ export class Lab {
 		this.#asking.get(data.ticket)?.resolve(data.questions);
 		this.#asking.delete(data.ticket);
 		if (data.broken)
-			// after any such error, Python may be damaged
+		// after any such error, Python may be damaged
+		{
 			this.#end();
+		}
 		this.#hear(data);
 	}
 

@@ -24,12 +24,12 @@ const RESULTS = [
 ]; // runner_kit.h
 const DECODER = new TextDecoder();
 // Limits on a test's output, in bytes: how much is kept, and how much counts as endless.
-const MOST_PRINTED = 1 << 20,
-	ENDLESS = 8 << 20;
+const MOST_PRINTED = 1 << 20;
+const ENDLESS = 8 << 20;
 const PLACES = 8192; // in runner.c, too
 // bytes reported from the start and end of the output (runner_run.c)
-const HEAD = 2048,
-	TAIL = 12288;
+const HEAD = 2048;
+const TAIL = 12288;
 
 class Test extends Instance {
 	#bottom;
@@ -122,10 +122,10 @@ class Test extends Instance {
 	}
 
 	run(name) {
-		const places = this.#play(name),
-			exports = this.exports,
-			result = RESULTS[exports.result()];
-		if (this.#damaged)
+		const places = this.#play(name);
+		const exports = this.exports;
+		const result = RESULTS[exports.result()];
+		if (this.#damaged) {
 			return {
 				name,
 				result: "crash",
@@ -137,6 +137,7 @@ class Test extends Instance {
 				outside: false,
 				callers: false,
 			};
+		}
 		const message = result === "pass" ? "" : this.take(exports.message());
 		const wrong = result !== "pass" && exports.in_reference();
 		return {
@@ -173,10 +174,10 @@ export class Program {
 	run(request, environment, inspect = () => {}) {
 		const [name, event] = request.split(" ");
 		const test = new Test(this.#module, {
-				...environment,
-				...(event && { RAFTLAB_LINES: event }),
-			}),
-			found = test.run(name);
+			...environment,
+			...(event && { RAFTLAB_LINES: event }),
+		});
+		const found = test.run(name);
 		inspect(test.places);
 		return found;
 	}

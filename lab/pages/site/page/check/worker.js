@@ -30,9 +30,9 @@ import { unpacked } from "./packed.js";
 import { REACHED_DELAY_MS } from "../editor/reached.js";
 
 const ask = globalThis.fetch.bind(globalThis);
-const [courseName, isAgain] = globalThis.name.split(" "),
-	course = COURSES[courseName],
-	objects = [...course.tests, ...course.playground];
+const [courseName, isAgain] = globalThis.name.split(" ");
+const course = COURSES[courseName];
+const objects = [...course.tests, ...course.playground];
 
 let modules; // from earlier threads, by the hashes of their files
 
@@ -44,20 +44,20 @@ function unpackFiles({ packed, large }) {
 	);
 	const total = wanted.reduce((sum, [, size]) => sum + size, 0);
 	let loaded = 0;
-	const percent = () => Math.floor((100 * loaded) / total),
-		progress = (more) => {
-			const before = percent();
-			loaded += more;
-			if (percent() !== before) postMessage({ loaded, total });
-		};
+	const percent = () => Math.floor((100 * loaded) / total);
+	const progress = (more) => {
+		const before = percent();
+		loaded += more;
+		if (percent() !== before) postMessage({ loaded, total });
+	};
 	globalThis.fetch = async (address, options) => {
 		const name = new URL(address.url ?? address, location.href).href.replace(
 			new URL(".", location.href).href,
 			"",
 		);
 		if (!(name in packed)) return ask(address, options);
-		const hash = large[`${name}.packed`] ?? "",
-			isKnown = modules.has(hash);
+		const hash = large[`${name}.packed`] ?? "";
+		const isKnown = modules.has(hash);
 		const response = isKnown ? new Response("") : await unpacked(name, progress, ask);
 		progress(isKnown ? packed[name] : 0);
 		response.headers.set("hash", hash);
@@ -69,9 +69,9 @@ function unpackFiles({ packed, large }) {
 function reuseModules() {
 	const { compileStreaming } = WebAssembly;
 	WebAssembly.compileStreaming = async (source) => {
-		const response = await source,
-			hash = response.headers.get("hash"),
-			module = modules.get(hash) ?? (await compileStreaming(response));
+		const response = await source;
+		const hash = response.headers.get("hash");
+		const module = modules.get(hash) ?? (await compileStreaming(response));
 		try {
 			if (hash) postMessage({ compiled: { hash, module } });
 		} catch {
@@ -178,8 +178,8 @@ function endCheck() {
 
 // Does a piece of the running check. Returns: the chore that continues it, or null.
 function goOn(begun) {
-	const { text, serial, updates } = running,
-		until = performance.now() + PIECE;
+	const { text, serial, updates } = running;
+	const until = performance.now() + PIECE;
 	let update;
 	do {
 		update = updates.next().value;
@@ -221,30 +221,35 @@ addEventListener(
 		},
 	}) => {
 		if (known)
-			// begin() takes them
+		// begin() takes them
+		{
 			return;
+		}
 		try {
-			const begun = await grader,
-				isEdit = (written ?? stage) !== undefined;
+			const begun = await grader;
+			const isEdit = (written ?? stage) !== undefined;
 			if (about !== undefined) {
 				postMessage({ questions: begun.ask(about, id), ticket });
 				return;
 			}
 			chores.unreached = null;
 			if ((written ?? check) !== undefined)
-				// that warms up, too
+			// that warms up, too
+			{
 				chores.warmUp = null;
+			}
 			if (running && (stop || (written ?? running.text) !== running.text)) {
 				postMessage({ stopped: true, serial: running.serial });
 				endCheck();
 			}
-			if (written !== undefined)
+			if (written !== undefined) {
 				chores.prepare = () =>
 					postMessage({ prepared: { text: written, ...begun.prepare(written, lang) } });
-			else if (stage !== undefined)
+			} else if (stage !== undefined) {
 				chores.stage = course.playground.length ? staging(begun, stage, traced) : null;
-			else if (play) postMessage({ played: begun.play(play, lang) });
-			else if (!stop) {
+			} else if (play) {
+				postMessage({ played: begun.play(play, lang) });
+			} else if (!stop) {
 				endCheck();
 				running = {
 					text: check,

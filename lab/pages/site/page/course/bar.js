@@ -51,26 +51,29 @@ export class Bar {
 	// The button's task: {word, action, isQuiet, lead}. lead is the word that a phone shows while
 	// the code is hidden.
 	get #next() {
-		const page = this.#page,
-			{ lab, progress, workspace } = page,
-			{ step, next } = progress,
-			kind = progress.shapeOf(step);
+		const page = this.#page;
+		const { lab, progress, workspace } = page;
+		const { step, next } = progress;
+		const kind = progress.shapeOf(step);
 		const check = () => page.check();
-		if (lab.busy || (lab.rest?.part === step.part && kind === "open"))
+		if (lab.busy || (lab.rest?.part === step.part && kind === "open")) {
 			return { word: "stop-check", action: () => page.stop(), isQuiet: true };
+		}
 		if (progress.isFinished) return { word: "to-finish", action: () => page.finish() };
-		if (progress.isChecked && kind === "passed" && next)
+		if (progress.isChecked && kind === "passed" && next) {
 			return {
 				word: "next-step",
 				title: inLanguage(next.title),
 				action: () => page.advance(next.id),
 			};
-		if (kind === "failed")
+		}
+		if (kind === "failed") {
 			return {
 				word: "check-again",
 				action: check,
 				lead: progress.isChecked && (workspace.placeOf(step) ? "to-line" : "to-own-code"),
 			};
+		}
 		const isEmpty = workspace.placeOf(step)?.isEmpty ?? workspace.isUntouched;
 		return { word: "check", action: check, isQuiet: isEmpty, lead: isEmpty && "to-code" };
 	}
@@ -82,8 +85,8 @@ export class Bar {
 
 	// remark replaces the usual state.
 	draw(remark = "") {
-		const { word, title, isQuiet, lead } = this.#next,
-			{ ready, percent, busy, rest } = this.#page.lab;
+		const { word, title, isQuiet, lead } = this.#next;
+		const { ready, percent, busy, rest } = this.#page.lab;
 		setText(this.#label, say(word, { title }));
 		this.element.classList.toggle("busy", busy || Boolean(rest));
 		this.#key.lastChild.style.display = rest && word !== "stop-check" ? "revert" : "";
@@ -104,13 +107,15 @@ export class Bar {
 			progress,
 			course,
 		} = this.#page;
-		if (this.#page.isOpeningPlay)
+		if (this.#page.isOpeningPlay) {
 			return say(ready ? "opening-play" : "waiting-play", { percent });
+		}
 		if (busy) return say(ready ? "checking" : "waiting", { percent });
 		if (!ready) return percent < 100 ? say("loading", { percent }) : say("starting");
 		if (!progress.verdict) return say("ready");
-		if (rest?.failed || (rest && !rest.part))
+		if (rest?.failed || (rest && !rest.part)) {
 			return say(rest.failed ? "rest-failed" : "rest-all", { failed: rest.failed });
+		}
 		if (rest) {
 			const isOwn = course.steps.some(
 				(step) => step.part === rest.part && progress.statusOf(step) === "so-far",
@@ -118,8 +123,8 @@ export class Bar {
 			return say(isOwn ? "rest-own" : "rest-part", { part: rest.part.toUpperCase() });
 		}
 		if (!progress.verdict.verdict) return say("rest-stopped");
-		const tests = Object.values(progress.verdict.tests ?? {}).flat(),
-			seconds = progress.verdict.seconds.toFixed(1);
+		const tests = Object.values(progress.verdict.tests ?? {}).flat();
+		const seconds = progress.verdict.seconds.toFixed(1);
 		if (tests.length && !progress.isChecked) return say("old-verdict");
 		return tests.length
 			? say("took-tests", {

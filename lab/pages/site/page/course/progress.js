@@ -50,8 +50,9 @@ export class Progress {
 		const passed = Object.entries(this.#kept.steps).filter(
 			([, [status]]) => status === "passed",
 		);
-		if (this.#key)
+		if (this.#key) {
 			keep(this.#key, JSON.stringify({ ...this.#kept, steps: Object.fromEntries(passed) }));
+		}
 	}
 
 	find(id) {
@@ -93,13 +94,13 @@ export class Progress {
 	// Records the grader's verdict, or an interim result on some steps. Returns: the ids of the
 	// steps that did not pass before.
 	take(result) {
-		const before = this.#kept.steps,
-			passed = result.steps.filter(({ status }) => status === "passed").map(({ id }) => id);
-		const isWhole = "verdict" in result,
-			isSame = this.#kept.whole === this.#asked.whole,
-			hadFailed = this.having("failed").length > 0;
-		const earlier = (!isWhole && isSame && this.verdict) || { steps: [], tests: {} },
-			isNew = ({ id }) => !result.steps.some((step) => step.id === id);
+		const before = this.#kept.steps;
+		const passed = result.steps.filter(({ status }) => status === "passed").map(({ id }) => id);
+		const isWhole = "verdict" in result;
+		const isSame = this.#kept.whole === this.#asked.whole;
+		const hadFailed = this.having("failed").length > 0;
+		const earlier = (!isWhole && isSame && this.verdict) || { steps: [], tests: {} };
+		const isNew = ({ id }) => !result.steps.some((step) => step.id === id);
 		// Until their turn, steps that passed with another text count as old, and other results are
 		// dropped.
 		const others = Object.entries(isWhole ? {} : before)
@@ -131,9 +132,9 @@ export class Progress {
 	// A tester runs all parts on one file, so parts fail that the student has not begun. A part is
 	// begun once it has passed, or was chosen during a check.
 	statusOf(step) {
-		const { id } = step,
-			early = this.#early.get(id),
-			{ steps, tested } = this.#course;
+		const { id } = step;
+		const early = this.#early.get(id);
+		const { steps, tested } = this.#course;
 		const status =
 			early === undefined
 				? (this.#kept.steps[id]?.[0] ?? "not-checked")
@@ -145,8 +146,10 @@ export class Progress {
 			status === "passed" &&
 			(this.#workspace.placeOf(step)?.isEmpty ?? this.#workspace.isUntouched)
 		)
-			// the student has begun anew
+		// the student has begun anew
+		{
 			return "not-checked";
+		}
 		return shapeOf(status) === "failed" && !isBegun ? "not-begun" : status;
 	}
 
@@ -183,8 +186,8 @@ export class Progress {
 
 	// The first wrong step, or else the next open one.
 	get next() {
-		const { steps } = this.#course,
-			at = steps.indexOf(this.step);
+		const { steps } = this.#course;
+		const at = steps.indexOf(this.step);
 		return (
 			this.having("failed")[0] ??
 			this.having("open", [...steps.slice(at + 1), ...steps.slice(0, at)])[0]

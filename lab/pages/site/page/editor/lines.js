@@ -65,8 +65,8 @@ function marks(effect, none, changed, of = (value) => value) {
 	});
 }
 
-const putRan = StateEffect.define(),
-	putUnreached = StateEffect.define();
+const putRan = StateEffect.define();
+const putUnreached = StateEffect.define();
 const NOTHING = { lines: Decoration.none, times: RangeSet.empty };
 const ran = marks(
 	putRan,
@@ -118,9 +118,9 @@ export const lineMarks = [
 // Marks the lines that the playground reports (lab/pages/playground/page/beside.js). Without a
 // report, clears them.
 export function markRan(view, { ran: lines = [], wrong = [], show = 0 } = {}) {
-	const { doc } = view.state,
-		at = (line) => doc.line(line).from,
-		known = lines.filter(([line]) => line <= doc.lines);
+	const { doc } = view.state;
+	const at = (line) => doc.line(line).from;
+	const known = lines.filter(([line]) => line <= doc.lines);
 	view.dispatch({
 		effects: [
 			putRan.of({
@@ -149,8 +149,8 @@ export function markRan(view, { ran: lines = [], wrong = [], show = 0 } = {}) {
 
 // Dims these lines, and adds a label after the first line of each group.
 export function markUnreached(view, lines) {
-	const { doc } = view.state,
-		found = lines.filter((line) => line <= doc.lines).map((line) => doc.line(line));
+	const { doc } = view.state;
+	const found = lines.filter((line) => line <= doc.lines).map((line) => doc.line(line));
 	view.dispatch({
 		effects: putUnreached.of(
 			Decoration.set(

@@ -33,8 +33,8 @@ export class Lock {
 		this.#field = StateField.define({
 			create: ({ doc }) => ({ ...this.#read(doc), choice: null }),
 			update: (value, { docChanged, newDoc, effects }) => {
-				const now = docChanged ? this.#read(newDoc) : value,
-					put = effects.find((one) => one.is(putLock));
+				const now = docChanged ? this.#read(newDoc) : value;
+				const put = effects.find((one) => one.is(putLock));
 				// by undo, or by another file
 				const isNewDamage = value.choice && !now.isIntact && now.outside !== value.outside;
 				return { ...now, choice: put ? put.value : isNewDamage ? null : value.choice };
@@ -50,16 +50,17 @@ export class Lock {
 			EditorView.updateListener.of(({ transactions }) => {
 				for (const { value } of transactions
 					.flatMap(({ effects }) => effects)
-					.filter((one) => one.is(refusal)))
+					.filter((one) => one.is(refusal))) {
 					refused(value);
+				}
 			}),
 		];
 	}
 
 	#read(doc) {
-		const text = doc.toString(),
-			insides = insidesOf(text, this.#markers),
-			outside = insides && outsideOf(text, insides);
+		const text = doc.toString();
+		const insides = insidesOf(text, this.#markers);
+		const outside = insides && outsideOf(text, insides);
 		return { insides, outside, isIntact: Boolean(insides) && codeOf(outside) === this.#code };
 	}
 
@@ -78,25 +79,26 @@ export class Lock {
 	#filter(transaction) {
 		const { startState: state, docChanged, newDoc } = transaction;
 		if (!docChanged || !this.of(state).isLocked) return transaction;
-		const { insides, outside } = state.field(this.#field),
-			next = this.#read(newDoc),
-			changes = [];
+		const { insides, outside } = state.field(this.#field);
+		const next = this.#read(newDoc);
+		const changes = [];
 		transaction.changes.iterChanges((from, to, _from, _to, text) =>
 			changes.push({ from, to, text: text.toString() }),
 		);
-		const [{ from, to, text }] = changes,
-			isWhole = from === 0 && to === state.doc.length;
+		const [{ from, to, text }] = changes;
+		const isWhole = from === 0 && to === state.doc.length;
 		if (
 			next.outside === outside ||
 			(isWhole &&
 				(next.insides ||
 					!["input", "delete"].some((kind) => transaction.isUserEvent(kind))))
-		)
-			return transaction; // a whole file replaces the text as one that is opened
-		const touched = insides.filter((blank) => from <= blank.to && blank.from <= to),
-			insert = text.replace(MARKER, "");
-		const { blank, isNear } = this.#blankFor(state, from, to),
-			refuse = (isMoved) => refusal.of({ marker: blank.marker, isMoved });
+		) {
+			return transaction;
+		} // a whole file replaces the text as one that is opened
+		const touched = insides.filter((blank) => from <= blank.to && blank.from <= to);
+		const insert = text.replace(MARKER, "");
+		const { blank, isNear } = this.#blankFor(state, from, to);
+		const refuse = (isMoved) => refusal.of({ marker: blank.marker, isMoved });
 		// as in "(|)"
 		const behind =
 			insert === text
@@ -117,8 +119,9 @@ export class Lock {
 			scrollIntoView: true,
 			userEvent: change.insert ? "input.type" : "delete",
 		});
-		if (changes.length > 1 || !BY_HAND.test(transaction.annotation(Transaction.userEvent)))
+		if (changes.length > 1 || !BY_HAND.test(transaction.annotation(Transaction.userEvent))) {
 			return { effects: refuse(false) };
+		}
 		if (touched.length === 1) {
 			// such as a selection of whole lines: only its part in the blank changes
 			const change = { from: Math.max(from, blank.from), to: Math.min(to, blank.to), insert };
@@ -129,19 +132,20 @@ export class Lock {
 				? { effects: refuse(false) }
 				: edit(change, isBeyond ? refuse(false) : []);
 		}
-		if (insert.trim() || (insert && isNear))
+		if (insert.trim() || (insert && isNear)) {
 			return edit(
 				this.#appended(state, blank, insert.trim() ? insert.replace(/^\s+|\n$/g, "") : ""),
 				refuse(true),
 			);
+		}
 		return { effects: refuse(false) };
 	}
 
 	// The blank that an edit was probably meant for: one next to it, or else the chosen one.
 	#blankFor(state, from, to) {
-		const { insides } = state.field(this.#field),
-			text = state.doc.toString(),
-			line = (at) => state.doc.lineAt(at).number;
+		const { insides } = state.field(this.#field);
+		const text = state.doc.toString();
+		const line = (at) => state.doc.lineAt(at).number;
 		const distance = ({ marker }) => {
 			const place = blankIn(text, marker);
 			return Math.max(0, line(place.from) - line(to), line(from) - line(place.to));
@@ -149,8 +153,8 @@ export class Lock {
 		const near = insides
 			.filter((one) => distance(one) <= NEAR)
 			.sort((a, b) => distance(a) - distance(b));
-		const touched = insides.filter((one) => from <= one.to && one.from <= to),
-			chosen = insides.find(({ marker }) => marker === this.#chosen());
+		const touched = insides.filter((one) => from <= one.to && one.from <= to);
+		const chosen = insides.find(({ marker }) => marker === this.#chosen());
 		return {
 			blank:
 				(touched.length === 1 ? touched[0] : touched.length === 0 && near[0]) ||
@@ -163,8 +167,8 @@ export class Lock {
 	// The change that puts a text on a line of its own at the end of a blank. It replaces the
 	// blank's stub.
 	#appended(state, { marker, to, indent }, text) {
-		const { isEmpty, anchor, cursor } = blankIn(state.doc.toString(), marker),
-			last = state.doc.lineAt(to);
+		const { isEmpty, anchor, cursor } = blankIn(state.doc.toString(), marker);
+		const last = state.doc.lineAt(to);
 		if (isEmpty && anchor < cursor) return { from: anchor, to: cursor, insert: text };
 		return last.text.trim()
 			? { from: to, to, insert: `\n${indent}${text}` }
@@ -173,16 +177,17 @@ export class Lock {
 
 	// An input method can't follow text that moves, so the cursor moves first.
 	#beforeComposing(view) {
-		const { state } = view,
-			{ from, to } = state.selection.main;
+		const { state } = view;
+		const { from, to } = state.selection.main;
 		if (
 			view.composing ||
 			!this.of(state).isLocked ||
 			state.field(this.#field).insides.some((one) => one.from <= from && to <= one.to)
-		)
+		) {
 			return;
-		const { blank } = this.#blankFor(state, from, to),
-			changes = this.#appended(state, blank, "");
+		}
+		const { blank } = this.#blankFor(state, from, to);
+		const changes = this.#appended(state, blank, "");
 		view.dispatch({
 			changes,
 			selection: { anchor: changes.from + changes.insert.length },

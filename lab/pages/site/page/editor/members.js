@@ -25,11 +25,11 @@ function membersOf(struct, texts) {
 			)
 			.find(Boolean)?.[1] ?? "";
 	return [...body.matchAll(MEMBER)].flatMap(([, above, declaration, after = ""]) => {
-		const comment = prose(after || above),
-			[pointer, name] = /\(\*(\w+)\)/.exec(declaration) ?? [];
+		const comment = prose(after || above);
+		const [pointer, name] = /\(\*(\w+)\)/.exec(declaration) ?? [];
 		if (pointer) return [{ name, type: "function", depth: 0, comment }];
-		const parts = declaration.split(","),
-			base = parts[0].trim().replace(DECLARATOR, "").trim();
+		const parts = declaration.split(",");
+		const base = parts[0].trim().replace(DECLARATOR, "").trim();
 		return parts
 			.map((part) => DECLARATOR.exec(part.trim()))
 			.filter(Boolean)
@@ -70,8 +70,8 @@ const structOf = ({ type }) => /struct (\w+)/.exec(type)?.[1];
 // beginning of the member's name. operator stands before it, and wanted is the operator that fits.
 // texts are the files that define structs.
 export function membersAfter(before, texts) {
-	const line = before.slice(before.lastIndexOf("\n") + 1),
-		[, chain, operator, typed] = CHAIN.exec(line) ?? /()(\.)(\w*)$/.exec(line) ?? [];
+	const line = before.slice(before.lastIndexOf("\n") + 1);
+	const [, chain, operator, typed] = CHAIN.exec(line) ?? /()(\.)(\w*)$/.exec(line) ?? [];
 	if (!operator) return null;
 	const code = before.replace(COMMENT, " ");
 	const initialized =
@@ -87,11 +87,11 @@ export function membersAfter(before, texts) {
 
 // A source of completions for CodeMirror. It corrects the operator, too. texts() returns the files.
 export const completeMembers = (texts) => (context) => {
-	const { state, pos } = context,
-		found =
-			context.matchBefore(/(?:->|\.)\w*/) &&
-			!context.tokenBefore(["BlockComment", "LineComment", "String"]) &&
-			membersAfter(state.sliceDoc(0, pos), texts());
+	const { state, pos } = context;
+	const found =
+		context.matchBefore(/(?:->|\.)\w*/) &&
+		!context.tokenBefore(["BlockComment", "LineComment", "String"]) &&
+		membersAfter(state.sliceDoc(0, pos), texts());
 	if (!found) return null;
 	const { typed, operator, wanted, members } = found;
 	const apply = (view, { label }, from, to) =>

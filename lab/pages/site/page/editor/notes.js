@@ -32,8 +32,8 @@ export const putBands = StateEffect.define();
 function drawBands(doc, bands) {
 	return Decoration.set(
 		bands.flatMap(({ from, to, kind, here }) => {
-			const first = doc.lineAt(from).number,
-				band = Decoration.line({ class: `cm-step ${kind}` });
+			const first = doc.lineAt(from).number;
+			const band = Decoration.line({ class: `cm-step ${kind}` });
 			return [
 				...Array.from({ length: doc.lineAt(to).number - first + 1 }, (_, i) =>
 					band.range(doc.line(first + i).from),
@@ -58,8 +58,8 @@ const bands = StateField.define({
 
 // The value is [{at, above, text, kind}]; kind is "wrong" or "remark". A red note also marks
 // `above` lines before its own. putNotes replaces all notes, putRemarks only the remarks.
-export const putNotes = StateEffect.define(),
-	putRemarks = StateEffect.define();
+export const putNotes = StateEffect.define();
+export const putRemarks = StateEffect.define();
 
 // An edit removes the note of its line, and turns the other red notes grey.
 function edited(all, { changes, startState }) {
@@ -77,19 +77,23 @@ const notes = StateField.define({
 	create: () => [],
 	update(value, transaction) {
 		let all = transaction.docChanged ? edited(value, transaction) : value;
-		for (const effect of transaction.effects)
-			if (effect.is(putNotes)) all = effect.value;
-			else if (effect.is(putRemarks) && !all.some(({ kind }) => kind === "wrong"))
-				// a fresh verdict knows better
+		for (const effect of transaction.effects) {
+			if (effect.is(putNotes)) {
+				all = effect.value;
+			} else if (effect.is(putRemarks) && !all.some(({ kind }) => kind === "wrong"))
+			// a fresh verdict knows better
+			{
 				all = [...all.filter(({ kind }) => kind !== "remark"), ...effect.value];
+			}
+		}
 		return all;
 	},
 	provide: (field) =>
 		EditorView.decorations.compute([field], (state) =>
 			Decoration.set(
 				state.field(field).flatMap(({ at, above = 0, text, kind }) => {
-					const line = state.doc.lineAt(at),
-						marked = kind === "wrong" ? above + 1 : 0;
+					const line = state.doc.lineAt(at);
+					const marked = kind === "wrong" ? above + 1 : 0;
 					return [
 						Decoration.line({
 							class: `cm-note ${kind}`,
@@ -137,17 +141,17 @@ class Space extends WidgetType {
 	}
 }
 
-const COMMENT = /\/\*[^]*?\*\//g,
-	TASK = /^\/\* (?:RaftLab \w+ Step\d+:|Your code here)/;
-const BREAK = /\n\t* \* /g,
-	SPACE = Decoration.replace({ widget: new Space() });
+const COMMENT = /\/\*[^]*?\*\//g;
+const TASK = /^\/\* (?:RaftLab \w+ Step\d+:|Your code here)/;
+const BREAK = /\n\t* \* /g;
+const SPACE = Decoration.replace({ widget: new Space() });
 
 // The line breaks of a comment that are only due to its width. Those next to a table, a list or a
 // label such as "Returns:" stay.
 function breaksIn(comment) {
 	const isProse = ({ index, 0: gap }) => {
-		const above = comment.slice(0, index).split("\n").at(-1),
-			[below] = comment.slice(index + gap.length).split("\n");
+		const above = comment.slice(0, index).split("\n").at(-1);
+		const [below] = comment.slice(index + gap.length).split("\n");
 		return (
 			above.length > 55 &&
 			!/\S {2}|\*\t/.test(`${above}\n${below}`) &&

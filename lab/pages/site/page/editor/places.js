@@ -15,13 +15,13 @@ export const MARKER = /\/\* RaftLab \w+ Step\d+(?::| end)[^]*?\*\//g;
 // to, indent}. It is null if one of the comments is lost, damaged or repeated.
 export function insideOf(text, marker) {
 	const around = (ending) => text.split(new RegExp(`/\\*[\\s*]*RaftLab ${marker}${ending}`));
-	const [before, ...rest] = around(":"),
-		[ahead, ...behind] = around(" end");
+	const [before, ...rest] = around(":");
+	const [ahead, ...behind] = around(" end");
 	const after = text.indexOf("*/", before.length) + 2;
 	if (rest.length !== 1 || behind.length !== 1 || after < 2 || after > ahead.length) return null;
-	const body = text.slice(after, ahead.length),
-		[gap, indent] = /\n([ \t]*)$/.exec(body) ?? ["", "\t"],
-		to = ahead.length - gap.length;
+	const body = text.slice(after, ahead.length);
+	const [gap, indent] = /\n([ \t]*)$/.exec(body) ?? ["", "\t"];
+	const to = ahead.length - gap.length;
 	return { from: Math.min(after + (/^[ \t]*\n/.exec(body)?.[0].length ?? 0), to), to, indent };
 }
 
@@ -41,8 +41,8 @@ export const outsideOf = (text, insides) =>
 // The given text, with the code of all undamaged blanks of another text.
 export function grafted(given, text, markers) {
 	return markers.reduce((result, marker) => {
-		const there = insideOf(result, marker),
-			mine = insideOf(text, marker);
+		const there = insideOf(result, marker);
+		const mine = insideOf(text, marker);
 		return mine
 			? result.slice(0, there.from) +
 					text.slice(mine.from, mine.to).replace(MARKER, "") +
@@ -54,11 +54,11 @@ export function grafted(given, text, markers) {
 // The lines from..to belong to the step. The student writes in begin..end, where stub may stand in
 // for the code.
 function place(text, { from, begin, end, to, stub }) {
-	const body = text.slice(begin, Math.max(begin, end)),
-		code = body.trim(),
-		isEmpty = !code || code === stub;
-	const last = begin + body.trimEnd().length,
-		cursor = code ? last : Math.min(lineEnd(text, begin), end);
+	const body = text.slice(begin, Math.max(begin, end));
+	const code = body.trim();
+	const isEmpty = !code || code === stub;
+	const last = begin + body.trimEnd().length;
+	const cursor = code ? last : Math.min(lineEnd(text, begin), end);
 	return {
 		from,
 		to,
@@ -72,12 +72,12 @@ function place(text, { from, begin, end, to, stub }) {
 
 // The place of a blank, or null if its comments are lost.
 export function blankIn(text, marker) {
-	const first = text.indexOf(`RaftLab ${marker}:`),
-		last = text.indexOf(`RaftLab ${marker} end`, first);
+	const first = text.indexOf(`RaftLab ${marker}:`);
+	const last = text.indexOf(`RaftLab ${marker} end`, first);
 	if (first < 0 || last < 0) return null;
-	const to = lineEnd(text, last),
-		after = text.indexOf("*/", first) + 2,
-		begin = after + (text[after] === "\n");
+	const to = lineEnd(text, last);
+	const after = text.indexOf("*/", first) + 2;
+	const begin = after + (text[after] === "\n");
 	return place(text, {
 		from: lineStart(text, first),
 		begin,
@@ -92,11 +92,11 @@ const definition = (name) => new RegExp(`^[a-z][\\w *]*\\b${name}\\([^;{]*\\{`, 
 
 // The place of a function, or null if it is lost.
 export function functionIn(text, name) {
-	const head = definition(name).exec(text),
-		end = head ? text.indexOf("\n}", head.index) + 1 : 0;
+	const head = definition(name).exec(text);
+	const end = head ? text.indexOf("\n}", head.index) + 1 : 0;
 	if (!end) return null;
-	const open = head.index + head[0].length,
-		task = /^\s*\/\* Your code here[^]*?\*\//.exec(text.slice(open, end));
+	const open = head.index + head[0].length;
+	const task = /^\s*\/\* Your code here[^]*?\*\//.exec(text.slice(open, end));
 	const begin = lineEnd(text, open + (task?.[0].length ?? 0)) + 1;
 	return place(text, {
 		from: head.index,
@@ -115,8 +115,8 @@ export function definitionOf(name, files) {
 		const file = name.split("/").pop();
 		return files.some(([other]) => other === file) ? { file, at: null } : null;
 	}
-	const word = name.replace("()", ""),
-		headers = files.filter(([file]) => file.endsWith(".h"));
+	const word = name.replace("()", "");
+	const headers = files.filter(([file]) => file.endsWith(".h"));
 	const searches = word.includes(" ")
 		? [[new RegExp(`^${word} \\{`, "m"), files]]
 		: [
@@ -136,10 +136,11 @@ export function definitionOf(name, files) {
 					headers,
 				], // a field or constant
 			];
-	for (const [pattern, some] of searches)
+	for (const [pattern, some] of searches) {
 		for (const [file, text] of some) {
 			const at = text.search(pattern);
 			if (at >= 0) return { file, at };
 		}
+	}
 	return null;
 }

@@ -63,23 +63,24 @@ export class Workspace {
 				"data-name": "lock",
 				onclick: () => this.#toggleLock(),
 			});
-		for (const name of this.names)
+		for (const name of this.names) {
 			this.#open(name, indented(texts[name]), lock, (isTyped) => {
-				const { damage } = this,
-					isSame = damage === this.#damage;
+				const { damage } = this;
+				const isSame = damage === this.#damage;
 				this.#damage = damage;
 				this.#places.clear();
 				if (this.#remark.querySelector(".until-edit")) this.remark();
 				this.#drawLock();
 				changed(isTyped && isSame); // or else the task must show the damage
 			});
+		}
 		this.#damage = this.damage;
 		this.show(this.#shown);
 	}
 
 	#open(name, text, lock, changed) {
-		const element = el("div", { class: "editor-pane" }),
-			texts = () => this.files.map(([, one]) => one);
+		const element = el("div", { class: "editor-pane" });
+		const texts = () => this.files.map(([, one]) => one);
 		const given = this.#course.files[name] ?? text;
 		this.#remark.before(element);
 		this.#editors.set(name, {
@@ -160,8 +161,9 @@ export class Workspace {
 	}
 
 	set text(text) {
-		for (const [name, part] of Object.entries(this.split(indented(text))))
+		for (const [name, part] of Object.entries(this.split(indented(text)))) {
 			if (this.textOf(name) !== part) this.#of(name).text = part;
+		}
 	}
 
 	get isUntouched() {
@@ -184,9 +186,9 @@ export class Workspace {
 
 	// The joined text with a step as it was handed out, or null if the step is lost.
 	without(step) {
-		const file = step.file ?? this.names[0],
-			text = this.textOf(file),
-			given = this.#course.files[file];
+		const file = step.file ?? this.names[0];
+		const text = this.textOf(file);
+		const given = this.#course.files[file];
 		const [mine, there] = [text, given].map((one) =>
 			step.file ? functionIn(one, step.id) : insideOf(one, step.marker),
 		);
@@ -223,11 +225,12 @@ export class Workspace {
 
 	#drawLock() {
 		const { lock } = this.writing;
-		if (lock)
+		if (lock) {
 			Object.assign(this.lockKey, {
 				textContent: say(lock.isLocked ? "unlock" : "lock"),
 				disabled: !lock.canLock,
 			});
+		}
 	}
 
 	#refused({ marker, isMoved }) {
@@ -268,10 +271,10 @@ export class Workspace {
 	// have no place.
 	placeOf({ id, marker, file: own }) {
 		if (!this.#places.has(id)) {
-			const file = own ?? this.names[0],
-				place = own
-					? functionIn(this.textOf(file), id)
-					: blankIn(this.textOf(file), marker);
+			const file = own ?? this.names[0];
+			const place = own
+				? functionIn(this.textOf(file), id)
+				: blankIn(this.textOf(file), marker);
 			this.#places.set(id, place && { ...place, file });
 		}
 		return this.#places.get(id);
@@ -314,9 +317,9 @@ export class Workspace {
 	band(progress) {
 		this.#chosen = progress.step;
 		const bandOf = (step) => {
-			const place = this.placeOf(step),
-				isChosen = step === progress.step,
-				kind = progress.isOld(step) ? "open" : progress.shapeOf(step);
+			const place = this.placeOf(step);
+			const isChosen = step === progress.step;
+			const kind = progress.isOld(step) ? "open" : progress.shapeOf(step);
 			const here = isChosen &&
 				place?.isEmpty && {
 					at: place.cursor,
@@ -325,17 +328,19 @@ export class Workspace {
 			return place && { ...place, kind: isChosen ? `${kind} chosen` : kind, here };
 		};
 		const bands = this.#course.steps.map(bandOf).filter(Boolean);
-		for (const name of this.names)
+		for (const name of this.names) {
 			this.#of(name).band(bands.filter(({ file }) => file === name));
+		}
 	}
 
 	// Shows notes below their lines. They have the form that Writing takes, and name their file.
 	note(notes, isVerdict) {
-		for (const name of this.names)
+		for (const name of this.names) {
 			this.#of(name).note(
 				notes.filter(({ file = this.names[0] }) => file === name),
 				isVerdict,
 			);
+		}
 	}
 }
 

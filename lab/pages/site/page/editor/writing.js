@@ -88,10 +88,10 @@ export class Writing {
 	// Replaces only the part that differs, so that the notes on other steps stay. One undo takes it
 	// back.
 	set text(text) {
-		const old = this.text,
-			most = Math.min(old.length, text.length);
-		let from = 0,
-			tail = 0;
+		const old = this.text;
+		const most = Math.min(old.length, text.length);
+		let from = 0;
+		let tail = 0;
 		while (from < most && old[from] === text[from]) from++;
 		while (from + tail < most && old.at(-1 - tail) === text.at(-1 - tail)) tail++;
 		this.#view.dispatch({
@@ -146,10 +146,10 @@ export class Writing {
 	// to keep `from` in sight.
 	select({ cursor, anchor = cursor, from = cursor }, focus = true) {
 		const {
-				scrollDOM: { clientHeight },
-				defaultLineHeight,
-			} = this.#view,
-			above = (this.lineAt(cursor) - this.lineAt(from) + 1) * defaultLineHeight;
+			scrollDOM: { clientHeight },
+			defaultLineHeight,
+		} = this.#view;
+		const above = (this.lineAt(cursor) - this.lineAt(from) + 1) * defaultLineHeight;
 		const yMargin = Math.max(
 			Math.min(200, 0.4 * clientHeight),
 			Math.min(above, 0.7 * clientHeight),
@@ -170,9 +170,11 @@ export class Writing {
 	// student writes on.
 	enter(place, focus) {
 		const line = mistakeIn(this.#view.state, place?.from ?? 0, place?.to ?? Infinity);
-		if (line || place)
+		if (line || place) {
 			this.select(line ? { cursor: line.to, from: place?.from } : place, focus);
-		else if (focus) this.focus();
+		} else if (focus) {
+			this.focus();
+		}
 	}
 
 	// Marks the lines that have run (lines.js), if the editor still has the text that ran. Returns:

@@ -73,9 +73,9 @@ export class Explore {
 	}
 
 	speak() {
-		const write = courseLink(),
-			settings = [languageButton(this.#site), coloursButton()],
-			places = placeLinks();
+		const write = courseLink();
+		const settings = [languageButton(this.#site), coloursButton()];
+		const places = placeLinks();
 		redraw(
 			this.#header,
 			home(),
@@ -98,9 +98,10 @@ export class Explore {
 
 	drawAddress() {
 		this.#header.classList.toggle("of-welcome", !placeOfAddress(this.#site.words));
-		for (const link of this.#header.querySelectorAll("[data-place]"))
+		for (const link of this.#header.querySelectorAll("[data-place]")) {
 			link.ariaCurrent =
 				link.dataset.place === placeOfAddress(this.#site.words) ? "page" : null;
+		}
 	}
 
 	skip() {

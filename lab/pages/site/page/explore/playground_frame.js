@@ -72,8 +72,9 @@ export class PlaygroundFrame {
 			!this.#outer.isWelcome &&
 			(parent === window || document.hasFocus()) &&
 			!document.activeElement.isContentEditable
-		)
+		) {
 			this.focus();
+		}
 	}
 
 	focus() {

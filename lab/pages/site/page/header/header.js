@@ -31,16 +31,16 @@ export class Header {
 
 	// Draws all but the way.
 	speak() {
-		const page = this.#page,
-			course = this.#course(),
-			inMenu = NARROW.matches;
+		const page = this.#page;
+		const course = this.#course();
+		const inMenu = NARROW.matches;
 		const key = (word, onclick, more = {}) =>
 			textButton(word, onclick, { "data-name": word, ...more });
-		const share = key("share", () => openShare(page)),
-			play =
-				page.nodes &&
-				!page.shared &&
-				key("playground", () => page.play(), { title: say("playground-title") });
+		const share = key("share", () => openShare(page));
+		const play =
+			page.nodes &&
+			!page.shared &&
+			key("playground", () => page.play(), { title: say("playground-title") });
 		const settings = [languageButton(page.site), coloursButton()];
 		const file = menuOf(
 			"file",
@@ -88,8 +88,8 @@ export class Header {
 
 	// Draws the way. A course with few steps shows each step; the others show their parts.
 	draw() {
-		const { parts, steps } = this.#page.course,
-			of = (part) => steps.filter((step) => step.part === part.id);
+		const { parts, steps } = this.#page.course;
+		const of = (part) => steps.filter((step) => step.part === part.id);
 		this.#way.classList.toggle("of-parts", Boolean(parts[0].label));
 		redraw(
 			this.#way,
@@ -124,9 +124,9 @@ export class Header {
 	}
 
 	#step(step, number) {
-		const { progress } = this.#page,
-			title = inLanguage(step.title),
-			isOld = progress.isOld(step) && progress.shapeOf(step) !== "open";
+		const { progress } = this.#page;
+		const title = inLanguage(step.title);
+		const isOld = progress.isOld(step) && progress.shapeOf(step) !== "open";
 		const name = `${title}: ${say(isOld ? "edited-since" : progress.statusOf(step))}`;
 		return this.#key(
 			{ id: step.id, name, isCurrent: step === progress.step, step },
@@ -136,12 +136,12 @@ export class Header {
 	}
 
 	#part(part, steps) {
-		const { progress } = this.#page,
-			[wrong] = progress.having("failed", steps),
-			[open] = progress.having("open", steps);
-		const step = wrong ?? open ?? steps[0],
-			kind = progress.shapeOf(step),
-			title = inLanguage(part.name);
+		const { progress } = this.#page;
+		const [wrong] = progress.having("failed", steps);
+		const [open] = progress.having("open", steps);
+		const step = wrong ?? open ?? steps[0];
+		const kind = progress.shapeOf(step);
+		const title = inLanguage(part.name);
 		const name = `${part.label} ${title}: ${say(progress.statusOf(step))}`;
 		return this.#key(
 			{ id: part.id, name, isCurrent: steps.includes(progress.step), step },

@@ -22,8 +22,10 @@ class Thread {
 	ask(request, take) {
 		const answer = (playback) => {
 			if (playback.error)
-				// a thread that has failed is not used again
+			// a thread that has failed is not used again
+			{
 				this.cancel();
+			}
 			this.request = null;
 			take(playback);
 		};
@@ -105,11 +107,13 @@ export class Nodes {
 		}
 		if (!staged) return;
 		if (staged.text === this.#text)
-			// an error in an older text may be mended by now
+		// an error in an older text may be mended by now
+		{
 			this.#player.know({
 				stale: staged.module || staged.error ? null : { line: staged.line },
 				error: staged.error,
 			});
+		}
 		if (staged.module) {
 			this.#built = staged;
 			this.#begin();
@@ -171,8 +175,8 @@ export class Nodes {
 	// step is used.
 	#lineOf({ step, line, isCurrent }) {
 		if (line && (isCurrent || !step || this.#built.text === this.#text)) return line;
-		const lines = this.#text.split("\n"),
-			begin = lines.findIndex((text) => text.includes(`RaftLab ${step}:`));
+		const lines = this.#text.split("\n");
+		const begin = lines.findIndex((text) => text.includes(`RaftLab ${step}:`));
 		return lines.findIndex((text, i) => i >= begin && text.includes("*/")) + 2;
 	}
 
@@ -188,15 +192,17 @@ export class Nodes {
 	}
 
 	#begin() {
-		const { traced } = this.#built,
-			shared =
-				!this.#passed && this.#shared?.text === this.#built.text ? this.#shared.run : null;
+		const { traced } = this.#built;
+		const shared =
+			!this.#passed && this.#shared?.text === this.#built.text ? this.#shared.run : null;
 		this.#ask(this.#beginning, { run: shared?.text }, (playback, text) => {
-			const isCurrent = text === this.#text,
-				shown = JSON.stringify(playback);
+			const isCurrent = text === this.#text;
+			const shown = JSON.stringify(playback);
 			if (!isCurrent && (this.#passed || this.#shownText === this.#text))
-				// a better playback will follow
+			// a better playback will follow
+			{
 				return;
+			}
 			if (shown !== this.#shown) {
 				// an edit that changes nothing does not restart the nodes
 				this.#continuing.cancel();
@@ -210,17 +216,19 @@ export class Nodes {
 			this.#passed = null;
 			this.#player.know({ isBehind: !isCurrent });
 			if (!playback.fault || traced)
-				// otherwise, the same run follows with the line of the fault
+			// otherwise, the same run follows with the line of the fault
+			{
 				this.element.dispatchEvent(
 					new CustomEvent("nodes:run", { bubbles: true, detail: text }),
 				);
+			}
 		});
 	}
 
 	// Continues a run with the student's action, and with earlier ones that have no playback yet.
 	#act(run, line) {
-		const { request } = this.#continuing,
-			lines = [...(request?.lines ?? []), line];
+		const { request } = this.#continuing;
+		const lines = [...(request?.lines ?? []), line];
 		this.#ask(
 			this.#continuing,
 			{ run: lines.length > 1 ? request.run : run, lines },
@@ -229,9 +237,10 @@ export class Nodes {
 	}
 
 	#extend(run) {
-		if (!this.#continuing.request)
+		if (!this.#continuing.request) {
 			this.#ask(this.#continuing, { run, lines: [] }, (playback) =>
 				this.#player.extend(playback),
 			);
+		}
 	}
 }

@@ -51,11 +51,11 @@ export function abilities(passed, fresh, choose) {
 
 // An event in a beginner's words, or "" if it has changed little.
 function eventLabel(run, e) {
-	const { k, s } = run.events[e],
-		place = run.place[e],
-		id = run.ids[place],
-		old = run.previous[e],
-		now = run.after[e];
+	const { k, s } = run.events[e];
+	const place = run.place[e];
+	const id = run.ids[place];
+	const old = run.previous[e];
+	const now = run.after[e];
 	const entry = (index) => {
 		const [term, label] = run.cellsAt(place, e, index, index).get(index) ?? [now.term];
 		return label || say("nodes-first-entry", term);
@@ -63,8 +63,9 @@ function eventLabel(run, e) {
 	if (["crash", "restart", "cut", "heal"].includes(k)) return say(`nodes-did-${k}`, id);
 	if (now.role === "L" && old.role !== "L") return say("nodes-did-win", id, now.term);
 	if (now.role === "C" && now.term !== old.term) return say("nodes-did-ask", id, now.term);
-	if (now.vote && (now.vote !== old.vote || now.term !== old.term))
+	if (now.vote && (now.vote !== old.vote || now.term !== old.term)) {
 		return say("nodes-did-vote", id, now.vote, now.term);
+	}
 	if (now.commit > old.commit) return say("nodes-did-commit", id, entry(now.commit));
 	if (s?.log) return say("nodes-did-store", id, entry(now.last));
 	return old.role === "L" && now.role !== "L" ? say("nodes-did-yield", id) : "";
@@ -73,17 +74,17 @@ function eventLabel(run, e) {
 // The last events that led to a failure, and the failure. The nodes that broke the promise come
 // first if there is too much to show. A click calls seek(time).
 export function explanation(run, seek) {
-	const { failure } = run,
-		isNear = (e) =>
-			failure.places.includes(run.place[e]) || ["cut", "heal"].includes(run.events[e].k);
+	const { failure } = run;
+	const isNear = (e) =>
+		failure.places.includes(run.place[e]) || ["cut", "heal"].includes(run.events[e].k);
 	const all = run.explanation.en
 		.filter(({ event }) => event < failure.event)
 		.map(({ event }) => [event, eventLabel(run, event)])
 		.filter(([, text]) => text);
-	const near = all.filter(([event]) => isNear(event)),
-		events = (near.length < EVENTS_BEFORE ? all : near).filter(
-			([, text], i, lines) => text !== lines[i - 1]?.[1],
-		);
+	const near = all.filter(([event]) => isNear(event));
+	const events = (near.length < EVENTS_BEFORE ? all : near).filter(
+		([, text], i, lines) => text !== lines[i - 1]?.[1],
+	);
 	return el(
 		"ol",
 		{ class: "nodes-explanation" },

@@ -122,9 +122,9 @@ export class NodesPlayer extends ClusterPlayer {
 	}
 
 	#resized() {
-		const { clientWidth: width, clientHeight: height } = this.viewport,
-			scale = Math.min(1, Math.min(width, height) / LEAST) || 1,
-			colours = readColours();
+		const { clientWidth: width, clientHeight: height } = this.viewport;
+		const scale = Math.min(1, Math.min(width, height) / LEAST) || 1;
+		const colours = readColours();
 		Object.assign(this.stage.element.style, {
 			width: `${width / scale}px`,
 			height: `${height / scale}px`,
@@ -173,8 +173,8 @@ export class NodesPlayer extends ClusterPlayer {
 		playback,
 		{ passed = null, celebrates = false, isStill = stillness.matches, at = null } = {},
 	) {
-		const recording = new Recording(playback.update, playback.text),
-			{ from, still, cheer } = cueOf(playback, recording.run, passed);
+		const recording = new Recording(playback.update, playback.text);
+		const { from, still, cheer } = cueOf(playback, recording.run, passed);
 		this.#playback = this.#first = playback;
 		this.#cheer = cheer;
 		this.#celebrates = celebrates && !isStill;
@@ -250,8 +250,8 @@ export class NodesPlayer extends ClusterPlayer {
 
 	// Goes to the previous or the next event that changes more than a timer.
 	#stepTo(way) {
-		const { times, quiet } = this.recording.run,
-			isAhead = (time, e) => !quiet[e] && (time - this.time) * way > 0;
+		const { times, quiet } = this.recording.run;
+		const isAhead = (time, e) => !quiet[e] && (time - this.time) * way > 0;
 		this.playing = false;
 		this.seek(way > 0 ? (times.find(isAhead) ?? this.halt) : (times.findLast(isAhead) ?? 0));
 	}
@@ -282,9 +282,9 @@ export class NodesPlayer extends ClusterPlayer {
 	}
 
 	putWords() {
-		const { scene } = this,
-			playback = this.#playback,
-			known = this.#known;
+		const { scene } = this;
+		const playback = this.#playback;
+		const known = this.#known;
 		const summary = (this.summary = headlineOf(scene, playback, {
 			...known,
 			steps: this.#steps,
@@ -292,8 +292,10 @@ export class NodesPlayer extends ClusterPlayer {
 		}));
 		this.headline.show(summary);
 		if (summary.isOutcome)
-			// a screen reader gets the outcome of a run, and not each event
+		// a screen reader gets the outcome of a run, and not each event
+		{
 			this.headline.speak(`${summary.title}. ${summary.reason}`);
+		}
 		this.link.hidden = !summary.place;
 		if (this.stage.hinted !== summary.node) this.frames.wake();
 		this.stage.hinted = summary.node;
@@ -306,12 +308,12 @@ export class NodesPlayer extends ClusterPlayer {
 	}
 
 	#putControls() {
-		const { scene, keys } = this,
-			playback = this.#playback;
+		const { scene, keys } = this;
+		const playback = this.#playback;
 		const isOver = this.time >= this.halt && !this.#canGrow;
-		const word = this.playing ? "nodes-pause" : "nodes-play",
-			canAct =
-				Boolean(scene.leader) && !(isOver && (playback.fault ?? playback.update.failure));
+		const word = this.playing ? "nodes-pause" : "nodes-play";
+		const canAct =
+			Boolean(scene.leader) && !(isOver && (playback.fault ?? playback.update.failure));
 		refill(keys.play, word, () => [icon(this.playing ? "pause" : "play")]);
 		keys.play.ariaLabel = keys.play.title = say(word);
 		this.toolbar.classList.toggle("is-asleep", !this.#isAwake);
@@ -341,19 +343,21 @@ export class NodesPlayer extends ClusterPlayer {
 	// Below the ring is the explanation of a failure, or the logs once they can have entries, or
 	// else what the nodes can do.
 	#putBelow({ hasExplanation }) {
-		const { run } = this.recording,
-			{ passed } = this.#known,
-			fresh = this.#cheer?.id;
+		const { run } = this.recording;
+		const { passed } = this.#known;
+		const fresh = this.#cheer?.id;
 		const put = (word, key, make) =>
 			refill(this.below, `${word} ${key}`, () => [el("h3", {}, say(word)), make()]);
-		if (hasExplanation)
+		if (hasExplanation) {
 			put("explanation", JSON.stringify(run.explanation.en), () =>
 				explanation(run, (time) => this.seek(time)),
 			);
-		else if (run.ops.length) put("nodes-logs", "", () => this.logs.element);
-		else
+		} else if (run.ops.length) {
+			put("nodes-logs", "", () => this.logs.element);
+		} else {
 			put(passed.length ? "nodes-can" : "nodes-will", [passed, fresh], () =>
 				abilities(passed, fresh, this.#on.choose),
 			);
+		}
 	}
 }

@@ -16,8 +16,8 @@ import { Cluster } from "../../../stage/cluster.js";
 import { whatIsMissing } from "../../../stage/missing.js";
 import { Scene } from "../../../stage/scene.js";
 
-const TICK = 1000,
-	SLICE = 250; // in thousandths of a tick
+const TICK = 1000;
+const SLICE = 250; // in thousandths of a tick
 const ELECTION_TIMEOUT_TICKS = 30; // ticks within which a leader should be elected
 const TAIL_TICKS = 30; // ticks for which a playback goes on after its last action
 const SEEDS = [1, 2, 3, 4, 5, 6]; // of each trial
@@ -35,8 +35,9 @@ export function missingAt(scene, empty) {
 	const found = whatIsMissing(scene, { student: true, atWork: true, empty });
 	if (!found) return null;
 	const { key, steps, node } = found;
-	if (scene.leader && empty.includes("Replication Step1"))
+	if (scene.leader && empty.includes("Replication Step1")) {
 		return { key: "nodes-no-writes", steps: ["Replication Step1"], node };
+	}
 	if (key !== "missing-hup") return { key, steps, node };
 	// raft_hup() writes to raft's log
 	const hasTried = scene.run.events.some(({ k, l }) => k === "tick" && l?.length);
@@ -66,8 +67,8 @@ class Recorder {
 
 	// Runs for so many ticks, or until isDone(scene). Returns: whether isDone() has ended it.
 	wait(ticks, isDone = () => false) {
-		const { cluster } = this,
-			end = cluster.now + ticks * TICK;
+		const { cluster } = this;
+		const end = cluster.now + ticks * TICK;
 		for (let time = cluster.now + SLICE; time <= end && !cluster.broken; time += SLICE) {
 			cluster.advance(time);
 			const { scene } = this;
@@ -143,8 +144,8 @@ const TRIALS = {
 	split(recorder) {
 		const old = recorder.elect();
 		if (!old) return;
-		const few = [old.id, (old.id % 5) + 1],
-			many = [1, 2, 3, 4, 5].filter((id) => !few.includes(id));
+		const few = [old.id, (old.id % 5) + 1];
+		const many = [1, 2, 3, 4, 5].filter((id) => !few.includes(id));
 		recorder.wait(3);
 		recorder.act(...links("cut", few, many));
 		recorder.write();
@@ -159,12 +160,13 @@ const TRIALS = {
 
 function runWithoutFaults(recorder, mayWrite) {
 	if (!recorder.elect()) {
-		if (!recorder.cluster.broken)
+		if (!recorder.cluster.broken) {
 			recorder.missing ??= {
 				time: (ELECTION_TIMEOUT_TICKS * TICK) / 2,
 				key: "nodes-no-winner",
 				steps: [5, 3, 4, 6].map((n) => `Election Step${n}`),
 			};
+		}
 		recorder.wait(TAIL_TICKS);
 		return;
 	}
@@ -181,15 +183,18 @@ export function firstPlayback(engine, empty) {
 	runWithoutFaults(recorder, !empty.includes("Replication Step1"));
 	const playback = recorder.playback();
 	if (recorder.cluster.broken || !recorder.scene.leader) return playback;
-	for (const [name, play] of Object.entries(TRIALS))
+	for (const [name, play] of Object.entries(TRIALS)) {
 		for (const seed of SEEDS) {
 			const trial = new Recorder(engine, empty, textOfRun(seed));
 			play(trial);
 			const other = trial.cluster.broken && trial.playback(name);
 			if (other && (other.fault || other.blamed.some((step) => !empty.includes(step))))
-				// an empty step is no mistake
+			// an empty step is no mistake
+			{
 				return { ...other, missing: null };
+			}
 		}
+	}
 	return playback;
 }
 

@@ -52,10 +52,11 @@ function effectOf(run, id) {
 // Where a playback begins (from), the one moment to show with reduced motion (still), and the
 // effect of the step that has just passed (cheer).
 export function cueOf({ update, fault, missing, empty }, run, passed) {
-	if (update.failure || fault)
+	if (update.failure || fault) {
 		return { from: Math.max(0, update.now - LAST), still: update.now, cheer: null };
-	const cheer = effectOf(run, passed),
-		isReplication = !passed || passed.startsWith("r");
+	}
+	const cheer = effectOf(run, passed);
+	const isReplication = !passed || passed.startsWith("r");
 	const isWaking = passed === "e1" || empty.includes("Election Step2");
 	const first = isWaking ? null : (isReplication && effectOf(run, "r1")) || effectOf(run, "e2");
 	return {
@@ -84,9 +85,10 @@ function blaming(title, step, playback, { cause, ...more } = {}) {
 }
 
 function describeFailure(scene, playback) {
-	const { failure, explanation } = scene.run,
-		step = playback.blamed.find((name) => !playback.empty.includes(name)) ?? playback.blamed[0],
-		two = describeSameTerm(scene);
+	const { failure, explanation } = scene.run;
+	const step =
+		playback.blamed.find((name) => !playback.empty.includes(name)) ?? playback.blamed[0];
+	const two = describeSameTerm(scene);
 	const title =
 		two?.title ??
 		(failure.property === "panic"
@@ -99,8 +101,8 @@ function describeFailure(scene, playback) {
 }
 
 function describeFault({ run }, playback, { wrong }) {
-	const { kind, action, words, line, step = wrong?.marker } = playback.fault,
-		id = Number(/^(?:tick|put|restart|campaign) (\d)|->(\d)/.exec(action)?.slice(1).join(""));
+	const { kind, action, words, line, step = wrong?.marker } = playback.fault;
+	const id = Number(/^(?:tick|put|restart|campaign) (\d)|->(\d)/.exec(action)?.slice(1).join(""));
 	const more = {
 		tone: "bad",
 		place: (step || line) && { step, line },
@@ -128,13 +130,13 @@ function describeCheer({ run }, { id, event, node }) {
 // else what happens. Several steps can have the same effect. A check knows more than a run does, so
 // its verdicts decide between them.
 function describeMissing(scene, playback, { wrong, passed, steps }) {
-	const { missing } = playback,
-		now =
-			missing.key === "nodes-no-winner" && !scene.leader && scene.canElect
-				? missing
-				: missingAt(scene, playback.empty);
-	const { key, node, steps: causes } = now ?? missing,
-		isPassed = (name) => passed.includes(steps.find(({ marker }) => marker === name).id);
+	const { missing } = playback;
+	const now =
+		missing.key === "nodes-no-winner" && !scene.leader && scene.canElect
+			? missing
+			: missingAt(scene, playback.empty);
+	const { key, node, steps: causes } = now ?? missing;
+	const isPassed = (name) => passed.includes(steps.find(({ marker }) => marker === name).id);
 	const step =
 		causes.find((name) => name === wrong?.marker) ??
 		causes.find((name) => playback.empty.includes(name)) ??
@@ -155,12 +157,12 @@ function describeMissing(scene, playback, { wrong, passed, steps }) {
 // Describes a run in which nothing is missing so far. Some reasons predict what Raft will do. This
 // raft.c may not do it, so they give way to plain facts.
 function describeUsual(scene, playback) {
-	const summary = summarize(scene, FINISHED),
-		fact = scene.candidates.length
-			? ""
-			: scene.leader
-				? scene.waiting() && "nodes-uncommitted"
-				: "nodes-timers";
+	const summary = summarize(scene, FINISHED);
+	const fact = scene.candidates.length
+		? ""
+		: scene.leader
+			? scene.waiting() && "nodes-uncommitted"
+			: "nodes-timers";
 	return {
 		...summary,
 		...(playback.missing && fact && { reason: say(fact) }),
@@ -175,20 +177,22 @@ function describeUsual(scene, playback) {
 //	isOutcome  whether a screen reader should say it
 //	hasExplanation  whether the run's explanation explains it
 export function headlineOf(scene, playback, known) {
-	const { time } = scene,
-		{
-			cheer,
-			steps: [{ marker: first }],
-		} = known,
-		isOver = time >= playback?.update.now;
-	if (playback ? known.isBehind : !known.isNew)
+	const { time } = scene;
+	const {
+		cheer,
+		steps: [{ marker: first }],
+	} = known;
+	const isOver = time >= playback?.update.now;
+	if (playback ? known.isBehind : !known.isNew) {
 		return {
 			tone: "none",
 			title: say(known.stale || known.error ? "nodes-held" : "nodes-waiting"),
 			reason: playback ? say("nodes-before") : known.error ? "" : say("nodes-waiting-why"),
 		};
-	if (!playback || playback.empty.includes(first))
+	}
+	if (!playback || playback.empty.includes(first)) {
 		return { tone: "none", title: say("nodes-asleep"), reason: say("nodes-asleep-why") };
+	}
 	if (isOver && playback.update.failure) return describeFailure(scene, playback);
 	if (isOver && playback.fault) return describeFault(scene, playback, known);
 	if (
@@ -198,10 +202,12 @@ export function headlineOf(scene, playback, known) {
 		(ROLES[cheer.id] ?? "FCL").includes(
 			scene.nodes[scene.run.placeOf.get(cheer.node)].view.role,
 		)
-	)
+	) {
 		return describeCheer(scene, cheer);
-	if (playback.missing && (time >= playback.missing.time || missingAt(scene, playback.empty)))
+	}
+	if (playback.missing && (time >= playback.missing.time || missingAt(scene, playback.empty))) {
 		return describeMissing(scene, playback, known);
+	}
 	return describeUsual(scene, playback);
 }
 

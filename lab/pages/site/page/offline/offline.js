@@ -79,6 +79,7 @@ export async function withServiceWorker(updated, failed = () => {}) {
 // Stores the files that were not needed yet, so that every course works offline.
 export async function keepAll() {
 	if (!navigator.serviceWorker?.controller) return;
-	for (const name of await (await fetch("missing.json")).json())
+	for (const name of await (await fetch("missing.json")).json()) {
 		await (await fetch(name)).body.pipeTo(new WritableStream());
+	}
 }

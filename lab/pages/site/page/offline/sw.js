@@ -7,10 +7,10 @@
 const { small, large } = "@FILES@";
 // {name: stamp} of the HTML files, and index.html; from html_pages.py
 const { stamps, indexText } = "@PAGES@";
-const FILES = { ...small, ...large },
-	HERE = registration.scope;
-const NAME = `raftlab ${HERE} `,
-	KEPT = `${NAME}files`; // several folders may share an origin
+const FILES = { ...small, ...large };
+const HERE = registration.scope;
+const NAME = `raftlab ${HERE} `;
+const KEPT = `${NAME}files`; // several folders may share an origin
 const TYPES = {
 	html: "text/html",
 	css: "text/css",
@@ -43,10 +43,10 @@ async function hashOf(bytes) {
 // Stores the bytes if they are the published file, and returns whether they are. Hosts add lines to
 // HTML, or minify it. So a page only needs the stamp that stands at its end.
 async function storeIfRight(name, bytes) {
-	const stamp = stamps[name],
-		isRight =
-			(await hashOf(bytes)) === FILES[name] ||
-			Boolean(stamp && new TextDecoder().decode(bytes).includes(stamp));
+	const stamp = stamps[name];
+	const isRight =
+		(await hashOf(bytes)) === FILES[name] ||
+		Boolean(stamp && new TextDecoder().decode(bytes).includes(stamp));
 	if (isRight) await store(name, bytes);
 	return isRight;
 }
@@ -70,8 +70,8 @@ async function fetched(name) {
 		(await stored(name)) ??
 		(!COMPILER.test(name) && (await storeCopy(name)) && (await stored(name)));
 	if (found) return found;
-	const response = await fetch(addressOf(name), { cache: "no-cache" }),
-		parts = [];
+	const response = await fetch(addressOf(name), { cache: "no-cache" });
+	const parts = [];
 	if (!response.ok) return response;
 	return responseOf(
 		name,
@@ -85,8 +85,9 @@ async function fetched(name) {
 					if (
 						!(await storeIfRight(name, await new Blob(parts).arrayBuffer())) &&
 						!typeOf(name)
-					)
+					) {
 						throw new TypeError(`${name} is not the file that was published`);
+					}
 				},
 			}),
 		),
@@ -101,8 +102,8 @@ async function storedOrFetched(name, event) {
 	const found = await stored(name);
 	if (found) return found;
 	if (!arriving.has(name)) {
-		const response = fetched(name),
-			ended = response.then((begun) => begun.clone().body?.pipeTo(new WritableStream()));
+		const response = fetched(name);
+		const ended = response.then((begun) => begun.clone().body?.pipeTo(new WritableStream()));
 		arriving.set(name, {
 			response,
 			ended: ended.catch(() => {}).then(() => arriving.delete(name)),
@@ -123,16 +124,17 @@ async function install(name, isUpdate, event) {
 		return;
 	}
 	const response = await storedOrFetched(name, event);
-	if ((await hashOf(await response.arrayBuffer())) !== FILES[name])
+	if ((await hashOf(await response.arrayBuffer())) !== FILES[name]) {
 		throw new TypeError(`${name} is not the file that was published`);
+	}
 }
 
 // If an update fails, the older worker stays, and offline.js reports that. A first visit checks
 // only one script, which the page has loaded: if the host changes all scripts, no update could
 // succeed, so the page works without this worker.
 addEventListener("install", (event) => {
-	const isUpdate = Boolean(registration.active),
-		names = isUpdate ? Object.keys(small) : [INDEX, "offline.js"];
+	const isUpdate = Boolean(registration.active);
+	const names = isUpdate ? Object.keys(small) : [INDEX, "offline.js"];
 	event.waitUntil(
 		Promise.all(names.map((name) => install(name, isUpdate, event))).then(() => skipWaiting()),
 	);
@@ -141,10 +143,11 @@ addEventListener("install", (event) => {
 addEventListener("activate", (event) =>
 	event.waitUntil(
 		(async () => {
-			for (const name of await caches.keys())
+			for (const name of await caches.keys()) {
 				if (name.startsWith(NAME) && name !== KEPT) await caches.delete(name);
-			const cache = await caches.open(KEPT),
-				wanted = new Set(Object.keys(FILES).map(addressOf));
+			}
+			const cache = await caches.open(KEPT);
+			const wanted = new Set(Object.keys(FILES).map(addressOf));
 			for (const { url } of await cache.keys()) if (!wanted.has(url)) await cache.delete(url);
 			await clients.claim();
 		})(),
@@ -173,13 +176,17 @@ async function missing() {
 }
 
 addEventListener("fetch", (event) => {
-	const { method, url } = event.request,
-		[, path, query] = /^([^?#]*)([^#]*)/.exec(url.slice(HERE.length)),
-		name = path || INDEX;
+	const { method, url } = event.request;
+	const [, path, query] = /^([^?#]*)([^#]*)/.exec(url.slice(HERE.length));
+	const name = path || INDEX;
 	if (method !== "GET" || !url.startsWith(HERE) || query === "?login")
-		// updates.js leads to the host's login page
+	// updates.js leads to the host's login page
+	{
 		return;
-	if (name === MISSING) event.respondWith(missing());
-	else if (Object.hasOwn(FILES, name))
+	}
+	if (name === MISSING) {
+		event.respondWith(missing());
+	} else if (Object.hasOwn(FILES, name)) {
 		event.respondWith(name === INDEX ? index(event) : storedOrFetched(name, event));
+	}
 });

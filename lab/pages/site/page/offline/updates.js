@@ -18,11 +18,13 @@ learnWords({
 
 // As withServiceWorker(). offer(text, label, onclick) shows a message with a button.
 export function watchUpdates(offer, updated) {
-	const reload = () => location.reload(),
-		logIn = () => location.assign(`?login${location.hash}`);
+	const reload = () => location.reload();
+	const logIn = () => location.assign(`?login${location.hash}`);
 	if (location.search === "?login")
-		// that address passes by the service worker, so it does not work offline
+	// that address passes by the service worker, so it does not work offline
+	{
 		history.replaceState(history.state, "", location.pathname + location.hash);
+	}
 	return withServiceWorker(
 		() => {
 			offer(say("newer"), say("reload"), reload);

@@ -41,8 +41,8 @@ export class Autosave {
 
 	// Stores the latest text at once. Resolves when it is stored.
 	async flush() {
-		const text = this.#unkept,
-			{ isKept: wasKept, isLasting: wasLasting } = this;
+		const text = this.#unkept;
+		const { isKept: wasKept, isLasting: wasLasting } = this;
 		this.#unkept = null;
 		if (text === null || !this.#saves) return;
 		this.isKept = await this.#saves.keep(text, this.#passed()).then(

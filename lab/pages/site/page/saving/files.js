@@ -21,9 +21,9 @@ export function download({ workspace }, name = workspace.shown) {
 export function openFile(page) {
 	const input = el("input", { type: "file", accept: ".c,text/*" });
 	input.onchange = async () => {
-		const [file] = input.files,
-			text = await file.text(),
-			{ sign, first } = COURSES[page.name];
+		const [file] = input.files;
+		const text = await file.text();
+		const { sign, first } = COURSES[page.name];
 		if (!has(sign, text)) {
 			page.notify(
 				say(first ? "no-lab-file" : "other-file", {
@@ -50,10 +50,10 @@ function replaceWithRemark(page, text) {
 // Gives the chosen step the text of the handout.
 export function resetStep(page) {
 	const {
-			workspace,
-			progress: { step },
-		} = page,
-		text = workspace.without(step);
+		workspace,
+		progress: { step },
+	} = page;
+	const text = workspace.without(step);
 	if (text !== null && text !== workspace.text) {
 		replaceWithRemark(page, text);
 		return;

@@ -4,8 +4,8 @@ import { COURSES } from "../courses.js";
 
 // several folders may share an origin
 const NAME = `raftlab ${new URL(".", location.href).pathname}`;
-const MOST = 200,
-	OFTEN = 5 * 60 * 1000; // versions; milliseconds between automatic versions
+const MOST = 200;
+const OFTEN = 5 * 60 * 1000; // versions; milliseconds between automatic versions
 
 function done(request) {
 	return new Promise((resolve, reject) => {
@@ -25,8 +25,8 @@ function written(transaction) {
 // Adds a version, unless it equals the latest one. Two tabs may do so within a millisecond. passed
 // is the number of steps that have passed, if it is known.
 async function add(versions, text, reason, passed) {
-	const all = await done(versions.getAll()),
-		latest = all.at(-1);
+	const all = await done(versions.getAll());
+	const latest = all.at(-1);
 	if (latest?.text === text) return;
 	await done(
 		versions.put({
@@ -36,15 +36,18 @@ async function add(versions, text, reason, passed) {
 			passed,
 		}),
 	);
-	for (const { time } of all.slice(0, Math.max(0, all.length + 1 - MOST)))
+	for (const { time } of all.slice(0, Math.max(0, all.length + 1 - MOST))) {
 		await done(versions.delete(time));
+	}
 }
 
 // The compiler takes most of the room, and can be fetched again (sw.js).
 async function freeSpace() {
-	for (const name of await caches.keys())
-		if (name.startsWith(`raftlab ${new URL(".", location.href).href} `))
+	for (const name of await caches.keys()) {
+		if (name.startsWith(`raftlab ${new URL(".", location.href).href} `)) {
 			await caches.delete(name);
+		}
+	}
 }
 
 export class Saves {
@@ -55,9 +58,9 @@ export class Saves {
 
 	// changed(text) is called when another tab has written.
 	static async open(course, changed) {
-		const saves = new Saves(),
-			name = COURSES[course].first ? NAME : `${NAME} ${course}`,
-			request = indexedDB.open(name, 1);
+		const saves = new Saves();
+		const name = COURSES[course].first ? NAME : `${NAME} ${course}`;
+		const request = indexedDB.open(name, 1);
 		saves.#channel = new BroadcastChannel(name);
 		request.onupgradeneeded = () => {
 			request.result.createObjectStore("now");
@@ -72,8 +75,8 @@ export class Saves {
 	// full.
 	async #change(apply) {
 		const once = async () => {
-			const transaction = this.#base.transaction(["now", "versions"], "readwrite"),
-				stored = written(transaction);
+			const transaction = this.#base.transaction(["now", "versions"], "readwrite");
+			const stored = written(transaction);
 			const [end, work] = await Promise.allSettled([
 				stored,
 				apply(...["now", "versions"].map((name) => transaction.objectStore(name))),
@@ -97,14 +100,16 @@ export class Saves {
 	async keep(text, passed) {
 		await this.#change(async (now, versions) => {
 			const other = await done(now.get("raft.c"));
-			if (other !== undefined && other !== this.#own && other !== text)
+			if (other !== undefined && other !== this.#own && other !== text) {
 				await add(versions, other, "other-tab-wrote");
+			}
 			await done(now.put(text, "raft.c"));
 		});
 		this.#own = text;
 		this.#channel.postMessage(text);
-		if (Date.now() - this.#last > OFTEN)
-			await this.version(text, "edited", passed).catch(() => {}); // the text itself is safe
+		if (Date.now() - this.#last > OFTEN) {
+			await this.version(text, "edited", passed).catch(() => {});
+		} // the text itself is safe
 	}
 
 	// Keeps a version; reason: "checked", "edited" or "replaced".
@@ -118,8 +123,9 @@ export class Saves {
 		await this.#change(async (_, versions) => {
 			for (const version of (await done(versions.getAll())).filter(
 				(one) => one.text === text,
-			))
+			)) {
 				await done(versions.put({ ...version, passed }));
+			}
 		});
 	}
 

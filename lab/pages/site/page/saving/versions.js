@@ -25,8 +25,8 @@ function drawLines({ removed, added }) {
 // The changes from the editor's text to that one, each below the name of its step.
 function drawChanges({ workspace, course }, text) {
 	const holds = (step, file, line) => {
-		const place = workspace.placeOf(step),
-			{ first, last } = place?.file === file ? workspace.linesOf(place) : {};
+		const place = workspace.placeOf(step);
+		const { first, last } = place?.file === file ? workspace.linesOf(place) : {};
 		return first <= line && line <= last;
 	};
 	let above;
@@ -34,8 +34,8 @@ function drawChanges({ workspace, course }, text) {
 		difference(workspace.textOf(file), part)
 			.filter(({ removed, added }) => [...removed, ...added].join("").trim())
 			.flatMap((hunk) => {
-				const step = course.steps.find((one) => holds(one, file, hunk.line)),
-					isNew = !step || step !== above;
+				const step = course.steps.find((one) => holds(one, file, hunk.line));
+				const isNew = !step || step !== above;
 				above = step;
 				return [
 					isNew && el("h3", {}, step ? inLanguage(step.title) : `${file}:${hunk.line}`),
@@ -47,8 +47,8 @@ function drawChanges({ workspace, course }, text) {
 }
 
 export async function askVersions(page) {
-	const versions = await page.autosave.versions(),
-		all = page.course.steps.length;
+	const versions = await page.autosave.versions();
+	const all = page.course.steps.length;
 	const dialog = el("dialog", {
 		class: "versions",
 		"aria-label": say("versions"),

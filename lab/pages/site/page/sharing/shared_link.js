@@ -12,9 +12,9 @@ import { inflated } from "../../../parts/inflate.js";
 export const LONGEST_LINK = 10000; // characters after "#shared="; many forums allow no longer posts
 export const LONGEST_RUN = 2000000; // thousandths of a tick
 const MOST_BYTES = 100000; // of the JSON
-const FORMAT = "1",
-	DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz",
-	BASE = 62n;
+const FORMAT = "1";
+const DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+const BASE = 62n;
 
 // Its message is a key of shared_words.js.
 export class LinkError extends Error {}
@@ -28,8 +28,9 @@ function toDigits(bytes) {
 		);
 		n;
 		n /= BASE
-	)
+	) {
 		digits.push(DIGITS[n % BASE]);
+	}
 	return digits.reverse().join("");
 }
 
@@ -70,8 +71,9 @@ const isText = (value) => typeof value === "string";
 export async function unpackShared(text) {
 	if (text.length > 2 * LONGEST_LINK) throw new LinkError("shared-too-large");
 	const packed = text.replace(/[^0-9A-Za-z]/g, "");
-	if (!packed.startsWith(FORMAT))
+	if (!packed.startsWith(FORMAT)) {
 		throw new LinkError(/^[2-9]/.test(packed) ? "shared-newer" : "shared-damaged");
+	}
 	try {
 		const [course, step, code, runText, time] = JSON.parse(
 			new TextDecoder().decode(
@@ -82,8 +84,9 @@ export async function unpackShared(text) {
 		if (
 			[course, step, ...(isText(code) ? [] : Object.values(code))].every(isText) &&
 			(!run || (Number.isInteger(time) && isShortRun(run)))
-		)
+		) {
 			return { course, step, code, run };
+		}
 	} catch (error) {
 		if (error instanceof RangeError) throw new LinkError("shared-too-large");
 	}
@@ -92,9 +95,9 @@ export async function unpackShared(text) {
 
 // Where a step's code is: {file, from, to}, or null if it is lost. files is {name: text}.
 function spanOf(files, { id, marker, file: own }) {
-	const file = own ?? Object.keys(files)[0],
-		text = files[file],
-		place = own ? functionIn(text, id) : blankIn(text, marker);
+	const file = own ?? Object.keys(files)[0];
+	const text = files[file];
+	const place = own ? functionIn(text, id) : blankIn(text, marker);
 	if (!place) return null;
 	return own
 		? { file, from: place.from, to: place.to }
@@ -104,14 +107,16 @@ function spanOf(files, { id, marker, file: own }) {
 // The given files with a link's code in them. Throws a LinkError if the code is not for this
 // course.
 export function filesWith(course, code) {
-	const files = { ...course.files },
-		steps = course.tested ? [] : course.steps.filter(({ id }) => Object.hasOwn(code, id));
+	const files = { ...course.files };
+	const steps = course.tested ? [] : course.steps.filter(({ id }) => Object.hasOwn(code, id));
 	if (course.tested && isText(code)) return { ...files, [Object.keys(files)[0]]: code };
 	const spans = steps.map((step) => ({ ...spanOf(files, step), text: code[step.id] }));
-	if (isText(code) || spans.length !== Object.keys(code).length)
+	if (isText(code) || spans.length !== Object.keys(code).length) {
 		throw new LinkError("shared-other-steps");
-	for (const { file, from, to, text } of spans.sort((a, b) => b.from - a.from))
+	}
+	for (const { file, from, to, text } of spans.sort((a, b) => b.from - a.from)) {
 		files[file] = files[file].slice(0, from) + text + files[file].slice(to);
+	}
 	return files;
 }
 
@@ -124,13 +129,14 @@ const withoutComments = (files) =>
 // been changed.
 export function codeOf(course, files) {
 	if (course.tested) return { code: Object.values(files)[0], isAll: true };
-	const code = {},
-		textOf = (some, step) => {
-			const span = spanOf(some, step);
-			if (!span) throw new LinkError("share-lost-step");
-			return some[span.file].slice(span.from, span.to);
-		};
-	for (const step of course.steps)
+	const code = {};
+	const textOf = (some, step) => {
+		const span = spanOf(some, step);
+		if (!span) throw new LinkError("share-lost-step");
+		return some[span.file].slice(span.from, span.to);
+	};
+	for (const step of course.steps) {
 		if (textOf(files, step) !== textOf(course.files, step)) code[step.id] = textOf(files, step);
+	}
 	return { code, isAll: withoutComments(filesWith(course, code)) === withoutComments(files) };
 }

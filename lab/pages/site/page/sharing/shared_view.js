@@ -87,10 +87,10 @@ class SharedView {
 
 	// Replaces the reader's text, but only after it has been stored as a version.
 	async #copy() {
-		const { site, name, workspace, progress } = this.#page,
-			own = await site.pageOf(name),
-			old = own.workspace.text,
-			hasWork = !own.workspace.isUntouched;
+		const { site, name, workspace, progress } = this.#page;
+		const own = await site.pageOf(name);
+		const old = own.workspace.text;
+		const hasWork = !own.workspace.isUntouched;
 		if (hasWork) {
 			own.autosave.version(old, "replaced");
 			if (!(await own.autosave.versions()).some(({ text }) => text === old)) {

@@ -23,9 +23,9 @@ const LENT = "Replication Step1";
 // playground's raft.c and run, {text, run}; by default, the link has the editor's files and the run
 // of the five nodes.
 export async function sharedLink(page, played) {
-	const { workspace, course, nodes } = page,
-		wanted = played?.run ?? nodes?.run,
-		run = wanted && isShortRun(wanted) ? wanted : null;
+	const { workspace, course, nodes } = page;
+	const wanted = played?.run ?? nodes?.run;
+	const run = wanted && isShortRun(wanted) ? wanted : null;
 	try {
 		const { code, isAll } = codeOf(
 			course,
@@ -69,8 +69,8 @@ export async function openShare(page) {
 		playgroundsButton.click();
 		return;
 	}
-	const { link, about, remarks } = await sharedLink(page),
-		status = el("span", { role: "status" });
+	const { link, about, remarks } = await sharedLink(page);
+	const status = el("span", { role: "status" });
 	const dialog = el("dialog", {
 		class: "share",
 		"aria-labelledby": "share-title",

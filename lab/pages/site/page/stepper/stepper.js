@@ -9,8 +9,8 @@ import { el, icon, iconButton } from "../../../parts/dom.js";
 import { hasModifier } from "../../../parts/widgets.js";
 import { say } from "../../../parts/words.js";
 
-const OUTBOX = "outbox",
-	MOST_MESSAGES = 6; // of an outbox that is not wrong
+const OUTBOX = "outbox";
+const MOST_MESSAGES = 6; // of an outbox that is not wrong
 const KEYS = {
 	ArrowLeft: -1,
 	ArrowUp: -1,
@@ -19,8 +19,8 @@ const KEYS = {
 	Home: -Infinity,
 	End: Infinity,
 };
-const isVariable = (name) => /^[&~]/.test(name),
-	labelOf = (name) => name.replace(/^[&~]/, "");
+const isVariable = (name) => /^[&~]/.test(name);
+const labelOf = (name) => name.replace(/^[&~]/, "");
 const shown = (value) => (value === "?" ? say("stepper-unset") : value);
 
 // For each of these messages: whether the others lack it. A message that is sent twice needs two of
@@ -37,8 +37,8 @@ const putMark = StateEffect.define();
 const mark = StateField.define({
 	create: () => Decoration.none,
 	update(value, { docChanged, effects, newDoc }) {
-		const put = effects.find((one) => one.is(putMark)),
-			{ line, text } = put?.value ?? {};
+		const put = effects.find((one) => one.is(putMark));
+		const { line, text } = put?.value ?? {};
 		return line
 			? Decoration.set(
 					Decoration.line({
@@ -91,7 +91,7 @@ class Stepper {
 		this.#view = EditorView.findFromDOM(
 			page.workspace.element.querySelector(".editor-pane:not([hidden]) .cm-editor"),
 		);
-		if (!this.#view.state.field(mark, false))
+		if (!this.#view.state.field(mark, false)) {
 			this.#view.dispatch({
 				effects: StateEffect.appendConfig.of([
 					mark,
@@ -101,6 +101,7 @@ class Stepper {
 					),
 				]),
 			});
+		}
 		page.workspace.element.parentElement.append(this.element);
 	}
 
@@ -124,21 +125,22 @@ class Stepper {
 		const { line } = this.trace.steps[this.#at];
 		this.draw();
 		this.#body.querySelector(".lit")?.scrollIntoView({ block: "nearest" });
-		if (line && this.#page.progress.isChecked)
+		if (line && this.#page.progress.isChecked) {
 			this.#view.dispatch({
 				effects: EditorView.scrollIntoView(this.#view.state.doc.line(line).from, {
 					yMargin: 48,
 				}),
 			});
+		}
 	}
 
 	draw() {
-		const { steps, names, event } = this.trace,
-			at = this.#at,
-			now = steps[at],
-			before = steps[Math.max(0, at - 1)].values;
-		const isStale = !this.#page.progress.isChecked,
-			changes = this.#changes(now, before);
+		const { steps, names, event } = this.trace;
+		const at = this.#at;
+		const now = steps[at];
+		const before = steps[Math.max(0, at - 1)].values;
+		const isStale = !this.#page.progress.isChecked;
+		const changes = this.#changes(now, before);
 		const button = (name, by) =>
 			iconButton(name, say(`stepper-${name}`), () => this.go(at + by), {
 				"data-name": name,
@@ -198,8 +200,8 @@ class Stepper {
 	}
 
 	get #captionText() {
-		const { steps, ended, cut } = this.trace,
-			{ line, branch } = steps[this.#at];
+		const { steps, ended, cut } = this.trace;
+		const { line, branch } = steps[this.#at];
 		const ending = ended
 			? `ends${cut ? "-cut" : ""}`
 			: cut
@@ -242,9 +244,9 @@ class Stepper {
 	}
 
 	#row(name, { values, expected, wrong }, before) {
-		const value = values[name],
-			isChanged = value !== before[name],
-			isRight = value === expected[name];
+		const value = values[name];
+		const isChanged = value !== before[name];
+		const isRight = value === expected[name];
 		const hasExpected = name in expected && (isChanged || wrong.includes(name));
 		return el(
 			"div",
@@ -274,13 +276,13 @@ class Stepper {
 	// The messages that this call has sent so far. If they are wrong in the end, the expected ones
 	// follow.
 	#outbox({ values, expected, wrong }, before) {
-		const sent = values[OUTBOX],
-			isWrong = wrong.includes(OUTBOX),
-			wanted = expected[OUTBOX] ?? [];
+		const sent = values[OUTBOX];
+		const isWrong = wrong.includes(OUTBOX);
+		const wanted = expected[OUTBOX] ?? [];
 		const some = isWrong ? sent : sent.slice(0, MOST_MESSAGES);
-		const areNew = missingIn(before[OUTBOX], sent),
-			areExtra = missingIn(wanted, sent),
-			areMissing = missingIn(sent, wanted);
+		const areNew = missingIn(before[OUTBOX], sent);
+		const areExtra = missingIn(wanted, sent);
+		const areMissing = missingIn(sent, wanted);
 		const list = (messages, kindOf) =>
 			el(
 				"ul",
@@ -304,8 +306,8 @@ class Stepper {
 
 	// The grader's sentence appears at the line that it names, and at the last step.
 	get #findingText() {
-		const { steps, step, note, text, ended } = this.trace,
-			{ failure } = this.#page.progress.foundOf(this.#step);
+		const { steps, step, note, text, ended } = this.trace;
+		const { failure } = this.#page.progress.foundOf(this.#step);
 		const words =
 			step && this.#at === step
 				? note
@@ -317,8 +319,8 @@ class Stepper {
 // The button for a step's card, or false if its verdict has no trace. The card is drawn after each
 // verdict and each choice of a step, so this also closes a stepper that shows another trace.
 export function stepperButton(page, step) {
-	const { trace } = page.progress.foundOf(step),
-		open = steppers.get(page);
+	const { trace } = page.progress.foundOf(step);
+	const open = steppers.get(page);
 	if (open && open.trace !== trace) open.close();
 	steppers.get(page)?.draw();
 	return (

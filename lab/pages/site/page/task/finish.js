@@ -9,11 +9,11 @@ const way = (title, text, onclick) =>
 	el("button", { "data-name": title, onclick }, el("b", {}, title), el("span", {}, text));
 
 export function drawFinish(page) {
-	const { course, workspace, nodes } = page,
-		names = Object.keys(COURSES),
-		following = names[names.indexOf(page.name) + 1];
-	const all = course.steps.length,
-		kind = course.tested ? "file" : "server";
+	const { course, workspace, nodes } = page;
+	const names = Object.keys(COURSES);
+	const following = names[names.indexOf(page.name) + 1];
+	const all = course.steps.length;
+	const kind = course.tested ? "file" : "server";
 	return [
 		el(
 			"div",

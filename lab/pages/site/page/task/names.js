@@ -8,15 +8,19 @@ const NAME = /(\w+->|(?:struct|enum) \w+|[\w/]+\.[ch]\b|\w+\(\)|[A-Za-z]\w*_\w+)
 // Only the first mention of a name becomes a link. files() returns [[name, text], ...].
 // go({file, at}) is called when a link is followed.
 export function linkNames(element, files, go) {
-	const walker = document.createTreeWalker(element, NodeFilter.SHOW_TEXT),
-		texts = [],
-		now = files(),
-		seen = new Set();
+	const walker = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
+	const texts = [];
+	const now = files();
+	const seen = new Set();
 	const isLink = (name) =>
 		!name.endsWith("->") && !seen.has(name) && seen.add(name) && definitionOf(name, now);
-	while (walker.nextNode())
-		if (!walker.currentNode.parentElement.closest("a, button, pre, samp, summary, h1, .tests"))
+	while (walker.nextNode()) {
+		if (
+			!walker.currentNode.parentElement.closest("a, button, pre, samp, summary, h1, .tests")
+		) {
 			texts.push(walker.currentNode);
+		}
+	}
 	const link = (name, isCode) =>
 		el(
 			"a",

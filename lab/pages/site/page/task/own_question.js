@@ -8,8 +8,8 @@ import { inLanguage, say } from "../../../parts/words.js";
 
 // A text of a question. It has at most one piece of code, between backticks.
 function worded(words) {
-	const text = inLanguage(words),
-		[, before, code, after] = /^([^`]*)`(.*)`([^`]*)$/s.exec(text) ?? [];
+	const text = inLanguage(words);
+	const [, before, code, after] = /^([^`]*)`(.*)`([^`]*)$/s.exec(text) ?? [];
 	return code ? [before, el("samp", {}, code), after] : text;
 }
 
@@ -28,8 +28,9 @@ export class OwnQuestion {
 	// The state of a step's card. It begins anew when the step's code has changed.
 	#cardOf(step) {
 		const { code } = this.#page.workspace.placeOf(step);
-		if (this.#cards.get(step.id)?.code !== code)
+		if (this.#cards.get(step.id)?.code !== code) {
 			this.#cards.set(step.id, { code, isOpen: false, questions: null, at: 0, chosen: null });
+		}
 		return this.#cards.get(step.id);
 	}
 
@@ -41,8 +42,9 @@ export class OwnQuestion {
 			progress.statusOf(step) !== "passed" ||
 			progress.isOld(step) ||
 			!workspace.placeOf(step)
-		)
+		) {
 			return false;
+		}
 		const card = this.#cardOf(step);
 		const toggle = (event) => {
 			event.preventDefault();
@@ -78,8 +80,8 @@ export class OwnQuestion {
 	}
 
 	#question(card) {
-		const { situation, ask, options, story: explanation } = card.questions[card.at],
-			chosen = options[card.chosen];
+		const { situation, ask, options, story: explanation } = card.questions[card.at];
+		const chosen = options[card.chosen];
 		const right = options.find((option) => option.is_right);
 		const change = (changes, focus) => {
 			Object.assign(card, changes);

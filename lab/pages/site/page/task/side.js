@@ -27,8 +27,8 @@ function html(kind, text) {
 // tab as usual.
 function openBeside(event) {
 	const link = event.target.closest("a[target=_blank]");
-	const { availLeft = 0, availTop = 0, availWidth, availHeight } = screen,
-		width = Math.round(0.42 * availWidth);
+	const { availLeft = 0, availTop = 0, availWidth, availHeight } = screen;
+	const width = Math.round(0.42 * availWidth);
 	if (!link || availWidth < WIDE_SCREEN || hasModifier(event) || event.shiftKey) return;
 	const beside = window.open(
 		"",
@@ -56,9 +56,9 @@ export class Side {
 	}
 
 	draw() {
-		const page = this.#page,
-			{ step } = page.progress,
-			shown = page.view === "finish" ? page.view : step.id;
+		const page = this.#page;
+		const { step } = page.progress;
+		const shown = page.view === "finish" ? page.view : step.id;
 		redraw(this.element, page.view === "finish" ? drawFinish(page) : this.#step(step));
 		linkNames(
 			this.element,
@@ -91,18 +91,18 @@ export class Side {
 	}
 
 	#step(step) {
-		const page = this.#page,
-			{ course, progress } = page,
-			{ intro, task, folds } = inLanguage(step.text);
-		const part = course.parts.find(({ id }) => id === step.part),
-			steps = course.steps.filter((one) => one.part === part.id);
+		const page = this.#page;
+		const { course, progress } = page;
+		const { intro, task, folds } = inLanguage(step.text);
+		const part = course.parts.find(({ id }) => id === step.part);
+		const steps = course.steps.filter((one) => one.part === part.id);
 		const place = {
 			part: part.label ?? inLanguage(part.name),
 			n: steps.indexOf(step) + 1,
 			all: steps.length,
 		};
-		const isNew = progress.shapeOf(step) === "open",
-			isFirst = step === course.steps[0];
+		const isNew = progress.shapeOf(step) === "open";
+		const isFirst = step === course.steps[0];
 		const heading = el(
 			"div",
 			{ class: "heading" },
@@ -116,8 +116,8 @@ export class Side {
 			),
 			el("h1", {}, inLanguage(step.title)),
 		);
-		const verdict = drawVerdict(page, step, (...all) => this.#fold(...all)),
-			isWrong = progress.shapeOf(step) === "failed";
+		const verdict = drawVerdict(page, step, (...all) => this.#fold(...all));
+		const isWrong = progress.shapeOf(step) === "failed";
 		const reading = folds.map(([name, text], i) =>
 			this.#fold(`fold${i}`, name, html("", text), i === 0 && isNew && TALL_LANE_PX.matches),
 		);
@@ -198,9 +198,9 @@ export class Side {
 	// The remarks on the code outside the steps. For a file with blanks, the page has its own: the
 	// grader's refer to git.
 	#outside() {
-		const page = this.#page,
-			{ damage, lockKey } = page.workspace;
-		if (damage)
+		const page = this.#page;
+		const { damage, lockKey } = page.workspace;
+		if (damage) {
 			return el(
 				"p",
 				{ class: "outside" },
@@ -215,14 +215,15 @@ export class Side {
 					say("restore-given"),
 				),
 			);
+		}
 		const text = !lockKey && page.progress.verdict?.outside.join("\n").trim();
 		return text && el("p", { class: "outside" }, text);
 	}
 
 	// Each hint says more than the last, so the student asks for them one by one.
 	#hint({ id, hints }) {
-		const all = inLanguage(hints),
-			n = this.#hints.get(id) ?? 1;
+		const all = inLanguage(hints);
+		const n = this.#hints.get(id) ?? 1;
 		const more = el(
 			"button",
 			{
@@ -253,9 +254,9 @@ export class Side {
 
 	// The functions of a part, by name.
 	#list(part, steps) {
-		const page = this.#page,
-			{ progress } = page,
-			count = { n: progress.having("passed", steps).length, all: steps.length };
+		const page = this.#page;
+		const { progress } = page;
+		const count = { n: progress.having("passed", steps).length, all: steps.length };
 		return this.#fold(
 			"list",
 			[say("all-functions", { part: part.label }), el("small", {}, say("n-of", count))],
@@ -282,8 +283,8 @@ export class Side {
 	}
 
 	#tests(part, steps) {
-		const { progress, course } = this.#page,
-			tests = progress.verdict?.tests?.[part.id] ?? [];
+		const { progress, course } = this.#page;
+		const tests = progress.verdict?.tests?.[part.id] ?? [];
 		const count = {
 			n: tests.filter(({ result }) => result === "passed").length,
 			all: tests.length,

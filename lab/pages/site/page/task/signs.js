@@ -10,8 +10,9 @@ const PATHS = {
 
 // kind is "passed", "failed" or "open". An old verdict is grey, and an open ring can hold a number.
 export function sign(kind, { isOld = false, number = "" } = {}) {
-	if (kind === "open")
+	if (kind === "open") {
 		return el("span", { class: "sign open", "aria-hidden": "true" }, String(number));
+	}
 	return shape(
 		"svg",
 		{

@@ -50,21 +50,22 @@ export class Translation {
 	// Puts the verdict into the page's language as far as its words are known, and asks for those
 	// that are missing. Returns whether the verdict has changed.
 	update() {
-		const { progress, lab, course } = this.#page,
-			{ step, verdict: before } = progress,
-			judged = this.#judged;
+		const { progress, lab, course } = this.#page;
+		const { step, verdict: before } = progress;
+		const judged = this.#judged;
 		if (!judged) return false;
-		const isOther = languageName() !== judged.language,
-			isLarge = Boolean(course.parts[0].label);
+		const isOther = languageName() !== judged.language;
+		const isLarge = Boolean(course.parts[0].label);
 		progress.verdict = isOther ? judged.other : judged.verdict;
 		const isWanted =
 			isOther &&
 			!judged.tried.has(step.part) &&
 			(!isLarge || progress.foundOf(step).says?.length || progress.foundOf(step).story);
 		if (isWanted && lab.rest && !this.#part)
-			// the check has not ended, so it begins again
+		// the check has not ended, so it begins again
+		{
 			this.#page.check();
-		else if (isWanted && !lab.busy && !lab.rest) {
+		} else if (isWanted && !lab.busy && !lab.rest) {
 			judged.tried.add((this.#part = step.part));
 			lab.check(judged.text, languageName(), step.id);
 		}
@@ -73,9 +74,9 @@ export class Translation {
 
 	// Returns whether a message of worker.js belongs to a request for words.
 	hear({ known, rest, interim, verdict }) {
-		const { lab, course } = this.#page,
-			judged = this.#judged,
-			result = interim ?? verdict;
+		const { lab, course } = this.#page;
+		const judged = this.#judged;
+		const result = interim ?? verdict;
 		if (!this.#part || !(known || rest || result)) return false;
 		if (result?.steps) judged.other = withWords(judged.other, result);
 		if (verdict) course.parts.forEach(({ id }) => judged.tried.add(id));

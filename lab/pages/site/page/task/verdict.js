@@ -24,22 +24,23 @@ const rows = (pairs, labels) =>
 // ...content) makes a fold.
 export function drawVerdict(page, step, fold) {
 	const {
-			progress,
-			course: { labels },
-		} = page,
-		status = progress.statusOf(step),
-		kind = progress.shapeOf(step);
-	const { says = [], story: explanation } = progress.foundOf(step),
-		isOld = progress.isOld(step);
+		progress,
+		course: { labels },
+	} = page;
+	const status = progress.statusOf(step);
+	const kind = progress.shapeOf(step);
+	const { says = [], story: explanation } = progress.foundOf(step);
+	const isOld = progress.isOld(step);
 	const stepThrough = stepperButton(page, step);
 	if (
 		status === "not-checked" ||
 		(status === "not-filled" && (isOld || step !== progress.checkedStep))
-	)
+	) {
 		return false;
+	}
 	const question = says.find(([label]) => labels[label] === "think");
-	const first = says.filter((row) => row !== question && (!row[0] || labels[row[0]])),
-		more = says.filter(([label]) => label && !labels[label]);
+	const first = says.filter((row) => row !== question && (!row[0] || labels[row[0]]));
+	const more = says.filter(([label]) => label && !labels[label]);
 	const report = explanation && el("pre", { class: "run-report", tabindex: 0 }, explanation.text);
 	return el(
 		"section",
@@ -114,11 +115,11 @@ function placeIn(text, names) {
 // brace, the compiler complains about lines that are right, so its errors count only if the grader
 // repeats them.
 export function notesOf({ progress, workspace }) {
-	const { verdict } = progress,
-		errors = verdict.compiler.filter(({ severity }) => severity === "error");
+	const { verdict } = progress;
+	const errors = verdict.compiler.filter(({ severity }) => severity === "error");
 	const ofStep = (step) => {
-		const { says = [], failure, trace } = progress.foundOf(step),
-			place = workspace.placeOf(step);
+		const { says = [], failure, trace } = progress.foundOf(step);
+		const place = workspace.placeOf(step);
 		const words = says
 			.filter(([label]) => !label)
 			.map(([, text]) => text)
@@ -149,8 +150,8 @@ export function notesOf({ progress, workspace }) {
 	};
 	// The grader's words on the code outside the blanks are for a terminal, unless they are about
 	// one line.
-	const outside = placeIn(verdict.outside.join("\n"), workspace.names),
-		isOfLine = /^\S+:\d+: /m.test(verdict.outside.join("\n"));
+	const outside = placeIn(verdict.outside.join("\n"), workspace.names);
+	const isOfLine = /^\S+:\d+: /m.test(verdict.outside.join("\n"));
 	const wrong = [
 		...progress.having("failed").map(ofStep),
 		outside && workspace.lockKey && !isOfLine
@@ -181,8 +182,8 @@ export function remarksOn(
 		place?.file === file &&
 		workspace.linesOf(place).first <= line &&
 		line <= workspace.linesOf(place).last;
-	const chosen = workspace.placeOf(progress.step),
-		isInside = course.steps.some((step) => holdsLine(workspace.placeOf(step)));
+	const chosen = workspace.placeOf(progress.step);
+	const isInside = course.steps.some((step) => holdsLine(workspace.placeOf(step)));
 	// A student who writes whole functions may add helpers between them.
 	return [
 		isInside || !chosen || progress.step.file
