@@ -8,32 +8,33 @@ DIR/unreached.txt. A branch is one outcome of a condition. Conditions inside mac
 assert(), don't count."""
 
 import json
+import linecache
 import os
 import re
 import subprocess
 import sys
 from collections import Counter
+from dataclasses import dataclass
 from pathlib import Path
 
 MEASURED = re.compile(r"(raft|server)/(?!test/|example/|.*(_test|_testing|_fuzz)\.[ch]$)")
-Branch = tuple[str, int, int, bool]  # file, line, column, outcome
+
+
+@dataclass(frozen=True, order=True)
+class Branch:
+    file: str
+    line: int
+    column: int
+    outcome: bool
 
 
 def export(folder: Path, programs: list[str]) -> str:
     """llvm-cov's JSON for all programs together."""
     merged = folder / "merged.profdata"
     subprocess.run(["llvm-profdata", "merge", "-o", merged, folder / "profiles"], check=True)
-    return subprocess.check_output(
-        [
-            "llvm-cov",
-            "export",
-            "-skip-expansions",
-            f"-instr-profile={merged}",
-            programs[0],
-            *(f"-object={program}" for program in programs[1:]),
-        ],
-        text=True,
-    )
+    command = ["llvm-cov", "export", "-skip-expansions", f"-instr-profile={merged}", programs[0]]
+    command += [f"-object={program}" for program in programs[1:]]
+    return subprocess.check_output(command, text=True)
 
 
 def branches(exported: str) -> Counter[Branch]:
@@ -42,38 +43,38 @@ def branches(exported: str) -> Counter[Branch]:
     counts: Counter[Branch] = Counter()
     for function in json.loads(exported)["data"][0]["functions"]:
         file = os.path.relpath(function["filenames"][0])
-        for line, column, _, _, if_true, if_false, macro, *_ in (
-            function["branches"] if MEASURED.match(file) else ()
-        ):
+        if not MEASURED.match(file):
+            continue
+        for line, column, _, _, if_true, if_false, macro, *_ in function["branches"]:
             if not macro:
-                counts.update(
-                    {(file, line, column, True): if_true, (file, line, column, False): if_false}
-                )
+                counts[Branch(file, line, column, True)] += if_true
+                counts[Branch(file, line, column, False)] += if_false
     return counts
+
+
+def describe(branch: Branch) -> str:
+    outcome = "true" if branch.outcome else "false"
+    code = linecache.getline(branch.file, branch.line).strip()
+    return f"{branch.file}:{branch.line}:{branch.column}: never {outcome}: {code}\n"
+
+
+def print_row(name: str, total: int, unreached: int) -> None:
+    print(f"{name:28} {total:8} {unreached:9} {1 - unreached / total:8.1%}")
 
 
 def main(folder: Path, programs: list[str]) -> None:
     counts = branches(export(folder, programs))
     unreached = sorted(branch for branch, count in counts.items() if not count)
-    lines = {
-        file: Path(file).read_text(encoding="utf-8").split("\n") for file, *_ in set(unreached)
-    }
-    with open(folder / "unreached.txt", "w", encoding="utf-8") as out:
-        for file, line, column, outcome in unreached:
-            print(
-                f"{file}:{line}:{column}: never {str(outcome).lower()}: {lines[file][line - 1].strip()}",
-                file=out,
-            )
-    total, missed = (
-        Counter(os.path.dirname(file) for file, *_ in some) for some in (counts, unreached)
-    )
+    report = folder / "unreached.txt"
+    report.write_text("".join(map(describe, unreached)), encoding="utf-8")
+
+    total = Counter(os.path.dirname(branch.file) for branch in counts)
+    missed = Counter(os.path.dirname(branch.file) for branch in unreached)
     print(f"{'folder':28} branches unreached  reached")
-    for name, every, lacking in [
-        *((name, total[name], missed[name]) for name in sorted(total)),
-        ("all", len(counts), len(unreached)),
-    ]:
-        print(f"{name:28} {every:8} {lacking:9} {1 - lacking / every:8.1%}")
-    print(f"{folder / 'unreached.txt'} lists the branches that no test reached.")
+    for name in sorted(total):
+        print_row(name, total[name], missed[name])
+    print_row("all", len(counts), len(unreached))
+    print(f"{report} lists the branches that no test reached.")
 
 
 if __name__ == "__main__":

@@ -9,13 +9,27 @@ import re
 import shutil
 import subprocess
 from collections.abc import Iterable
+from dataclasses import dataclass
+from pathlib import Path
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 PROGRAM = re.compile(r"(?:/usr)?/s?bin/[^/]+")
 ALTERNATIVES = "/etc/alternatives"
-FIELDS = "${db:Status-Status}\t${Package}\t${binary:Package}\t${Essential}\t${Provides}\t${Pre-Depends},${Depends}\n"
+FIELDS = (
+    "${db:Status-Status}\t${Package}\t${binary:Package}\t${Essential}\t"
+    "${Provides}\t${Pre-Depends},${Depends}\n"
+)
 # A minimal Debian has these packages besides the essential ones.
 BASE = ("apt", "mawk")
+
+
+@dataclass
+class Package:
+    name: str
+    full_name: str  # with the architecture, where dpkg needs it
+    is_essential: bool
+    provides: list[str]
+    depends: list[list[str]]  # one of each list is enough
 
 
 def output(*command: str) -> str:
@@ -29,24 +43,47 @@ def names(field: str, separator: str) -> list[str]:
     return [re.split(r"[ :(]", one.strip())[0] for one in field.split(separator) if one.strip()]
 
 
+def installed(table: str) -> list[Package]:
+    """Parses dpkg-query's output for FIELDS."""
+    packages = []
+    for line in table.splitlines():
+        status, name, full_name, essential, provides, depends = line.split("\t")
+        if status != "installed":
+            continue
+        package = Package(
+            name=name,
+            full_name=full_name,
+            is_essential=essential == "yes",
+            provides=names(provides, ","),
+            depends=[names(choice, "|") for choice in depends.split(",")],
+        )
+        packages.append(package)
+    return packages
+
+
 def with_dependencies(wanted: Iterable[str], table: str) -> set[str]:
-    """These packages, the essential ones, and all that they depend on. table: dpkg-query's output
-    for FIELDS. Of several alternatives, the first installed one counts."""
-    rows = [row[1:] for line in table.splitlines() if (row := line.split("\t"))[0] == "installed"]
-    providers: dict[str, list[list[str]]] = {}
-    for row in rows:
-        providers.setdefault(row[0], []).append(row)
-    for row in rows:
-        for name in names(row[3], ","):
-            providers.setdefault(name, [row])
-    todo = [*wanted, *(name for name, _, essential, _, _ in rows if essential == "yes")]
+    """These packages, the essential ones, and all that they depend on. Of several alternatives, the
+    first installed one counts."""
+    packages = installed(table)
+    providers: dict[str, list[Package]] = {}
+    for package in packages:
+        providers.setdefault(package.name, []).append(package)
+    for package in packages:
+        for name in package.provides:
+            providers.setdefault(name, [package])
+
+    todo = list(wanted)
+    todo += [package.name for package in packages if package.is_essential]
     found: set[str] = set()
     while todo:
-        for _, package, _, _, depends in providers.get(todo.pop(), []):
-            if package not in found:
-                found.add(package)
-                for choice in depends.split(","):
-                    todo += [name for name in names(choice, "|") if name in providers][:1]
+        name = todo.pop()
+        for package in providers.get(name, []):
+            if package.full_name in found:
+                continue
+            found.add(package.full_name)
+            for alternatives in package.depends:
+                available = [other for other in alternatives if other in providers]
+                todo += available[:1]
     return found
 
 
@@ -67,13 +104,20 @@ def programs(groups: list[str]) -> dict[str, str]:
 
 def alternatives_of(name: str) -> list[str]:
     """The programs that update-alternatives can choose from for this name."""
-    try:
-        with open(
-            os.path.join("/var/lib/dpkg/alternatives", name), encoding="utf-8", errors="replace"
-        ) as file:
-            return file.read().splitlines()[2:]
-    except FileNotFoundError:
+    record = Path("/var/lib/dpkg/alternatives", name)
+    if not record.exists():
         return []
+    return record.read_text(encoding="utf-8", errors="replace").splitlines()[2:]
+
+
+def chosen_by_user(groups: list[str]) -> list[str]:
+    """The names of the programs that come from the user's PATH."""
+    words = []
+    for variable in ("CC", "CXX", "AR", "OBJCOPY"):
+        words += os.environ.get(variable, "").split()
+    if "lint" in groups:  # build.sh accepts any Node.js, so it lists no package once there is one
+        words += ["node", "npm"]
+    return [word for word in words if "/" not in word]
 
 
 def make_path(folder: str, groups: list[str]) -> bool:
@@ -82,14 +126,10 @@ def make_path(folder: str, groups: list[str]) -> bool:
     if not shutil.which("dpkg-query") or not os.path.isdir(ALTERNATIVES):
         return False
     found = programs(groups)
-    for variable in ("CC", "CXX", "AR", "OBJCOPY"):  # the user's choice of tools
-        for word in os.environ.get(variable, "").split():
-            if "/" not in word and (path := shutil.which(word)):
-                found[word] = os.path.abspath(path)
-    if "lint" in groups:  # build.sh accepts any Node.js, so it lists no package once there is one
-        found |= {
-            name: os.path.abspath(path) for name in ("node", "npm") if (path := shutil.which(name))
-        }
+    for name in chosen_by_user(groups):
+        path = shutil.which(name)
+        if path:
+            found[name] = os.path.abspath(path)
     for name, path in found.items():
         os.symlink(path, os.path.join(folder, name))
     return True

@@ -32,6 +32,7 @@ WRAPPED = re.compile(r"(?<=[^.:\n/])\n\s*(?:\*|//|#)? *(?=[a-z])|\"\s*\\?\n\s*f?
 # In the C of raft, server and client, a clause names its subject, too, and a comment names the
 # mechanism.
 PRODUCT = ("raft/*.[ch]", "server/*.[ch]", "client/*.[ch]")
+SERVER_PYTHON = ("server/*.py",)
 IN_COMMENT = re.compile(
     r"(?<=[;:] )(?:what|who|whoever|whatever) [^.?!]*[.?!]?|"
     r"\w+ (?:errand|door|parcel|dice|patience|roster|storey|"
@@ -40,49 +41,60 @@ IN_COMMENT = re.compile(
 HALF = "半数以上"  # includes exactly half, which is no majority
 
 
+def matches(path: str, patterns: tuple[str, ...]) -> bool:
+    return any(fnmatchcase(path, pattern) for pattern in patterns)
+
+
+def is_linted(path: str) -> bool:
+    return path not in vocabulary.unlinted()
+
+
 def is_checked(path: str) -> bool:
-    return (
-        any(fnmatchcase(path, pattern) for pattern in CHECKED)
-        or is_product(path)
-        or is_new_server_python(path)
-    )
+    if matches(path, CHECKED):
+        return True
+    return matches(path, PRODUCT + SERVER_PYTHON) and is_linted(path)
 
 
-def is_new_server_python(path: str) -> bool:
-    return fnmatchcase(path, "server/*.py") and path not in vocabulary.unlinted()
+def unwrapped(line_break: re.Match[str]) -> str:
+    """Two parts of a string join directly, and two lines of a comment with a space."""
+    return "" if '"' in line_break[0] else " "
 
 
-def is_product(path: str) -> bool:
-    return (
-        any(fnmatchcase(path, pattern) for pattern in PRODUCT) and path not in vocabulary.unlinted()
-    )
+def vague_sentences(path: str, text: str) -> list[str]:
+    if path.endswith(".zh.md"):
+        return []
+    if path.endswith(".md"):
+        return IN_PAGE.findall(EXAMPLE.sub("", text))
+    found = IN_PROGRAM.findall(WRAPPED.sub(unwrapped, text))
+    if matches(path, PRODUCT) and is_linted(path):
+        for comment in re.findall(r"/\*.*?\*/", text, re.S):
+            one_line = re.sub(r"\s*\n\s*\*?\s*", " ", comment)
+            found += IN_COMMENT.findall(one_line)
+    return found
 
 
 def odd_sentences(path: str) -> list[str]:
     """The sentences of a file that have to be rewritten."""
     with open(path, encoding="utf-8", errors="replace") as file:
         text = file.read()
-    if path.endswith(".zh.md"):
-        found = []
-    elif path.endswith(".md"):
-        found = IN_PAGE.findall(EXAMPLE.sub("", text))
-    else:
-        found = IN_PROGRAM.findall(WRAPPED.sub(lambda match: "" if '"' in match[0] else " ", text))
-    for comment in re.findall(r"/\*.*?\*/", text, re.S) if is_product(path) else ():
-        found += IN_COMMENT.findall(re.sub(r"\s*\n\s*\*?\s*", " ", comment))
-    odd = [" ".join(sentence.split()) for sentence in found if not sentence.endswith("?")]
-    return odd + [
-        f"{HALF}: write 过半数"
-        for line in text.splitlines()
-        if HALF in line and "过半数" not in line
-    ]
+    odd = []
+    for sentence in vague_sentences(path, text):
+        if not sentence.endswith("?"):
+            odd.append(" ".join(sentence.split()))
+    for line in text.splitlines():
+        if HALF in line and "过半数" not in line:
+            odd.append(f"{HALF}: write 过半数")
+    return odd
+
+
+def main(paths: list[str]) -> None:
+    lines = []
+    for path in paths:
+        if path.endswith(KINDS) and is_checked(path):
+            lines += [f"{path}: {sentence}" for sentence in odd_sentences(path)]
+    if lines:
+        sys.exit("\n".join([*lines, ADVICE]))
 
 
 if __name__ == "__main__":
-    lines = [
-        f"{path}: {sentence}"
-        for path in sys.argv[1:]
-        if path.endswith(KINDS) and is_checked(path)
-        for sentence in odd_sentences(path)
-    ]
-    sys.exit("\n".join([*lines, ADVICE]) if lines else 0)
+    main(sys.argv[1:])

@@ -57,6 +57,7 @@ CLEAN = "build/lint/clean"  # a line for each clean check: the digest of its inp
 FLAGS = os.environ.get("FLAGS", "").split()
 
 JAVASCRIPT = (".js", ".mjs", ".cjs")
+RELATIVE_IMPORT = re.compile(r"""^(?:import|})[^"';]*["'](\.[^"']*)["']""", re.M)
 C = (".c", ".h")
 KINDS = (*C, ".py", *JAVASCRIPT)
 # as .gitignore has it
@@ -66,43 +67,48 @@ NO_SOURCES = ("lab/mistakes/*.c", "lab/alternatives/*.c", "lab/courses/*/*/solut
 
 
 class Tally:
-    """Counts checks, and tells those that fail at once."""
+    """Counts checks, and prints each failure at once."""
 
     def __init__(self) -> None:
         self.passed = 0
         self.failed = 0
 
-    def check(self, name: str, wrong: list[str], again: str = "make lint") -> None:
+    def check(
+        self, name: str, wrong: list[str], again: str = "make lint", advice: str = ""
+    ) -> None:
         """wrong: the lines that say what is wrong, none if nothing is."""
         if not wrong:
             self.passed += 1
             return
         self.failed += 1
+        if advice:
+            wrong = [*wrong, advice]
         print("\n     ".join([f"FAIL {name}", *wrong, f"again: {again}"]), flush=True)
 
 
 # --- the files, and the list of old ones --------------------------------------------------
 
 
+def is_ours(folder: str) -> bool:
+    return folder not in NOT_OURS and not os.path.exists(os.path.join(folder, HANDOUT))
+
+
 def files_of(kinds: tuple[str, ...]) -> list[str]:
-    """All files of the tree with these ends of names."""
+    """All files of the tree with these suffixes."""
     found = []
-    for folder, folders, names in os.walk("."):
-        folders[:] = [
-            f
-            for f in folders
-            if os.path.join(folder, f) not in NOT_OURS
-            and not os.path.exists(os.path.join(folder, f, HANDOUT))
-        ]
-        found += [os.path.normpath(os.path.join(folder, n)) for n in names if n.endswith(kinds)]
-    return sorted(found)
+    for folder, subfolders, names in os.walk("."):
+        subfolders[:] = [name for name in subfolders if is_ours(os.path.join(folder, name))]
+        found += [os.path.join(folder, name) for name in names if name.endswith(kinds)]
+    return sorted(map(os.path.normpath, found))
+
+
+def is_fragment(path: str) -> bool:
+    return any(fnmatchcase(path, pattern) for pattern in NO_SOURCES)
 
 
 def sources() -> list[str]:
     """All source files of the tree that a tool can judge."""
-    return [
-        f for f in files_of(KINDS) if not any(fnmatchcase(f, pattern) for pattern in NO_SOURCES)
-    ]
+    return [path for path in files_of(KINDS) if not is_fragment(path)]
 
 
 def entries(text: str) -> set[str]:
@@ -115,7 +121,7 @@ def unlinted() -> set[str]:
 
 
 def git(*args: str) -> str:
-    """What git says; nothing where there is no git, or no repository."""
+    """The output of git. It is empty where there is no git, or no repository."""
     try:
         return subprocess.run(["git", *args], capture_output=True, text=True, check=False).stdout
     except OSError:
@@ -138,12 +144,9 @@ def check_list(tally: Tally, old: set[str]) -> None:
         print(f"skip whether {LIST} has grown: git does not have its history here")
         return
     shortest = min((entries(git("show", f"{commit}:{LIST}")) for commit in commits), key=len)
-    grown = [
-        f"it had {len(shortest)} entries and has {len(old)}; mend these files, and take them out of the list:"
-    ]
-    tally.check(
-        f"{LIST} has not grown", grown + sorted(old - shortest) if len(old) > len(shortest) else []
-    )
+    added = sorted(old - shortest) if len(old) > len(shortest) else []
+    advice = "mend these files, and take them out of the list"
+    tally.check(f"{LIST} has not grown", added, advice=advice)
 
 
 # --- English --------------------------------------------------------------------------------
@@ -153,7 +156,7 @@ def check_english(tally: Tally) -> None:
     """Pages, headers and the lab have no sentences that readers have to read twice."""
     for path in filter(english.is_checked, files_of(english.KINDS)):
         odd = english.odd_sentences(path)
-        tally.check(f"English {path}", odd and [*odd, english.ADVICE], f".ci/english.py {path}")
+        tally.check(f"English {path}", odd, f".ci/english.py {path}", english.ADVICE)
 
 
 # --- the tools ----------------------------------------------------------------------------
@@ -168,11 +171,11 @@ def content(path: str) -> bytes:
 @functools.cache
 def includes(path: str) -> list[str]:
     """The files of the tree that a C file includes directly."""
-    folders = [os.path.dirname(path), *(flag[2:] for flag in FLAGS if flag.startswith("-I"))]
-    names = re.findall(
-        r'^\s*#\s*include\s*["<](.*?)[">]', content(path).decode(errors="replace"), re.M
-    )
-    found = (os.path.normpath(os.path.join(folder, name)) for name in names for folder in folders)
+    folders = [os.path.dirname(path)]
+    folders += [flag.removeprefix("-I") for flag in FLAGS if flag.startswith("-I")]
+    found = []
+    for name in layers.INCLUDE.findall(content(path).decode(errors="replace")):
+        found += [os.path.normpath(os.path.join(folder, name)) for folder in folders]
     return list(filter(os.path.isfile, found))
 
 
@@ -185,13 +188,9 @@ def with_includes(path: str) -> list[str]:
 
 def with_imports(path: str) -> list[str]:
     """A JavaScript file, and the files that it imports directly. ESLint reads their exports."""
-    names = re.findall(
-        r"""^(?:import|})[^"';]*["'](\.[^"']*)["']""", content(path).decode(errors="replace"), re.M
-    )
-    return [
-        path,
-        *filter(os.path.isfile, (os.path.join(os.path.dirname(path), name) for name in names)),
-    ]
+    names = RELATIVE_IMPORT.findall(content(path).decode(errors="replace"))
+    imported = [os.path.join(os.path.dirname(path), name) for name in names]
+    return [path, *filter(os.path.isfile, imported)]
 
 
 def digest(paths: Iterable[str], *more: object) -> str:
@@ -212,13 +211,12 @@ def digest_of_tool(tool: str) -> str:
 
 
 def digest_of_check(tool: str, path: str) -> str:
-    inputs = (
-        with_includes(path)
-        if tool == CLANG_TIDY
-        else with_imports(path)
-        if tool == ESLINT
-        else [path]
-    )
+    if tool == CLANG_TIDY:
+        inputs = with_includes(path)
+    elif tool == ESLINT:
+        inputs = with_imports(path)
+    else:
+        inputs = [path]
     return digest(inputs, digest_of_tool(tool))
 
 
@@ -258,10 +256,13 @@ def run_tool(tool: str, files: list[str]) -> dict[str, list[str]]:
     output: dict[str, list[str]] = {file: [] for file in files}
     if ran.returncode == 0:
         return output
-    about = files[0]  # what names no file is said of the first: nothing gets lost
-    for line in (ran.stdout or ran.stderr or f"it ended with status {ran.returncode}").splitlines():
+    report = ran.stdout or ran.stderr or f"it ended with status {ran.returncode}"
+    about = files[0]  # a line that names no file belongs to the last one named, or to the first
+    for line in report.splitlines():
         line = line.removeprefix(TOP + "/")
-        about = line.split(":")[0] if line.split(":")[0] in output else about
+        named = line.partition(":")[0]
+        if named in output:
+            about = named
         output[about].append(line)
     return output
 
@@ -279,7 +280,8 @@ def run_tools(tally: Tally, files: list[str]) -> None:
         todo = [check for check in digests if digests[check] not in known]
         tally.passed += len(digests) - len(todo)
         jobs = list(jobs_for(todo))
-        for (tool, _), output in zip(jobs, pool.map(lambda job: run_tool(*job), jobs)):
+        outputs = pool.map(lambda job: run_tool(*job), jobs)
+        for (tool, _), output in zip(jobs, outputs, strict=True):
             for path, wrong in output.items():
                 tally.check(f"{tool} {path}", wrong, f"make lint ARGS={path}")
             # a tool that complains of one file may not have reached the others
@@ -295,9 +297,7 @@ def lint(tally: Tally, named: list[str]) -> None:
         check_english(tally)
     wrong = layers.findings(named or sources())
     tally.check(
-        "each file uses only its layer and lower ones",
-        wrong and [*wrong, layers.ADVICE],
-        ".ci/layers.py",
+        "each file uses only its layer and lower ones", wrong, ".ci/layers.py", layers.ADVICE
     )
     retired = [line for path in named or sources() for line in vocabulary.findings(path)]
     tally.check("no name has a retired word", retired, ".ci/vocabulary.py")

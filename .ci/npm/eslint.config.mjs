@@ -29,50 +29,44 @@ const NODE = globals("Buffer process");
 // The build writes these modules: lab/pages/bundle.py and lab/pages/site/build.py.
 const GENERATED = ["event_words.js", "editor.js", "clang.js", "pyodide.js"];
 
+function namesOf({ declaration, specifiers }) {
+	if (!declaration) return specifiers.map(({ exported }) => exported.name);
+	const declarations = declaration.declarations ?? [declaration];
+	return declarations.map(({ id }) => id.name);
+}
+
+function exportsOf(path, { parser, ecmaVersion }) {
+	const program = parser.parse(readFileSync(path, "utf8"), { ecmaVersion, sourceType: "module" });
+	return program.body.filter(({ type }) => type === "ExportNamedDeclaration").flatMap(namesOf);
+}
+
+function checkImport(context, { source, specifiers }) {
+	const report = (node, message) => context.report({ node, message });
+	const path = join(dirname(context.filename), source.value);
+	if (!existsSync(path)) {
+		const isGenerated = GENERATED.includes(basename(path));
+		if (!isGenerated) report(source, `There is no file ${source.value}.`);
+		return;
+	}
+
+	let names;
+	try {
+		names = exportsOf(path, context.languageOptions);
+	} catch (error) {
+		report(source, `${source.value} does not parse: ${error.message}.`);
+		return;
+	}
+	for (const node of specifiers) {
+		if (node.imported && !names.includes(node.imported.name)) {
+			report(node, `${source.value} does not export ${node.imported.name}.`);
+		}
+	}
+}
+
 // A browser finds a wrong import only when it loads the module.
 const importsExist = {
 	create(context) {
-		const { parser, ecmaVersion } = context.languageOptions;
-		const exportsOf = (path) =>
-			parser
-				.parse(readFileSync(path, "utf8"), { ecmaVersion, sourceType: "module" })
-				.body.filter(({ type }) => type === "ExportNamedDeclaration")
-				.flatMap(({ declaration, specifiers }) =>
-					declaration ? (declaration.declarations ?? [declaration]) : specifiers,
-				)
-				.map(({ id, exported }) => (id ?? exported).name);
-		return {
-			"ImportDeclaration[source.value=/^[.]/]"({ source, specifiers }) {
-				const path = join(dirname(context.filename), source.value);
-				if (!existsSync(path)) {
-					if (!GENERATED.includes(basename(path))) {
-						context.report({
-							node: source,
-							message: `There is no file ${source.value}.`,
-						});
-					}
-					return;
-				}
-				let names;
-				try {
-					names = exportsOf(path);
-				} catch (error) {
-					context.report({
-						node: source,
-						message: `${source.value} does not parse: ${error.message}.`,
-					});
-					return;
-				}
-				for (const node of specifiers.filter(
-					({ imported }) => imported && !names.includes(imported.name),
-				)) {
-					context.report({
-						node,
-						message: `${source.value} does not export ${node.imported.name}.`,
-					});
-				}
-			},
-		};
+		return { "ImportDeclaration[source.value=/^[.]/]": (node) => checkImport(context, node) };
 	},
 };
 
