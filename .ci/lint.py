@@ -99,7 +99,7 @@ def files_of(kinds: tuple[str, ...]) -> list[str]:
     for folder, subfolders, names in os.walk("."):
         subfolders[:] = [name for name in subfolders if is_ours(os.path.join(folder, name))]
         found += [os.path.join(folder, name) for name in names if name.endswith(kinds)]
-    return sorted(map(os.path.normpath, found))
+    return sorted(os.path.normpath(path) for path in found)
 
 
 def is_fragment(path: str) -> bool:

@@ -2,233 +2,306 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the test suites that suites.mk lists.
 
-    TEST_SUITES="name<tab>command<tab>targets..." .ci/suites.py [-j N] [--continue] [--packages GROUPS] [WORD...]
+    TEST_SUITES="name<tab>command<tab>targets..." .ci/suites.py [OPTION...] [WORD...]
 
-A suite is a command whose last line is "N passed, M failed". make builds its targets first. A suite
-that ends without this line, or with an error that its numbers don't show, counts as one failure. A
-check that fails is shown at once: a line that begins with FAIL (or with a word of
-raft/test/runner.h), and the indented lines below it. A suite that prints such a line has failed,
-whatever its numbers say. build/test/ has the whole output of each suite.
+A suite is a command whose last line is "N passed, N failed[, N skipped]". make builds its targets
+first, and environment.py gives it a known environment. A suite also fails if it prints a failure,
+lacks that last line, has no test, exits with an error, or exceeds its time limit. Failures are
+shown at once. build/test/ has the whole output of each suite.
 
 NICE_SUITES lists more suites in the same form: those that compute, and don't depend on the clock.
-They run beside the others at a lower priority, and so use the processors while the others wait.
-
-With WORDs, only the suites with one of them in their names are built and run. Suites that have
-passed are noted until all have passed: --continue leaves them out."""
+They run beside the others at a lower priority, and so use the processors while the others wait."""
 
 import argparse
+import contextlib
 import os
 import re
 import shlex
+import signal
 import subprocess
 import sys
 import tempfile
 import threading
 import time
+from collections import Counter, defaultdict
 from concurrent.futures import ThreadPoolExecutor
-from typing import Dict, List, NamedTuple, Tuple
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO
 
 import declared
+import environment
+from suite_output import Counts, Output
 
-LOGS = os.path.join("build", "test")
-PASSED = os.path.join(LOGS, "passed")
-FAILURE = re.compile(
-    r"(FAIL|fail|timeout|crash|panic|exit|leak|memory|forbidden|reference|SURVIVED|ERROR) "
-)
-COUNTS = re.compile(r"^(\d+) passed, (\d+) failed", re.M)
+LOGS = Path("build/test")
+PASSED = LOGS / "passed"  # the suites that have passed, until all have
 SANITIZED = re.compile(r"/(address|thread)/")  # in the path of a target
-SLOWEST = 5  # so many suites are named at the end
+THOROUGH = "left to make test-all"
 CORES = len(os.sched_getaffinity(0))
-NICE = ["nice", "-n", "5"]
+SLOWEST_SHOWN = 5
+FAILURES_SHOWN = 10
+SUITES_SHOWN = 3  # for each reason of skips
+POLL_SECONDS = 0.05
+GRACE_SECONDS = 10  # from SIGINT to SIGKILL
+NEXT_LINE = "\n     "
 
 
-class Suite(NamedTuple):
+@dataclass(frozen=True)
+class Suite:
     """One line of TEST_SUITES or NICE_SUITES."""
 
     name: str
     command: str
-    targets: str = ""  # of make
-    nice: bool = False
+    targets: str  # of make
+    nice: bool
 
     @property
-    def log(self) -> str:
-        """The file that has all it says."""
-        return os.path.join(LOGS, re.sub(r"[^\w.]+", "-", self.name) + ".log")
+    def log(self) -> Path:
+        return LOGS / (re.sub(r"[^\w.]+", "-", self.name) + ".log")
 
 
-class Failures:
-    """Picks what failed out of what a suite says while it says it."""
+class Process:
+    """A suite's command, in a process group of its own."""
 
-    def __init__(self) -> None:
-        self.inside = False
-        self.rest = b""
-        self.names: List[str] = []  # the first line of each
+    def __init__(self, suite: Suite, env: dict[str, str]) -> None:
+        command = ["sh", "-c", suite.command]
+        if suite.nice:
+            command = ["nice", "-n", "5", *command]
+        self.popen = subprocess.Popen(
+            command,
+            env=env,
+            umask=0o022,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            start_new_session=True,
+        )
+        self.cpu_seconds = 0.0
 
-    def take(self, output: bytes) -> str:
-        """The lines about failures among these."""
-        *lines, self.rest = (self.rest + output).split(b"\n")
-        shown = ""
-        for line in lines:
-            text = line.decode(errors="replace")
-            if FAILURE.match(text):
-                self.names.append(text)
-                self.inside = True
-            elif not text.startswith((" ", "\t")):
-                self.inside = False
-            shown += text + "\n" if self.inside else ""
-        return shown
+    def has_exited(self) -> bool:
+        """The process stays a zombie, so no other process group can get its number."""
+        return bool(os.waitid(os.P_PID, self.popen.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT))
+
+    def wait(self, seconds: float, stop: threading.Event) -> None:
+        deadline = time.monotonic() + seconds
+        while not self.has_exited() and not stop.is_set() and time.monotonic() < deadline:
+            stop.wait(POLL_SECONDS)
+
+    def end(self) -> int:
+        """Ends all processes of the group. Returns: the command's exit status."""
+        if not self.has_exited():
+            os.killpg(self.popen.pid, signal.SIGINT)  # Python then shows where it was
+            self.wait(GRACE_SECONDS, threading.Event())
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.popen.pid, signal.SIGKILL)
+        _, status, usage = os.wait4(self.popen.pid, 0)
+        self.cpu_seconds = usage.ru_utime + usage.ru_stime
+        self.popen.returncode = os.waitstatus_to_exitcode(status)
+        return self.popen.returncode
 
 
 class Run:
-    """Suites on their way, and what has come of them."""
+    """Runs suites, from several threads, and collects their results."""
 
-    def __init__(self) -> None:
-        self.speaking = threading.Lock()
-        self.counts: Dict[str, Tuple[int, int]] = {}
-        self.failed: List[str] = []
-        self.cpu_seconds: Dict[str, float] = {}
+    def __init__(self, timeout_seconds: float, downloads: bool) -> None:
+        self.timeout_seconds = timeout_seconds
+        self.downloads = downloads
+        self.interrupted = threading.Event()
+        self.lock = threading.RLock()  # for printing, and for the fields below
+        self.last_shown: Suite | None = None
+        self.total = Counts()
+        self.failed: list[str] = []
+        self.skipped: dict[str, list[str]] = defaultdict(list)  # by reason: each skip's suite
+        self.cpu_seconds: dict[str, float] = {}
 
-    def say(self, text: str) -> None:
-        """One suite speaks at a time."""
-        with self.speaking:
-            print(text, end="", flush=True)
+    def show_failure(self, suite: Suite, text: str) -> None:
+        with self.lock:
+            if suite != self.last_shown:
+                print(f"--- {suite.name}")
+            self.last_shown = suite
+            print(text, flush=True)
+
+    def follow(self, suite: Suite, pipe: IO[bytes], output: Output) -> None:
+        with pipe, open(suite.log, "wb", buffering=0) as log:
+            for data in pipe:
+                log.write(data)
+                line = data.decode(errors="replace").rstrip("\n")
+                output.read(line)
+                if output.in_failure:
+                    self.show_failure(suite, line)
 
     def run(self, suite: Suite) -> None:
-        """Runs one suite to its end, and counts."""
+        if self.interrupted.is_set():
+            return
         start = time.monotonic()
-        failures = Failures()
-        with (
-            open(suite.log, "wb") as log,
-            subprocess.Popen(
-                [*(NICE if suite.nice else []), "sh", "-c", suite.command],
-                stdin=subprocess.DEVNULL,
-                stdout=subprocess.PIPE,
-                stderr=subprocess.STDOUT,
-            ) as process,
-        ):
-            assert process.stdout
-            while output := os.read(process.stdout.fileno(), 1 << 16):
-                log.write(output)
-                shown = failures.take(output)
-                if shown:
-                    self.say("--- %s\n%s" % (suite.name, shown))
-            _, status, usage = os.wait4(process.pid, 0)
-            process.returncode = os.waitstatus_to_exitcode(status)
-        self.cpu_seconds[suite.name] = usage.ru_utime + usage.ru_stime
-        self.judge(suite, process.returncode, time.monotonic() - start, failures.names)
+        output = Output()
+        with environment.for_suite(self.downloads) as env:
+            process = Process(suite, env)
+            arguments = (suite, process.popen.stdout, output)
+            reader = threading.Thread(target=self.follow, args=arguments, daemon=True)
+            reader.start()
+            process.wait(self.timeout_seconds, self.interrupted)
+            is_complete = process.has_exited()
+            status = process.end()
+            reader.join(GRACE_SECONDS)  # a process that has left the group may hold the pipe open
+        seconds = time.monotonic() - start
 
-    def judge(self, suite: Suite, status: int, seconds: float, shown: List[str]) -> None:
-        """Says how it went; shown: the checks whose failure has been shown."""
-        with open(suite.log, encoding="utf-8", errors="replace") as log:
-            output = log.read()
-        counts = COUNTS.findall(output)
-        passed, failed = map(int, counts[-1]) if counts else (0, 0)
-        if not counts or status and not failed:
-            failed = failed + 1
-            shown = []
-        failed = failed or len(shown)
-        if failed and not shown:
-            self.say(
-                "--- %s\nFAIL it ended with status %d and said last:\n     %s\n     again: %s\n"
-                % (suite.name, status, "\n     ".join(output.splitlines()[-25:]), suite.command)
-            )
-        skipped = "".join(
-            "     %s\n" % line for line in output.splitlines() if re.match("skip", line, re.I)
-        )
-        with self.speaking:
-            self.counts[suite.name] = passed, failed
-            if failed:
-                self.failed.append("%s: %d failed, see %s" % (suite.name, failed, suite.log))
-                self.failed += ["     " + name for name in shown[:10]]
-            else:
-                with open(PASSED, "a", encoding="utf-8") as file:
-                    file.write("%s\t%d\n" % (suite.name, passed))
-        self.say(
-            "%s %s: %d passed, %d failed, %.0f s\n%s"
-            % ("FAILED" if failed else "ok    ", suite.name, passed, failed, seconds, skipped)
-        )
+        if is_complete:
+            problem = output.problem(status)
+        elif self.interrupted.is_set():
+            problem = "it was interrupted"
+        else:
+            problem = f"it did not end within {self.timeout_seconds:g} s (TEST_TIMEOUT)"
+        if output.running and not is_complete:
+            problem += f", while it ran {output.running}"
+        with self.lock:
+            self.cpu_seconds[suite.name] = process.cpu_seconds
+            self.record(suite, output, problem, seconds)
 
-    def sum(self) -> int:
-        """The end of it all, and the exit status."""
-        used = self.cpu_seconds
-        if used:
-            print(
-                "\nThe slowest suites, in seconds of processor time (all suites: %.0f):"
-                % sum(used.values())
-            )
-            for name in sorted(used, key=used.__getitem__, reverse=True)[:SLOWEST]:
-                print("%6.1f %s" % (used[name], name))
+    def record(self, suite: Suite, output: Output, problem: str, seconds: float) -> None:
+        counts = output.totals()
+        failures = output.failures[:FAILURES_SHOWN]
+        if problem:
+            counts.failed = max(counts.failed, 1)
+            failures.append(problem)
+            lines = [f"FAIL {problem}. Its last lines:", *output.tail, f"again: {suite.command}"]
+            self.show_failure(suite, NEXT_LINE.join(lines))
+
+        self.total.add(counts)
+        for reason in output.skip_reasons:
+            group = THOROUGH if reason.startswith(THOROUGH) else reason
+            self.skipped[group].append(suite.name)
+        if counts.failed:
+            heading = f"{suite.name}: {counts.failed} failed, see {suite.log}"
+            self.failed.append(NEXT_LINE.join([heading, *failures]))
+        else:
+            with open(PASSED, "a", encoding="utf-8") as file:
+                print(suite.name, file=file)
+
+        verdict = "FAILED" if counts.failed else "ok"
+        print(f"{verdict:6} {suite.name}: {counts}, {seconds:.0f} s", flush=True)
+        self.last_shown = None
+
+    def recall(self, suite: Suite) -> None:
+        """Counts a suite that has passed in an earlier run."""
+        output = Output()
+        for line in suite.log.read_text(encoding="utf-8", errors="replace").split("\n"):
+            output.read(line)
+        self.record(suite, output, output.problem(0), seconds=0)
+
+    def print_summary(self) -> None:
+        if self.cpu_seconds:
+            total = sum(self.cpu_seconds.values())
+            print(f"\nThe slowest suites, in seconds of processor time (all suites: {total:.0f}):")
+            for name, seconds in Counter(self.cpu_seconds).most_common(SLOWEST_SHOWN):
+                print(f"{seconds:6.1f} {name}")
+        if self.skipped:
+            print(f"\nSkipped tests ({LOGS}/ has their names):")
+            for reason, names in sorted(self.skipped.items()):
+                print(f"{len(names):6} {reason} [{some_of(names)}]")
         if self.failed:
-            print("\n".join(["", "What failed:", *self.failed]))
-        passed, failed = (sum(c[i] for c in self.counts.values()) for i in (0, 1))
-        print("%d passed, %d failed" % (passed, failed), flush=True)
-        return 1 if failed or not passed else 0
+            print("\nWhat failed:", *self.failed, sep="\n")
+        print(self.total, flush=True)
 
 
-def write_to_memory() -> None:
-    """Has tests put their files where no other program keeps the disk busy, if there is room:
-    a server whose disk is slow rightly answers that a request took too long."""
-    memory = "/dev/shm"
-    if "TMPDIR" in os.environ or not os.access(memory, os.W_OK):
-        return
-    there = os.statvfs(memory)
-    if there.f_bavail * there.f_frsize >= 4 << 30 and not there.f_flag & os.ST_NOEXEC:
-        os.environ["TMPDIR"] = memory
+def some_of(names: list[str]) -> str:
+    distinct = sorted(set(names))
+    if len(distinct) > SUITES_SHOWN:
+        return f"{len(distinct)} suites"
+    return "; ".join(distinct)
 
 
-def table(words: List[str]) -> List[Suite]:
-    """The suites that are wanted."""
+def listed_suites() -> list[Suite]:
     suites = []
     for variable in "TEST_SUITES", "NICE_SUITES":
-        for line in filter(str.strip, os.environ.pop(variable, "").splitlines()):
+        lines = os.environ.pop(variable, "").splitlines()
+        for line in filter(str.strip, lines):
             name, command, *targets = map(str.strip, line.strip().split("\t"))
             suites.append(Suite(name, command, " ".join(targets), nice=variable == "NICE_SUITES"))
-    return [suite for suite in suites if not words or any(word in suite.name for word in words)]
+    return suites
 
 
-def build(make: str, suites: List[Suite]) -> bool:
-    """Builds the targets of these suites, with one make for each sanitizer. Returns: whether that
-    succeeded."""
-    goals: Dict[str, Dict[str, None]] = {}
-    for target in (target for suite in suites for target in suite.targets.split()):
+def build(make: str, suites: list[Suite]) -> bool:
+    """Builds the suites' targets, with one make for each sanitizer. Returns: whether it could."""
+    targets = " ".join(suite.targets for suite in suites).split()
+    goals = defaultdict(list)
+    for target in dict.fromkeys(targets):
         sanitizer = SANITIZED.search(target)
-        goals.setdefault("SAN=" + sanitizer[1] if sanitizer else "", {})[target] = None
-    for setting, targets in sorted(goals.items()):
-        # Not close_fds: an outer make hands down its job slots as file descriptors.
-        if subprocess.run(
-            [*shlex.split(make), "-s", *setting.split(), *targets], close_fds=False
-        ).returncode:
+        setting = f"SAN={sanitizer[1]}" if sanitizer else ""
+        goals[setting].append(target)
+    for setting in sorted(goals):
+        command = [*shlex.split(make), "-s", *setting.split(), *goals[setting]]
+        # An outer make hands down its job slots as file descriptors.
+        if subprocess.call(command, close_fds=False) != 0:
             return False
     return True
 
 
-def passed_before() -> Dict[str, Tuple[int, int]]:
-    """What a stopped run has got through."""
-    if not os.path.exists(PASSED):
-        return {}
-    with open(PASSED, encoding="utf-8") as file:
-        rows = (line.rstrip("\n").split("\t") for line in file)
-        return {name: (int(passed), 0) for name, passed in rows}
+def run_all(run: Run, suites: list[Suite], jobs: int) -> None:
+    # The terminal's signals don't reach the suites' process groups.
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        is_under_nohup = number == signal.SIGHUP and signal.getsignal(number) == signal.SIG_IGN
+        if not is_under_nohup:
+            signal.signal(number, lambda *_: run.interrupted.set())
+    with ThreadPoolExecutor(jobs) as pool, ThreadPoolExecutor(min(jobs, CORES)) as nice_pool:
+        started = [pool.submit(run.run, suite) for suite in suites if not suite.nice]
+        started += [nice_pool.submit(run.run, suite) for suite in suites if suite.nice]
+        for future in started:
+            future.result()
+
+
+def refuse(reason: str) -> int:
+    print(f"FAIL {reason}\n{Counts(failed=1)}")
+    return 1
+
+
+def build_and_run(options: argparse.Namespace) -> int:
+    """Returns: the exit status."""
+    suites = listed_suites()
+    for word in options.words:
+        if not any(word in suite.name for suite in suites):
+            return refuse(f"no suite has this word in its name: {word}")
+    if options.words:
+        suites = [suite for suite in suites if any(word in suite.name for word in options.words)]
+
+    passed_before = []
+    if options.resumes and PASSED.exists():
+        passed_before = PASSED.read_text(encoding="utf-8").splitlines()
+    else:
+        PASSED.unlink(missing_ok=True)
+    remaining = [suite for suite in suites if suite.name not in passed_before]
+    if not build(options.make, remaining):
+        return refuse("the build")
+
+    LOGS.mkdir(parents=True, exist_ok=True)
+    run = Run(float(os.environ.get("TEST_TIMEOUT") or options.timeout), options.downloads)
+    for suite in suites:
+        if suite.name in passed_before:
+            run.recall(suite)
+    run_all(run, remaining, options.jobs)
+    run.print_summary()
+    if run.total.failed or not run.total.passed or run.interrupted.is_set():
+        return 1
+    PASSED.unlink(missing_ok=True)
+    return 0
 
 
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description="Runs the test suites in TEST_SUITES.")
     parser.add_argument(
         "-j",
+        dest="jobs",
         type=int,
-        default=int(os.environ.get("TEST_JOBS") or 3 + CORES),
-        metavar="N",
+        default=os.environ.get("TEST_JOBS") or 3 + CORES,
         help="so many at a time ($TEST_JOBS, or 3 more than there are cores: suites wait)",
     )
     parser.add_argument(
         "--continue",
-        dest="go_on",
+        dest="resumes",
         action="store_true",
-        help="without those that passed in a run that was stopped or failed",
+        help="don't repeat the suites that passed in a run that was stopped or failed",
     )
-    parser.add_argument(
-        "--make", default="make", metavar="COMMAND", help="the command that builds the targets"
-    )
+    parser.add_argument("--make", default="make", help="the command that builds the targets")
     parser.add_argument(
         "--packages",
         default="",
@@ -236,46 +309,24 @@ def parse() -> argparse.Namespace:
         help="on Debian, hide all programs except those of these groups of build.sh",
     )
     parser.add_argument(
-        "words", nargs="*", metavar="WORD", help="only suites with such a word in their names"
+        "--downloads",
+        action="store_true",
+        help="pass on the user's proxy, certificates, registries and cache",
     )
+    parser.add_argument(
+        "--timeout",
+        default=600,
+        metavar="SECONDS",
+        help="end a suite after this time, unless $TEST_TIMEOUT gives another",
+    )
+    parser.add_argument("words", nargs="*", help="only suites with such a word in their names")
     return parser.parse_args()
 
 
-def build_and_run(options: argparse.Namespace) -> int:
-    """Returns: the exit status."""
-    suites = table(options.words)
-    run = Run()
-    if not suites:
-        print("no suite has any of these words in its name: " + " ".join(options.words))
-        return run.sum()
-    os.makedirs(LOGS, exist_ok=True)
-    if options.go_on:
-        names = {s.name for s in suites}
-        run.counts = {name: counts for name, counts in passed_before().items() if name in names}
-    elif os.path.exists(PASSED):
-        os.unlink(PASSED)
-    suites = [s for s in suites if s.name not in run.counts]
-    if not build(options.make, suites):
-        print("FAIL the build\n0 passed, 1 failed")
-        return 1
-    with (
-        ThreadPoolExecutor(options.j) as pool,
-        ThreadPoolExecutor(min(options.j, CORES)) as nice_pool,
-    ):
-        for started in [
-            (nice_pool if suite.nice else pool).submit(run.run, suite) for suite in suites
-        ]:
-            started.result()
-    if os.path.exists(PASSED) and not run.failed:
-        os.unlink(PASSED)
-    return run.sum()
-
-
 def main() -> int:
-    """Returns: the exit status."""
     options = parse()
-    write_to_memory()
-    with tempfile.TemporaryDirectory(prefix="raftlab-path.") as path:
+    root = environment.temporary_root()
+    with tempfile.TemporaryDirectory(prefix="raftlab-path.", dir=root) as path:
         if options.packages and declared.make_path(path, options.packages.split()):
             os.chmod(path, 0o755)  # some tests become another user
             os.environ["PATH"] = path

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Reads the output of a test suite, line by line. lab/base/suite.py describes the lines."""
+
+import re
+from collections import deque
+from dataclasses import dataclass
+
+# FAIL, or a word of raft/test/runner.h or of the mutations.
+FAILURE = re.compile(
+    r"(FAIL|fail|timeout|crash|panic|exit|leak|memory|forbidden|reference|SURVIVED|ERROR) "
+)
+SKIP = re.compile(r"skip\w*(?:.*?:)? (?P<reason>.*)", re.I)
+COUNTS = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
+TAIL_LINES = 25
+
+
+@dataclass
+class Counts:
+    passed: int = 0
+    failed: int = 0
+    skipped: int = 0
+
+    def add(self, other: "Counts") -> None:
+        self.passed += other.passed
+        self.failed += other.failed
+        self.skipped += other.skipped
+
+    def __str__(self) -> str:
+        text = f"{self.passed} passed, {self.failed} failed"
+        if self.skipped:
+            text += f", {self.skipped} skipped"
+        return text
+
+
+class Output:
+    def __init__(self) -> None:
+        self.counts: Counts | None = None  # of the last such line
+        self.failures: list[str] = []  # the first line of each
+        self.skip_reasons: list[str] = []
+        self.running = ""  # the test that has begun last
+        self.tail: deque[str] = deque(maxlen=TAIL_LINES)
+        self.in_failure = False  # the last line belongs to the report of a failure
+
+    def read(self, line: str) -> None:
+        self.tail.append(line)
+        if line.startswith((" ", "\t")):
+            return
+        self.in_failure = bool(FAILURE.match(line))
+        if self.in_failure:
+            self.failures.append(line)
+        elif line.startswith("run  "):
+            self.running = line.removeprefix("run  ")
+        elif skip := SKIP.match(line):
+            self.skip_reasons.append(skip["reason"])
+        elif counts := COUNTS.match(line):
+            self.counts = Counts(*map(int, counts.groups("0")))
+
+    def totals(self) -> Counts:
+        """A failure or a skip that the suite has printed counts, whatever its last line says."""
+        stated = self.counts or Counts()
+        return Counts(
+            passed=stated.passed,
+            failed=stated.failed or len(self.failures),
+            skipped=max(stated.skipped, len(self.skip_reasons)),
+        )
+
+    def problem(self, status: int) -> str:
+        """Returns: why the suite has failed, unless it has passed or has shown the reason."""
+        totals = self.totals()
+        if not self.counts:
+            return f"it ended with status {status}, and without its counts"
+        if totals == Counts():
+            return "it ran no test"
+        if (status or totals.failed) and not self.failures:
+            return f"it ended with status {status}"
+        return ""
