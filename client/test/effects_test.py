@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What bin/etcdctl makes of its server, of files and of other clusters, and how it exits.
+"""The effects of bin/etcdctl on its server, on files and on other clusters, and its exit status.
 
 effects_test.py [WORD...]"""
 
@@ -22,7 +22,7 @@ CTL = os.path.join(testlib.BIN, "etcdctl")
 
 
 def ctl(s: Server, *args: str) -> str:
-    """Runs etcdctl, which has to succeed. Returns: what it prints."""
+    """Runs etcdctl, which must succeed. Returns its output."""
     code, out, err = s.ctl(*args, binary=CTL)
     equal((0, ""), (code, err), " ".join(args))
     return out
@@ -46,7 +46,7 @@ class Running:
             text=True,
         )
 
-    def types(self, line: str) -> None:
+    def type_line(self, line: str) -> None:
         self.proc.stdin.write(line + "\n")
         self.proc.stdin.flush()
 
@@ -54,8 +54,8 @@ class Running:
         """The next n lines that it prints."""
         return [self.proc.stdout.readline().rstrip("\n") for _ in range(n)]
 
-    def ends(self) -> tuple[int, str]:
-        """Waits for its end. Returns: its status, and what else it has printed."""
+    def finish(self) -> tuple[int, str]:
+        """Waits until it exits. Returns its status and the rest of its output."""
         out = self.proc.communicate(timeout=testlib.PATIENCE)[0]
         return self.proc.returncode, out
 
@@ -76,23 +76,13 @@ class Running:
 
 
 def test_status_when_an_endpoint_is_dead() -> None:
-    """What is done to several endpoints has failed if one of them has."""
+    """A command for several endpoints fails if one of them fails."""
     with Server() as s:
-        dead = "127.0.0.1:%d" % free_port()
+        dead = f"127.0.0.1:{free_port()}"
+        flags = [f"--endpoints={s.url},{dead}", "--command-timeout=1s", "--dial-timeout=1s"]
         for command in ("endpoint health", "endpoint status", "endpoint hashkv", "defrag"):
-            p = subprocess.run(
-                [
-                    CTL,
-                    "--endpoints",
-                    s.url + "," + dead,
-                    "--command-timeout=1s",
-                    "--dial-timeout=1s",
-                    *command.split(),
-                ],
-                capture_output=True,
-                check=False,
-            )
-            equal(1, p.returncode, command)
+            result = subprocess.run([CTL, *flags, *command.split()], capture_output=True)
+            equal(1, result.returncode, command)
 
 
 def test_status_of_a_lease_that_is_gone() -> None:
@@ -123,23 +113,23 @@ def test_role_of_all_keys() -> None:
 # --- locks ------------------------------------------------------------------------------
 
 
-def line(s: Server) -> list[str]:
-    """The keys of who has the lock l, and who waits for it."""
+def lock_queue(s: Server) -> list[str]:
+    """The keys of the holder of lock l and of its waiters, oldest first."""
     return ctl(s, "get", "--prefix", "--keys-only", "--sort-by=create", "l/").split()
 
 
 def test_lock_that_is_given_up() -> None:
-    """Who no longer waits for a lock is not in the line any more."""
+    """A waiter that is interrupted leaves the queue."""
     with Server() as s, Running(s, "lock", "l") as holder:
         holder.lines(1)
         with Running(s, "lock", "l") as other:
-            until(lambda: len(line(s)) == 2)
+            until(lambda: len(lock_queue(s)) == 2)
             other.interrupt()
-        equal(1, len(line(s)))
+        equal(1, len(lock_queue(s)))
 
 
 def test_status_of_a_command_under_a_lock() -> None:
-    """It is that of the command, as a shell tells it."""
+    """etcdctl exits with the status that a shell would report for the command."""
     with Server() as s:
         for command, status, error in (
             ("exit 0", 0, ""),
@@ -148,27 +138,29 @@ def test_status_of_a_command_under_a_lock() -> None:
         ):
             code, _, err = s.ctl("lock", "l", "--", "sh", "-c", command, binary=CTL)
             equal((status, error), (code, err), command)
+
         for program, status in (("/no/such", 127), ("no-such-program", 127), (s.dir, 126)):
             equal(status, s.ctl("lock", "l", program, binary=CTL)[0], program)
-        equal([], line(s))
+        equal([], lock_queue(s))
 
 
 def lose_key(s: Server) -> None:
-    ctl(s, "del", line(s)[1])
+    ctl(s, "del", lock_queue(s)[1])
 
 
 def lose_lease(s: Server) -> None:
-    ctl(s, "lease", "revoke", line(s)[1][2:])
+    waiter_key = lock_queue(s)[1]
+    ctl(s, "lease", "revoke", waiter_key.removeprefix("l/"))
 
 
 def lost_while_waiting(
     s: Server, command: list[str], lose: Callable[[Server], None], asleep: bool
 ) -> str:
-    """Returns: what a waiter says at last whose place in the line is lost, awake or asleep."""
+    """Removes a waiter from the queue while it runs or is stopped. Returns its last line."""
     with Running(s, "lock", "l") as holder:
         holder.lines(1)
         with Running(s, *command, stderr=subprocess.STDOUT) as waiter:
-            until(lambda: len(line(s)) == 2)
+            until(lambda: len(lock_queue(s)) == 2)
             if asleep:
                 waiter.proc.send_signal(signal.SIGSTOP)
             lose(s)
@@ -176,14 +168,15 @@ def lost_while_waiting(
                 holder.interrupt()
                 equal("next\n", ctl(s, "lock", "l", "--", "echo", "next"))
                 waiter.proc.send_signal(signal.SIGCONT)
-            status, out = waiter.ends()
+            status, out = waiter.finish()
+
         holder.interrupt()
-        equal((1, []), (status, line(s)))
+        equal((1, []), (status, lock_queue(s)))
         return out.splitlines()[-1]
 
 
 def test_lock_lost_while_waiting() -> None:
-    """Who has lost it is not given it."""
+    """A waiter that has lost its key or its lease does not get the lock."""
     commands = {
         "Error: mutex: session is expired": ["lock", "l", "--", "echo", "ran"],
         "Error: elect: session expired": ["elect", "l", "me"],
@@ -191,13 +184,12 @@ def test_lock_lost_while_waiting() -> None:
     with Server() as s:
         for expired, command in commands.items():
             for lose, asleep in (lose_key, False), (lose_lease, True):
-                equal(
-                    expired, lost_while_waiting(s, command, lose, asleep), "%s %s" % (lose, asleep)
-                )
+                last_line = lost_while_waiting(s, command, lose, asleep)
+                equal(expired, last_line, f"{lose} {asleep}")
 
 
 def compact_behind(s: Server, p: Running, *change: str) -> None:
-    """Has a client come back to a server that has changed meanwhile, and forgotten its history."""
+    """Stops a client while its server restarts, applies a change and compacts its history."""
     p.proc.send_signal(signal.SIGSTOP)
     s.kill()
     s.start()
@@ -207,26 +199,26 @@ def compact_behind(s: Server, p: Running, *change: str) -> None:
     p.proc.send_signal(signal.SIGCONT)
 
 
+def has_watchers(s: Server) -> bool:
+    metrics = s.http("GET", "/metrics")[2]
+    return bool(re.search(r"\netcd_debugging_mvcc_watcher_total [1-9]", metrics))
+
+
 def test_lock_compacted_while_waiting() -> None:
-    """A waiter whose connection comes back when all that it has seen is compacted waits on."""
+    """A waiter keeps waiting if it reconnects after its revision was compacted."""
     with Server() as s, Running(s, "lock", "l") as holder:
         holder.lines(1)
         with Running(s, "lock", "l", "--", "echo", "ran") as waiter:
-            until(lambda: len(line(s)) == 2)
+            until(lambda: len(lock_queue(s)) == 2)
             compact_behind(s, waiter, "put", "a", "1")
-            # its watches are there again
-            until(
-                lambda: re.search(
-                    r"\netcd_debugging_mvcc_watcher_total [1-9]", s.http("GET", "/metrics")[2]
-                )
-            )
-            equal(2, len(line(s)))
+            until(lambda: has_watchers(s))  # the waiter has reconnected
+            equal(2, len(lock_queue(s)))
             holder.interrupt()
-            equal((0, "ran\n"), waiter.ends())
+            equal((0, "ran\n"), waiter.finish())
 
 
 def test_observer_of_an_election_after_a_compaction() -> None:
-    """It looks anew at who leads."""
+    """The observer reads the current leader again."""
     with Server() as s, Running(s, "elect", "-l", "e") as p:
         compact_behind(s, p, "put", "e/1", "one")
         equal(["e/1", "one"], p.lines(2))
@@ -235,22 +227,20 @@ def test_observer_of_an_election_after_a_compaction() -> None:
 
 
 def test_lock_lost_while_a_command_runs() -> None:
-    """The command goes on, and its status counts; but whoever looks learns of it."""
+    """etcdctl warns, lets the command finish, and exits with its status."""
     with Server(args=testlib.TICKS) as s:
         flag = os.path.join(s.dir, "flag")
-        command = "echo runs >%s; while [ -e %s ]; do sleep 0.02; done; exit 3" % (flag, flag)
-        with Running(
-            s, "lock", "--ttl=2", "l", "--", "sh", "-c", command, stderr=subprocess.STDOUT
-        ) as p:
+        command = f"echo runs >{flag}; while [ -e {flag} ]; do sleep 0.02; done; exit 3"
+        args = ["lock", "--ttl=2", "l", "--", "sh", "-c", command]
+        with Running(s, *args, stderr=subprocess.STDOUT) as p:
             until(lambda: os.path.exists(flag))
-            for key in line(s):
-                ctl(s, "lease", "revoke", key[2:])
-            equal(
-                ["Warning: the lock is lost because its session expired; the command continues"],
-                p.lines(1),
-            )
+            for key in lock_queue(s):
+                ctl(s, "lease", "revoke", key.removeprefix("l/"))
+            warning = "Warning: the lock is lost because its session expired; the command continues"
+            equal([warning], p.lines(1))
+
             os.unlink(flag)
-            equal((3, "Error: exit status 3\n"), p.ends())
+            equal((3, "Error: exit status 3\n"), p.finish())
 
 
 # --- watches and mirrors ----------------------------------------------------------------
@@ -268,7 +258,7 @@ def test_watch_while_the_server_starts_again() -> None:
 
 
 def test_watch_reports_progress() -> None:
-    """And goes on behind that, where the server starts again."""
+    """After a restart of the server, the watch resumes from the reported revision."""
     with (
         Server(args=["--experimental-watch-progress-notify-interval=100ms"]) as s,
         Running(s, "watch", "k", "--rev=2", "--progress-notify") as watch,
@@ -276,6 +266,7 @@ def test_watch_reports_progress() -> None:
         ctl(s, "put", "k", "1")
         until(lambda: watch.lines(1) == ["PUT"])
         equal(["k", "1", "progress notify: 2"], watch.lines(3))
+
         s.kill()
         s.start()
         ctl(s, "put", "k", "2")
@@ -284,13 +275,14 @@ def test_watch_reports_progress() -> None:
 
 
 def test_watch_that_has_been_told_of_progress() -> None:
-    """It does not show what was before that again."""
+    """After a restart of the server, the watch does not repeat earlier events."""
     with Server() as s, Running(s, "watch", "-i", stdin=subprocess.PIPE) as watch:
-        watch.types("watch --rev=2 k")
+        watch.type_line("watch --rev=2 k")
         ctl(s, "put", "k", "1")
         equal(["PUT", "k", "1"], watch.lines(3))
-        watch.types("progress")
+        watch.type_line("progress")
         equal(["progress notify: 2"], watch.lines(1))
+
         s.kill()
         s.start()
         ctl(s, "put", "k", "2")
@@ -304,7 +296,7 @@ def mirrored(args: tuple[str, ...], change: Callable[[Server], object], want: st
         with Running(source, "make-mirror", "--prefix=a/", *args, to.url):
             until(lambda: ctl(to, "get", "--prefix", ""))
             change(source)
-            # a change behind it, so that a lost one is noticed at once
+            # Once this last change is mirrored, the earlier one must be mirrored, too.
             ctl(source, "put", "a/end", "")
             until(lambda: "end" in ctl(to, "get", "--prefix", "", "--keys-only"))
             equal(want, ctl(to, "get", "--prefix", ""))

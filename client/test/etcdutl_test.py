@@ -23,26 +23,23 @@ sys.path.append(
 import testlib
 from testlib import BIN, OURS, PATIENCE, Server, equal
 
-CTL, UTL = (os.path.join(BIN, name) for name in ("etcdctl", "etcdutl"))
+CTL = os.path.join(BIN, "etcdctl")
+UTL = os.path.join(BIN, "etcdutl")
 PEER = "http://127.0.0.1:2380"
+PEER_FLAGS = ["--initial-cluster=default=" + PEER, "--initial-advertise-peer-urls=" + PEER]
 # A snapshot of an etcd 3.5.16 that was restored with --bump-revision=1000, and got one key more.
 BUMPED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "records", "3.5.16-bumped.db.xz")
 
 
 def utl(*args):
     p = subprocess.run(
-        [UTL, *args],
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.PIPE,
-        timeout=PATIENCE,
-        text=True,
+        [UTL, *args], stdin=subprocess.DEVNULL, capture_output=True, timeout=PATIENCE, text=True
     )
     assert "Sanitizer" not in p.stderr and "runtime error" not in p.stderr, p.stderr
     return p.returncode, p.stdout, p.stderr
 
 
-def says(*args):
+def output_of(*args):
     code, out, err = utl(*args)
     equal(0, code, err)
     return out
@@ -60,8 +57,17 @@ def ctl(server, *args):
     return out
 
 
+def ctl_json(server, *args):
+    return json.loads(ctl(server, *args, "-w", "json"))
+
+
+def utl_json(*args):
+    return json.loads(output_of(*args, "-w", "json"))
+
+
 @contextlib.contextmanager
 def scratch():
+    """Yields a function that turns a name into a path in a temporary directory."""
     where = tempfile.mkdtemp(prefix="raftlab-etcdutl-")
     try:
         yield lambda name: os.path.join(where, name)
@@ -80,23 +86,23 @@ def fill(server):
 
 
 def hashes(server, rev):
-    h = json.loads(ctl(server, "endpoint", "hashkv", "--rev", str(rev), "-w", "json"))[0]["HashKV"]
-    return h["hash"], h.get("compact_revision", 0)
+    answer = ctl_json(server, "endpoint", "hashkv", "--rev", str(rev))[0]["HashKV"]
+    return answer["hash"], answer.get("compact_revision", 0)
 
 
 def test_packed_snapshot_is_called_so():
     with scratch() as tmp:
+        db = tmp("db")
         for name, pack, undo in (
             ("gzip", gzip.compress, "gzip -d"),
             ("bzip2", bz2.compress, "bzip2 -d"),
             ("xz", lzma.compress, "xz -d"),
         ):
-            with open(tmp("db"), "wb") as f:
+            with open(db, "wb") as f:
                 f.write(pack(b"what was a snapshot" * 99))
-            reason = "%s was made by %s, and is not a snapshot yet: unpack it first, with `%s`" % (
-                tmp("db"),
-                name,
-                undo,
+            reason = (
+                f"{db} was made by {name}, and is not a snapshot yet: "
+                f"unpack it first, with `{undo}`"
             )
             for command in (
                 "snapshot status",
@@ -104,7 +110,7 @@ def test_packed_snapshot_is_called_so():
                 "snapshot restore --skip-hash-check",
                 "snapshot restore",
             ):
-                fails(1, reason, *command.split(), tmp("db"))
+                fails(1, reason, *command.split(), db)
 
 
 def test_restore_into_what_is_there():
@@ -117,40 +123,31 @@ def test_restore_into_what_is_there():
         os.mkdir(tmp("wal"))
         if os.geteuid() == 0:
             os.chown(tmp("volume"), 1234, 2345)
+
         with open(tmp("bad"), "wb") as f:
             f.write(b"no snapshot")
-        fails(
-            1,
-            "invalid database",
-            "snapshot",
-            "restore",
-            tmp("bad"),
-            "--skip-hash-check",
-            "--data-dir",
-            tmp("volume"),
-        )
+        restore_bad = ["snapshot", "restore", tmp("bad"), "--skip-hash-check"]
+        fails(1, "invalid database", *restore_bad, "--data-dir", tmp("volume"))
         equal(["lost+found"], os.listdir(tmp("volume")))
-        for args in (["volume"], ["link"], ["third", "--wal-dir", tmp("wal")]):
-            code, _, err = utl(
-                "snapshot", "restore", tmp("snap"), "--data-dir", tmp(args[0]), *args[1:]
-            )
+
+        restore = ["snapshot", "restore", tmp("snap")]
+        for data_dir, *flags in (["volume"], ["link"], ["third", "--wal-dir", tmp("wal")]):
+            code, _, err = utl(*restore, "--data-dir", tmp(data_dir), *flags)
             equal(0, code, err)
             assert "added member" in err, err
         equal("new", os.readlink(tmp("link")))
         equal(["member"], os.listdir(tmp("new")))
         assert os.listdir(tmp("wal"))
-        for path, dirs, files in os.walk(tmp("volume/member")):
-            for name in [path, *[os.path.join(path, name) for name in dirs + files]]:
-                equal(os.stat(tmp("volume")).st_uid, os.stat(name).st_uid, name)
-        fails(
-            1,
-            'data-dir "%s" not empty or could not be read' % tmp("volume"),
-            "snapshot",
-            "restore",
-            tmp("snap"),
-            "--data-dir",
-            tmp("volume"),
-        )
+
+        volume = tmp("volume")
+        owner = os.stat(volume).st_uid
+        for folder, dirs, files in os.walk(tmp("volume/member")):
+            children = [os.path.join(folder, name) for name in dirs + files]
+            for path in [folder, *children]:
+                equal(owner, os.stat(path).st_uid, path)
+
+        not_empty = f'data-dir "{volume}" not empty or could not be read'
+        fails(1, not_empty, *restore, "--data-dir", volume)
 
 
 def test_defragmentation_at_the_end_of_a_link():
@@ -160,6 +157,7 @@ def test_defragmentation_at_the_end_of_a_link():
         db = s.dir + "/data/member/snap/db"
         os.rename(db, tmp("elsewhere"))
         os.symlink(tmp("elsewhere"), db)
+
         code, _, err = utl("defrag", "--data-dir", s.dir + "/data")
         equal(0, code, err)
         equal(1, err.count("finished defragmenting directory"), err)
@@ -172,59 +170,57 @@ def test_status_and_hash_of_a_snapshot():
     with scratch() as tmp, Server(OURS) as s:
         fill(s)
         ctl(s, "snapshot", "save", tmp("snap"))
-        told = json.loads(says("snapshot", "status", tmp("snap"), "-w", "json"))
-        older = json.loads(ctl(s, "snapshot", "status", tmp("snap"), "-w", "json"))
-        equal((3, 11), (told["totalKey"], told["revision"]))
-        equal([older["hash"], older["totalSize"]], [told["hash"], told["totalSize"]])
-        equal(["hash", "revision", "totalKey", "totalSize", "version"], list(told))
-        # of the compacted revision a server keeps the hash of what the compaction met, till it ends
+        status = utl_json("snapshot", "status", tmp("snap"))
+        older = ctl_json(s, "snapshot", "status", tmp("snap"))
+        equal((3, 11), (status["totalKey"], status["revision"]))
+        equal([older["hash"], older["totalSize"]], [status["hash"], status["totalSize"]])
+        equal(["hash", "revision", "totalKey", "totalSize", "version"], list(status))
+
+        # Until it restarts, a server keeps the hash that it computed during the compaction.
         equal((263012263, -1), hashes(s, 5))
         s.stop()
         s.start()
         equal((3624162771, 5), hashes(s, 5))
+
         for rev in (0, 5, 7, 8, 11):
-            got = json.loads(says("hashkv", tmp("snap"), "--rev", str(rev), "-w", "json"))
-            equal(hashes(s, rev), (got["hash"], got["compactRevision"]), "revision %d" % rev)
+            got = utl_json("hashkv", tmp("snap"), "--rev", str(rev))
+            equal(hashes(s, rev), (got["hash"], got["compactRevision"]), f"revision {rev}")
             equal(rev or 11, got["hashRevision"])
         fails(1, "mvcc: required revision has been compacted", "hashkv", tmp("snap"), "--rev=4")
         fails(1, "mvcc: required revision is a future revision", "hashkv", tmp("snap"), "--rev=12")
-        # a member's own database says the same, when the server is gone
-        want = says("hashkv", tmp("snap"))
+
+        # The member's own database has the same hash, and can be read once the server has stopped.
+        want = output_of("hashkv", tmp("snap"))
         equal(1, utl("hashkv", s.dir + "/data")[0], "while the server runs")
         s.stop()
-        equal(want, says("hashkv", s.dir + "/data/member/snap/db"))
-        equal(want, says("hashkv", s.dir + "/data"))
+        equal(want, output_of("hashkv", s.dir + "/data/member/snap/db"))
+        equal(want, output_of("hashkv", s.dir + "/data"))
 
 
 def test_formats():
     with scratch() as tmp, Server(OURS) as s:
         ctl(s, "put", "a", "b")
         ctl(s, "snapshot", "save", tmp("snap"))
-        h = json.loads(says("hashkv", tmp("snap"), "-w", "json"))["hash"]
-        equal("%d, 2, -1\n" % h, says("hashkv", tmp("snap")))
+        h = utl_json("hashkv", tmp("snap"))["hash"]
+        equal(f"{h}, 2, -1\n", output_of("hashkv", tmp("snap")))
         equal(
-            '"Hash" : %d\n"Hash revision" : 2\n"Compact revision" : -1\n' % h,
-            says("hashkv", tmp("snap"), "-w", "fields"),
+            f'"Hash" : {h}\n"Hash revision" : 2\n"Compact revision" : -1\n',
+            output_of("hashkv", tmp("snap"), "-w", "fields"),
         )
-        assert "| HASH REVISION |" in says("-w", "table", "hashkv", tmp("snap"))
-        assert "| TOTAL KEYS |" in says("-w", "table", "snapshot", "status", tmp("snap"))
-        equal(4, says("snapshot", "status", tmp("snap")).count(","))
+        assert "| HASH REVISION |" in output_of("-w", "table", "hashkv", tmp("snap"))
+        assert "| TOTAL KEYS |" in output_of("-w", "table", "snapshot", "status", tmp("snap"))
+        equal(4, output_of("snapshot", "status", tmp("snap")).count(","))
+
         for command in (["hashkv"], ["snapshot", "status"]):
-            fails(
-                4,
-                "protobuf not supported as output format",
-                *command,
-                tmp("snap"),
-                "-w",
-                "protobuf",
-            )
-            fails(4, "unsupported output format", *command, tmp("snap"), "-w", "nonsense")
+            args = [*command, tmp("snap")]
+            fails(4, "protobuf not supported as output format", *args, "-w", "protobuf")
+            fails(4, "unsupported output format", *args, "-w", "nonsense")
 
 
 def watch(server, key, revision):
-    """What a watch from there says first; nothing if it is refused."""
+    """The first line that a watch from this revision prints; empty if the watch is refused."""
     with subprocess.Popen(
-        [CTL, "--endpoints", server.url, "watch", key, "--rev=%d" % revision],
+        [CTL, "--endpoints", server.url, "watch", key, f"--rev={revision}"],
         stdout=subprocess.PIPE,
         stderr=subprocess.DEVNULL,
         text=True,
@@ -235,71 +231,50 @@ def watch(server, key, revision):
 
 
 def test_restore_with_later_revisions():
-    """Clients that have seen later revisions than the snapshot must not see them again as something
-    else."""
+    """The restored server must not reuse revisions that clients saw after the snapshot."""
     with scratch() as tmp, Server(OURS) as s:
         fill(s)
         ctl(s, "snapshot", "save", tmp("snap"))
-        restore = [
-            "snapshot",
-            "restore",
-            tmp("snap"),
-            "--data-dir",
-            tmp("new/data"),
-            "--initial-cluster=default=" + PEER,
-            "--initial-advertise-peer-urls=" + PEER,
-        ]
+
+        restore = ["snapshot", "restore", tmp("snap"), "--data-dir", tmp("new/data"), *PEER_FLAGS]
         together = "--bump-revision and --mark-compacted are only possible together"
         fails(128, together, *restore, "--bump-revision=100")
         fails(128, together, *restore, "--mark-compacted")
         os.mkdir(tmp("new"))
-        fails(
-            1,
-            "--bump-revision=9223372036854775807 leaves no revisions to use",
-            *restore,
-            "--mark-compacted",
-            "--bump-revision=9223372036854775807",
-        )
-        says(*restore, "--bump-revision=100", "--mark-compacted")
+        too_far = "--bump-revision=9223372036854775807"
+        fails(1, f"{too_far} leaves no revisions to use", *restore, "--mark-compacted", too_far)
+
+        output_of(*restore, "--bump-revision=100", "--mark-compacted")
         with Server(OURS, data_dir=tmp("new")) as new:
             equal("a\nthe last\nc\nanother\nd\nvalue\n", ctl(new, "get", "", "--prefix"))
             code, _, err = new.ctl("get", "a", "--rev=110", binary=CTL)
             assert code == 1 and "required revision has been compacted" in err, err
-            equal(112, json.loads(ctl(new, "put", "e", "f", "-w", "json"))["header"]["revision"])
+            equal(112, ctl_json(new, "put", "e", "f")["header"]["revision"])
+
             new.kill()
             new.start()
-            # the apiserver's compactor watches from the revision that it has read, the compacted
-            # one
+            # The apiserver's compactor watches from the compacted revision, which it has read.
             equal(("", "PUT\n"), (watch(new, "e", 110), watch(new, "e", 111)))
-            equal(112, json.loads(ctl(new, "get", "e", "-w", "json"))["kvs"][0]["mod_revision"])
-            # and again from there
+            equal(112, ctl_json(new, "get", "e")["kvs"][0]["mod_revision"])
+
+            # The restored server can save a snapshot, too.
             ctl(new, "snapshot", "save", tmp("snap2"))
-            equal(4, json.loads(says("snapshot", "status", tmp("snap2"), "-w", "json"))["totalKey"])
+            equal(4, utl_json("snapshot", "status", tmp("snap2"))["totalKey"])
 
 
 def test_snapshot_of_an_etcd_with_later_revisions():
-    """Etcd marks the first of them by a pair without a key, which is no reason to refuse its
-    snapshots."""
+    """etcd marks a bumped revision with a pair that has no key. Such a snapshot is valid."""
     with scratch() as tmp:
         with open(tmp("snap"), "wb") as f, lzma.open(BUMPED) as recorded:
             f.write(recorded.read())
-        equal("2018143528, 1014, 1013\n", says("hashkv", tmp("snap")))  # as that etcd said
+        equal("2018143528, 1014, 1013\n", output_of("hashkv", tmp("snap")))  # as that etcd reported
+
         os.mkdir(tmp("new"))
-        says(
-            "snapshot",
-            "restore",
-            tmp("snap"),
-            "--data-dir",
-            tmp("new/data"),
-            "--initial-cluster=default=" + PEER,
-            "--initial-advertise-peer-urls=" + PEER,
-        )
+        output_of("snapshot", "restore", tmp("snap"), "--data-dir", tmp("new/data"), *PEER_FLAGS)
         with Server(OURS, data_dir=tmp("new")) as new:
-            equal(
-                "k0\nk4\nnew\nz\n",
-                ctl(new, "get", "", "--prefix", "--keys-only").replace("\n\n", "\n"),
-            )
-            equal(1015, json.loads(ctl(new, "put", "a", "b", "-w", "json"))["header"]["revision"])
+            keys = ctl(new, "get", "", "--prefix", "--keys-only")
+            equal("k0\nk4\nnew\nz\n", keys.replace("\n\n", "\n"))
+            equal(1015, ctl_json(new, "put", "a", "b")["header"]["revision"])
             equal(("", "PUT\n"), (watch(new, "a", 1012), watch(new, "a", 1013)))
 
 
@@ -308,52 +283,35 @@ def test_data_directories():
         fill(s)
         s.stop()
         data = s.dir + "/data"
-        equal("", says("defrag", "--data-dir", data))
-        assert "needs no migration" in says("migrate", "--data-dir", data, "--target-version=3.5")
-        fails(
-            128,
-            'target version "3.4" not supported. Minimal "3.5"',
-            "migrate",
-            "--data-dir",
-            data,
-            "--target-version=3.4",
-        )
-        fails(
-            128,
-            'wrong target version format, expected "X.Y", got "3.6.0"',
-            "migrate",
-            "--data-dir",
-            data,
-            "--target-version=3.6.0",
-        )
-        fails(
-            1,
-            "stat /none/member/snap/db: no such file or directory",
-            "migrate",
-            "--data-dir=/none",
-            "--target-version=3.6",
-        )
+        equal("", output_of("defrag", "--data-dir", data))
+
+        migrate = ["migrate", "--data-dir", data]
+        assert "needs no migration" in output_of(*migrate, "--target-version=3.5")
+        too_old = 'target version "3.4" not supported. Minimal "3.5"'
+        fails(128, too_old, *migrate, "--target-version=3.4")
+        wrong_format = 'wrong target version format, expected "X.Y", got "3.6.0"'
+        fails(128, wrong_format, *migrate, "--target-version=3.6.0")
+
+        missing = "stat /none/member/snap/db: no such file or directory"
+        fails(1, missing, "migrate", "--data-dir=/none", "--target-version=3.6")
         equal(1, utl("defrag", "--data-dir=/none")[0])
+
         s.start()
         equal("d\nvalue\n", ctl(s, "get", "d"))
 
 
 def test_command_line():
-    """The forms are those of etcdutl 3.5."""
+    """Help texts and errors look like those of etcdutl 3.5."""
     code, out, err = utl()
     equal((0, ""), (code, err))
-    equal(
-        ["completion", "defrag", "hashkv", "help", "migrate", "snapshot", "version"],
-        [
-            line.split()[0]
-            for line in out.split("Available Commands:\n")[1].split("\n\n")[0].splitlines()
-        ],
-    )
-    equal(out, says("--help"))
-    equal(out, says("help"))
-    assert says("snapshot", "restore", "-h").startswith(
-        "Usage:\n  etcdutl snapshot restore <filename> "
-    )
+    section = out.split("Available Commands:\n")[1].split("\n\n")[0]
+    commands = [line.split()[0] for line in section.splitlines()]
+    equal(["completion", "defrag", "hashkv", "help", "migrate", "snapshot", "version"], commands)
+    equal(out, output_of("--help"))
+    equal(out, output_of("help"))
+    usage = output_of("snapshot", "restore", "-h")
+    assert usage.startswith("Usage:\n  etcdutl snapshot restore <filename> ")
+
     for error, *args in (
         ('required flag(s) "data-dir" not set', "defrag"),
         ('required flag(s) "data-dir", "target-version" not set', "migrate"),
@@ -365,7 +323,7 @@ def test_command_line():
     fails(1, 'unknown command "nonsense" for "etcdutl"', "nonsense")
     fails(128, "snapshot status requires exactly one argument", "snapshot", "status")
     fails(1, "stat /none: no such file or directory", "snapshot", "status", "/none")
-    assert says("version").startswith("etcdutl version: ")
+    assert output_of("version").startswith("etcdutl version: ")
 
 
 def test_completion():
@@ -373,12 +331,8 @@ def test_completion():
         'eval "$("$0" completion bash)"; COMP_WORDS=("$0" snapshot s); COMP_CWORD=2; '
         '_etcdutl; echo "${COMPREPLY[@]}"'
     )
-    equal(
-        "status\n",
-        subprocess.run(
-            ["bash", "-c", script, UTL], capture_output=True, text=True, check=True
-        ).stdout,
-    )
+    result = subprocess.run(["bash", "-c", script, UTL], capture_output=True, text=True, check=True)
+    equal("status\n", result.stdout)
 
 
 if __name__ == "__main__":

@@ -33,7 +33,9 @@ listen proxy
 
 def metric(server, pattern):
     with urllib.request.urlopen(server.url + "/metrics", timeout=testlib.PATIENCE) as page:
-        return int(re.search(r"(?m)^%s (\d+)$" % pattern, page.read().decode())[1])
+        text = page.read().decode()
+    match = re.search(rf"(?m)^{pattern} (\d+)$", text)
+    return int(match[1])
 
 
 def await_new_streams(server):
@@ -42,9 +44,10 @@ def await_new_streams(server):
     def streams():
         return metric(server, r'grpc_server_started_total.*"etcdserverpb.Watch".*')
 
-    testlib.until(
-        lambda: metric(server, "etcd_debugging_mvcc_watcher_total") >= 3, "they do not watch"
-    )
+    def watchers():
+        return metric(server, "etcd_debugging_mvcc_watcher_total")
+
+    testlib.until(lambda: watchers() >= 3, "they do not watch")
     goal = streams() + 9
     testlib.until(lambda: streams() >= goal, "they open no new streams", pause=0.2)
 
@@ -54,58 +57,67 @@ def listens(port):
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-def silence():
-    """A watch, a mirror and a lock go on."""
-    servers = beside.Etcd(), beside.Etcd()
+@contextlib.contextmanager
+def haproxy(server):
+    """Runs HAProxy in front of a server. Yields its endpoint."""
     port = free_port()
-    with tempfile.NamedTemporaryFile("w", suffix=".cfg") as config, contextlib.ExitStack() as stack:
-        for server in servers:
-            stack.callback(server.stop)
-        config.write(CONFIG % (port, servers[0].port))
+    with tempfile.NamedTemporaryFile("w", suffix=".cfg") as config:
+        config.write(CONFIG % (port, server.port))
         config.flush()
-        proxy = stack.enter_context(
-            subprocess.Popen(["haproxy", "-db", "-f", config.name], stderr=subprocess.DEVNULL)
-        )
-        stack.callback(proxy.kill)
-        for server in servers:
-            server.wait()
-        testlib.until(lambda: listens(port), "HAProxy does not listen")
+        command = ["haproxy", "-db", "-f", config.name]
+        with subprocess.Popen(command, stderr=subprocess.DEVNULL) as proxy:
+            try:
+                testlib.until(lambda: listens(port), "HAProxy does not listen")
+                yield f"127.0.0.1:{port}"
+            finally:
+                proxy.kill()
+
+
+def check_still_runs(program, output_pattern):
+    beside.check("it runs", program.proc.poll() is None)
+    program.proc.terminate()
+    got = program.result()
+    beside.check("what it prints", re.fullmatch(output_pattern, got[1]) and not got[2], repr(got))
+
+
+def silence():
+    """A watch, a mirror and a lock outlive their streams."""
+    source = beside.Etcd()
+    destination = beside.Etcd()
+    with contextlib.ExitStack() as stack:
+        stack.callback(source.stop)
+        stack.callback(destination.stop)
+        proxy = stack.enter_context(haproxy(source))
+        source.wait()
+        destination.wait()
 
         def start(server, *args):
             program = beside.Started(beside.BIN, [*beside.NO_HURRY, "--endpoints=" + server, *args])
             stack.callback(program.proc.kill)
             return program
 
-        behind = "127.0.0.1:%d" % port
-        direct = servers[0].ep
-        holder = start(direct, "lock", "l")
+        def is_mirrored():
+            return start(destination.ep, "get", "k").result()[1] == b"k\nnew\n"
+
+        holder = start(source.ep, "lock", "l")
         holder.says(2)
-        watch, mirror, waiter = (
-            start(behind, *args)
-            for args in (
-                ("watch", "k"),
-                ("make-mirror", "--prefix=k", servers[1].ep),
-                ("lock", "l", "--", "echo", "my turn"),
-            )
-        )
-        await_new_streams(servers[0])
-        start(direct, "put", "k", "new").result()
-        await_new_streams(servers[0])
+        watch = start(proxy, "watch", "k")
+        mirror = start(proxy, "make-mirror", "--prefix=k", destination.ep)
+        waiter = start(proxy, "lock", "l", "--", "echo", "my turn")
+
+        await_new_streams(source)
+        start(source.ep, "put", "k", "new").result()
+        await_new_streams(source)
+
         holder.proc.terminate()
         holder.result()
         got = waiter.result()
         beside.check("lock", got[:2] == (0, b"my turn\n"), repr(got))
-        testlib.until(
-            lambda: start(servers[1].ep, "get", "k").result()[1] == b"k\nnew\n",
-            "nothing is mirrored",
-        )
+
+        testlib.until(is_mirrored, "nothing is mirrored")
         watch.says(3)
-        # its count, every 30 seconds
-        for program, want in ((watch, b"PUT\nk\nnew\n"), (mirror, rb"(\d\n)*")):
-            beside.check("it runs", program.proc.poll() is None)
-            program.proc.terminate()
-            got = program.result()
-            beside.check("what it prints", re.fullmatch(want, got[1]) and not got[2], repr(got))
+        check_still_runs(watch, b"PUT\nk\nnew\n")
+        check_still_runs(mirror, rb"(\d\n)*")  # it prints its count every 30 seconds
 
 
 if __name__ == "__main__":

@@ -1,16 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Proxies between etcdctl and a server. Proxy ends streams as proxies do: without asking either
-side. Tunnel is one of those that HTTPS_PROXY names.
+"""Proxies between etcdctl and a server.
 
-Proxy passes on all HTTP/2 frames as they are, so both sides keep their tables of header fields, and
-puts its own between them."""
+Proxy ends streams without asking either side, as real proxies do. It forwards HTTP/2 frames
+unchanged, so that the HPACK tables of both sides stay valid, and inserts frames of its own.
+
+Tunnel is a CONNECT proxy, the kind that HTTPS_PROXY names."""
 
 import contextlib
 import os
 import socket
 import sys
 import threading
-from typing import BinaryIO, Callable, Dict, List, Optional, Set
+from collections.abc import Callable
+from typing import BinaryIO
 
 sys.path.append(
     os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test")
@@ -22,15 +24,17 @@ INTERNAL_ERROR = 2
 REFUSED_STREAM = 7
 CANCEL = 8
 
-# What the client is sent in place of the server's word, for a stream.
-Word = Callable[[int], bytes]
+FRAME_HEAD_BYTES = 9
+
+# Makes the frames with which the proxy ends a stream, given the stream's id.
+Ending = Callable[[int], bytes]
 
 
-def reset(code: int) -> Word:
+def reset(code: int) -> Ending:
     return lambda stream: h2.frame(h2.RST_STREAM, 0, stream, code.to_bytes(4, "big"))
 
 
-def trailer(status: int, text: str = "") -> Word:
+def trailer(status: int, text: str = "") -> Ending:
     """The end of a stream that has begun."""
     fields = h2.header("grpc-status", str(status)) + h2.header("grpc-message", text)
     return lambda stream: h2.frame(h2.HEADERS, h2.END_HEADERS | h2.END_STREAM, stream, fields)
@@ -41,8 +45,8 @@ def end_of_data(stream: int) -> bytes:
     return h2.frame(h2.DATA, h2.END_STREAM, stream)
 
 
-def page(status: int) -> Word:
-    """A page of HTML, as to a browser. Only for a stream that has not begun."""
+def page(status: int) -> Ending:
+    """An HTML error page. Only for a stream that has not begun."""
     head = h2.header(":status", str(status)) + h2.header("content-type", "text/html")
     return lambda stream: (
         h2.frame(h2.HEADERS, h2.END_HEADERS, stream, head)
@@ -54,8 +58,16 @@ def goaway(_: int) -> bytes:
     return h2.frame(h2.GOAWAY, 0, 0, b"\0" * 8)
 
 
+def _start_thread(target: Callable[..., None], *args: object) -> None:
+    threading.Thread(target=target, args=args, daemon=True).start()
+
+
+def _is_last_frame(kind: int, flags: int) -> bool:
+    return kind in (h2.HEADERS, h2.DATA) and bool(flags & h2.END_STREAM)
+
+
 class _Side:
-    """One way through a connection."""
+    """One end of a connection, to which several threads may send."""
 
     def __init__(self, sock: socket.socket) -> None:
         self.sock = sock
@@ -75,33 +87,35 @@ class _Connection:
         self.proxy = proxy
         self.client = _Side(client)
         self.server = _Side(server)
-        # streams on which the server has said something, and the client may say more
-        self.begun: Set[int] = set()
-        self.half: Dict[int, bool] = {}  # whether the client has said all, by stream
-        self.ended: Set[int] = set()  # by the proxy
-        files = client.makefile("rb"), server.makefile("rb")
-        self.server.send(files[0].read(len(h2.PREFACE)))
-        for file, back, to, on_frame in (
-            (files[0], self.client, self.server, self.asked),
-            (files[1], self.server, self.client, self.answered),
-        ):
-            threading.Thread(
-                target=self.carry, args=(file, back, to, on_frame), daemon=True
-            ).start()
+        # Streams on which the server has sent data, and the client may send more.
+        self.begun: set[int] = set()
+        self.half_closed: dict[int, bool] = {}  # whether the client has sent all, by stream
+        self.ended: set[int] = set()  # by the proxy
 
-    def carry(
+        from_client = client.makefile("rb")
+        from_server = server.makefile("rb")
+        self.server.send(from_client.read(len(h2.PREFACE)))
+        _start_thread(self.forward, from_client, self.client, self.server, self.on_client_frame)
+        _start_thread(self.forward, from_server, self.server, self.client, self.on_server_frame)
+
+    def forward(
         self, file: BinaryIO, back: _Side, to: _Side, on_frame: Callable[[int, int, int], None]
     ) -> None:
         with contextlib.suppress(OSError, ValueError):
-            while len(head := file.read(9)) == 9:
+            while True:
+                head = file.read(FRAME_HEAD_BYTES)
+                if len(head) < FRAME_HEAD_BYTES:
+                    break
                 payload = file.read(int.from_bytes(head[:3], "big"))
                 kind = head[3]
                 flags = head[4]
                 stream = int.from_bytes(head[5:], "big")
-                if kind == h2.PING:  # each side counts those that come without need
+
+                # Headers update the HPACK table, so they are forwarded even on an ended stream.
+                has_headers = kind in (h2.HEADERS, h2.CONTINUATION)
+                if kind == h2.PING:  # answered here, since each side counts needless pings
                     back.send(h2.frame(h2.PING, h2.ACK, 0, payload))
-                # (fields of headers are numbered by all that came before)
-                elif kind in (h2.HEADERS, h2.CONTINUATION) or stream not in self.ended:
+                elif has_headers or stream not in self.ended:
                     to.send(head + payload)
                 on_frame(kind, flags, stream)
         self.close()
@@ -110,63 +124,62 @@ class _Connection:
         self.client.close()
         self.server.close()
 
-    def end(self, stream: int, word: Word) -> None:
+    def end(self, stream: int, ending: Ending) -> None:
         self.begun.discard(stream)
         self.ended.add(stream)
         self.server.send(reset(CANCEL)(stream))
-        self.client.send(word(stream))
+        self.client.send(ending(stream))
 
-    def asked(self, kind: int, flags: int, stream: int) -> None:
+    def on_client_frame(self, kind: int, flags: int, stream: int) -> None:
         if kind == h2.HEADERS:
-            self.half[stream] = False
+            self.half_closed[stream] = False
             self.proxy.streams += 1
             if self.proxy.refusal:
                 self.end(stream, self.proxy.refusal)
-        if kind in (h2.HEADERS, h2.DATA) and flags & h2.END_STREAM:
-            self.half[stream] = True
+        if _is_last_frame(kind, flags):
+            self.half_closed[stream] = True
             self.begun.discard(stream)
 
-    def answered(self, kind: int, flags: int, stream: int) -> None:
-        if kind == h2.DATA and not self.half.get(stream, True) and stream not in self.ended:
+    def on_server_frame(self, kind: int, flags: int, stream: int) -> None:
+        client_may_send = not self.half_closed.get(stream, True) and stream not in self.ended
+        if kind == h2.DATA and client_may_send:
             self.begun.add(stream)
-        if kind in (h2.HEADERS, h2.DATA) and flags & h2.END_STREAM or kind == h2.RST_STREAM:
+        if _is_last_frame(kind, flags) or kind == h2.RST_STREAM:
             self.begun.discard(stream)
 
 
 class Proxy:
-    """In front of a server of this machine. A context manager."""
+    """An HTTP/2 proxy for the server on a local port. A context manager."""
 
     def __init__(self, port: int) -> None:
-        """port: the server's"""
-        self.to = port
-        self.connections: List[_Connection] = []
-        self.refusal: Optional[Word] = None  # what each new stream gets
-        self.streams = 0  # that were asked for
+        self.server_port = port
+        self.connections: list[_Connection] = []
+        self.refusal: Ending | None = None  # if set, it ends each new stream
+        self.streams = 0  # how many streams clients have opened
         self.sock = socket.create_server(("127.0.0.1", 0))
         self.ep = "127.0.0.1:%d" % self.sock.getsockname()[1]
-        threading.Thread(target=self.accept, daemon=True).start()
+        _start_thread(self.accept)
 
     def accept(self) -> None:
         with contextlib.suppress(OSError):
             while True:
                 client, _ = self.sock.accept()
                 try:
-                    server = socket.create_connection(("127.0.0.1", self.to))
+                    server = socket.create_connection(("127.0.0.1", self.server_port))
                 except OSError:
                     client.close()
                     continue
                 self.connections.append(_Connection(self, client, server))
 
     def open(self) -> int:
-        """How many streams are open on which both sides may go on, and the server has said
-        something."""
+        """Counts the streams that are open in both directions, and have had a response."""
         return sum(len(c.begun) for c in self.connections)
 
-    def end(self, word: Word) -> None:
-        """Ends all of these."""
+    def end(self, ending: Ending) -> None:
+        """Ends all streams that open() counts."""
         for connection in self.connections:
             for stream in list(connection.begun):
-                connection.end(stream, word)
+                connection.end(stream, ending)
 
     def hang_up(self) -> None:
         for connection in self.connections:
@@ -182,44 +195,48 @@ class Proxy:
 
 
 class Tunnel:
-    """Asked for the way to any host, it leads to one port of this machine; or, with a refusal, says
-    that. A context manager."""
+    """Connects each CONNECT request to one local port, whichever host it names. If `refusal` is
+    given, the tunnel answers with that status instead. A context manager."""
 
     def __init__(self, port: int, refusal: str = "") -> None:
-        self.to = port
+        self.server_port = port
         self.refusal = refusal
-        self.asked: List[str] = []  # the heads of the requests
+        self.asked: list[str] = []  # the heads of the requests
         self.sock = socket.create_server(("127.0.0.1", 0))
         self.ep = "127.0.0.1:%d" % self.sock.getsockname()[1]
-        threading.Thread(target=self.accept, daemon=True).start()
+        _start_thread(self.accept)
 
     def accept(self) -> None:
         with contextlib.suppress(OSError):
             while True:
-                threading.Thread(
-                    target=self.serve, args=self.sock.accept()[:1], daemon=True
-                ).start()
+                client, _ = self.sock.accept()
+                _start_thread(self.serve, client)
 
     def serve(self, client: socket.socket) -> None:
         head = b""
-        while not head.endswith(b"\r\n\r\n") and (byte := client.recv(1)):
+        while not head.endswith(b"\r\n\r\n"):
+            byte = client.recv(1)
+            if not byte:
+                break
             head += byte
         self.asked.append(head.decode())
+
         if self.refusal:
             client.sendall(b"HTTP/1.1 %s\r\n\r\n" % self.refusal.encode())
             client.close()
             return
-        server = socket.create_connection(("127.0.0.1", self.to))
+
+        server = socket.create_connection(("127.0.0.1", self.server_port))
         client.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
-        threading.Thread(target=self.carry, args=(client, server), daemon=True).start()
-        self.carry(server, client)
+        _start_thread(self.forward, client, server)
+        self.forward(server, client)
 
     @staticmethod
-    def carry(one: socket.socket, other: socket.socket) -> None:
+    def forward(source: socket.socket, destination: socket.socket) -> None:
         with contextlib.suppress(OSError):
-            while data := one.recv(1 << 16):
-                other.sendall(data)
-            other.shutdown(socket.SHUT_WR)
+            while data := source.recv(1 << 16):
+                destination.sendall(data)
+            destination.shutdown(socket.SHUT_WR)
 
     def __enter__(self) -> "Tunnel":
         return self

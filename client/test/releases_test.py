@@ -28,14 +28,22 @@ def ctl(server, *args, **more):
     return code, out, err.strip().split("\n")[-1]
 
 
-def asked(message, *args):
-    """What is made of a server's answer."""
-    server = fake_server.FakeServer(message)
+def run_at(endpoints, *args):
+    return beside.run(CTL, [*beside.NO_HURRY, "--endpoints=" + endpoints, *args])
+
+
+def run_and_stop(server, *args):
+    """Runs etcdctl against a fake server. Returns its status, output and last error line."""
     try:
-        code, out, err = beside.run(CTL, beside.NO_HURRY + ["--endpoints=" + server.ep, *args])
+        code, out, err = run_at(server.ep, *args)
         return code, out.decode(), err.decode().strip().split("\n")[-1]
     finally:
         server.stop()
+
+
+def ctl_given(message, *args):
+    """Runs etcdctl against a server that answers each call with this message."""
+    return run_and_stop(fake_server.FakeServer(message), *args)
 
 
 def test_get_by_revisions():
@@ -60,29 +68,25 @@ def test_get_by_revisions():
 
 
 def test_health_on_standard_output():
-    """Scripts look there for who is healthy; who is not stands with the errors."""
+    """Healthy endpoints go to standard output, which scripts read; others to standard error."""
     broken = fake_server.FakeServer(None, status=b"13", text=b"odd")
     with Server(OURS) as s:
         code, out, err = s.ctl("--endpoints=" + broken.ep, "endpoint", "health", binary=CTL)
         equal((1, 1), (code, out.count("\n")))
-        assert out.startswith(
-            "127.0.0.1:%d is healthy: successfully committed proposal: took = " % s.port
-        ), out
-        assert (
-            broken.ep + " is unhealthy: failed to commit proposal: " in err
-            and "is healthy" not in err
-        ), err
+        healthy = f"127.0.0.1:{s.port} is healthy: successfully committed proposal: took = "
+        assert out.startswith(healthy), out
+        assert broken.ep + " is unhealthy: failed to commit proposal: " in err, err
+        assert "is healthy" not in err, err
     broken.stop()
 
 
 def test_added_as_learner():
     member = field(1, 7) + field(3, b"http://a:1")
     for learner, words in ((b"", "added to"), (field(5, 1), "added as learner to")):
-        code, out, _ = asked(
-            HEADER + field(2, member + learner), "member", "add", "m", "--peer-urls=http://a:1"
-        )
+        message = HEADER + field(2, member + learner)
+        code, out, _ = ctl_given(message, "member", "add", "m", "--peer-urls=http://a:1")
         equal(
-            (0, "Member                7 %s cluster                5" % words),
+            (0, f"Member                7 {words} cluster                5"),
             (code, out.split("\n", 1)[0]),
         )
 
@@ -139,31 +143,28 @@ def refusing(status, text, **more):
 
 
 def refused(text, *args):
-    server = refusing(b"9", text)
-    code, out, err = beside.run(CTL, beside.NO_HURRY + ["--endpoints=" + server.ep, *args])
-    server.stop()
-    return code, out.decode(), err.decode().strip().split("\n")[-1]
+    return run_and_stop(refusing(b"9", text), *args)
 
 
 def test_learner_is_passed_over():
-    """By calls that change something, too; alone, it has the last word."""
-    no = b"etcdserver: rpc not supported for learner"
+    """etcdctl tries the next endpoint, also for writes. With no other endpoint, it fails."""
+    error = b"etcdserver: rpc not supported for learner"
     for status in (b"14", b"9"):  # until 3.5, and since
         for args, want in (("put a b", "OK\n"), ("get a", ""), ("role list", "")):
-            servers = refusing(status, no), fake_server.FakeServer(HEADER)
-            both = "--endpoints=" + ",".join(s.ep for s in servers)
-            code, out, err = beside.run(CTL, [*beside.NO_HURRY, both, *args.split()])
+            servers = refusing(status, error), fake_server.FakeServer(HEADER)
+            endpoints = ",".join(s.ep for s in servers)
+            code, out, err = run_at(endpoints, *args.split())
             equal((0, want), (code, out.decode()), err)
             for s in servers:
                 s.stop()
-    equal((1, "", "Error: " + no.decode()), refused(no, "put", "a", "b"))
+    equal((1, "", "Error: " + error.decode()), refused(error, "put", "a", "b"))
 
 
 def test_users_change_meanwhile():
-    """Who is known by a certificate has no token to renew, and tries again."""
+    """A client that a certificate identifies has no token to renew, so it only retries."""
     for args in ("put a b", "get a"):
         s = refusing(b"3", b"etcdserver: revision of auth store is old", recovers=True)
-        code, _, err = beside.run(CTL, [*beside.NO_HURRY, "--endpoints=" + s.ep, *args.split()])
+        code, _, err = run_at(s.ep, *args.split())
         equal(0, code, err)
         equal(2, s.calls)
         s.stop()
@@ -173,30 +174,29 @@ def test_socket_of_a_file():
     with tempfile.TemporaryDirectory(prefix="raftlab-unix-") as where:
         s = fake_server.FakeServer(HEADER, unix=where + "/socket")
         for form in ("unix:%s/socket", "unix://%s/socket"):
-            code, out, err = beside.run(
-                CTL, [*beside.NO_HURRY, "--endpoints=" + form % where, "put", "a", "b"]
-            )
+            code, out, err = run_at(form % where, "put", "a", "b")
             equal((0, b"OK\n"), (code, out), err)
         s.stop()
 
 
 def test_connect_errors():
-    """It says so if it had the time to find out."""
-    with socket.socket() as refuses:  # bound, but deaf
+    """etcdctl reports a refused connection, unless its timeout comes first."""
+    with socket.socket() as refuses:  # bound, but not listening
         refuses.bind(("127.0.0.1", 0))
         ep = "127.0.0.1:%d" % refuses.getsockname()[1]
-        testlib.until(
-            lambda: (
-                ep.encode() + b": connect: connection refused"
-                in beside.run(CTL, ["--endpoints=" + ep, "--command-timeout=1s", "get", "a"])[2]
-            )
-        )
+
+        def reports_refusal():
+            _, _, err = beside.run(CTL, ["--endpoints=" + ep, "--command-timeout=1s", "get", "a"])
+            return ep.encode() + b": connect: connection refused" in err
+
+        testlib.until(reports_refusal)
 
 
 def test_auth_status():
     message = HEADER + field(2, 1) + field(3, 7)
     equal(
-        (0, "Authentication Status: true\nAuthRevision: 7\n", ""), asked(message, "auth", "status")
+        (0, "Authentication Status: true\nAuthRevision: 7\n", ""),
+        ctl_given(message, "auth", "status"),
     )
     equal(
         {
@@ -204,28 +204,28 @@ def test_auth_status():
             "authRevision": 7,
             "header": {"cluster_id": 5, "member_id": 6, "raft_term": 2},
         },
-        json.loads(asked(message, "auth", "status", "-w", "json")[1]),
+        json.loads(ctl_given(message, "auth", "status", "-w", "json")[1]),
     )
-    equal(4, asked(message, "auth", "status", "-w", "table")[0])
+    equal(4, ctl_given(message, "auth", "status", "-w", "table")[0])
     equal(
         (128, "", "Error: auth status command does not accept any arguments"),
-        asked(message, "auth", "status", "x"),
+        ctl_given(message, "auth", "status", "x"),
     )
 
 
 def test_downgrade():
     message = HEADER + field(2, b"3.6.0")
     for command in ("validate 3.5", "enable 3.5", "cancel"):
-        equal(
-            (0, "Downgrade %s success, cluster version 3.6.0\n" % command.split()[0], ""),
-            asked(message, "downgrade", *command.split()),
-        )
+        action, *args = command.split()
+        want = f"Downgrade {action} success, cluster version 3.6.0\n"
+        equal((0, want, ""), ctl_given(message, "downgrade", action, *args))
+
     for error, *args in (
         ("TARGET_VERSION not provided", "validate"),
         ("too many arguments", "enable", "3.5", "3.6"),
         ("target version not provided", "enable", ""),
     ):
-        equal((128, "", "Error: " + error), asked(message, "downgrade", *args))
+        equal((128, "", "Error: " + error), ctl_given(message, "downgrade", *args))
 
 
 def test_our_server_answers():
@@ -240,26 +240,27 @@ def test_our_server_answers():
 
 
 def test_status_of_a_downgrade():
-    """New columns stand behind the old ones."""
+    """New columns follow the old ones."""
     message = (
         HEADER
-        + field(2, b"3.6.14")
-        + field(3, 20480)
-        + field(4, 6)
-        + field(5, 9)
-        + field(6, 2)
-        + field(7, 9)
-        + field(9, 5120)
-        + field(11, b"3.6.0")
-        + field(12, 2147483648)
-        + field(13, field(1, 1) + field(2, b"3.5.0"))
+        + field(2, b"3.6.14")  # version
+        + field(3, 20480)  # dbSize
+        + field(4, 6)  # leader
+        + field(5, 9)  # raftIndex
+        + field(6, 2)  # raftTerm
+        + field(7, 9)  # raftAppliedIndex
+        + field(9, 5120)  # dbSizeInUse
+        + field(11, b"3.6.0")  # storageVersion
+        + field(12, 2147483648)  # dbSizeQuota
+        + field(13, field(1, 1) + field(2, b"3.5.0"))  # downgradeInfo
     )
-    out = asked(message, "endpoint", "status")[1]
+    out = ctl_given(message, "endpoint", "status")[1]
     equal(
         "6, 3.6.14, 20 kB, true, false, 2, 9, 9, , 3.6.0, 5.1 kB, 75%, 2.1 GB, 3.5.0, true\n",
         out.split(", ", 1)[1],
     )
-    out = asked(message, "endpoint", "status", "-w", "fields")[1]
+
+    out = ctl_given(message, "endpoint", "status", "-w", "fields")[1]
     equal(
         [
             "StorageVersion",
@@ -274,7 +275,7 @@ def test_status_of_a_downgrade():
 
 def test_hash_revision():
     message = HEADER + field(2, 77) + field(3, 4) + field(4, 9)
-    equal("77, 9\n", asked(message, "endpoint", "hashkv")[1].split(", ", 1)[1])
+    equal("77, 9\n", ctl_given(message, "endpoint", "hashkv")[1].split(", ", 1)[1])
 
 
 if __name__ == "__main__":

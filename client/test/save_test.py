@@ -24,14 +24,14 @@ CTL = os.path.join(testlib.BIN, "etcdctl")
 OLD = b"what was there before"
 
 
-class Place:
-    """A directory, a server, and the snapshot that it gives; a context manager."""
+class Workspace:
+    """A directory, a server, and the server's snapshot; a context manager."""
 
-    def __enter__(self) -> "Place":
-        self.ends = contextlib.ExitStack()
-        self.server = self.ends.enter_context(Server())
+    def __enter__(self) -> "Workspace":
+        self.cleanup = contextlib.ExitStack()
+        self.server = self.cleanup.enter_context(Server())
         self.server.put("a", "b")
-        self.dir = self.ends.enter_context(tempfile.TemporaryDirectory(prefix="raftlab-save-"))
+        self.dir = self.cleanup.enter_context(tempfile.TemporaryDirectory(prefix="raftlab-save-"))
         self.saves("whole")
         with open(self.path("whole"), "rb") as f:
             self.snapshot = f.read()
@@ -39,25 +39,25 @@ class Place:
         return self
 
     def __exit__(self, *exc: object) -> None:
-        self.ends.close()
+        self.cleanup.close()
 
     def path(self, name: str) -> str:
         return os.path.join(self.dir, name)
 
     def run(self, path: str, *args: str, **more: object) -> subprocess.CompletedProcess:
-        """Runs `snapshot save`, and lets nobody believe that half a file is a whole one."""
+        """Runs `snapshot save`, and checks that it leaves no partial file."""
+        more.setdefault("stdout", subprocess.PIPE)
         p = subprocess.run(
             [CTL, "--endpoints", self.server.url, "snapshot", "save", path, *args],
             cwd=self.dir,
             stdin=subprocess.DEVNULL,
             stderr=subprocess.PIPE,
             timeout=testlib.PATIENCE,
-            **{"stdout": subprocess.PIPE, **more},
+            **more,
         )
         assert b"Sanitizer" not in p.stderr and b"runtime error" not in p.stderr, p.stderr
-        assert not [name for name in os.listdir(self.dir) if name.endswith(".part")], os.listdir(
-            self.dir
-        )
+        names = os.listdir(self.dir)
+        assert not any(name.endswith(".part") for name in names), names
         return p
 
     def saves(self, path: str) -> None:
@@ -82,9 +82,14 @@ class Place:
 
 @contextlib.contextmanager
 def reader_of(path: str) -> Iterator[Callable[[], bytes]]:
-    """Reads a named pipe to its end; what it yields waits for that."""
+    """Reads a named pipe in a thread. Yields a function that waits for all of its data."""
     got = []
-    reader = threading.Thread(target=lambda: got.append(open(path, "rb").read()), daemon=True)
+
+    def read() -> None:
+        with open(path, "rb") as pipe:
+            got.append(pipe.read())
+
+    reader = threading.Thread(target=read, daemon=True)
     reader.start()
 
     def ended() -> bytes:
@@ -95,13 +100,14 @@ def reader_of(path: str) -> Iterator[Callable[[], bytes]]:
 
 
 def test_links_lead_to_the_file() -> None:
-    """Links to links, relative ones, and those to what is not there yet."""
-    with Place() as p:
+    """Chains of links, relative links, and dangling links."""
+    with Workspace() as p:
         os.mkdir(p.path("sub"))
         p.make("file")
         os.symlink("../file", p.path("sub/first"))
         os.symlink("sub/first", p.path("second"))
         os.symlink(p.path("sub/new"), p.path("dangling"))
+
         for link, file in (("second", "file"), ("dangling", "sub/new")):
             p.saves(link)
             p.has(p.snapshot, file)
@@ -109,12 +115,13 @@ def test_links_lead_to_the_file() -> None:
             ["../file", "sub/first", p.path("sub/new")],
             [os.readlink(p.path(link)) for link in ("sub/first", "second", "dangling")],
         )
+
         os.symlink("loop", p.path("loop"))
         p.fails("loop", "loop: too many levels of symbolic links")
 
 
 def test_pipe_is_written_into() -> None:
-    with Place() as p:
+    with Workspace() as p:
         os.mkfifo(p.path("pipe"))
         os.symlink("pipe", p.path("link"))
         for name in ("pipe", "link"):
@@ -125,13 +132,14 @@ def test_pipe_is_written_into() -> None:
 
 
 def test_standard_output() -> None:
-    """Nothing else is said there, whatever it is called."""
-    with Place() as p:
+    """Standard output gets the snapshot and nothing else, under any of its names."""
+    with Workspace() as p:
         os.symlink("/proc/self/fd/1", p.path("output"))
         for name in ("-", "output"):
             got = p.run(name)
             equal((0, p.snapshot), (got.returncode, got.stdout), got.stderr)
             assert b"Snapshot saved at " + name.encode() in got.stderr, got.stderr
+
             # as from { echo before; save -; echo behind; } >file
             with open(p.make("file"), "ab") as f:
                 equal(0, p.run(name, stdout=f).returncode)
@@ -140,44 +148,47 @@ def test_standard_output() -> None:
 
 
 def test_descriptor_of_a_shell() -> None:
-    """`snapshot save >(gzip >file)` is given a name for what the shell has opened."""
-    with Place() as p:
+    """`snapshot save >(gzip >file)` gets the name of a descriptor that the shell has opened."""
+    with Workspace() as p:
         read, write = os.pipe()
         with os.fdopen(read, "rb") as f:
             got = []
             reader = threading.Thread(target=lambda: got.append(f.read()), daemon=True)
             reader.start()
-            equal(0, p.run("/proc/self/fd/%d" % write, pass_fds=(write,)).returncode)
+            equal(0, p.run(f"/proc/self/fd/{write}", pass_fds=(write,)).returncode)
             os.close(write)
             reader.join(testlib.PATIENCE)
         equal(p.snapshot, got[0])
 
 
 def test_what_cannot_be_written_to() -> None:
-    """It is still there, and nothing is left beside it."""
-    with Place() as p:
+    """The target stays as it is, and no temporary file is left."""
+    with Workspace() as p:
         os.mkdir(p.path("dir"))
         for name in ("dir", "dir/", "new/", "."):
             p.fails(name, "is a directory")
         p.fails("", "no such file")
         p.fails("none/file", "no such file")
+
         with socket.socket(socket.AF_UNIX) as s:
             s.bind(p.path("socket"))
             p.fails("socket", "socket")
         assert stat.S_ISSOCK(os.lstat(p.path("socket")).st_mode)
+
         read, write = os.pipe()
         os.close(read)
-        p.fails("/proc/self/fd/%d" % write, "broken pipe", pass_fds=(write,))
+        p.fails(f"/proc/self/fd/{write}", "broken pipe", pass_fds=(write,))
         os.close(write)
         equal([], os.listdir(p.path("dir")))
 
 
 def test_file_stays_its_owners() -> None:
-    with Place() as p:
+    with Workspace() as p:
         p.make("file")
         os.chmod(p.path("file"), 0o640)
         if os.geteuid() == 0:
             os.chown(p.path("file"), 1234, 2345)
+
         before = os.stat(p.path("file"))
         p.saves("file")
         after = os.stat(p.path("file"))
@@ -189,7 +200,7 @@ def test_file_stays_its_owners() -> None:
 
 
 def test_failed_save_leaves_the_old_file() -> None:
-    with Place() as p:
+    with Workspace() as p:
         p.make("file")
         p.server.stop()
         p.fails("file", "context deadline exceeded", args=("--command-timeout=100ms",))
@@ -197,14 +208,15 @@ def test_failed_save_leaves_the_old_file() -> None:
 
 
 def test_without_a_server() -> None:
-    """`--data-dir` writes where the others do."""
-    with Place() as p:
+    """With `--data-dir`, links and standard output work in the same way."""
+    with Workspace() as p:
         p.server.stop()
         data = ("--data-dir", p.server.dir + "/data")
         p.make("file")
         os.symlink("file", p.path("link"))
         equal(b"Snapshot saved at link\n", p.run("link", *data).stdout)
         p.has(p.snapshot, "file")
+
         got = p.run("-", *data)
         equal((0, p.snapshot), (got.returncode, got.stdout), got.stderr)
         assert os.path.islink(p.path("link"))
