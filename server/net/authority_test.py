@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
-"""Whom a file of trusted authorities lets in, when authorities have signed each other.
+"""Tests which certificates a trusted CA file admits when authorities have signed each other.
 
 authority_test.py [WORD...]"""
 
@@ -14,58 +14,33 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 import testlib
 from grpc_test import Authority, TlsServer, openssl
 from http_client_test import ask
-from net_test import Clients
+from net_test import Clients, sign_request
 from testlib import PATIENCE, equal
 
 
-class Issuing(Clients):
-    """An authority whose own certificate is from others."""
+class Intermediate(Clients):
+    """An intermediate authority: another authority signs its certificate."""
 
-    def __init__(self, above):
+    def __init__(self, parent):
         super().__init__()
-        openssl(
-            "req",
-            "-new",
-            "-key",
-            self.dir + "/ca-key.pem",
-            "-subj",
-            "/CN=issuing",
-            "-out",
-            self.dir + "/ca.csr",
-        )
-        self.signed_by(above, self.ca)
+        key = self.dir + "/ca-key.pem"
+        openssl("req", "-new", "-key", key, "-subj", "/CN=issuing", "-out", self.dir + "/ca.csr")
+        self.signed_by(parent, self.ca)
 
-    def signed_by(self, above, path=None, serial=1):
-        """Another certificate of the same authority."""
-        path = path or above.dir + "/issuing.pem"
+    def signed_by(self, parent, path=None, serial=1):
+        """Has `parent` issue a certificate for this authority. Returns its path."""
+        path = path or parent.dir + "/issuing.pem"
         with open(self.dir + "/ca.ext", "w", encoding="ascii") as f:
             f.write(
                 "basicConstraints=critical,CA:TRUE\nkeyUsage=critical,keyCertSign,cRLSign\n"
                 "subjectKeyIdentifier=hash\n"
             )
-        openssl(
-            "x509",
-            "-req",
-            "-in",
-            self.dir + "/ca.csr",
-            "-CA",
-            above.ca,
-            "-CAkey",
-            above.dir + "/ca-key.pem",
-            "-set_serial",
-            str(serial),
-            "-days",
-            "2",
-            "-extfile",
-            self.dir + "/ca.ext",
-            "-out",
-            path,
-        )
+        sign_request(parent, self.dir + "/ca", serial, path)
         return path
 
 
 def joined(path, *parts):
-    """A file with what stands in these, in their order."""
+    """Concatenates files into `path`, and returns it."""
     texts = []
     for part in parts:
         with open(part, encoding="ascii") as f:
@@ -76,7 +51,7 @@ def joined(path, *parts):
 
 
 def served(s, cert):
-    context = ssl._create_unverified_context()  # it is the server that chooses here
+    context = ssl._create_unverified_context()  # only the server verifies here
     context.load_cert_chain(*cert)
     conn = http.client.HTTPSConnection("127.0.0.1", s.port, timeout=PATIENCE, context=context)
     try:
@@ -89,20 +64,18 @@ def served(s, cert):
 
 
 def test_authority_below_another():
-    """The file has the one that signs, and none above it: that is enough, for clients and for
-    servers."""
-    with Authority() as root, Issuing(root) as issuing, Authority() as stranger:
+    """Clients and servers may trust an intermediate authority without its root."""
+    with Authority() as root, Intermediate(root) as issuing, Authority() as stranger:
         good = issuing.sign("good", "/CN=good", 77)
         revoked = issuing.sign("bad", "/CN=bad", 78)
-        above = root.give("above", "above")
+        by_root = root.give("above", "above")
         other = stranger.give("other", "other")
         crl = issuing.revoke(78)
         args = ["--client-cert-auth", "--trusted-ca-file", issuing.ca, "--client-crl-file", crl]
         with TlsServer(revoked, args) as s:
-            equal(
-                [True, False, False, False],
-                [served(s, cert) for cert in (good, revoked, above, other)],
-            )
+            admitted = [served(s, cert) for cert in (good, revoked, by_root, other)]
+            equal([True, False, False, False], admitted)
+
             for trusted, more, error in (
                 (issuing.ca, {}, ""),
                 (stranger.ca, {}, "unknown authority"),
@@ -117,23 +90,23 @@ def test_authority_below_another():
                     key_file=good[1],
                     **more,
                 )
-                assert error in answer.error and (answer.status == 200) == (not error), (
-                    answer.error,
-                    trusted,
-                    more,
-                )
+                case = (answer.error, trusted, more)
+                assert error in answer.error, case
+                equal(not error, answer.status == 200, case)
 
 
 def test_authority_signed_by_several():
-    """Whatever certificates of it a client shows: one leads to who is trusted."""
-    with Authority() as old, Authority() as new, Issuing(old) as issuing:
+    """A client is admitted if any certificate in its chain leads to a trusted authority."""
+    with Authority() as old, Authority() as new, Intermediate(old) as issuing:
         leaf, key = issuing.sign("leaf", "/CN=leaf", 5)
         by_old = issuing.ca
         by_new = issuing.signed_by(new)
-        ways = [
-            joined(issuing.dir + "/way%d" % i, leaf, *between)
-            for i, between in enumerate(((by_old, by_new), (by_new, by_old), (by_old,)))
+        chains = [
+            joined(issuing.dir + "/way0", leaf, by_old, by_new),
+            joined(issuing.dir + "/way1", leaf, by_new, by_old),
+            joined(issuing.dir + "/way2", leaf, by_old),
         ]
+
         server = new.give("server", "server")
         for trusted, want in (
             (new.ca, [True, True, False]),
@@ -141,25 +114,26 @@ def test_authority_signed_by_several():
             (by_new, [True] * 3),
         ):
             with TlsServer(server, ["--client-cert-auth", "--trusted-ca-file", trusted]) as s:
-                equal(want, [served(s, (way, key)) for way in ways], trusted)
-        # the same for a server that shows them
-        with TlsServer((ways[0], key)) as s:
+                equal(want, [served(s, (chain, key)) for chain in chains], trusted)
+
+        # The same holds for the chain of a server.
+        with TlsServer((chains[0], key)) as s:
+            url = s.url + "/version"
             for trusted in new.ca, old.ca, by_new:
-                error = ask(
-                    "GET", s.url + "/version", trusted_ca_file=trusted, server_name="leaf.example"
-                ).error
-                equal("", error, trusted)
+                answer = ask("GET", url, trusted_ca_file=trusted, server_name="leaf.example")
+                equal("", answer.error, trusted)
 
 
 def test_lists_of_several_authorities():
-    """One file has that of the authority that signs and that of the one above it."""
-    with Clients() as root, Issuing(root) as issuing, Issuing(root) as lost:
+    """One file holds the revocation lists of an intermediate authority and of its root."""
+    with Clients() as root, Intermediate(root) as issuing, Intermediate(root) as lost:
         lost.signed_by(root, lost.ca, serial=9)
         lists = joined(root.dir + "/lists", issuing.revoke(78), root.revoke(9))
         good = issuing.sign("good", "/CN=good", 77)
         bad = issuing.sign("bad", "/CN=bad", 78)
         leaf, key = lost.sign("leaf", "/CN=leaf", 77)
         below = joined(lost.dir + "/chain", leaf, lost.ca), key
+
         trusted = joined(root.dir + "/trusted", root.ca, issuing.ca)
         args = ["--client-cert-auth", "--trusted-ca-file", trusted, "--client-crl-file", lists]
         with TlsServer(root.give("server", "server"), args) as s:

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 # needs: request
-"""Requests to other servers, by build/request: to ours and to a real etcd, as members send them,
-to Python's, and whom they trust.
+"""Tests the HTTP client of members, through build/request: against our server, a real etcd and
+Python's server, with and without TLS.
 
     http_client_test.py [WORD...]"""
 
@@ -22,44 +22,41 @@ import testlib
 from grpc_test import Authority, TlsServer
 from testlib import BIN, PATIENCE, REAL, VERSION_PAGE, Server, equal, thorough
 
-# Beside the programs' folder: build/address/bin has build/address/request.
-REQUEST = os.path.join(
-    os.path.dirname(BIN), "build/request" if os.path.dirname(BIN) == testlib.ROOT else "request"
-)
+if os.path.dirname(BIN) == testlib.ROOT:
+    REQUEST = os.path.join(testlib.ROOT, "build", "request")
+else:  # build/address/bin goes with build/address/request
+    REQUEST = os.path.join(os.path.dirname(BIN), "request")
 REAL_PAGE = '{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}'
 
 
 class Answer:
-    """What has come: fields by their names, the body, and why it is not whole ("": it is)."""
+    """A response: its header fields, its body, and an error text if it is incomplete."""
 
     def __init__(self, stdout, stderr):
         lines = stderr.decode().splitlines()
         self.fields = dict(line.split(": ", 1) for line in lines if re.match(r":?[\w-]+: ", line))
         self.status = int(self.fields.get(":status", 0))
-        self.error = (
-            ""
-            if not lines or ": " in lines[-1] and lines[-1].split(": ")[0] in self.fields
-            else lines[-1]
-        )
         self.body = stdout
+
+        last_line = lines[-1] if lines else ""
+        name, separator, _ = last_line.partition(": ")
+        is_field = separator and name in self.fields
+        self.error = "" if is_field else last_line
 
 
 def command(method, url, *fields, **options):
-    return [
-        REQUEST,
-        *("--%s=%s" % (k.replace("_", "-"), v) for k, v in options.items()),
-        method,
-        url,
-        *fields,
-    ]
+    flags = []
+    for name, value in options.items():
+        flag = name.replace("_", "-")
+        flags.append(f"--{flag}={value}")
+    return [REQUEST, *flags, method, url, *fields]
 
 
 def ask(method, url, *fields, body=b"", **options):
     p = subprocess.run(
         command(method, url, *fields, **options),
         input=body,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.PIPE,
+        capture_output=True,
         timeout=PATIENCE,
         check=False,
     )
@@ -92,7 +89,7 @@ class Echo(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         self.send_response(200)
-        self.end_headers()  # up to the end of the connection
+        self.end_headers()  # without a length, the body ends with the connection
         self.wfile.write(b"x" * 1000000)
         self.close_connection = True
 
@@ -105,7 +102,7 @@ def python_server():
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Echo)
     threading.Thread(target=server.serve_forever).start()
     try:
-        yield "http://localhost:%d" % server.server_port
+        yield f"http://localhost:{server.server_port}"
     finally:
         server.shutdown()
         server.server_close()
@@ -134,7 +131,7 @@ def test_our_server():
 # --- TLS -------------------------------------------------------------------------------------
 
 
-def test_whom_we_trust():
+def test_server_certificates_are_verified():
     with (
         Authority() as authority,
         Authority() as stranger,
@@ -159,58 +156,61 @@ def test_whom_we_trust():
             answer = ask("GET", url, **options)
             equal("" if want else VERSION_PAGE, answer.body.decode(), answer.error)
             assert want in answer.error, (options, answer.error)
+
         # one side with TLS, and the other without
         assert ask("GET", url.replace("https", "http"), **ca).error
     with Server() as s:
         assert ask("GET", s.url.replace("http", "https"), handshake_ms=100).error
 
 
-def test_who_we_are():
-    """Our certificate is shown; a renewed one with the next connection, a broken one never."""
+def copy_key_pair(source, destination):
+    for source_path, destination_path in zip(source, destination, strict=True):
+        shutil.copy(source_path, destination_path)
+
+
+def expect_next_request_succeeds(process):
+    """With --lines, build/request sends one request for each line of its input."""
+    process.stdin.write(b"\n")
+    process.stdin.flush()
+    equal(VERSION_PAGE, process.stdout.read(len(VERSION_PAGE)).decode())
+
+
+def test_client_certificate_is_reloaded():
+    """The client reloads its certificate for each connection, but ignores a broken file."""
     with Authority() as authority, Authority() as stranger:
         good = authority.give("client", "somebody")
         bad = stranger.give("client", "somebody")
         cert = authority.dir + "/ours.pem", authority.dir + "/ours-key.pem"
         args = ["--client-cert-auth", "--trusted-ca-file", authority.ca]
         with TlsServer(authority.give("server", "server"), args) as s:
-            ca = {"trusted_ca_file": authority.ca}
-            assert "remote error: tls: " in ask("GET", s.url + "/version", **ca).error
+            url = s.url + "/version"
+            assert "remote error: tls: " in ask("GET", url, trusted_ca_file=authority.ca).error
+
+            tls = {"cert_file": cert[0], "key_file": cert[1], "trusted_ca_file": authority.ca}
             for source in (bad, good):
-                for a, b in zip(source, cert):
-                    shutil.copy(a, b)
-                answer = ask("GET", s.url + "/version", cert_file=cert[0], key_file=cert[1], **ca)
+                copy_key_pair(source, cert)
+                answer = ask("GET", url, **tls)
                 equal(source == good, answer.status == 200, answer.error)
+
             p = subprocess.Popen(
-                command(
-                    "GET",
-                    s.url + "/version",
-                    "Connection:close",
-                    times=3,
-                    lines=1,
-                    cert_file=cert[0],
-                    key_file=cert[1],
-                    **ca,
-                ),
+                command("GET", url, "Connection:close", times=3, lines=1, **tls),
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.PIPE,
             )
-            p.stdin.write(b"\n")
-            p.stdin.flush()
-            equal(VERSION_PAGE, p.stdout.read(len(VERSION_PAGE)).decode())
+            expect_next_request_succeeds(p)
+
             with open(cert[0], "w", encoding="ascii") as f:
                 f.write("no certificate")
-            p.stdin.write(b"\n")
-            p.stdin.flush()
-            equal(VERSION_PAGE, p.stdout.read(len(VERSION_PAGE)).decode())
-            for a, b in zip(bad, cert):
-                shutil.copy(a, b)
+            expect_next_request_succeeds(p)
+
+            copy_key_pair(bad, cert)
             out, err = p.communicate(b"\n", timeout=PATIENCE)
             equal((b"", 1), (out, p.returncode))
             assert b"remote error: tls: " in err.splitlines()[-1], err
 
 
-# --- a real etcd, as its members speak ----------------------------------------------------------
+# --- the peer protocol of a real etcd -----------------------------------------------------------
 
 
 def member_fields(cluster, member, to, peer):
@@ -225,7 +225,7 @@ def member_fields(cluster, member, to, peer):
 
 
 def read_stream(url, fields, enough):
-    """What comes of an endless answer until there is enough of it."""
+    """Reads an endless response until enough(text) holds. Returns the text."""
     p = subprocess.Popen(
         command("GET", url, *fields, read_ms=5000), stdout=subprocess.PIPE, stderr=subprocess.PIPE
     )
@@ -241,43 +241,40 @@ def read_stream(url, fields, enough):
 
 @thorough("asks a real etcd")
 def test_real_member():
-    # the place of another member, which never answers
+    # The socket reserves the port of another member, which never answers.
     with socket.socket() as place, Server(REAL) as s:
         place.bind(("127.0.0.1", 0))
         peer = "http://127.0.0.1:%d" % place.getsockname()[1]
-        url = "http://127.0.0.1:%d" % s.peer_port
+        url = f"http://127.0.0.1:{s.peer_port}"
         equal(REAL_PAGE, ask("GET", url + "/version").body.decode())
         assert ask("GET", url + "/raft/probing").body.startswith(b'{"OK":true')
         answer = ask("GET", url + "/members")
         cluster = answer.fields["x-etcd-cluster-id"]
         to = "%x" % int(re.search(rb'"id":(\d+)', answer.body).group(1))
-        stranger = ask(
-            "GET", url + "/raft/stream/message/1234", *member_fields(cluster, "1234", to, peer)
-        )
+
+        stream = url + "/raft/stream"
+        stranger = ask("GET", stream + "/message/1234", *member_fields(cluster, "1234", to, peer))
         equal((404, b"error sender not found\n"), (stranger.status, stranger.body))
-        stranger = ask(
-            "GET", url + "/raft/stream/message/1234", *member_fields("1", "1234", to, peer)
-        )
+        stranger = ask("GET", stream + "/message/1234", *member_fields("1", "1234", to, peer))
         equal((412, b"cluster ID mismatch\n"), (stranger.status, stranger.body))
-        # both streams speak to that member, for which we ask
+
+        # Add that member, and read both of its streams.
         text = s.ctl("member", "add", "other", "--peer-urls=" + peer)[1]
         member = re.search("Member *([0-9a-f]+) added", text).group(1)
         fields = member_fields(cluster, member, to, peer)
-        text = read_stream(
-            url + "/raft/stream/message/" + member, fields, lambda text: len(text) > 38
-        )
+        text = read_stream(f"{stream}/message/{member}", fields, lambda text: len(text) > 38)
         size = int.from_bytes(text[:8], "big")
         assert 10 < size < 1000 and text[8] == 8, text  # a raftpb.Message begins with its type
-        text = read_stream(
-            url + "/raft/stream/msgapp/" + member, fields, lambda text: b"\0" in text
-        )
+        text = read_stream(f"{stream}/msgapp/{member}", fields, lambda text: b"\0" in text)
         assert text[0] in (0, 1, 2), text
-        # a message, and what is none; the answer comes while there is still much to send
-        equal(
-            204, ask("POST", url + "/raft", "Content-Type:application/protobuf", *fields[:4]).status
-        )
-        equal(400, ask("POST", url + "/raft", *fields[:4], body=b"rubbish").status)
-        answer = ask("POST", url + "/raft/snapshot", *fields[:4], body=bytes(200000000))
+
+        # Post a valid message and an invalid one.
+        sender = fields[:4]
+        equal(204, ask("POST", url + "/raft", "Content-Type:application/protobuf", *sender).status)
+        equal(400, ask("POST", url + "/raft", *sender, body=b"rubbish").status)
+
+        # The response arrives while most of the body is still unsent.
+        answer = ask("POST", url + "/raft/snapshot", *sender, body=bytes(200_000_000))
         equal((400, ""), (answer.status, answer.error))
 
 
@@ -286,23 +283,16 @@ def test_real_member_with_tls():
     with Authority() as authority:
         cert = authority.give("member", "member")
         port = testlib.free_port()
-        url = "https://127.0.0.1:%d" % port
+        url = f"https://127.0.0.1:{port}"
         args = [
-            "--peer-cert-file",
-            cert[0],
-            "--peer-key-file",
-            cert[1],
-            "--peer-trusted-ca-file",
-            authority.ca,
+            f"--peer-cert-file={cert[0]}",
+            f"--peer-key-file={cert[1]}",
+            f"--peer-trusted-ca-file={authority.ca}",
             "--peer-client-cert-auth",
-            "--peer-cert-allowed-cn",
-            "member",
-            "--listen-peer-urls",
-            url,
-            "--initial-advertise-peer-urls",
-            url,
-            "--initial-cluster",
-            "default=" + url,
+            "--peer-cert-allowed-cn=member",
+            f"--listen-peer-urls={url}",
+            f"--initial-advertise-peer-urls={url}",
+            f"--initial-cluster=default={url}",
         ]
         with Server(REAL, args):
             ours = {
@@ -313,7 +303,7 @@ def test_real_member_with_tls():
             }
             equal(REAL_PAGE, ask("GET", url + "/version", **ours).body.decode())
             assert ask("GET", url + "/version", trusted_ca_file=authority.ca).error
-            # it answers, and goes, while there is still much to send
+            # The server answers and disconnects while most of the body is still unsent.
             equal(412, ask("POST", url + "/raft/snapshot", body=bytes(200000000), **ours).status)
 
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Addresses that stand for all that a machine has, in a network of its own.
+"""Tests listening on wildcard addresses, in a network namespace of its own.
 
 listen_test.py [WORD...]"""
 
@@ -16,20 +16,20 @@ from testlib import OURS, PATIENCE, Server, equal, free_port
 
 
 def reached(port):
-    """By which addresses of this machine."""
+    """The loopback addresses on which the port accepts connections."""
 
-    def takes(address):
+    def accepts(address):
         try:
             socket.create_connection((address, port), timeout=PATIENCE).close()
             return True
         except OSError:
             return False
 
-    return [address for address in ("127.0.0.1", "::1") if takes(address)]
+    return [address for address in ("127.0.0.1", "::1") if accepts(address)]
 
 
-class Wide(Server):
-    """It listens on the given hosts for clients, members and metrics."""
+class ServerOnHosts(Server):
+    """A server that listens on the given hosts for clients, members and metrics."""
 
     def __init__(self, *hosts):
         clients = free_port()
@@ -37,19 +37,14 @@ class Wide(Server):
         self.metrics_port = free_port()
 
         def urls(port):
-            return ",".join("http://%s:%d" % (host, port) for host in hosts)
+            return ",".join(f"http://{host}:{port}" for host in hosts)
 
-        super().__init__(
-            wait=False,
-            args=[
-                "--listen-client-urls",
-                urls(clients),
-                "--listen-peer-urls",
-                urls(peers),
-                "--listen-metrics-urls",
-                urls(self.metrics_port),
-            ],
-        )
+        args = [
+            "--listen-client-urls=" + urls(clients),
+            "--listen-peer-urls=" + urls(peers),
+            "--listen-metrics-urls=" + urls(self.metrics_port),
+        ]
+        super().__init__(wait=False, args=args)
         self.port = clients
         self.peer_port = peers
         self.wait_healthy()
@@ -60,18 +55,19 @@ class Wide(Server):
 
 def test_all_addresses_are_those_of_both_kinds():
     both = ["127.0.0.1", "::1"]
-    # and whoever names more of them than are needed still has them
+    # Redundant addresses are no error.
     for hosts in (["0.0.0.0"], ["[::]"], ["127.0.0.1", "[::]", "0.0.0.0"]):
-        with Wide(*hosts) as s:
+        with ServerOnHosts(*hosts) as s:
             equal([both] * 3, s.reached(), hosts)
-    with Wide("[::1]", "[::ffff:127.0.0.1]") as s:
+    with ServerOnHosts("[::1]", "[::ffff:127.0.0.1]") as s:
         equal([both] * 3, s.reached())
-    with Wide("127.0.0.1") as s:
+    with ServerOnHosts("127.0.0.1") as s:
         equal([["127.0.0.1"]] * 3, s.reached())
 
 
-def test_port_of_which_somebody_has_a_half():
-    """Clients would reach one server or the other, as they find the address."""
+def test_port_in_use_for_one_address_family():
+    """The server refuses a port that is in use for IPv4 or IPv6 alone. Otherwise a client could
+    reach either program, depending on the address that it resolves."""
     for kind, mine, host in (
         (socket.AF_INET, "127.0.0.1", "[::]"),
         (socket.AF_INET6, "::1", "0.0.0.0"),
@@ -80,38 +76,29 @@ def test_port_of_which_somebody_has_a_half():
             other.bind((mine, 0))
             other.listen()
             url = "http://%s:%d" % (host, other.getsockname()[1])
+            flags = [f"--listen-client-urls={url}", f"--advertise-client-urls={url}"]
             server = subprocess.run(
-                [
-                    OURS,
-                    "--data-dir",
-                    "/nonexistent/data",
-                    "--listen-client-urls",
-                    url,
-                    "--advertise-client-urls",
-                    url,
-                ],
+                [OURS, "--data-dir=/nonexistent/data", *flags],
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
                 text=True,
                 check=False,
                 timeout=PATIENCE,
             )
-            assert (
-                server.returncode
-                and "cannot listen on %s: Address already in use" % url in server.stdout
-            ), server
+            assert server.returncode, server
+            assert f"cannot listen on {url}: Address already in use" in server.stdout, server
 
 
 def test_machine_without_ipv6():
-    """The last one: it stays so."""
+    """This test must run last, because IPv6 stays disabled."""
     try:
         with open("/proc/sys/net/ipv6/conf/all/disable_ipv6", "w", encoding="ascii") as f:
             f.write("1")
-    except OSError as e:  # in some containers, or there is none anyway
-        print("skip: IPv6 cannot be switched off here (%s)" % e)
+    except OSError as e:  # in some containers, or on a kernel without IPv6
+        print(f"skip: IPv6 cannot be switched off here ({e})")
         return
     for host in "0.0.0.0", "[::]":
-        with Wide(host) as s:
+        with ServerOnHosts(host) as s:
             equal([["127.0.0.1"]] * 3, s.reached(), host)
 
 
@@ -119,8 +106,7 @@ if __name__ == "__main__":
     try:
         dns.leave_network()
     except OSError as e:
-        print(
-            "skip addresses: no network of its own is to be had here (%s)\n0 passed, 0 failed" % e
-        )
+        print(f"skip addresses: cannot create a network namespace ({e})")
+        print("0 passed, 0 failed")
         sys.exit()
     testlib.main(globals())

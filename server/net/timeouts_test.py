@@ -13,101 +13,132 @@ import struct
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 
 sys.path[:0] = [
     os.path.abspath(__file__).rsplit(os.sep, 3)[0] + folder for folder in ("", "/server/test")
 ]
-import h2
-import testlib
-from h2 import field, frame, message
-from testlib import equal
+import h2  # noqa: E402
+import testlib  # noqa: E402
+from h2 import field, frame, message  # noqa: E402
+from testlib import equal  # noqa: E402
 
-from server.simulation import simulation
-from server.test import simulated
-from server.test.simulated_server import PORT, Server, ok, takes, until
+from server.simulation import simulation  # noqa: E402
+from server.test import simulated  # noqa: E402
+from server.test.simulated_server import PORT, Server, ok, takes, until  # noqa: E402
 
-PUT, RANGE, WATCH = ("/etcdserverpb." + m for m in ("KV/Put", "KV/Range", "Watch/Watch"))
+PUT = "/etcdserverpb.KV/Put"
+RANGE = "/etcdserverpb.KV/Range"
+WATCH = "/etcdserverpb.Watch/Watch"
 HEALTH = "/grpc.health.v1.Health/Watch"
 GET = b"GET /version HTTP/1.1\r\nHost: x\r\n\r\n"
 POST = b"POST /v3/kv/put HTTP/1.1\r\nHost: x\r\n"
 HELLO = h2.PREFACE + frame(h2.SETTINGS, 0, 0)
 CALL = HELLO + frame(h2.HEADERS, h2.END_HEADERS, 1, h2.request_headers(PUT))
 RESET = frame(h2.RST_STREAM, 0, 1, length=4)
+INITIAL_WINDOW_SIZE = 4  # a setting of HTTP/2
 FEW_TICKS = "--heartbeat-interval=5000", "--election-timeout=50000"  # minutes pass here
 
-# The first bytes of a client, what it sends each second after them, how the server ends it, and
-# after how many seconds. HTTP/2 checks its deadlines only every 30 seconds, so it is late for those
-# that a few bytes have extended.
+
+@dataclass
+class SlowClient:
+    """A client that never completes its request, and how the server must end it."""
+
+    first: bytes  # sent at once
+    each_second: bytes = b""
+    ending: str = "closed"  # or "reset", if only the stream ends
+    seconds: float = 30
+    max_seconds: float | None = None  # if the end may come later than `seconds`
+
+
+# HTTP/2 checks its deadlines only every 30 seconds, so it is late if a few bytes have extended one.
 INCOMPLETE = {
-    "nothing": (b"", b"", "closed", 120),
-    "a letter": (b"P", b"", "closed", 30),
-    "three letters": (b"PRI", b"", "closed", 30),
-    "a preface": (h2.PREFACE, b"", "closed", 30),
-    "half a preface": (h2.PREFACE[:10], b"", "closed", 30),
-    "half a frame's head": (HELLO + bytes(4), b"", "closed", 46, 47),
-    "half a ping": (HELLO + frame(h2.PING, 0, 0, bytes(8))[:-1], b"", "closed", 46, 47),
-    "half a head by HTTP/2": (CALL[:-5], b"", "closed", 30),
-    "a head without its end": (
+    "nothing": SlowClient(b"", seconds=120),
+    "a letter": SlowClient(b"P"),
+    "three letters": SlowClient(b"PRI"),
+    "a preface": SlowClient(h2.PREFACE),
+    "half a preface": SlowClient(h2.PREFACE[:10]),
+    "half a frame's head": SlowClient(HELLO + bytes(4), seconds=46, max_seconds=47),
+    "half a ping": SlowClient(
+        HELLO + frame(h2.PING, 0, 0, bytes(8))[:-1], seconds=46, max_seconds=47
+    ),
+    "half a head by HTTP/2": SlowClient(CALL[:-5]),
+    "a head without its end": SlowClient(
         HELLO + frame(h2.HEADERS, 0, 1, h2.request_headers(PUT)),
-        frame(h2.CONTINUATION, 0, 1),
-        "closed",
-        30,
+        each_second=frame(h2.CONTINUATION, 0, 1),
     ),
-    "a call without a message": (CALL, b"", "reset", 30),  # its connection may have other calls
-    "a message by bytes": (
+    # The connection stays open, since it may have other calls.
+    "a call without a message": SlowClient(CALL, ending="reset"),
+    "a message by bytes": SlowClient(
         CALL + frame(h2.DATA, 0, 1, message(b"", length=9999)),
-        frame(h2.DATA, 0, 1, b"x"),
-        "reset",
-        30,
-        31.1,
+        each_second=frame(h2.DATA, 0, 1, b"x"),
+        ending="reset",
+        max_seconds=31.1,
     ),
-    "a long frame by bytes": (
+    "a long frame by bytes": SlowClient(
         CALL + frame(h2.DATA, 0, 1, message(b"", length=9994), length=9999),
-        b"x",
-        "reset",
-        30,
-        31.1,
+        each_second=b"x",
+        ending="reset",
+        max_seconds=31.1,
     ),
-    "a request line by bytes": (b"GET / HT", b" ", "closed", 30),
-    "a head by bytes": (GET[:-4], b"x", "closed", 30),
-    "a body by bytes": (POST + b"Content-Length: 9999\r\n\r\n{", b" ", "closed", 30),
-    "a body by chunks": (POST + b"Transfer-Encoding: chunked\r\n\r\n", b"1\r\n \r\n", "closed", 30),
-    "no second request": (GET, b"", "closed", 300),
+    "a request line by bytes": SlowClient(b"GET / HT", each_second=b" "),
+    "a head by bytes": SlowClient(GET[:-4], each_second=b"x"),
+    "a body by bytes": SlowClient(POST + b"Content-Length: 9999\r\n\r\n{", each_second=b" "),
+    "a body by chunks": SlowClient(
+        POST + b"Transfer-Encoding: chunked\r\n\r\n", each_second=b"1\r\n \r\n"
+    ),
+    "no second request": SlowClient(GET, seconds=300),
 }
 
 
+def run_client(s, client):
+    """Returns how the server has ended the request, and after how many seconds."""
+    sock = socket.create_connection((s.address, PORT), timeout=1)
+    began = time.monotonic()
+    sock.sendall(client.first)
+
+    received = b""
+    while RESET not in received and time.monotonic() < began + 400:
+        try:
+            data = sock.recv(65536)
+        except TimeoutError:
+            sock.sendall(client.each_second)
+            continue
+        except ConnectionError:
+            data = b""
+        if not data:
+            return "closed", time.monotonic() - began
+        received += data
+    return "reset", time.monotonic() - began
+
+
 def expect_ends(s, clients):
-    def end_of(first, drip, *_):
-        sock = socket.create_connection((s.address, PORT), timeout=1)
-        began = time.monotonic()
-        sock.sendall(first)
-        received = b""
-        data = b"?"
-        while data and RESET not in received and time.monotonic() < began + 400:
-            try:
-                received += (data := sock.recv(65536))
-            except TimeoutError:
-                sock.sendall(drip)
-            except ConnectionError:
-                data = b""
-        return "reset" if data else "closed", time.monotonic() - began
-
     pool = ThreadPoolExecutor(len(clients))
-    for name, end in {
-        name: pool.submit(end_of, *client) for name, client in clients.items()
-    }.items():
-        (how, seconds), want = end.result(), clients[name][2:]
-        assert how == want[0] and want[1] - 0.01 < seconds < want[-1] + 0.05, (name, how, seconds)
+    runs = {name: pool.submit(run_client, s, client) for name, client in clients.items()}
+    for name, client in clients.items():
+        ending, seconds = runs[name].result()
+        max_seconds = client.max_seconds or client.seconds
+        is_on_time = client.seconds - 0.01 < seconds < max_seconds + 0.05
+        assert ending == client.ending and is_on_time, (name, ending, seconds)
 
 
-def upload(s, head, body, form):
-    """Sends 2 KB each second."""
+def upload(s, head, body, in_frames=False):
+    """Sends 2 KB of the body each second. Returns the socket."""
     sock = socket.create_connection((s.address, PORT))
     sock.sendall(head)
-    for at in range(0, len(body), 2000):
+    for start in range(0, len(body), 2000):
         time.sleep(1)
-        sock.sendall(form(body[at : at + 2000], at + 2000 >= len(body)))
+        end = start + 2000
+        part = body[start:end]
+        if in_frames:
+            flags = h2.END_STREAM if end >= len(body) else 0
+            part = frame(h2.DATA, flags, 1, part)
+        sock.sendall(part)
     return sock
+
+
+def initial_window(size):
+    return frame(h2.SETTINGS, 0, 0, struct.pack(">HI", INITIAL_WINDOW_SIZE, size))
 
 
 def open_watch(s):
@@ -134,24 +165,16 @@ def test_half_a_request_ends_in_time():
     idle = s.grpc()
     check_watch = open_watch(s)
     equal("0", idle.call(PUT, field(1, "k")).result[0])
+
     json = b'{"key":"dXA=","value":"' + b"eHh4" * 30000 + b'"}'
+    head = POST + b"Content-Length: %d\r\n\r\n" % len(json)
+    put = message(field(1, "up") + field(2, "x" * 120000))
     uploads = [
-        pool.submit(
-            upload,
-            s,
-            POST + b"Content-Length: %d\r\n\r\n" % len(json),
-            json,
-            lambda part, end: part,
-        ),
-        pool.submit(
-            upload,
-            s,
-            CALL,
-            message(field(1, "up") + field(2, "x" * 120000)),
-            lambda part, end: frame(h2.DATA, h2.END_STREAM * end, 1, part),
-        ),
+        pool.submit(upload, s, head, json),
+        pool.submit(upload, s, CALL, put, in_frames=True),
     ]
     expect_ends(s, INCOMPLETE)
+
     assert b"200 OK" in uploads[0].result().recv(9999)
     equal("2", ok(s.range("up"))["kvs"][0]["version"])
     equal("0", idle.call(PUT, field(1, "k")).result[0])
@@ -161,24 +184,19 @@ def test_half_a_request_ends_in_time():
 @simulated.test
 def test_half_a_handshake_ends_in_time():
     out = ssl.MemoryBIO()
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     with contextlib.suppress(ssl.SSLWantReadError):
-        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_bio(
-            ssl.MemoryBIO(), out, server_hostname="x"
-        ).do_handshake()
+        context.wrap_bio(ssl.MemoryBIO(), out, server_hostname="x").do_handshake()
     hello = out.read()
+
     s = Server(*FEW_TICKS, "--auto-tls", f"--listen-client-urls=https://0.0.0.0:{PORT}")
-    expect_ends(
-        s,
-        {
-            name: (*sent, "closed", 30)
-            for name, sent in {
-                "nothing": (b"", b""),
-                "half": (hello[:50], b""),
-                "by bytes": (hello[:50], b"x"),
-                "no answer": (hello, b""),
-            }.items()
-        },
-    )
+    clients = {
+        "nothing": SlowClient(b""),
+        "half": SlowClient(hello[:50]),
+        "by bytes": SlowClient(hello[:50], each_second=b"x"),
+        "no answer": SlowClient(hello),
+    }
+    expect_ends(s, clients)
 
 
 def ask_and_read_nothing(s, answers):
@@ -186,34 +204,34 @@ def ask_and_read_nothing(s, answers):
     for n in range(16):
         ok(s.put(f"k{n}", "v" * 60000))
     c = s.grpc(hello=False)
-    c.send(h2.PREFACE + frame(h2.SETTINGS, 0, 0, struct.pack(">HI", 4, 0)))  # a window of 0 bytes
-    return c, [c.open(RANGE, message(field(1, "k") + field(2, "l"))) for _ in range(answers)]
+    c.send(h2.PREFACE + initial_window(0))
+    request = message(field(1, "k") + field(2, "l"))
+    streams = [c.open(RANGE, request) for _ in range(answers)]
+    return c, streams
 
 
 @simulated.test
 def test_many_unread_answers_are_dropped():
     s = Server(*FEW_TICKS)
     check_watch = open_watch(s)
-    unread = ask_and_read_nothing(s, 400)
+    unread, _ = ask_and_read_nothing(s, 400)
     with takes(5, 6.05):
         equal("0", s.grpc().call(PUT, field(1, "a")).result[0])
         until(lambda: "were not read" in s.log_text())
+
     time.sleep(5)
     with open(f"/proc/{s.pid}/status", encoding="ascii") as file:
         resident_mb = int(file.read().split("VmRSS:")[1].split()[0]) // 1024
     assert testlib.SANITIZED or resident_mb < 350, resident_mb  # a sanitizer keeps freed memory
     check_watch()
-    unread[0].sock.close()
+    unread.sock.close()
 
 
 @simulated.test
 def test_few_unread_answers_are_kept():
     c, calls = ask_and_read_nothing(Server(*FEW_TICKS), 5)
     time.sleep(60)
-    c.send(
-        frame(h2.SETTINGS, 0, 0, struct.pack(">HI", 4, 0x7FFFFFFF))
-        + frame(h2.WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
-    )
+    c.send(initial_window(0x7FFFFFFF) + frame(h2.WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30)))
     for call in calls:
         equal("0", c.wait(call).result[0])
 
@@ -241,17 +259,23 @@ def test_pings_of_a_client():
             c.step()
         equal(want, pongs(c, seconds))
     equal((4, True), pongs(s.grpc(), 60))
+
     c = s.grpc()
-    equal((8, False), pongs(c, 0, lambda: equal("0", c.call(RANGE, field(1, "k")).result[0])))
+
+    def get_answer():
+        equal("0", c.call(RANGE, field(1, "k")).result[0])
+
+    equal((8, False), pongs(c, 0, between=get_answer))
 
 
 @simulated.test
 def test_pings_of_the_server():
     s = Server(*FEW_TICKS, "--grpc-keepalive-interval=10s", "--grpc-keepalive-timeout=3s")
-    expect_ends(s, {"no answer to a ping": (HELLO, b"", "closed", 13)})
+    expect_ends(s, {"no answer to a ping": SlowClient(HELLO, seconds=13)})
     c = s.grpc()
     with takes(45):  # this client answers
-        equal("4", c.wait(c.open(HEALTH, message(b""), extra=[("grpc-timeout", "45S")])).result[0])
+        call = c.open(HEALTH, message(b""), extra=[("grpc-timeout", "45S")])
+        equal("4", c.wait(call).result[0])
 
 
 if __name__ == "__main__":

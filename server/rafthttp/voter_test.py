@@ -11,20 +11,27 @@ import os
 import subprocess
 import sys
 import tempfile
+from typing import NamedTuple
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
 import testlib
 from testlib import BIN, REAL, equal, free_port, thorough, until
 
-# Beside the programs' folder: build/address/bin has build/address/voter.
+# build/address/bin goes with build/address/voter.
 VOTER = os.path.join(os.path.dirname(BIN), "voter" if "/address" in BIN else "build/voter")
 
 
-class Voter:
-    """One of them; it says what it knows: its id, leader and commit."""
+class Status(NamedTuple):
+    id: str
+    leader: str
+    commit: int
 
-    def __init__(self, name, cluster):
-        self.file = tempfile.NamedTemporaryFile()
+
+class Voter:
+    """A build/voter process, which prints its status into a file."""
+
+    def __init__(self, name, cluster, output):
+        self.file = output
         self.proc = subprocess.Popen(
             [VOTER, name, cluster, "token"],
             stdin=subprocess.PIPE,
@@ -32,11 +39,13 @@ class Voter:
             stderr=subprocess.DEVNULL,
         )
 
-    def known(self):
+    def status(self):
         self.file.seek(0)
-        lines = self.file.read().decode().rpartition("\n")[0].split("\n")
-        own, _, leader, commit = (lines[-1] or "- 0 0 0").split()
-        return own, leader, int(commit)
+        complete_lines = self.file.read().decode().split("\n")[:-1]
+        if not complete_lines:
+            return Status(id="-", leader="0", commit=0)
+        own_id, _, leader, commit = complete_lines[-1].split()
+        return Status(own_id, leader, int(commit))
 
     def propose(self, text):
         self.proc.stdin.write(text.encode() + b"\n")
@@ -45,33 +54,44 @@ class Voter:
     def stop(self):
         self.proc.kill()
         self.proc.communicate()
-        self.file.close()
+
+
+@contextlib.contextmanager
+def running_voter(name, cluster):
+    with tempfile.NamedTemporaryFile() as output:
+        voter = Voter(name, cluster, output)
+        try:
+            yield voter
+        finally:
+            voter.stop()
 
 
 def addresses(names):
-    urls = {n: "http://127.0.0.1:%d" % free_port() for n in names}
-    return urls, ",".join("%s=%s" % u for u in urls.items())
+    urls = {n: f"http://127.0.0.1:{free_port()}" for n in names}
+    return urls, ",".join(f"{name}={url}" for name, url in urls.items())
 
 
 def agree(voters):
-    """Waits until they know the same leader and the same commit index. Returns: both."""
-    known = []
+    """Waits until all voters report the same leader and commit index. Returns one's status."""
+    statuses = []
 
-    def same():
-        known[:] = {v.known()[1:] for v in voters}
-        return len(known) == 1 and known[0][0] != "0"
+    def all_agree():
+        nonlocal statuses
+        statuses = [voter.status() for voter in voters]
+        views = {(status.leader, status.commit) for status in statuses}
+        return len(views) == 1 and statuses[0].leader != "0"
 
-    until(same)
-    return known[0]
+    until(all_agree)
+    return statuses[0]
 
 
 def commit_more(voters, text):
-    """A proposal can be lost on its way to the leader: who waits for it proposes again."""
-    commit = agree(voters)[1]
+    """Proposes until all voters commit more, since a forwarded proposal can be lost."""
+    commit = agree(voters).commit
 
     def committed():
         voters[0].propose(text)
-        return all(v.known()[2] > commit for v in voters)
+        return all(voter.status().commit > commit for voter in voters)
 
     until(committed)
 
@@ -79,53 +99,41 @@ def commit_more(voters, text):
 def test_voters_replace_their_leader():
     _, cluster = addresses("abc")
     with contextlib.ExitStack() as stack:
-        voters = []
-        for name in "abc":
-            voters.append(Voter(name, cluster))
-            stack.callback(voters[-1].stop)
-        leader = agree(voters)[0]
+        voters = [stack.enter_context(running_voter(name, cluster)) for name in "abc"]
+        leader = agree(voters).leader
         commit_more(voters, "one")
-        first = next(v for v in voters if v.known()[0] == leader)
+
+        first = next(voter for voter in voters if voter.status().id == leader)
         first.proc.kill()
         voters.remove(first)
-        until(lambda: agree(voters)[0] != leader)
+        until(lambda: agree(voters).leader != leader)
         commit_more(voters, "two")
 
 
 @thorough("asks real etcds")
 def test_a_voter_keeps_a_real_cluster_alive():
     urls, cluster = addresses("abp")
-    clients = {n: "http://127.0.0.1:%d" % free_port() for n in "ab"}
+    clients = {n: f"http://127.0.0.1:{free_port()}" for n in "ab"}
     with contextlib.ExitStack() as stack, tempfile.TemporaryDirectory() as tmp:
         real = {}
         for n in "ab":
+            command = [
+                REAL,
+                f"--name={n}",
+                f"--data-dir={tmp}/{n}",
+                f"--listen-peer-urls={urls[n]}",
+                f"--initial-advertise-peer-urls={urls[n]}",
+                f"--listen-client-urls={clients[n]}",
+                f"--advertise-client-urls={clients[n]}",
+                f"--initial-cluster={cluster}",
+                "--initial-cluster-token=token",
+            ]
             real[n] = subprocess.Popen(
-                [
-                    REAL,
-                    "--name",
-                    n,
-                    "--data-dir",
-                    os.path.join(tmp, n),
-                    "--listen-peer-urls",
-                    urls[n],
-                    "--initial-advertise-peer-urls",
-                    urls[n],
-                    "--listen-client-urls",
-                    clients[n],
-                    "--advertise-client-urls",
-                    clients[n],
-                    "--initial-cluster",
-                    cluster,
-                    "--initial-cluster-token",
-                    "token",
-                ],
-                stdout=subprocess.DEVNULL,
-                stderr=subprocess.DEVNULL,
+                command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
             )
             stack.callback(real[n].wait)
             stack.callback(real[n].kill)
-        voter = Voter("p", cluster)
-        stack.callback(voter.stop)
+        voter = stack.enter_context(running_voter("p", cluster))
 
         def ctl(*args):
             p = subprocess.run(
@@ -139,10 +147,10 @@ def test_a_voter_keeps_a_real_cluster_alive():
 
         until(lambda: ctl("put", "k", "1"))
         real["a"].kill()
-        # two are left, and one of them is ours: without its vote and its log nothing is written
+        # Two members are left, so each write needs the vote and the log of ours.
         until(lambda: ctl("put", "k", "2"))
         equal("k\n2\n", ctl("get", "k"))
-        until(lambda: voter.known()[2] > 6)
+        until(lambda: voter.status().commit > 6)
 
 
 if __name__ == "__main__":

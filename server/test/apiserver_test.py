@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What a Kubernetes apiserver asks of its etcd, call by call: its storage layer (etcd3's store,
-watcher, compact and lease_manager), and what kubeadm looks at before.
+"""Replays the calls of a Kubernetes apiserver (its store, watcher, compactor and lease manager),
+and the checks that kubeadm makes first.
 
     apiserver_test.py [WORD...]        ETCD=/usr/bin/etcd asks a real one, of 3.5 or later"""
 
 import json
 import os
+from enum import IntEnum
+from typing import NamedTuple
 
 import testlib
 from grpc_test import Authority, TlsServer
@@ -20,117 +22,187 @@ MAINTENANCE = "/etcdserverpb.Maintenance/"
 WATCH = "/etcdserverpb.Watch/Watch"
 PODS = "/registry/pods/"
 PODS_END = "/registry/pods0"
+POD_A = PODS + "a"
+ALL_PODS = field(1, PODS) + field(2, PODS_END)
+
+# The result and the targets of a Compare.
 EQUAL = 0
 VERSION = 0
 MOD = 2
 
+LENGTH_DELIMITED = 2  # a wire type of protobuf
+GRPC_PREFIX_BYTES = 5  # a flag and a length
+ALL_WATCHES = (1 << 64) - 1  # the watch ID -1
+
+
+# The field numbers of the responses.
+class RangeField(IntEnum):
+    HEADER = 1
+    KVS = 2
+    MORE = 3
+    COUNT = 4
+
+
+class WatchField(IntEnum):
+    WATCH_ID = 2
+    CREATED = 3
+    CANCELED = 4
+    COMPACT_REVISION = 5
+    EVENTS = 11
+
+
+class EventField(IntEnum):
+    TYPE = 1
+    KV = 2
+    PREV_KV = 3
+
+
+class KeyValue(NamedTuple):
+    key: str
+    value: str
+    mod_revision: int
+    lease: int = 0
+
+
+class TxnResult(NamedTuple):
+    succeeded: int
+    revision: int
+    pairs: list[KeyValue]
+
 
 def fields(data):
-    """A protobuf message: the values of each field by its number, integers or bytes."""
+    """Decodes a protobuf message: maps each field number to its values, integers or bytes."""
     out = {}
     at = 0
 
     def varint():
         nonlocal at
-        value = shift = 0
+        value = 0
+        shift = 0
         while True:
-            value |= (data[at] & 0x7F) << shift
-            at = at + 1
-            shift = shift + 7
-            if data[at - 1] < 0x80:
+            byte = data[at]
+            at += 1
+            value |= (byte & 0x7F) << shift
+            if byte < 0x80:
                 return value
+            shift += 7
 
     while at < len(data):
-        number, kind = divmod(varint(), 8)
-        value = varint()
-        if kind == 2:
-            value, at = data[at : at + value], at + value
+        number, wire_type = divmod(varint(), 8)
+        if wire_type == LENGTH_DELIMITED:
+            length = varint()
+            value = data[at : at + length]
+            at += length
+        else:
+            value = varint()
         out.setdefault(number, []).append(value)
     return out
 
 
-def one(message_, number, default=0):
-    return message_.get(number, [default])[0]
+def one(decoded, number, default=0):
+    """The value of a field that is not repeated."""
+    return decoded.get(number, [default])[0]
 
 
 def messages(stream):
-    """Takes the whole messages out of what has come."""
+    """Removes the complete messages from a stream's data, and decodes them."""
     out = []
-    while len(stream.data) >= 5 and len(stream.data) >= 5 + int.from_bytes(stream.data[1:5], "big"):
-        end = 5 + int.from_bytes(stream.data[1:5], "big")
-        out.append(fields(stream.data[5:end]))
+    while len(stream.data) >= GRPC_PREFIX_BYTES:
+        length = int.from_bytes(stream.data[1:GRPC_PREFIX_BYTES], "big")
+        end = GRPC_PREFIX_BYTES + length
+        if len(stream.data) < end:
+            break
+        out.append(fields(stream.data[GRPC_PREFIX_BYTES:end]))
         stream.data = stream.data[end:]
     return out
 
 
 def pair(data):
-    """A KeyValue: (key, value, mod_revision, lease)."""
     kv = fields(data)
-    return one(kv, 1, b"").decode(), one(kv, 5, b"").decode(), one(kv, 3), one(kv, 6)
+    return KeyValue(
+        key=one(kv, 1, b"").decode(),
+        value=one(kv, 5, b"").decode(),
+        mod_revision=one(kv, 3),
+        lease=one(kv, 6),
+    )
+
+
+def pairs_of(*range_responses):
+    pairs = []
+    for response in range_responses:
+        pairs += [pair(kv) for kv in response.get(RangeField.KVS, [])]
+    return pairs
+
+
+def parts_of(stream):
+    """The range responses of a RangeStream call, which must have succeeded."""
+    equal(("0", ""), stream.result)
+    return [fields(part[1][0]) for part in messages(stream)]
+
+
+def range_request(key, end="", limit=0, revision=0, keys_only=False, count_only=False):
+    request = field(1, key)
+    if end:
+        request += field(2, end)
+    request += field(3, limit) + field(4, revision)
+    if keys_only:
+        request += field(8, 1)
+    if count_only:
+        request += field(9, 1)
+    return request
 
 
 class Apiserver(Connection):
     def ask(self, path, request=b""):
-        """The answer's fields; or what is wrong."""
+        """Returns the fields of the response, or (status, message) if the call fails."""
         stream = self.call(path, request)
         return messages(stream)[0] if stream.result[0] == "0" else stream.result
 
     def revision(self, answer):
-        return one(fields(one(answer, 1, b"")), 3)
+        header = fields(one(answer, 1, b""))
+        return one(header, 3)
 
-    def range(self, key, end="", limit=0, revision=0, **flags):
-        request = (
-            field(1, key) + (field(2, end) if end else b"") + field(3, limit) + field(4, revision)
-        )
-        return self.ask(
-            KV + "Range",
-            request + b"".join(field({"keys_only": 8, "count_only": 9}[f], 1) for f in flags),
-        )
+    def range(self, key, end="", **options):
+        return self.ask(KV + "Range", range_request(key, end, **options))
 
     def txn(self, key, target, value, then, get=True):
-        """If the key's version or mod_revision is this one. Gives (succeeded, revision, pairs);
-        with get, these are what stands there otherwise."""
-        compare = (
-            field(1, EQUAL)
-            + field(2, target)
-            + field(3, key)
-            + field({VERSION: 4, MOD: 6}[target], value)
-        )
+        """Runs `then` if the key's version or mod_revision has this value. Otherwise, with `get`,
+        reads the key."""
+        value_field = {VERSION: 4, MOD: 6}[target]
+        compare = field(1, EQUAL) + field(2, target) + field(3, key) + field(value_field, value)
         otherwise = field(3, field(1, field(1, key))) if get else b""
         answer = self.ask(KV + "Txn", field(1, compare) + field(2, then) + otherwise)
-        if isinstance(answer, tuple):
+        if isinstance(answer, tuple):  # an error
             return answer
-        got = fields(one(answer, 3, b""))
-        return (
-            one(answer, 2),
-            self.revision(answer),
-            [pair(kv) for kv in fields(one(got, 1, b"")).get(2, [])],
+
+        first_response = fields(one(answer, 3, b""))
+        range_response = fields(one(first_response, 1, b""))
+        return TxnResult(
+            succeeded=one(answer, 2), revision=self.revision(answer), pairs=pairs_of(range_response)
         )
 
     def put(self, key, value, revision, lease=0):
-        """Creates (revision 0), when it does not ask what is there, or updates."""
-        return self.txn(
-            key,
-            MOD,
-            revision,
-            field(2, field(1, key) + field(2, value) + field(3, lease)),
-            revision > 0,
-        )
+        """Updates the key if it has this mod_revision. Revision 0 creates it."""
+        put = field(2, field(1, key) + field(2, value) + field(3, lease))
+        return self.txn(key, MOD, revision, put, get=revision > 0)
+
+    def delete(self, key, revision):
+        """Deletes the key if it has this mod_revision."""
+        return self.txn(key, MOD, revision, field(3, field(1, key)))
 
 
 def test_versions():
-    """kubeadm wants 3.5.24; from 3.5.13 on the apiserver asks watches how far they are."""
+    """kubeadm requires 3.5.24. From 3.5.13 on, the apiserver sends progress requests."""
     with Server(BINARY) as s, Apiserver(s.port) as c:
         status = c.ask(MAINTENANCE + "Status")
         version = one(status, 2).decode()
         equal(version, json.loads(s.http("GET", "/version")[2])["etcdserver"])
-        assert tuple(map(int, version.split("."))) >= ((3, 5, 24) if BINARY == OURS else (3, 5)), (
-            version
-        )
+        minimum = (3, 5, 24) if BINARY == OURS else (3, 5)
+        assert tuple(map(int, version.split("."))) >= minimum, version
         assert one(status, 3) > 0, "the size of the database"
 
 
-class OfKubeadm(TlsServer):
+class KubeadmMember(TlsServer):
     """A member with the flags that kubeadm gives it."""
 
     def __init__(self, authority):
@@ -140,7 +212,7 @@ class OfKubeadm(TlsServer):
 
     def start(self, wait=True):
         cert, key = self.authority.give("peer", "peer")
-        peer = "https://127.0.0.1:%d" % self.peer_port
+        peer = f"https://127.0.0.1:{self.peer_port}"
         self.args += [
             "--name=node",
             "--listen-peer-urls=" + peer,
@@ -153,7 +225,7 @@ class OfKubeadm(TlsServer):
             "--peer-trusted-ca-file=" + self.authority.ca,
             "--peer-client-cert-auth=true",
             "--snapshot-count=10000",
-            "--listen-metrics-urls=http://127.0.0.1:%d" % self.probes,
+            f"--listen-metrics-urls=http://127.0.0.1:{self.probes}",
             "--feature-gates=InitialCorruptCheck=true",
             "--watch-progress-notify-interval=5s",
         ]
@@ -161,50 +233,57 @@ class OfKubeadm(TlsServer):
 
 
 def test_kubeadm():
-    """It probes the port for metrics, and reads the version with the apiserver's certificate."""
+    """kubeadm probes the metrics port, and reads the version with the apiserver's certificate."""
     if BINARY != OURS:
         return  # 3.5 calls some flags by other names
-    with Authority() as authority, OfKubeadm(authority) as s:
+    with Authority() as authority, KubeadmMember(authority) as s:
         for page in "/livez", "/readyz":
-            until(lambda: s.http("GET", page, port=s.probes)[0] == 200, page)
+            until(lambda page=page: s.http("GET", page, port=s.probes)[0] == 200, page)
         client = context(authority.ca, authority.give("client", "kube-apiserver-etcd-client", None))
         equal((200, testlib.VERSION_PAGE), ask(s, client))
 
 
 def test_objects():
     with Server(BINARY) as s, Apiserver(s.port) as c:
-        equal([], c.range("/registry/health").get(2, []))
-        made, first, _ = c.put(PODS + "a", "1", 0)
+        equal([], pairs_of(c.range("/registry/health")))
+        made, first, _ = c.put(POD_A, "1", 0)
         equal((1, 2), (made, first))
-        equal((0, first, []), c.put(PODS + "a", "2", 0))  # it is there already
-        changed, second, _ = c.put(PODS + "a", "2", first)
+        equal((0, first, []), c.put(POD_A, "2", 0))  # it exists already
+
+        changed, second, _ = c.put(POD_A, "2", first)
         equal((1, first + 1), (changed, second))
-        # somebody was quicker
-        equal((0, second, [(PODS + "a", "2", second, 0)]), c.put(PODS + "a", "3", first))
-        delete = field(3, field(1, PODS + "a"))
-        equal(0, c.txn(PODS + "a", MOD, first, delete)[0])
-        equal((1, second + 1, []), c.txn(PODS + "a", MOD, second, delete))
-        equal([], c.range(PODS + "a").get(2, []))
+
+        # With an outdated revision, an update and a deletion fail.
+        equal((0, second, [KeyValue(POD_A, "2", second)]), c.put(POD_A, "3", first))
+        equal(0, c.delete(POD_A, first).succeeded)
+
+        equal((1, second + 1, []), c.delete(POD_A, second))
+        equal([], pairs_of(c.range(POD_A)))
 
 
 def test_lists():
     with Server(BINARY) as s, Apiserver(s.port) as c:
         for i in range(25):
-            c.put(PODS + "%02d" % i, str(i), 0)
+            c.put(PODS + f"{i:02d}", str(i), 0)
+
         found = []
         start = PODS
         revision = 0
         while start:
             page = c.range(start, PODS_END, limit=10, revision=revision)
             revision = revision or c.revision(page)
-            found += [pair(kv)[0][-2:] for kv in page[2]]
-            equal(25 - len(found) + len(page[2]), one(page, 4))
-            start = pair(page[2][-1])[0] + "\0" if one(page, 3) else None
-            c.put("/registry/other/%d" % len(found), "x", 0)
-        equal(["%02d" % i for i in range(25)], found)
+            equal(25 - len(found), one(page, RangeField.COUNT))
+            pairs = pairs_of(page)
+            assert pairs, "the page is empty"
+            found += [kv.key.removeprefix(PODS) for kv in pairs]
+            start = pairs[-1].key + "\0" if one(page, RangeField.MORE) else None
+            c.put(f"/registry/other/{len(found)}", "x", 0)
+        equal([f"{i:02d}" for i in range(25)], found)
+
         count = c.range(PODS, PODS_END, count_only=True)
-        equal((25, []), (one(count, 4), count.get(2, [])))
-        equal({""}, {pair(kv)[1] for kv in c.range(PODS, PODS_END, keys_only=True)[2]})
+        equal((25, []), (one(count, RangeField.COUNT), pairs_of(count)))
+        keys = c.range(PODS, PODS_END, keys_only=True)
+        equal({""}, {kv.value for kv in pairs_of(keys)})
         equal(
             ("11", "etcdserver: mvcc: required revision is a future revision"),
             c.range(PODS, PODS_END, revision=999),
@@ -214,25 +293,26 @@ def test_lists():
 def test_events_with_leases():
     with Server(BINARY) as s, Apiserver(s.port) as c:
         lease = one(c.ask("/etcdserverpb.Lease/LeaseGrant", field(1, 3600)), 2)
-        equal(1, c.put("/registry/events/a", "1", 0, lease)[0])
-        equal(lease, pair(c.range("/registry/events/a")[2][0])[3])
+        equal(1, c.put("/registry/events/a", "1", 0, lease).succeeded)
+        equal(lease, pairs_of(c.range("/registry/events/a"))[0].lease)
         equal(
             ("5", "etcdserver: requested lease not found"),
             c.put("/registry/events/b", "1", 0, 12345),
         )
 
 
-class Watching:
-    """A watch as the apiserver has it: with a leader, what was there before, and news of
-    progress."""
+class Watch:
+    """A watch like the apiserver's: it requires a leader, and sets progress_notify and prev_kv."""
 
-    def __init__(self, c, start, key=field(1, PODS) + field(2, PODS_END)):
+    def __init__(self, c, start, key=ALL_PODS):
         self.c = c
         self.events = []
         create = key + field(3, start) + field(4, 1) + field(6, 1)
-        self.number = c.open(
-            WATCH, message(field(1, create)), end=False, extra=[("hasleader", "true")]
-        )
+        request = message(field(1, create))
+        self.number = c.open(WATCH, request, end=False, extra=[("hasleader", "true")])
+
+    def request_progress(self):
+        self.c.send(frame(DATA, 0, self.number, message(field(3, b""))))
 
     def next(self):
         stream = self.c.streams[self.number]
@@ -244,89 +324,86 @@ class Watching:
 
 
 def test_compactors():
-    """Two agree on who compacts; both watch up to where."""
+    """Of two compactors, only one wins the transaction. Both watch the compacted revision."""
     with Server(BINARY) as s, Apiserver(s.port) as c:
-        first = c.put(PODS + "a", "1", 0)[1]
-        second = c.put(PODS + "a", "2", first)[1]
+        first = c.put(POD_A, "1", 0).revision
+        second = c.put(POD_A, "2", first).revision
         key = "compact_rev_key"
-        watch = Watching(c, c.revision(c.range(key)), field(1, key))
-        equal(1, one(watch.next(), 3))
+        watch = Watch(c, c.revision(c.range(key)), field(1, key))
+        equal(1, one(watch.next(), WatchField.CREATED))
+
         note = field(2, field(1, key) + field(2, str(second)))
         equal((1, second + 1, []), c.txn(key, VERSION, 0, note))
-        equal((0, second + 1, [(key, str(second), second + 1, 0)]), c.txn(key, VERSION, 0, note))
-        equal(str(second), pair(fields(watch.next()[11][0])[2][0])[1])
+        stored = KeyValue(key, str(second), second + 1)
+        equal((0, second + 1, [stored]), c.txn(key, VERSION, 0, note))
+        event = fields(one(watch.next(), WatchField.EVENTS))
+        equal(str(second), pair(one(event, EventField.KV)).value)
+
         c.ask(KV + "Compact", field(1, second))
         gone = ("11", "etcdserver: mvcc: required revision has been compacted")
         equal(gone, c.ask(KV + "Compact", field(1, second)))
         equal(gone, c.range(PODS, PODS_END, limit=10, revision=first))
 
 
-def data_frame(stream, request):
-    return frame(DATA, 0, stream, message(request))
-
-
 def test_watches():
     with Server(BINARY) as s, Apiserver(s.port) as c:
-        first = c.put(PODS + "a", "1", 0)[1]
-        watch = Watching(c, first + 1)
-        equal(1, one(watch.next(), 3))
-        second = c.put(PODS + "a", "2", first)[1]
-        third = c.txn(PODS + "a", MOD, second, field(3, field(1, PODS + "a")))[1]
-        told = []
-        while len(told) < 2:
-            told += watch.next().get(11, [])
-        put, deleted = map(fields, told)
-        equal(
-            (0, (PODS + "a", "2", second, 0), (PODS + "a", "1", first, 0)),
-            (one(put, 1), pair(put[2][0]), pair(put[3][0])),
-        )
-        equal(
-            (1, third, (PODS + "a", "2", second, 0)),
-            (one(deleted, 1), pair(deleted[2][0])[2], pair(deleted[3][0])),
-        )
-        # a list that is to be fresh: how far has the watch come?
-        other = c.put("/registry/other", "x", 0)[1]
-        c.send(data_frame(watch.number, field(3, b"")))
+        first = c.put(POD_A, "1", 0).revision
+        watch = Watch(c, first + 1)
+        equal(1, one(watch.next(), WatchField.CREATED))
+        second = c.put(POD_A, "2", first).revision
+        third = c.delete(POD_A, second).revision
+
+        events = []
+        while len(events) < 2:
+            events += watch.next().get(WatchField.EVENTS, [])
+        put, deleted = map(fields, events)
+        equal(0, one(put, EventField.TYPE))
+        equal(KeyValue(POD_A, "2", second), pair(one(put, EventField.KV)))
+        equal(KeyValue(POD_A, "1", first), pair(one(put, EventField.PREV_KV)))
+        equal(1, one(deleted, EventField.TYPE))
+        equal(third, pair(one(deleted, EventField.KV)).mod_revision)
+        equal(KeyValue(POD_A, "2", second), pair(one(deleted, EventField.PREV_KV)))
+
+        # To serve a consistent list from its cache, the apiserver asks for the watch's progress.
+        other = c.put("/registry/other", "x", 0).revision
+        watch.request_progress()
         progress = watch.next()
-        equal(
-            ((1 << 64) - 1, other, []),
-            (one(progress, 2), c.revision(progress), progress.get(11, [])),
-        )
-        # what is compacted away is said, and from where on there is more
+        equal(ALL_WATCHES, one(progress, WatchField.WATCH_ID))
+        equal(other, c.revision(progress))
+        equal([], progress.get(WatchField.EVENTS, []))
+
+        # A watch from a compacted revision is canceled, and learns the oldest revision.
         c.ask(KV + "Compact", field(1, third))
-        late = Watching(c, 1)
+        late = Watch(c, 1)
         answer = late.next()
-        while not one(answer, 4):
+        while not one(answer, WatchField.CANCELED):
             answer = late.next()
-        equal(third, one(answer, 5))
+        equal(third, one(answer, WatchField.COMPACT_REVISION))
 
 
 def test_lists_as_streams():
-    """Newer ones ask for a stream, and go back to pages where there is none."""
+    """Newer apiservers call RangeStream, and fall back to pages if it is not implemented."""
     with Server(BINARY) as s, Apiserver(s.port) as c:
         for i in range(5):
             c.put(PODS + str(i), str(i), 0)
 
-        def page(start, limit=0, revision=0):
-            """Gives (values, the last piece's revision, its count, whether there is more)."""
-            stream = c.call(
-                KV + "RangeStream",
-                field(1, start) + field(2, PODS_END) + field(3, limit) + field(4, revision),
-            )
-            if BINARY != OURS and stream.result[0] == "12":
-                return None
-            equal(("0", ""), stream.result)
-            parts = [fields(part[1][0]) for part in messages(stream)]
-            values = [pair(kv)[1] for part in parts for kv in part.get(2, [])]
-            return values, c.revision(parts[-1]), one(parts[-1], 4), one(parts[-1], 3)
+        def check_page(stream, values, revision, count, more):
+            parts = parts_of(stream)
+            equal(values, [kv.value for kv in pairs_of(*parts)])
+            equal(revision, c.revision(parts[-1]))
+            equal(count, one(parts[-1], RangeField.COUNT))
+            equal(more, one(parts[-1], RangeField.MORE))
 
-        whole = page(PODS)
-        if not whole:
+        whole = c.call(KV + "RangeStream", range_request(PODS, PODS_END))
+        is_unimplemented = whole.result[0] == "12"
+        if BINARY != OURS and is_unimplemented:
             return
-        equal((["0", "1", "2", "3", "4"], 6, 5, 0), whole)
-        # the next page is read as things were, but says how far they are
+        check_page(whole, ["0", "1", "2", "3", "4"], revision=6, count=5, more=0)
+
+        # The next page is read at the old revision, but its header has the current one.
         c.put(PODS + "5", "5", 0)
-        equal((["2", "3"], 7, 3, 1), page(PODS + "1\0", 2, 6))
+        request = range_request(PODS + "1\0", PODS_END, limit=2, revision=6)
+        check_page(c.call(KV + "RangeStream", request), ["2", "3"], revision=7, count=3, more=1)
 
 
 if __name__ == "__main__":

@@ -30,7 +30,8 @@ def first_answer(member):
         with contextlib.suppress(NotSent, NoAnswer):
             return member.ask("/v3/kv/range", {"key": encode("k"), "serializable": True}, 60)
 
-    return decode(until(ask, lambda: "it does not answer")["kvs"][0]["value"])
+    answer = until(ask, lambda: "it does not answer")
+    return decode(answer["kvs"][0]["value"])
 
 
 @simulated.test
@@ -39,14 +40,13 @@ def test_a_lone_member_applies_its_wal_first():
     a = cluster.members["a"]
     for n in range(30):
         put(cluster, str(n))
+
     a.kill()
     a.points.stall("apply_before_index", 100)
     cluster.start(a)
     equal("29", first_answer(a))
-    equal(
-        [f"http://{a.host.address}:{PORT}"],
-        a.ask("/v3/cluster/member/list", {})["members"][0].get("clientURLs"),
-    )
+    listed = a.ask("/v3/cluster/member/list", {})["members"][0]
+    equal([f"http://{a.host.address}:{PORT}"], listed.get("clientURLs"))
 
 
 @simulated.test
@@ -63,14 +63,16 @@ def test_a_lone_member_on_a_stalled_disk_serves_no_old_data():
         began = time.monotonic()
         time.sleep(5)
         a.points.stall("raft_before_save", 0)  # the write that has begun stays stalled
-        equal((value, waits), (first_answer(a), time.monotonic() - began > 20))
+        equal(value, first_answer(a))
+        has_waited = time.monotonic() - began > 20
+        equal(waits, has_waited, value)
 
 
 @simulated.test
 def test_the_first_answer_is_not_old():
-    """Twice in a term: the member must not take the entry of its previous start for that of this
-    start."""
-    # so a start applies that entry again
+    """The member starts twice in one term. It must not mistake the entry that it proposed at its
+    previous start for the entry of this start."""
+    # The database is never committed, so each start applies the earlier entry again.
     cluster = simulated.cluster(flags=["--backend-batch-interval=1h"])
     put(cluster, "old")
     away = roles(cluster)[-1]
@@ -93,16 +95,17 @@ def test_without_a_quorum():
     put(cluster, "new")
     for member in others:
         member.kill()
+
     before = log(lone).count("is starting a new election")
     lone.start([*cluster.flags(lone), f"--listen-metrics-urls=http://{lone.host.address}:2381"])
     with ThreadPoolExecutor() as pool:
         answer = pool.submit(first_answer, lone)
         time.sleep(12)
-        assert log(lone).count("is starting a new election") >= before + 5, (
-            "it does not look for the others"
-        )
+        elections = log(lone).count("is starting a new election") - before
+        assert elections >= 5, "it does not look for the others"
         assert "\netcd_server_has_leader 0\n" in http_request(lone, 2381, "/metrics")[1]
         equal(503, http_request(lone, 2381, "/health")[0])
+
         lone.stop()
         equal(0, lone.host.status)
         for member in cluster.members.values():
@@ -121,6 +124,7 @@ def test_a_new_member_lists_no_members_before_it_has_the_log():
     until(lambda: "joining an existing cluster" in log(new), lambda: "it does not join")
     for member in others:
         member.host.pause()
+
     with ThreadPoolExecutor() as pool:
         answer = pool.submit(new.ask, "/v3/cluster/member/list", {}, 60)
         time.sleep(5)

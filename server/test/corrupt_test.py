@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A member whose data is not that of the others is found out: when it starts, while it runs, and at
-compactions."""
+"""A member whose data differs from the others' is detected: at its start, by the periodic check,
+and after a compaction."""
 
 import contextlib
 import json
@@ -12,20 +12,20 @@ from clusters.members import PROGRAMS, Cluster
 from members_test import LAX, grow, ok, own_id
 from testlib import Server, b64, equal, thorough, until
 
-FIRST = "--feature-gates=InitialCorruptCheck=true"
-NOW_AND_THEN = "--corrupt-check-time=200ms"
-COMPACTIONS = ["--feature-gates=CompactHashCheck=true", "--compact-hash-check-time=200ms"]
+INITIAL_CHECK = "--feature-gates=InitialCorruptCheck=true"
+PERIODIC_CHECK = "--corrupt-check-time=200ms"
+COMPACTION_CHECK = ["--feature-gates=CompactHashCheck=true", "--compact-hash-check-time=200ms"]
 
 
 @contextlib.contextmanager
 def cluster(names, args):
-    """A leader, which is the first, and others; with a key."""
+    """Yields the members of a cluster that holds one key. The first member leads."""
     with Server(args=[LAX, *args]) as first, contextlib.ExitStack() as stack:
         members = grow(stack, first, names, args)
         for value in ("good", "more"):
             ok(first.put("a", value))
         for s in members:
-            ok(s.range("a"))  # it has that
+            ok(s.range("a"))  # waits until the member has applied the puts
         yield members
 
 
@@ -41,25 +41,23 @@ def spoil(data_dir):
 
 
 def damage(s):
-    """Returns: its id."""
-    who = own_id(s)
+    """Stops a member, and corrupts its database. Returns its ID."""
+    member_id = own_id(s)
     equal(0, s.stop()[0])
     spoil(s.dir + "/data")
-    return who
+    return member_id
 
 
 def start_damaged(s):
-    """It may be found out before it has told that it is healthy."""
+    """Does not wait for /health, because the alarm may be raised before that succeeds."""
     s.start(wait=False)
     until(lambda: "ready to serve client requests" in s.log_text())
 
 
-def corrupt(s):
-    """Who has the alarm."""
-    alarms = ok(s.post("/v3/maintenance/alarm", {"action": "GET", "alarm": "CORRUPT"})).get(
-        "alarms", []
-    )
-    return {alarm.get("memberID", "0") for alarm in alarms}
+def alarmed_ids(s):
+    """The IDs of the members that have a CORRUPT alarm."""
+    answer = ok(s.post("/v3/maintenance/alarm", {"action": "GET", "alarm": "CORRUPT"}))
+    return {alarm.get("memberID", "0") for alarm in answer.get("alarms", [])}
 
 
 def hash_at(s, revision, **more):
@@ -67,8 +65,13 @@ def hash_at(s, revision, **more):
     return s.http("GET", "/members/hashkv", body, port=s.peer_port)
 
 
+def expect_bad_request(error, response):
+    status, _, body = response
+    equal((400, error + "\n"), (status, body))
+
+
 def test_the_page():
-    """What a member asks another one for."""
+    """Members ask each other for their hashes at /members/hashkv."""
     with Server() as s:
         ok(s.put("a", "b"))
         status, headers, body = hash_at(s, 2)
@@ -84,28 +87,26 @@ def test_the_page():
             },
             answer,
         )
-        equal((400, "mvcc: required revision is a future revision\n"), hash_at(s, 3)[::2])
+        expect_bad_request("mvcc: required revision is a future revision", hash_at(s, 3))
+
         ok(s.put("a", "c"))
         before = json.loads(hash_at(s, 3)[2])
         ok(s.post("/v3/kv/compaction", {"revision": "3", "physical": True}))
-        equal(
-            before,
-            json.loads(hash_at(s, 3)[2]),
-            "the compaction has changed the hash of its revision",
-        )
-        equal((400, "mvcc: required revision has been compacted\n"), hash_at(s, 2)[::2])
-        equal(
-            (400, "error unmarshalling request\n"),
-            s.http("GET", "/members/hashkv", port=s.peer_port)[::2],
-        )
+        after = json.loads(hash_at(s, 3)[2])
+        equal(before, after, "the compaction has changed the hash of its revision")
+        expect_bad_request("mvcc: required revision has been compacted", hash_at(s, 2))
+
+        without_body = s.http("GET", "/members/hashkv", port=s.peer_port)
+        expect_bad_request("error unmarshalling request", without_body)
         equal(405, s.http("POST", "/members/hashkv", "{}", port=s.peer_port)[0])
 
 
 def test_it_does_not_start():
-    with cluster("b", [FIRST]) as (_, b):
+    with cluster("b", [INITIAL_CHECK]) as (_, b):
         b.stop()
         b.start()  # all is well
         assert "initial corruption checking passed" in b.log_text()
+
         damage(b)
         b.start(wait=False)
         equal(1, b.proc.wait(testlib.PATIENCE))
@@ -113,34 +114,38 @@ def test_it_does_not_start():
 
 
 def test_it_is_found_now_and_then():
-    with cluster("b", [NOW_AND_THEN]) as (first, b):
+    with cluster("b", [PERIODIC_CHECK]) as (first, b):
         until(lambda: "finished peer corruption check" in first.log_text())
-        equal(set(), corrupt(first))
-        who = damage(b)
+        equal(set(), alarmed_ids(first))
+
+        member_id = damage(b)
         start_damaged(b)
-        until(lambda: corrupt(first) == {who}, "no alarm")
+        until(lambda: alarmed_ids(first) == {member_id}, "no alarm")
         equal("etcdserver: corrupt cluster", first.put("a", "b")[1].get("error"))
         equal("etcdserver: corrupt cluster", b.put("a", "b")[1].get("error"))
 
 
 def test_it_is_found_by_a_compaction():
-    with cluster("bc", COMPACTIONS) as (first, b, c):
-        revision = ok(first.range("a"))["header"]["revision"]
-        ok(first.post("/v3/kv/compaction", {"revision": str(int(revision) - 1)}))
+    with cluster("bc", COMPACTION_CHECK) as (first, b, c):
+        revision = int(ok(first.range("a"))["header"]["revision"])
+        ok(first.post("/v3/kv/compaction", {"revision": str(revision - 1)}))
         until(lambda: "successfully checked hash on whole cluster" in first.log_text(), "no check")
-        for s in (b, c):  # what it met is known afterwards, too
-            equal(hash_at(first, int(revision) - 1)[2], hash_at(s, int(revision) - 1)[2])
+        for s in (b, c):  # each member keeps the hash of its compaction
+            equal(hash_at(first, revision - 1)[2], hash_at(s, revision - 1)[2])
+
         ok(first.put("a", "good"))
         ok(b.range("a"))
-        who = damage(b)
+        member_id = damage(b)
         start_damaged(b)
         ok(first.put("a", b64("x")))
-        ok(first.post("/v3/kv/compaction", {"revision": str(int(revision) + 1)}))
-        until(lambda: who in corrupt(first), "no alarm")  # while c lacks the hash, nobody is named
+        ok(first.post("/v3/kv/compaction", {"revision": str(revision + 1)}))
+        # Until c has its hash, the alarm names no member.
+        until(lambda: member_id in alarmed_ids(first), "no alarm")
 
 
 def found_beside(spoiled):
-    """Whoever leads finds it, and ours do not start with it; a real one does not say who it is."""
+    """Any leader detects the corrupt member, but a real etcd does not name it. A corrupt member of
+    ours also fails its initial check."""
     at_start = "--experimental-initial-corrupt-check"
     real = sorted(set(PROGRAMS) - {"ours"})[0]
     with Cluster(("ours", real, "ours"), [at_start, "--experimental-corrupt-check-time=1s"]) as c:
@@ -149,17 +154,18 @@ def found_beside(spoiled):
         wrong = c.members[spoiled]
         for value in ("good", "more"):
             first.put("k", value)
-        until(
-            lambda: any("finished peer corruption check" in m.log() for m in c.members), "no check"
-        )
+        finished = "finished peer corruption check"
+        until(lambda: any(finished in m.log() for m in c.members), "no check")
         c.same()
         assert "alarms" not in first.call("maintenance/alarm", action="GET")
+
         wrong.stop()
         spoil(wrong.dir)
-        if wrong.kind == "ours":  # a real one knows the others only from a snapshot of raft's
+        if wrong.kind == "ours":  # a real etcd knows its peers that early only from a snapshot
             wrong.start()
             equal(1, wrong.proc.wait(testlib.PATIENCE))
             assert "found data inconsistency with peers" in wrong.log()
+
         c.flags.remove(at_start)
         wrong.start()
         until(lambda: "CORRUPT" in str(first.call("maintenance/alarm", action="GET")), "no alarm")

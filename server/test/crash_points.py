@@ -1,26 +1,26 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Ends a server at a named place of its code (server/base/crash_point.h): where two steps belong
-together, or where something is saved and nobody has been told. Only test builds have these
-places."""
+"""Kills or stalls a server at a crash point (server/base/crash_point.h): between two steps that
+belong together, or between saving and acknowledging. Only test builds have crash points."""
 
 import functools
 import glob
 import os
 import re
 import struct
-from typing import Dict, List, Sequence, Set
+from collections.abc import Sequence
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-# What crash_point.c has as struct record: name, how often it was passed, how many times are left,
-# milliseconds.
+# The struct record of crash_point.c: name, passes so far, passes until the crash, stall in ms.
 RECORD = struct.Struct("48sQQQ")
+PASSES_LEFT_OFFSET = RECORD.size - 16
+STALL_MS_OFFSET = RECORD.size - 8
 PLACE = re.compile(r"^[ \t]*CRASH_POINT(?:_IF)?\((?:.*, )?(\w+)\);", re.M)
 
 
 @functools.cache
-def names(raftstore: bool = False) -> List[str]:
-    """All there are in the code of bin/etcd, or in server/raftstore/."""
-    found: Set[str] = set()
+def names(raftstore: bool = False) -> list[str]:
+    """The crash points of bin/etcd, or those in server/raftstore/."""
+    found: set[str] = set()
     for path in glob.glob(ROOT + "/server/**/*.c", recursive=True):
         if path.startswith(ROOT + "/server/raftstore/") != raftstore:
             continue
@@ -30,7 +30,7 @@ def names(raftstore: bool = False) -> List[str]:
 
 
 class CrashPoints:
-    """What a test and the server that is started with env share. It outlives the server."""
+    """A file that a test shares with each server that is started with `env`."""
 
     def __init__(self, path: str, more: Sequence[str] = ()) -> None:
         """path: a new file. more: places that bin/etcd does not have."""
@@ -42,22 +42,20 @@ class CrashPoints:
                 file.write(RECORD.pack(name.encode(), 0, 0, 0))
 
     def arm(self, name: str, times: int = 1) -> None:
-        """The server is killed when it passes the place for so many times more. 0: it goes on."""
-        self.write(name, RECORD.size - 16, times)
+        """Kills the server when it has reached the point `times` more times. 0 disarms it."""
+        self.write(name, PASSES_LEFT_OFFSET, times)
 
     def stall(self, name: str, milliseconds: int) -> None:
-        """Each thread that passes the place stands still for so long."""
-        self.write(name, RECORD.size - 8, milliseconds)
+        """Makes each thread that reaches the point sleep."""
+        self.write(name, STALL_MS_OFFSET, milliseconds)
 
-    def write(self, name: str, field: int, number: int) -> None:
+    def write(self, name: str, offset: int, number: int) -> None:
         with open(self.path, "r+b") as file:
-            file.seek(self.names.index(name) * RECORD.size + field)
+            file.seek(self.names.index(name) * RECORD.size + offset)
             file.write(struct.pack("Q", number))
 
-    def passed(self) -> Dict[str, int]:
+    def passed(self) -> dict[str, int]:
         """How often each place was passed."""
         with open(self.path, "rb") as file:
-            return {
-                name.rstrip(b"\0").decode(): passed
-                for name, passed, _, _ in RECORD.iter_unpack(file.read())
-            }
+            records = RECORD.iter_unpack(file.read())
+        return {name.rstrip(b"\0").decode(): passes for name, passes, _, _ in records}

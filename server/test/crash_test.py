@@ -54,10 +54,8 @@ acknowledged = [0]  # the revisions of write(); each test has its own process
 def write(member):
     """The key must not be older than the last write to it that was acknowledged."""
     answer = member.ask("/v3/kv/put", {**WRITE, "prev_kv": True})
-    assert int(answer.get("prev_kv", {}).get("mod_revision", 0)) >= acknowledged[-1], (
-        acknowledged[-1],
-        answer,
-    )
+    previous = int(answer.get("prev_kv", {}).get("mod_revision", 0))
+    assert previous >= acknowledged[-1], (acknowledged[-1], answer)
     acknowledged.append(revision(answer))
 
 
@@ -69,10 +67,8 @@ def change_members(member):
     for listed in member.ask("/v3/cluster/member/list", {})["members"]:
         if listed.get("isLearner"):
             member.ask("/v3/cluster/member/remove", {"ID": listed["ID"]})
-    member.ask(
-        "/v3/cluster/member/add",
-        {"peerURLs": [f"http://{member.host.address}:1"], "isLearner": True},
-    )
+    learner = {"peerURLs": [f"http://{member.host.address}:1"], "isLearner": True}
+    member.ask("/v3/cluster/member/add", learner)
 
 
 def crash(cluster, member, point, power_cut, task=lambda member: None):
@@ -94,23 +90,36 @@ def crash(cluster, member, point, power_cut, task=lambda member: None):
         member.lose_power()
 
 
+def watch_revisions(member, first, last):
+    """Checks that a watch gets each revision from first to last, unless a compaction cancels it.
+    Returns the next revision to check."""
+    expected = first
+    with contextlib.closing(WatchStream(member.host.address, 10)) as watch:
+        watch.send({"create_request": {**EVERYTHING, "start_revision": str(first)}})
+        while expected <= last:
+            answer = watch.next()["result"]
+            if answer.get("canceled"):
+                break
+            revisions = [int(event["kv"]["mod_revision"]) for event in answer.get("events", [])]
+            for found in dict.fromkeys(revisions):  # the events of a transaction share a revision
+                equal(expected, found, "a revision is missing")
+                expected += 1
+
+    if "compact_revision" in answer:
+        return int(answer["compact_revision"]) + 1
+    return expected
+
+
 def recover(cluster, member):
     """Starts the member. It must accept a write, and have each revision that is not compacted."""
     cluster.start(member)
     cluster.ask_one_of([member], "/v3/kv/range", EVERYTHING)
     write(member)
+
     first = 2
     last = acknowledged[-1]
     while first <= last:
-        with contextlib.closing(WatchStream(member.host.address, 10)) as watch:
-            watch.send({"create_request": {**EVERYTHING, "start_revision": str(first)}})
-            while first <= last and not (answer := watch.next()["result"]).get("canceled"):
-                for found in dict.fromkeys(
-                    int(event["kv"]["mod_revision"]) for event in answer.get("events", [])
-                ):
-                    equal(first, found, "a revision is missing")
-                    first += 1
-        first = int(answer.get("compact_revision", first - 1)) + 1
+        first = watch_revisions(member, first, last)
     time.sleep(0.25)  # until the clients have connected again
 
 
@@ -154,7 +163,7 @@ def test_while_it_starts(cluster):
     a = cluster.members["a"]
     for point, power_cut in itertools.product(STARTING, POWER_CUT):
         # the start finds a record that is not synced
-        crash(cluster, a, "wal_before_sync", False, write)
+        crash(cluster, a, "wal_before_sync", power_cut=False, task=write)
         crash(cluster, a, point, power_cut)
         recover(cluster, a)
 
@@ -164,20 +173,19 @@ REPAIRING = "wal_before_repair"
 
 @simulated.test
 def test_while_it_repairs_the_wal():
+    def write_long_value(member):
+        member.ask("/v3/kv/put", {"key": encode("torn"), "value": encode("x" * 3000)})
+
     cluster = simulated.cluster("a")
     a = cluster.members["a"]
     last = revision(cluster.ask_any("/v3/kv/put", WRITE))
     for power_cut in POWER_CUT:
-        crash(
-            cluster,
-            a,
-            "wal_before_sync",
-            False,
-            lambda a: a.ask("/v3/kv/put", {"key": encode("torn"), "value": encode("x" * 3000)}),
-        )
-        with open(max(glob.glob(f"{a.host.disk}/data/member/wal/*.wal")), "r+b") as segment:
+        crash(cluster, a, "wal_before_sync", power_cut=False, task=write_long_value)
+        newest = max(glob.glob(f"{a.host.disk}/data/member/wal/*.wal"))
+        with open(newest, "r+b") as segment:
             segment.seek(segment.read().rindex(b"x" * 3000) + 1000)
             segment.write(bytes(3000))  # the end of the record has not reached the disk
+
         crash(cluster, a, REPAIRING, power_cut)
         recover(cluster, a)
         last += 1
@@ -204,12 +212,16 @@ def test_at_random_times(cluster):
     """Under full load, and then again while it starts."""
     a = cluster.members["a"]
     rng = random.Random(simulated.SEED)
+
+    def crash_within(seconds):
+        time.sleep(rng.uniform(0, seconds))
+        end = rng.choice((a.kill, a.lose_power))
+        end()
+
     for _ in range(3 if testlib.GATE else 25):
-        time.sleep(rng.uniform(0, 0.05))
-        rng.choice((a.kill, a.lose_power))()
+        crash_within(0.05)
         cluster.start(a)
-        time.sleep(rng.uniform(0, 0.01))
-        rng.choice((a.kill, a.lose_power))()
+        crash_within(0.01)
         recover(cluster, a)
 
 
@@ -223,9 +235,11 @@ def test_a_compaction_survives_once_it_is_acknowledged():
         a.lose_power()
         recover(cluster, a)
         try:
-            raise AssertionError(a.ask("/v3/kv/range", {**EVERYTHING, "revision": str(last - 1)}))
+            answer = a.ask("/v3/kv/range", {**EVERYTHING, "revision": str(last - 1)})
         except NoAnswer as error:
             equal("etcdserver: mvcc: required revision has been compacted", str(error))
+        else:
+            raise AssertionError(answer)
 
 
 LEADING = "raft_before_leader_send"
@@ -247,11 +261,11 @@ RECEIVING = [
 @simulated.under_load("abc", OPTIONS._replace(writers=1))
 def test_one_of_three(cluster):
     for power_cut, points in itertools.product(POWER_CUT, RECEIVING):
-        # The crash also ends the 30 s for which a leader keeps its log after it has sent a
-        # snapshot.
+        # The crash also ends the 30 s for which a leader keeps its log after sending a snapshot.
         leader = simulated.roles(cluster)[0]
         crash(cluster, leader, LEADING, power_cut, write)
         recover(cluster, leader)
+
         leader, follower, _ = simulated.roles(cluster)
         crash(cluster, follower, FOLLOWING, power_cut, write)
         for _ in range(OPTIONS.snapshot_count + OPTIONS.catchup_entries + 5):
@@ -262,34 +276,25 @@ def test_one_of_three(cluster):
 
 
 def test_each_place_is_reached():
-    reached = [
-        *sum(SERVING.values(), []),
-        *STARTING,
-        REPAIRING,
-        *CREATING,
-        LEADING,
-        FOLLOWING,
-        *sum(RECEIVING, []),
-    ]
+    reached = [*STARTING, REPAIRING, *CREATING, LEADING, FOLLOWING]
+    for points in (*SERVING.values(), *RECEIVING):
+        reached += points
     equal(names(), sorted(reached))
 
 
 def test_the_release_has_no_such_places():
+    forbidden = [*names(), "crash_point", "CRASH_POINT"]
     for program in "etcd", "etcdctl", "etcdutl":
         with open(os.path.join(ROOT, "bin", program), "rb") as f:
             code = f.read()
-        equal(
-            [],
-            [name for name in [*names(), "crash_point", "CRASH_POINT"] if name.encode() in code],
-            program,
-        )
+        equal([], [name for name in forbidden if name.encode() in code], program)
 
 
 @unsanitized
 @thorough("it compiles a lot")
 def test_the_release_is_the_same_code_without_them():
     def compiled(text):
-        flags = "-std=c11 -O2 -D_GNU_SOURCE -I. -Ibuild/gen -x c -c -o".split()
+        flags = ["-std=c11", "-O2", "-D_GNU_SOURCE", "-I.", "-Ibuild/gen", "-x", "c", "-c", "-o"]
         subprocess.run(["cc", *flags, out.name, "-"], input=text, text=True, cwd=ROOT, check=True)
         with open(out.name, "rb") as f:
             return f.read()

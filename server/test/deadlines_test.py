@@ -56,23 +56,25 @@ def test_without_a_leader():
     def ask(path, body, want, seconds, headers):
         with takes(seconds):
             status, text = error(s.post(path, headers, **body))
-        equal(want, (status, text["message"] if "keepalive" in path else text), path)
+        if "keepalive" in path:  # the error of a stream is an object
+            text = text["message"]
+        equal(want, (status, text), path)
 
     s = without_a_quorum()
     with takes(0.8, 2.02):  # it checks its quorum once in an election timeout
         until(lambda: not s.leader())
     equal(["etcdserver: no leader"], s.state()["errors"])
+
     pool = ThreadPoolExecutor(20)
     asked = [pool.submit(ask, *request, 7, {}) for request in WITHOUT_A_LEADER]
     time.sleep(0.5)
-    asked += [
-        pool.submit(ask, path, body, EXPIRED, 1, {"Grpc-Timeout": "1S"})
-        for path, body, _ in WITHOUT_A_LEADER
-    ]
+    for path, body, _ in WITHOUT_A_LEADER:
+        asked.append(pool.submit(ask, path, body, EXPIRED, 1, {"Grpc-Timeout": "1S"}))
     with takes(7):
         equal("4", s.grpc().call(LOCK, field(1, "n") + field(2, 5)).result[0])
     for each in asked:
         each.result()
+
     with takes(0):
         ok(s.range("a", serializable=True))
         ok(s.post("cluster/member/list"))
@@ -85,13 +87,13 @@ def test_health_without_a_leader():
     with takes(0):
         equal((200, "ok\n"), s.http("/livez"))
         equal(200, s.http("/health?serializable=true")[0])
+
     with takes(7):
         status, text = s.http("/readyz?exclude=serializable_read")
-    assert (
-        status == 503
-        and "[-]linearizable_read failed: etcdserver: " in text
-        and "[+]non_learner ok\n" in text
-    ), text
+    equal(503, status, text)
+    assert "[-]linearizable_read failed: etcdserver: " in text, text
+    assert "[+]non_learner ok\n" in text, text
+
     with takes(0):
         status, text = s.http("/health")
     assert status == 503 and json.loads(text)["reason"], text
@@ -104,11 +106,10 @@ def test_grpc_timeout():
     for path, body, end in ("/grpc.health.v1.Health/Watch", message(b""), True), (PUT, b"", False):
         with takes(0.05):
             equal("4", c.wait(c.open(path, body, end, extra=timeout)).result[0])
+
     equal("0", c.call(PUT, field(1, "k"), extra=[("grpc-timeout", "99999999H")]).result[0])
-    equal(
-        ("13", 'malformed grpc-timeout: "5x"'),
-        c.call(PUT, field(1, "k"), extra=[("grpc-timeout", "5x")]).result,
-    )
+    malformed = c.call(PUT, field(1, "k"), extra=[("grpc-timeout", "5x")])
+    equal(("13", 'malformed grpc-timeout: "5x"'), malformed.result)
 
 
 @simulated.test_each(LOCK, CAMPAIGN)
@@ -120,12 +121,8 @@ def test_a_wait_that_times_out_has_exceeded_its_deadline(path):
     equal("0", c.call(path, field(1, "n") + field(2, 5)).result[0])
     for _ in range(10):  # the next call meets the cleanup of the one before
         with takes(0.02, 0.03):
-            equal(
-                "4",
-                c.call(path, field(1, "n") + field(2, 6), extra=[("grpc-timeout", "20m")]).result[
-                    0
-                ],
-            )
+            waiter = c.call(path, field(1, "n") + field(2, 6), extra=[("grpc-timeout", "20m")])
+            equal("4", waiter.result[0])
 
 
 if __name__ == "__main__":

@@ -20,8 +20,8 @@ BUILD = """#!/bin/sh
 umask 022
 [ ! -e my-lab ] || exit 1
 mkdir -p package/DEBIAN
-printf 'Package: ours\\nVersion: %s\\nArchitecture: all\\nMaintainer: a\\nDescription: %s\\n' "$VERSION" "$PWD" \\
-    >package/DEBIAN/control
+printf 'Package: ours\\nVersion: %s\\nArchitecture: all\\nMaintainer: a\\nDescription: %s\\n' \\
+    "$VERSION" "$PWD" >package/DEBIAN/control
 dpkg-deb -b package "../ours_$VERSION.deb"
 """
 
@@ -39,7 +39,7 @@ class Folder(unittest.TestCase):
             (self.top / name).chmod(0o755)
 
     def make(self, version):
-        """(exit status, the packages in the folder)"""
+        """Runs deb.sh. Returns its exit status and the packages in the folder."""
         env = os.environ | {"PATH": f"{self.top}:{os.environ['PATH']}", "VERSION": version}
         done = subprocess.run(
             ["sh", f"{testing.TOP}/server/deb.sh", "build"],

@@ -13,31 +13,33 @@ BLANK = re.compile(r"/\* RaftLab \w+ Step\d+:.*?\*/\n(.*?)\s*/\* RaftLab \w+ Ste
 def lines_of_blanks() -> dict[int, str]:
     """The text of each line that has code, by its number."""
     text = pathlib.Path("raft/raft.c").read_text(encoding="utf-8")
-    return {
-        number: line
-        for blank in BLANK.finditer(text)
-        for number, line in enumerate(blank[1].split("\n"), text.count("\n", 0, blank.start(1)) + 1)
-        if re.search(r"\w", line)
-    }
+    lines = {}
+    for blank in BLANK.finditer(text):
+        first_number = text.count("\n", 0, blank.start(1)) + 1
+        for number, line in enumerate(blank[1].split("\n"), first_number):
+            if re.search(r"\w", line):
+                lines[number] = line
+    return lines
 
 
 def check_variables(frame: gdb.Frame, number: int) -> None:
     block: gdb.Block | None = frame.block()
     while block and not block.is_static:
         for symbol in block:
-            if (symbol.is_variable or symbol.is_argument) and symbol.value(frame).is_optimized_out:
+            is_local = symbol.is_variable or symbol.is_argument
+            if is_local and symbol.value(frame).is_optimized_out:
                 print(f"wrong: line {number}: {symbol.name} is optimized out")
         block = block.superblock
 
 
 def check_step(number: int, line: str) -> None:
     call = re.search(r"(\w+)\(", line)
-    if call:
-        gdb.execute("step")
-        if gdb.selected_frame().name() != call[1]:
-            print(
-                f"wrong: line {number}: step leads to {gdb.selected_frame().name()}, not to {call[1]}"
-            )
+    if not call:
+        return
+    gdb.execute("step")
+    entered = gdb.selected_frame().name()
+    if entered != call[1]:
+        print(f"wrong: line {number}: step leads to {entered}, not to {call[1]}")
 
 
 def main() -> None:
@@ -47,10 +49,12 @@ def main() -> None:
         if "but contains no code" in gdb.execute(f"info line raft/raft.c:{number}", to_string=True):
             print(f"wrong: line {number} has no code")
             return
+
     gdb.execute("run")
     while left:
-        number = gdb.selected_frame().find_sal().line
-        if number in left and gdb.selected_frame().find_sal().symtab.filename == "raft/raft.c":
+        location = gdb.selected_frame().find_sal()
+        number = location.line
+        if number in left and location.symtab.filename == "raft/raft.c":
             left.pop(number).delete()
             check_variables(gdb.selected_frame(), number)
             check_step(number, lines[number])

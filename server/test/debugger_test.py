@@ -24,51 +24,42 @@ GDB = [
     "gdb",
     "-q",
     "-nx",
-    "-iex",
-    "set debuginfod enabled off",
-    "-iex",
-    "set pagination off",
-    "-iex",
-    "set width 0",
-    "-iex",
-    "set confirm off",
-    "-iex",
-    "set style enabled off",
+    "-iex=set debuginfod enabled off",
+    "-iex=set pagination off",
+    "-iex=set width 0",
+    "-iex=set confirm off",
+    "-iex=set style enabled off",
 ]
+CTRL_C = "\x03"
+PROMPT = r"\(gdb\) "
 
 
 def new_url():
     return f"http://127.0.0.1:{free_port()}"
 
 
-def member(folder, name, client, peers):
+def member_flags(folder, name, client, peers):
+    cluster = ",".join(f"{peer}={url}" for peer, url in peers.items())
     return [
-        "--name",
-        name,
-        "--data-dir",
-        f"{folder}/{name}",
-        "--listen-client-urls",
-        client,
-        "--listen-peer-urls",
-        peers[name],
-        "--initial-cluster",
-        ",".join(f"{n}={url}" for n, url in peers.items()),
+        f"--name={name}",
+        f"--data-dir={folder}/{name}",
+        f"--listen-client-urls={client}",
+        f"--listen-peer-urls={peers[name]}",
+        f"--initial-cluster={cluster}",
     ]
 
 
 def etcd(folder, name, client, peers):
     return [
         OURS,
-        *member(folder, name, client, peers),
-        "--advertise-client-urls",
-        client,
-        "--initial-advertise-peer-urls",
-        peers[name],
+        *member_flags(folder, name, client, peers),
+        f"--advertise-client-urls={client}",
+        f"--initial-advertise-peer-urls={peers[name]}",
     ]
 
 
 def raftstore(*args):
-    return [BIN + "/raftstore", *member(*args)]
+    return [BIN + "/raftstore", *member_flags(*args)]
 
 
 @contextlib.contextmanager
@@ -86,7 +77,9 @@ def terminal(*argv):
         end = time.monotonic() + PATIENCE
         while not re.search(pattern, output):
             assert "[Inferior 1" not in output, output  # the program has ended
-            assert select.select([fd], [], [], max(0, end - time.monotonic()))[0], output
+            seconds_left = max(0, end - time.monotonic())
+            readable, _, _ = select.select([fd], [], [], seconds_left)
+            assert readable, output
             output += os.read(fd, 65536).decode(errors="replace")
         return output
 
@@ -113,11 +106,12 @@ def check_ctrl_c(program):
         type_keys("run\n", "ready to serve client requests")
         for _ in range(2):
             testlib.until(lambda: ctl(url, "put", "k", "v").stdout == "OK\n")
-            output = type_keys("\x03", r"\(gdb\) ")
+            output = type_keys(CTRL_C, PROMPT)
             assert "received signal SIGINT" in output, output
             type_keys("continue\n", "Continuing")
+
         testlib.until(lambda: ctl(url, "put", "k", "v").stdout == "OK\n")
-        type_keys("\x03", r"\(gdb\) ")
+        type_keys(CTRL_C, PROMPT)
         output = type_keys("signal SIGINT\n", r"\[Inferior 1 .*\]")
         assert "shutting down" in output and "exited normally" in output, output
 
@@ -146,14 +140,22 @@ def test_gdb_says_how_to_load_the_commands_of_raft():
     for program in (OURS, BIN + "/raftstore"):
         output = start(program, "-iex", "set auto-load safe-path /nowhere")
         assert "Undefined command" in output, output
-        output = start(program, "-iex", re.search(r"add-auto-load-safe-path .*", output)[0])
+        advice = re.search(r"add-auto-load-safe-path .*", output)[0]
+        output = start(program, "-iex", advice)
         assert "raft-node" in output and "Undefined command" not in output, output
+
+
+def put_and_move_leader(url, to_name):
+    ctl(url, "--command-timeout=2s", "put", "k", "v")
+    members = ctl(url, "member", "list").stdout
+    found = re.search(rf"^(\w+), started, {to_name},", members, re.M)
+    if found:
+        ctl(url, "move-leader", found[1])
 
 
 @unsanitized
 def test_each_line_of_each_blank():
-    """Member a runs in gdb. It wins the election, takes a put, and then votes for b and follows
-    it."""
+    """Member a runs in gdb. It wins the election, serves a put, votes for b and follows it."""
     peers = {"a": new_url(), "b": new_url()}
     url_a = new_url()
     url_b = new_url()
@@ -161,24 +163,12 @@ def test_each_line_of_each_blank():
         tempfile.TemporaryDirectory(prefix="raftlab-") as folder,
         open(folder + "/out", "w+", encoding="utf-8") as out,
     ):
-        b = subprocess.Popen(
-            [
-                *etcd(folder, "b", url_b, peers),
-                "--election-timeout=50000",
-                "--initial-election-tick-advance=false",
-            ],
-            stderr=subprocess.DEVNULL,
-        )
+        never_campaigns = ["--election-timeout=50000", "--initial-election-tick-advance=false"]
+        command_a = [*etcd(folder, "a", url_a, peers), "--log-level=error"]
+        command_b = [*etcd(folder, "b", url_b, peers), *never_campaigns]
+        b = subprocess.Popen(command_b, stderr=subprocess.DEVNULL)
         gdb = subprocess.Popen(
-            [
-                *GDB,
-                "-batch",
-                "-x",
-                "server/test/debugger_steps.py",
-                "--args",
-                *etcd(folder, "a", url_a, peers),
-                "--log-level=error",
-            ],
+            [*GDB, "-batch", "-x", "server/test/debugger_steps.py", "--args", *command_a],
             cwd=ROOT,
             stdin=subprocess.DEVNULL,
             stdout=out,
@@ -187,12 +177,7 @@ def test_each_line_of_each_blank():
 
         def drive():
             for url, name in ((url_a, "b"), (url_b, "a")):
-                ctl(url, "--command-timeout=2s", "put", "k", "v")
-                found = re.search(
-                    rf"^(\w+), started, {name},", ctl(url, "member", "list").stdout, re.M
-                )
-                if found:
-                    ctl(url, "move-leader", found[1])
+                put_and_move_leader(url, name)
                 if gdb.poll() is not None:
                     return True
             return False
@@ -205,6 +190,7 @@ def test_each_line_of_each_blank():
                 process.wait()
         out.seek(0)
         output = out.read()
+
     equal([], re.findall(r"^wrong: .*", output, re.M))
     assert re.search(r"^checked \d\d+ lines", output, re.M), output
 

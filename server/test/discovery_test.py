@@ -7,6 +7,7 @@ discovery_test.py [WORD...]"""
 import os
 import subprocess
 import sys
+import tempfile
 
 import dns
 import testlib
@@ -17,22 +18,22 @@ from releases import NO_3_5
 from testlib import BIN, equal, run_ours, thorough
 
 DOMAIN = "found.test"
-# The last one of each flag counts: nobody is told who the others are.
+# The empty flag overrides the earlier one, so no member is given its peers.
 FLAGS = ["--initial-cluster=", "--discovery-srv=" + DOMAIN]
 
 
-class Found(Cluster):
-    """Its members are hosts of the domain, and known to the name server."""
+class DiscoveredCluster(Cluster):
+    """A cluster whose members are hosts of the domain, registered with the name server."""
 
     def __init__(self, names, kinds, flags=(), scheme="http"):
         super().__init__(kinds, [*FLAGS, *flags], begins=False, scheme=scheme)
         tls = "-ssl" if scheme == "https" else ""
         for m in self.members:
-            host = "%s.%s" % (m.name, DOMAIN)
+            host = f"{m.name}.{DOMAIN}"
             names.add_address(host)
-            names.add_service("_etcd-server%s._tcp.%s" % (tls, DOMAIN), host, port_of(m.peer))
+            names.add_service(f"_etcd-server{tls}._tcp.{DOMAIN}", host, port_of(m.peer))
             names.add_service("_etcd-client._tcp." + DOMAIN, host, port_of(m.client))
-            m.peer = "%s://%s:%d" % (scheme, host, port_of(m.peer))
+            m.peer = f"{scheme}://{host}:{port_of(m.peer)}"
         self.members[1].peer = self.members[1].listens  # an address will do as well
         for m in self.members:
             m.start()
@@ -43,7 +44,7 @@ def port_of(url):
 
 
 def ctl(*args):
-    """Returns: the exit status, and what it says."""
+    """Returns etcdctl's exit status and all of its output."""
     done = subprocess.run(
         [BIN + "/etcdctl", "--dial-timeout=100s", "--command-timeout=100s", *args],
         capture_output=True,
@@ -54,20 +55,20 @@ def ctl(*args):
 
 
 def find_each_other(kinds):
-    with dns.NameServer() as names, Found(names, kinds) as c:
+    with dns.NameServer() as names, DiscoveredCluster(names, kinds) as c:
         c.settle()
         c.same()
         listed = c.members[0].call("cluster/member/list")["members"]
-        equal(
-            [(m.name, ["http://%s.%s:%d" % (m.name, DOMAIN, port_of(m.peer))]) for m in c.members],
-            sorted((m["name"], m["peerURLs"]) for m in listed),
-        )
+        want = [(m.name, [f"http://{m.name}.{DOMAIN}:{port_of(m.peer)}"]) for m in c.members]
+        equal(want, sorted((m["name"], m["peerURLs"]) for m in listed))
+
         equal((0, "OK\n"), ctl("--discovery-srv", DOMAIN, "put", "k", "v"))
         status, output = ctl("-d", DOMAIN, "endpoint", "health")
         equal((0, 3), (status, output.count("is healthy")))
+
         names.forget_services()
         c.members[2].kill()
-        c.members[2].start()  # its log knows the others
+        c.members[2].start()  # it finds its peers in its log
         equal("v", c.members[2].get("k"))
 
 
@@ -77,7 +78,7 @@ def test_members_find_each_other():
 
 @thorough("it asks a real etcd")
 def test_members_of_a_real_etcd_find_ours():
-    """3.4 can't: it wants records for TLS and without it."""
+    """etcd 3.4 is left out: it requires SRV records both with and without TLS."""
     if "3.5" not in PROGRAMS:
         print("skip: " + NO_3_5)
         return
@@ -85,62 +86,47 @@ def test_members_of_a_real_etcd_find_ours():
 
 
 def test_certificates_are_for_the_domain():
-    """Where no authority is named, those of the system count, and all the world has certificates of
-    them."""
+    """Without a CA file, the system's authorities are trusted. Anybody can get a certificate from
+    them, so it must name the domain."""
     with Authority() as authority, dns.NameServer() as names:
         cert, key = authority.give("domain", "domain", "DNS:" + DOMAIN)
         os.environ["SSL_CERT_FILE"] = authority.ca
         flags = ["--peer-cert-file", cert, "--peer-key-file", key]
         try:
-            with Found(names, ("ours", "ours", "ours"), flags, "https") as c:
+            with DiscoveredCluster(names, ("ours", "ours", "ours"), flags, "https") as c:
                 c.settle()
         finally:
             del os.environ["SSL_CERT_FILE"]
+
         port = free_port()
         tls = [
-            "--cert-file",
-            cert,
-            "--key-file",
-            key,
-            "--listen-client-urls=https://127.0.0.1:%d" % port,
-            "--advertise-client-urls=https://127.0.0.1:%d" % port,
+            f"--cert-file={cert}",
+            f"--key-file={key}",
+            f"--listen-client-urls=https://127.0.0.1:{port}",
+            f"--advertise-client-urls=https://127.0.0.1:{port}",
         ]
         names.add_service("_etcd-client-ssl-safe._tcp." + DOMAIN, "a." + DOMAIN, port)
         names.add_service("_etcd-client-safe._tcp." + DOMAIN, "a." + DOMAIN, free_port())
         with testlib.Server(args=tls, wait=False):
-            status, output = ctl(
-                "-d",
-                DOMAIN,
-                "--discovery-srv-name=safe",
-                "--insecure-discovery=false",
-                "--cacert",
-                authority.ca,
-                "put",
-                "k",
-                "v",
-            )
+            discovery = ["-d", DOMAIN, "--discovery-srv-name=safe", "--insecure-discovery=false"]
+            status, output = ctl(*discovery, "--cacert", authority.ca, "put", "k", "v")
         equal(0, status, output)
-        assert "ignoring discovered insecure endpoint" in output and output.startswith("OK\n"), (
-            output
-        )
+        assert "ignoring discovered insecure endpoint" in output, output
+        assert output.startswith("OK\n"), output
 
 
 def refusal(*args):
-    """Returns: what a server says that has to end."""
-    with testlib.tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
-        peer, client = ("http://127.0.0.1:%d" % free_port() for _ in range(2))
+    """Runs a server that must refuse to start. Returns its output."""
+    with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
+        peer = f"http://127.0.0.1:{free_port()}"
+        client = f"http://127.0.0.1:{free_port()}"
         status, out, err = run_ours(
-            "--data-dir",
-            folder,
+            f"--data-dir={folder}",
             "--name=a",
-            "--listen-peer-urls",
-            peer,
-            "--initial-advertise-peer-urls",
-            peer,
-            "--listen-client-urls",
-            client,
-            "--advertise-client-urls",
-            client,
+            f"--listen-peer-urls={peer}",
+            f"--initial-advertise-peer-urls={peer}",
+            f"--listen-client-urls={client}",
+            f"--advertise-client-urls={client}",
             *args,
         )
         equal(1, status, out + err)
@@ -155,7 +141,8 @@ def test_what_does_not_fit():
         names.add_service("_etcd-server-half._tcp." + DOMAIN, "a." + DOMAIN, port)
         names.add_service("_etcd-server-half._tcp." + DOMAIN, "b." + DOMAIN, port)
         names.add_service("_etcd-server-ssl-tls._tcp." + DOMAIN, "a." + DOMAIN, port)
-        here = "--initial-advertise-peer-urls=http://127.0.0.1:%d" % port
+
+        here = f"--initial-advertise-peer-urls=http://127.0.0.1:{port}"
         srv = "--discovery-srv=" + DOMAIN
         for args, reason in (
             ([srv], 'cannot find local etcd member \\"a\\" in SRV records'),
@@ -177,23 +164,19 @@ def test_what_does_not_fit():
         ):
             output = refusal(*args)
             assert reason in output, (args, output)
-        equal(
-            (
-                1,
-                "Error: dns lookup errors: lookup _etcd-client-ssl._tcp.found.test: no such host and lookup "
-                "_etcd-client._tcp.found.test: no such host\n",
-            ),
-            ctl("-d", DOMAIN, "get", "k"),
+
+        error = (
+            "Error: dns lookup errors: lookup _etcd-client-ssl._tcp.found.test: no such host "
+            "and lookup _etcd-client._tcp.found.test: no such host\n"
         )
+        equal((1, error), ctl("-d", DOMAIN, "get", "k"))
 
 
 if __name__ == "__main__":
     try:
         dns.leave_network()
     except OSError as e:
-        print(
-            "skip --discovery-srv: no network of its own is to be had here (%s)\n0 passed, 0 failed"
-            % e
-        )
+        print(f"skip --discovery-srv: cannot create a network namespace ({e})")
+        print("0 passed, 0 failed")
         sys.exit()
     testlib.main(globals())

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A name server for tests, in a network that only this process and its children have: nobody else
-is asked."""
+"""A name server for tests. It runs in a network namespace, so no query leaves the machine."""
 
 import contextlib
 import ctypes
@@ -10,7 +9,6 @@ import socket
 import struct
 import tempfile
 import threading
-from typing import Dict, List, Tuple
 
 # <sched.h>, <sys/mount.h>, <net/if.h>, <linux/sockios.h>
 CLONE_NEWNS = 0x20000
@@ -22,9 +20,17 @@ MS_PRIVATE = 0x40000
 IFF_UP = 1
 SIOCSIFFLAGS = 0x8914
 
-ADDRESS, SERVICE = 1, 33  # types of records: A and SRV
+# RFC 1035 and RFC 2782
+TYPE_A = 1
+TYPE_SRV = 33
+CLASS_INTERNET = 1
+HEADER_BYTES = 12
+RESPONSE_FLAGS = 0x8580  # a response, authoritative, recursion desired and available
+POINTER_TO_QUESTION = b"\xc0\x0c"
 NO_ERROR = 0
 NO_SUCH_NAME = 3
+TTL_SECONDS = 60
+
 libc = ctypes.CDLL(None, use_errno=True)
 
 
@@ -33,43 +39,62 @@ def checked(result: int) -> None:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
 
 
-def leave_network() -> None:
-    """From now on this process has only a loopback of its own, and asks the name server at
-    127.0.0.1. To be called before it has threads. Raises OSError where the system does not let
-    it."""
-    user = os.getuid(), os.getgid()
-    checked(libc.unshare(CLONE_NEWNS | CLONE_NEWNET | (CLONE_NEWUSER if user[0] else 0)))
-    if user[0]:
-        for name, text in (
-            ("setgroups", "deny"),
-            ("uid_map", "0 %d 1" % user[0]),
-            ("gid_map", "0 %d 1" % user[1]),
-        ):
-            with open("/proc/self/" + name, "w", encoding="ascii") as f:
-                f.write(text)
-    checked(libc.mount(b"none", b"/", None, MS_REC | MS_PRIVATE, None))
-    for path, text in (
-        ("/etc/resolv.conf", "nameserver 127.0.0.1\n"),
-        ("/etc/nsswitch.conf", "hosts: files dns\n"),
-    ):
-        with tempfile.NamedTemporaryFile("w") as f:
+def enter_namespaces() -> None:
+    """Enters a new mount and network namespace. An ordinary user needs a user namespace, too."""
+    uid = os.getuid()
+    gid = os.getgid()
+    if uid == 0:
+        checked(libc.unshare(CLONE_NEWNS | CLONE_NEWNET))
+        return
+
+    checked(libc.unshare(CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWUSER))
+    settings = {"setgroups": "deny", "uid_map": f"0 {uid} 1", "gid_map": f"0 {gid} 1"}
+    for name, text in settings.items():
+        with open("/proc/self/" + name, "w", encoding="ascii") as f:
             f.write(text)
-            f.flush()
-            os.chmod(f.name, 0o644)
-            checked(libc.mount(f.name.encode(), path.encode(), None, MS_BIND, None))
+
+
+def mount_over(path: str, text: str) -> None:
+    """Hides a file behind one with this text."""
+    with tempfile.NamedTemporaryFile("w") as f:
+        f.write(text)
+        f.flush()
+        os.chmod(f.name, 0o644)
+        checked(libc.mount(f.name.encode(), path.encode(), None, MS_BIND, None))
+
+
+def leave_network() -> None:
+    """Leaves this process with only a loopback of its own, and the name server 127.0.0.1.
+
+    Call it before you start threads. Raises OSError if the system does not allow namespaces."""
+    enter_namespaces()
+    checked(libc.mount(b"none", b"/", None, MS_REC | MS_PRIVATE, None))
+    mount_over("/etc/resolv.conf", "nameserver 127.0.0.1\n")
+    mount_over("/etc/nsswitch.conf", "hosts: files dns\n")
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as s:
         fcntl.ioctl(s, SIOCSIFFLAGS, struct.pack("16sH14x", b"lo", IFF_UP))
 
 
-def packed(name: str) -> bytes:
-    return b"".join(struct.pack("B", len(part)) + part.encode() for part in name.split(".")) + b"\0"
+def encode_name(name: str) -> bytes:
+    labels = [bytes([len(label)]) + label.encode() for label in name.split(".")]
+    return b"".join(labels) + b"\0"
+
+
+def decode_name(query: bytes, at: int) -> tuple[str, int]:
+    """Returns the name at this offset, and the offset after it."""
+    labels = []
+    while query[at]:
+        end = at + 1 + query[at]
+        labels.append(query[at + 1 : end].decode().lower())
+        at = end
+    return ".".join(labels), at + 1
 
 
 class NameServer:
-    """Answers for the names that it has been told, until it is closed; a context manager."""
+    """Answers queries for the records that were added to it; a context manager."""
 
     def __init__(self) -> None:
-        self.records: Dict[Tuple[str, int], List[bytes]] = {}
+        self.records: dict[tuple[str, int], list[bytes]] = {}
         self.socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         self.socket.bind(("127.0.0.1", 53))
         self.thread = threading.Thread(target=self.serve, daemon=True)
@@ -79,45 +104,42 @@ class NameServer:
         return self
 
     def __exit__(self, *exc: object) -> None:
-        with contextlib.suppress(OSError):  # no connection: but the thread wakes up
+        with contextlib.suppress(OSError):  # fails on a UDP socket, but still wakes the thread
             self.socket.shutdown(socket.SHUT_RDWR)
         self.thread.join()
         self.socket.close()
 
     def add_address(self, name: str, address: str = "127.0.0.1") -> None:
-        self.records.setdefault((name, ADDRESS), []).append(socket.inet_aton(address))
+        self.records.setdefault((name, TYPE_A), []).append(socket.inet_aton(address))
 
     def add_service(self, name: str, host: str, port: int, priority: int = 0) -> None:
-        self.records.setdefault((name, SERVICE), []).append(
-            struct.pack(">HHH", priority, 0, port) + packed(host)
-        )
+        data = struct.pack(">HHH", priority, 0, port) + encode_name(host)
+        self.records.setdefault((name, TYPE_SRV), []).append(data)
 
     def forget_services(self) -> None:
         self.records = {
-            (name, kind): data for (name, kind), data in self.records.items() if kind != SERVICE
+            (name, kind): data for (name, kind), data in self.records.items() if kind != TYPE_SRV
         }
 
     def serve(self) -> None:
-        with contextlib.suppress(OSError, IndexError):  # nothing comes when it is closed
+        with contextlib.suppress(OSError, IndexError):  # after the shutdown, the query is empty
             while True:
                 query, sender = self.socket.recvfrom(4096)
                 self.socket.sendto(self.answer(query), sender)
 
     def answer(self, query: bytes) -> bytes:
-        end = 12
-        parts = []
-        while query[end]:
-            parts.append(query[end + 1 : end + 1 + query[end]].decode().lower())
-            end += 1 + query[end]
-        name = ".".join(parts)
-        kind = int.from_bytes(query[end + 1 : end + 3], "big")
+        query_id = query[:2]
+        name, end = decode_name(query, HEADER_BYTES)
+        kind = int.from_bytes(query[end : end + 2], "big")
+        question = query[HEADER_BYTES : end + 4]  # the name, the type and the class
+
         found = self.records.get((name, kind), [])
-        code = NO_ERROR if any(known == name for known, _ in self.records) else NO_SUCH_NAME
-        head = query[:2] + struct.pack(">HHHHH", 0x8580 | code, 1, len(found), 0, 0)
-        return (
-            head
-            + query[12 : end + 5]
-            + b"".join(
-                b"\xc0\x0c" + struct.pack(">HHIH", kind, 1, 60, len(data)) + data for data in found
-            )
-        )
+        is_known = any(known == name for known, _ in self.records)
+        code = NO_ERROR if is_known else NO_SUCH_NAME
+
+        response = query_id + struct.pack(">HHHHH", RESPONSE_FLAGS | code, 1, len(found), 0, 0)
+        response += question
+        for data in found:
+            head = struct.pack(">HHIH", kind, CLASS_INTERNET, TTL_SECONDS, len(data))
+            response += POINTER_TO_QUESTION + head + data
+        return response

@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A cluster of several members goes down to the version before, so that older members can join, and
-comes back."""
+"""A cluster is downgraded by one version, so that older members can join, and upgraded again."""
 
 import contextlib
 import json
@@ -34,6 +33,7 @@ def test_down_and_up_again():
                 downgrade(follower, "ENABLE", bad),
             )
         equal("false", follower.http("GET", "/downgrade/enabled", port=follower.peer_port)[2])
+
         equal((200, "3.6"), downgrade(follower, "ENABLE", "3.5"))
         until(lambda: all(version(s) == "3.5.0" for s in members), "it does not go down")
         equal(
@@ -41,16 +41,15 @@ def test_down_and_up_again():
             downgrade(first, "ENABLE", "3.5"),
         )
         ok(first.put("a", "b"))
-        # who joins now is told nothing of the version before
+
+        # A member that joins now must never see the higher version.
         others = {"default": peer(first), "b": peer(follower)}
         late = join(stack, first, "c", others, args=[LAX])
-        told = [
-            line.get("cluster-version", line.get("to"))
-            for line in late.log_lines()
-            if line["msg"] in ("set initial cluster version", "updated cluster version")
-        ]
-        assert "3.6.0" not in told, told
+        for line in late.log_lines():
+            if line["msg"] in ("set initial cluster version", "updated cluster version"):
+                assert line.get("cluster-version", line.get("to")) != "3.6.0", line
         equal("3.5.0", version(late))
+
         equal((200, "3.5"), downgrade(follower, "CANCEL"))
         until(lambda: all(version(s) == "3.6.0" for s in [*members, late]), "it does not come back")
 

@@ -36,6 +36,7 @@ def test_another_member_leads_at_once(names):
     term = first.term()
     ok(first.put("before", "kept"))
     time.sleep(0.2)
+
     first.kill()
     with takes(*AT_ONCE):
         new = elected(others)[0]
@@ -43,6 +44,7 @@ def test_another_member_leads_at_once(names):
     for s in others:
         ok(s.put("by", s.name))
         equal(("kept", term + 1), (s.get("before"), s.term()))
+
     first.launch()
     equal(others[-1].name, first.get("by"))
 
@@ -58,6 +60,7 @@ def test_a_write_to_the_lost_leader_is_answered(case):
     time.sleep(silence)
     write = ThreadPoolExecutor().submit(b.put, "k", "x")
     time.sleep(0.05)
+
     first.kill()
     with takes(*AT_ONCE):
         equal(answer, error(write.result()))
@@ -71,14 +74,17 @@ def test_writes_to_a_hung_leader_fail_when_the_next_one_leads():
     for s in b, c:
         s.link_from(first).cut = True
     with takes(*TIMEOUT):
-        forwarded, own = [ThreadPoolExecutor().submit(s.put, "lost") for s in (b, first)]
+        forwarded = ThreadPoolExecutor().submit(b.put, "lost")
+        own = ThreadPoolExecutor().submit(first.put, "lost")
         time.sleep(0.05)
         first.pause()
         equal(LEADER_FAILED, error(forwarded.result()))
+
     for s in b, c:
         s.link_from(first).cut = False
     first.pause(False)
-    equal((LEADER_FAILED, 14), (error(own.result()), own.result()[1]["code"]))
+    equal(LEADER_FAILED, error(own.result()))
+    equal(14, own.result()[1]["code"])  # gRPC's UNAVAILABLE
     for s in first, b:
         assert "a request timed out" not in s.log_text()  # no deadline has passed
         equal(None, s.get("lost"))
@@ -122,6 +128,7 @@ def test_a_follower_that_ends_is_no_reason_to_vote():
 def test_only_a_leader_that_a_quorum_cannot_reach_is_replaced(case):
     """No election timeout passes. An idle stream is reset only when it is used, which can take
     seconds."""
+    last_fault, leaders = case
     harmless = (
         "1 2 close-port leader\n4 2 refuse-between leader a\n"
         "7 1 cut-one-way leader b\n9 1 cut-one-way b leader\n"
@@ -129,10 +136,12 @@ def test_only_a_leader_that_a_quorum_cannot_reach_is_replaced(case):
     options = Options(election_ms=10000, writers=1, think_ms=1000, large_values=False)
     machines = {name: SimulatedMachine(name, number) for number, name in enumerate("abc", 1)}
     trial = Trial(machines, dict.fromkeys("abc", simulated.ETCD), options, simulated.SEED)
-    trial.run(schedule.read(harmless + case[0], Trial.KINDS))
+    trial.run(schedule.read(harmless + last_fault, Trial.KINDS))
     equal([], trial.violations)
+
     logs = "".join(pathlib.Path(f"{name}.log").read_text(encoding="utf-8") for name in "abc")
-    equal(case[1], len(set(re.findall(r"became leader at term (\d+)", logs))))
+    terms = set(re.findall(r"became leader at term (\d+)", logs))
+    equal(leaders, len(terms))
 
 
 if __name__ == "__main__":

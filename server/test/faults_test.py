@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: linearizable timeline-page
-"""The tests of `make test-faults`: its schedules can be read, its judge sees each kind of broken
-promise, and what it runs is a real cluster.
+"""The tests of `make test-faults`: its schedules can be read, its judge detects each kind of broken
+promise, and it runs a real cluster.
 
     faults_test.py [WORD...]"""
 
@@ -13,6 +13,7 @@ import sys
 import tempfile
 
 import testlib
+from h2 import field
 from testlib import ROOT, equal, thorough, unsanitized, until
 
 sys.path.insert(0, ROOT)
@@ -44,6 +45,7 @@ from server.test.faults.truth import Truth
 
 BUILD = os.path.dirname(os.environ.get("BIN_DIR", "bin")) or "build"
 check_requests.CHECKER = os.path.join(ROOT, BUILD, "linearizable")
+RUN_SCHEDULE = [sys.executable, "-B", "-m", "server.test.faults.run", "--schedule"]
 
 
 def op(kind, call, ret, value=0, seen=0, revision=0, key="k", **more):
@@ -51,12 +53,12 @@ def op(kind, call, ret, value=0, seen=0, revision=0, key="k", **more):
 
 
 def event(revision, at=0, before=None, **pairs):
-    """Of pairs that are given as (value, created, modified, version), or as 0."""
+    """An event that changes these keys. Each is given its new Pair, or 0 for a deletion."""
     changes = {key: Pair(*pair) if pair else NOTHING for key, pair in pairs.items()}
     return Event(revision, at, changes, dict.fromkeys(pairs, NOTHING) | (before or {}))
 
 
-# What has happened: k = 5, l = 6, k = 7, k is deleted, k = 8.
+# The true history: k = 5, l = 6, k = 7, k is deleted, k = 8.
 FIVE = Pair(5, 2, 2, 1)
 SIX = Pair(6, 3, 3, 1)
 SEVEN = Pair(7, 2, 4, 2)
@@ -72,17 +74,19 @@ TRUTH = Truth(EVENTS)
 
 
 def broken(found):
-    """The promises that were."""
+    """The promises that these violations break."""
     return [violation.promise for violation in found]
 
 
 def test_a_seed_is_a_schedule():
+    kinds_seen = set()
     for seed in range(300):
         drawn = schedule.draw(seed)
         equal(drawn, schedule.draw(seed))
         equal(sorted(drawn), schedule.read(schedule.write(drawn, "some title")))
         assert drawn and all(t.at + t.lasts <= schedule.SECONDS + 0.1 for t in drawn), drawn
-    equal(set(schedule.REAL_KINDS), {t.kind for seed in range(300) for t in schedule.draw(seed)})
+        kinds_seen.update(fault.kind for fault in drawn)
+    equal(set(schedule.REAL_KINDS), kinds_seen)
 
 
 def test_a_simulated_seed_is_a_schedule():
@@ -90,11 +94,13 @@ def test_a_simulated_seed_is_a_schedule():
         schedules = [
             schedule.draw_simulated(seed, 500, schedule.KINDS, members) for seed in range(500)
         ]
+        kinds_seen = set()
         for drawn in schedules:
             equal(drawn, schedule.read(schedule.write(drawn, "some title")))
             assert all(len(set(fault.words)) == len(fault.words) for fault in drawn), drawn
+            kinds_seen.update(fault.kind for fault in drawn)
         equal(members > 1, any(map(schedule.needs_peers, schedules)))
-        equal(set(kinds), {fault.kind for drawn in schedules for fault in drawn})
+        equal(set(kinds), kinds_seen)
 
 
 def test_wrong_schedules_are_refused():
@@ -125,6 +131,7 @@ def test_the_judge_sees_a_lost_write():
         op("delete", 1, 2, revision=3),
     ):
         equal([], broken(check_requests.check_write(good, truth)))
+
     for bad in (
         op("put", 1, 2, 6, revision=2),
         op("put", 1, 2, 7, revision=3),
@@ -134,8 +141,7 @@ def test_the_judge_sees_a_lost_write():
 
 
 def test_the_judge_sees_a_wrong_read():
-    """Also if only a revision or a version is wrong, and in what a write says that was there
-    before."""
+    """Also if only a revision or a version is wrong, or the previous pair of a write."""
     for good in (
         op("get", 1, 2, revision=1, pair=NOTHING),
         op("get", 1, 2, revision=3, pair=FIVE),
@@ -148,10 +154,12 @@ def test_the_judge_sees_a_wrong_read():
     ):
         good.seen = good.seen or good.pair.value
         equal([], broken(check_requests.check_read(good, TRUTH)), good)
+
+    one_field_wrong = [SEVEN._replace(**{name: 3}) for name in Pair._fields]
     for bad in (
         op("get", 1, 2, revision=4, pair=FIVE),
         op("stale", 1, 2, revision=2, pair=SEVEN),
-        *(op("get", 1, 2, revision=4, pair=SEVEN._replace(**{field: 3})) for field in Pair._fields),
+        *(op("get", 1, 2, revision=4, pair=pair) for pair in one_field_wrong),
         op("old", 1, 2, revision=6, at=3, pair=EIGHT),
         op("put", 1, 2, 7, revision=4, pair=NOTHING),
         op("delete", 1, 2, seen=1, revision=5, pair=FIVE),
@@ -170,6 +178,7 @@ def test_the_judge_sees_a_revision_that_goes_back():
         op("delete", 5, 6, revision=7),
     ):
         equal([], broken(check_requests.check_revisions([*before, good])), good)
+
     for bad in (
         op("get", 3, 5, revision=6),
         op("put", 3, 5, 6, revision=7),
@@ -203,38 +212,28 @@ def test_the_judge_sees_a_lease_that_ends_early():
         (2_600_000, 2_500_000, 1),
     ):
         lease.revoked = revoked
-        equal(
-            early,
-            len(list(check_leases.check_lease(lease, truth, {2: 1000, 3: ended}))),
-            (revoked, ended),
-        )
+        violations = list(check_leases.check_lease(lease, truth, {2: 1000, 3: ended}))
+        equal(early, len(violations), (revoked, ended))
+
     lease.missed = 2_000_000
     equal(1, len(list(check_leases.check_lease(lease, truth, {2: 1000, 3: 4_000_000}))))
 
 
 def test_the_judge_sees_a_lock_with_two_owners():
     def owner(since, **more):
-        return Lease(
-            "x-holder", "a", "7", "", renewed=[(0, 2), (since - 1, 2)], locked=since, **more
-        )
+        renewed = [(0, 2), (since - 1, 2)]
+        return Lease("x-holder", "a", "7", "", renewed=renewed, locked=since, **more)
 
-    equal(
-        [],
-        list(
-            check_leases.check_lock(
-                [
-                    owner(3_000_000),
-                    owner(1_000_000),
-                    owner(5_500_000, revoked=5_600_000),
-                    owner(5_600_001),
-                ]
-            )
-        ),
-    )
-    equal(
-        [promises.LOCK],
-        [v.promise for v in check_leases.check_lock([owner(1_000_000), owner(2_999_998)])],
-    )
+    in_turns = [
+        owner(3_000_000),
+        owner(1_000_000),
+        owner(5_500_000, revoked=5_600_000),
+        owner(5_600_001),
+    ]
+    equal([], broken(check_leases.check_lock(in_turns)))
+
+    overlapping = [owner(1_000_000), owner(2_999_998)]
+    equal([promises.LOCK], broken(check_leases.check_lock(overlapping)))
 
 
 def test_the_judge_sees_what_a_watch_lacks():
@@ -245,6 +244,7 @@ def test_the_judge_sees_what_a_watch_lacks():
         Watch("a", 2, ("l", "m"), events=[EVENTS[1]], notices=[Notice(2, 0, 0), Notice(6, 0, 1)]),
     ):
         equal([], broken(check_watch(watch, TRUTH)), watch)
+
     for seen in (
         [],
         EVENTS[1:],
@@ -259,10 +259,9 @@ def test_the_judge_sees_what_a_watch_lacks():
         [*EVENTS[:3], event(5, k=0, before={"k": FIVE}), EVENTS[4]],
     ):
         equal([promises.WATCH], broken(check_watch(Watch("a", 2, events=seen), TRUTH)), seen)
-    equal(
-        [promises.WATCH],
-        broken(check_watch(Watch("a", 2, events=EVENTS, errors=["canceled"]), TRUTH)),
-    )
+
+    canceled = Watch("a", 2, events=EVENTS, errors=["canceled"])
+    equal([promises.WATCH], broken(check_watch(canceled, TRUTH)))
     early = Watch("a", 2, ("l", "m"), events=[EVENTS[1]], notices=[Notice(3, 0, 0)])
     equal([promises.PROGRESS], broken(check_watch(early, TRUTH)))
 
@@ -280,12 +279,13 @@ def test_the_judge_sees_wrong_answers_about_compaction():
         equal([promises.COMPACT], broken(check_requests.check_old_read(bad, truth)), bad)
     future = op("old", 1, None, at=4, error="required revision is a future revision", refused=2)
     equal([promises.FORWARD], broken(check_requests.check_old_read(future, truth)))
-    for at, wrong in (11, False), (9, True):
+
+    for at, want in (11, []), (9, [promises.WATCH]):
         no_previous = Watch("a", 4, ends=True, events=[event(4, at, k=SEVEN)])
-        equal([promises.WATCH] * wrong, broken(check_watch(no_previous, truth)))
-    for first, at, wrong in (3, 11, False), (3, 9, True), (4, 11, True):
+        equal(want, broken(check_watch(no_previous, truth)))
+    for first, at, want in (3, 11, []), (3, 9, [promises.COMPACT]), (4, 11, [promises.COMPACT]):
         canceled = Watch("a", first, ends=True, compacted=Notice(4, at, 0))
-        equal([promises.COMPACT] * wrong, broken(check_watch(canceled, truth)))
+        equal(want, broken(check_watch(canceled, truth)))
 
 
 def test_the_judge_sees_a_change_that_no_request_explains():
@@ -298,30 +298,24 @@ def test_the_judge_sees_a_change_that_no_request_explains():
         equal([], broken(check_requests.check_effects([five, seven, eight, good], TRUTH)))
     for bad in [five, seven, delete], [five, seven, delete, refused], [five, seven, eight]:
         equal([promises.ONCE], broken(check_requests.check_effects(bad, TRUTH)), bad)
+
+    requests = [five, seven, eight, delete]
     for again in event(7, k=FIVE), event(7, k=0):
-        equal(
-            [promises.ONCE],
-            broken(
-                check_requests.check_effects([five, seven, eight, delete], Truth([*EVENTS, again]))
-            ),
-        )
+        truth = Truth([*EVENTS, again])
+        equal([promises.ONCE], broken(check_requests.check_effects(requests, truth)))
+
     seven.seen = 6
-    equal(
-        [promises.TRUE], broken(check_requests.check_effects([five, seven, eight, delete], TRUTH))
-    )
+    equal([promises.TRUE], broken(check_requests.check_effects(requests, TRUTH)))
 
 
 def test_the_judge_sees_wrong_keys_of_a_lease():
     def found(*later, **more):
         truth = Truth([event(2, own=FIVE), event(3, shared=SIX), *later])
-        return broken(
-            check_leases.check_lease_keys(
-                Lease("a-holder", "a", "7", "own", moved=("shared", 3), **more), truth
-            )
-        )
+        lease = Lease("a-holder", "a", "7", "own", moved=("shared", 3), **more)
+        return broken(check_leases.check_lease_keys(lease, truth))
 
     equal([], found(event(4, own=0, shared=0), gone=4, listed=[["own"], ["shared", "own"]]))
-    equal([], found(event(4, shared=SEVEN), event(5, own=0)))  # it has moved on
+    equal([], found(event(4, shared=SEVEN), event(5, own=0)))  # the shared key has left the lease
     for wrong in (
         found(event(4, own=0)),
         found(event(4, shared=0), event(5, own=0)),
@@ -342,6 +336,7 @@ def test_the_judge_sees_pages_that_do_not_fit():
         listing(("l", SIX), at=5),
     ):
         equal([], broken(check_listing(good, TRUTH)), good)
+
     for bad in (
         listing(("k", SEVEN)),
         listing(("l", SIX), ("k", SEVEN)),
@@ -350,6 +345,7 @@ def test_the_judge_sees_pages_that_do_not_fit():
         listing(("k", SEVEN), ("l", SIX), at=5),
     ):
         equal([promises.PAGES], broken(check_listing(bad, TRUTH)), bad)
+
     for counts, wrong in ([(0, 2), (1, 1)], []), ([(0, 2), (1, 2)], [promises.PAGES]):
         counted = listing(("k", SEVEN), ("l", SIX))
         counted.counts = counts
@@ -365,7 +361,8 @@ def test_the_judge_sees_what_members_lack():
             "states": {"a": state, "b": state},
             "hashes": [7, 7],
         }
-        return broken(judge.judge(History(**{**good, **more}))[1])
+        history = History(**(good | more))
+        return broken(judge.judge(history)[1])
 
     equal([], found())
     for other in (
@@ -393,42 +390,47 @@ def test_the_judge_compares_logs():
         equal([promises.VOTE], broken(check_members.check_logs({"a": wal.Log(votes=votes)})), votes)
 
 
-def test_logs_are_read_as_they_are():
-    """What a leader's snapshot and a new leader replace is gone."""
+def wal_frame(kind, *values):
+    """A frame of the WAL. The values are small integers, for the fields 1, 2, ... of its data."""
+    data = b"".join(field(number, value) for number, value in enumerate(values, 1))
+    record = field(1, kind) + field(2, 0) + field(3, data)  # type, CRC, data
+    padding = -len(record) % 8
+    padding_byte = 0x80 | padding if padding else 0
+    return len(record).to_bytes(7, "little") + bytes([padding_byte]) + record + bytes(padding)
 
-    def frame(kind, *fields):
-        data = b"".join(bytes([number << 3, value]) for number, value in enumerate(fields, 1))
-        record = bytes([8, kind, 16, 0, 26, len(data)]) + data
-        padding = -len(record) % 8
-        return (
-            len(record).to_bytes(7, "little")
-            + bytes([128 | padding if padding else 0])
-            + record
-            + bytes(padding)
-        )
 
-    entries = [frame(2, 0, 1, index) for index in range(1, 5)]
+def expect_log(frames, indexes, terms, commit=0, votes=()):
     with tempfile.TemporaryDirectory() as folder:
+        with open(folder + "/0.wal", "wb") as f:
+            f.write(b"".join(frames) + bytes(100))
+        log = wal.read(folder)
 
-        def read(*frames):
-            with open(folder + "/0.wal", "wb") as f:
-                f.write(b"".join(frames) + bytes(100))
-            log = wal.read(folder)
-            return (
-                [int(entry.split()[0]) for entry in log.entries.values()],
-                list(log.entries),
-                log.commit,
-                log.votes,
-            )
+    equal(indexes, list(log.entries))
+    equal(terms, [int(entry.split()[0]) for entry in log.entries.values()])
+    equal(commit, log.commit)
+    equal(list(votes), log.votes)
 
-        equal(
-            ([1, 1, 1, 1], [1, 2, 3, 4], 3, [(1, 7)]),
-            read(*entries, frame(3, 1, 7, 2), frame(3, 1, 7, 3)),
-        )
-        equal(([1, 1, 2], [1, 2, 3], 0, []), read(*entries, frame(2, 0, 2, 3)))
-        equal(([1, 1, 1, 1], [1, 2, 3, 4], 0, []), read(*entries, frame(5, 3, 1)))
-        equal(([2], [10], 0, []), read(*entries, frame(5, 9, 2), frame(2, 0, 2, 10)))
-        equal(([1], [4], 0, []), read(*entries[:3], frame(5, 3, 2), entries[3]))
+
+def test_logs_are_read_as_they_are():
+    """Entries are gone once a snapshot or a new leader's entry has replaced them."""
+
+    def entry(index, term):
+        return wal_frame(wal.ENTRY, 0, term, index)
+
+    def state(term, vote, commit):
+        return wal_frame(wal.STATE, term, vote, commit)
+
+    def snapshot(index, term):
+        return wal_frame(wal.SNAPSHOT, index, term)
+
+    indexes = [1, 2, 3, 4]
+    entries = [entry(index, term=1) for index in indexes]
+    states = [state(term=1, vote=7, commit=2), state(term=1, vote=7, commit=3)]
+    expect_log([*entries, *states], indexes, terms=[1, 1, 1, 1], commit=3, votes=[(1, 7)])
+    expect_log([*entries, entry(3, term=2)], indexes=[1, 2, 3], terms=[1, 1, 2])
+    expect_log([*entries, snapshot(3, term=1)], indexes, terms=[1, 1, 1, 1])
+    expect_log([*entries, snapshot(9, term=2), entry(10, term=2)], indexes=[10], terms=[2])
+    expect_log([*entries[:3], snapshot(3, term=2), entries[3]], indexes=[4], terms=[1])
 
 
 def test_the_checker_refuses_what_is_no_history():
@@ -444,10 +446,8 @@ def test_the_checker_refuses_what_is_no_history():
         ran = subprocess.run(
             [check_requests.CHECKER], input=line + "\n", capture_output=True, text=True
         )
-        equal(
-            (2, "linearizable: line 1 is not an operation: %s" % line),
-            (ran.returncode, ran.stderr.strip()),
-        )
+        equal(2, ran.returncode, line)
+        equal(f"linearizable: line 1 is not an operation: {line}", ran.stderr.strip())
 
 
 @unsanitized
@@ -456,16 +456,7 @@ def test_a_cluster_survives_the_faults():
     with tempfile.NamedTemporaryFile("w") as f:
         f.write("1 2 cut leader\n4 1 power leader\n6 1 pause a\n7 1 lose b 20\n8 0.2 blackout\n")
         f.flush()
-        command = [
-            sys.executable,
-            "-B",
-            "-m",
-            "server.test.faults.run",
-            "--schedule",
-            f.name,
-            "--etcd",
-            testlib.OURS,
-        ]
+        command = [*RUN_SCHEDULE, f.name, "--etcd", testlib.OURS]
         output = subprocess.run(
             command, cwd=ROOT, capture_output=True, text=True, timeout=2 * testlib.PATIENCE
         ).stdout
@@ -476,27 +467,35 @@ def test_a_cluster_survives_the_faults():
 
 
 def descendants(pid):
-    """Processes that it has started, and they."""
+    """The children of a process, their children, and so on."""
+    table = subprocess.run(["ps", "-eo", "pid=,ppid="], capture_output=True, text=True).stdout
     children = {}
-    found = [pid]
-    for line in subprocess.run(
-        ["ps", "-eo", "pid=,ppid="], capture_output=True, text=True
-    ).stdout.splitlines():
+    for line in table.splitlines():
         child, parent = map(int, line.split())
         children.setdefault(parent, []).append(child)
-    for each in found:
-        found += children.get(each, [])
-    return found[1:]
+
+    found = []
+    pending = [pid]
+    while pending:
+        next_generation = children.get(pending.pop(), [])
+        found += next_generation
+        pending += next_generation
+    return found
+
+
+def wait_until_gone(pids):
+    paths = [f"/proc/{pid}" for pid in pids]
+    until(lambda: not any(map(os.path.exists, paths)), "something is left")
 
 
 @unsanitized
 @thorough("it looks at clocks")
-def test_what_it_has_made_ends_with_it():
+def test_a_run_leaves_no_processes():
     with tempfile.NamedTemporaryFile("w") as f:
         f.write("0 600 delay a 20\n")
         f.flush()
         for number in signal.SIGINT, signal.SIGKILL:
-            command = [sys.executable, "-B", "-m", "server.test.faults.run", "--schedule", f.name]
+            command = [*RUN_SCHEDULE, f.name]
             p = subprocess.Popen(
                 command, cwd=ROOT, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
             )
@@ -504,14 +503,11 @@ def test_what_it_has_made_ends_with_it():
                 # unshare, the first process inside, three members, and two that delay
                 until(lambda p=p: p.poll() is not None or len(descendants(p.pid)) >= 7)
                 if p.poll() == 0:
-                    return  # no right to do so: others say it
+                    return  # namespaces are not allowed here; the test above reports that
                 made = descendants(p.pid)
                 p.send_signal(number)
                 p.wait(testlib.PATIENCE)
-                until(
-                    lambda made=made: not any(os.path.exists("/proc/%d" % pid) for pid in made),
-                    "something is left",
-                )
+                wait_until_gone(made)
             finally:
                 p.kill()
 

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Starts a server whose places to be killed at (crash_points.py) are reached over HTTP, as those of
-etcd's own test builds are by gofail, so that etcd's robustness tests can use them. They want a
-folder with a program named etcd:
+"""Starts a server whose crash points (crash_points.py) are controlled over HTTP, like the gofail
+failpoints of etcd's test builds. etcd's robustness tests can then use them. These tests need a
+folder with a script named etcd, in which TOP is the path of this repository:
 
-    printf '#!/bin/sh\nexec %s/server/test/gofail.py %s/build/points/bin/etcd "$@"\n' $PWD $PWD >FOLDER/etcd"""
+    #!/bin/sh
+    exec TOP/server/test/gofail.py TOP/build/points/bin/etcd "$@"
+"""
 
 import ctypes
 import os
@@ -14,22 +16,31 @@ import sys
 import tempfile
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import Dict
 
 from crash_points import CrashPoints
 
 PR_SET_PDEATHSIG = 1
 
 
-def etcds_name(name: str) -> str:
+def camel_case(name: str) -> str:
     return re.sub("_(.)", lambda found: found[1].upper(), name)
+
+
+def sleep_ms(action: str) -> int | None:
+    """The duration of an action such as sleep(100) or sleep("1.5s"); None for other actions."""
+    match = re.fullmatch(r'sleep\("?([\d.]+)(ms|s|)"?\)', action)
+    if not match:
+        return None
+    number, unit = match.groups()
+    ms_per_unit = 1000 if unit == "s" else 1
+    return int(float(number) * ms_per_unit)
 
 
 class FailpointHandler(BaseHTTPRequestHandler):
     """GET / lists places, PUT /name has a server panic or sleep there, DELETE /name ends that."""
 
     points: CrashPoints
-    set: Dict[str, str] = {}
+    actions: dict[str, str] = {}
 
     def answer(self, status: int, text: str = "") -> None:
         self.send_response(status)
@@ -38,38 +49,41 @@ class FailpointHandler(BaseHTTPRequestHandler):
         self.wfile.write(text.encode())
 
     def do_GET(self) -> None:
-        self.answer(
-            200,
-            "\n".join(f"{etcds_name(name)}={self.set.get(name, '')}" for name in self.points.names),
-        )
+        lines = [camel_case(name) + "=" + self.actions.get(name, "") for name in self.points.names]
+        self.answer(200, "\n".join(lines))
 
     def do_PUT(self) -> None:
-        body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
-        self.answer(204 if self.change(self.path.strip("/"), body) else 400)
+        length = int(self.headers.get("Content-Length", 0))
+        self.change_and_answer(self.rfile.read(length).decode())
 
     def do_DELETE(self) -> None:
-        self.answer(204 if self.change(self.path.strip("/"), "off") else 400)
+        self.change_and_answer("off")
+
+    def change_and_answer(self, action: str) -> None:
+        changed = self.change(self.path.strip("/"), action)
+        self.answer(204 if changed else 400)
 
     def log_message(self, *args: object) -> None:
-        """Nothing: the server's log goes to the same place."""
+        """Logs nothing, because standard error belongs to the server's log."""
 
     @classmethod
-    def change(cls, place: str, what: str) -> bool:
-        """Returns: whether there is such a place, and it can be done."""
-        name = next((name for name in cls.points.names if etcds_name(name) == place), "")
-        sleep = re.fullmatch(r'sleep\("?([\d.]+)(ms|s|)"?\)', what)
-        if not name or not (sleep or what.startswith(("panic", "off"))):
+    def change(cls, place: str, action: str) -> bool:
+        """Sets the action of a crash point. Returns False if either is unknown."""
+        names = {camel_case(name): name for name in cls.points.names}
+        name = names.get(place)
+        stall_ms = sleep_ms(action)
+        is_known_action = stall_ms is not None or action.startswith(("panic", "off"))
+        if not name or not is_known_action:
             return False
-        cls.points.arm(name, int(what.startswith("panic")))
-        cls.points.stall(
-            name, int(float(sleep[1]) * (1000 if sleep[2] == "s" else 1)) if sleep else 0
-        )
-        cls.set[name] = what
+
+        cls.points.arm(name, times=1 if action.startswith("panic") else 0)
+        cls.points.stall(name, stall_ms or 0)
+        cls.actions[name] = action
         return True
 
 
 def listen(host: str, port: int) -> ThreadingHTTPServer:
-    """The one before may not have ended yet."""
+    """Retries until the port is free: the helper of the previous server may still hold it."""
     while True:
         try:
             return ThreadingHTTPServer((host, port), FailpointHandler)
@@ -78,11 +92,12 @@ def listen(host: str, port: int) -> ThreadingHTTPServer:
 
 
 def serve(host: str, port: int) -> None:
-    """In a process that ends with the server."""
+    """Serves HTTP in a child process, which ends when the server does."""
     server = listen(host, port)
     parent = os.getpid()
     if os.fork():
         return
+
     signal.signal(signal.SIGTERM, end)
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGTERM)
     if os.getppid() == parent:
@@ -102,8 +117,8 @@ def main() -> None:
         FailpointHandler.points = CrashPoints(tempfile.mkstemp(prefix="raftlab-points-")[1])
         os.environ.update(FailpointHandler.points.env)
         for each in filter(None, os.environ.get("GOFAIL_FAILPOINTS", "").split(";")):
-            place, _, what = each.partition("=")
-            FailpointHandler.change(place, what)
+            place, _, action = each.partition("=")
+            FailpointHandler.change(place, action)
         serve(host, int(port))
     os.execv(program, [program, *arguments])
 

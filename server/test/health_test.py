@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What tells others how this server is: /health, /livez, /readyz; and its version, with
-downgrades."""
+"""The pages /health, /livez, /readyz and /version, also during a downgrade."""
 
 import testlib
 from testlib import VERSION, VERSION_PAGE, Server, equal
 
-GOOD = ["data_corruption", "serializable_read", "linearizable_read", "non_learner"]
+CHECKS = ["data_corruption", "serializable_read", "linearizable_read", "non_learner"]
 
 
 def page(s, path, **kw):
@@ -16,10 +15,12 @@ def page(s, path, **kw):
 
 def alarm(s, name, action="ACTIVATE"):
     member = s.post("/v3/maintenance/status", {})[1]["header"]["member_id"]
-    equal(
-        200,
-        s.post("/v3/maintenance/alarm", {"action": action, "memberID": member, "alarm": name})[0],
-    )
+    request = {"action": action, "memberID": member, "alarm": name}
+    equal(200, s.post("/v3/maintenance/alarm", request)[0])
+
+
+def passed_lines(checks):
+    return "".join(f"[+]{name} ok\n" for name in checks)
 
 
 def test_checks():
@@ -27,7 +28,7 @@ def test_checks():
         for path, want in (
             ("/livez", "ok\n"),
             ("/readyz", "ok\n"),
-            ("/readyz?verbose", None),
+            ("/readyz?verbose", passed_lines(CHECKS) + "ok\n"),
             ("/livez?verbose", "[+]serializable_read ok\nok\n"),
             ("/livez?verbose&exclude=serializable_read", "ok\n"),
             (
@@ -35,24 +36,18 @@ def test_checks():
                 "[+]data_corruption ok\n[+]serializable_read ok\nok\n",
             ),
             ("/livez/serializable_read", "ok\n"),
-            *(("/readyz/" + name, "ok\n") for name in GOOD),
+            *(("/readyz/" + name, "ok\n") for name in CHECKS),
         ):
-            want = want or "".join("[+]%s ok\n" % name for name in GOOD) + "ok\n"
             equal((200, want), page(s, path), path)
+
         for path in ("/livez/", "/livez/linearizable_read", "/readyz/nosuch", "/readyzz", "/live"):
             equal(404, page(s, path)[0], path)
         equal(405, s.http("POST", "/livez", "")[0])
         equal(404, page(s, "/livez", port=s.peer_port)[0])
+
         alarm(s, "CORRUPT")
-        equal(
-            (
-                503,
-                "[-]data_corruption failed: alarm activated: CORRUPT\n"
-                + "".join("[+]%s ok\n" % name for name in GOOD[1:])
-                + "\n",
-            ),
-            page(s, "/readyz"),
-        )
+        failed_line = "[-]data_corruption failed: alarm activated: CORRUPT\n"
+        equal((503, failed_line + passed_lines(CHECKS[1:]) + "\n"), page(s, "/readyz"))
         equal(503, page(s, "/readyz/data_corruption")[0])
         equal(200, page(s, "/readyz?exclude=data_corruption")[0])
         equal(200, page(s, "/livez")[0])
@@ -81,25 +76,26 @@ def test_downgrade():
             ("3.5.21", (200, "3.6")),
             ("3.4", (400, "etcdserver: invalid downgrade target version")),
             ("3.6", (400, "etcdserver: invalid downgrade target version")),
-            *(
-                (bad, (400, "etcdserver: wrong downgrade target version format"))
-                for bad in ("", "3", "3.", "x.y", "3.5.", "3.5.1.2", "3.5-", "99999999999.1")
-            ),
         ):
             equal(want, downgrade("VALIDATE", version), version)
+        wrong_format = (400, "etcdserver: wrong downgrade target version format")
+        for version in ("", "3", "3.", "x.y", "3.5.", "3.5.1.2", "3.5-", "99999999999.1"):
+            equal(wrong_format, downgrade("VALIDATE", version), version)
         equal(VERSION_PAGE, page(s, "/version")[1])
+
         equal((200, "3.6"), downgrade("ENABLE", "3.5"))
         equal(
             (412, "etcdserver: cluster has a downgrade job in progress"), downgrade("ENABLE", "3.5")
         )
+
         s.kill()
         s.start()
         equal(lower, page(s, "/version")[1])
         status = s.post("/v3/maintenance/status", {})[1]
-        equal(
-            (VERSION, "3.5.0", {"enabled": True, "targetVersion": "3.5.0"}),
-            (status["version"], status["storageVersion"], status["downgradeInfo"]),
-        )
+        equal(VERSION, status["version"])
+        equal("3.5.0", status["storageVersion"])
+        equal({"enabled": True, "targetVersion": "3.5.0"}, status["downgradeInfo"])
+
         equal((200, "3.5"), downgrade("CANCEL"))
         equal((200, "3.6"), downgrade("CANCEL"))
         equal(VERSION_PAGE, page(s, "/version")[1])

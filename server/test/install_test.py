@@ -9,14 +9,15 @@ import os
 import re
 import subprocess
 import tempfile
+from pathlib import Path
 
 import testlib
 from testlib import equal
 
 PROGRAMS = ["etcd", "etcdctl", "etcdutl"]
-PAGES = ["share/man/man1/%s.1" % p for p in PROGRAMS]
+PAGES = [f"share/man/man1/{p}.1" for p in PROGRAMS]
 UNIT = "lib/systemd/system/raftlab-etcd.service"
-BESIDE = "lib/systemd/system/etcd.service.d/raftlab.conf"
+DROP_IN = "lib/systemd/system/etcd.service.d/raftlab.conf"
 COMPLETIONS = [
     "share/bash-completion/completions/etcdctl",
     "share/zsh/site-functions/_etcdctl",
@@ -25,11 +26,9 @@ COMPLETIONS = [
 
 
 def run(*command):
-    env = {
-        k: v
-        for k, v in os.environ.items()
-        if k not in ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "BIN_DIR")
-    }
+    env = dict(os.environ)
+    for name in ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "BIN_DIR"):
+        env.pop(name, None)
     done = subprocess.run(
         command, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False
     )
@@ -38,47 +37,48 @@ def run(*command):
 
 
 def files(top):
-    return sorted(
-        os.path.relpath(os.path.join(folder, name), top)
-        for folder, _, names in os.walk(top)
-        for name in names
-    )
+    paths = []
+    for folder, _, names in os.walk(top):
+        paths += [os.path.join(folder, name) for name in names]
+    return sorted(os.path.relpath(path, top) for path in paths)
 
 
 def text(*path):
-    with open(os.path.join(*path), encoding="utf-8") as file:
-        return file.read()
+    return Path(*path).read_text(encoding="utf-8")
 
 
-def content(path):
-    with open(path, "rb") as file:
-        return file.read()
+def write_script(path, body):
+    path.write_text(f"#!/bin/sh\n{body}\n", encoding="utf-8")
+    path.chmod(0o755)
 
 
 def test_install_and_uninstall():
     with tempfile.TemporaryDirectory(prefix="raftlab ") as stage:
         where = ["DESTDIR=" + stage, "PREFIX=/my place", "PROGRAMS=" + " ".join(PROGRAMS)]
-        for _ in range(2):  # over what stands there, too
+        for _ in range(2):  # the second time, over an existing installation
             run("make", "-s", "install", *where)
+
         top = stage + "/my place"
-        there = files(top)
-        equal(
-            [], [f for f in PAGES + COMPLETIONS + [UNIT, BESIDE, "lib/libraft.a"] if f not in there]
-        )
+        installed = files(top)
+        expected = [*PAGES, *COMPLETIONS, UNIT, DROP_IN, "lib/libraft.a"]
+        equal([], [path for path in expected if path not in installed])
         for program in PROGRAMS:
             run(top + "/bin/" + program, "--help")
+
         # gcc records its options in the debug information
-        assert b" -O0 " not in content(top + "/bin/etcd") + content(top + "/lib/libraft.a"), (
-            "not all is optimised"
-        )
-        # what is packed up from a stage knows nothing of it
-        equal([], [f for f in there if "share" in f or "system" in f if stage in text(top, f)])
+        for path in ("bin/etcd", "lib/libraft.a"):
+            assert b" -O0 " not in Path(top, path).read_bytes(), "not all is optimised"
+
+        # No installed text may mention the staging directory.
+        texts = [path for path in installed if "share" in path or "system" in path]
+        equal([], [path for path in texts if stage in text(top, path)])
         assert '\nExecStart="/my place/bin/etcd" $DAEMON_ARGS\nRestart' in text(top, UNIT)
+
         run("make", "-s", "uninstall", *where)
         equal([], files(stage))
 
 
-SYSTEMCTL = """#!/bin/sh
+SYSTEMCTL = """
 case $1 in
 show) if [ -e "$OURS" ]; then echo "$OURS"; else echo "$OTHER"; fi ;;
 is-enabled) echo "$ENABLED"; [ "$ENABLED" = enabled ] ;;
@@ -90,18 +90,17 @@ PACKAGED = "/lib/systemd/system/raftlab-etcd.service"
 
 
 def uninstall(ours=True, other="", enabled="enabled", active="active"):
-    """Returns: the commands with which it changes the service. systemctl is a script that records
-    them."""
+    """Uninstalls with a fake systemctl. Returns the commands that changed the service."""
     with tempfile.TemporaryDirectory(prefix="raftlab ") as top:
         calls = top + "/calls"
         unit = f"{top}/place/{UNIT}"
         os.makedirs(os.path.dirname(unit))
-        for path, data in [(top + "/systemctl", SYSTEMCTL), (calls, "")] + [(unit, "")] * ours:
-            with open(path, "w", encoding="utf-8") as file:
-                file.write(data)
-        os.chmod(top + "/systemctl", 0o755)
-        run(
-            "env",
+        if ours:
+            Path(unit).touch()
+        Path(calls).touch()
+        write_script(Path(top, "systemctl"), SYSTEMCTL)
+
+        variables = [
             "REMOVE=1",
             "OURS=" + unit,
             "OTHER=" + other,
@@ -109,13 +108,8 @@ def uninstall(ours=True, other="", enabled="enabled", active="active"):
             "ACTIVE=" + active,
             "CALLS=" + calls,
             f"PATH={top}:{os.environ['PATH']}",
-            "sh",
-            "server/install.sh",
-            "bin",
-            "",
-            top + "/place",
-            "etcd",
-        )
+        ]
+        run("env", *variables, "sh", "server/install.sh", "bin", "", top + "/place", "etcd")
         equal([], files(top + "/place"))
         return text(calls).split()
 
@@ -139,7 +133,7 @@ def test_manual_pages_have_each_flag():
         flags = set(re.findall(r"^ +(?:-\w, )?(--[\w-]+)", run("bin/" + program, "--help"), re.M))
         page = run("sh", "server/manual.sh", "bin", program).replace("\\-", "-")
         assert flags
-        equal([], [f for f in flags if not re.search(r"^\.B .*%s\b" % f, page, re.M)])
+        equal([], [f for f in flags if not re.search(rf"^\.B .*{f}\b", page, re.M)])
 
 
 def test_what_is_not_built_is_left_out():
@@ -149,25 +143,32 @@ def test_what_is_not_built_is_left_out():
         equal([], files(stage))
 
 
-def test_packages_wait_for_who_installs_others():
-    """apt-get finds its locks taken, then no such package in lists that are old, then the lists
-    locked."""
+APT_GET = """
+echo "$@" >>{log}
+case $(wc -l <{log}) in
+1 | 3) echo "E: Could not get lock /x"; exit 100 ;;
+2) echo "E: Unable to locate package"; exit 100 ;;
+esac
+"""
+
+
+def test_installing_packages_waits_for_the_lock_of_apt():
+    """apt-get fails three times: on a lock, on outdated package lists, and on a lock again."""
     with tempfile.TemporaryDirectory(prefix="raftlab-") as place:
         log = place + "/log"
-        for name, script in {
-            "apt-get": 'echo "$@" >>%s; case $(wc -l <%s) in\n1 | 3) echo "E: Could not get lock /x"; exit 100 ;;\n'
-            '2) echo "E: Unable to locate package"; exit 100 ;; esac' % (log, log),
+        scripts = {
+            "apt-get": APT_GET.format(log=log),
             "dpkg-query": "exit 1",
             "id": "echo 0",
             "sleep": "",
             "systemctl": "",
-        }.items():
-            with open(os.path.join(place, name), "w", encoding="utf-8") as file:
-                file.write("#!/bin/sh\n" + script + "\n")
-            os.chmod(file.name, 0o755)
+        }
+        for name, script in scripts.items():
+            write_script(Path(place, name), script)
+
         run("env", "PATH=%s:%s" % (place, os.environ["PATH"]), "./build.sh", "--deps", "lab")
-        did = [re.search("install|update", line)[0] for line in text(log).splitlines()]
-        equal(["install", "install", "update", "update", "install"], did)
+        commands = [re.search("install|update", line)[0] for line in text(log).splitlines()]
+        equal(["install", "install", "update", "update", "install"], commands)
 
 
 if __name__ == "__main__":

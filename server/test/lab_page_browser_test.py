@@ -1,49 +1,40 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""The page /lab in a real browser: it says who leads, and goes on when the member that it came from
-is killed."""
+"""The page /lab in a real browser. It shows the leader, and keeps working when the member that
+served it is killed."""
 
 import os
 import subprocess
 import sys
 
 import testlib
-from lab_page_test import Member
+from lab_page_test import three_members
 from testlib import ROOT
 
 sys.path.insert(0, ROOT)
-from lab.pages.browser.chromium import (
-    CHROMIUM,
-    Absent,
-    playwright,
-)
+from lab.pages.browser.chromium import CHROMIUM, Absent, playwright
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 
 
 def wait_for(browser, sentences):
-    """The first of these that the page says."""
+    """Waits until the page shows one of these sentences, and returns it."""
     for line in browser.stdout:
         assert not line.startswith("error:"), line + browser.stdout.read()
         if line.strip() in sentences:
             return line.strip()
-    raise AssertionError("the page never says any of %s" % sentences)
+    raise AssertionError(f"the page never says any of {sentences}")
 
 
 def test_another_leads_when_the_page_has_lost_its_member():
     try:
         module = playwright()
     except Absent as reason:
-        print("skip: the page in a browser: %s" % reason)
+        print(f"skip: the page in a browser: {reason}")
         return
-    members = [Member(name) for name in "abc"]
-    try:
-        for m in members:
-            m.args.append("--lab-page")
-            m.join(members)
-        for m in members:
-            m.wait_healthy()
+
+    with three_members(with_page="abc") as members:
         testlib.until(lambda: any(m.leads() for m in members), "nobody leads")
         leader = next((m for m in members if m.leads()), members[0])
         command = ["node", HERE + "/lab_page_browser.mjs", module, CHROMIUM, leader.url + "/lab"]
@@ -60,9 +51,6 @@ def test_another_leads_when_the_page_has_lost_its_member():
                 wait_for(browser, [m.name + " leads" for m in members if m is not leader])
             finally:
                 browser.stdin.close()
-    finally:
-        for m in members:
-            m.__exit__(None, None, None)
 
 
 if __name__ == "__main__":

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The page /lab: it is there only if --lab-page is given, asks for nothing outside, and is told of
-all members, also of those that have no such page; of passwords and tokens never, and with users
-only root is told."""
+"""The page /lab. It exists only with --lab-page, and loads nothing from other sites. Its events
+cover all members, even those without the page, and never contain passwords or tokens. If
+authentication is enabled, only root may read them."""
 
+import contextlib
 import http.client
 import json
 import re
@@ -14,7 +15,7 @@ from testlib import PATIENCE, Server, b64, equal, until
 
 
 class Member(Server):
-    """One of three; its flags come behind those of a lone one, and win."""
+    """A member of a cluster. Its flags override those that Server gives to a single member."""
 
     def __init__(self, name):
         self.name = name
@@ -22,13 +23,9 @@ class Member(Server):
         self.kill()  # until all ports are known
 
     def join(self, members):
-        cluster = ",".join("%s=http://127.0.0.1:%d" % (m.name, m.peer_port) for m in members)
-        self.args += [
-            "--initial-cluster",
-            cluster,
-            "--heartbeat-interval=20",
-            "--election-timeout=400",
-        ]
+        cluster = ",".join(f"{m.name}=http://127.0.0.1:{m.peer_port}" for m in members)
+        self.args += ["--initial-cluster", cluster]
+        self.args += ["--heartbeat-interval=20", "--election-timeout=400"]
         shutil.rmtree(self.dir + "/data", ignore_errors=True)
         self.start(wait=False)
 
@@ -43,16 +40,31 @@ class Member(Server):
             return False
 
 
+@contextlib.contextmanager
+def three_members(with_page):
+    """Yields the healthy members a, b and c. Those named in `with_page` serve the page."""
+    members = [Member(name) for name in "abc"]
+    try:
+        for member in members:
+            if member.name in with_page:
+                member.args.append("--lab-page")
+            member.join(members)
+        for member in members:
+            member.wait_healthy()
+        yield members
+    finally:
+        for member in members:
+            member.__exit__(None, None, None)
+
+
 class Events:
-    """What a member tells the page; a context manager."""
+    """The stream of events that a member sends to the page; a context manager."""
 
     def __init__(self, server, token=None, port=None):
-        self.connection = http.client.HTTPConnection(
-            "127.0.0.1", port or server.port, timeout=PATIENCE
-        )
-        self.connection.request(
-            "GET", "/lab/events", headers={"Authorization": token} if token else {}
-        )
+        port = port or server.port
+        headers = {"Authorization": token} if token else {}
+        self.connection = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
+        self.connection.request("GET", "/lab/events", headers=headers)
         self.answer = self.connection.getresponse()
         self.text = b""
 
@@ -63,7 +75,7 @@ class Events:
         self.connection.close()
 
     def wait_for(self, condition, what):
-        """The first line that fulfils it."""
+        """Returns the next event that meets the condition."""
         while True:
             line = self.answer.readline()
             assert line, what
@@ -75,6 +87,17 @@ class Events:
 
 def leads(event, among):
     return event.get("state") == "StateLeader" and event["id"] in among
+
+
+def views_of(event):
+    return {member["view"] for member in event.get("members", [])}
+
+
+def wait_for_applied(events, member_id, index):
+    def has_applied(event):
+        return event.get("id") == member_id and event.get("applied", 0) >= index
+
+    events.wait_for(has_applied, "not applied")
 
 
 def test_off_if_not_asked_for():
@@ -92,64 +115,43 @@ def test_page_asks_for_nothing_outside():
         assert policy.startswith("default-src 'none'; script-src 'sha256-"), policy
         equal("connect-src 'self' " + s.url, policy.split("; ")[-1])
         assert not re.search(r"@import|url\(|\ssrc=|<link|@[A-Z]+@", page), page[:2000]
-        assert re.search(
-            r'<meta name="generator" content="RaftLab \d[^"]*">\n</head>.*</html>', page, re.S
-        )
+        generator = r'<meta name="generator" content="RaftLab \d[^"]*">'
+        assert re.search(generator + r"\n</head>.*</html>", page, re.S)
         equal(405, s.http("POST", "/lab", "")[0])
         equal(404, s.http("GET", "/lab", port=s.peer_port)[0])
 
 
 def test_whole_cluster_at_one_member():
-    """c has no page. Who leads is killed, and the page of another tells who follows it."""
-    members = [Member(name) for name in "abc"]
-    try:
-        for m in members:
-            m.args += [] if m.name == "c" else ["--lab-page"]
-            m.join(members)
-        for m in members:
-            m.wait_healthy()
-        a, b, c = members
-        with Events(a) as seen:
-            views = seen.wait_for(
-                lambda e: {m["view"] for m in e.get("members", [])} == {"live", "none"}, "no views"
-            )
+    """The events at a cover all members. When c, which has no page, is killed, they show that."""
+    with three_members(with_page="ab") as (a, b, c):
+        with Events(a) as events:
+            views = events.wait_for(lambda e: views_of(e) == {"live", "none"}, "no views")
             ids = {m["name"]: m["id"] for m in views["members"]}
             equal({"a", "b", "c"}, set(ids))
+
             equal(200, a.put("swordfish", "marlin")[0])
             index = int(a.status()["raftIndex"])
-            untold = {ids["a"], ids["b"]}
+            waiting_for = {ids["a"], ids["b"]}
 
             def shows_the_entry(event):
                 if event.get("entry") == index:
-                    equal(
-                        ("put", "swordfish", "marlin"),
-                        (event["does"], event["key"], event["value"]),
-                    )
-                    untold.discard(event["id"])
-                return not untold
+                    equal("put", event["does"])
+                    equal(("swordfish", "marlin"), (event["key"], event["value"]))
+                    waiting_for.discard(event["id"])
+                return not waiting_for
 
-            seen.wait_for(shows_the_entry, "no entry")
+            events.wait_for(shows_the_entry, "no entry")
             for name in "ab":
-                seen.wait_for(
-                    lambda e, name=name: (
-                        e["id"] == ids[name] and e.get("applied", 0) >= index
-                        if "id" in e
-                        else False
-                    ),
-                    "not applied",
-                )
+                wait_for_applied(events, ids[name], index)
+
             c.kill()
-            seen.wait_for(
-                lambda e: "away" in [m["view"] for m in e.get("members", [])], "c is still there"
-            )
-            seen.wait_for(lambda e: leads(e, (ids["a"], ids["b"])), "nobody leads")
-        # at the peer port, a member speaks of itself alone
+            events.wait_for(lambda e: "away" in views_of(e), "c is still there")
+            events.wait_for(lambda e: leads(e, (ids["a"], ids["b"])), "nobody leads")
+
+        # On its peer port, a member sends only its own events.
         with Events(b, port=b.peer_port) as own:
             for _ in range(20):
                 equal(ids["b"], own.wait_for(lambda e: True, "nothing")["id"])
-    finally:
-        for m in members:
-            m.__exit__(None, None, None)
 
 
 def test_with_users_only_root_may_watch():
@@ -162,7 +164,7 @@ def test_with_users_only_root_may_watch():
             ("enable", {}),
         ):
             equal(200, s.post("/v3/auth/" + path, body)[0], path)
-        # who watched without a name is sent away
+        # The server ends the stream that was opened without a token.
         before.text = before.answer.read()
 
         def sign_in(name, password):
@@ -170,20 +172,20 @@ def test_with_users_only_root_may_watch():
 
         with Events(s) as nobody, Events(s, sign_in("eve", "marlin")) as eve:
             equal((401, 403), (nobody.answer.status, eve.answer.status))
+
         token = sign_in("root", "swordfish")
         with Events(s, token) as root:
             equal(200, root.answer.status)
             equal(0, s.ctl("--user=root:swordfish", "put", "k", "v")[0])
             root.wait_for(lambda e: e.get("key") == "k", "no entry")
             assert b'"does":"users"' in root.text, root.text
-            for told in (before.text, root.text):
+            for received in (before.text, root.text):
                 for secret in ("swordfish", "marlin", token):
                     for text in (secret, b64(secret)):
-                        assert text.encode() not in told, text
-        equal(
-            "connect-src 'self'",
-            s.http("GET", "/lab")[1]["Content-Security-Policy"].split("; ")[-1],
-        )
+                        assert text.encode() not in received, text
+
+        _, headers, _ = s.http("GET", "/lab")
+        equal("connect-src 'self'", headers["Content-Security-Policy"].split("; ")[-1])
 
 
 def test_stops_while_somebody_watches():

@@ -32,11 +32,13 @@ def test_a_member_is_removed_while_it_starts():
     leader, other, leaving = roles(cluster)
     its_id = leaving.ask("/v3/maintenance/status", {})["header"]["member_id"]
     leaving.stop()
+
     with inject.slow_disk(cluster, leader, "3000"), inject.slow_disk(cluster, other, "3000"):
         with contextlib.suppress(NoAnswer):
             leader.ask("/v3/cluster/member/remove", {"ID": its_id}, 0.1)
         cluster.start(leaving)
         time.sleep(2)
+
     for member in leader, other:
         cluster.ask_one_of([member], "/v3/kv/put", WRITE)
         assert "skipped attributes update of removed member" in log(member)
@@ -89,6 +91,7 @@ def test_a_snapshot_ends_the_tokens_that_its_entries_end(changes):
         call(leader, path, body)
     old_token = login(behind, "ada")
     snapshots = log(behind).count("applied snapshot")
+
     with inject.refuse(cluster, behind):
         root_token = login(leader, "root")
         for path, body in changes:
@@ -97,6 +100,7 @@ def test_a_snapshot_ends_the_tokens_that_its_entries_end(changes):
         for _ in range(30):
             call(leader, "kv/put", WRITE, root_token)
     time.sleep(5)
+
     assert log(behind).count("applied snapshot") > snapshots
     status, _ = http_request(behind, PORT, "/v3/kv/put", json.dumps(WRITE), Authorization=old_token)
     equal(401 if changes else 200, status)

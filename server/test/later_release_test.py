@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Our server beside etcd 3.5.16 (Debian 13's), which has the gateway that 3.6 has: HTTP clients and
-its etcdctl find the same at both, but for what is named here and in http_table.py.
+"""Compares our server with etcd 3.5.16 (Debian 13's), which has the same gateway as 3.6. HTTP
+clients and etcdctl get the same answers, except for those named here and in http_table.py.
 
     later_release_test.py        REAL=/path/of/etcd asks one of that release anew"""
 
 import contextlib
+import functools
 import json
 import re
 
@@ -16,26 +17,30 @@ from clients_test import FIXED_IDS, Differences, as_earlier, compare_by_etcdctl,
 from testlib import OURS, REAL, Server, thorough
 
 RECORDS = testlib.records_of_debian_13(__file__)
+PARSER_ERROR = re.compile("proto:|json:|invalid character|unexpected|illegal base64")
 
 
-def meaning(answer):
-    """What a client takes from an answer, whatever the release: a status, and objects without what
-    only some have. Parsers say in their own words what is wrong."""
-    status, _, text = answer
-    objects = []
-    for line in as_earlier(text.replace("3.5.16", "3.4.23").replace("3.5.0", "3.4.0")).splitlines():
-        try:
-            line = json.loads(line)
-        except ValueError:  # a number may be masked
-            line = re.sub(r"(?<=[,:]) +", "", line)
-        if isinstance(line, dict) and "message" in line:
-            if re.match(
-                "proto:|json:|invalid character|unexpected|illegal base64", line["message"]
-            ):
-                line["message"] = "malformed"
-            line = {name: line[name] for name in ("message", "code") if name in line}
-        objects.append(line)
-    return [{412: 400}.get(status, status), objects]
+def normalize_line(line):
+    try:
+        value = json.loads(line)
+    except ValueError:  # a number may be masked
+        return re.sub(r"(?<=[,:]) +", "", line)
+
+    is_error = isinstance(value, dict) and "message" in value
+    if not is_error:
+        return value
+    if PARSER_ERROR.match(value["message"]):  # each parser has its own wording
+        value["message"] = "malformed"
+    return {name: value[name] for name in ("message", "code") if name in value}
+
+
+def normalized_answer(server, request):
+    """The status and the objects of the answer, without the details that vary by release."""
+    status, _, text = http_answer(server, *request)
+    if status == 412:
+        status = 400
+    text = as_earlier(text.replace("3.5.16", "3.4.23").replace("3.5.0", "3.4.0"))
+    return [status, [normalize_line(line) for line in text.splitlines()]]
 
 
 def test_http():
@@ -46,13 +51,12 @@ def test_http():
     ):
         real = stack.enter_context(Server(REAL, FIXED_IDS)) if RECORDS.asks else None
         for i, request in enumerate(http_table.requests()):
-            what = "%d: %s %s %s" % (i, request[0], request[1], request[2][:100])
-            got = meaning(http_answer(ours, *request))
+            method, path, body = request[:3]
+            what = f"{i}: {method} {path} {body[:100]}"
+            got = normalized_answer(ours, request)
             if http_table.HANGS_LATER.search(what):
                 continue
-            want = RECORDS.answer(
-                what, lambda request=request: meaning(http_answer(real, *request))
-            )
+            want = RECORDS.answer(what, functools.partial(normalized_answer, real, request))
             if not http_table.OTHERWISE_LATER.search(what):
                 differences.equal(what, want, records.plain(got))
 
@@ -61,8 +65,7 @@ def test_http():
 def test_etcdctl():
     if not RECORDS.asks:
         print(
-            "skip etcdctl %s: it is not here (server/test/fetch_etcd.sh unpacks it)"
-            % RECORDS.version
+            f"skip etcdctl {RECORDS.version}: it is not here (server/test/fetch_etcd.sh unpacks it)"
         )
         return
     # the answer about alarms has a header since 3.5

@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
-"""Three members, of which one leads: what the others ask it for, and how leadership is
-transferred."""
+"""Three members: the requests that followers forward to the leader, and leadership transfers."""
 
 import sys
 import time
@@ -34,26 +33,29 @@ def test_leases_are_asked_of_any_member():
         answer = ok(s.post("lease/timetolive", ID=7, keys=True))
         equal(("2", "5", ["YQ=="]), (answer["TTL"], answer["grantedTTL"], answer["keys"]))
         equal(s.id, answer["header"]["member_id"])
-        equal(("-1", None), (ok(s.post("lease/timetolive", ID=77))["TTL"], renew(s, 77).get("TTL")))
+
+        equal("-1", ok(s.post("lease/timetolive", ID=77))["TTL"])  # an unknown lease
+        equal(None, renew(s, 77).get("TTL"))
+
         answer = renew(s, 7)
         equal(("7", "5", s.id), (answer["ID"], answer["TTL"], answer["header"]["member_id"]))
 
 
 @simulated.test
 def test_a_lease_outlives_its_leader():
-    """The next leader gives a lease its whole time, and an election timeout more. It answers those
-    who have waited."""
+    """The next leader gives a lease its whole TTL, and an election timeout more. It answers the
+    requests that have waited for the election."""
     leader, b, c = members()
     for lease in 7, 8:
         ok(leader.post("lease/grant", TTL=3, ID=lease))
     ok(leader.put("a", lease=7))
     time.sleep(2.5)
+
     leader.kill()
     with takes(4, 4.1):
         for s in b, c:
-            equal(
-                ("3", "3"), (renew(s, 8)["TTL"], ok(s.post("lease/timetolive", ID=8))["grantedTTL"])
-            )
+            equal("3", renew(s, 8)["TTL"])
+            equal("3", ok(s.post("lease/timetolive", ID=8))["grantedTTL"])
         ok(b.post("lease/revoke", ID=8))
         time.sleep(3.8)
         equal("", b.get("a"))
@@ -103,10 +105,10 @@ def test_a_stopped_leader_transfers_leadership():
 @simulated.test
 def test_a_learner_is_promoted_when_it_has_the_log():
     servers = members("--strict-reconfig-check=false")
-    learner = ok(servers[0].post("cluster/member/add", peerURLs=[peer_url("d")], isLearner=True))[
-        "member"
-    ]["ID"]
+    added = ok(servers[0].post("cluster/member/add", peerURLs=[peer_url("d")], isLearner=True))
+    learner = added["member"]["ID"]
     time.sleep(0.1)
+
     only = "etcdserver: can only promote a learner member"
     for s in servers:
         for member, refusal in (

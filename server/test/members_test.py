@@ -15,11 +15,11 @@ LAX = "--strict-reconfig-check=false"
 
 
 def peer(s):
-    return "http://127.0.0.1:%d" % s.peer_port
+    return f"http://127.0.0.1:{s.peer_port}"
 
 
 class Member(Server):
-    """One that is told of others."""
+    """A server that is given the names and peer URLs of other members."""
 
     def __init__(self, name, others, state="existing", args=(), port=None, **more):
         self.given_port = port
@@ -32,13 +32,11 @@ class Member(Server):
     def start(self, wait=True):
         self.peer_port = self.given_port or self.peer_port
         cluster = {**self.others, self.name: peer(self)}
+        initial_cluster = ",".join(f"{name}={url}" for name, url in sorted(cluster.items()))
         self.args = [
-            "--name",
-            self.name,
-            "--initial-cluster-state",
-            self.state,
-            "--initial-cluster",
-            ",".join("%s=%s" % one for one in sorted(cluster.items())),
+            f"--name={self.name}",
+            f"--initial-cluster-state={self.state}",
+            f"--initial-cluster={initial_cluster}",
             *self.more,
         ]
         super().start(wait)
@@ -68,7 +66,7 @@ def value(s, key, **more):
 def join(stack, first, name, others, **more):
     """Adds a member and starts it."""
     port = testlib.free_port()
-    url = "http://127.0.0.1:%d" % port
+    url = f"http://127.0.0.1:{port}"
     added = ok(call(first, "add", peerURLs=[url]))["member"]["ID"]
     s = stack.enter_context(Member(name, others, port=port, **more))
     equal(added, own_id(s))
@@ -76,13 +74,14 @@ def join(stack, first, name, others, **more):
 
 
 def grow(stack, first, names="bc", ticks=()):
-    """Makes a cluster of a lone member."""
+    """Adds members to a single one. Returns all of them."""
     others = {"default": peer(first)}
-    all = [first]
+    servers = [first]
     for name in names:
-        all.append(join(stack, first, name, others, args=[LAX, *ticks]))
-        others[name] = peer(all[-1])
-    return all
+        member = join(stack, first, name, others, args=[LAX, *ticks])
+        servers.append(member)
+        others[name] = peer(member)
+    return servers
 
 
 def test_a_lone_member_grows_to_three():
@@ -90,23 +89,25 @@ def test_a_lone_member_grows_to_three():
         first = stack.enter_context(Server(args=[LAX]))
         for n in range(20):
             ok(first.put("before", str(n)))
-        all = grow(stack, first)
+
+        servers = grow(stack, first)
         ok(first.post("/v3/lease/grant", {"TTL": 1000, "ID": 7}))
-        for s in all:
+        for s in servers:
             # a follower forwards it
             equal("1000", ok(s.post("/v3/lease/keepalive", {"ID": 7}))["result"]["TTL"])
             ok(s.put("by", s.url))
-            for other in all:
+            for other in servers:
                 equal(testlib.b64(s.url), value(other, "by"))
-        equal(["b", "c", "default"], sorted(m["name"] for m in members(all[2])))
-        for s in all:
+        equal(["b", "c", "default"], sorted(m["name"] for m in members(servers[2])))
+        for s in servers:
             assert re.search(r"raft\.node: \w+ elected leader \w+ at term", s.log_text())
-        # all of them have all of it, and still do after a restart
-        all[1].kill()
+
+        # After a restart, a member has the old writes and the one that it has missed.
+        servers[1].kill()
         ok(first.put("while", "away"))
-        all[1].start()
-        equal("20", ok(all[1].range("before"))["kvs"][0]["version"])
-        equal(testlib.b64("away"), value(all[1], "while"))
+        servers[1].start()
+        equal("20", ok(servers[1].range("before"))["kvs"][0]["version"])
+        equal(testlib.b64("away"), value(servers[1], "while"))
 
 
 def test_members_know_each_other_by_names_and_by_addresses():
@@ -128,79 +129,73 @@ def test_members_know_each_other_by_names_and_by_addresses():
 
 
 def test_a_name_that_is_not_known_yet_is_waited_for():
-    """That of a container may come into DNS after it. Who does not want to wait ends it."""
+    """A container's name may appear in DNS after its start. SIGTERM ends the wait."""
     flag = "--initial-cluster=default=http://nosuch.invalid:%d"
-    with Server(wait=False, args=[flag % 1]) as s:  # the port says that it cannot be the same
+    with Server(wait=False, args=[flag % 1]) as s:  # with another port, the URLs cannot match
         equal(1, s.proc.wait(testlib.PATIENCE))
-        assert (
-            "--initial-cluster has default=http://nosuch.invalid:1 but missing from" in s.log_text()
-        )
+        error = "--initial-cluster has default=http://nosuch.invalid:1 but missing from"
+        assert error in s.log_text()
+
         s.args = [flag % s.peer_port]
         s.start(wait=False)
         until(lambda: "failed to resolve URL Host" in s.log_text())
         equal(-signal.SIGTERM, s.stop()[0])
 
 
-def test_who_joins_gets_what_the_log_has_no_more():
-    """The log of a lone member is short, and its first entries are gone with the files."""
+def hash_of(s, revision):
+    """The hash and the compacted revision, as far as the server reports them."""
+    answer = ok(s.post("/v3/maintenance/hash", {"revision": str(revision)}))
+    reported = ok(s.post("/v3/maintenance/hash", {}))
+    return tuple(answer[name] for name in ("hash", "compact_revision") if name in reported)
+
+
+def test_a_new_member_gets_a_snapshot():
+    """A single member has purged its first entries, so new members need a snapshot."""
     with (
         Server(args=[LAX, "--snapshot-count", "50", "--max-wals", "1"]) as first,
         contextlib.ExitStack() as stack,
     ):
         big = testlib.b64("x" * 50000)
         for n in range(100):
-            ok(first.post("/v3/kv/put", {"key": testlib.b64("k%d" % (n % 7)), "value": big}))
+            ok(first.post("/v3/kv/put", {"key": testlib.b64("k" + str(n % 7)), "value": big}))
         first.kill()
         first.start()
-        all = grow(stack, first)
-        for s in all[1:]:
+
+        servers = grow(stack, first)
+        for s in servers[1:]:
             equal(big, value(s, "k3"))
             ok(s.put("after", "it"))
             s.kill()
             s.start()
             equal(big, value(s, "k3"))
-        hashes = {
-            json.dumps(
-                [
-                    ok(s.post("/v3/maintenance/hash", {"revision": "90"}))[k]
-                    for k in ("hash", "compact_revision")
-                    if k in ok(s.post("/v3/maintenance/hash", {}))
-                ]
-            )
-            for s in all
-        }
+
+        hashes = {hash_of(s, revision=90) for s in servers}
         equal(1, len(hashes), hashes)
 
 
+def wait_for_peer_error(s, reason):
+    def is_logged():
+        about_peers = [line for line in s.log_lines() if line.get("remote-peer-id")]
+        return any(reason in line.get("error", "") for line in about_peers)
+
+    until(is_logged, reason)
+
+
 def test_the_log_explains_an_unreachable_member():
-    nowhere = "http://127.0.0.1:%d" % testlib.free_port()
-    # as it is too long, nobody has to be asked, who may not be there
+    nowhere = f"http://127.0.0.1:{testlib.free_port()}"
+    # This label is too long, so the lookup fails without a name server.
     no_name = "x" * 64 + ".invalid"
-    others = {"gone": nowhere, "unknown": "http://%s:1" % no_name}
+    others = {"gone": nowhere, "unknown": f"http://{no_name}:1"}
     with contextlib.ExitStack() as stack:
         port = testlib.free_port()
-        others["other"] = "http://127.0.0.1:%d" % port
-        others["secure"] = "https://127.0.0.1:%d" % port  # where there is no TLS
+        others["other"] = f"http://127.0.0.1:{port}"
+        others["secure"] = f"https://127.0.0.1:{port}"  # where there is no TLS
         a = stack.enter_context(Member("a", others, state="new", wait=False))
         cluster = {**others, "a": peer(a)}
         del cluster["other"]
-        b = stack.enter_context(
-            Member(
-                "other",
-                cluster,
-                state="new",
-                port=port,
-                wait=False,
-                args=["--initial-cluster-token=another"],
-            )
-        )
-
-        def told(s):
-            return [
-                line["error"]
-                for line in s.log_lines()
-                if line.get("remote-peer-id") and "error" in line
-            ]
+        token = "--initial-cluster-token=another"
+        b = Member("other", cluster, state="new", port=port, wait=False, args=[token])
+        stack.enter_context(b)
 
         for s in (a, b):
             for reason in (
@@ -209,8 +204,9 @@ def test_the_log_explains_an_unreachable_member():
                 "no such host",
                 "is it http?",
             ):
-                until(lambda s=s, reason=reason: any(reason in error for error in told(s)), reason)
-        # who is asked says it, too
+                wait_for_peer_error(s, reason)
+
+        # The member that receives the request logs the mismatch, too.
         for s in (a, b):
             until(lambda s=s: "request cluster ID mismatch" in s.log_text())
             until(lambda s=s: "there is no leader" in s.log_text())
@@ -241,21 +237,21 @@ def refused(member_args, reason):
         assert reason in s.log_text(), s.log_text()
 
 
-def test_who_does_not_fit_is_refused():
+def test_a_mismatched_member_is_refused():
     with Server(args=[LAX]) as first, contextlib.ExitStack() as stack:
         others = {"default": peer(first)}
         refused(("b", others), "member count is unequal")
         refused(
-            ("b", {"x": "http://127.0.0.1:%d" % testlib.free_port()}),
+            ("b", {"x": f"http://127.0.0.1:{testlib.free_port()}"}),
             "could not retrieve cluster information from the given URLs",
         )
         b = join(stack, first, "b", others, args=[LAX])
-        ok(call(first, "add", peerURLs=["http://127.0.0.1:%d" % testlib.free_port()]))
+        ok(call(first, "add", peerURLs=[f"http://127.0.0.1:{testlib.free_port()}"]))
         refused(("c", {**others, "b": peer(b)}), "no match found for existing member")
 
 
-def test_who_joins_meets_changes_in_their_order():
-    """It learns at once that the first member came, and that it has gone."""
+def test_a_new_member_applies_changes_in_order():
+    """The new member learns in one batch that the first member was added, and removed."""
     with Server(args=[LAX]) as first, contextlib.ExitStack() as stack:
         _, b, c = grow(stack, first)
         ok(first.put("a", "b"))

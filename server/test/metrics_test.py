@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""/metrics beside that of etcd 3.5.16 (Debian 13's): what it has, ours has, with the same type,
-text, labels and buckets, but for what is not here.
+"""Compares /metrics with that of etcd 3.5.16 (Debian 13's). Ours has each of its metrics, except
+those in ABSENT, with the same type, help text, labels and buckets.
 
     metrics_test.py [WORD...]        REAL=/path/of/etcd asks one of that release anew"""
 
@@ -13,37 +13,47 @@ from testlib import OURS, REAL, Server, b64, equal, thorough, until
 
 RECORDS = testlib.records_of_debian_13(__file__)
 
-# What is another's, or of a part that is not here.
-ABSENT = re.compile(
-    "|".join(
-        (
-            r"go_|promhttp_",  # of Go and its library
-            r"etcd_debugging_disk_backend_commit_(rebalance|spill|write)",  # steps of bbolt: LMDB has others
-            r"etcd_debugging_store_|etcd_grpc_proxy_",  # the v2 store and the proxy
-        )
-    )
+# The prefixes of metrics that belong to parts which our server does not have.
+ABSENT = (
+    # Go and its Prometheus library
+    "go_",
+    "promhttp_",
+    # the steps of a commit in bbolt; LMDB has others
+    "etcd_debugging_disk_backend_commit_rebalance",
+    "etcd_debugging_disk_backend_commit_spill",
+    "etcd_debugging_disk_backend_commit_write",
+    # the v2 store and the proxy
+    "etcd_debugging_store_",
+    "etcd_grpc_proxy_",
 )
 
 
 def shape(text):
-    """Of each metric, all but the values: type, text, names of labels, bounds."""
+    """Maps each metric to its type, help text, label names and bucket bounds."""
     found = {}
     for line in text.splitlines():
         about = re.match(r"# (HELP|TYPE) (\S+) (.*)", line)
         if about:
-            found.setdefault(about[2], {})[about[1]] = about[3]
+            kind, name, description = about.groups()
+            found.setdefault(name, {})[kind] = description
             continue
+
         name, labels = re.match(r"(\w+)(?:\{(.*)\})? ", line).groups()
-        family = found.get(name) or found[re.sub("_(bucket|sum|count)$", "", name)]
+        if name not in found:  # a series of a histogram or summary
+            name = re.sub("_(bucket|sum|count)$", "", name)
+        family = found[name]
+
         pairs = dict(re.findall(r'(\w+)="([^"]*)"', labels or ""))
-        if "le" in pairs and pairs["le"] not in family.setdefault("bounds", []):
-            family["bounds"].append(pairs["le"])
+        if "le" in pairs:
+            bounds = family.setdefault("bounds", [])
+            if pairs["le"] not in bounds:
+                bounds.append(pairs["le"])
         family["labels"] = sorted(set(family.get("labels", [])) | set(pairs))
     return {name: family for name, family in found.items() if not name.startswith("go_")}
 
 
 def use(server):
-    """The same for both: some calls, over JSON."""
+    """Makes a few calls, so that their metrics appear."""
     server.put("a", "1")
     server.range("a")
     server.post("/v3/lease/grant", {"TTL": 100000})
@@ -59,29 +69,29 @@ def lone(binary, *args):
 
 
 def cluster(binary):
-    """The leader of three, when it has asked the others how long they take, and has lost one of
-    them."""
-    asked = re.compile(r"(?m)^etcd_network_peer_round_trip_time_seconds_count.* [1-9]")
-    with Cluster(3 * ("ours" if binary == OURS else "3.5",)) as c:
+    """The metrics of a leader that has probed its two followers, and then lost one."""
+    probed = re.compile(r"(?m)^etcd_network_peer_round_trip_time_seconds_count.* [1-9]")
+    kind = "ours" if binary == OURS else "3.5"
+    with Cluster((kind, kind, kind)) as c:
         leader = c.leader()
         leader.put("a", "1")
 
         def text():
             return leader.http("/metrics")[1]
 
-        until(lambda: len(asked.findall(text())) == 2, "nobody is asked")
+        until(lambda: len(probed.findall(text())) == 2, "nobody is asked")
         c.followers()[0].kill()
-        for name in ("disconnected_peers", "peer_sent_failures"):
-            until(lambda name=name: "etcd_network_%s_total{" % name in text(), "nobody is missed")
+        until(lambda: "etcd_network_disconnected_peers_total{" in text(), "nobody is missed")
+        until(lambda: "etcd_network_peer_sent_failures_total{" in text(), "nobody is missed")
         return shape(text())
 
 
 def compare(what, ask):
-    """Ours has all that etcd has, and says of it the same."""
+    """Checks that our server has each of etcd's metrics, in the same shape."""
     want = RECORDS.answer(what, lambda: ask(REAL))
     got = ask(OURS)
     for name, family in want.items():
-        if not ABSENT.match(name):
+        if not name.startswith(ABSENT):
             equal(family, got.get(name), name)
 
 

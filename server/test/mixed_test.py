@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Our members and real ones beside each other, with TLS between them. What all clusters have to do
-is in clusters_test.py.
+"""Clusters of our members and real ones: peer TLS, and the v2 API. clusters_test.py has the checks
+that apply to all clusters.
 
     mixed_test.py [WORD...]"""
 
@@ -20,40 +20,48 @@ def mixtures():
     return found
 
 
+def tls_flags(authority, common_name):
+    cert, key = authority.give(common_name, common_name)
+    return [
+        "--peer-cert-file=" + cert,
+        "--peer-key-file=" + key,
+        "--peer-trusted-ca-file=" + authority.ca,
+        "--peer-client-cert-auth",
+        "--peer-cert-allowed-cn=member",
+    ]
+
+
+def check_tls(kinds, authority):
+    member = tls_flags(authority, "member")
+    stranger = tls_flags(authority, "stranger")
+    with Cluster(kinds, member, scheme="https") as c:
+        c.settle()
+        last = c.members[2]
+        last.kill()
+        c.flags += stranger  # later flags override earlier ones
+        before = len(last.log())
+        last.start()
+        until(lambda: "MsgPreVote request" in last.log()[before:], "it does not ask for votes")
+
+        c.members[0].put("k", "v")
+        try:
+            last.ask("kv/range", timeout=3, key="aw==")
+        except OSError:
+            pass
+        else:
+            raise AssertionError("a stranger takes part")
+
+        last.kill()
+        c.flags += member
+        last.start()
+        testlib.equal("v", last.get("k"))
+        c.same()
+
+
 def test_tls_between_members():
     for kinds in mixtures():
         with Authority() as authority:
-            member, stranger = (
-                [
-                    "--peer-cert-file=" + cert,
-                    "--peer-key-file=" + key,
-                    "--peer-trusted-ca-file=" + authority.ca,
-                    "--peer-client-cert-auth",
-                    "--peer-cert-allowed-cn=member",
-                ]
-                for cert, key in (authority.give(name, name) for name in ("member", "stranger"))
-            )
-            with Cluster(kinds, member, scheme="https") as c:
-                c.settle()
-                last = c.members[2]
-                last.kill()
-                c.flags += stranger  # the last of each counts
-                before = len(last.log())
-                last.start()
-                until(
-                    lambda: "MsgPreVote request" in last.log()[before:], "it does not ask for votes"
-                )
-                c.members[0].put("k", "v")
-                try:
-                    last.ask("kv/range", timeout=3, key="aw==")
-                    raise AssertionError("a stranger takes part")
-                except OSError:
-                    pass
-                last.kill()
-                c.flags += member
-                last.start()
-                testlib.equal("v", last.get("k"))
-                c.same()
+            check_tls(kinds, authority)
 
 
 def test_tls_of_their_own_making():

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Patroni lives on our server: two PostgreSQL nodes elect a leader through it, replicate, and go on
-when the leader's PostgreSQL, its whole node, or our server is killed.
+"""Runs Patroni on our server. Two PostgreSQL nodes elect a leader through it, replicate, and
+recover when the leader's PostgreSQL, its whole node, or our server is killed.
 
-    patroni_test.py [WORD...]       ETCD=/usr/bin/etcd in the environment to see the same of another"""
+    patroni_test.py [WORD...]       ETCD=/usr/bin/etcd in the environment tests another server"""
 
 import contextlib
 import functools
@@ -25,19 +25,17 @@ from testlib import OURS, PATIENCE, Server, b64, equal
 STORE = os.environ.get("ETCD", OURS)
 PATRONI = "/usr/bin/patroni"
 PATRONICTL = "/usr/bin/patronictl"
-# The newest PostgreSQL there is.
+# The newest installed PostgreSQL.
 POSTGRES = max(
     glob.glob("/usr/lib/postgresql/*/bin"), key=lambda path: int(path.split("/")[4]), default=None
 )
-# PostgreSQL refuses to be run by root: then it runs as the user that its package has made.
+# PostgreSQL refuses to run as root, so root runs it as the user that its package has created.
 RUN_AS = {"user": "postgres", "group": "postgres", "extra_groups": []} if os.getuid() == 0 else {}
-ENV = dict(
-    {k: v for k, v in os.environ.items() if not k.startswith(("PATRONI", "PG", "ETCD"))},
-    LC_ALL="C.UTF-8",
-)
-# The usual ticks: with long ones, leases are long, too.
+ENV = {k: v for k, v in os.environ.items() if not k.startswith(("PATRONI", "PG", "ETCD"))}
+ENV["LC_ALL"] = "C.UTF-8"
+# The default timing: a long election timeout would make the leases long, too.
 TICKS = ["--heartbeat-interval=100", "--election-timeout=1000"]
-until = functools.partial(testlib.until, pause=0.5)  # each question starts a psql or a patronictl
+until = functools.partial(testlib.until, pause=0.5)  # each poll starts a psql or a patronictl
 
 
 class Node:
@@ -50,15 +48,14 @@ class Node:
         self.log = os.path.join(folder, name + ".log")
         self.config = os.path.join(folder, name + ".json")
         self.port = free_port()
-        rest = "127.0.0.1:%d" % free_port()
+        rest = f"127.0.0.1:{free_port()}"
         settings = {"fsync": "off", "shared_buffers": "16MB", "unix_socket_directories": folder}
         config = {
             "scope": "trial",
             "name": name,
             "restapi": {"listen": rest, "connect_address": rest},
             "etcd3": store,
-            # A PostgreSQL that has died is not waited for. One whose node is gone is missed after
-            # ttl seconds.
+            # Patroni fails over at once if PostgreSQL dies, and after ttl seconds if a node dies.
             "bootstrap": {
                 "dcs": {
                     "ttl": 20,
@@ -70,8 +67,8 @@ class Node:
                 "initdb": ["data-checksums", "no-sync", {"encoding": "UTF8"}, {"locale": "C"}],
             },
             "postgresql": {
-                "listen": "127.0.0.1:%d" % self.port,
-                "connect_address": "127.0.0.1:%d" % self.port,
+                "listen": f"127.0.0.1:{self.port}",
+                "connect_address": f"127.0.0.1:{self.port}",
                 "data_dir": self.data,
                 "bin_dir": POSTGRES,
                 "pgpass": self.data + ".pgpass",
@@ -102,17 +99,17 @@ class Node:
             )
 
     def kill_postgres(self):
-        """kill -9; its other processes end when they miss it. Returns whether it ran."""
+        """Kills the postmaster, whose children then exit. Returns whether it was running."""
         with contextlib.suppress(OSError, ValueError, IndexError):
             with open(self.data + "/postmaster.pid", encoding="utf-8") as f:
                 pid = int(f.readline())
-            if os.readlink("/proc/%d/cwd" % pid) == self.data:
+            if os.readlink(f"/proc/{pid}/cwd") == self.data:
                 os.kill(pid, signal.SIGKILL)
                 return True
         return False
 
     def kill(self):
-        """The whole node is gone."""
+        """Kills Patroni and PostgreSQL."""
         if self.proc:
             self.proc.kill()
             self.proc.wait()
@@ -121,18 +118,9 @@ class Node:
             pass
 
     def sql(self, command):
-        """What it answers, or None if it does not."""
-        psql = [
-            POSTGRES + "/psql",
-            "-XAtqc",
-            command,
-            "-h",
-            "127.0.0.1",
-            "-p",
-            str(self.port),
-            "-U",
-            "postgres",
-        ]
+        """Runs a statement. Returns its output, or None if it fails."""
+        connection = ["-h", "127.0.0.1", "-p", str(self.port), "-U", "postgres"]
+        psql = [POSTGRES + "/psql", "-XAtqc", command, *connection]
         done = subprocess.run(
             psql,
             stdin=subprocess.DEVNULL,
@@ -145,17 +133,24 @@ class Node:
         )
         return None if done.returncode else done.stdout.strip()
 
+    def retry(self, command, failure):
+        """Repeats a statement until it succeeds."""
+        until(lambda: self.sql(command) is not None, failure)
+
+    def wait_for_result(self, query, want, failure):
+        until(lambda: self.sql(query) == want, failure)
+
 
 class Cluster:
     """Two nodes. As a context manager it ends them, and shows their logs if the test fails."""
 
     def __init__(self, etcd, **login):
-        # paths of sockets are short
+        # In /tmp, because the path of a unix socket must be short.
         self.folder = tempfile.mkdtemp(prefix="raftlab-patroni-", dir="/tmp")
         if RUN_AS:
             user = pwd.getpwnam("postgres")
             os.chown(self.folder, user.pw_uid, user.pw_gid)
-        store = dict(login, host="127.0.0.1:%d" % etcd.port)
+        store = dict(login, host=f"127.0.0.1:{etcd.port}")
         self.nodes = {name: Node(self.folder, name, store) for name in ("one", "two")}
         self.rows = 0
 
@@ -176,58 +171,46 @@ class Cluster:
         return done.stdout
 
     def roles(self):
-        """The names of who leads and who follows, both running, as `patronictl list` has them; or
-        None."""
+        """The names of the leader and the replica; None unless patronictl lists both as running."""
         members = json.loads(self.ctl("list", "trial", "-f", "json"))
-        at_work = {
-            m["Role"]: m["Member"] for m in members if m["State"] in ("running", "streaming")
-        }
-        return (
-            (at_work["Leader"], at_work["Replica"])
-            if len(at_work) == 2 and "Leader" in at_work
-            else None
-        )
+        running = [member for member in members if member["State"] in ("running", "streaming")]
+        by_role = {member["Role"]: member["Member"] for member in running}
+        if len(by_role) != 2 or "Leader" not in by_role:
+            return None
+        return by_role["Leader"], by_role["Replica"]
 
     def begin(self, node):
         """Starts the first node, which makes the database."""
         node.start()
-        until(
-            lambda: node.sql("create table if not exists t (i int primary key)") is not None,
-            "there is no leader",
-        )
+        node.retry("create table if not exists t (i int primary key)", "there is no leader")
 
     def wait_for_leader(self, node):
-        """Until it leads, and takes what is written."""
-        until(
-            lambda: node.sql("select pg_is_in_recovery()") == "f", node.name + " does not take over"
-        )
+        """Waits until the node leads and accepts a write."""
+        node.wait_for_result("select pg_is_in_recovery()", "f", node.name + " does not take over")
         self.write(node)
 
     def write(self, node):
-        until(
-            lambda: (
-                node.sql("insert into t values (%d) on conflict do nothing" % self.rows) is not None
-            ),
-            node.name + " takes no rows",
-        )
+        insert = f"insert into t values ({self.rows}) on conflict do nothing"
+        node.retry(insert, node.name + " takes no rows")
         self.rows += 1
 
     def replicates(self):
-        """Waits until one leads and the other follows, and has all rows, with a new one. Returns:
-        (leader, replica)"""
-        seen = []
-        until(lambda: seen.append(self.roles()) or seen[-1], "there are no leader and replica")
-        leader, replica = seen[-1]
+        """Writes a row, and waits until both nodes have all rows. Returns (leader, replica)."""
+        roles = None
+
+        def has_roles():
+            nonlocal roles
+            roles = self.roles()
+            return roles is not None
+
+        until(has_roles, "there are no leader and replica")
+        leader, replica = roles
+
         self.write(self.nodes[leader])
         rows = ",".join(map(str, range(self.rows)))
+        query = "select string_agg(i::text, ',' order by i) from t"
         for name in leader, replica:
-            until(
-                lambda name=name: (
-                    self.nodes[name].sql("select string_agg(i::text, ',' order by i) from t")
-                    == rows
-                ),
-                "%s has not all rows" % name,
-            )
+            self.nodes[name].wait_for_result(query, rows, f"{name} lacks some rows")
         return leader, replica
 
     def __enter__(self):
@@ -238,19 +221,21 @@ class Cluster:
             node.kill()
             if exc[0] and os.path.exists(node.log):
                 with open(node.log, encoding="utf-8", errors="replace") as f:
-                    sys.stderr.write("--- end of the log of %s\n%s" % (node.name, f.read()[-4000:]))
+                    tail = f.read()[-4000:]
+                sys.stderr.write(f"--- end of the log of {node.name}\n{tail}")
         shutil.rmtree(self.folder, ignore_errors=True)
 
 
 def is_absent():
-    """Says so, if Patroni or PostgreSQL is not there."""
-    absent = [
-        what
-        for what, there in (("patroni", os.path.exists(PATRONI)), ("postgresql", POSTGRES))
-        if not there
-    ]
+    """Whether Patroni or PostgreSQL is not installed. If so, prints that the test is skipped."""
+    absent = []
+    if not os.path.exists(PATRONI):
+        absent.append("patroni")
+    if not POSTGRES:
+        absent.append("postgresql")
     if absent:
-        print("skip Patroni: no %s (./build.sh --deps test-all)" % " and no ".join(absent))
+        names = " and no ".join(absent)
+        print(f"skip Patroni: no {names} (./build.sh --deps test-all)")
     return bool(absent)
 
 
@@ -282,7 +267,7 @@ def test_patroni():
 
 
 def demand_login(etcd, name, password):
-    """From now on, who has no password is refused. This user may touch Patroni's keys alone."""
+    """Enables authentication, with a user who may access only Patroni's keys."""
     keys = {"key": b64("/service/"), "range_end": b64("/service0")}
     for path, message in (
         ("user/add", {"name": "root", "password": "root"}),
@@ -301,8 +286,7 @@ def test_patroni_with_password():
     """The server forgets its tokens when it is killed: Patroni gets a new one."""
     if is_absent():
         return
-    # Without use_proxies, Patroni asks for the members first, before it has a token: that is
-    # refused.
+    # Without use_proxies, Patroni lists the members before it has a token, which is refused.
     with (
         Server(STORE, TICKS) as etcd,
         Cluster(etcd, username="u", password="p", use_proxies=True) as cluster,
@@ -313,12 +297,12 @@ def test_patroni_with_password():
         etcd.kill()
         etcd.start()
 
-        def how_far():  # only Patroni writes this
+        def stored_status():  # only Patroni writes this
             return etcd.ctl("--user=u:p", "get", "/service/trial/status")[1]
 
-        before = how_far()
+        before = stored_status()
         cluster.wait_for_leader(one)
-        until(lambda: how_far() != before, "Patroni does not write any more")
+        until(lambda: stored_status() != before, "Patroni does not write any more")
 
 
 if __name__ == "__main__":

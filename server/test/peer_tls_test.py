@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Whom members let in by their certificates: by the address, by names, and not when it is
-revoked."""
+"""A member checks the certificates of its peers: their address, their names, and revocation."""
 
 import http.client
 import os
@@ -18,13 +17,10 @@ class TlsMember(Server):
 
     def __init__(self, authority, args=()):
         cert, key = authority.give("member", "member")
-        self.files = [
-            "--peer-cert-file",
-            cert,
-            "--peer-key-file",
-            key,
-            "--peer-trusted-ca-file",
-            authority.ca,
+        self.tls_flags = [
+            f"--peer-cert-file={cert}",
+            f"--peer-key-file={key}",
+            f"--peer-trusted-ca-file={authority.ca}",
             "--peer-client-cert-auth",
             *args,
         ]
@@ -32,20 +28,17 @@ class TlsMember(Server):
         super().__init__()
 
     def start(self, wait=True):
-        peer = "https://127.0.0.1:%d" % self.peer_port
+        peer = f"https://127.0.0.1:{self.peer_port}"
         self.args = [
-            "--listen-peer-urls",
-            peer,
-            "--initial-advertise-peer-urls",
-            peer,
-            "--initial-cluster",
-            "default=" + peer,
-            *self.files,
+            f"--listen-peer-urls={peer}",
+            f"--initial-advertise-peer-urls={peer}",
+            f"--initial-cluster=default={peer}",
+            *self.tls_flags,
         ]
         super().start(wait)
 
-    def lets_in(self, cert, source="127.0.0.1"):
-        """Does it answer who connects from there with this certificate?"""
+    def admits(self, cert, source="127.0.0.1"):
+        """Whether the member answers a peer with this certificate and source address."""
         conn = http.client.HTTPSConnection(
             "127.0.0.1",
             self.peer_port,
@@ -70,15 +63,23 @@ def test_the_certificate_is_for_the_address():
         other_name = authority.give("other_name", "m", "DNS:127.0.0.7,DNS:*.127.0.0.1")
         both = authority.give("both", "m", "IP:127.0.0.7,DNS:localhost")
         any_place = authority.give("any", "m", None)
+
         with TlsMember(authority) as s:
-            equal((True, False), (s.lets_in(here), s.lets_in(here, "127.0.0.2")))
-            equal((False, True), (s.lets_in(other), s.lets_in(other, "127.0.0.7")))
-            equal((True, False), (s.lets_in(name), s.lets_in(other_name)))
-            equal((True, True), (s.lets_in(both), s.lets_in(both, "127.0.0.7")))
-            equal((True, True), (s.lets_in(any_place), s.lets_in(any_place, "127.0.0.2")))
+            assert s.admits(here)
+            assert not s.admits(here, "127.0.0.2")
+            assert not s.admits(other)
+            assert s.admits(other, "127.0.0.7")
+            assert s.admits(name)
+            assert not s.admits(other_name)
+            assert s.admits(both)
+            assert s.admits(both, "127.0.0.7")
+            assert s.admits(any_place)
+            assert s.admits(any_place, "127.0.0.2")
             assert "rejected connection on peer endpoint" in s.log_text()
+
         with TlsMember(authority, ["--peer-skip-client-san-verification"]) as s:
-            equal((True, True), (s.lets_in(other), s.lets_in(other_name)))
+            assert s.admits(other)
+            assert s.admits(other_name)
 
 
 def test_allowed_names():
@@ -86,34 +87,30 @@ def test_allowed_names():
         one = authority.give("one", "one")
         two = authority.give("two", "two", "IP:127.0.0.1,DNS:two.example")
         with TlsMember(authority, ["--peer-cert-allowed-cn=one,three"]) as s:
-            equal((True, False), (s.lets_in(one), s.lets_in(two)))
-        for host in ("two.example", "127.0.0.1"):
+            assert s.admits(one)
+            assert not s.admits(two)
+
+        for host, admits_one in (("two.example", False), ("127.0.0.1", True)):
             with TlsMember(authority, ["--peer-cert-allowed-hostname=" + host]) as s:
-                equal((host != "two.example", True), (s.lets_in(one), s.lets_in(two)))
-        # which is no host, but a common name
+                equal(admits_one, s.admits(one), host)
+                assert s.admits(two), host
+
+        # A common name does not count as a host name.
         with TlsMember(authority, ["--peer-cert-allowed-hostname=one"]) as s:
-            assert not s.lets_in(one)
+            assert not s.admits(one)
 
 
 def revoke(authority, *certs):
-    """Returns: the authority's list."""
+    """Revokes certificates. Returns the path of the authority's revocation list."""
     folder = authority.dir
     with open(folder + "/ca.conf", "w", encoding="utf-8") as conf:
-        conf.write(
-            "[ca]\ndefault_ca=it\n[it]\ndatabase=%s/index\ndefault_md=sha256\ndefault_crl_days=2\n"
-            % folder
-        )
+        conf.write(f"[ca]\ndefault_ca=it\n[it]\ndatabase={folder}/index\n")
+        conf.write("default_md=sha256\ndefault_crl_days=2\n")
     with open(folder + "/index", "w", encoding="utf-8"):
         pass
-    ca = [
-        "ca",
-        "-config",
-        folder + "/ca.conf",
-        "-cert",
-        authority.ca,
-        "-keyfile",
-        folder + "/ca-key.pem",
-    ]
+
+    signer = ["-cert", authority.ca, "-keyfile", folder + "/ca-key.pem"]
+    ca = ["ca", "-config", folder + "/ca.conf", *signer]
     for cert in certs:
         openssl(*ca, "-revoke", cert)
     openssl(*ca, "-gencrl", "-out", folder + "/new.crl")
@@ -126,9 +123,12 @@ def test_revoked():
         one = authority.give("one", "one")
         two = authority.give("two", "two")
         with TlsMember(authority, ["--peer-crl-file", revoke(authority, one[0])]) as s:
-            equal((False, True), (s.lets_in(one), s.lets_in(two)))
+            assert not s.admits(one)
+            assert s.admits(two)
+
             revoke(authority, one[0], two[0])  # while it runs
-            equal((False, False), (s.lets_in(one), s.lets_in(two)))
+            assert not s.admits(one)
+            assert not s.admits(two)
 
 
 @thorough("asks a real etcd")
@@ -153,12 +153,13 @@ def test_beside_a_real_one():
             c.settle()
             last = c.members[2]
             last.kill()
-            last.flags = flags(stranger)  # it can listen, but not come in anywhere
+            last.flags = flags(stranger)  # it can listen, but no peer admits it
             last.start()
             until(
                 lambda: all("rejected connection" in m.log() for m in c.members[:2]),
                 "nobody turns it away",
             )
+
             last.kill()
             last.flags = []
             last.start()

@@ -32,6 +32,13 @@ def id_of(member):
     return member.ask("/v3/maintenance/status", {})["header"]["member_id"]
 
 
+def put_with_timeout(member, timeout):
+    """Writes the key k. Returns the HTTP status."""
+    headers = {"Grpc-Timeout": timeout}
+    status, _ = http_request(member, PORT, "/v3/kv/put", '{"key": "aw=="}', **headers)
+    return status
+
+
 @simulated.under_load("abc", Options(snapshot_count=10, catchup_entries=5, writers=1, think_ms=300))
 def test_faults_under_load(cluster):
     for fault in (inject.kill, inject.pause, inject.stop, inject.replace):
@@ -58,22 +65,24 @@ def test_a_late_heartbeat_response_confirms_no_later_read():
     old.host.set_drift(-950_000)  # so it does not step down for lack of a quorum
     from_c.delay_ns = 12_000 * MS_NS
     b.host.link_from(old.host).delay_ns = 350 * MS_NS
+
     with ThreadPoolExecutor() as pool:
         pool.submit(b.ask, "/v3/kv/range", GET)
         time.sleep(0.4)  # b has responded to the heartbeat, and has no answer yet
         from_b.delay_ns = 8000 * MS_NS
         time.sleep(0.25)  # b has retried
-        from_b.delay_ns = from_c.delay_ns = 100_000 * MS_NS
+        from_b.delay_ns = 100_000 * MS_NS
+        from_c.delay_ns = 100_000 * MS_NS
+
         with inject.cut_one_way(cluster, old, b), inject.cut_one_way(cluster, old, c):
             time.sleep(3)
             cluster.ask_one_of([b, c], "/v3/kv/put", {**GET, "value": encode("new")})
-            equal(
-                id_of(old),
-                old.ask("/v3/maintenance/status", {}).get("leader"),
-                "it knows that it was deposed",
-            )
+            old_id = id_of(old)
+            status = old.ask("/v3/maintenance/status", {})
+            equal(old_id, status.get("leader"), "it knows that it was deposed")
             with contextlib.suppress(NoAnswer):
-                equal("new", decode(old.ask("/v3/kv/range", GET, 12)["kvs"][0]["value"]))
+                answer = old.ask("/v3/kv/range", GET, 12)
+                equal("new", decode(answer["kvs"][0]["value"]))
 
 
 @simulated.test
@@ -88,9 +97,8 @@ def test_a_deposed_leader_renews_no_lease():
         cluster.ask_one_of(others, "/v3/kv/put", WRITE)
         time.sleep(0.5)
         with contextlib.suppress(NoAnswer):
-            assert not old.ask("/v3/lease/keepalive", lease), (
-                "the new leader knows nothing of this renewal"
-            )
+            renewed = old.ask("/v3/lease/keepalive", lease)
+            assert not renewed, "the new leader knows nothing of this renewal"
 
 
 @simulated.test
@@ -100,12 +108,7 @@ def test_a_write_does_not_wait_in_a_paused_leader():
     leader, follower = roles(cluster)
     with inject.pause(cluster, leader):
         time.sleep(3)
-        equal(
-            504,
-            http_request(
-                follower, PORT, "/v3/kv/put", '{"key": "aw=="}', **{"Grpc-Timeout": "100m"}
-            )[0],
-        )
+        equal(504, put_with_timeout(follower, "100m"))
     follower.ask("/v3/kv/put", WRITE)
     equal(None, follower.ask("/v3/kv/range", GET).get("kvs"))
 
@@ -118,10 +121,7 @@ def test_a_write_may_expire_before_it_is_proposed():
     (member,) = roles(cluster)
     member.host.faults.preempt_per_mille = 1000
     member.host.faults.preempt_max_ns = 500 * MS_NS
-    statuses = {
-        http_request(member, PORT, "/v3/kv/put", '{"key": "aw=="}', **{"Grpc-Timeout": "2m"})[0]
-        for _ in range(150)
-    }
+    statuses = {put_with_timeout(member, "2m") for _ in range(150)}
     assert 504 in statuses and member.runs(), statuses
 
 
@@ -142,7 +142,8 @@ def test_a_member_that_removes_itself_answers_first():
         (1, "before_apply_one_conf_change", 2000),
     ):
         cluster = simulated.cluster("ab", flags=LAX)
-        leader, removed = members = roles(cluster)
+        members = roles(cluster)
+        leader, removed = members
         members[slow].points.stall(point, milliseconds)
         removed.ask("/v3/cluster/member/remove", {"ID": id_of(removed)})
         time.sleep(10)

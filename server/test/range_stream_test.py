@@ -3,32 +3,37 @@
 """KV.RangeStream: a range in pieces."""
 
 import testlib
-from apiserver_test import KV, Apiserver, fields, messages, one, pair
+from apiserver_test import KV, Apiserver, RangeField, one, pairs_of, parts_of
 from h2 import field, message
 from testlib import Server, equal
 
+RANGE_STREAM = KV + "RangeStream"
 ALL = field(1, "\0") + field(2, "\0")
 
+# Field numbers of a RangeRequest.
+LIMIT = 3
+REVISION = 4
+SORT_ORDER = 5
+SERIALIZABLE = 7
+KEYS_ONLY = 8
+COUNT_ONLY = 9
+MIN_MOD_REVISION = 10
 
-def parts_of(stream):
-    equal(("0", ""), stream.result)
-    return [fields(part[1][0]) for part in messages(stream)]
 
-
-def pairs_of(parts):
-    return [pair(kv) for part in parts for kv in part.get(2, [])]
+def count_pairs(stream):
+    return len(pairs_of(*parts_of(stream)))
 
 
 def begin(c, request):
-    """Starts a call. What comes is appended, which takes Python long with bytes."""
-    number = c.open(KV + "RangeStream", message(request))
+    """Starts a call that collects its data in a bytearray, since appending to bytes is slow."""
+    number = c.open(RANGE_STREAM, message(request))
     c.streams[number].data = bytearray()
     return number
 
 
 def fill(s, n, size):
     for i in range(n):
-        equal(200, s.put("%04d" % i, "x" * size)[0])
+        equal(200, s.put(f"{i:04d}", "x" * size)[0])
 
 
 def test_pieces_are_small():
@@ -37,22 +42,28 @@ def test_pieces_are_small():
         number = begin(c, ALL)
         while not c.streams[number].data:
             c.step()
-        # what is written meanwhile is not in it
+
+        # The stream must not contain these later writes.
         c.ask(KV + "Put", field(1, "0011") + field(2, "later"))
         c.ask(KV + "Put", field(1, "0012") + field(2, "later"))
         parts = parts_of(c.wait(number))
-        equal(["%04d" % i for i in range(12)], [key for key, *_ in pairs_of(parts)])
-        equal({"x" * 300000}, {value for _, value, *_ in pairs_of(parts)})
+        pairs = pairs_of(*parts)
+        equal([f"{i:04d}" for i in range(12)], [kv.key for kv in pairs])
+        equal({"x" * 300000}, {kv.value for kv in pairs})
+
         assert len(parts) == 4, len(parts)
-        equal([False] * 3 + [True], [1 in part for part in parts])  # the last one has the header
-        equal((13, 12, 0), (one(fields(parts[-1][1][0]), 3), one(parts[-1], 4), one(parts[-1], 3)))
+        equal([False, False, False, True], [RangeField.HEADER in part for part in parts])
+        equal(13, c.revision(parts[-1]))
+        equal(12, one(parts[-1], RangeField.COUNT))
+        equal(0, one(parts[-1], RangeField.MORE))
 
 
 def test_many_small_keys():
     with Server() as s, Apiserver(s.port) as c:
-        put = [{"request_put": {"key": testlib.b64("%05d" % i)}} for i in range(4500)]
+        put = [{"request_put": {"key": testlib.b64(f"{i:05d}")}} for i in range(4500)]
         for at in range(0, len(put), 100):
             equal(200, s.post("/v3/kv/txn", {"success": put[at : at + 100]})[0])
+
         for limit, want in (
             (0, 4500),
             (2000, 2000),
@@ -61,41 +72,48 @@ def test_many_small_keys():
             (9999, 4500),
             (1, 1),
         ):
-            parts = parts_of(c.call(KV + "RangeStream", ALL + field(3, limit)))
-            equal(["%05d" % i for i in range(want)], [key for key, *_ in pairs_of(parts)], limit)
-            equal((4500, want < 4500), (one(parts[-1], 4), one(parts[-1], 3) == 1), limit)
+            parts = parts_of(c.call(RANGE_STREAM, ALL + field(LIMIT, limit)))
+            equal([f"{i:05d}" for i in range(want)], [kv.key for kv in pairs_of(*parts)], limit)
+            equal(4500, one(parts[-1], RangeField.COUNT), limit)
+            has_more = one(parts[-1], RangeField.MORE) == 1
+            equal(want < 4500, has_more, limit)
 
 
 def test_options():
     with Server() as s, Apiserver(s.port) as c:
         fill(s, 3, 10)
-        ask = KV + "RangeStream"
-        parts = parts_of(c.call(ask, ALL + field(8, 1)))
-        equal([("0000", ""), ("0001", ""), ("0002", "")], [p[:2] for p in pairs_of(parts)])
-        (count,) = parts_of(c.call(ask, ALL + field(9, 1)))
-        equal((3, []), (one(count, 4), count.get(2, [])))
-        equal(1, len(pairs_of(parts_of(c.call(ask, ALL + field(4, 2) + field(7, 1))))))
-        (empty,) = parts_of(c.call(ask, field(1, "nosuch")))
-        equal((4, 0), (one(fields(empty[1][0]), 3), one(empty, 4)))
-        for more, want in (
-            (field(5, 2), ("12", "RangeStream does not support custom sort orders")),
-            (field(10, 1), ("12", "RangeStream does not support revision filters")),
-            (field(4, 99), ("11", "etcdserver: mvcc: required revision is a future revision")),
+        parts = parts_of(c.call(RANGE_STREAM, ALL + field(KEYS_ONLY, 1)))
+        pairs = [(kv.key, kv.value) for kv in pairs_of(*parts)]
+        equal([("0000", ""), ("0001", ""), ("0002", "")], pairs)
+
+        (count,) = parts_of(c.call(RANGE_STREAM, ALL + field(COUNT_ONLY, 1)))
+        equal((3, []), (one(count, RangeField.COUNT), pairs_of(count)))
+
+        old = c.call(RANGE_STREAM, ALL + field(REVISION, 2) + field(SERIALIZABLE, 1))
+        equal(1, count_pairs(old))
+
+        (empty,) = parts_of(c.call(RANGE_STREAM, field(1, "nosuch")))
+        equal((4, 0), (c.revision(empty), one(empty, RangeField.COUNT)))
+
+        for option, status, error in (
+            (field(SORT_ORDER, 2), "12", "RangeStream does not support custom sort orders"),
+            (field(MIN_MOD_REVISION, 1), "12", "RangeStream does not support revision filters"),
+            (field(REVISION, 99), "11", "etcdserver: mvcc: required revision is a future revision"),
         ):
-            equal(want, c.call(ask, ALL + more).result)
-        equal(("3", "etcdserver: key is not provided"), c.call(ask, b"").result)
+            equal((status, error), c.call(RANGE_STREAM, ALL + option).result)
+        equal(("3", "etcdserver: key is not provided"), c.call(RANGE_STREAM, b"").result)
 
 
-def test_who_leaves_or_reads_slowly():
+def test_clients_that_cancel_or_read_slowly():
     with Server() as s, Apiserver(s.port) as c:
         fill(s, 30, 300000)
         with Apiserver(s.port) as other:
             for _ in range(5):
-                other.reset(other.open(KV + "RangeStream", message(ALL)))
-            other.open(KV + "RangeStream", message(ALL))
-            # it reads nothing; others are served
-            equal(1, one(c.range("0000"), 4))
-        equal(30, len(pairs_of(parts_of(c.wait(begin(c, ALL))))))
+                other.reset(other.open(RANGE_STREAM, message(ALL)))
+            other.open(RANGE_STREAM, message(ALL))
+            # While that client reads nothing, others are served.
+            equal(1, one(c.range("0000"), RangeField.COUNT))
+        equal(30, count_pairs(c.wait(begin(c, ALL))))
         equal(0, s.stop()[0])
 
 
@@ -105,9 +123,10 @@ def test_users():
         s.post("/v3/auth/user/add", {"name": "root", "password": "x"})
         s.post("/v3/auth/user/grant", {"user": "root", "role": "root"})
         equal(200, s.post("/v3/auth/enable", {})[0])
-        equal(("3", "etcdserver: user name is empty"), c.call(KV + "RangeStream", ALL).result)
+        equal(("3", "etcdserver: user name is empty"), c.call(RANGE_STREAM, ALL).result)
+
         token = s.post("/v3/auth/authenticate", {"name": "root", "password": "x"})[1]["token"]
-        equal(2, len(pairs_of(parts_of(c.call(KV + "RangeStream", ALL, extra=[("token", token)])))))
+        equal(2, count_pairs(c.call(RANGE_STREAM, ALL, extra=[("token", token)])))
 
 
 if __name__ == "__main__":

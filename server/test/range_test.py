@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The options of a Range together: what is left out of an answer, and in which order the rest
-comes."""
+"""Combinations of the options of a Range: filters, limits and sort orders."""
 
+import functools
+import itertools
 from base64 import b64decode
 
 import h2
@@ -15,7 +16,7 @@ ORDERS = ("NONE", "ASCEND", "DESCEND")
 LIMITS = (0, 1, 3, 7, 8, 2**63 - 1)  # of eight keys
 # Each key has its own place in each order, and some share a version or a value.
 PUTS = "h3 c1 f5 a4 g2 c6 x1 e1 d7 a4 b2 f1 g8 a9 x2 d7 c5"
-THEN = "a1 h4 b3"  # what a read of the revision before does not see
+LATER_PUTS = "a1 h4 b3"  # a read at revision 19 does not see these
 OPTIONS = (
     {},
     {"keys_only": True},
@@ -30,42 +31,44 @@ OPTIONS = (
 
 
 def fill(server):
-    for pair in PUTS.split():
-        equal(200, server.put(pair[0], pair[1])[0])
+    for key, value in PUTS.split():
+        equal(200, server.put(key, value)[0])
     equal(200, server.post("/v3/kv/deleterange", {"key": b64("x")})[0])
-    for pair in THEN.split():
-        equal(200, server.put(pair[0], pair[1])[0])
+    for key, value in LATER_PUTS.split():
+        equal(200, server.put(key, value)[0])
 
 
-def in_short(answer):
+def summary(answer):
     """Keys with their values, a + where there are more, and the count."""
-    pairs = [
-        "".join(b64decode(kv.get(name, "")).decode() for name in ("key", "value"))
-        for kv in answer.get("kvs", [])
-    ]
-    return "".join(pairs) + "+" * answer.get("more", False) + " %s" % answer.get("count", 0)
+    text = ""
+    for kv in answer.get("kvs", []):
+        text += b64decode(kv.get("key", "")).decode()
+        text += b64decode(kv.get("value", "")).decode()
+    if answer.get("more"):
+        text += "+"
+    count = answer.get("count", 0)
+    return f"{text} {count}"
 
 
 def in_one_txn(server, requests):
-    """The answers in short, through the gateway."""
-    status, answer = server.post(
-        "/v3/kv/txn", {"success": [{"request_range": r} for r in requests]}
-    )
+    """Sends the requests through the gateway, in one transaction. Returns their summaries."""
+    operations = [{"request_range": request} for request in requests]
+    status, answer = server.post("/v3/kv/txn", {"success": operations})
     equal(200, status, answer)
-    return [in_short(response["response_range"]) for response in answer["responses"]]
+    return [summary(response["response_range"]) for response in answer["responses"]]
 
 
 def one_by_one(connection, method, requests):
-    """The same by gRPC, each in a call of its own."""
-    path, takes, gives = protobuf.METHODS[method]
+    """Sends each request in a gRPC call of its own. Yields their summaries."""
+    path, request_type, response_type = protobuf.METHODS[method]
     for request in requests:
-        stream = connection.call(path, protobuf.encode(takes, request))
+        stream = connection.call(path, protobuf.encode(request_type, request))
         equal(("0", ""), stream.result, request)
-        answer = protobuf.decode(gives, stream.data[5:])
+        answer = protobuf.decode(response_type, stream.data[5:])  # after gRPC's flag and length
         answer = answer.get("range_response", answer)
         for kv in answer.get("kvs", []):
             kv.update({name: b64(kv[name]) for name in ("key", "value") if name in kv})
-        yield in_short(answer)
+        yield summary(answer)
 
 
 def requests_of(target, order, options):
@@ -79,33 +82,30 @@ def requests_of(target, order, options):
     return [{**request, "limit": limit} for limit in LIMITS]
 
 
+def ask_both_ways(requests, server):
+    with h2.Connection(server.port) as c:
+        separately = list(one_by_one(c, "Range", requests))
+    equal(separately, in_one_txn(server, requests), requests[0])
+    return separately
+
+
 def test_all_options_together():
     with Beside() as both:
         for server in both.servers:
             fill(server)
-        for options in OPTIONS:
-            for order in ORDERS:
-                for target in TARGETS:
-                    requests = requests_of(target, order, options)
-
-                    def ask(server, requests=requests):
-                        with h2.Connection(server.port) as c:
-                            separately = list(one_by_one(c, "Range", requests))
-                        equal(separately, in_one_txn(server, requests), requests[0])
-                        return separately
-
-                    both.same("%s %s %s" % (target, order, options), ask)
+        for options, order, target in itertools.product(OPTIONS, ORDERS, TARGETS):
+            requests = requests_of(target, order, options)
+            both.same(f"{target} {order} {options}", functools.partial(ask_both_ways, requests))
 
 
 def test_a_stream_gives_the_same():
     with Server() as server, h2.Connection(server.port) as c:
         fill(server)
-        for options in OPTIONS[:4]:
+        for options in OPTIONS[:4]:  # a stream supports no revision filters
             for target in TARGETS:
                 requests = requests_of(target, "NONE", options)
-                want, got = (
-                    list(one_by_one(c, method, requests)) for method in ("Range", "RangeStream")
-                )
+                want = list(one_by_one(c, "Range", requests))
+                got = list(one_by_one(c, "RangeStream", requests))
                 equal(want, got, requests[0])
 
 

@@ -29,13 +29,12 @@ def remove(s, member):
 
 
 def listed(s, what="name"):
-    return sorted(
-        member.get(what, False) for member in ok(s.post("cluster/member/list"))["members"]
-    )
+    answer = ok(s.post("cluster/member/list"))
+    return sorted(member.get(what, False) for member in answer["members"])
 
 
 def expect_removed(s):
-    """It ends and says why, also when it is started again."""
+    """A removed member exits and logs the reason, also after each restart."""
     for _ in range(3):
         with takes(0, 1.5):
             equal(0, s.wait())
@@ -76,7 +75,9 @@ def test_the_leader_removes_itself():
         ok(b.put("after", "it"))
     expect_removed(leader)
     for s in b, c:
-        equal(("", "it", sorted(b.name + c.name)), (s.get("ready"), s.get("after"), listed(s)))
+        equal("", s.get("ready"))
+        equal("it", s.get("after"))
+        equal(sorted([b.name, c.name]), listed(s))
 
 
 @simulated.test
@@ -112,11 +113,11 @@ def test_a_learner_joins():
     ok(a.put("k", "1"))
     ok(add(a, "b", isLearner=True))
     b = Server(EXISTING, name="b", peers="ab")
-    equal(
-        ("1", ["a", "b"], [False, True]),
-        (b.get("k", serializable=True), listed(a), listed(a, "isLearner")),
-    )
-    assert b.id
+    equal("1", b.get("k", serializable=True))
+    equal(["a", "b"], listed(a))
+    equal([False, True], listed(a, "isLearner"))
+    assert b.id  # this caches the ID while b still answers
+
     b.kill()
     ok(a.put("k", "2"))  # it does not vote
     remove(a, b)

@@ -153,7 +153,8 @@ def test_force_keeps_a_write_after_an_uncommitted_change(change):
         if change == "add":
             leader.ask("/v3/cluster/member/add", {"peerURLs": ["http://127.99.0.5:2380"]}, 0.1)
         else:
-            remove(leader if change == "remove the leader" else follower, leader, 0.1)
+            removed = leader if change == "remove the leader" else follower
+            remove(removed, at=leader, seconds=0.1)
     with fails():
         put(leader, "kept", 0.1)
     crash_all(cluster)
@@ -233,14 +234,16 @@ def test_a_leader_syncs_a_change_before_it_sends_it():
 @simulated.test_each((LEADER, LEADER), (LEADER, FOLLOWER), (FOLLOWER, LEADER), (FOLLOWER, FOLLOWER))
 def test_the_last_member_loses_power_after_the_answer(case):
     stays, asked = case
+    leaves = FOLLOWER if stays == LEADER else LEADER
     cluster, (first, *members) = start("abc")
     # In the new term, the follower has certainly not voted for itself.
     first.ask("/v3/maintenance/transfer-leadership", {"targetID": id_of(members[LEADER])})
     put(members[LEADER], "first")
     remove(first, at=members[LEADER])
     put(members[FOLLOWER], "kept")
+
     members[stays].host.faults.sync_delay_ns = SLOW_NS
-    remove(members[1 - stays], at=members[asked])
+    remove(members[leaves], at=members[asked])
     crash_all(cluster)
     cluster.start(members[stays])
     expect_single_member(cluster, members[stays], "kept")
@@ -255,6 +258,7 @@ def test_the_last_voter_never_receives_the_commit(restarts):
     follower.host.cut(leader.host, True)
     leader.lose_power()
     equal(1, uncommitted(follower))
+
     if restarts:
         follower.lose_power()
         cluster.start(follower)
@@ -285,6 +289,7 @@ def test_a_removal_waits_if_former_members_can_replace_it():
     c.host.cut(leader.host, True)
     with fails():
         remove(b, at=leader, seconds=0.1)
+
     leader.lose_power()
     cluster.start(leader)
     cluster.start(c)

@@ -13,22 +13,23 @@ NO_3_5 = "there is no etcd 3.5 here (server/test/fetch_etcd.sh unpacks one)"
 
 
 def version_of(program: str) -> str:
-    """Returns: the version that an etcd reports, such as "3.4.23"; "" if there is no such
-    program."""
+    """The version that an etcd reports, such as "3.4.23"; empty if the program does not exist."""
     if not os.path.exists(program):
         return ""
-    output = subprocess.run(
-        [program, "--version"], stdout=subprocess.PIPE, text=True, check=False
-    ).stdout
-    return "".join(re.findall(r"etcd Version: (\S+)", output))
+    result = subprocess.run([program, "--version"], stdout=subprocess.PIPE, text=True, check=False)
+    match = re.search(r"etcd Version: (\S+)", result.stdout)
+    return match[1] if match else ""
 
 
 def by_minor() -> dict[str, str]:
-    """Returns: a program for each release, such as "3.4": $REAL, or else the newest. `make test`
-    gets none."""
+    """Maps each minor release, such as "3.4", to its program: $REAL, or else the newest."""
+    if os.environ.get("GATE") == "1":  # `make test` uses no real etcd
+        return {}
+
     found: dict[str, str] = {}
-    if os.environ.get("GATE") != "1":
-        for program in os.environ.get("REAL", ""), UNSTABLE, DEBIAN_13, "/usr/bin/etcd":
-            if version := version_of(program):
-                found.setdefault(".".join(version.split(".")[:2]), program)
+    for program in os.environ.get("REAL", ""), UNSTABLE, DEBIAN_13, "/usr/bin/etcd":
+        version = version_of(program)
+        if version:
+            minor = ".".join(version.split(".")[:2])
+            found.setdefault(minor, program)
     return found

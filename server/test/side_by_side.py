@@ -11,22 +11,39 @@ from typing import NoReturn
 COUNTS = re.compile(rb"^(\d+) passed, (\d+) failed\n", re.M)
 
 
+def relay_output(fd: int) -> bytes:
+    """Copies a part's output to ours, without its line of counts. Returns all of the output."""
+    output = b""
+    partial_line = b""
+    # Large reads keep the lines of one failure together.
+    while chunk := os.read(fd, 1 << 16):
+        output += chunk
+        lines, newline, partial_line = (partial_line + chunk).rpartition(b"\n")
+        os.write(sys.stdout.fileno(), COUNTS.sub(b"", lines + newline))
+    return output
+
+
+def last_counts(output: bytes) -> tuple[int, int]:
+    found = COUNTS.findall(output)
+    if not found:
+        return 0, 0
+    passed, failed = found[-1]
+    return int(passed), int(failed)
+
+
 def run_part(argument: str) -> tuple[int, int]:
-    """Runs this program again with one argument, or with NAME=VALUE in its environment, and shows
-    its output.
-    Returns: the tests that passed, and failed."""
+    """Runs this program again with one argument, or with NAME=VALUE in its environment.
+
+    Returns how many tests passed, and how many failed."""
     again = [sys.executable, "-B", sys.argv[0]]
     command = ["env", argument, *again] if "=" in argument else [*again, argument]
-    output = rest = b""
     with subprocess.Popen(command, stdout=subprocess.PIPE) as part:
         assert part.stdout
-        # many lines at once: those of a failure stay together
-        while more := os.read(part.stdout.fileno(), 1 << 16):
-            output += more
-            lines, newline, rest = (rest + more).rpartition(b"\n")
-            os.write(sys.stdout.fileno(), COUNTS.sub(b"", lines + newline))
-    passed, failed = map(int, (COUNTS.findall(output) or [(0, 0)])[-1])
-    if not failed and (part.returncode or not passed):
+        output = relay_output(part.stdout.fileno())
+
+    passed, failed = last_counts(output)
+    ended_badly = part.returncode != 0 or passed == 0
+    if ended_badly and not failed:
         print(
             f"FAIL {argument}: ended with status {part.returncode} after {passed} tests", flush=True
         )
@@ -39,6 +56,7 @@ def main(arguments: list[str]) -> NoReturn:
     sys.stdout.flush()
     with ThreadPoolExecutor(len(arguments) or 1) as pool:
         counts = list(pool.map(run_part, arguments))
-    passed, failed = (sum(count[i] for count in counts) for i in (0, 1))
-    print(f"{passed} passed, {failed} failed")
-    sys.exit(1 if failed else 0)
+    total_passed = sum(passed for passed, _ in counts)
+    total_failed = sum(failed for _, failed in counts)
+    print(f"{total_passed} passed, {total_failed} failed")
+    sys.exit(1 if total_failed else 0)

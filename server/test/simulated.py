@@ -10,7 +10,8 @@ import http.client
 import os
 import pathlib
 import re
-from typing import Any, Callable, Sequence
+from collections.abc import Callable, Sequence
+from typing import Any
 
 from server.simulation import simulation
 from server.test.faults import clock, schedule
@@ -27,47 +28,68 @@ BIN = os.path.join(simulation.ROOT, os.environ.get("BIN_DIR", "bin"))
 POINTS_BIN = BIN if "/address/" in BIN else os.path.join(simulation.BUILD, "points/bin")
 ETCD = os.path.join(POINTS_BIN, "etcd")
 SANITIZER_REPORT = re.compile(r"(WARNING|ERROR): \w+Sanitizer|: runtime error: ")
+MAX_REPORT_CHARS = 6000
+DEFAULT_OPTIONS = Options()
+
+Test = Callable[[], None]
 
 
-def test(function: Callable[[], None]) -> Callable[[], None]:
+def check_sanitizer_reports() -> None:
+    """Fails if a log in the current folder has a report."""
+    for path in glob.glob("*.log"):
+        text = pathlib.Path(path).read_text(encoding="utf-8", errors="replace")
+        report = SANITIZER_REPORT.search(text)
+        if report:
+            start = report.start()
+            raise AssertionError(text[start : start + MAX_REPORT_CHARS])
+
+
+def test(function: Test) -> Test:
     """Marks a test that runs inside the simulation, in a scratch folder. clock.now() counts from
     its beginning."""
 
     def inside() -> None:
         clock.restart()
         function()
-        for path in glob.glob("*.log"):
-            log = pathlib.Path(path).read_text(encoding="utf-8", errors="replace")
-            if report := SANITIZER_REPORT.search(log):
-                raise AssertionError(log[report.start() :][:6000])
+        check_sanitizer_reports()
 
-    return functools.wraps(function)(lambda: simulation.run(SEED, inside))
+    @functools.wraps(function)
+    def run() -> None:
+        simulation.run(SEED, inside)
+
+    return run
 
 
-def test_each(*cases: object) -> Callable[[Callable[[Any], None]], Callable[[], None]]:
+def test_each(*cases: object) -> Callable[[Callable[[Any], None]], Test]:
     """Like test(), with one simulation for each case. The case is the test's argument."""
 
     def run(function: Callable[[Any], None]) -> None:
         for case in cases:
-            test(functools.partial(function, case))()
+            run_case = test(functools.partial(function, case))
+            run_case()
 
     return lambda function: functools.partial(run, function)
 
 
-def cluster(names: str = "abc", options: Options = Options(), flags: Sequence[str] = ()) -> Cluster:
+def new_machines(names: str) -> dict[str, SimulatedMachine]:
+    return {name: SimulatedMachine(name, number) for number, name in enumerate(names, 1)}
+
+
+def cluster(
+    names: str = "abc", options: Options = DEFAULT_OPTIONS, flags: Sequence[str] = ()
+) -> Cluster:
     """Starts a member of bin/etcd for each letter. The flags win over the options."""
-    machines = {name: SimulatedMachine(name, number) for number, name in enumerate(names, 1)}
-    return Cluster(machines, dict.fromkeys(names, ETCD), options, flags)
+    return Cluster(new_machines(names), dict.fromkeys(names, ETCD), options, flags)
 
 
 def under_load(
     names: str, options: Options, **env: str
-) -> Callable[[Callable[[Cluster], None]], Callable[[], None]]:
+) -> Callable[[Callable[[Cluster], None]], Test]:
     """Marks a test that gets a cluster while the clients of `make sim-server` use it. The test
     leaves all members running, and then the judge must find nothing. env: variables for the
     members."""
 
-    def mark(function: Callable[[Cluster], None]) -> Callable[[], None]:
+    def mark(function: Callable[[Cluster], None]) -> Test:
         class Scripted(Trial):
             """The test takes the place of a schedule."""
 
@@ -75,9 +97,7 @@ def under_load(
                 function(self.cluster)
 
         def inside() -> None:
-            machines = {
-                name: SimulatedMachine(name, number) for number, name in enumerate(names, 1)
-            }
+            machines = new_machines(names)
             for machine in machines.values():
                 machine.env = env
             trial = Scripted(machines, dict.fromkeys(names, ETCD), options, SEED)
@@ -90,10 +110,9 @@ def under_load(
 
 
 def play(
-    text: str, options: Options = Options(), seed: int = SEED, program: str = "etcd"
+    text: str, options: Options = DEFAULT_OPTIONS, seed: int = SEED, program: str = "etcd"
 ) -> Outcome:
-    """Runs the clients of `make sim-server` through a schedule. The caller is outside the
-    simulation."""
+    """Runs the clients of `make sim-server` through a schedule. Call it outside a simulation."""
     faults = schedule.read(text, PROGRAMS[program].KINDS)
     return simulate(Plan(program, os.path.join(POINTS_BIN, program), seed, options, faults))
 
@@ -103,7 +122,8 @@ def roles(of: Cluster) -> list[Member]:
     for member in of.members.values():
         of.ask_one_of([member], "/v3/kv/put", WRITE)
     leader = until(of.leader, lambda: "nobody leads")
-    return sorted(of.members.values(), key=lambda member: member is not leader)
+    followers = [member for member in of.members.values() if member is not leader]
+    return [leader, *followers]
 
 
 def put(into: Cluster, value: str) -> None:
@@ -120,9 +140,8 @@ def http_request(
     member: Member, port: int, path: str, body: str | None = None, **headers: str
 ) -> tuple[int, str]:
     """Returns: the status and the body of the response."""
-    with contextlib.closing(
-        http.client.HTTPConnection(member.host.address, port, timeout=60)
-    ) as connection:
+    connection = http.client.HTTPConnection(member.host.address, port, timeout=60)
+    with contextlib.closing(connection):
         connection.request("POST" if body else "GET", path, body, headers)
         response = connection.getresponse()
         return response.status, response.read().decode()

@@ -9,7 +9,8 @@ import json
 import pathlib
 import signal
 import time
-from typing import Any, Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any
 
 from server.simulation import simulation
 from server.test import h2
@@ -40,12 +41,14 @@ def until(condition: Callable[[], object]) -> None:
 
 
 def ok(answer: Answer) -> Message:
-    assert answer[0] == 200, answer
-    return answer[1]
+    status, body = answer
+    assert status == 200, answer
+    return body
 
 
 def error(answer: Answer) -> tuple[int, str | None]:
-    return answer[0], answer[1].get("error")
+    status, body = answer
+    return status, body.get("error")
 
 
 class Server(simulation.Host):
@@ -54,7 +57,7 @@ class Server(simulation.Host):
     cluster."""
 
     def __init__(self, *flags: str, name: str = "a", peers: str = "a") -> None:
-        super().__init__(name, ord(name) - ord("a") + 1, power_cuts=False)
+        super().__init__(name, host_number(name), power_cuts=False)
         self.flags = list(flags)
         self.peers = peers
         self.launch()
@@ -63,27 +66,19 @@ class Server(simulation.Host):
         """Starts the process, and gives it 70 ms to listen."""
         client = f"http://{self.address}:{PORT}"
         peer = peer_url(self.name)
-        self.start(
-            [
-                ETCD,
-                "--name",
-                self.name,
-                "--data-dir",
-                f"{self.disk}/data",
-                "--listen-client-urls",
-                client,
-                "--advertise-client-urls",
-                client,
-                "--listen-peer-urls",
-                peer,
-                "--initial-advertise-peer-urls",
-                peer,
-                "--initial-cluster",
-                ",".join(f"{name}={peer_url(name)}" for name in self.peers),
-                *self.flags,
-            ],
-            {"wal_segment_size": "1000000"},
-        )
+        cluster = ",".join(f"{name}={peer_url(name)}" for name in self.peers)
+        command = [
+            ETCD,
+            f"--name={self.name}",
+            f"--data-dir={self.disk}/data",
+            f"--listen-client-urls={client}",
+            f"--advertise-client-urls={client}",
+            f"--listen-peer-urls={peer}",
+            f"--initial-advertise-peer-urls={peer}",
+            f"--initial-cluster={cluster}",
+            *self.flags,
+        ]
+        self.start(command, {"wal_segment_size": "1000000"})
         time.sleep(0.07)
 
     def restart(self) -> None:
@@ -111,9 +106,8 @@ class Server(simulation.Host):
         port: int = PORT,
     ) -> tuple[int, str]:
         """A POST, or without a body a GET."""
-        with contextlib.closing(
-            http.client.HTTPConnection(self.address, port, timeout=60)
-        ) as connection:
+        connection = http.client.HTTPConnection(self.address, port, timeout=60)
+        with contextlib.closing(connection):
             connection.request("GET" if body is None else "POST", path, body, headers or {})
             response = connection.getresponse()
             return response.status, response.read().decode()
@@ -153,14 +147,23 @@ class Server(simulation.Host):
         return int(self.state()["raftTerm"])
 
 
+def host_number(name: str) -> int:
+    return ord(name) - ord("a") + 1
+
+
 def peer_url(name: str) -> str:
-    return f"http://127.99.0.{ord(name) - ord('a') + 1}:{PEER_PORT}"
+    return f"http://127.99.0.{host_number(name)}:{PEER_PORT}"
 
 
 def elected(servers: Sequence[Server]) -> list[Server]:
-    """Waits until the servers agree that one of them leads. Returns: the servers, with the leader
-    first."""
-    until(lambda: {s.leader() for s in servers} in [{s.id} for s in servers])
+    """Waits until the servers agree that one of them leads. Returns them, the leader first."""
+
+    def all_agree() -> bool:
+        leaders = {server.leader() for server in servers}
+        ids = {server.id for server in servers}
+        return len(leaders) == 1 and leaders <= ids
+
+    until(all_agree)
     leader = servers[0].leader()
     return sorted(servers, key=lambda s: s.id != leader)
 

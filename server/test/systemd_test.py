@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What a service tells systemd, heard by a socket of our own: that it is ready, that it lives,
-that it stops.
+"""The server's notifications to systemd: READY, WATCHDOG and STOPPING.
 
-    systemd_test.py [WORD...]"""
+systemd_test.py [WORD...]"""
 
 import os
 import socket
@@ -14,7 +13,7 @@ from testlib import PATIENCE, Server, equal
 
 
 class Systemd:
-    """Where a server is told to say what becomes of it."""
+    """A socket that receives notifications in place of systemd; a context manager."""
 
     def __init__(self, abstract=False):
         self.dir = tempfile.TemporaryDirectory(prefix="raftlab-")
@@ -38,7 +37,7 @@ class Systemd:
 def ready_when_it_serves_and_stopping(abstract):
     with Systemd(abstract) as systemd, Server(env=systemd.env, wait=False) as server:
         equal("READY=1", systemd.receive())
-        # at once, without a second try
+        # The very first request must succeed.
         equal(200, server.put("k", "v")[0])
         server.proc.terminate()
         equal("STOPPING=1", systemd.receive())
@@ -46,19 +45,22 @@ def ready_when_it_serves_and_stopping(abstract):
 
 
 def test_ready_when_it_serves_and_stopping():
-    ready_when_it_serves_and_stopping(False)
+    ready_when_it_serves_and_stopping(abstract=False)
 
 
 def test_the_same_to_an_abstract_socket():
-    ready_when_it_serves_and_stopping(True)
+    ready_when_it_serves_and_stopping(abstract=True)
 
 
-def test_watchdog_hears_of_us_when_it_asks():
+def test_watchdog_is_notified():
     with (
         Systemd() as systemd,
         Server(env={**systemd.env, "WATCHDOG_USEC": "300000"}, wait=False) as server,
     ):
-        equal(["READY=1"] + 3 * ["WATCHDOG=1"], [systemd.receive() for _ in range(4)])
+        equal("READY=1", systemd.receive())
+        for _ in range(3):
+            equal("WATCHDOG=1", systemd.receive())
+
         server.proc.terminate()
         state = systemd.receive()
         while state == "WATCHDOG=1":
@@ -66,7 +68,7 @@ def test_watchdog_hears_of_us_when_it_asks():
         equal("STOPPING=1", state)
 
 
-def test_who_cannot_start_is_not_ready():
+def test_a_failed_start_is_not_ready():
     with (
         Systemd() as systemd,
         Server(args=["--wal-dir=/proc/none"], env=systemd.env, wait=False) as server,
@@ -74,21 +76,18 @@ def test_who_cannot_start_is_not_ready():
         assert server.proc.wait(PATIENCE) != 0
         systemd.socket.setblocking(False)
         try:
-            raise AssertionError(systemd.receive())
+            notification = systemd.receive()
         except BlockingIOError:
-            pass
+            return
+        raise AssertionError(notification)
 
 
 def test_a_socket_that_nobody_has_is_logged_and_no_more():
     with Server(env={"NOTIFY_SOCKET": "/nobody/listens"}) as server:
-        # requests are answered before READY=1 is sent: only a server that has ended has logged all
+        # The server answers before it sends READY=1, so its log is complete only after it exits.
         equal(0, server.stop()[0])
-        failed = [
-            line["state"]
-            for line in server.log_lines()
-            if line["msg"] == "failed to notify systemd"
-        ]
-        equal(["READY=1", "STOPPING=1"], failed)
+        failed = [line for line in server.log_lines() if line["msg"] == "failed to notify systemd"]
+        equal(["READY=1", "STOPPING=1"], [line["state"] for line in failed])
 
 
 if __name__ == "__main__":

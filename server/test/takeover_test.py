@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A server started on the data directory of a real etcd goes on where that stopped.
+"""Our server takes over the data directory of a real etcd, and continues where that stopped.
 
     takeover_test.py [WORD...]
     takeover_test.py --record        makes records/VERSION/takeover_test.tar.xz anew
 
-The gate takes over a directory that a real etcd 3.4.23 has left, killed with much that was only
-in its WAL; what the real one made of it when it started again is on record, too. Where there is
-a real etcd, it makes such a directory anew, and starts beside ours."""
+`make test` uses a recorded directory of etcd 3.4.23, which was killed with many writes only in its
+WAL. That etcd's answers after a restart are recorded, too. If a real etcd is installed, further
+tests make such directories afresh."""
 
 import hashlib
 import http.client
@@ -38,28 +38,27 @@ from testlib import OURS, PATIENCE, REAL, RECORDS, Server, b64, equal, until
 
 RECORDED = os.path.splitext(RECORDS.path)[0] + ".tar.xz"
 ROOT_LOGIN = ["--user", "root:secret"]
+WAL_SEGMENT_BYTES = 64_000_000
 
 
-# --- what an etcd leaves -----------------------------------------------------------------
+# --- making an etcd's data directory -----------------------------------------------------
 
 
 def fill(s):
-    """A bit of everything that reaches the database and the snapshot files."""
+    """Writes some of each kind of data that reaches the database and the snapshot files."""
     grant(s, 1001, 1000)
     grant(s, 1002, 2000)
     for i in range(60):
-        txn(
-            s,
-            [
-                put_op(
-                    "k%d" % (i % 20), "x" * (i * 7), lease=str(1001 + i % 2) if i % 3 == 0 else "0"
-                )
-            ],
-        )
+        lease = 0
+        if i % 3 == 0:
+            lease = 1002 if i % 2 else 1001
+        key = "k" + str(i % 20)
+        txn(s, [put_op(key, "x" * (i * 7), lease=str(lease))])
     txn(s, [put_op("big", "z" * 300000), put_op(b"\xff" * 3000, "long key")])
     txn(s, [delete_op("k3"), delete_op("k4", "k6")])
     s.put("k1", "compacted here")
     s.post("/v3/kv/compaction", dict(revision=str(revision(s)), physical=True))
+
     for args in (
         ["role", "add", "reader"],
         ["role", "grant-permission", "reader", "read", "a", "m"],
@@ -73,7 +72,7 @@ def fill(s):
 
 
 class Root:
-    """A server as root finds it."""
+    """A client that is logged in as root."""
 
     def __init__(self, s):
         self.s = s
@@ -90,11 +89,11 @@ class Root:
 
 
 def fill_log(s):
-    """What only the WAL has when the server is killed. (To switch users on or off writes the
-    database.)"""
+    """Makes writes that stay only in the WAL. Enabling authentication is not among them, because
+    that commits the database."""
     root = Root(s)
     for i in range(30):
-        txn(root, [put_op("late%d" % (i % 7), str(i))])
+        txn(root, [put_op("late" + str(i % 7), str(i))])
     txn(root, [delete_op("late1"), put_op("late2", "again", lease="1001")])
     grant(root, 1003, 3000)
     root.put("leased late", "v", lease="1003")
@@ -102,6 +101,7 @@ def fill_log(s):
     root.put("refused", "no such lease", lease="77")
     root.post("/v3/maintenance/alarm", dict(action="ACTIVATE", memberID="5", alarm="NOSPACE"))
     root.put("refused", "no space")
+
     for args in (
         ["user", "add", "bob:pw of bob"],
         ["user", "add", "cat", "--no-password"],
@@ -112,8 +112,8 @@ def fill_log(s):
         ok(s.ctl(*ROOT_LOGIN, *args, stdin="new\n"))
 
 
-def leave(where, binary=REAL, args=()):
-    """A data directory at where/data as an etcd leaves it that is killed."""
+def make_crashed_directory(where, binary=REAL, args=()):
+    """Fills where/data with an etcd, and kills it."""
     os.makedirs(where, exist_ok=True)
     often = ["--snapshot-count=20"]
     never = ["--backend-batch-interval=1h", "--backend-batch-limit=1000000"]
@@ -126,11 +126,12 @@ def leave(where, binary=REAL, args=()):
 
 
 def pack(where, path):
-    """The directory without the room that the WAL has set aside."""
+    """Archives the directory, without the preallocated zeros of its WAL."""
     wal = os.path.join(where, "data/member/wal")
     for name in os.listdir(wal):
         with open(os.path.join(wal, name), "rb+") as f:
-            f.truncate(len(f.read().rstrip(b"\0")) + 8 & ~7)
+            used = len(f.read().rstrip(b"\0"))
+            f.truncate((used // 8 + 1) * 8)  # records are aligned to 8 bytes
     with tarfile.open(path, "w:xz") as tar:
         tar.add(where, "")
 
@@ -140,19 +141,21 @@ def unpack(where):
         tar.extractall(where)
     wal = os.path.join(where, "data/member/wal")
     for name in os.listdir(wal):
-        os.truncate(os.path.join(wal, name), 64000000)
+        os.truncate(os.path.join(wal, name), WAL_SEGMENT_BYTES)
 
 
-# --- what a server makes of it ---------------------------------------------------------------
+# --- starting a server on it -----------------------------------------------------------------
 
 
-def short(answer):
+def abridged(answer):
     text = json.dumps(answer, sort_keys=True)
-    return answer if len(text) < 300 else [len(text), hashlib.sha256(text.encode()).hexdigest()]
+    if len(text) < 300:
+        return answer
+    return [len(text), hashlib.sha256(text.encode()).hexdigest()]
 
 
 def wait_for(s):
-    """It serves, but not well: an alarm is up."""
+    """Waits until the server is healthy, apart from its NOSPACE alarm."""
 
     def serves():
         assert s.proc.poll() is None, s.log_text()
@@ -165,7 +168,7 @@ def wait_for(s):
 
 
 def facts(s):
-    """What clients see, by name. Users are switched off at the end, and the alarm."""
+    """Collects, by name, the answers that clients get. Disables authentication and the alarm."""
     wait_for(s)
     found = {}
     for name, args in (
@@ -178,6 +181,7 @@ def facts(s):
     ):
         code, out, _ = s.ctl(*args)
         found[name] = [code, out]
+
     for args in (
         "user list",
         "role list",
@@ -187,27 +191,26 @@ def facts(s):
         "member list",
         "alarm list",
     ):
-        found[args] = ok(s.ctl(*ROOT_LOGIN, *args.split())).replace(
-            "http://127.0.0.1:%d" % s.port, "CLIENT"
-        )
-    found["auth"] = json.loads(ok(s.ctl(*ROOT_LOGIN, "get", "k1", "-w", "json")))["header"][
-        "cluster_id"
-    ]
+        output = ok(s.ctl(*ROOT_LOGIN, *args.split()))
+        found[args] = output.replace(s.url, "CLIENT")
+    response = json.loads(ok(s.ctl(*ROOT_LOGIN, "get", "k1", "-w", "json")))
+    found["auth"] = response["header"]["cluster_id"]
+
     ok(s.ctl(*ROOT_LOGIN, "auth", "disable"))
     found["revision"] = revision(s)
     found["leases"] = leases(s)
     ok(s.ctl("alarm", "disarm"))
     for back in (0, 1, 5, 20, 30):
         rev = found["revision"] - back
-        found["pairs %d ago" % back] = everything(s, rev)
-        found["hash %d ago" % back] = hash_kv(s, rev)[:2]
+        found[f"pairs {back} ago"] = everything(s, rev)
+        found[f"hash {back} ago"] = hash_kv(s, rev)[:2]
     found["compacted"] = everything(s, 5)
     found["version"] = json.loads(s.http("GET", "/version")[2])["etcdcluster"]
-    return {name: short(answer) for name, answer in found.items()}
+    return {name: abridged(answer) for name, answer in found.items()}
 
 
 def tree(top):
-    """Every file below a directory, and what is in it."""
+    """Maps each file below a directory to the hash of its content."""
     found = {}
     for folder, _, names in os.walk(top):
         for name in names:
@@ -217,21 +220,22 @@ def tree(top):
     return found
 
 
-def made_by(binary, where):
-    """What an etcd makes of a copy of it."""
+def facts_of_copy(binary, where):
+    """The facts() of a server that starts on a copy of the directory."""
     shutil.copytree(where, where + ".copy")
     with Server(binary, data_dir=where + ".copy", wait=False) as s:
         return facts(s)
 
 
 def check_taken_over(where, want, args=()):
-    """Ours starts there, and there is what a real etcd has made of it. Returns: the log."""
+    """Checks that our server starts there and gives the answers in `want`. Returns its log."""
     before = tree(where + "/data/member")
     with Server(OURS, args, data_dir=where, wait=False) as s:
         got = testlib.records.plain(facts(s))
         for name, answer in want.items():
             if name != "version":  # of the cluster, which is raised to ours
                 equal(answer, got[name], name)
+
         s.put("after", "x", lease="1001")
         now = revision(s), hash_kv(s)
         equal(0, s.stop()[0])
@@ -239,13 +243,14 @@ def check_taken_over(where, want, args=()):
         equal(now, (revision(s), hash_kv(s)), "after a restart")
         log = s.log_lines()
         s.stop()
+
     equal(before, tree(where + "/data/member.etcd"), "the files of etcd")
     equal(["member", "member.etcd"], sorted(os.listdir(where + "/data")))
     return log
 
 
-def way_back(log):
-    """The commands that the log gives to undo it."""
+def undo_commands(log):
+    """The shell commands that the log suggests for undoing the takeover."""
     return [line["commands"] for line in log if "commands" in line][-1]
 
 
@@ -253,14 +258,14 @@ def test_recorded_directory():
     with Scratch() as tmp:
         unpack(tmp("d"))
         before = tree(tmp("d"))
-        want = RECORDS.answer("facts", lambda: made_by(REAL, tmp("d")))
+        want = RECORDS.answer("facts", lambda: facts_of_copy(REAL, tmp("d")))
         log = check_taken_over(tmp("d"), want)
-        subprocess.run(way_back(log), shell=True, check=True)
+        subprocess.run(undo_commands(log), shell=True, check=True)
         equal(before, tree(tmp("d")))
 
 
 def test_wal_elsewhere():
-    """And with the flags that an etcd started with when the cluster was new, or joined it."""
+    """The takeover needs etcd's --wal-dir, and accepts its outdated --initial-cluster flags."""
     with Scratch() as tmp:
         unpack(tmp("a d"))
         os.rename(tmp("a d/data/member/wal"), tmp("its wal"))
@@ -269,9 +274,9 @@ def test_wal_elsewhere():
             equal(1, s.proc.wait(PATIENCE))
             assert "give the same --wal-dir" in s.log_text(), s.log_text()
         equal(before, tree(tmp.dir))
+
         flags = [
-            "--wal-dir",
-            tmp("its wal"),
+            "--wal-dir=" + tmp("its wal"),
             "--name=m7",
             "--initial-cluster-state=existing",
             "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380",
@@ -280,7 +285,7 @@ def test_wal_elsewhere():
             wait_for(s)
             equal("m7", ok(s.ctl(*ROOT_LOGIN, "member", "list")).split(", ")[2])
             s.stop()
-            subprocess.run(way_back(s.log_lines()), shell=True, check=True)
+            subprocess.run(undo_commands(s.log_lines()), shell=True, check=True)
         equal(before, tree(tmp.dir))
 
 
@@ -293,31 +298,30 @@ def with_real(test):
 
 
 def without_version(found):
-    """Ours is a 3.4, whatever was there before."""
-    return {
-        name: answer for name, answer in testlib.records.plain(found).items() if name != "version"
-    }
+    """Leaves out the cluster version, which a takeover changes."""
+    answers = testlib.records.plain(found)
+    return {name: answer for name, answer in answers.items() if name != "version"}
 
 
 @with_real
 def test_anew():
     with Scratch() as tmp:
-        leave(tmp("d"))
-        log = check_taken_over(tmp("d"), without_version(made_by(REAL, tmp("d"))))
-        subprocess.run(way_back(log), shell=True, check=True)
-        with Server(REAL, data_dir=tmp("d"), wait=False) as real:  # it goes on, too
+        make_crashed_directory(tmp("d"))
+        log = check_taken_over(tmp("d"), without_version(facts_of_copy(REAL, tmp("d"))))
+        subprocess.run(undo_commands(log), shell=True, check=True)
+        with Server(REAL, data_dir=tmp("d"), wait=False) as real:  # etcd still accepts it
             wait_for(real)
             equal("k1\ncompacted here\n", ok(real.ctl(*ROOT_LOGIN, "get", "k1")))
 
 
 @with_real
 def test_compaction_under_way():
-    """etcd makes it in steps of ten milliseconds here, and is killed at the first ones."""
+    """etcd compacts one key every ten milliseconds here, and is killed after the first few."""
     with Scratch() as tmp:
         os.mkdir(tmp("d"))
         with Server(REAL, ["--experimental-compaction-batch-limit=1"], data_dir=tmp("d")) as real:
             for i in range(300):
-                real.put("k%d" % (i % 9), str(i))
+                real.put("k" + str(i % 9), str(i))
             real.post("/v3/kv/compaction", dict(revision="290"))
             want = [hash_kv(real, rev) for rev in (0, 291, 295)]
             real.kill()
@@ -329,10 +333,10 @@ def test_compaction_under_way():
 
 @with_real
 def test_random_history():
-    """What was acknowledged before kill -9 is there, wherever it was."""
+    """Each write that etcd acknowledged survives, whether in the database or only in the WAL."""
     rng = random.Random(SEED)
     for snapshots in (7, 100000):
-        with Server(REAL, ["--snapshot-count=%d" % snapshots]) as real:
+        with Server(REAL, [f"--snapshot-count={snapshots}"]) as real:
             grant(real, 1001, 1000)
             rev = random_history(rng, [real], 150)
             revs = [0, rev - 1, rev - 9]
@@ -345,24 +349,18 @@ def test_random_history():
 
 @with_real
 def test_restored_by_etcdctl():
-    """In such a directory no etcd has run yet, and the database still names the members of
-    before."""
+    """No etcd has run in such a directory yet, and its database still names the old members."""
     with Scratch() as tmp, Server(REAL) as real:
         real.put("a", "1")
         want = hash_kv(real)
         ok(real.ctl("snapshot", "save", tmp("snap")))
-        ok(
-            real.ctl(
-                "snapshot",
-                "restore",
-                tmp("snap"),
-                "--data-dir",
-                tmp("d/data"),
-                "--name=m1",
-                "--initial-cluster=m1=http://127.0.0.1:1",
-                "--initial-advertise-peer-urls=http://127.0.0.1:1",
-            )
-        )
+        flags = [
+            "--name=m1",
+            "--initial-cluster=m1=http://127.0.0.1:1",
+            "--initial-advertise-peer-urls=http://127.0.0.1:1",
+        ]
+        ok(real.ctl("snapshot", "restore", tmp("snap"), "--data-dir", tmp("d/data"), *flags))
+
         with Server(data_dir=tmp("d")) as s:
             equal(want, hash_kv(s))
             equal(1, len(ok(s.ctl("member", "list")).splitlines()))
@@ -383,7 +381,7 @@ def test_while_etcd_runs():
 
 @with_real
 def test_the_last_of_several():
-    """(upgrade_test.py has those whose cluster goes on.)"""
+    """upgrade_test.py covers members whose cluster keeps running."""
     with Server(REAL) as real:
         real.put("a", "1")
         want = hash_kv(real)
@@ -397,7 +395,7 @@ def test_the_last_of_several():
 if __name__ == "__main__":
     if sys.argv[1:] == ["--record"]:
         with Scratch() as scratch:
-            leave(scratch("d"))
+            make_crashed_directory(scratch("d"))
             pack(scratch("d"), RECORDED)
     else:
         testlib.main(globals())

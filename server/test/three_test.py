@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Tests `make cluster`: three members that elect, lose their leader and go on, take it back,
-and end with their terminal."""
+"""Tests `make cluster`. Its three members elect a leader, survive its loss, let it rejoin, and exit
+when their terminal closes."""
 
 import contextlib
 import json
@@ -17,6 +17,10 @@ import testlib
 from ports import free_port
 from testlib import BIN, PATIENCE, ROOT, SANITIZER, equal, until
 
+STATUS_TABLE = re.compile(
+    r"^member +role +term +committed +applied\n(a .*)\n(b .*)\n(c .*)\n", re.M
+)
+
 
 def six_ports():
     """The first of six free ports that follow each other."""
@@ -26,25 +30,17 @@ def six_ports():
             return ports[0]
 
 
-class Shown:
-    """The program in a terminal of its own, and what it has shown so far."""
+class Terminal:
+    """Runs server/cluster.py in a terminal of its own, and collects its output."""
 
     def __init__(self, folder):
         self.port = six_ports()
         self.keyboard, terminal = pty.openpty()
         self.out = os.path.join(folder, "shown")
+        flags = ["--data", folder + "/data", "--port", str(self.port)]
         with open(self.out, "wb") as out:
             self.proc = subprocess.Popen(
-                [
-                    sys.executable,
-                    "-B",
-                    ROOT + "/server/cluster.py",
-                    BIN,
-                    "--data",
-                    folder + "/data",
-                    "--port",
-                    str(self.port),
-                ],
+                [sys.executable, "-B", ROOT + "/server/cluster.py", BIN, *flags],
                 stdin=terminal,
                 stdout=out,
                 stderr=out,
@@ -53,9 +49,20 @@ class Shown:
             )
         os.close(terminal)
 
+    def close(self):
+        """Closes the terminal, and waits until the program exits."""
+        os.close(self.keyboard)
+        self.proc.wait(PATIENCE)
+
     def text(self):
         with open(self.out, encoding="utf-8") as f:
             return f.read()
+
+    def text_after(self, marker):
+        return self.text().partition(marker)[2]
+
+    def wait_for(self, text, failure):
+        until(lambda: text in self.text(), failure)
 
     def type(self, line):
         os.write(self.keyboard, line.encode() + b"\n")
@@ -64,11 +71,8 @@ class Shown:
         """Types `status`. Returns: {name: [role, term, committed, applied]}."""
         before = len(self.text())
         self.type("status")
-        table = re.compile(
-            r"^member +role +term +committed +applied\n(a .*)\n(b .*)\n(c .*)\n", re.M
-        )
-        until(lambda: table.search(self.text(), before), "no table is shown")
-        lines = table.search(self.text(), before).groups()
+        until(lambda: STATUS_TABLE.search(self.text(), before), "no table is shown")
+        lines = STATUS_TABLE.search(self.text(), before).groups()
         assert all(len(line) <= 60 for line in lines), lines
         return {line[0]: re.split("  +", line)[1:] for line in lines}
 
@@ -76,18 +80,14 @@ class Shown:
         return [int(pid) for pid in re.findall(r"starts, process (\d+)", self.text())]
 
     def ctl(self, member, *words):
-        done = subprocess.run(
-            [
-                BIN + "/etcdctl",
-                "--endpoints",
-                f"127.0.0.1:{self.port + 2 * 'abc'.index(member)}",
-                *words,
-            ],
-            capture_output=True,
-            text=True,
-            check=False,
-        )
+        port = self.port + 2 * "abc".index(member)
+        command = [BIN + "/etcdctl", "--endpoints", f"127.0.0.1:{port}", *words]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
         return done.stdout if done.returncode == 0 else ""
+
+    def put_at_each(self, members, value):
+        """Returns whether each of the members accepts a write."""
+        return all(self.ctl(member, "put", "k", value) for member in members)
 
     def leader(self, among):
         """The member among these that says that it leads."""
@@ -99,7 +99,7 @@ class Shown:
         return ""
 
 
-def is_there(pid):
+def is_running(pid):
     with contextlib.suppress(ProcessLookupError):
         os.kill(pid, 0)
         return True
@@ -108,51 +108,47 @@ def is_there(pid):
 
 def is_settled(table):
     """Whether one member leads, and all have applied the same entries."""
+    roles = sorted(row[0] for row in table.values())
     numbers = {tuple(row[1:]) for row in table.values()}
-    _, committed, applied = min(numbers)
-    return (
-        sorted(row[0] for row in table.values()) == ["follower", "follower", "leader"]
-        and len(numbers) == 1
-        and committed == applied != "0"
-    )
+    if roles != ["follower", "follower", "leader"] or len(numbers) != 1:
+        return False
+    _, committed, applied = numbers.pop()
+    return committed == applied and applied != "0"
 
 
 def test_the_leader_is_killed_and_comes_back():
     with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
-        shown = Shown(folder)
-        try:
-            until(lambda: "LEADS in term" in shown.text(), "nobody leads")
-            until(lambda: shown.ctl("a", "put", "k", "1"), "nothing can be written")
-            old = shown.leader("abc") or "a"
-            before = len(shown.text())
-            shown.type("kill " + old)
-            until(
-                lambda: f"{old} | has ended (SIGKILL)" in shown.text(), "the leader is still there"
-            )
+        with contextlib.closing(Terminal(folder)) as terminal:
+            terminal.wait_for("LEADS in term", "nobody leads")
+            until(lambda: terminal.ctl("a", "put", "k", "1"), "nothing can be written")
+
+            old = terminal.leader("abc") or "a"
+            before = len(terminal.text())
+            terminal.type("kill " + old)
+            terminal.wait_for(f"{old} | has ended (SIGKILL)", "the leader is still there")
             others = "abc".replace(old, "")
-            until(lambda: shown.leader(others), "no other leads")
-            until(lambda: "LEADS in term" in shown.text()[before:], "it does not say so")
-            output = shown.text()[before:]
+            until(lambda: terminal.leader(others), "no other leads")
+            until(lambda: "LEADS in term" in terminal.text()[before:], "it does not say so")
+
+            output = terminal.text()[before:]
             assert f"is refused by {old}, whose process must have ended" in output, output
-            assert (
-                "asks at once who would vote for it" in output and "times out in term" not in output
-            ), output
-            equal(["down", "-", "-", "-"], shown.status()[old])
-            until(lambda: shown.ctl(others[0], "put", "k", "2"), "two cannot write")
-            shown.type("start")
+            assert "asks at once who would vote for it" in output, output
+            assert "times out in term" not in output, output
+            equal(["down", "-", "-", "-"], terminal.status()[old])
+            until(lambda: terminal.ctl(others[0], "put", "k", "2"), "two cannot write")
+
+            terminal.type("start")
             until(
-                lambda: shown.ctl(old, "get", "k", "--print-value-only") == "2\n",
+                lambda: terminal.ctl(old, "get", "k", "--print-value-only") == "2\n",
                 "it does not catch up",
             )
-            equal(4, len(shown.pids()))
+            equal(4, len(terminal.pids()))
             until(
-                lambda: is_settled(shown.status()),
+                lambda: is_settled(terminal.status()),
                 "status does not show one leader and equal progress",
             )
-        finally:
-            os.close(shown.keyboard)  # and with it the terminal
-            shown.proc.wait(PATIENCE)
-        equal([], [pid for pid in shown.pids() if is_there(pid)])
+
+        equal([], [pid for pid in terminal.pids() if is_running(pid)])
         for name in "abc":
             with open(f"{folder}/data/{name}.log", encoding="utf-8") as log:
                 assert not SANITIZER.search(log.read()), name
@@ -161,30 +157,23 @@ def test_the_leader_is_killed_and_comes_back():
 def test_a_pause_leads_to_an_election_timeout():
     """With a and b paused, c times out whatever its role is, because a leader without a majority
     steps down."""
-    with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
-        shown = Shown(folder)
-        try:
-            until(
-                lambda: all(shown.ctl(name, "put", "k", "1") for name in "abc"),
-                "nothing can be written",
-            )
-            shown.type("pause a\npause b")
-            until(lambda: "b | is paused" in shown.text(), "the pause is not reported")
-            until(
-                lambda: "c | times out in term" in shown.text().partition("b | is paused")[2],
-                "c does not time out",
-            )
-            assert "at once who" not in shown.text().partition("a | is paused")[2], shown.text()
-            until(lambda: shown.status()["c"][0] == "no leader", "status shows a leader for c")
-            equal([["paused", "-", "-", "-"]] * 2, [shown.status()[name] for name in "ab"])
-            shown.type("continue")
-            until(
-                lambda: all(shown.ctl(name, "put", "k", "2") for name in "ab"),
-                "they do not continue",
-            )
-        finally:
-            os.close(shown.keyboard)
-            shown.proc.wait(PATIENCE)
+    with (
+        tempfile.TemporaryDirectory(prefix="raftlab-") as folder,
+        contextlib.closing(Terminal(folder)) as terminal,
+    ):
+        until(lambda: terminal.put_at_each("abc", "1"), "nothing can be written")
+
+        terminal.type("pause a\npause b")
+        terminal.wait_for("b | is paused", "the pause is not reported")
+        timeout = "c | times out in term"
+        until(lambda: timeout in terminal.text_after("b | is paused"), "c does not time out")
+        assert "at once who" not in terminal.text_after("a | is paused"), terminal.text()
+        until(lambda: terminal.status()["c"][0] == "no leader", "status shows a leader for c")
+        for name in "ab":
+            equal(["paused", "-", "-", "-"], terminal.status()[name])
+
+        terminal.type("continue")
+        until(lambda: terminal.put_at_each("ab", "2"), "they do not continue")
 
 
 if __name__ == "__main__":

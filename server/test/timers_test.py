@@ -64,13 +64,16 @@ def expect_lifetime(s, key, seconds, **more):
 
 @simulated.test
 def test_expiry_deletes_the_keys():
-    """They go in one revision, in their order."""
+    """The keys are deleted in one revision, in key order."""
     s = Server()
     ok(s.put("other"))
     with takes(5):
         grant(s, 7, 5, "bca")
-        equal((0, 6, "abc"), watch(s, {"key": b64("a"), "range_end": b64("z")})())
-    equal((None, "", []), (s.get("a"), s.get("other"), leases(s)))
+        receive = watch(s, {"key": b64("a"), "range_end": b64("z")})
+        equal((0, 6, "abc"), receive())
+    equal(None, s.get("a"))
+    equal("", s.get("other"))
+    equal([], leases(s))
 
 
 @simulated.test
@@ -81,6 +84,7 @@ def test_a_keepalive_or_a_restart_gives_the_whole_time_again():
         time.sleep(4.9)
         equal("5", ok(s.post("lease/keepalive", ID=7))["result"]["TTL"])
     expect_lifetime(s, "a", 5)
+
     grant(s, 7, 5, "a")
     for end in s.kill, s.stop:
         time.sleep(4)
@@ -88,14 +92,15 @@ def test_a_keepalive_or_a_restart_gives_the_whole_time_again():
         s.launch()
     # a new leader adds an election timeout; launch() has taken the rest
     expect_lifetime(s, "a", 5.95)
+
     s.restart()
-    equal(("5", []), (ok(s.range("a"))["header"]["revision"], leases(s)))
+    equal("5", ok(s.range("a"))["header"]["revision"])
+    equal([], leases(s))
 
 
 @simulated.test
 def test_keepalive_waits_for_the_revocation():
-    """An expired lease must not be renewed, and its keys are gone when the client learns of its
-    end."""
+    """An expired lease is not renewed, and its keys are gone when the client learns of that."""
     s = Server()
     grant(s, 8, 100)
     grant(s, 7, 2, "a")
@@ -104,17 +109,24 @@ def test_keepalive_waits_for_the_revocation():
     c.open(LEASE + "KeepAlive", None)
     c.send(field(1, 8), last=False)
     c.receive()
+
     s.pause()
     time.sleep(2.1)
     for lease in 7, 8:
         c.send(field(1, lease), last=False)
     s.faults.sync_delay_ns = 200_000_000
     s.pause(False)
-    answers = [
-        protobuf.decode("LeaseKeepAliveResponse", c.receive(), as_json=True) for _ in range(2)
-    ]
-    equal([("7", None), ("8", "100")], [(answer["ID"], answer.get("TTL")) for answer in answers])
+
+    for want in ("7", None), ("8", "100"):
+        answer = protobuf.decode("LeaseKeepAliveResponse", c.receive(), as_json=True)
+        equal(want, (answer["ID"], answer.get("TTL")))
     equal(None, s.get("a", serializable=True))
+
+
+def call_all_at_once(c, path, requests):
+    calls = [c.open(path, message(request)) for request in requests]
+    for call in calls:
+        equal("0", c.wait(call).result[0])
 
 
 @simulated.test
@@ -126,24 +138,21 @@ def test_many_leases_expire_at_once():
     many = range(1, 1201)
     grant(s, 5000, 1000)
     clock.restart()
-    for path, body in (
-        (LEASE + "Grant", lambda n: field(1, 2) + field(2, n)),
-        (PUT, lambda n: field(1, f"k{n}") + field(3, n)),
-    ):
-        for call in [c.open(path, message(body(n))) for n in many]:
-            equal("0", c.wait(call).result[0])
+    call_all_at_once(c, LEASE + "Grant", [field(1, 2) + field(2, n) for n in many])  # TTL, ID
+    call_all_at_once(c, PUT, [field(1, f"k{n}") + field(3, n) for n in many])  # key, lease
     ok(s.put("k1", lease=5000))
+
     for second, least, most in (1.99, 1201, 1201), (2.49, 701, 1200), (2.99, 201, 700):
         clock.sleep_until(second * 1e6)
         assert least <= len(leases(s)) <= most, (second, len(leases(s)))
     for n in many[::10]:
         c.open(LEASE + "Revoke", message(field(1, n)))
+
     clock.sleep_until(3.6e6)
     for _ in range(2):
-        equal(
-            (["5000"], ["5000"]),
-            (leases(s), [kv["lease"] for kv in ok(s.range("k", range_end=b64("l")))["kvs"]]),
-        )
+        equal(["5000"], leases(s))
+        kvs = ok(s.range("k", range_end=b64("l")))["kvs"]
+        equal(["5000"], [kv["lease"] for kv in kvs])
         s.restart()
     equal(0, s.stop())
 
@@ -155,9 +164,8 @@ def test_a_lease_expires_while_it_waits_for_a_lock():
     ok(s.post("lock/lock", name=b64("n"), lease=5))
     with takes(3):
         grant(s, 6, 3)
-        equal(
-            (500, "mutex: session is expired"), error(s.post("lock/lock", name=b64("n"), lease=6))
-        )
+        answer = s.post("lock/lock", name=b64("n"), lease=6)
+        equal((500, "mutex: session is expired"), error(answer))
     equal(("", None), (s.get("n/5"), s.get("n/6")))
 
 
@@ -169,6 +177,7 @@ def test_an_unused_token_expires():
     ok(s.post("auth/user/grant", user="root", role="root"))
     ok(s.post("auth/enable"))
     token = {"Authorization": ok(s.post("auth/authenticate", name="root", password="x"))["token"]}
+
     grant(s, 5, 5, "a", headers=token)
     expect_lifetime(s, "a", 5, headers=token)
     for seconds, answer in (
@@ -198,8 +207,7 @@ def test_progress_notify():
 
 @simulated.test
 def test_no_progress_before_the_beginning():
-    """A client resumes from the revision of a notice, and would get events that it did not ask
-    for."""
+    """A client would resume from the notice's revision, and get events that it did not ask for."""
     s = Server("--experimental-watch-progress-notify-interval=2s")
     receive = watch(
         s,
@@ -208,6 +216,7 @@ def test_no_progress_before_the_beginning():
     )
     equal([(1, 1, "")] * 2, [receive(), receive()])
     equal((1, 1, ""), receive({"progress_request": {}}))
+
     for _ in range(4):
         ok(s.put("c"))
     equal({(0, 5, ""), (1, 5, "")}, {receive(), receive()})
@@ -241,6 +250,7 @@ def test_periodic_compaction():
         ok(s.put("a"))
         seen.append(oldest())
     equal([1] * 21 + [11] * 4, seen)
+
     s.stop()
     s.launch()
     equal(seen[-1], oldest())
@@ -251,7 +261,8 @@ def test_the_wall_clock_jumps():
     """By days and by years, and back across a restart."""
 
     def year():
-        return int(json.loads(s.log_text().splitlines()[-1])["ts"][:4])
+        last_line = json.loads(s.log_text().splitlines()[-1])
+        return int(last_line["ts"][:4])
 
     s = Server()
     c = s.grpc()
@@ -265,11 +276,13 @@ def test_the_wall_clock_jumps():
         equal("0", c.call(PUT, field(1, "b"), extra=[("grpc-timeout", "1S")]).result[0])
         equal(str(998 - n), ok(s.post("lease/timetolive", ID=1))["TTL"])
     expect_lifetime(s, "s", 10 - clock.now() / 1e6)
+
     before = year()
     s.faults.wall_offset_ns = -400 * DAY * 10**9
     s.restart()
     assert year() < before
-    equal(("5", ""), (ok(s.range("a"))["kvs"][0]["version"], s.get("l")))
+    equal("5", ok(s.range("a"))["kvs"][0]["version"])
+    equal("", s.get("l"))
 
 
 if __name__ == "__main__":

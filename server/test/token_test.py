@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""How a client brings its token: in each form, by each way in."""
+"""A client may send its token in several forms, over each transport."""
 
 import http.client
 import json
@@ -17,16 +17,15 @@ CREATE = json.dumps({"create_request": {"key": b64("a")}})
 
 
 def forms(token):
-    """What stands for the token, and what stands for none that there is."""
-    good = [
-        form % token
-        for form in ("%s", "Bearer %s", "bearer %s", "BEARER %s", "Bearer   %s", "Bearer\t%s")
-    ]
-    return good, ["no", "Bearer no", "Bearer", "Basic " + token, "Bearer" + token]
+    """Returns the header values that are valid forms of the token, and some invalid ones."""
+    prefixes = ("", "Bearer ", "bearer ", "BEARER ", "Bearer   ", "Bearer\t")
+    good = [prefix + token for prefix in prefixes]
+    bad = ["no", "Bearer no", "Bearer", "Basic " + token, "Bearer" + token]
+    return good, bad
 
 
 def ask(port, path, fields, body=""):
-    """POST; gives the status and the text."""
+    """Sends a POST. Returns the status and the body."""
     conn = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
     conn.request("POST", path, body, fields)
     answer = conn.getresponse()
@@ -37,9 +36,8 @@ def ask(port, path, fields, body=""):
 
 def test_tokens():
     with Server(args=[*COST, "--lab-page"]) as s:
-        added = call(
-            s, "cluster/member/add", {"peerURLs": ["http://127.0.0.1:1"], "isLearner": True}
-        )
+        learner = {"peerURLs": ["http://127.0.0.1:1"], "isLearner": True}
+        added = call(s, "cluster/member/add", learner)
         enable(s)
         token = login(s, "root", "x")
         for check in (by_http, by_grpc, by_the_page, by_the_port_for_members, by_websocket):
@@ -65,9 +63,7 @@ def by_grpc(s, token, _):
 
         def put(name, value):
             stream = c.open("/etcdserverpb.KV/Put", message(field(1, b"a")), extra=[(name, value)])
-            while not c.streams[stream].done:
-                c.step()
-            return c.streams[stream].result
+            return c.wait(stream).result
 
         for name in ("authorization", "token"):
             for value in good:
@@ -77,7 +73,7 @@ def by_grpc(s, token, _):
 
 
 def by_websocket(s, token, _):
-    """A browser closes one that answers none of its protocols, and compares letter by letter."""
+    """The server must echo one of the offered protocols exactly, or a browser disconnects."""
 
     def watch(fields):
         with WebSocket(s.port, "/v3/watch", fields) as w:
@@ -85,7 +81,9 @@ def by_websocket(s, token, _):
             lines = [line.split(": ") for line in w.head.splitlines()]
             protocols = [line[1] for line in lines if line[0].lower() == "sec-websocket-protocol"]
             reason = w.next()["result"].get("cancel_reason")
-            return protocols, reason and reason.split(" desc = ")[-1]
+            if reason:
+                reason = reason.split(" desc = ")[-1]
+            return protocols, reason
 
     for offered, answered in (
         ("Bearer, %s", "Bearer"),
@@ -94,11 +92,8 @@ def by_websocket(s, token, _):
         ("chat, Bearer, %s, v2.chat", "Bearer"),
         ("Bearer\r\nSec-WebSocket-Protocol: %s", "Bearer"),
     ):
-        equal(
-            ([answered], None),
-            watch("Sec-WebSocket-Protocol: " + offered % token + "\r\n"),
-            offered,
-        )
+        protocols = offered % token
+        equal(([answered], None), watch(f"Sec-WebSocket-Protocol: {protocols}\r\n"), offered)
     for fields in ("Authorization: Bearer %s\r\n", "Cookie: a=b; token=%s\r\n"):
         equal(([], None), watch(fields % token), fields)
     equal((["Bearer"], INVALID), watch("Sec-WebSocket-Protocol: Bearer, no\r\n"))
@@ -107,7 +102,7 @@ def by_websocket(s, token, _):
 
 
 def by_the_page(s, token, _):
-    """Another member, which asks for a client's sake, has to say for whom."""
+    """A member that fetches events for a client must pass on the client's token."""
 
     def watch(port, fields):
         conn = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
@@ -119,25 +114,21 @@ def by_the_page(s, token, _):
     good, bad = forms(token)
     for port in (s.port, s.peer_port):
         for value in good + bad:
-            equal(
-                200 if value in good else 401, watch(port, {"Authorization": value}), (port, value)
-            )
+            want = 200 if value in good else 401
+            equal(want, watch(port, {"Authorization": value}), (port, value))
         equal(401, watch(port, {}), port)
 
 
 def by_the_port_for_members(s, token, learner):
-    """Another member passes on what its client has said; but anybody may reach this port."""
+    """A forwarded promotion needs the client's token, since anybody may reach the peer port."""
 
     def promote(fields):
-        return ask(s.peer_port, "/members/promote/%s" % learner, fields)
+        return ask(s.peer_port, f"/members/promote/{learner}", fields)
 
     good, bad = forms(token)
+    not_in_sync = "etcdserver: can only promote a learner member which is in sync with leader"
     for value in good:
-        equal(
-            (412, "etcdserver: can only promote a learner member which is in sync with leader"),
-            promote({"Authorization": value}),
-            value,
-        )
+        equal((412, not_in_sync), promote({"Authorization": value}), value)
     for value in bad:
         equal((401, INVALID), promote({"Authorization": value}), value)
     equal((401, EMPTY), promote({}))

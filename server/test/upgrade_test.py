@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""How a cluster of ours comes to be: of a real one, whose members are replaced one after the other,
-of one snapshot file, and of a lone member with the data of an early release."""
+"""Three ways to get a cluster of ours: replace the members of a real cluster one by one, restore a
+snapshot, or grow a single member that has the data of an early release."""
 
 import contextlib
 import json
 import os
 import subprocess
 import tarfile
+from functools import partial
 
 import testlib
 from clusters.members import PROGRAMS, Cluster, Member
@@ -19,10 +20,19 @@ from testlib import BIN, equal, until
 EARLY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "records", "early-release.tar.xz")
 
 
+def expect_new_version(member):
+    def cluster_version():
+        _, page = member.http("/version")
+        return json.loads(page)["etcdcluster"]
+
+    until(lambda: cluster_version() == "3.6.0", "its version stays")
+    member.put("new", member.name)
+
+
 def upgrade(old):
-    """Clients write meanwhile. At the end nothing holds the cluster at its old version."""
+    """Replaces each member while clients write. The cluster version then rises."""
     with Cluster((old, old, old)) as c:
-        c.flags_of_ours = []  # none has to come back
+        c.flags_of_ours = []  # no limit on the version, since no old member returns
         c.members[0].put("old", "x")
         with Writers(c, "upgraded") as w:
             for m in list(c.members):
@@ -31,18 +41,14 @@ def upgrade(old):
                 new = c.add("ours", by, m.name)
                 equal("x", new.get("old"))
                 w.go_on()
+
         c.same()
         for m in c.members:
-            until(
-                lambda m=m: json.loads(m.http("/version")[1])["etcdcluster"] == "3.6.0",
-                "its version stays",
-            )
-            m.put("new", m.name)
+            expect_new_version(m)
 
 
 def upgrade_in_place(old):
-    """Each member is stopped or killed, and ours started in its data directory, while clients
-    write."""
+    """Stops or kills each member, and starts ours in its data directory, while clients write."""
     with Cluster((old, old, old)) as c:
         c.flags_of_ours = []
         c.members[0].put("old", "x")
@@ -53,13 +59,10 @@ def upgrade_in_place(old):
                 m.start(kind="ours")
                 equal("x", m.get("old"))
                 w.go_on()
+
         c.same()
         for m in c.members:
-            until(
-                lambda m=m: json.loads(m.http("/version")[1])["etcdcluster"] == "3.6.0",
-                "its version stays",
-            )
-            m.put("new", m.name)
+            expect_new_version(m)
 
 
 def upgrade_unapplied(old):
@@ -79,42 +82,32 @@ def upgrade_unapplied(old):
         c.same()
 
 
+def run(*command):
+    subprocess.run(command, check=True, capture_output=True)
+
+
 @contextlib.contextmanager
 def restored(saved, kind, tool):
-    """Three members of this kind, restored by tool from the snapshot of a cluster of the kind
-    saved."""
+    """Saves a snapshot of a cluster of the kind `saved`. Yields a cluster of `kind` that `tool` has
+    restored from it."""
     with Cluster((saved, saved, saved)) as c, Cluster((kind, kind, kind), begins=False) as new:
         for n in range(50):
-            c.members[n % 3].put("saved/%d" % n, str(n))
+            c.members[n % 3].put(f"saved/{n}", str(n))
         equal(50, len(c.members[1].range("saved/")))  # now it has applied them all
         path = os.path.join(c.dir, "saved.db")
-        subprocess.run(
-            [BIN + "/etcdctl", "--endpoints", c.members[1].client, "snapshot", "save", path],
-            check=True,
-            capture_output=True,
-        )
-        everybody = ",".join("%s=%s" % (m.name, m.peer) for m in new.members)
+        run(BIN + "/etcdctl", "--endpoints", c.members[1].client, "snapshot", "save", path)
+
+        everybody = ",".join(f"{m.name}={m.peer}" for m in new.members)
         for m in new.members:
-            subprocess.run(
-                [
-                    tool,
-                    "snapshot",
-                    "restore",
-                    path,
-                    "--name",
-                    m.name,
-                    "--data-dir",
-                    m.dir,
-                    "--initial-cluster",
-                    everybody,
-                    "--initial-advertise-peer-urls",
-                    m.peer,
-                    "--initial-cluster-token",
-                    new.token,
-                ],
-                check=True,
-                capture_output=True,
-            )
+            flags = [
+                f"--name={m.name}",
+                f"--data-dir={m.dir}",
+                f"--initial-cluster={everybody}",
+                f"--initial-advertise-peer-urls={m.peer}",
+                f"--initial-cluster-token={new.token}",
+            ]
+            run(tool, "snapshot", "restore", path, *flags)
+
         for m in new.members:
             m.start()
         for m in new.members:
@@ -124,7 +117,7 @@ def restored(saved, kind, tool):
 
 
 def restore(kind):
-    """Three of ours begin with what one member had; each is told the same, and its own name."""
+    """Three of ours are restored from the snapshot of one member."""
     with restored(kind, "ours", BIN + "/etcdutl") as c:
         c.same()
 
@@ -134,21 +127,22 @@ def upgrade_restored():
     count them, neither in a data directory that it takes over, nor in a snapshot that the leader
     sends."""
     with restored("3.4", "3.4", os.path.join(os.path.dirname(PROGRAMS["3.4"]), "etcdctl")) as c:
-        leader, (in_place, replaced) = c.leader(), c.followers()
+        leader = c.leader()
+        in_place, replaced = c.followers()
         c.remove(replaced, leader)
         c.outgrow_log()
         new = c.add("ours", leader, replaced.name)
         new.put("joined", "x")
         assert new.snapshots(), "it has caught up by the log"
+
         in_place.stop()
         in_place.start(kind="ours")
         leader.kill()
         for m in new, in_place:
             m.put("upgraded", m.name)
-            equal(
-                sorted(one.peer for one in c.members),
-                sorted(one["peerURLs"][0] for one in m.call("cluster/member/list")["members"]),
-            )
+            listed = m.call("cluster/member/list")["members"]
+            urls = sorted(one["peerURLs"][0] for one in listed)
+            equal(sorted(one.peer for one in c.members), urls)
 
 
 def grow():
@@ -160,12 +154,14 @@ def grow():
             tar.extractall(lone.dir)
         lone.start()
         equal(40, len(lone.range("early/")))
+
         c.ids()
-        lone.call("cluster/member/update", ID=lone.id, peerURLs=[lone.peer])  # it was elsewhere
+        lone.call("cluster/member/update", ID=lone.id, peerURLs=[lone.peer])  # it had another URL
         for _ in range(2):
             new = c.add("ours", lone)
             equal(40, len(new.range("early/")))
             new.put("grown", new.name)
+
         lone.kill()
         for m in c.members[1:]:
             m.put("without", m.name)
@@ -178,14 +174,11 @@ def tests():
     found = {"test_a_lone_member_of_an_early_release_grows": grow}
     for kind in sorted(PROGRAMS):
         if kind != "ours":
-            found["test_members_of_%s_are_replaced" % kind] = lambda kind=kind: upgrade(kind)
-            found["test_members_of_%s_are_upgraded_in_place" % kind] = lambda kind=kind: (
-                upgrade_in_place(kind)
-            )
-            found["test_members_of_%s_are_upgraded_unapplied" % kind] = lambda kind=kind: (
-                upgrade_unapplied(kind)
-            )
-        found["test_three_are_restored_from_one_of_%s" % kind] = lambda kind=kind: restore(kind)
+            prefix = f"test_members_of_{kind}_are"
+            found[f"{prefix}_replaced"] = partial(upgrade, kind)
+            found[f"{prefix}_upgraded_in_place"] = partial(upgrade_in_place, kind)
+            found[f"{prefix}_upgraded_unapplied"] = partial(upgrade_unapplied, kind)
+        found[f"test_three_are_restored_from_one_of_{kind}"] = partial(restore, kind)
     if "3.4" in PROGRAMS:
         found["test_restored_members_of_3.4_are_upgraded"] = upgrade_restored
     return found

@@ -1,21 +1,40 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A websocket of a client, frame by frame."""
+"""A websocket client that sends and receives single frames."""
 
-import itertools
 import json
 import socket
 import struct
 from types import TracebackType
 from typing import Any
 
-MASK = b"\1\2\3\4"
+# The opcodes of a frame (RFC 6455, section 5.2).
+CONTINUATION = 0
 TEXT = 1
 CLOSE = 8
+PING = 9
+PONG = 10
+
+# The first byte of a frame.
+FIN = 0x80
+OPCODE_BITS = 0x0F
+# The second byte has the length, or announces a longer field for it.
+MASKED = 0x80
+LENGTH_16 = 126
+LENGTH_64 = 127
+
+MASK = b"\1\2\3\4"
+
+
+def apply_mask(data: bytes) -> bytes:
+    """XORs the data as one large integer, which is much faster than a loop over its bytes."""
+    repeats = len(data) // len(MASK) + 1
+    key = (MASK * repeats)[: len(data)]
+    masked = int.from_bytes(data, "big") ^ int.from_bytes(key, "big")
+    return masked.to_bytes(len(data), "big")
 
 
 class WebSocket:
-    """`fields`: more lines of the request's head. `seconds`: so long it waits for the next
-    frame."""
+    """`fields`: more header lines for the request. `seconds`: the timeout of each read."""
 
     def __init__(
         self,
@@ -27,14 +46,18 @@ class WebSocket:
     ) -> None:
         self.sock = socket.create_connection((address, port), timeout=seconds)
         self.file = self.sock.makefile("rb")
-        self.sock.sendall(
-            (
-                f"GET {path} HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n{fields}"
-                "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n\r\n"
-            ).encode()
+        request = (
+            f"GET {path} HTTP/1.1\r\nHost: x\r\n"
+            f"Upgrade: websocket\r\nConnection: Upgrade\r\n{fields}"
+            "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n\r\n"
         )
-        lines = iter(self.file.readline, b"")  # the connection may end before the head does
-        self.head = b"".join(itertools.takewhile(lambda line: line != b"\r\n", lines)).decode()
+        self.sock.sendall(request.encode())
+
+        self.head = ""
+        for line in self.file:  # the connection may end before the head does
+            if line == b"\r\n":
+                break
+            self.head += line.decode()
 
     def __enter__(self) -> "WebSocket":
         return self
@@ -54,14 +77,12 @@ class WebSocket:
     def send(self, data: bytes | str, opcode: int = TEXT, last: bool = True) -> None:
         if isinstance(data, str):
             data = data.encode()
-        size = (
-            bytes([128 | len(data)]) if len(data) < 126 else b"\xfe" + struct.pack(">H", len(data))
-        )
-        key = (MASK * (len(data) // 4 + 1))[: len(data)]
-        masked = (int.from_bytes(data, "big") ^ int.from_bytes(key, "big")).to_bytes(
-            len(data), "big"
-        )
-        self.sock.sendall(bytes([opcode | 128 * last]) + size + MASK + masked)
+        first = FIN | opcode if last else opcode
+        if len(data) < LENGTH_16:
+            head = bytes([first, MASKED | len(data)])
+        else:
+            head = struct.pack(">BBH", first, MASKED | LENGTH_16, len(data))
+        self.sock.sendall(head + MASK + apply_mask(data))
 
     def take(self) -> tuple[int, bytes]:
         """The next frame: (opcode, data)."""
@@ -69,9 +90,11 @@ class WebSocket:
         if len(head) < 2:
             raise EOFError
         first, size = head
-        if size > 125:
-            size = int.from_bytes(self.file.read(2 if size == 126 else 8), "big")
-        return first & 15, self.file.read(size)
+        if size == LENGTH_16:
+            size = int.from_bytes(self.file.read(2), "big")
+        elif size >= LENGTH_64:
+            size = int.from_bytes(self.file.read(8), "big")
+        return first & OPCODE_BITS, self.file.read(size)
 
     def next(self) -> dict[str, Any]:
         """The next message."""

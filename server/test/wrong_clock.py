@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Shows a program a clock that jumps: by a small library that is loaded before all others. (Not
-libfaketime: with it, waits of another thread for a time of the monotonic clock end at once.)"""
+"""Makes the wall clock of a program jump, through a small LD_PRELOAD library.
+
+libfaketime won't do: with it, other threads' waits on the monotonic clock end at once."""
 
 import os
 import struct
@@ -21,13 +22,16 @@ CLOCK = r"""
 
 #define REAL(f) ((__typeof__(&f))dlsym(RTLD_NEXT, #f))
 
-/* By how many seconds the clock is wrong: what stands in the file $CLOCK, at any time. */
+/* The clock's offset in seconds. The file $CLOCK holds it, and may change at any time. */
 static long jump(void)
 {
     static const volatile long *seconds;
 
-    if (!seconds)
-        seconds = mmap(NULL, sizeof *seconds, PROT_READ, MAP_SHARED, open(getenv("CLOCK"), O_RDONLY), 0);
+    if (!seconds) {
+        int fd = open(getenv("CLOCK"), O_RDONLY);
+
+        seconds = mmap(NULL, sizeof *seconds, PROT_READ, MAP_SHARED, fd, 0);
+    }
     return *seconds;
 }
 
@@ -58,7 +62,7 @@ time_t time(time_t *to)
     return now.tv_sec;
 }
 
-/* gRPC's threads wait for each other until a time of this clock. */
+/* gRPC's threads wait on futexes, with deadlines on the wall clock. */
 long syscall(long number, ...)
 {
     struct timespec until;
@@ -90,15 +94,16 @@ def build(library: str) -> None:
 
 
 class Clock:
-    """One that is right until it jumps. Programs that are started with env go by it."""
+    """The wall clock of the programs that are started with `env`. It is right until it jumps."""
 
     def __init__(self, library: str, file: str) -> None:
-        """file: a new one, where they look for how wrong it is."""
+        """file: a new file, which holds the clock's offset."""
         self.file = file
         self.jump(0)
         self.env = {"LD_PRELOAD": library, "CLOCK": file}
 
     def jump(self, seconds: int) -> None:
-        """From now on it is wrong by so much."""
-        with open(self.file, "r+b" if os.path.exists(self.file) else "wb") as file:
+        """Sets the clock's offset from the true time."""
+        mode = "r+b" if os.path.exists(self.file) else "wb"  # never truncate a mapped file
+        with open(self.file, mode) as file:
             file.write(struct.pack("l", seconds))
