@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes elements. Texts from a run stay texts and never become markup.
 
+const isOmitted = (value) => value === undefined || value === null || value === false;
+
+// Makes an HTML element. Properties and children that are undefined, null or false are left out.
 export function el(tag, props = {}, ...children) {
-	const e = document.createElement(tag);
+	const element = document.createElement(tag);
 	for (const [name, value] of Object.entries(props)) {
-		if (value === undefined || value === null || value === false) continue;
-		if (name === "class") e.className = value;
-		else if (name.startsWith("on")) e.addEventListener(name.slice(2), value);
-		else e.setAttribute(name, value === true ? "" : value);
+		if (isOmitted(value)) continue;
+		if (name === "class") element.className = value;
+		else if (name.startsWith("on")) element.addEventListener(name.slice(2), value);
+		else element.setAttribute(name, value === true ? "" : value);
 	}
-	e.append(...children.flat().filter((c) => c !== undefined && c !== null && c !== false));
-	return e;
+	element.append(...children.flat().filter((child) => !isOmitted(child)));
+	return element;
 }
 
 // The root element of the page that has made this page and shows it in a frame, or undefined. This
@@ -63,23 +66,17 @@ const FILLED = new Set(["back", "next", "play", "theme"]);
 
 // An SVG element.
 export function shape(tag, props, ...children) {
-	const e = document.createElementNS("http://www.w3.org/2000/svg", tag);
-	for (const [name, value] of Object.entries(props)) e.setAttribute(name, value);
-	e.append(...children);
-	return e;
+	const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
+	for (const [name, value] of Object.entries(props)) element.setAttribute(name, value);
+	element.append(...children);
+	return element;
 }
 
 export function icon(name) {
-	return shape(
-		"svg",
-		{
-			viewBox: "0 0 24 24",
-			"aria-hidden": "true",
-			class: FILLED.has(name) ? "icon filled" : "icon",
-		},
-		shape("path", { d: ICONS[name] }),
-		...(name === "theme" ? [shape("circle", { cx: 12, cy: 12, r: 9, fill: "none" })] : []),
-	);
+	const parts = [shape("path", { d: ICONS[name] })];
+	if (name === "theme") parts.push(shape("circle", { cx: 12, cy: 12, r: 9, fill: "none" }));
+	const classes = FILLED.has(name) ? "icon filled" : "icon";
+	return shape("svg", { viewBox: "0 0 24 24", "aria-hidden": "true", class: classes }, ...parts);
 }
 
 // A button with an icon. The label is its name and its tooltip.
@@ -98,32 +95,36 @@ export function iconButton(name, label, onclick, props = {}) {
 	);
 }
 
+function copyBySelection(text) {
+	const area = el("textarea", { class: "unseen", "aria-hidden": "true", tabindex: "-1" });
+	const focused = document.activeElement;
+	area.value = text;
+	document.body.append(area);
+	area.select();
+	try {
+		return document.execCommand("copy");
+	} finally {
+		area.remove();
+		focused?.focus?.();
+	}
+}
+
 // Copying works from file:// too, where a page may not have navigator.clipboard.
 export async function copyText(text) {
 	try {
 		await navigator.clipboard.writeText(text);
 		return true;
 	} catch {
-		const area = el("textarea", { class: "unseen", "aria-hidden": "true", tabindex: "-1" });
-		const had = document.activeElement;
-		area.value = text;
-		document.body.append(area);
-		area.select();
-		let done = false;
-		try {
-			done = document.execCommand("copy");
-		} finally {
-			area.remove();
-			had?.focus?.();
-		}
-		return done;
+		return copyBySelection(text);
 	}
 }
+
+const DOWNLOAD_URL_LIFETIME_MS = 10000;
 
 export function saveFile(text, name, type = "text/plain") {
 	const url = URL.createObjectURL(new Blob([text], { type }));
 	el("a", { href: url, download: name }).click();
-	setTimeout(() => URL.revokeObjectURL(url), 10000);
+	setTimeout(() => URL.revokeObjectURL(url), DOWNLOAD_URL_LIFETIME_MS);
 }
 
 // The value that an earlier visit has stored, or undefined. A page from the disk may have no

@@ -19,23 +19,27 @@ export class Frames {
 	// draw(real) draws a frame. It returns the milliseconds until the next frame, or Infinity if no
 	// frame is needed.
 	constructor(draw) {
-		Object.assign(this, { draw, asked: 0, later: 0 });
+		this.draw = draw;
+		this.request = 0; // the pending animation frame
+		this.timer = 0;
 	}
 
 	wake() {
-		this.asked ||= requestAnimationFrame((real) => {
-			this.asked = 0;
-			clearTimeout(this.later);
+		if (this.request) return;
+		this.request = requestAnimationFrame((real) => {
+			this.request = 0;
+			clearTimeout(this.timer);
 			const wait = this.draw(real);
 			if (!wait) this.wake();
-			else if (wait < Infinity) this.later = setTimeout(() => this.wake(), wait);
+			else if (wait < Infinity) this.timer = setTimeout(() => this.wake(), wait);
 		});
 	}
 
 	// Any input may change the picture. away(is) is called when an embedded page leaves the view,
 	// or returns.
 	watch(page, away) {
-		new IntersectionObserver((seen) => away(!seen.at(-1).isIntersecting)).observe(page);
+		const observer = new IntersectionObserver((seen) => away(!seen.at(-1).isIntersecting));
+		observer.observe(page);
 		for (const name of TOUCHED) {
 			addEventListener(name, () => this.wake(), { capture: true, passive: true });
 		}

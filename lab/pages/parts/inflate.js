@@ -1,21 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 // Unpacks data from a link, which may be a decompression bomb.
 
+// DecompressionStream unpacks each chunk whole, so small chunks limit the memory that it takes.
+const INFLATE_CHUNK_BYTES = 4096;
+
+function streamOfChunks(bytes) {
+	let at = 0;
+	return new ReadableStream({
+		pull(controller) {
+			if (at >= bytes.length) {
+				controller.close();
+				return;
+			}
+			controller.enqueue(bytes.subarray(at, at + INFLATE_CHUNK_BYTES));
+			at += INFLATE_CHUNK_BYTES;
+		},
+	});
+}
+
 // format is one of DecompressionStream. Throws a RangeError as soon as the result has more than
 // `most` bytes.
 export async function inflated(bytes, format, most) {
-	const piece = 4096;
-	const pieces = Array.from({ length: Math.ceil(bytes.length / piece) }, (_, i) =>
-		bytes.subarray(i * piece, (i + 1) * piece),
-	);
-	// each piece is unpacked whole
-	const source = new ReadableStream({
-		pull: (out) => (pieces.length ? out.enqueue(pieces.shift()) : out.close()),
-	});
-	const reader = source.pipeThrough(new DecompressionStream(format)).getReader();
+	const reader = streamOfChunks(bytes).pipeThrough(new DecompressionStream(format)).getReader();
 	const parts = [];
-	for (let size = 0, part; (part = (await reader.read()).value);) {
-		if ((size += part.length) > most) throw new RangeError("the unpacked data is too large");
+	let size = 0;
+	while (true) {
+		const { done, value: part } = await reader.read();
+		if (done) break;
+		size += part.length;
+		if (size > most) throw new RangeError("the unpacked data is too large");
 		parts.push(part);
 	}
 	return new Blob(parts).arrayBuffer();

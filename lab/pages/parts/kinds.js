@@ -48,9 +48,12 @@ const NEW_ROLE = {
 	P: ["vote", "logged-asks"],
 };
 
-// The event log's line for a change of role: [tone, word], or nothing.
+// The event log's line for a change of role: [tone, word], or false if it gets no line.
 export function roleChangeLine(before, role) {
-	return role !== before && (NEW_ROLE[role] ?? (before === "L" && ["bad", "logged-down"]));
+	if (role === before) return false;
+	if (NEW_ROLE[role]) return NEW_ROLE[role];
+	if (before === "L") return ["bad", "logged-down"];
+	return false;
 }
 
 // The outcomes of a delivery.

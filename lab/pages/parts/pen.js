@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws on a canvas. Each call passes its whole style, so nothing depends on earlier calls.
 //
-//	shapes: { fill, stroke, width, dash, alpha, round, corner }     round: the ends of lines; corner: a box's radius
+//	shapes: { fill, stroke, width, dash, alpha, round, corner }
 //	texts:  { fill, size, weight, align, baseline }
+//
+// `round` rounds the ends of lines. `corner` is the radius of a box's corners.
 
 const MOST_WIDTHS = 5000;
 const widths = new Map(); // of texts, by font and text
 
 // Adds a line through points [x, y] to the path.
 export function linePath(c, points) {
-	points.forEach(([x, y], i) => (i ? c.lineTo(x, y) : c.moveTo(x, y)));
+	points.forEach(([x, y], i) => {
+		if (i === 0) c.moveTo(x, y);
+		else c.lineTo(x, y);
+	});
 }
 
 export function circlePath(c, x, y, r) {
@@ -42,12 +47,10 @@ export class Pen {
 			c.fill();
 		}
 		if (stroke) {
-			Object.assign(c, {
-				strokeStyle: stroke,
-				lineWidth: width,
-				lineCap: round ? "round" : "butt",
-				lineJoin: round ? "round" : "miter",
-			});
+			c.strokeStyle = stroke;
+			c.lineWidth = width;
+			c.lineCap = round ? "round" : "butt";
+			c.lineJoin = round ? "round" : "miter";
 			c.setLineDash(dash);
 			c.stroke();
 		}
@@ -70,13 +73,8 @@ export class Pen {
 	}
 
 	box(x, y, width, height, style) {
-		this.path(
-			(c) =>
-				style.corner
-					? c.roundRect(x, y, width, height, style.corner)
-					: c.rect(x, y, width, height),
-			style,
-		);
+		if (style.corner) this.path((c) => c.roundRect(x, y, width, height, style.corner), style);
+		else this.path((c) => c.rect(x, y, width, height), style);
 	}
 
 	#font({ size = 11, weight = 400 }) {
@@ -85,12 +83,10 @@ export class Pen {
 
 	text(text, x, y, style) {
 		const { fill, align = "left", baseline = "middle" } = style;
-		Object.assign(this.c, {
-			font: this.#font(style),
-			fillStyle: fill,
-			textAlign: align,
-			textBaseline: baseline,
-		});
+		this.c.font = this.#font(style);
+		this.c.fillStyle = fill;
+		this.c.textAlign = align;
+		this.c.textBaseline = baseline;
 		this.c.fillText(text, x, y);
 	}
 
@@ -117,24 +113,15 @@ export class Pen {
 
 	// Slanted lines over a rectangle.
 	hatch(x, y, width, height, step, stroke) {
-		this.inside(
-			(c) => c.rect(x, y, Math.max(0, width), height),
-			() =>
-				this.path(
-					(c) => {
-						for (
-							let at = x - height - ((x - height) % step) - step;
-							at < x + width;
-							at += step
-						) {
-							linePath(c, [
-								[at, y + height],
-								[at + height, y],
-							]);
-						}
-					},
-					{ stroke },
-				),
-		);
+		const left = x - height;
+		const first = left - (left % step) - step;
+		const outline = (c) => c.rect(x, y, Math.max(0, width), height);
+		const lines = (c) => {
+			for (let at = first; at < x + width; at += step) {
+				c.moveTo(at, y + height);
+				c.lineTo(at + height, y);
+			}
+		};
+		this.inside(outline, () => this.path(lines, { stroke }));
 	}
 }

@@ -10,18 +10,18 @@ const LONGEST_FRAME_MS = 100;
 // A subclass provides:
 //
 //	now                  the latest time of the run
-//	move(real, passed)   sets this.time for a frame; real is the frame's timestamp, passed the milliseconds since the last
-//	draw()               draws the picture; returns the milliseconds until the next frame, or Infinity if none is needed
+//	move(real, passed)   sets this.time for a frame; real is the frame's timestamp, and passed
+//	                     is the milliseconds since the last frame
+//	draw()               draws the picture; returns the milliseconds until the next frame, or
+//	                     Infinity if none is needed
 //	putWords()           updates the texts
 export class Player {
 	constructor(earliest = 0) {
-		Object.assign(this, {
-			earliest,
-			time: 0,
-			playing: true,
-			holds: new Set(),
-			worded: -Infinity,
-		});
+		this.earliest = earliest;
+		this.time = 0;
+		this.playing = true;
+		this.holds = new Set();
+		this.worded = -Infinity;
 		this.frames = new Frames((real) => this.frame(real));
 	}
 
@@ -32,7 +32,8 @@ export class Player {
 
 	// Stops time for a reason, such as an open menu, or ends that hold.
 	hold(reason, is) {
-		this.holds[is ? "add" : "delete"](reason);
+		if (is) this.holds.add(reason);
+		else this.holds.delete(reason);
 		this.frames.wake();
 	}
 
@@ -45,10 +46,13 @@ export class Player {
 
 	// Returns: the milliseconds until the next frame, as draw() does.
 	frame(real) {
-		this.move(real, Math.min(LONGEST_FRAME_MS, real - (this.last ?? real)));
+		const passed = real - (this.last ?? real);
+		this.move(real, Math.min(LONGEST_FRAME_MS, passed));
 		const wait = this.draw();
 		this.last = wait === Infinity ? undefined : real; // idle time does not count
-		if (wait > 0 || stillness.matches || real - this.worded > WORDS_EVERY_MS) {
+
+		const isAnimated = wait <= 0 && !stillness.matches;
+		if (!isAnimated || real - this.worded > WORDS_EVERY_MS) {
 			this.worded = real;
 			this.putWords();
 		}

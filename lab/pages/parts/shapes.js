@@ -68,13 +68,11 @@ const CORNERS = {
 export function shapePath(c, shape, x, y, r) {
 	if (shape === "circle") {
 		circlePath(c, x, y, r);
-	} else {
-		linePath(
-			c,
-			CORNERS[shape].map(([dx, dy]) => [x + dx * r, y + dy * r]),
-		);
-		c.closePath();
+		return;
 	}
+	const corners = CORNERS[shape].map(([dx, dy]) => [x + dx * r, y + dy * r]);
+	linePath(c, corners);
+	c.closePath();
 }
 
 // Adds a stroke through (x, y) that rises to the right, or falls if way is -1.
@@ -87,20 +85,13 @@ export function strikePath(c, x, y, r, way = 1) {
 
 // The marker of a message: filled for a request, hollow for an answer, struck through for a
 // refusal.
-export function drawMarker(
-	pen,
-	{ group, answer, x: says },
-	x,
-	y,
-	r,
-	{ stroke = pen.colours.kinds[group], alpha } = {},
-) {
+export function drawMarker(pen, message, x, y, r, options = {}) {
+	const { group, answer } = message;
+	const { stroke = pen.colours.kinds[group], alpha } = options;
 	const style = { stroke, width: 1.5, alpha };
-	pen.path((c) => shapePath(c, GROUPS[group].shape, x, y, r), {
-		...style,
-		fill: answer ? pen.colours.panel : stroke,
-	});
-	if (says?.reject) pen.path((c) => strikePath(c, x, y, r * 1.5), style);
+	const fill = answer ? pen.colours.panel : stroke;
+	pen.path((c) => shapePath(c, GROUPS[group].shape, x, y, r), { ...style, fill });
+	if (message.x?.reject) pen.path((c) => strikePath(c, x, y, r * 1.5), style);
 }
 
 // Draws a marker on its own canvas, for a legend.
@@ -117,12 +108,8 @@ export function lossPath(c, delivery, x, y, r, dx = 0, dy = 0) {
 		const length = Math.hypot(dx, dy) || 1;
 		const ux = dx / length;
 		const uy = dy / length;
-		for (const along of [0, 4]) {
-			linePath(
-				c,
-				[r, -r].map((aside) => [x + ux * along - uy * aside, y + uy * along + ux * aside]),
-			);
-		}
+		const at = (along, aside) => [x + ux * along - uy * aside, y + uy * along + ux * aside];
+		for (const along of [0, 4]) linePath(c, [at(along, r), at(along, -r)]);
 	} else if (delivery === DOWN) {
 		circlePath(c, x, y, r);
 		strikePath(c, x, y, r * 0.7);
@@ -134,25 +121,15 @@ export function lossPath(c, delivery, x, y, r, dx = 0, dy = 0) {
 
 // The colours of a role: { fill, edge, ink }. A pre-candidate and a node that is down are hollow.
 export function roleColours(colours, role) {
-	const isDown = role === "-";
-	const edge = colours[isDown ? "role-down" : `role-${role}`];
-	return {
-		fill: isDown || role === "P" ? colours.panel : edge,
-		edge,
-		ink: isDown ? colours.soft : colours[`role-${role}-ink`],
-	};
+	if (role === "-") return { fill: colours.panel, edge: colours["role-down"], ink: colours.soft };
+	const edge = colours[`role-${role}`];
+	const fill = role === "P" ? colours.panel : edge;
+	return { fill, edge, ink: colours[`role-${role}-ink`] };
 }
 
 // A stretch of a lane in which a node has one role. y is its middle; bold makes its lines heavier.
-export function drawBand(
-	pen,
-	role,
-	x,
-	y,
-	width,
-	half,
-	{ bold = 1, hatch = pen.colours.hatch } = {},
-) {
+export function drawBand(pen, role, x, y, width, half, options = {}) {
+	const { bold = 1, hatch = pen.colours.hatch } = options;
 	const { fill, edge } = roleColours(pen.colours, role);
 	const outline = (line, dash) =>
 		pen.box(x + line / 2, y - half + line / 2, Math.max(0, width - line), 2 * half - line, {

@@ -8,7 +8,8 @@ export function lastAtMost(items, x, field) {
 	let high = items.length;
 	while (low < high) {
 		const middle = (low + high) >> 1;
-		if ((field ? items[middle][field] : items[middle]) <= x) low = middle + 1;
+		const value = field ? items[middle][field] : items[middle];
+		if (value <= x) low = middle + 1;
 		else high = middle;
 	}
 	return low - 1;

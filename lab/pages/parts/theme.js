@@ -44,7 +44,9 @@ let onPaper = false;
 const watchers = [];
 
 export function themeIsDark() {
-	return !onPaper && (chosen ?? (dark.matches ? "dark" : "light")) === "dark";
+	if (onPaper) return false;
+	if (chosen === null) return dark.matches;
+	return chosen === "dark";
 }
 
 function putTheme() {
@@ -64,30 +66,32 @@ export function watchTheme(changed) {
 
 // Printing uses the light theme. Calls redraw() before and after a page is printed.
 export function watchPrinting(redraw) {
-	for (const [name, begins] of [
-		["beforeprint", true],
-		["afterprint", false],
-	]) {
-		addEventListener(name, () => {
-			onPaper = begins;
-			putTheme();
-			redraw();
-		});
-	}
+	const setPrinting = (isPrinting) => {
+		onPaper = isPrinting;
+		putTheme();
+		redraw();
+	};
+	addEventListener("beforeprint", () => setPrinting(true));
+	addEventListener("afterprint", () => setPrinting(false));
 }
 
 dark.addEventListener("change", putTheme);
 putTheme();
 
-// Reads the colours for drawing. theme.css has a light and a dark colour for each name; this picks
-// the current one.
+// theme.css has a light and a dark colour for each name. Returns the current one.
+function colourInTheme(value) {
+	const pair = /^light-dark\((?<light>.+?),\s*(?<dark>.+)\)$/.exec(value)?.groups;
+	if (!pair) return value;
+	return themeIsDark() ? pair.dark : pair.light;
+}
+
+// Reads the colours for drawing.
 export function readColours() {
 	const style = getComputedStyle(document.documentElement);
-	const isDark = themeIsDark();
-	const pick = (value) => /^light-dark\((.+?),\s*(.+)\)$/.exec(value)?.[isDark ? 2 : 1] ?? value;
-	const colours = Object.fromEntries(
-		NAMES.map((name) => [name, pick(style.getPropertyValue(`--${name}`).trim())]),
-	);
+	const colours = {};
+	for (const name of NAMES) {
+		colours[name] = colourInTheme(style.getPropertyValue(`--${name}`).trim());
+	}
 	colours.kinds = GROUPS.map((g) => colours[`kind-${g.id}`]);
 	colours.terms = Array.from({ length: TERM_COLOURS }, (_, i) => colours[`term-${i}`]);
 	colours.sans = style.getPropertyValue("--sans").trim();

@@ -13,34 +13,43 @@ export const closeButton = (onclick, label = say("close")) => iconButton("close"
 
 // Copies text() to the clipboard, and says in a toast whether that worked.
 export function copyButton(text, toast, props) {
-	return iconButton(
-		"copy",
-		say("copy"),
-		async () => toast.show(say((await copyText(text())) ? "copied" : "not-copied")),
-		props,
-	);
+	const copy = async () => {
+		const isCopied = await copyText(text());
+		toast.show(say(isCopied ? "copied" : "not-copied"));
+	};
+	return iconButton("copy", say("copy"), copy, props);
 }
 
 function nameThemeButton(button = document.getElementById("theme")) {
+	if (!button) return;
 	const label = say(themeIsDark() ? "to-light" : "to-dark");
-	return button && Object.assign(button, { ariaLabel: label, title: `${label} (t)` });
+	button.ariaLabel = label;
+	button.title = `${label} (t)`;
 }
 watchTheme(nameThemeButton);
 
 // The buttons at the top right of a page: language, colours, and the help if there is one.
 export function pageTools(switchLanguage, openHelp) {
 	const lang = languageName() === "zh" ? "en" : "zh-CN";
-	const help = { id: "help", "aria-label": say("help"), title: `${say("help")} (?)` };
-	return [
-		textButton("language", switchLanguage, {
-			id: "language",
-			lang,
-			"aria-label": say("language-label"),
-		}),
-		nameThemeButton(iconButton("theme", "", toggleTheme, { id: "theme" })),
-		openHelp &&
-			el("button", { type: "button", class: "icon-button", onclick: openHelp, ...help }, "?"),
-	];
+	const language = textButton("language", switchLanguage, {
+		id: "language",
+		lang,
+		"aria-label": say("language-label"),
+	});
+
+	const theme = iconButton("theme", "", toggleTheme, { id: "theme" });
+	nameThemeButton(theme);
+
+	const helpProps = {
+		type: "button",
+		class: "icon-button",
+		onclick: openHelp,
+		id: "help",
+		"aria-label": say("help"),
+		title: `${say("help")} (?)`,
+	};
+	const help = openHelp && el("button", helpProps, "?");
+	return [language, theme, help];
 }
 
 // RaftLab's sign and name, for an element of the class "brand".
@@ -98,7 +107,8 @@ export function showPlaying(button, isPlaying) {
 	const name = isPlaying ? "pause" : "play";
 	const label = say(name);
 	if (button.ariaLabel === label) return;
-	Object.assign(button, { ariaLabel: label, title: label });
+	button.ariaLabel = label;
+	button.title = label;
 	button.replaceChildren(icon(name));
 }
 
@@ -116,26 +126,22 @@ export class Toast {
 	}
 
 	show(text) {
-		Object.assign(this.element, { textContent: text, hidden: false });
+		this.element.textContent = text;
+		this.element.hidden = false;
 		clearTimeout(this.later);
-		this.later = setTimeout(() => (this.element.hidden = true), this.milliseconds);
+		this.later = setTimeout(() => {
+			this.element.hidden = true;
+		}, this.milliseconds);
 	}
 }
 
 // rows are [keys, English, Chinese]. Two spaces separate one key from the next.
 export function keyList(rows) {
-	return el(
-		"dl",
-		{ class: "key-list" },
-		...rows.map(([keys, ...texts]) =>
-			el(
-				"div",
-				{},
-				el("dt", {}, ...keys.split(/\s{2,}/).map((key) => el("kbd", {}, key))),
-				el("dd", {}, inLanguage(texts)),
-			),
-		),
-	);
+	const items = rows.map(([keys, ...texts]) => {
+		const caps = keys.split(/\s{2,}/).map((key) => el("kbd", {}, key));
+		return el("div", {}, el("dt", {}, caps), el("dd", {}, inLanguage(texts)));
+	});
+	return el("dl", { class: "key-list" }, items);
 }
 
 export const hasModifier = (event) => event.ctrlKey || event.metaKey || event.altKey;
@@ -144,14 +150,8 @@ export const hasModifier = (event) => event.ctrlKey || event.metaKey || event.al
 // focus needs it.
 export function watchKeys(actions, isTaken) {
 	document.addEventListener("keydown", (event) => {
-		if (
-			hasModifier(event) ||
-			event.defaultPrevented ||
-			isTaken(event) ||
-			!Object.hasOwn(actions, event.key)
-		) {
-			return;
-		}
+		if (hasModifier(event) || event.defaultPrevented || isTaken(event)) return;
+		if (!Object.hasOwn(actions, event.key)) return;
 		event.preventDefault();
 		actions[event.key](event);
 	});

@@ -136,7 +136,8 @@ const WORDS = {
 	"nothing": ["Nothing happened in this run.", "此运行中什么也没有发生。"],
 };
 
-const LANGUAGES = ["en", "zh"], TAGS = ["en", "zh-CN"];
+const LANGUAGES = ["en", "zh"];
+const TAGS = ["en", "zh-CN"];
 let language = /^zh\b/i.test(outerRoot?.lang || navigator.language || "") ? 1 : 0;
 
 export function languageName() {
@@ -160,9 +161,10 @@ export function learnWords(more) {
 
 // The text of a key. Pass the values in order, or by name in one object.
 export function say(key, ...values) {
-	const words = WORDS[key], [first] = values, named = first?.constructor === Object ? first : values;
-	if (!words)
-		return key;
+	const words = WORDS[key];
+	const [first] = values;
+	const named = first?.constructor === Object ? first : values;
+	if (!words) return key;
 	return words[language].replace(/\{(\w+)\}/g, (_, k) => String(named[k]));
 }
 

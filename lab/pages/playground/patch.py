@@ -15,16 +15,24 @@ class Base:
 
     def __init__(self, data: bytes) -> None:
         self.data = data
+        # The first offset of each block of SAME bytes.
         self.places = {data[at : at + SAME]: at for at in range(len(data) - SAME, -1, -1)}
+
+    def _has(self, block: bytes, at: int) -> bool:
+        return self.data[at : at + SAME] == block
+
+    def _find(self, block: bytes, expected: int) -> int | None:
+        """Returns the block's offset in the base, and prefers the expected offset."""
+        if self._has(block, expected):
+            return expected
+        return self.places.get(block)
 
     def _same(self, start: int, new: bytes, at: int) -> int:
         """Returns how many bytes are equal, starting at these offsets."""
         size = 0
         most = min(len(self.data) - start, len(new) - at)
-        while (
-            size < most
-            and self.data[start + size : start + size + SAME] == new[at + size : at + size + SAME]
-        ):
+        # Compare whole blocks first, and then single bytes.
+        while size < most and self._has(new[at + size : at + size + SAME], start + size):
             size += SAME
         while size < most and self.data[start + size] == new[at + size]:
             size += 1
@@ -39,16 +47,12 @@ class Base:
         at = 0
         while at < len(new):
             follows = start + size + len(fresh)  # the next match usually continues here in the base
-            here = new[at : at + SAME]
-            found = (
-                follows
-                if self.data[follows : follows + SAME] == here
-                else self.places.get(here, -1)
-            )
-            if found < 0:
+            found = self._find(new[at : at + SAME], follows)
+            if found is None:
                 fresh.append(new[at])
                 at += 1
                 continue
+
             steps.append(STEP.pack(size, start, len(fresh)) + fresh)
             start = found
             size = self._same(found, new, at)

@@ -3,14 +3,15 @@
 // does not compile. The address holds the run, so the run continues with the new raft.c.
 (() => {
 	const beside = `${location.href.replace(/[?#].*/s, "")}.js`;
-	const OFTEN = 250;
-	const SELDOM = 3000;
+	const POLL_MS = 250;
+	const RETRY_MS = 3000; // while --watch is not running
+
 	const shown = document.createElement("pre");
 	shown.id = "compiler";
 	shown.setAttribute("role", "alert");
 	shown.style.cssText =
-		"position:fixed;inset:auto 0 0 0;margin:0;max-height:40vh;overflow:auto;padding:1em;white-space:pre-wrap;" +
-		"background:#5c1a1a;color:#fff;font:13px/1.4 monospace;z-index:99";
+		"position:fixed;inset:auto 0 0 0;margin:0;max-height:40vh;overflow:auto;padding:1em;" +
+		"white-space:pre-wrap;background:#5c1a1a;color:#fff;font:13px/1.4 monospace;z-index:99";
 
 	// Called by the script beside the page.
 	window.raftSaved = (version, error) => {
@@ -22,13 +23,13 @@
 
 	function ask() {
 		const script = document.createElement("script");
-		const next = (wait) => () => {
+		const askAgain = (wait) => {
 			script.remove();
 			setTimeout(ask, wait);
 		};
 		script.src = `${beside}?${Date.now()}`;
-		script.onload = next(OFTEN);
-		script.onerror = next(SELDOM); // --watch is not running just now
+		script.onload = () => askAgain(POLL_MS);
+		script.onerror = () => askAgain(RETRY_MS);
 		document.head.append(script);
 	}
 	ask();

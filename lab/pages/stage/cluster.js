@@ -8,7 +8,12 @@ const MOST_UNDONE = 100; // actions that can be undone; each keeps the text of i
 export class Cluster {
 	// on: { begun(recording), grown(recording, update), fault(fault) }
 	constructor(engine, on) {
-		Object.assign(this, { engine, on, now: 0, done: [], undone: [], broken: false });
+		this.engine = engine;
+		this.on = on;
+		this.now = 0;
+		this.done = [];
+		this.undone = [];
+		this.broken = false;
 	}
 
 	// Starts a new run. If the text is wrong, throws a Refusal and keeps the old run.
@@ -22,6 +27,7 @@ export class Cluster {
 			if (!(error instanceof Fault)) throw error;
 			fault = error;
 		}
+
 		const update = this.engine.takeUpdate();
 		this.recording = new Recording(update, this.engine.text());
 		this.now = update.now;
@@ -73,13 +79,14 @@ export class Cluster {
 		const before = { text: this.engine.text(), time };
 		const isPast = time < this.now;
 		let reason = "";
-		let some = false;
+		let hasExecuted = false;
 		if (isPast) this.begin(stoppedAt(before.text, time));
+
 		this.#live(() => {
 			for (const line of lines) {
 				try {
 					this.engine.intervene(line);
-					some = true;
+					hasExecuted = true;
 				} catch (error) {
 					if (!(error instanceof Refusal)) throw error;
 					reason = error.message;
@@ -87,7 +94,8 @@ export class Cluster {
 			}
 		});
 		this.recording.readActions(this.engine.text());
-		if (!some) {
+
+		if (!hasExecuted) {
 			if (isPast && reason) this.begin(before.text);
 			return reason;
 		}

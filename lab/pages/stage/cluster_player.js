@@ -16,8 +16,10 @@ const STILL_STEP = 900; // milliseconds between events with reduced motion
 export class ClusterPlayer extends Player {
 	constructor(engine) {
 		super();
-		// time stops at halt
-		Object.assign(this, { flying: [], steps: [], stepped: 0, halt: Infinity });
+		this.flying = [];
+		this.steps = []; // the step of one event that is being animated, if any
+		this.stepped = 0; // the real time of the last step with reduced motion
+		this.halt = Infinity; // the moment at which time stops
 		this.pace = new Pace();
 		this.cluster = new Cluster(engine, {
 			begun: (recording) => this.begun(recording),
@@ -36,13 +38,11 @@ export class ClusterPlayer extends Player {
 
 	// Time is also stopped if no node runs and no message is in flight.
 	get stands() {
+		if (super.stands) return true;
+		if (this.time < this.now) return false;
 		const { scene } = this;
-		const isDead =
-			this.time >= this.now &&
-			!scene.nodes.some((node) => node.isSeen && node.isUp && !node.isPaused) &&
-			!this.flying.length &&
-			!scene.lost(1).length;
-		return super.stands || isDead;
+		const isRunning = scene.nodes.some((node) => node.isSeen && node.isUp && !node.isPaused);
+		return !isRunning && !this.flying.length && !scene.lost(1).length;
 	}
 
 	seek(time) {
@@ -52,19 +52,23 @@ export class ClusterPlayer extends Player {
 
 	// Moves one event forward or back.
 	step(way) {
-		const { run } = this.recording;
 		const from = this.steps[0]?.to ?? this.time;
 		this.playing = false;
-		let to =
-			way > 0
-				? run.times.find((time) => time > from)
-				: run.times.findLast((time) => time < from);
-		if (way > 0 && to === undefined) {
-			this.cluster.step();
-			to = this.now;
-		}
-		this.steps = [{ from: this.time, to: to ?? 0, since: performance.now() }];
+		const to = way > 0 ? this.#reachNextEvent(from) : this.#previousEventTime(from);
+		this.steps = [{ from: this.time, to, since: performance.now() }];
 		this.frames.wake();
+	}
+
+	// Returns the time of the next event. After the last recorded event, the cluster runs one more.
+	#reachNextEvent(from) {
+		const recorded = this.recording.run.times.find((time) => time > from);
+		if (recorded !== undefined) return recorded;
+		this.cluster.step();
+		return this.now;
+	}
+
+	#previousEventTime(from) {
+		return this.recording.run.times.findLast((time) => time < from) ?? 0;
 	}
 
 	move(real, passed) {
@@ -128,12 +132,11 @@ export class ClusterPlayer extends Player {
 			this.flying = this.stage.draw(this.scene, this.colours, stillness.matches, stands);
 		}
 		this.drawBeside(isNew);
+
 		const goesOn = this.stage.moves || this.steps.length > 0 || !stands;
-		return !goesOn
-			? Infinity
-			: stillness.matches && !this.steps.length
-				? STILL_STEP / this.pace.speed
-				: 0;
+		if (!goesOn) return Infinity;
+		if (stillness.matches && !this.steps.length) return STILL_STEP / this.pace.speed;
+		return 0;
 	}
 
 	// Shows a cluster that is not running yet.

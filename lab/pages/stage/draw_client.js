@@ -13,6 +13,7 @@ function drawCall(pen, stage, { place, label, share, isAnswer }) {
 	const spot = ring.spots.get(place);
 	const { x, y } = ring.middle;
 	if (!spot) return;
+
 	const far = Math.hypot(spot.x - x, spot.y - y) || 1;
 	const ux = (spot.x - x) / far;
 	const uy = (spot.y - y) / far;
@@ -21,6 +22,7 @@ function drawCall(pen, stage, { place, label, share, isAnswer }) {
 	const along = begin + (end - begin) * (isAnswer ? 1 - share : share);
 	const at = [x + ux * along, y + uy * along];
 	const start = isAnswer ? end : begin;
+
 	pen.line([[x + ux * start, y + uy * start], at], {
 		stroke: colours["kind-prop"],
 		width: 3,
@@ -45,6 +47,7 @@ export function drawClient(pen, stage, { name, calls, state }) {
 	const height = 34 * scale;
 	const width = Math.max(56 * scale, pen.widthOf(state ?? "", stateFont) + 10);
 	const box = { left: x - width / 2, top: y - height / 2, width, height };
+
 	calls.forEach((call) => drawCall(pen, stage, call));
 	stage.words.push(box);
 	pen.box(box.left, box.top, width, height, {
@@ -53,10 +56,8 @@ export function drawClient(pen, stage, { name, calls, state }) {
 		width: 1.5,
 		corner: 7,
 	});
-	pen.text(name, x, y - (state ? 6 * scale : -0.5), {
-		...font,
-		size: Math.round(12 * scale),
-		weight: 500,
-	});
+	const nameFont = { ...font, size: Math.round(12 * scale), weight: 500 };
+	const nameY = state ? y - 6 * scale : y + 0.5;
+	pen.text(name, x, nameY, nameFont);
 	if (state) pen.text(state, x, y + 8 * scale, stateFont);
 }

@@ -3,21 +3,22 @@
 import { CUT, DOWN } from "../parts/kinds.js";
 import { drawMarker, lossPath } from "../parts/shapes.js";
 import { say } from "../parts/words.js";
+import { pointOn } from "./ring.js";
 
 const ASIDE = 7; // pixels: messages in both directions pass beside each other
 const AT_HOME = 0.16; // fraction of the way in which a label would hide the sender
 const MOST_WORDS = 14; // with more messages in flight, none gets a label
 
+// The looks of important and of routine messages. Lengths are in pixels.
+const IMPORTANT_LOOK = { radius: 9.5, tail: 46, width: 3, alpha: 0.45 };
+const ROUTINE_LOOK = { radius: 5.5, tail: 20, width: 1.5, alpha: 0.3 };
+
 // Where a message is: { x, y, line }, or null if one of its ends is not on the stage.
 function placeOf(ring, { from, to }, share) {
 	const line = ring.line(from, to, ASIDE);
-	return (
-		line && {
-			x: line.x1 + (line.x2 - line.x1) * share,
-			y: line.y1 + (line.y2 - line.y1) * share,
-			line,
-		}
-	);
+	if (!line) return null;
+	const [x, y] = pointOn(line, share);
+	return { x, y, line };
 }
 
 const covers = (a, b) =>
@@ -26,13 +27,30 @@ const covers = (a, b) =>
 	a.top < b.top + b.height &&
 	b.top < a.top + a.height;
 
+// The two boxes that a label of this size can take. The box on the message's side comes first.
+function messageLabelBoxes(stage, { at, r }, width, height) {
+	const { x, y, line } = at;
+	const boxAt = (wantedLeft, top) => {
+		const left = Math.max(2, Math.min(stage.width - width - 2, wantedLeft));
+		return { left, top, width, height };
+	};
+
+	const isFlat = Math.abs(line.ux) > 0.8;
+	if (isFlat) {
+		const below = boxAt(x - width / 2, y + r + 3);
+		const above = boxAt(x - width / 2, y - r - 3 - height);
+		return line.ux < 0 ? [above, below] : [below, above];
+	}
+	const left = boxAt(x - r - 5 - width, y - height / 2);
+	const right = boxAt(x + r + 5, y - height / 2);
+	return line.uy > 0 ? [left, right] : [right, left];
+}
+
 // Draws a label beside the link, on the message's side if there is room, else on the other side.
 // The label is left out if it would cover a node, another text or an important message.
-export function drawWord(
-	pen,
-	{ ring, colours, width: stageWidth, words },
-	{ text, at: { x, y, line }, r, colour },
-) {
+export function drawWord(pen, stage, label) {
+	const { ring, colours, words } = stage;
+	const { text, colour } = label;
 	const font = {
 		fill: colour,
 		size: Math.max(12, ring.leastWord, Math.round(ring.r * 0.26)),
@@ -40,26 +58,12 @@ export function drawWord(
 	};
 	const width = pen.widthOf(text, font) + 10;
 	const height = font.size + 5;
-	const flat = Math.abs(line.ux) > 0.8;
-	const left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0);
-	const clamped = (at) => Math.max(2, Math.min(stageWidth - width - 2, at));
-	const sides = flat
-		? [y + r + 3, y - r - 3 - height].map((top) => ({
-				left: clamped(x - width / 2),
-				top,
-				width,
-				height,
-			}))
-		: [x - r - 5 - width, x + r + 5].map((at) => ({
-				left: clamped(at),
-				top: y - height / 2,
-				width,
-				height,
-			}));
-	if (flat ? line.ux < 0 : !left) sides.reverse();
+
+	const sides = messageLabelBoxes(stage, label, width, height);
 	const taken = [...words, ...ring.boxes()];
 	const box = sides.find((side) => !taken.some((other) => covers(side, other)));
 	if (!box) return;
+
 	words.push(box);
 	pen.box(box.left, box.top, width, height, { fill: colours.panel, alpha: 0.92, corner: 5 });
 	pen.text(text, box.left + 5, box.top + height / 2 + 0.5, font);
@@ -70,24 +74,24 @@ function drawOne(pen, stage, { number, m, share, stillShare = 0.6 }, loud, word)
 	const at = placeOf(ring, m, still ? stillShare : share);
 	const colour = colours.kinds[m.group];
 	if (!at) return;
-	const r = (loud ? 9.5 : 5.5) * (ring.r > 30 ? Math.max(1, ring.r / 50) : 0.8);
-	const tail = Math.min(loud ? 46 : 20, Math.hypot(at.x - at.line.x1, at.y - at.line.y1));
-	pen.line(
-		[
-			[at.x - at.line.ux * tail, at.y - at.line.uy * tail],
-			[at.x, at.y],
-		],
-		{
-			stroke: colour,
-			width: loud ? 3 : 1.5,
-			alpha: loud ? 0.45 : 0.3,
-			dash: m.copy ? [5, 4] : [],
-		},
-	);
+
+	const look = loud ? IMPORTANT_LOOK : ROUTINE_LOOK;
+	const scale = ring.r > 30 ? Math.max(1, ring.r / 50) : 0.8;
+	const r = look.radius * scale;
+	const tail = Math.min(look.tail, Math.hypot(at.x - at.line.x1, at.y - at.line.y1));
+	const tailEnd = [at.x - at.line.ux * tail, at.y - at.line.uy * tail];
+	const dash = m.copy ? [5, 4] : [];
+	pen.line([tailEnd, [at.x, at.y]], {
+		stroke: colour,
+		width: look.width,
+		alpha: look.alpha,
+		dash,
+	});
 	if (stage.chosen?.message === number || stage.pointed?.message === number) {
 		pen.circle(at.x, at.y, r + 8, { stroke: colours.accent, width: 3 });
 	}
 	drawMarker(pen, m, at.x, at.y, r);
+
 	stage.hits.push({ number, x: at.x, y: at.y });
 	if (loud) stage.words.push({ left: at.x - r, top: at.y - r, width: 2 * r, height: 2 * r });
 	if (word && share > AT_HOME) stage.labels.push({ text: word, at, r, colour });
@@ -95,11 +99,12 @@ function drawOne(pen, stage, { number, m, share, stillShare = 0.6 }, loud, word)
 
 export function drawFlying(pen, stage, flying) {
 	const { scene } = stage;
-	const worded =
-		!stage.isSmall && flying.filter(({ m }) => scene.matters(m)).length <= MOST_WORDS;
+	const important = flying.filter(({ m }) => scene.matters(m));
+	const hasLabels = !stage.isSmall && important.length <= MOST_WORDS;
 	for (const one of flying) {
 		const loud = scene.matters(one.m);
-		drawOne(pen, stage, one, loud, loud && worded && scene.wordOf(one.m));
+		const word = loud && hasLabels ? scene.wordOf(one.m) : "";
+		drawOne(pen, stage, one, loud, word);
 	}
 }
 
@@ -111,21 +116,10 @@ export function drawSecondVote(pen, stage, vote) {
 	if (!at) return;
 	const { x1, y1, x2, y2, ux, uy } = at.line;
 	const style = { stroke: colour, width: 3, round: true };
-	pen.line(
-		[
-			[x1, y1],
-			[x2, y2],
-		],
-		style,
-	);
-	pen.line(
-		[
-			[x2 - 9 * ux - 6 * uy, y2 - 9 * uy + 6 * ux],
-			[x2, y2],
-			[x2 - 9 * ux + 6 * uy, y2 - 9 * uy - 6 * ux],
-		],
-		style,
-	);
+	const tip = [x2, y2];
+	const barb = (aside) => [x2 - 9 * ux - aside * uy, y2 - 9 * uy + aside * ux];
+	pen.line([[x1, y1], tip], style);
+	pen.line([barb(6), tip, barb(-6)], style);
 	if (!stage.isSmall) stage.labels.push({ text: say("says-again"), at, r, colour });
 }
 
@@ -134,19 +128,19 @@ const MEETS = 0.45; // fraction of its visible time that a message takes to reac
 // How far a lost message travelled.
 function reached(stage, m) {
 	if (m.delivery === CUT) return stage.scarOf(m.from, m.to) - 0.04;
-	return m.delivery === DOWN
-		? 0.97
-		: Math.min(
-				0.95,
-				Math.max(0.05, (m.arrived - m.sent) / Math.max(1, (m.due || m.arrived) - m.sent)),
-			);
+	if (m.delivery === DOWN) return 0.97;
+	const wholeFlight = Math.max(1, (m.due || m.arrived) - m.sent);
+	const share = (m.arrived - m.sent) / wholeFlight;
+	return Math.min(0.95, Math.max(0.05, share));
 }
 
 export function drawLost(pen, stage, lost) {
 	for (const { m, age } of lost) {
 		const flies = m.delivery === CUT && age < MEETS;
-		const at = placeOf(stage.ring, m, reached(stage, m) * (flies ? age / MEETS : 1));
+		const progress = flies ? age / MEETS : 1;
+		const at = placeOf(stage.ring, m, reached(stage, m) * progress);
 		if (!at) continue;
+
 		const alpha = m.delivery === CUT ? (1 - age) / (1 - MEETS) : 1 - age;
 		const r = m.delivery === CUT ? 7 : 8;
 		if (flies) {

@@ -26,10 +26,11 @@ function drawClock(pen, left, { x, y }, r) {
 	const late = left < LATE;
 	const width = Math.max(3, r * (late ? 0.17 : 0.13));
 	pen.circle(x, y, r + 8, { stroke: colours.rule, width });
-	pen.path(
-		(c) => c.arc(x, y, r + 8, -Math.PI / 2, -Math.PI / 2 + 2 * Math.PI * Math.max(0.001, left)),
-		{ stroke: late ? colours["kind-vote"] : colours.faint, width, round: true },
-	);
+
+	const start = -Math.PI / 2;
+	const end = start + 2 * Math.PI * Math.max(0.001, left);
+	const stroke = late ? colours["kind-vote"] : colours.faint;
+	pen.path((c) => c.arc(x, y, r + 8, start, end), { stroke, width, round: true });
 }
 
 // Draws a ring around a node. The ring is open at the bottom, where the node's word is.
@@ -58,7 +59,7 @@ function drawCrown(pen, { words }, { x, y }, r) {
 	const gold = pen.colours["role-C"];
 	words.push({ left: x - w, top, width: 2 * w, height: h });
 	const corners = CROWN_CORNERS.map(([dx, dy]) => [x + dx * w, top + dy * h]);
-	// sets it off from a message below it
+	// An outline separates the crown from a message behind it.
 	pen.line(corners, { stroke: pen.colours.panel, width: 7, round: true });
 	pen.line(corners, { fill: gold, stroke: gold, width: 2, round: true });
 }
@@ -86,37 +87,25 @@ function drawBody(pen, { view: { role }, isPaused }, { x, y }, r) {
 	if (isPaused) pen.circle(x, y, r, { fill: colours.panel, alpha: 0.55 });
 }
 
-function drawNumbers(
-	pen,
-	{ colours, isSmall, ring },
-	{ name, view, isAsleep, isPaused },
-	{ x, y },
-	r,
-) {
-	const hasTerm = !isSmall && !isAsleep;
-	const ink = isAsleep
-		? colours.soft
-		: isPaused
-			? colours.ink
-			: roleColours(colours, view.role).ink;
-	const term =
-		r > ROOMY_NODE && !ring.leastWord
-			? `${say("term")} ${view.term}`
-			: `${say("T")}${view.term}`;
-	pen.text(
-		name,
-		x,
-		y - (hasTerm ? r * 0.16 : -1),
-		centred(ink, Math.round(r * (isSmall ? 1 : 0.78)), 700),
-	);
-	if (hasTerm) {
-		pen.text(
-			term,
-			x,
-			y + r * (ring.leastWord ? 0.48 : 0.42),
-			centred(ink, Math.max(9.5, ring.leastWord, Math.round(r * 0.29)), 600),
-		);
-	}
+function nodeInk(colours, node) {
+	if (node.isAsleep) return colours.soft;
+	if (node.isPaused) return colours.ink;
+	return roleColours(colours, node.view.role).ink;
+}
+
+function drawNumbers(pen, { colours, isSmall, ring }, node, { x, y }, r) {
+	const ink = nodeInk(colours, node);
+	const hasTerm = !isSmall && !node.isAsleep;
+	const nameSize = Math.round(isSmall ? r : r * 0.78);
+	const nameY = hasTerm ? y - r * 0.16 : y + 1;
+	pen.text(node.name, x, nameY, centred(ink, nameSize, 700));
+	if (!hasTerm) return;
+
+	const hasRoom = r > ROOMY_NODE && !ring.leastWord;
+	const prefix = hasRoom ? `${say("term")} ` : say("T");
+	const termSize = Math.max(9.5, ring.leastWord, Math.round(r * 0.29));
+	const termY = y + r * (ring.leastWord ? 0.48 : 0.42);
+	pen.text(`${prefix}${node.view.term}`, x, termY, centred(ink, termSize, 600));
 }
 
 // Draws the word below a node. It erases what is behind it, so that no line or message crosses it.
@@ -158,56 +147,44 @@ function drawValue(pen, { words }, { label, term }, { x, y }, r) {
 
 // Draws a slot for each vote that a node needs, in a row whose middle is at y. The slots fill as
 // votes arrive. A vote that has counted for two nodes is a red square.
-function drawBallots(
-	pen,
-	{ colours, scene, words, ring, width: stageWidth },
-	node,
-	{ yes, no = [], twice = [] },
-	y,
-) {
+function drawBallots(pen, stage, node, { yes, no = [], twice = [] }, y) {
+	const { colours, scene, words, ring } = stage;
 	const size = ballotSize(ring.r);
 	const step = size * 2.5;
 	const all = Math.max(scene.electorate(node).needed, yes.length);
 	const width = all * step + 8;
-	const x = Math.max(
-		width / 2 + 1,
-		Math.min(stageWidth - width / 2 - 1, ring.spots.get(node.place).x),
-	);
+	const spot = ring.spots.get(node.place);
+	const x = Math.max(width / 2 + 1, Math.min(stage.width - width / 2 - 1, spot.x));
 	const top = y - size * 1.15;
 	const stroke = colours[node.view.role === "P" ? "kind-prevote" : "kind-vote"];
 	const hollow = { fill: colours.panel, stroke, width: 1.5 };
 	words.push({ left: x - width / 2, top, width, height: size * 2.3 });
 	pen.box(x - width / 2, top, width, size * 2.3, { ...hollow, corner: size * 1.15 });
+
+	const half = size * 0.86;
+	const voterFont = centred(colours.panel, Math.round(size * 1.15), 700);
 	for (let i = 0; i < all; i++) {
 		const at = x - (all * step) / 2 + step * (i + 0.5);
-		const half = size * 0.86;
+		if (i >= yes.length) {
+			pen.circle(at, y, half, { ...hollow, dash: [3, 3] });
+			continue;
+		}
 		if (twice.includes(yes[i])) {
 			pen.box(at - half, y - half, 2 * half, 2 * half, { fill: colours.bad, corner: 2 });
 		} else {
-			pen.circle(
-				at,
-				y,
-				half,
-				i < yes.length ? { ...hollow, fill: stroke } : { ...hollow, dash: [3, 3] },
-			);
+			pen.circle(at, y, half, { ...hollow, fill: stroke });
 		}
-		if (i < yes.length) {
-			pen.text(
-				String(yes[i]),
-				at,
-				y + 0.5,
-				centred(colours.panel, Math.round(size * 1.15), 700),
-			);
-		}
+		pen.text(String(yes[i]), at, y + 0.5, voterFont);
 	}
+
 	if (no.length) {
 		const text = `✗ ${no.join(" ")}`;
 		const font = { fill: colours.bad, size: Math.round(size * 1.1), weight: 700 };
-		const isBeside = x + width / 2 + 5 + pen.widthOf(text, font) < stageWidth;
-		pen.text(text, x + (width / 2 + 5) * (isBeside ? 1 : -1), top + size * 1.2, {
-			...font,
-			align: isBeside ? "left" : "right",
-		});
+		const offset = width / 2 + 5;
+		const textY = top + size * 1.2;
+		const fitsOnRight = x + offset + pen.widthOf(text, font) < stage.width;
+		if (fitsOnRight) pen.text(text, x + offset, textY, { ...font, align: "left" });
+		else pen.text(text, x - offset, textY, { ...font, align: "right" });
 	}
 }
 
@@ -217,6 +194,7 @@ export function drawNode(pen, stage, node) {
 	const { role } = node.view;
 	const r = ring.r;
 	if (!spot) return;
+
 	const selected = stage.pointed?.place === node.place || stage.chosen?.place === node.place;
 	pen.erase((c) => circlePath(c, spot.x, spot.y, r + 11));
 	if (selected) pen.circle(spot.x, spot.y, r + 16, { fill: colours.rule });
@@ -225,11 +203,11 @@ export function drawNode(pen, stage, node) {
 	} else if (role !== "-" && node.votes && !node.isAsleep) {
 		drawClock(pen, stage.ease(`clock ${node.id}`, scene.clockLeft(node)), spot, r);
 	}
-	if (scene.isTroubled(node.place))
-	// a safety property is violated at this node
-	{
+	if (scene.isTroubled(node.place)) {
+		// a safety property is violated at this node
 		drawHalo(pen, spot, r + (role === "L" ? 11 : 15), { stroke: colours.bad, width: 4 });
 	}
+
 	if (node.isAsleep) drawAsleep(pen, spot, r);
 	else drawBody(pen, node, spot, role === "L" ? r + 4 : r);
 	drawNumbers(pen, stage, node, spot, r);
@@ -243,6 +221,7 @@ export function drawNodeWords(pen, stage, node) {
 	const spot = ring.spots.get(node.place);
 	const { role } = node.view;
 	if (!spot) return;
+
 	const won = twoLeaders?.winners.find((one) => one.node === node);
 	const value = !isSmall && !won && scene.valueOf(node);
 	if (role === "L") drawCrown(pen, stage, spot, r + 4);
@@ -250,13 +229,8 @@ export function drawNodeWords(pen, stage, node) {
 		drawBallots(pen, stage, node, scene.votesFor(node), spot.y - r - 20 - 1.15 * ballotSize(r));
 	}
 	if (won) {
-		drawBallots(
-			pen,
-			stage,
-			node,
-			{ yes: won.yes, twice: twoLeaders.twice },
-			spot.y + r + captionDrop(r) - 2,
-		);
+		const votes = { yes: won.yes, twice: twoLeaders.twice };
+		drawBallots(pen, stage, node, votes, spot.y + r + captionDrop(r) - 2);
 	} else if (!isSmall) {
 		drawCaption(pen, stage, scene.caption(node), spot, r);
 	}

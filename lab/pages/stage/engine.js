@@ -30,16 +30,19 @@ const FAULTS = {
 export class Fault extends Error {
 	constructor(kind, place, action, printed) {
 		const name = place.function ? `${place.function}()` : "raft.c";
-		const where = place.line ? `${place.file}:${place.line}` : "";
 		const [en, zh] = FAULTS[kind];
-		super(`${name} ${en}${where && ` (${where})`}`);
-		Object.assign(this, {
-			kind,
-			...place,
-			action,
-			printed,
-			words: { en: this.message, zh: `${name} ${zh}${where && `（${where}）`}` },
-		});
+		const words = { en: `${name} ${en}`, zh: `${name} ${zh}` };
+		if (place.line) {
+			words.en += ` (${place.file}:${place.line})`;
+			words.zh += `（${place.file}:${place.line}）`;
+		}
+
+		super(words.en);
+		this.kind = kind;
+		Object.assign(this, place);
+		this.action = action;
+		this.printed = printed;
+		this.words = words;
 	}
 }
 
@@ -49,6 +52,9 @@ const ENCODER = new TextEncoder();
 const DECODER = new TextDecoder();
 const PRINTED = 4000; // characters of the code's output that are kept
 const WRITES = 200000; // so many outputs within one call mean an endless loop
+
+// A frame in a browser's stack trace: the function's name, and the offset in the module.
+const WASM_STACK_FRAME = /([\w$]+)(?: \(|@)[^\n]*wasm-function\[\d+\]:0x([\da-f]+)/g;
 
 // Unpacks a text that module.py has packed.
 export async function unpacked(text) {
@@ -70,11 +76,11 @@ class Places {
 			? JSON.parse(DECODER.decode(section))
 			: { files: [], lines: [], steps: [], places: [] };
 		let at = 0;
-		this.lines = lines.map(([more, line, file = 0]) => ({
-			at: (at += more),
-			line,
-			file: files[file],
-		}));
+		this.lines = [];
+		for (const [distance, line, file = 0] of lines) {
+			at += distance;
+			this.lines.push({ at, line, file: files[file] });
+		}
 		this.steps = steps;
 		this.places = places.map(([file, ...numbers]) => ({ file: files[file], numbers }));
 	}
@@ -86,16 +92,14 @@ class Places {
 		this.places.forEach(({ file, numbers }, i) => {
 			const event = noted[2 * i] - 1;
 			const times = noted[2 * i + 1];
-			for (const line of event < 0 ? [] : numbers) {
+			if (event < 0) return; // this place has not run
+
+			const replaces = (old) =>
+				old.event < event || (old.event === event && old.times < times);
+			for (const line of numbers) {
 				const key = `${file}:${line}`;
 				const before = found.get(key);
-				if (
-					!before ||
-					before.event < event ||
-					(before.event === event && before.times < times)
-				) {
-					found.set(key, { file, line, event, times });
-				}
+				if (!before || replaces(before)) found.set(key, { file, line, event, times });
 			}
 		});
 		return [...found.values()].sort((a, b) => a.file.localeCompare(b.file) || a.line - b.line);
@@ -105,9 +109,8 @@ class Places {
 	// a student's file.
 	of(error) {
 		const found = [];
-		for (const [, name, byte] of (error.stack ?? "").matchAll(
-			/([\w$]+)(?: \(|@)[^\n]*wasm-function\[\d+\]:0x([\da-f]+)/g,
-		)) {
+		const frames = (error.stack ?? "").matchAll(WASM_STACK_FRAME);
+		for (const [, name, byte] of frames) {
 			const { line, file } = this.lines.findLast(({ at }) => at <= parseInt(byte, 16)) ?? {};
 			const step = this.steps.find(
 				([, first, last, where]) => where === file && first <= line && line <= last,
@@ -163,42 +166,40 @@ export class Engine {
 	}
 
 	#host() {
-		return {
-			playground: {
-				try: (fn, arg) => this.#try(fn, arg, (error) => error === ESCAPE),
-				survive: (fn, arg) => this.#try(fn, arg, () => true),
-				escape: () => {
-					throw ESCAPE;
-				},
-				fault: (kind) => {
-					throw Object.assign(new Error("fault"), { kind: KINDS[kind] });
-				},
+		const playground = {
+			try: (fn, arg) => this.#try(fn, arg, (error) => error === ESCAPE),
+			survive: (fn, arg) => this.#try(fn, arg, () => true),
+			escape: () => {
+				throw ESCAPE;
 			},
-			// Only the system calls that the C library needs are implemented. The others do
-			// nothing.
-			wasi_snapshot_preview1: new Proxy(
-				{
-					fd_write: (file, vectors, count, written) =>
-						this.#write(vectors, count, written),
-					proc_exit: () => {
-						throw Object.assign(new Error("exit"), { kind: "exit" });
-					},
-				},
-				{ get: (known, name) => known[name] ?? (() => 0) },
-			),
+			fault: (kind) => {
+				throw Object.assign(new Error("fault"), { kind: KINDS[kind] });
+			},
 		};
+
+		// Only the system calls that the C library needs are implemented. The others do nothing.
+		const systemCalls = {
+			fd_write: (file, vectors, count, written) => this.#write(vectors, count, written),
+			proc_exit: () => {
+				throw Object.assign(new Error("exit"), { kind: "exit" });
+			},
+		};
+		const doNothing = () => 0;
+		const wasi = new Proxy(systemCalls, { get: (known, name) => known[name] ?? doNothing });
+		return { playground, wasi_snapshot_preview1: wasi };
 	}
 
 	#write(vectors, count, written) {
-		if (++this.#writes > WRITES) throw Object.assign(new Error("fault"), { kind: "loop" });
+		this.#writes++;
+		if (this.#writes > WRITES) throw Object.assign(new Error("fault"), { kind: "loop" });
+
 		const view = new DataView(this.#memory.buffer);
 		let length = 0;
 		for (let i = 0; i < count; i++) {
 			const at = view.getUint32(vectors + 8 * i, true);
 			const size = view.getUint32(vectors + 8 * i + 4, true);
-			this.#printed = (
-				this.#printed + DECODER.decode(new Uint8Array(this.#memory.buffer, at, size))
-			).slice(-PRINTED);
+			const text = DECODER.decode(new Uint8Array(this.#memory.buffer, at, size));
+			this.#printed = (this.#printed + text).slice(-PRINTED);
 			length += size;
 		}
 		view.setUint32(written, length, true);
@@ -245,6 +246,7 @@ export class Engine {
 		} catch {
 			/* the instance is too damaged to report */
 		}
+
 		const fault = new Fault(kind, this.#places.of(error), action, this.#printed);
 		this.#start();
 		try {
@@ -293,7 +295,7 @@ export class Engine {
 
 	// Runs one event. Returns: false if a safety property is violated.
 	step() {
-		return !!this.#guarded((instance) => instance.step());
+		return Boolean(this.#guarded((instance) => instance.step()));
 	}
 
 	// Executes a line now, such as "crash 2" or "lose 17".
@@ -312,12 +314,10 @@ export class Engine {
 		const update = JSON.parse(this.#take(this.#instance.news()));
 		const { events, messages, ops } = known;
 		const later = update.messages.slice(messages);
-		update.changed.push(
-			...update.messages
-				.slice(0, messages)
-				.map((message, i) => [i, message])
-				.filter(([, message]) => !("ae" in message) || message.ae >= events),
-		);
+		for (const [i, message] of update.messages.slice(0, messages).entries()) {
+			const hadEnded = "ae" in message && message.ae < events;
+			if (!hadEnded) update.changed.push([i, message]);
+		}
 		return {
 			...update,
 			events: update.events.slice(events),
@@ -336,12 +336,11 @@ export class Engine {
 			}
 		}
 		this.#missed = null;
+
 		this.#reported.events += update.events.length;
 		this.#reported.messages += update.messages.length;
-		this.#reported.ops = update.ops.reduce(
-			(most, [i]) => Math.max(most, i + 1),
-			this.#reported.ops,
-		);
+		for (const [i] of update.ops) this.#reported.ops = Math.max(this.#reported.ops, i + 1);
+
 		update.printed = this.#printed;
 		this.#printed = "";
 		return update;
@@ -379,9 +378,9 @@ export class Engine {
 		return this.#places.steps.map(([name, first, last, file]) => ({ name, first, last, file }));
 	}
 
-	// The lines that have run up to an event, as takeUpdate() numbers it: [{ file, line, event,
-	// times }]. event is the last event that ran the line, and times is how often that event ran
-	// it.
+	// The lines that have run up to an event, as takeUpdate() numbers it.
+	// Returns: [{ file, line, event, times }]. event is the last event that ran the line, and times
+	// is how often that event ran it.
 	ran(event) {
 		const other = this.#twin();
 		const noted = other.#instance.ran(event);

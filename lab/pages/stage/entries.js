@@ -5,8 +5,10 @@ const IS_WRITE = /=/; // "a=5"; "+6" changes the members
 
 export class Entries {
 	constructor(run) {
-		// committed: by index, { term, label, event }
-		Object.assign(this, { run, read: 0, committed: [], lost: [] });
+		this.run = run;
+		this.read = 0; // the number of events that were read
+		this.committed = []; // by index: { term, label, event }
+		this.lost = []; // { event, place, labels }
 	}
 
 	// Reads the run's new events.
@@ -32,18 +34,14 @@ export class Entries {
 		const old = run.previous[event];
 		const view = run.after[event];
 		if (view.commit > old.commit) {
-			for (const [index, [term, label]] of run.cellsAt(
-				place,
-				event,
-				old.commit + 1,
-				view.commit,
-			)) {
+			const cells = run.cellsAt(place, event, old.commit + 1, view.commit);
+			for (const [index, [term, label]] of cells) {
 				this.committed[index] ??= { term, label, event };
 			}
 		}
-		if (event && (run.events[event].s?.log || view.first !== old.first)) {
-			this.#compare(event, place, old, view);
-		}
+
+		const hasLogChanged = run.events[event].s?.log || view.first !== old.first;
+		if (event > 0 && hasLogChanged) this.#compare(event, place, old, view);
 	}
 
 	// A write is lost if it has left the node's log and is not committed; a committed write is in
@@ -52,20 +50,19 @@ export class Entries {
 		const { run } = this;
 		const before = run.cellsAt(place, event - 1, old.first, old.last);
 		const now = run.cellsAt(place, event, view.first, view.last);
-		const gone = [...before].filter(
-			([index, [term, label]]) =>
-				IS_WRITE.test(label) &&
-				now.get(index)?.[0] !== term &&
-				!this.isCommitted(index, term, event) &&
-				![...now.values()].some((cell) => cell[1] === label) &&
-				!this.committed.some((one) => one.label === label),
-		);
-		if (gone.length) {
-			this.lost.push({
-				event,
-				place,
-				labels: gone.sort(([a], [b]) => a - b).map(([, [, label]]) => label),
-			});
+
+		const gone = [];
+		for (const [index, [term, label]] of before) {
+			if (!IS_WRITE.test(label)) continue;
+			const [termNow] = now.get(index) ?? [];
+			if (termNow === term || this.isCommitted(index, term, event)) continue;
+			const hasCopyInLog = [...now.values()].some(([, other]) => other === label);
+			const hasCommittedCopy = this.committed.some((entry) => entry.label === label);
+			if (!hasCopyInLog && !hasCommittedCopy) gone.push({ index, label });
 		}
+		if (!gone.length) return;
+
+		gone.sort((a, b) => a.index - b.index);
+		this.lost.push({ event, place, labels: gone.map(({ label }) => label) });
 	}
 }

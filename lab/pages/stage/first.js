@@ -7,8 +7,9 @@ export function firstRecording(text) {
 	const options = optionsOf(text);
 	const number = (name, otherwise) => Number(/^\d+/.exec(options[name])?.[0] ?? otherwise);
 	const voters = number("voters", 3);
-	const et = number("election-tick", 10);
+	const electionTick = number("election-tick", 10);
 	const members = Array.from({ length: voters }, (_, i) => i + 1);
+
 	const start = (n) => ({
 		t: 0,
 		n,
@@ -16,13 +17,11 @@ export function firstRecording(text) {
 		s: {
 			role: "F",
 			term: 1,
-			et,
+			et: electionTick,
 			conf: { v: n <= voters ? members : [], o: [], l: [], ln: [] },
 		},
 	});
 	const events = Array.from({ length: voters + number("spares", 0) }, (_, i) => start(i + 1));
-	return new Recording(
-		{ now: 0, events, messages: [], changed: [], ops: [], failure: null },
-		text,
-	);
+	const update = { now: 0, events, messages: [], changed: [], ops: [], failure: null };
+	return new Recording(update, text);
 }

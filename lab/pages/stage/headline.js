@@ -21,7 +21,8 @@ export class Headline {
 			"aria-live": "polite",
 			id: "spoken",
 		});
-		this.last = this.later = 0;
+		this.last = 0; // when the screen reader last got a text
+		this.later = 0; // the timer for the next text
 	}
 
 	show({ tone, title, reason }) {

@@ -8,18 +8,17 @@ const STILL = 2.2; // ticks after which an unmoved clock counts as stopped
 const SOON = 1.2; // ticks within which an answer should arrive
 const COMMITS = 7; // ticks within which an entry should commit, even if it waits for a heartbeat
 
-// The raft.c that the page was built from: whether it is a student's, its empty steps (["Election
-// Step1", ...]), and its text. atWork is true if the cluster runs this raft.c.
+// The raft.c that the page was built from: whether it is a student's, the names of its empty steps,
+// and its text. atWork is true if the cluster runs this raft.c.
 export const blanks = { student: false, empty: [], atWork: true, path: "raft/raft.c", text: "" };
 
 // The location of a step or function, such as "raft/raft.c:489", or "" if it is not in that file.
 export function lineOfStep(step) {
 	const lines = blanks.text.split("\n");
-	const at = lines.findIndex(
-		(line) =>
-			line.includes(`RaftLab ${step}:`) ||
-			(/^\w/.test(line) && line.includes(`${step}(`) && !line.endsWith(";")),
-	);
+	const beginsStep = (line) => line.includes(`RaftLab ${step}:`);
+	const beginsFunction = (line) =>
+		/^\w/.test(line) && line.includes(`${step}(`) && !line.endsWith(";");
+	const at = lines.findIndex((line) => beginsStep(line) || beginsFunction(line));
 	return at < 0 ? "" : `${blanks.path}:${at + 1}`;
 }
 
@@ -30,13 +29,8 @@ function ended({ run, time }, since, ...types) {
 	const found = [];
 	for (let i = run.messages.length - 1; i >= 0 && run.messages[i].sentEvent >= since; i--) {
 		const m = run.messages[i];
-		if (
-			types.includes(m.type) &&
-			m.delivery === ARRIVED &&
-			m.arrived <= time - SOON * run.tick
-		) {
-			found.push(m);
-		}
+		const isOld = m.delivery === ARRIVED && m.arrived <= time - SOON * run.tick;
+		if (isOld && types.includes(m.type)) found.push(m);
 	}
 	return found;
 }
@@ -49,30 +43,27 @@ const sentBy = (run, e, type) =>
 function ranOut({ run, event }, { place, view }) {
 	const { events, views } = run.before[place];
 	for (let k = events.length - 1; k > 0; k--) {
-		const isFull =
-			views[k - 1].e + 1 >= views[k - 1].et &&
-			views[k].e === 0 &&
-			run.events[events[k]].k === "tick";
-		if (
-			events[k] <= event &&
-			isFull &&
-			views[k].role === "F" &&
-			!sentBy(run, events[k], "Msg").length
-		) {
-			return events[k];
-		}
+		const e = events[k];
+		if (e > event || run.events[e].k !== "tick") continue;
+		const before = views[k - 1];
+		const after = views[k];
+		const hasTimedOut = before.e + 1 >= before.et && after.e === 0;
+		const hadNoEffect = after.role === "F" && !sentBy(run, e, "Msg").length;
+		if (hasTimedOut && hadNoEffect) return e;
 	}
 	return view.e > view.et ? event : -1;
 }
 
+// Each diagnosis is [the title's key, the node that it names, ...the suspected steps], or null.
 function diagnoseElection(scene, since) {
 	const { run, needed } = scene;
 	const able = scene.voters.filter((node) => node.isUp && !node.isPaused);
-	const winner = scene.candidates.find(
-		(node) =>
-			scene.votesFor(node).yes.length >= needed && scene.ticksSince(scene.since(node)) > SOON,
-	);
+	const winner = scene.candidates.find((node) => {
+		const hasMajority = scene.votesFor(node).yes.length >= needed;
+		return hasMajority && scene.ticksSince(scene.since(node)) > SOON;
+	});
 	if (winner) return ["missing-win", winner, "Election Step6"];
+
 	const asked = ended(scene, since, "MsgVote");
 	const unanswered = asked.filter(
 		(m) => !sentBy(run, m.end, "MsgVoteResp").length && run.after[m.end].term === m.term,
@@ -81,26 +72,22 @@ function diagnoseElection(scene, since) {
 	if (asker) {
 		return ["missing-candidate", scene.nodes[asker.from], "Election Step3", "Election Step4"];
 	}
-	const ignored = scene.candidates.find(
-		(node) =>
-			unanswered.some((m) => m.from === node.place && m.term === node.view.term) &&
-			Object.values(scene.votesFor(node))
-				.flat()
-				.every((id) => id === node.id),
-	);
+
+	const ignored = scene.candidates.find((node) => {
+		const hasAsked = unanswered.some((m) => m.from === node.place && m.term === node.view.term);
+		const { yes, no, coming } = scene.votesFor(node);
+		return hasAsked && [...yes, ...no, ...coming].every((id) => id === node.id);
+	});
 	if (ignored) return ["missing-grant", ignored, "Election Step5"];
-	if (unanswered.length)
-	// the candidate of those requests has given up
-	{
-		return null;
-	}
+	if (unanswered.length) return null; // the candidate of those requests has given up
+
 	const idle = able.find((node) => ranOut(scene, node) >= since);
 	if (idle) return ["missing-hup", idle, "Election Step2", "Election Step3", "Election Step4"];
-	const stopped = able.every(
-		({ place, view }) =>
-			view.role === "F" &&
-			scene.ticksSince(run.before[place].events.findLast((e) => e <= scene.event)) > STILL,
-	);
+
+	const stopped = able.every(({ place, view }) => {
+		const lastEvent = run.before[place].events.findLast((e) => e <= scene.event);
+		return view.role === "F" && scene.ticksSince(lastEvent) > STILL;
+	});
 	return stopped ? ["missing-clock", able[0], "Election Step1"] : null;
 }
 
@@ -111,6 +98,7 @@ function diagnoseCommit(scene, since) {
 	if (!entries.some((m) => sentBy(run, m.end, "MsgAppResp").length)) {
 		return ["missing-follow", leader, "Replication Step3"];
 	}
+
 	const have = new Set(
 		ended(scene, since, "MsgAppResp")
 			.filter((m) => m.to === leader.place && !m.x.reject && m.x.index > leader.view.commit)
@@ -131,12 +119,10 @@ function diagnoseCommit(scene, since) {
 // A client's last write is in the leader's log, and waits there for a heartbeat.
 function diagnoseUnsent(scene, empty) {
 	const { run, event, leader } = scene;
-	const put =
-		leader &&
-		empty.includes("Replication Step2") &&
-		run.ops.findLast((op) => op.kind === "put" && op.call <= event);
-	const isIdle =
-		put && put.node === leader.id && !put.refused && !sentBy(run, put.call, "MsgApp").length;
+	if (!leader || !empty.includes("Replication Step2")) return null;
+	const put = run.ops.findLast((op) => op.kind === "put" && op.call <= event);
+	if (!put || put.node !== leader.id || put.refused) return null;
+	const isIdle = !sentBy(run, put.call, "MsgApp").length;
 	return isIdle && scene.waiting() ? ["missing-late", leader, "Replication Step2"] : null;
 }
 
@@ -145,54 +131,40 @@ function diagnoseUnsent(scene, empty) {
 function stuckSince(scene) {
 	const { run, event, leader } = scene;
 	if (!leader) return scene.ledLast()?.until ?? 0;
+	const { commit, last } = leader.view;
+	if (last <= commit) return -1;
+
 	const { events, views } = run.before[leader.place];
-	const k = views.findIndex(
-		(view, i) =>
-			events[i] <= event &&
-			view.role === "L" &&
-			view.commit === leader.view.commit &&
-			view.last > view.commit,
-	);
-	return leader.view.last > leader.view.commit && k >= 0 ? events[k] : -1;
+	const waits = (view) => view.role === "L" && view.commit === commit && view.last > commit;
+	return events.find((e, i) => e <= event && waits(views[i])) ?? -1;
+}
+
+function diagnoseStuck(scene) {
+	const since = stuckSince(scene);
+	if (since < 0) return null;
+	if (!scene.leader) return diagnoseElection(scene, since);
+	return scene.ticksSince(since) > COMMITS ? diagnoseCommit(scene, since) : null;
 }
 
 // "Election Step3" is e3 for raftLab_test.sh.
 const shortName = (step) =>
 	step.replace(/^(\w)\w* Step(\d+)$/, (_, kind, number) => kind.toLowerCase() + number);
 
-// A headline that replaces the usual one, or null: { tone, title, why, step }. It also has the
+// A headline that replaces the usual one, or null: { tone, title, reason, step }. It also has the
 // title's key, the node that the title names, and all steps that could be the cause. code is like
 // the object blanks.
 export function whatIsMissing(scene, code = blanks) {
+	if (!code.student || !code.atWork) return null;
 	const { leader } = scene;
-	const since = stuckSince(scene);
-	const isStuck = since >= 0 && (!leader || scene.ticksSince(since) > COMMITS);
-	if (
-		!code.student ||
-		!code.atWork ||
-		!(leader ? scene.reached(leader).length >= scene.needed : scene.canElect)
-	) {
-		return null;
-	}
-	const found =
-		diagnoseUnsent(scene, code.empty) ??
-		(!isStuck ? null : leader ? diagnoseCommit(scene, since) : diagnoseElection(scene, since));
+	const hasQuorum = leader ? scene.reached(leader).length >= scene.needed : scene.canElect;
+	if (!hasQuorum) return null;
+	const found = diagnoseUnsent(scene, code.empty) ?? diagnoseStuck(scene);
 	if (!found) return null;
+
 	const [key, node, ...steps] = found;
 	const empty = steps.find((step) => code.empty.includes(step));
 	const step = empty ?? steps[0];
-	return {
-		tone: "bad",
-		title: say(key, node.id),
-		reason: say(
-			empty ? "missing-empty" : "missing-wrong",
-			step,
-			whereIs(step),
-			shortName(step),
-		),
-		step,
-		key,
-		node,
-		steps,
-	};
+	const reasonKey = empty ? "missing-empty" : "missing-wrong";
+	const reason = say(reasonKey, step, whereIs(step), shortName(step));
+	return { tone: "bad", title: say(key, node.id), reason, step, key, node, steps };
 }

@@ -4,9 +4,9 @@
 
 const FLIGHT = 1500; // milliseconds for the flight of an important message
 const FIRST_FLIGHT = 2600; // the same before the first leader, so that you can read the headline
-// ticks a second: with no leader and no message in flight; otherwise
-const WAITING = 1.9;
-const STEADY = 0.9;
+const LEAST_FLIGHT_MILLITICKS = 120; // a quicker message does not slow time down any further
+const WAITING = 1.9; // ticks a second, with no leader and no message in flight
+const STEADY = 0.9; // ticks a second otherwise
 const QUICKENS = 700; // milliseconds that time takes to speed up again
 
 export class Pace {
@@ -16,18 +16,14 @@ export class Pace {
 	}
 
 	wanted(scene, flying) {
-		const quickest = Math.min(
-			...flying
-				.filter(({ m }) => scene.matters(m))
-				.map(({ m }) => Math.max(120, (m.arrived ?? m.due) - m.sent)),
-		);
+		const important = flying.filter(({ m }) => scene.matters(m));
+		const durations = important.map(({ m }) => (m.arrived ?? m.due) - m.sent);
+		const quickest = Math.max(LEAST_FLIGHT_MILLITICKS, Math.min(...durations));
 		if (Number.isFinite(quickest)) {
-			return (
-				quickest /
-				(scene.run.bands.some((bands) => bands.some((band) => band.role === "L"))
-					? FLIGHT
-					: FIRST_FLIGHT)
+			const hadLeader = scene.run.bands.some((bands) =>
+				bands.some(({ role }) => role === "L"),
 			);
+			return quickest / (hadLeader ? FLIGHT : FIRST_FLIGHT);
 		}
 		return scene.leader || flying.length ? STEADY : WAITING;
 	}

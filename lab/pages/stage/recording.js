@@ -33,18 +33,17 @@ export function optionsOf(text) {
 export const missionName = (text) => /^#\s*mission\s+(\S+)/m.exec(text)?.[1];
 
 function ticksText(time) {
-	return `${Math.floor(time / 1000)}.${String(Math.floor(time) % 1000).padStart(3, "0")}`;
+	const ticks = Math.floor(time / 1000);
+	const thousandths = String(Math.floor(time) % 1000).padStart(3, "0");
+	return `${ticks}.${thousandths}`;
 }
 
 // The text of the same run, cut off at that moment.
 export function stoppedAt(text, time) {
 	const { head, actions } = readText(text);
-	return [
-		...head,
-		...actions.filter(([at]) => at <= time).map(([at, what]) => `${ticksText(at)} ${what}`),
-		`${ticksText(time)} stop`,
-		"",
-	].join("\n");
+	const earlier = actions.filter(([at]) => at <= time);
+	const lines = earlier.map(([at, what]) => `${ticksText(at)} ${what}`);
+	return [...head, ...lines, `${ticksText(time)} stop`, ""].join("\n");
 }
 
 export class Recording {
@@ -68,6 +67,7 @@ export class Recording {
 		for (const message of update.messages) raw.messages.push(message);
 		for (const [i, message] of update.changed) raw.messages[i] = message;
 		for (const [i, op] of update.ops) raw.ops[i] = op;
+
 		run.append({ ...update, end: update.now });
 		this.axis.grow(update.changed.map(([i]) => i));
 		this.entries.grow();
@@ -81,24 +81,26 @@ export class Recording {
 	// pause restarts unpaused.
 	readActions(text) {
 		this.version++;
-		this.pauses = readText(text)
-			.actions.map(([at, what]) => [at, ...what.split(/\s+/)])
-			.filter(([, word]) => ["pause", "resume", "crash"].includes(word));
+		this.pauses = [];
+		for (const [at, what] of readText(text).actions) {
+			const [word, node] = what.split(/\s+/);
+			if (["pause", "resume", "crash"].includes(word)) {
+				this.pauses.push({ at, word, id: Number(node) });
+			}
+		}
 	}
 
 	// Whether a node's clock has never moved. That happens with a raft.c that does not advance the
 	// clock yet.
 	isAsleep(place, event) {
-		const first = this.run.before[place].views.findIndex(
-			(view) => view.e > 0 || view.role !== "F",
-		);
-		return this.maySleep && (first < 0 || this.run.before[place].events[first] > event);
+		if (!this.maySleep) return false;
+		const { events, views } = this.run.before[place];
+		const firstAwake = views.findIndex((view) => view.e > 0 || view.role !== "F");
+		return firstAwake < 0 || events[firstAwake] > event;
 	}
 
 	isPaused(id, time) {
-		return (
-			this.pauses.filter(([at, , node]) => at <= time && Number(node) === id).at(-1)?.[1] ===
-			"pause"
-		);
+		const last = this.pauses.findLast((action) => action.at <= time && action.id === id);
+		return last?.word === "pause";
 	}
 }

@@ -30,51 +30,67 @@ export class Ring {
 	}
 
 	// places lists the visible nodes, clockwise from the top.
+	// Returns: whether the layout has changed.
 	layOut(width, height, places, still) {
 		const key = [width, height, this.leastWord, ...places].join();
 		if (this.key === key) return false;
 		const appears = !this.key || this.width !== width || this.height !== height || still;
-		const now = performance.now();
-		Object.assign(this, { key, width, height, order: places });
+		this.key = key;
+		this.width = width;
+		this.height = height;
+		this.order = places;
+
 		const size = Math.min(width, height);
 		this.r = Math.max(21, Math.min(76, size * (places.length > 5 ? 0.082 : 0.1)));
-		const above = this.r + 24 + 2.3 * ballotSize(this.r);
-		const below = this.r + captionDrop(this.r) + this.captionSize;
-		const beside = Math.max(this.r + 16, 2.8 * this.leastWord);
+		const ellipse = this.#ellipse();
+		// The client is in the middle of the ring, or beside a single node.
+		const aside = places.length === 1 ? Math.min(width / 2 - 34, 3.2 * this.r) : 0;
+		this.middle = { x: ellipse.x - aside, y: ellipse.y };
+		this.#placeNodes(ellipse, appears);
+		return true;
+	}
+
+	#angleOf(position) {
+		return (2 * Math.PI * position) / this.order.length;
+	}
+
+	// The centre and the radii of the ring. It leaves room for the words around the nodes.
+	#ellipse() {
+		const { r, width, height, order } = this;
+		const above = r + 24 + 2.3 * ballotSize(r);
+		const below = r + captionDrop(r) + this.captionSize;
+		const beside = Math.max(r + 16, 2.8 * this.leastWord);
 		const high = Math.max(40, (height - above - below) / 2);
+
 		// With an odd number of nodes, no node is at the very bottom. The ring is shifted so that
 		// the nodes are centred.
-		const lowest = Math.max(
-			...places.map((_, i) => -Math.cos((2 * Math.PI * i) / places.length)),
-			0.01,
-		);
+		const depths = order.map((_, i) => -Math.cos(this.#angleOf(i)));
+		const lowest = Math.max(...depths, 0.01);
 		const space = (high * 2) / (1 + lowest);
-		const wide = Math.min(width / 2 - beside, space * WIDEST);
-		const tall = places.length > 1 ? Math.min(space, wide * TALLEST) : 0;
-		const middle = above + tall + ((space - tall) * (1 + lowest)) / 2;
-		// for the client
-		this.middle = {
-			x: width / 2 - (places.length === 1 ? Math.min(width / 2 - 34, 3.2 * this.r) : 0),
-			y: middle,
-		};
+		const radiusX = Math.min(width / 2 - beside, space * WIDEST);
+		const radiusY = order.length > 1 ? Math.min(space, radiusX * TALLEST) : 0;
+		const y = above + radiusY + ((space - radiusY) * (1 + lowest)) / 2;
+		return { x: width / 2, y, radiusX, radiusY };
+	}
+
+	// The nodes appear at their new spots at once, or else move there from their old spots.
+	#placeNodes(ellipse, appears) {
+		const now = performance.now();
 		const old = this.spots;
-		this.spots = new Map(
-			places.map((place, i) => {
-				const angle = (2 * Math.PI * i) / places.length;
-				const to = {
-					x: width / 2 + wide * Math.sin(angle),
-					y: middle - tall * Math.cos(angle),
-				};
-				const from = old.get(place) ?? to;
-				return [
-					place,
-					appears
-						? { ...to, from: to, to, since: -Infinity }
-						: { x: from.x, y: from.y, from: { x: from.x, y: from.y }, to, since: now },
-				];
-			}),
-		);
-		return true;
+		this.spots = new Map();
+		for (const [i, place] of this.order.entries()) {
+			const angle = this.#angleOf(i);
+			const to = {
+				x: ellipse.x + ellipse.radiusX * Math.sin(angle),
+				y: ellipse.y - ellipse.radiusY * Math.cos(angle),
+			};
+			if (appears) {
+				this.spots.set(place, { ...to, from: to, to, since: -Infinity });
+			} else {
+				const { x, y } = old.get(place) ?? to;
+				this.spots.set(place, { x, y, from: { x, y }, to, since: now });
+			}
+		}
 	}
 
 	// Moves nodes that make room for others. Returns: whether any node is moving.
@@ -129,13 +145,11 @@ export class Ring {
 	}
 
 	nodeAt(x, y, near) {
-		return (
-			this.order.find(
-				(place) =>
-					Math.hypot(this.spots.get(place).x - x, this.spots.get(place).y - y) <=
-					this.r + near,
-			) ?? -1
-		);
+		for (const place of this.order) {
+			const spot = this.spots.get(place);
+			if (Math.hypot(spot.x - x, spot.y - y) <= this.r + near) return place;
+		}
+		return -1;
 	}
 
 	linkAt(x, y, near) {
@@ -145,7 +159,8 @@ export class Ring {
 			const { x1, y1, x2, y2, ux, uy } = this.line(a, b);
 			const along = (x - x1) * ux + (y - y1) * uy;
 			const beside = Math.abs((y - y1) * ux - (x - x1) * uy);
-			if (along >= 0 && along <= Math.hypot(x2 - x1, y2 - y1) && beside < least) {
+			const isBetweenEnds = along >= 0 && along <= Math.hypot(x2 - x1, y2 - y1);
+			if (isBetweenEnds && beside < least) {
 				least = beside;
 				best = [a, b];
 			}
@@ -178,5 +193,6 @@ function meet(x1, y1, x2, y2, p, q) {
 	if (!across) return null;
 	const share = ((p.x - x1) * ey - (p.y - y1) * ex) / across;
 	const other = ((p.x - x1) * dy - (p.y - y1) * dx) / across;
-	return share >= 0 && share <= 1 && other >= 0 && other <= 1 ? share : null;
+	const isOnBoth = share >= 0 && share <= 1 && other >= 0 && other <= 1;
+	return isOnBoth ? share : null;
 }

@@ -4,7 +4,8 @@
 //
 // The stage uses these parts of a scene (scene.js):
 //
-//	nodes                   by place: { id, name, place, view: { role, term }, isUp, isPaused, isSeen, isAsleep, votes }
+//	nodes                   by place: { id, name, place, view: { role, term }, isUp, isPaused,
+//	                        isSeen, isAsleep, votes }
 //	isCut(a, b)             whether the link from one place to another is cut
 //	flying(), lost(ticks)   messages in flight, and messages that did not arrive
 //	matters(m), wordOf(m)   whether a message is important, and its label
@@ -24,6 +25,8 @@ import { pointOn, Ring } from "./ring.js";
 const LOST_SEEN = 0.9; // ticks
 const SMALL = 260; // pixels; a smaller stage shows little more than the nodes
 const EASE = 110; // milliseconds in which a jump of a value is smoothed out
+const HINT_PULSE_MS = 1600;
+const LEAST_NODE_BUTTON_PX = 44; // large enough for a finger
 
 export class Stage {
 	// label is the stage's name for screen readers. choose(place) is called when a node's button is
@@ -43,7 +46,8 @@ export class Stage {
 		this.hits = []; // positions of messages: { number, x, y }
 		this.words = []; // areas of texts and signs, which no label may cover
 		this.labels = []; // labels of messages, which are drawn last, into the room that is left
-		this.pointed = this.chosen = null; // { place }, { link: [a, b] } or { message }
+		this.pointed = null; // { place }, { link: [a, b] } or { message }
+		this.chosen = null; // like pointed
 		this.knife = null; // points of a stroke that is being drawn
 	}
 
@@ -71,47 +75,60 @@ export class Stage {
 	// Turns a jump of a value into a smooth movement.
 	ease(key, value) {
 		const before = this.eased.get(key) ?? value;
-		const now =
-			this.still || value < before
-				? value
-				: before + (value - before) * Math.min(1, this.passed / EASE);
+		const jumps = this.still || value < before;
+		const share = Math.min(1, this.passed / EASE);
+		const now = jumps ? value : before + (value - before) * share;
 		this.eased.set(key, now);
 		this.moves ||= value - now > 0.003;
 		return now;
 	}
 
 	scarOf(a, b) {
-		return a < b
-			? (this.scars.get(`${a} ${b}`) ?? 0.5)
-			: 1 - (this.scars.get(`${b} ${a}`) ?? 0.5);
+		if (a < b) return this.scars.get(`${a} ${b}`) ?? 0.5;
+		return 1 - (this.scars.get(`${b} ${a}`) ?? 0.5);
 	}
 
 	// still: animations are off. stands: time is stopped.
 	draw(scene, colours, still, stands) {
 		const now = performance.now();
-		Object.assign(this, {
-			scene,
-			colours,
-			still,
-			rests: still || stands,
-			passed: now - (this.drawn ?? now),
-			drawn: now,
-		});
+		this.scene = scene;
+		this.colours = colours;
+		this.still = still;
+		this.rests = still || stands;
+		this.passed = now - (this.drawn ?? now);
+		this.drawn = now;
+
 		const places = scene.nodes.filter((node) => node.isSeen).map((node) => node.place);
 		const moved = this.ring.layOut(this.width, this.height, places, still);
 		this.moves = this.ring.move(now);
 		if (this.moves || moved) this.placeButtons();
+
 		const pen = new Pen(this.canvas, this.width, this.height, colours);
 		this.drawLinks(pen);
 		this.drawHint(pen, now);
-		Object.assign(this, { words: [], labels: [], hits: [], twoLeaders: scene.twoLeaders() });
 		const flying = scene.flying();
+		this.#drawCluster(pen, flying);
+		this.drawKnife(pen);
+		this.#drawCelebration(pen, now);
+
+		const hintPulses = this.hinted !== undefined && !this.rests;
+		if (this.celebrated || this.knife || hintPulses) this.moves = true;
+		return flying;
+	}
+
+	// Draws the nodes, the client and the messages, and then their words.
+	#drawCluster(pen, flying) {
+		const { scene } = this;
+		this.words = [];
+		this.labels = [];
+		this.hits = [];
+		this.twoLeaders = scene.twoLeaders();
+
 		const client = !this.isSmall && scene.client();
 		for (const node of scene.nodes) drawNode(pen, this, node);
 		if (client) drawClient(pen, this, client);
-		if (this.twoLeaders)
-		// the other messages would only hide the cause
-		{
+		if (this.twoLeaders) {
+			// the other messages would only hide the cause
 			drawSecondVote(pen, this, this.twoLeaders.again);
 		} else {
 			drawLost(pen, this, scene.lost(LOST_SEEN));
@@ -119,17 +136,16 @@ export class Stage {
 		}
 		for (const node of scene.nodes) drawNodeWords(pen, this, node);
 		for (const label of this.labels) drawWord(pen, this, label);
-		this.drawKnife(pen);
-		if (
-			this.celebrated &&
-			(still || !drawConfetti(pen, this.width, this.height, now - this.celebrated))
-		) {
+	}
+
+	#drawCelebration(pen, now) {
+		if (!this.celebrated) return;
+		if (this.still) {
 			this.celebrated = 0;
+			return;
 		}
-		this.moves ||= Boolean(
-			this.celebrated || this.knife || (this.hinted !== undefined && !this.rests),
-		);
-		return flying;
+		const isFalling = drawConfetti(pen, this.width, this.height, now - this.celebrated);
+		if (!isFalling) this.celebrated = 0;
 	}
 
 	// ---- links
@@ -142,15 +158,18 @@ export class Stage {
 			const back = !scene.isCut(b, a);
 			const line = ring.line(a, b);
 			const selected = same(this.pointed?.link, a, b) || same(this.chosen?.link, a, b);
-			const style = {
-				stroke: selected ? colours.accent : there && back ? colours.rule : colours.cut,
-				width: selected ? 4 : 2,
-			};
-			if (there && back) {
+			const isWhole = there && back;
+			const stroke = isWhole ? colours.rule : colours.cut;
+			const style = selected ? { stroke: colours.accent, width: 4 } : { stroke, width: 2 };
+			if (isWhole) {
 				pen.line([pointOn(line, 0), pointOn(line, 1)], style);
-			} else {
-				this.drawCut(pen, line, this.scarOf(a, b), there - back, { ...style, alpha: 0.75 });
+				continue;
 			}
+
+			let way = 0;
+			if (there) way = 1;
+			if (back) way = -1;
+			this.drawCut(pen, line, this.scarOf(a, b), way, { ...style, alpha: 0.75 });
 		}
 	}
 
@@ -159,20 +178,15 @@ export class Stage {
 	drawCut(pen, line, scar, way, style) {
 		const { x1, y1, x2, y2, ux, uy } = line;
 		const gap = 13 / Math.max(40, Math.hypot(x2 - x1, y2 - y1));
+		const dashed = { ...style, dash: [7, 5] };
+		pen.line([pointOn(line, 0), pointOn(line, Math.max(0, scar - gap))], dashed);
+		pen.line([pointOn(line, 1), pointOn(line, Math.min(1, scar + gap))], dashed);
+
 		const [x, y] = pointOn(line, scar);
-		for (const part of [
-			[0, Math.max(0, scar - gap)],
-			[1, Math.min(1, scar + gap)],
-		]) {
-			pen.line(
-				part.map((share) => pointOn(line, share)),
-				{ ...style, dash: [7, 5] },
-			);
-		}
 		const at = (along, aside) => [x + ux * along - uy * aside, y + uy * along + ux * aside];
-		const sign = way
-			? [[at(-7 * way, -6), at(6 * way, 0), at(-7 * way, 6)]]
-			: [-4, 4].map((along) => [at(along, 7), at(along, -7)]);
+		const arrow = [at(-7 * way, -6), at(6 * way, 0), at(-7 * way, 6)];
+		const bar = (along) => [at(along, 7), at(along, -7)];
+		const sign = way ? [arrow] : [bar(-4), bar(4)];
 		pen.path((c) => sign.forEach((points) => linePath(c, points)), { ...style, width: 2.5 });
 	}
 
@@ -192,7 +206,7 @@ export class Stage {
 	// Highlights the node that the user is invited to try.
 	drawHint(pen, now) {
 		const spot = this.ring.spots.get(this.hinted);
-		const share = this.rests ? 0.4 : (now % 1600) / 1600;
+		const share = this.rests ? 0.4 : (now % HINT_PULSE_MS) / HINT_PULSE_MS;
 		if (spot) {
 			drawHalo(pen, spot, this.ring.r + 13 + 16 * share, {
 				stroke: this.colours.accent,
@@ -206,7 +220,7 @@ export class Stage {
 
 	placeButtons() {
 		const { ring } = this;
-		const size = Math.max(44, 2 * ring.r + 14);
+		const size = Math.max(LEAST_NODE_BUTTON_PX, 2 * ring.r + 14);
 		for (const place of ring.order) {
 			if (!this.buttons.has(place)) {
 				const button = el("button", {
@@ -219,6 +233,7 @@ export class Stage {
 				this.buttons.set(place, button);
 			}
 		}
+
 		for (const [place, button] of this.buttons) {
 			const spot = ring.spots.get(place);
 			if (!spot) {
@@ -226,9 +241,11 @@ export class Stage {
 				this.buttons.delete(place);
 				continue;
 			}
-			button.style.width = button.style.height = `${size}px`;
+			button.style.width = `${size}px`;
+			button.style.height = `${size}px`;
 			button.style.transform = `translate(${spot.x - size / 2}px, ${spot.y - size / 2}px)`;
 		}
+
 		const order = ring.order.map((place) => this.buttons.get(place));
 		if (order.some((button, i) => this.element.children[i + 1] !== button)) {
 			this.canvas.after(...order);

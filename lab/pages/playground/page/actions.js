@@ -15,93 +15,97 @@ function nextValue({ run }) {
 
 export const bothWays = (word, a, b) => [`${word} ${a}->${b}`, `${word} ${b}->${a}`];
 
-function linesBetween(scene, node, word, others) {
-	return others
-		.flatMap((other) => [
-			[node, other],
-			[other, node],
-		])
-		.filter(([a, b]) => scene.isCut(a.place, b.place) === (word === "heal"))
-		.map(([a, b]) => `${word} ${a.id}->${b.id}`);
+// The lines that "cut" or "heal" the link between two nodes, in each direction that needs it.
+function linesBetween(scene, word, a, b) {
+	const wantsCut = word === "cut";
+	const lines = [];
+	if (scene.isCut(a.place, b.place) !== wantsCut) lines.push(`${word} ${a.id}->${b.id}`);
+	if (scene.isCut(b.place, a.place) !== wantsCut) lines.push(`${word} ${b.id}->${a.id}`);
+	return lines;
 }
 
 // Cuts a node off from all others, or reconnects it.
 function cutOff(scene, node) {
 	const others = scene.nodes.filter((other) => other !== node && other.isSeen);
-	const cut = linesBetween(scene, node, "cut", others);
-	return cut.length
-		? action("i", "do-isolate", cut)
-		: action("i", "do-join", linesBetween(scene, node, "heal", others));
+	const linesTo = (word) => others.flatMap((other) => linesBetween(scene, word, node, other));
+	const cuts = linesTo("cut");
+	if (cuts.length) return action("i", "do-isolate", cuts);
+	return action("i", "do-join", linesTo("heal"));
+}
+
+function whyNoCampaign(node) {
+	if (!node.isUp) return say("why-down");
+	if (node.view.role === "L") return say("why-leads");
+	if (!node.votes) return say("why-no-voter");
+	return "";
+}
+
+function whyNoTransfer(node, leader) {
+	if (!leader) return say("why-no-leader");
+	if (node === leader) return say("why-leads");
+	if (!node.isUp) return say("why-down");
+	return "";
+}
+
+function whyNoSnapshot(node) {
+	if (!node.isUp) return say("why-down");
+	if (node.view.applied < node.view.first) return say("why-short");
+	return "";
 }
 
 export function nodeActions(scene, place) {
 	const node = scene.nodes[place];
-	const { id, view, isUp } = node;
+	const { id, isUp } = node;
 	const { leader } = scene;
 	const down = isUp ? "" : say("why-down");
-	const nobody = leader ? "" : say("why-no-leader");
+	const stop = action("s", "do-stop", [`crash ${id}`]);
+	const start = action("s", "do-start", [`restart ${id}`]);
+	const pause = action("p", "do-pause", [`pause ${id}`], down);
+	const resume = action("p", "do-resume", [`resume ${id}`]);
 	return [
-		isUp ? action("s", "do-stop", [`crash ${id}`]) : action("s", "do-start", [`restart ${id}`]),
-		node.isPaused
-			? action("p", "do-resume", [`resume ${id}`])
-			: action("p", "do-pause", [`pause ${id}`], down),
-		action(
-			"e",
-			"do-campaign",
-			[`campaign ${id}`],
-			down || (view.role === "L" ? say("why-leads") : !node.votes ? say("why-no-voter") : ""),
-		),
-		action(
-			"o",
-			"do-lead",
-			[`transfer ${leader?.id} ${id}`],
-			nobody || (leader === node ? say("why-leads") : down),
-		),
+		isUp ? stop : start,
+		node.isPaused ? resume : pause,
+		action("e", "do-campaign", [`campaign ${id}`], whyNoCampaign(node)),
+		action("o", "do-lead", [`transfer ${leader?.id} ${id}`], whyNoTransfer(node, leader)),
 		action("w", "do-write", [`put ${id} ${READ}=${nextValue(scene)}`], down),
 		action("r", "do-read", [`get ${id} ${READ}`], down),
 		cutOff(scene, node),
-		action(
-			"k",
-			"do-compact",
-			[`compact ${id}`],
-			down || (view.applied < view.first ? say("why-short") : ""),
-		),
+		action("k", "do-compact", [`compact ${id}`], whyNoSnapshot(node)),
 		...membership(node, leader),
 	];
 }
 
 // A node can join as a voter at once, or as a learner first.
 function membership({ id, isMember, votes }, leader) {
+	const reason = leader ? "" : say("why-no-leader");
 	const change = (key, word, sign) =>
-		action(
-			key,
-			word,
-			[`change ${leader?.id} ${sign}${id}`],
-			leader ? "" : say("why-no-leader"),
-		);
+		action(key, word, [`change ${leader?.id} ${sign}${id}`], reason);
 	if (!isMember) return [change("x", "do-add", "+"), change("a", "do-learn", "~")];
-	return [!votes && change("v", "do-vote", "+"), change("x", "do-remove", "-")].filter(Boolean);
+	const remove = change("x", "do-remove", "-");
+	return votes ? [remove] : [change("v", "do-vote", "+"), remove];
 }
 
-export function linkActions(scene, [a, b]) {
-	const from = scene.nodes[a].id;
-	const to = scene.nodes[b].id;
-	const there = scene.isCut(a, b);
-	const back = scene.isCut(b, a);
-	const one = (key, x, y, cut) => ({
-		...action(key, cut ? "do-mend-one" : "do-cut-one", [`${cut ? "heal" : "cut"} ${x}->${y}`]),
-		values: [x, y],
-	});
+function oneWayAction(scene, key, from, to) {
+	const link = `${from.id}->${to.id}`;
+	const values = [from.id, to.id];
+	if (scene.isCut(from.place, to.place)) {
+		return { ...action(key, "do-mend-one", [`heal ${link}`]), values };
+	}
+	return { ...action(key, "do-cut-one", [`cut ${link}`]), values };
+}
+
+function twoWayAction(scene, a, b) {
+	const cuts = linesBetween(scene, "cut", a, b);
+	if (cuts.length) return action("c", "do-cut", cuts);
+	return action("c", "do-mend", bothWays("heal", a.id, b.id));
+}
+
+export function linkActions(scene, link) {
+	const [a, b] = link.map((place) => scene.nodes[place]);
 	return [
-		there && back
-			? action("c", "do-mend", bothWays("heal", from, to))
-			: action(
-					"c",
-					"do-cut",
-					bothWays("cut", from, to).filter((_, i) => ![there, back][i]),
-				),
-		one("o", from, to, there),
-		one("b", to, from, back),
+		twoWayAction(scene, a, b),
+		oneWayAction(scene, "o", a, b),
+		oneWayAction(scene, "b", b, a),
 	];
 }
 
@@ -129,17 +133,12 @@ export function writeLines(scene) {
 
 export function addLines(scene) {
 	const spare = scene.nodes.find((node) => !node.isMember && (!node.isSeen || node.isUp));
-	return scene.leader && spare
-		? [...(spare.isUp ? [] : [`restart ${spare.id}`]), `change ${scene.leader.id} +${spare.id}`]
-		: [];
+	if (!scene.leader || !spare) return [];
+	const add = `change ${scene.leader.id} +${spare.id}`;
+	return spare.isUp ? [add] : [`restart ${spare.id}`, add];
 }
 
 export function knifeLines(scene, crossed) {
-	return crossed
-		.flatMap(({ a, b }) => [
-			[a, b],
-			[b, a],
-		])
-		.filter(([a, b]) => !scene.isCut(a, b))
-		.map(([a, b]) => `cut ${scene.nodes[a].id}->${scene.nodes[b].id}`);
+	const { nodes } = scene;
+	return crossed.flatMap(({ a, b }) => linesBetween(scene, "cut", nodes[a], nodes[b]));
 }

@@ -15,12 +15,16 @@ const parts = () => outerSite?.parts() ?? location.hash.slice(1).split("&").filt
 export function readAddress() {
 	const words = new URLSearchParams(parts().join("&"));
 	const bug = words.get("bug");
-	const tour = words.get("tour") ?? (words.get("mission") === "tour" ? "" : null);
+	let mission = words.get("mission");
+	if (mission === null && bug) mission = `bug-${bug}`;
+	let tour = words.get("tour");
+	if (tour === null && mission === "tour") tour = "";
+
 	return {
 		tour,
 		ask: words.get("ask"),
 		run: words.get("r"),
-		mission: words.get("mission") ?? (bug && `bug-${bug}`),
+		mission,
 		nodes: words.get("nodes"),
 		show: words.get("show"),
 		isLecture: words.has("lecture"),
@@ -40,11 +44,13 @@ function put(all, mayPush) {
 // Records in the address that the page now plays something else: writeAddress("mission=figure-8").
 // A run changes with each action, and Back does not go through these.
 export function writeAddress(...what) {
-	put([...parts().filter((part) => LECTURE.test(part)), ...what], !what[0]?.startsWith("r="));
+	const lecture = parts().filter((part) => LECTURE.test(part));
+	const isRun = what[0]?.startsWith("r=");
+	put([...lecture, ...what], !isRun);
 }
 
 export function writeLecture(is) {
-	if (is !== readAddress().isLecture) {
-		put([...(is ? ["lecture"] : []), ...parts().filter((part) => !LECTURE.test(part))], true);
-	}
+	if (is === readAddress().isLecture) return;
+	const others = parts().filter((part) => !LECTURE.test(part));
+	put(is ? ["lecture", ...others] : others, true);
 }

@@ -3,16 +3,13 @@
 // (lab/pages/site/page/editor/lines.js).
 
 function isFramed() {
+	if (parent === window) return false;
+	// A page that is opened from disk has the origin "null", which can't receive messages.
+	if (location.origin === "null") return false;
 	try {
-		// A page that is opened from disk has the origin "null", which can't receive messages.
-		return (
-			parent !== window &&
-			location.origin !== "null" &&
-			parent.location.origin === location.origin
-		);
+		return parent.location.origin === location.origin;
 	} catch {
-		// the parent has another origin
-		return false;
+		return false; // the parent has another origin
 	}
 }
 
@@ -21,10 +18,9 @@ export class Beside {
 	// changed since.
 	constructor(answered) {
 		this.isThere = isFramed();
-		addEventListener(
-			"message",
-			({ source, data }) => source === parent && data?.marked && answered(),
-		);
+		addEventListener("message", ({ source, data }) => {
+			if (source === parent && data?.marked) answered();
+		});
 		addEventListener("pagehide", () => this.mark(""));
 	}
 

@@ -10,14 +10,27 @@ import { lineOfStep } from "../../stage/missing.js";
 // Formats a step as build/sim does: "Replication Step4 (raft/raft.c:1110)".
 function withPlace(step) {
 	const place = lineOfStep(step);
-	return !place ? step : inLanguage([`${step} (${place})`, `${step}（${place}）`]);
+	if (!place) return step;
+	return inLanguage([`${step} (${place})`, `${step}（${place}）`]);
+}
+
+function stepsAtFault(steps) {
+	if (!steps.length) return [];
+	const items = steps.map((step) => el("dd", { class: "fault" }, withPlace(step)));
+	return [el("dt", {}, say("mistake-in")), ...items];
+}
+
+function eventsBeforeViolation(run, go) {
+	const lines = run.explanation[languageName()];
+	if (!lines.length) return [];
+	const item = ({ event, text }) => el("li", {}, eventLine(run.times[event], text, go));
+	return [el("h3", {}, say("explanation")), el("ol", { class: "event-log" }, lines.map(item))];
 }
 
 // steps: the names of the steps at fault. go(time) shows a moment.
 export function brokenCard({ run }, steps, go) {
 	const { failure } = run;
 	const { name, rest } = promiseOf(failure);
-	const lines = run.explanation[languageName()];
 	return el(
 		"section",
 		{ class: "card bad", id: "broken", tabindex: "-1", "aria-labelledby": "broken-name" },
@@ -30,21 +43,9 @@ export function brokenCard({ run }, steps, go) {
 			el("dd", {}, rest),
 			el("dt", {}, say("happened")),
 			el("dd", { class: "violation" }, brokeText(run)),
-			steps.length > 0 && [
-				el("dt", {}, say("mistake-in")),
-				...steps.map((step) => el("dd", { class: "fault" }, withPlace(step))),
-			],
+			stepsAtFault(steps),
 		),
-		lines.length > 0 && [
-			el("h3", {}, say("explanation")),
-			el(
-				"ol",
-				{ class: "event-log" },
-				...lines.map(({ event, text }) =>
-					el("li", {}, eventLine(run.times[event], text, go)),
-				),
-			),
-		],
+		eventsBeforeViolation(run, go),
 	);
 }
 

@@ -3,6 +3,8 @@
 // them.
 import { unpacked } from "../../stage/engine.js";
 
+const PATCH_HEADER_BYTES = 12; // each step of a patch begins with three 32-bit numbers
+
 const packed = JSON.parse(document.getElementById("bugs").textContent);
 
 // A handout may have been made without bugs.
@@ -15,9 +17,12 @@ const bugOf = (name) => packed.bugs.find((bug) => bug.name === name);
 function patched(base, patch) {
 	const numbers = new DataView(patch.buffer);
 	const parts = [];
-	for (let at = 0; at < patch.length;) {
-		const [size, start, fresh] = [0, 4, 8].map((place) => numbers.getUint32(at + place, true));
-		at += 12;
+	let at = 0;
+	while (at < patch.length) {
+		const size = numbers.getUint32(at, true);
+		const start = numbers.getUint32(at + 4, true);
+		const fresh = numbers.getUint32(at + 8, true);
+		at += PATCH_HEADER_BYTES;
 		parts.push(base.subarray(start, start + size), patch.subarray(at, at + fresh));
 		at += fresh;
 	}
@@ -35,5 +40,6 @@ export async function bugModule(name) {
 
 // The solution of a bug: { done, read, changed: [{ function, was: [...], is: [...] }, ...] }.
 export async function bugAnswer(name) {
-	return JSON.parse(new TextDecoder().decode(await unpacked(bugOf(name).answer)));
+	const bytes = await unpacked(bugOf(name).answer);
+	return JSON.parse(new TextDecoder().decode(bytes));
 }

@@ -18,34 +18,61 @@ const FIGURE_8 = [
 
 const links = (word, a, others) => others.flatMap((b) => bothWays(word, a, b));
 
+const PRE_VOTE_ROUNDS = 4; // of immediate deliveries, which end the pre-votes of a split vote
+
+// The lines that apply a command, such as "lose", to each message in flight that isWanted(m).
+function linesForFlying(scene, command, isWanted) {
+	const wanted = scene.flying().filter(({ m }) => isWanted(m));
+	return wanted.map(({ number }) => `${command} ${number}`);
+}
+
 // A script yields lines to execute now, or the key of an explanation, which stops time, or nothing,
 // to wait. sceneNow() returns the current scene.
+
+function* waitUntil(isTrue) {
+	while (!isTrue()) yield null;
+}
+
+// Makes a node campaign until it leads. It needs another try if the next term is already taken.
+function* campaignUntilElected(sceneNow, id) {
+	const isLeader = () => sceneNow().nodes[id - 1].view.role === "L";
+	const hasFailed = (since) => {
+		const scene = sceneNow();
+		if (scene.time <= since + ELECTION_TIMEOUT_MILLITICKS) return false;
+		return !scene.flying().some(({ m }) => m.type.startsWith("MsgVote"));
+	};
+	while (!isLeader()) {
+		const since = sceneNow().time;
+		yield [`campaign ${id}`];
+		yield* waitUntil(() => isLeader() || hasFailed(since));
+	}
+}
 
 function* splitVote(sceneNow) {
 	const begin = sceneNow();
 	const { leader, voters } = begin;
-	const gone = leader ?? (voters.length % 2 ? voters.at(-1) : null);
-	yield [
-		...healLines(begin),
-		...voters.filter((node) => !node.isUp && node !== gone).map(({ id }) => `restart ${id}`),
-		...(gone?.isUp ? [`crash ${gone.id}`] : []),
-	];
-	const [one, other, ...others] = voters.filter((node) => node !== gone);
-	yield [one, other].filter(Boolean).map(({ id }) => `campaign ${id}`);
-	for (let k = 0; k < 4; k++)
-	// answer the pre-votes at once
-	{
-		yield sceneNow()
-			.flying()
-			.filter(({ m }) => m.type.startsWith("MsgPreVote"))
-			.map(({ number }) => `now ${number}`);
+	const oddVoter = voters.length % 2 === 1 ? voters.at(-1) : null;
+	const gone = leader ?? oddVoter;
+	const remaining = voters.filter((node) => node !== gone);
+
+	const setUp = healLines(begin);
+	for (const { id, isUp } of remaining) {
+		if (!isUp) setUp.push(`restart ${id}`);
 	}
-	// the candidate that each other node hears first
-	const first = new Map(others.map(({ place }, i) => [place, [one, other][i % 2].place]));
-	yield sceneNow()
-		.flying()
-		.filter(({ m }) => m.type === "MsgVote" && first.get(m.to) === m.from)
-		.map(({ number }) => `now ${number}`);
+	if (gone?.isUp) setUp.push(`crash ${gone.id}`);
+	yield setUp;
+
+	const rivals = remaining.slice(0, 2);
+	yield rivals.map(({ id }) => `campaign ${id}`);
+	for (let round = 0; round < PRE_VOTE_ROUNDS; round++) {
+		yield linesForFlying(sceneNow(), "now", (m) => m.type.startsWith("MsgPreVote"));
+	}
+
+	// Each candidate's request arrives first at half of the other nodes.
+	const others = remaining.slice(2);
+	const firstAt = new Map(others.map(({ place }, i) => [place, rivals[i % 2].place]));
+	const isFirst = (m) => m.type === "MsgVote" && firstAt.get(m.to) === m.from;
+	yield linesForFlying(sceneNow(), "now", isFirst);
 }
 
 // Leaves the leader in a minority.
@@ -57,66 +84,48 @@ function* partition(sceneNow) {
 		...nodes.filter((node) => node === scene.leader),
 		...nodes.filter((node) => node !== scene.leader),
 	].map(({ id }) => id);
-	yield [
-		...healLines(scene),
-		...ids.slice(0, few).flatMap((id) => links("cut", id, ids.slice(few))),
-	];
+	const minority = ids.slice(0, few);
+	const majority = ids.slice(few);
+	const cuts = minority.flatMap((id) => links("cut", id, majority));
+	yield [...healLines(scene), ...cuts];
 }
 
 function* figure8(sceneNow) {
 	const view = (id) => sceneNow().nodes[id - 1].view;
 	const leads = (id) => view(id).role === "L";
-	const termAt = (id, index) =>
-		sceneNow()
-			.run.cellsAt(id - 1, sceneNow().event, index, index)
-			.get(index)?.[0];
-	function* until(is) {
-		while (!is()) yield null;
-	}
-	function* elect(id) {
-		// tries again if the next term is already taken
-		while (!leads(id)) {
-			const since = sceneNow().time;
-			yield [`campaign ${id}`];
-			yield* until(
-				() =>
-					leads(id) ||
-					(sceneNow().time > since + ELECTION_TIMEOUT_MILLITICKS &&
-						!sceneNow()
-							.flying()
-							.some(({ m }) => m.type.startsWith("MsgVote"))),
-			);
-		}
-	}
-	yield* until(() => leads(1) && [1, 2, 3, 4, 5].every((id) => view(id).commit === view(1).last));
+	const termAt = (id, index) => {
+		const { run, event } = sceneNow();
+		const [term] = run.cellsAt(id - 1, event, index, index).get(index) ?? [];
+		return term;
+	};
+	const hasCaughtUp = (id) => view(id).commit === view(1).last;
+
+	yield* waitUntil(() => leads(1) && [1, 2, 3, 4, 5].every(hasCaughtUp));
 	const place = view(1).last + 1;
 	const { term } = view(1);
 	yield [...links("cut", 1, [3, 4, 5]), "put 1 a=1"];
-	yield* until(() => termAt(2, place) === term);
+	yield* waitUntil(() => termAt(2, place) === term);
 	yield ["crash 1"];
 	yield "figure-8-a";
+
 	yield ["campaign 5"];
-	yield* until(() => [3, 4].every((id) => view(id).vote === 5));
+	yield* waitUntil(() => [3, 4].every((id) => view(id).vote === 5));
 	yield links("cut", 5, [2, 3, 4]);
-	yield* until(() => leads(5));
+	yield* waitUntil(() => leads(5));
 	yield ["put 5 a=2"];
-	yield* until(() => view(5).last > place);
+	yield* waitUntil(() => view(5).last > place);
 	yield ["crash 5"];
 	yield "figure-8-b";
+
 	yield ["restart 1", ...links("heal", 1, [3])];
-	yield* elect(1);
-	yield* until(() => termAt(3, place) === term);
-	yield [
-		"crash 1",
-		...sceneNow()
-			.flying()
-			.filter(({ m }) => m.from === 0)
-			.map(({ number }) => `lose ${number}`),
-	];
+	yield* campaignUntilElected(sceneNow, 1);
+	yield* waitUntil(() => termAt(3, place) === term);
+	yield ["crash 1", ...linesForFlying(sceneNow(), "lose", (m) => m.from === 0)];
 	yield "figure-8-c";
+
 	yield ["restart 5", ...links("heal", 5, [2, 3, 4])];
-	yield* elect(5);
-	yield* until(() => [2, 3].every((id) => termAt(id, place) === termAt(5, place)));
+	yield* campaignUntilElected(sceneNow, 5);
+	yield* waitUntil(() => [2, 3].every((id) => termAt(id, place) === termAt(5, place)));
 	yield "figure-8-d";
 }
 
@@ -128,7 +137,11 @@ export const DEMOS = [
 
 export class Demos {
 	constructor(game) {
-		Object.assign(this, { game, name: "", script: null, caption: "", acts: false });
+		this.game = game;
+		this.name = "";
+		this.script = null;
+		this.caption = "";
+		this.acts = false;
 	}
 
 	// Returns whether there is a demonstration of that name.
@@ -136,6 +149,7 @@ export class Demos {
 		const demo = DEMOS.find((one) => one.name === name);
 		const { game } = this;
 		if (!demo) return false;
+
 		this.name = name;
 		const { cluster } = game;
 		const before = { text: cluster.engine.text(), time: game.now, engine: cluster.engine };
@@ -144,6 +158,7 @@ export class Demos {
 			await game.begin(demo.text);
 			cluster.done = before.engine === cluster.engine ? [before] : [];
 		}
+
 		const { length } = cluster.done;
 		this.script = demo.script(() => new Scene(game.recording, game.time));
 		game.playing = true;
@@ -154,7 +169,9 @@ export class Demos {
 
 	// Stops the demonstration when the player does something else.
 	stop() {
-		if (!this.acts) Object.assign(this, { script: null, caption: "" });
+		if (this.acts) return;
+		this.script = null;
+		this.caption = "";
 	}
 
 	// Runs the cluster until that moment, or until there is something to explain. Returns the

@@ -28,34 +28,29 @@ function lineOf(run, e) {
 			return null;
 		default:
 	}
+
 	const change = roleChangeLine(old.role, view.role);
-	const votes = view.vote && (view.vote !== old.vote || view.term !== old.term);
 	if (change) return [...change, id, view.term];
-	return votes ? ["vote", "logged-votes", id, view.vote, view.term] : null;
+	const hasVoted = view.vote && (view.vote !== old.vote || view.term !== old.term);
+	return hasVoted ? ["vote", "logged-votes", id, view.vote, view.term] : null;
 }
 
-const answerOf = (run, op) =>
-	op.kind === "put"
-		? ["good", "logged-confirmed", `${op.key}=${op.value}`]
-		: ["good", "logged-read", op.node, op.key, op.value || "–"];
+function answerOf(op) {
+	if (op.kind === "put") return ["good", "logged-confirmed", `${op.key}=${op.value}`];
+	return ["good", "logged-read", op.node, op.key, op.value || "–"];
+}
 
 // One line of the event log. A click on its time or its text goes to its moment, except on a word
 // of the glossary.
 export function eventLine(time, text, go) {
 	const clock = (time / 1000).toFixed(1);
-	return [
-		el(
-			"button",
-			{
-				type: "button",
-				title: say("go-there"),
-				"aria-label": `${say("go-there")}: ${clock}`,
-				onclick: () => go(time),
-			},
-			el("time", {}, clock),
-		),
-		el("span", {}, text),
-	];
+	const props = {
+		type: "button",
+		title: say("go-there"),
+		"aria-label": `${say("go-there")}: ${clock}`,
+		onclick: () => go(time),
+	};
+	return [el("button", props, el("time", {}, clock)), el("span", {}, text)];
 }
 
 export class EventLog {
@@ -73,29 +68,28 @@ export class EventLog {
 	}
 
 	// Adds the lines for the run's new events.
-	grow({ run, entries }) {
-		for (; this.read < run.count; this.read++) {
-			const e = this.read;
-			const line = lineOf(run, e);
-			const answers = (run.answeredBy.get(e) ?? []).map((i) => answerOf(run, run.ops[i]));
-			for (const one of [line, ...answers].filter(Boolean)) {
-				this.lines.push({ time: run.times[e], line: one });
-			}
-			const lost = entries.lastLost(e);
-			if (lost?.event === e) {
-				this.lines.push({
-					time: run.times[e],
-					line: ["bad", "logged-lost", run.ids[lost.place], listed(lost.labels)],
-				});
-			}
-			for (const note of run.events[e].l?.filter?.((line) => line[2]) ?? []) {
-				this.lines.push({
-					time: run.times[e],
-					line: ["note", "logged-note", run.ids[run.place[e]], note[1]],
-				});
-			}
-			if (run.events[e].k === "cut" || run.events[e].k === "heal") this.addLink(run, e);
+	grow(recording) {
+		for (; this.read < recording.run.count; this.read++) this.#addEvent(recording, this.read);
+	}
+
+	#addEvent({ run, entries }, e) {
+		const event = run.events[e];
+		const add = (line) => this.lines.push({ time: run.times[e], line });
+
+		const line = lineOf(run, e);
+		if (line) add(line);
+		for (const op of run.answeredBy.get(e) ?? []) add(answerOf(run.ops[op]));
+
+		const lost = entries.lastLost(e);
+		if (lost?.event === e) {
+			add(["bad", "logged-lost", run.ids[lost.place], listed(lost.labels)]);
 		}
+
+		const logged = Array.isArray(event.l) ? event.l : [];
+		for (const [, text, isNote] of logged) {
+			if (isNote) add(["note", "logged-note", run.ids[run.place[e]], text]);
+		}
+		if (event.k === "cut" || event.k === "heal") this.addLink(run, e);
 	}
 
 	// Links that are cut or restored at the same moment share one line.
@@ -104,7 +98,8 @@ export class EventLog {
 		const key = k === "cut" ? "logged-cut" : "logged-mended";
 		const before = this.lines.at(-1);
 		const link = [p, n].sort().join("–");
-		if (before?.links && before.time === run.times[e] && before.line[1] === key) {
+		const sharesLine = before?.links && before.time === run.times[e] && before.line[1] === key;
+		if (sharesLine) {
 			before.links.add(link);
 		} else {
 			this.lines.push({
@@ -128,19 +123,21 @@ export class EventLog {
 	show(time) {
 		const shown = this.lines.filter((line) => line.time <= time).slice(-SHOWN);
 		const last = shown.at(-1);
-		const key = `${this.lines.length} ${shown.length} ${last?.time} ${last?.links?.size} ${languageName()}`;
+		const key = [
+			this.lines.length,
+			shown.length,
+			last?.time,
+			last?.links?.size,
+			languageName(),
+		].join();
 		if (this.key === key) return;
 		this.key = key;
-		this.list.replaceChildren(
-			...shown
-				.reverse()
-				.map((one) =>
-					el(
-						"li",
-						{ "data-tone": one.line[0] },
-						eventLine(one.time, this.textOf(one), this.go),
-					),
-				),
-		);
+
+		const items = shown.map((item) => {
+			const [tone] = item.line;
+			const content = eventLine(item.time, this.textOf(item), this.go);
+			return el("li", { "data-tone": tone }, content);
+		});
+		this.list.replaceChildren(...items.reverse());
 	}
 }

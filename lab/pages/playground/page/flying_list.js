@@ -13,33 +13,19 @@ export class FlyingList extends Dialog {
 	}
 
 	open() {
-		const { game } = this;
-		const { run } = game.recording;
-		const flying = game.scene.flying();
-		const item = ({ number, m }) =>
-			el(
-				"li",
-				{},
-				el("span", {}, messageText(run, m)),
-				el(
-					"div",
-					{ class: "row" },
-					...messageActions(number).map((action) =>
-						textButton(action.word, () => this.take(action), {
-							"data-do": action.word,
-						}),
-					),
-					textButton("do-lines", () => this.showLines(number), { "data-do": "do-lines" }),
-				),
-			);
-		this.show(
-			"in-flight",
-			el(
-				"ul",
-				{ class: "flying" },
-				...(flying.length ? flying.map(item) : [el("li", {}, say("none-in-flight"))]),
-			),
-		);
+		const items = this.game.scene.flying().map((message) => this.#item(message));
+		if (!items.length) items.push(el("li", {}, say("none-in-flight")));
+		this.show("in-flight", el("ul", { class: "flying" }, items));
+	}
+
+	#item({ number, m }) {
+		const button = (word, onclick) => textButton(word, onclick, { "data-do": word });
+		const actions = messageActions(number);
+		const buttons = actions.map((action) => button(action.word, () => this.take(action)));
+		buttons.push(button("do-lines", () => this.showLines(number)));
+
+		const text = messageText(this.game.recording.run, m);
+		return el("li", {}, el("span", {}, text), el("div", { class: "row" }, buttons));
 	}
 
 	showLines(number) {
@@ -51,9 +37,8 @@ export class FlyingList extends Dialog {
 	take(action) {
 		this.game.act(action.lines);
 		this.open();
-		(
-			this.element.querySelector(".flying button") ??
-			this.element.querySelector("header button")
-		).focus();
+		const firstAction = this.element.querySelector(".flying button");
+		const focused = firstAction ?? this.element.querySelector("header button");
+		focused.focus();
 	}
 }

@@ -22,29 +22,29 @@ const patterns = [0, 1].map((language) => {
 	return new RegExp(`Msg[A-Z]\\w+(?: \\d+→\\d+)?|${words.join("|")}`, "g");
 });
 
-// Returns { name, why }, or undefined if the word has no explanation.
+const spellingsOf = (names) => inLanguage(names).split("|");
+
+// Returns { name, definition }, or undefined if the word has no explanation.
 function meaningOf(word) {
 	const [, type, from, to] = MESSAGE.exec(word) ?? [];
 	if (type) {
-		return (
-			MESSAGES[type] && {
-				name: word,
-				definition: say(
-					from ? "word-message" : "word-message-kind",
-					inLanguage(MESSAGES[type]),
-					from,
-					to,
-				),
-			}
-		);
+		if (!MESSAGES[type]) return undefined;
+		const key = from ? "word-message" : "word-message-kind";
+		return { name: word, definition: say(key, inLanguage(MESSAGES[type]), from, to) };
 	}
-	const found = GLOSSARY.find(([names]) => inLanguage(names).split("|").includes(word));
-	return found && { name: inLanguage(found[0]).split("|")[0], definition: inLanguage(found[1]) };
+
+	for (const [names, definitions] of GLOSSARY) {
+		const spellings = spellingsOf(names);
+		if (spellings.includes(word)) {
+			return { name: spellings[0], definition: inLanguage(definitions) };
+		}
+	}
+	return undefined;
 }
 
-// Returns all meanings, for the help: [{ name, why }, ...].
+// Returns all meanings, for the help: [{ name, definition }, ...].
 export function allMeanings() {
-	return GLOSSARY.map(([names]) => meaningOf(inLanguage(names).split("|")[0]));
+	return GLOSSARY.map(([names]) => meaningOf(spellingsOf(names)[0]));
 }
 
 // Returns a message's text with its explanation, for places where you can't point at a word.
@@ -62,22 +62,23 @@ function marked(text, known) {
 		const meaning = meaningOf(word);
 		if (!meaning || known.has(meaning.name)) continue;
 		known.add(meaning.name);
-		pieces.push(
-			text.slice(from, index),
-			el(
-				"dfn",
-				{
-					class: "word",
-					tabindex: "0",
-					"data-word": meaning.name,
-					"aria-describedby": "word-tip",
-				},
-				word,
-			),
-		);
+		const props = {
+			class: "word",
+			tabindex: "0",
+			"data-word": meaning.name,
+			"aria-describedby": "word-tip",
+		};
+		pieces.push(text.slice(from, index), el("dfn", props, word));
 		from = index + word.length;
 	}
 	return pieces.length ? [...pieces, text.slice(from)] : null;
+}
+
+function textNodesIn(node) {
+	const walker = document.createTreeWalker(node, NodeFilter.SHOW_TEXT);
+	const found = node.nodeType === Node.TEXT_NODE ? [node] : [];
+	while (walker.nextNode()) found.push(walker.currentNode);
+	return found;
 }
 
 export class Glossary {
@@ -89,50 +90,40 @@ export class Glossary {
 			"word-message-kind": ["A message that says: “{0}”", "一条消息：“{0}”"],
 			words: ["Words", "词汇"],
 		});
-		Object.assign(this, { root, reading, word: null });
+		this.root = root;
+		this.reading = reading;
+		this.word = null;
 		this.tip = el("div", { class: "word-tip", id: "word-tip", role: "tooltip", hidden: true });
 		this.observer = new MutationObserver((changes) =>
 			this.mark(changes.flatMap(({ addedNodes }) => [...addedNodes])),
 		);
 		this.observer.observe(root, { childList: true, subtree: true });
-		root.addEventListener(
-			"pointerover",
-			(event) => event.pointerType === "mouse" && this.point(event.target.closest(".word")),
-		);
-		root.addEventListener(
-			"focusin",
-			({ target }) => target.matches(".word") && this.show(target),
-		);
+
+		root.addEventListener("pointerover", (event) => {
+			if (event.pointerType === "mouse") this.point(event.target.closest(".word"));
+		});
+		root.addEventListener("focusin", ({ target }) => {
+			if (target.matches(".word")) this.show(target);
+		});
 		root.addEventListener("focusout", () => this.close());
-		root.addEventListener(
-			"click",
-			(event) => event.target.closest(".word") && this.touch(event),
-		);
-		addEventListener(
-			"keydown",
-			(event) => event.key === "Escape" && this.word && this.escape(event),
-			true,
-		);
+		root.addEventListener("click", (event) => {
+			if (event.target.closest(".word")) this.touch(event);
+		});
+		const onKeyDown = (event) => {
+			if (event.key === "Escape" && this.word) this.escape(event);
+		};
+		addEventListener("keydown", onKeyDown, true);
 		addEventListener("scroll", () => this.close(), true);
 	}
 
 	mark(nodes) {
-		const texts = nodes
-			.filter((node) => node.isConnected)
-			.flatMap((node) => {
-				const walker = document.createTreeWalker(node, NodeFilter.SHOW_TEXT);
-				const found = node.nodeType === Node.TEXT_NODE ? [node] : [];
-				while (walker.nextNode()) found.push(walker.currentNode);
-				return found;
-			});
+		const texts = nodes.filter((node) => node.isConnected).flatMap(textNodesIn);
 		for (const text of new Set(texts)) {
 			const sentence = text.parentElement?.closest(SENTENCE);
 			if (!sentence || text.parentElement.closest(NOT_THERE)) continue;
-			const known = new Set(
-				[...(sentence.closest(TOGETHER) ?? sentence).querySelectorAll(".word")].map(
-					(word) => word.dataset.word,
-				),
-			);
+			const passage = sentence.closest(TOGETHER) ?? sentence;
+			const markedWords = [...passage.querySelectorAll(".word")];
+			const known = new Set(markedWords.map((word) => word.dataset.word));
 			const pieces = marked(text.data, known);
 			if (pieces) text.replaceWith(...pieces);
 		}
@@ -143,9 +134,11 @@ export class Glossary {
 	// The mouse is over this word, or over no word.
 	point(word) {
 		clearTimeout(this.later);
-		if (word !== this.word) {
-			this.later = setTimeout(() => (word ? this.show(word) : this.close()), RESTS);
-		}
+		if (word === this.word) return;
+		this.later = setTimeout(() => {
+			if (word) this.show(word);
+			else this.close();
+		}, RESTS);
 	}
 
 	// Handles a tap on a word, and keeps it from the element around the word.
@@ -167,12 +160,17 @@ export class Glossary {
 		const { name, definition } = meaningOf(word.textContent) ?? {};
 		tip.replaceChildren(el("b", {}, name), ` ${definition}`);
 		tip.hidden = false;
-		(word.closest("dialog") ?? this.root).append(tip); // otherwise a dialog would cover the tip
+		const container = word.closest("dialog") ?? this.root; // a dialog would cover the tip
+		container.append(tip);
+
 		const at = word.getBoundingClientRect();
 		const { offsetWidth: width, offsetHeight: height } = tip;
-		const below = at.bottom + FROM_EDGE + height < innerHeight;
-		tip.style.left = `${Math.max(FROM_EDGE, Math.min(innerWidth - width - FROM_EDGE, at.left))}px`;
-		tip.style.top = `${below ? at.bottom + 6 : at.top - height - 6}px`;
+		const fitsBelow = at.bottom + FROM_EDGE + height < innerHeight;
+		const left = Math.max(FROM_EDGE, Math.min(innerWidth - width - FROM_EDGE, at.left));
+		const top = fitsBelow ? at.bottom + 6 : at.top - height - 6;
+		tip.style.left = `${left}px`;
+		tip.style.top = `${top}px`;
+
 		this.word = word;
 		this.reading(true);
 	}

@@ -12,7 +12,8 @@ const SIZES = [3, 5, 7];
 const OPTIONS = ["pre-vote", "check-quorum"];
 const FIRST_SEED = 132; // this seed gives a textbook first election
 const SHOWN_KINDS = ["vote", "app", "beat", "prevote", "snap", "prop", "read", "transfer"];
-const SIGN = 24;
+const SIGN = 24; // pixels of a message's marker in the legend
+const RANDOM_SEEDS = 1e6;
 
 const HELP_KEYS = [
 	["space", "stop time, continue", "时间停止、继续"],
@@ -85,43 +86,39 @@ const EXPLAINED = [
 	],
 ];
 
+function messageKindsLegend(colours) {
+	const list = el("ul", { class: "kinds" });
+	for (const [group, { id }] of GROUPS.entries()) {
+		if (!SHOWN_KINDS.includes(id)) continue;
+		list.append(el("li", {}, markerSign(colours, { group }, SIGN, 7), say(`kind-${id}`)));
+	}
+	return list;
+}
+
 export class Guide extends Dialog {
 	constructor(game) {
 		super(game, "guide");
-		Object.assign(this, { size: 5, options: new Set() });
+		this.size = 5;
+		this.options = new Set();
 	}
 
 	openHelp() {
-		const { colours } = this.game;
+		const tour = textButton("tour", () => this.takeTour(), {
+			class: "text-button main",
+			id: "help-tour",
+		});
+		const paragraphs = EXPLAINED.map((text) => el("p", {}, inLanguage(text)));
+		const meanings = allMeanings().map(({ name, definition }) =>
+			el("div", {}, el("dt", {}, name), el("dd", {}, definition)),
+		);
 		this.show(
 			"help",
-			textButton("tour", () => this.takeTour(), {
-				class: "text-button main",
-				id: "help-tour",
-			}),
-			el(
-				"div",
-				{ class: "reading" },
-				...EXPLAINED.map((text) => el("p", {}, inLanguage(text))),
-			),
-			el(
-				"ul",
-				{ class: "kinds" },
-				...GROUPS.map(
-					({ id }, group) =>
-						SHOWN_KINDS.includes(id) &&
-						el("li", {}, markerSign(colours, { group }, SIGN, 7), say(`kind-${id}`)),
-				),
-			),
+			tour,
+			el("div", { class: "reading" }, paragraphs),
+			messageKindsLegend(this.game.colours),
 			keyList(HELP_KEYS),
 			el("h3", {}, say("words")),
-			el(
-				"dl",
-				{ class: "words" },
-				...allMeanings().map(({ name, definition }) =>
-					el("div", {}, el("dt", {}, name), el("dd", {}, definition)),
-				),
-			),
+			el("dl", { class: "words" }, meanings),
 		);
 	}
 
@@ -133,38 +130,26 @@ export class Guide extends Dialog {
 	openNew() {
 		const choice = (type, name, value, text, checked) =>
 			el("label", {}, el("input", { type, name, value, checked }), el("span", {}, text));
+		const sizes = SIZES.map((size) =>
+			choice("radio", "size", size, String(size), size === this.size),
+		);
+		const options = OPTIONS.map((option) =>
+			choice("checkbox", "option", option, say(`option-${option}`), this.options.has(option)),
+		);
 		const form = el(
 			"form",
 			{ method: "dialog" },
-			el(
-				"fieldset",
-				{},
-				el("legend", {}, say("how-many")),
-				...SIZES.map((size) =>
-					choice("radio", "size", size, String(size), size === this.size),
-				),
-			),
-			el(
-				"fieldset",
-				{ class: "options" },
-				el("legend", {}, say("options")),
-				...OPTIONS.map((option) =>
-					choice(
-						"checkbox",
-						"option",
-						option,
-						say(`option-${option}`),
-						this.options.has(option),
-					),
-				),
-			),
+			el("fieldset", {}, el("legend", {}, say("how-many")), sizes),
+			el("fieldset", { class: "options" }, el("legend", {}, say("options")), options),
 			el("button", { type: "submit", class: "text-button main", id: "begin" }, say("begin")),
 		);
+
 		form.addEventListener("submit", async () => {
 			const data = new FormData(form);
 			this.size = Number(data.get("size"));
 			this.options = new Set(data.getAll("option"));
-			await this.game.begin(this.text(1 + Math.floor(Math.random() * 1e6)));
+			const seed = 1 + Math.floor(Math.random() * RANDOM_SEEDS);
+			await this.game.begin(this.text(seed));
 			this.game.remember();
 		});
 		this.show("new", form);

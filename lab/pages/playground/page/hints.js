@@ -7,8 +7,11 @@ import { say } from "../../parts/words.js";
 const KEPT = "raftlab-playground-hints";
 const SETTLED = 2.5; // ticks with a leader before the first hint
 
-// when: whether the player can try it now; node: the node to try it on; did: the start of a line
-// that follows the hint.
+// Each hint has:
+//
+//	when(scene)   whether the player can try it now
+//	node(scene)   the node to try it on, if any
+//	did           matches the lines that follow the hint
 const HINTS = [
 	{
 		name: "stop",
@@ -41,28 +44,30 @@ const HINTS = [
 export class Hints {
 	constructor() {
 		this.text = el("span");
+		const closeProps = {
+			type: "button",
+			"aria-label": say("hint-close"),
+			title: say("hint-close"),
+			onclick: () => this.dismiss(),
+		};
 		this.element = el(
 			"p",
 			{ class: "hint", id: "hint", hidden: true, "data-above": true },
 			this.text,
-			el(
-				"button",
-				{
-					type: "button",
-					"aria-label": say("hint-close"),
-					title: say("hint-close"),
-					onclick: () => this.did(this.now?.name ?? "", true),
-				},
-				icon("close"),
-			),
+			el("button", closeProps, icon("close")),
 		);
 		this.done = keptNames(KEPT);
 	}
 
-	// Records that a line was executed, or that a hint was dismissed.
-	did(line, away = false) {
+	dismiss() {
+		if (this.now) this.done.add(this.now.name);
+		keepNames(KEPT, this.done);
+	}
+
+	// Records that a line was executed.
+	did(line) {
 		for (const hint of HINTS) {
-			if (away ? hint.name === line : hint.did.test(line)) this.done.add(hint.name);
+			if (hint.did.test(line)) this.done.add(hint.name);
 		}
 		keepNames(KEPT, this.done);
 	}
@@ -72,12 +77,13 @@ export class Hints {
 	update(scene, quiet) {
 		const since = scene.leader ? scene.ticksSince(scene.since(scene.leader)) : 0;
 		const next = HINTS.find((hint) => !this.done.has(hint.name) && hint.when(scene));
-		// a hint would distract now
+		// A new hint would distract from an election, or from its result.
 		const isTense = scene.leader ? next !== this.now && since < SETTLED : scene.canElect;
 		if (quiet || !next || isTense) {
 			this.element.hidden = true;
 			return undefined;
 		}
+
 		this.now = next;
 		setText(this.text, say(`hint-${next.name}`));
 		this.element.hidden = false;

@@ -18,14 +18,16 @@ import { withMeaning } from "./glossary.js";
 import { Menu } from "./menu.js";
 import { watchPointing } from "./pointing.js";
 
-const TIP = 290;
-const TIP_HEIGHT = 64; // the most pixels that the tip needs, with its margin
+// The most pixels that the tip needs, with its margin.
+const TIP_WIDTH = 290;
+const TIP_HEIGHT = 64;
 
 export class StageInput {
 	constructor(game, stage) {
-		Object.assign(this, { game, stage });
+		this.game = game;
+		this.stage = stage;
 		this.tip = el("div", { class: "tip", hidden: true, "aria-hidden": "true" });
-		// page-wide: a menu may exceed the stage
+		// This layer covers the whole page, because a menu may exceed the stage.
 		this.above = el("div", { class: "above" }, this.tip);
 		this.menu = new Menu(this.above, () => {
 			stage.chosen = null;
@@ -56,94 +58,65 @@ export class StageInput {
 	// Opens the menu for lectures, below its button.
 	chooseDemo(button) {
 		const { left, width, top } = button.getBoundingClientRect();
-		const lecture = { key: "L", word: "lecture", reason: "" };
+		const actions = DEMOS.map(({ name, key }) => ({
+			key,
+			word: `demo-${name}`,
+			reason: "",
+			name,
+		}));
+		actions.push({ key: "L", word: "lecture", reason: "" });
+		const menu = { title: say("demos"), actions, x: left + width / 2, y: top, beside: 0 };
+
 		this.game.hold("menu", true);
-		this.menu.open(
-			{
-				title: say("demos"),
-				actions: [
-					...DEMOS.map(({ name, key }) => ({
-						key,
-						word: `demo-${name}`,
-						reason: "",
-						name,
-					})),
-					lecture,
-				],
-				x: left + width / 2,
-				y: top,
-				beside: 0,
-			},
-			(action) =>
-				action.name
-					? this.game.demos.start(action.name)
-					: this.game.setLecture(!this.game.isLecture),
-		);
+		this.menu.open(menu, (action) => {
+			if (action.name) this.game.demos.start(action.name);
+			else this.game.setLecture(!this.game.isLecture);
+		});
 	}
 
 	chooseNode(place) {
 		const spot = this.stage.ring.spots.get(place);
-		this.open(
-			{ place },
-			{
-				title: this.stage.buttons.get(place).getAttribute("aria-label"),
-				actions: this.allowed(nodeActions(this.game.scene, place)),
-				...spot,
-				beside: this.stage.ring.r + 14,
-			},
-		);
+		const title = this.stage.buttons.get(place).getAttribute("aria-label");
+		const actions = this.allowed(nodeActions(this.game.scene, place));
+		this.open({ place }, { title, actions, ...spot, beside: this.stage.ring.r + 14 });
 	}
 
 	chooseLink(link, x, y) {
 		const [a, b] = link.map((place) => this.game.scene.nodes[place].id);
-		this.open(
-			{ link },
-			{
-				title: say("link", a, b),
-				actions: this.allowed(linkActions(this.game.scene, link)),
-				x,
-				y,
-				beside: 14,
-			},
-		);
+		const actions = this.allowed(linkActions(this.game.scene, link));
+		this.open({ link }, { title: say("link", a, b), actions, x, y, beside: 14 });
 	}
 
 	chooseMessage(number, x, y) {
 		// lines.js listens for this
 		dispatchEvent(new CustomEvent("lines:message", { detail: number }));
-		this.open(
-			{ message: number },
-			{
-				title: say("message"),
-				note: messageText(
-					this.game.recording.run,
-					this.game.recording.run.messages[number],
-				),
-				actions: this.allowed(messageActions(number)),
-				x,
-				y,
-				beside: 20,
-			},
-		);
+		const note = this.#messageText(number);
+		const actions = this.allowed(messageActions(number));
+		this.open({ message: number }, { title: say("message"), note, actions, x, y, beside: 20 });
+	}
+
+	#messageText(number) {
+		const { run } = this.game.recording;
+		return messageText(run, run.messages[number]);
 	}
 
 	// Some missions don't allow all actions.
 	allowed(actions) {
 		const permitted = this.game.missionState?.hands;
-		return permitted
-			? actions.map((action) =>
-					action.reason ||
-					action.lines.every((line) => permitted.includes(line.split(" ")[0]))
-						? action
-						: { ...action, reason: say("why-mission") },
-				)
-			: actions;
+		if (!permitted) return actions;
+
+		const isPermitted = (line) => permitted.includes(line.split(" ")[0]);
+		return actions.map((action) => {
+			if (action.reason || action.lines.every(isPermitted)) return action;
+			return { ...action, reason: say("why-mission") };
+		});
 	}
 
 	cut(points) {
 		const crossed = this.stage.ring.crossed(points);
 		for (const { a, b, share } of crossed) {
-			this.stage.scars.set(a < b ? `${a} ${b}` : `${b} ${a}`, a < b ? share : 1 - share);
+			if (a < b) this.stage.scars.set(`${a} ${b}`, share);
+			else this.stage.scars.set(`${b} ${a}`, 1 - share);
 		}
 		this.game.act(knifeLines(this.game.scene, crossed));
 	}
@@ -157,9 +130,9 @@ export class StageInput {
 	}
 
 	add() {
-		if (!this.game.act(addLines(this.game.scene))) {
-			this.game.toast.show(say(this.game.scene.leader ? "no-spare" : "why-no-leader"));
-		}
+		const { game } = this;
+		const isAdded = game.act(addLines(game.scene));
+		if (!isAdded) game.toast.show(say(game.scene.leader ? "no-spare" : "why-no-leader"));
 	}
 
 	point(found, x, y) {
@@ -167,11 +140,12 @@ export class StageInput {
 		this.stage.element.classList.toggle("on-something", Boolean(found));
 		this.tip.hidden = found?.message === undefined || this.menu.isOpen;
 		if (this.tip.hidden) return;
-		this.tip.textContent = withMeaning(
-			messageText(this.game.recording.run, this.game.recording.run.messages[found.message]),
-		);
-		const { left, top } = this.stage.element.getBoundingClientRect();
-		this.tip.style.left = `${Math.min(left + x + 14, innerWidth - TIP)}px`;
-		this.tip.style.top = `${Math.min(top + y + 16, innerHeight - TIP_HEIGHT)}px`;
+
+		this.tip.textContent = withMeaning(this.#messageText(found.message));
+		const stageBox = this.stage.element.getBoundingClientRect();
+		const left = Math.min(stageBox.left + x + 14, innerWidth - TIP_WIDTH);
+		const top = Math.min(stageBox.top + y + 16, innerHeight - TIP_HEIGHT);
+		this.tip.style.left = `${left}px`;
+		this.tip.style.top = `${top}px`;
 	}
 }

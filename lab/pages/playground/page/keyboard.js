@@ -8,6 +8,8 @@ import { say } from "../../parts/words.js";
 import { linkActions, nodeActions } from "./actions.js";
 import { DEMOS } from "./demos.js";
 
+const HALF_LINK_BUTTON_PX = 22;
+
 function everywhere(game) {
 	return {
 		ArrowLeft: () => game.step(-1),
@@ -34,6 +36,14 @@ function everywhere(game) {
 	};
 }
 
+function linkStateWord(scene, a, b) {
+	const isCutThere = scene.isCut(a, b);
+	const isCutBack = scene.isCut(b, a);
+	if (isCutThere && isCutBack) return "link-cut";
+	if (isCutThere || isCutBack) return "link-one-way";
+	return "link-whole";
+}
+
 // A button that holds the focus for a link of the focused node, because links have no buttons.
 class LinkFocus {
 	constructor(game) {
@@ -45,34 +55,33 @@ class LinkFocus {
 			tabindex: "-1",
 		});
 		this.button.addEventListener("click", () => this.open());
-		this.button.addEventListener("blur", () => !game.input.menu.isOpen && this.leave());
+		this.button.addEventListener("blur", () => {
+			if (!game.input.menu.isOpen) this.leave();
+		});
 	}
 
 	get others() {
 		return this.game.stage.ring.order.filter((place) => place !== this.node);
 	}
 
+	// Focuses the node's link number k, which wraps around at both ends.
 	show(node, k) {
-		const { game } = this;
-		const { stage } = game;
+		const { stage, scene } = this.game;
 		this.node = node;
 		this.k = (k + this.others.length) % this.others.length;
 		const other = this.others[this.k];
 		const order = stage.ring.order;
 		this.link = order.indexOf(node) < order.indexOf(other) ? [node, other] : [other, node];
+
 		const [a, b] = this.link;
 		const { x1, y1, x2, y2 } = stage.ring.line(a, b);
-		const cut = [game.scene.isCut(a, b), game.scene.isCut(b, a)];
+		const left = (x1 + x2) / 2 - HALF_LINK_BUTTON_PX;
+		const top = (y1 + y2) / 2 - HALF_LINK_BUTTON_PX;
 		stage.element.append(this.button);
-		this.button.style.transform = `translate(${(x1 + x2) / 2 - 22}px, ${(y1 + y2) / 2 - 22}px)`;
-		this.button.setAttribute(
-			"aria-label",
-			say(
-				cut[0] && cut[1] ? "link-cut" : cut[0] || cut[1] ? "link-one-way" : "link-whole",
-				game.scene.nodes[a].id,
-				game.scene.nodes[b].id,
-			),
-		);
+		this.button.style.transform = `translate(${left}px, ${top}px)`;
+
+		const label = say(linkStateWord(scene, a, b), scene.nodes[a].id, scene.nodes[b].id);
+		this.button.setAttribute("aria-label", label);
 		stage.pointed = { link: this.link };
 		this.button.focus({ preventScroll: true });
 	}
@@ -80,7 +89,9 @@ class LinkFocus {
 	open() {
 		const box = this.button.getBoundingClientRect();
 		const stage = this.game.stage.element.getBoundingClientRect();
-		this.game.input.chooseLink(this.link, box.left - stage.left + 22, box.top - stage.top + 22);
+		const x = box.left - stage.left + HALF_LINK_BUTTON_PX;
+		const y = box.top - stage.top + HALF_LINK_BUTTON_PX;
+		this.game.input.chooseLink(this.link, x, y);
 	}
 
 	leave() {
@@ -88,38 +99,39 @@ class LinkFocus {
 	}
 }
 
-// Returns whether the focused item on the stage handled the key.
-function onStage(game, focus, event) {
+// Each of the following functions returns whether it has handled the key.
+
+function handleLinkKey(game, focus, event) {
+	const { stage, scene } = game;
+	const action = linkActions(scene, focus.link).find(({ key }) => key === event.key);
+	if (event.key === "ArrowDown" || event.key === "ArrowRight") {
+		focus.show(focus.node, focus.k + 1);
+	} else if (event.key === "ArrowUp" || event.key === "ArrowLeft") {
+		focus.show(focus.node, focus.k - 1);
+	} else if (event.key === "Escape") {
+		stage.buttons.get(focus.node).focus();
+	} else if (action) {
+		game.act(action.lines);
+		game.frame(performance.now());
+		focus.show(focus.node, focus.k);
+	} else {
+		return false;
+	}
+	return true;
+}
+
+function handleNodeKey(game, focus, event) {
 	const { stage, scene } = game;
 	const { order } = stage.ring;
-	const target = event.target;
-	if (target === focus.button) {
-		const action = linkActions(scene, focus.link).find(({ key }) => key === event.key);
-		if (event.key === "ArrowDown" || event.key === "ArrowRight") {
-			focus.show(focus.node, focus.k + 1);
-		} else if (event.key === "ArrowUp" || event.key === "ArrowLeft") {
-			focus.show(focus.node, focus.k - 1);
-		} else if (event.key === "Escape") {
-			stage.buttons.get(focus.node).focus();
-		} else if (action) {
-			game.act(action.lines);
-			game.frame(performance.now());
-			focus.show(focus.node, focus.k);
-		} else {
-			return false;
-		}
-		return true;
-	}
-	const place = Number(target.dataset?.place ?? -1);
+	const place = Number(event.target.dataset?.place ?? -1);
 	if (place < 0) return false;
+
 	const way = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
-	const action = game.input
-		.allowed(nodeActions(scene, place))
-		.find(({ key }) => key === event.key);
+	const actions = game.input.allowed(nodeActions(scene, place));
+	const action = actions.find(({ key }) => key === event.key);
 	if (way) {
-		stage.buttons
-			.get(order[(order.indexOf(place) + way + order.length) % order.length])
-			.focus();
+		const next = (order.indexOf(place) + way + order.length) % order.length;
+		stage.buttons.get(order[next]).focus();
 	} else if (event.key === "ArrowDown" || event.key === "ArrowUp") {
 		focus.show(place, event.key === "ArrowDown" ? 0 : -1);
 	} else if (action?.reason) {
@@ -134,6 +146,24 @@ function onStage(game, focus, event) {
 	return true;
 }
 
+function handlePageKey(game, keys, { key }) {
+	if (/^[1-9]$/.test(key)) {
+		const place = game.scene.run.placeOf.get(Number(key));
+		const button = game.stage.buttons.get(place);
+		button?.focus();
+		return Boolean(button);
+	}
+	if (!Object.hasOwn(keys, key)) return false;
+	keys[key]();
+	return true;
+}
+
+function isKeyForElement({ target, key }) {
+	if (target.closest?.("dialog[open], .menu, input, select, textarea")) return true;
+	if (target.id === "log-scroll" && /^(Arrow|Home|End)/.test(key)) return true;
+	return key === "Enter" && Boolean(target.closest?.("button, a, summary"));
+}
+
 // in these elements, Space types a space
 const WRITING = "textarea, [contenteditable], input:not([type=range])";
 const isSpace = (event) =>
@@ -142,18 +172,18 @@ const isSpace = (event) =>
 // Space stops and starts time wherever the focus is, and Enter presses buttons. In a dialog, time
 // is stopped anyway.
 function watchSpace(game) {
-	addEventListener(
-		"keydown",
-		(event) => {
-			if (!isSpace(event)) return;
-			event.preventDefault();
-			event.stopPropagation();
-			if (!event.repeat) game.play();
-		},
-		true,
-	);
-	// some browsers press buttons on keyup
-	addEventListener("keyup", (event) => isSpace(event) && event.preventDefault(), true);
+	const onKeyDown = (event) => {
+		if (!isSpace(event)) return;
+		event.preventDefault();
+		event.stopPropagation();
+		if (!event.repeat) game.play();
+	};
+	// Some browsers press buttons on keyup.
+	const onKeyUp = (event) => {
+		if (isSpace(event)) event.preventDefault();
+	};
+	addEventListener("keydown", onKeyDown, true);
+	addEventListener("keyup", onKeyUp, true);
 }
 
 export function watchKeyboard(game) {
@@ -161,26 +191,18 @@ export function watchKeyboard(game) {
 	const focus = new LinkFocus(game);
 	watchSpace(game);
 	document.addEventListener("keydown", (event) => {
-		const { target, key } = event;
-		const own =
-			target.closest?.("dialog[open], .menu, input, select, textarea") ||
-			(target.id === "log-scroll" && /^(Arrow|Home|End)/.test(key));
-		const isButton = target.closest?.("button, a, summary");
-		if ((event.ctrlKey || event.metaKey) && key.toLowerCase() === "z" && !own) {
+		if (isKeyForElement(event)) return;
+		const isUndo = (event.ctrlKey || event.metaKey) && event.key.toLowerCase() === "z";
+		if (isUndo) {
 			event.preventDefault();
 			game.undo(event.shiftKey);
 			return;
 		}
-		if (hasModifier(event) || event.defaultPrevented || own || (isButton && key === "Enter")) {
-			return;
-		}
-		const node =
-			/^[1-9]$/.test(key) && game.stage.buttons.get(game.scene.run.placeOf.get(Number(key)));
-		if (!onStage(game, focus, event)) {
-			if (node) node.focus();
-			else if (Object.hasOwn(keys, key)) keys[key]();
-			else return;
-		}
-		event.preventDefault();
+		if (hasModifier(event) || event.defaultPrevented) return;
+
+		const handleStageKey = event.target === focus.button ? handleLinkKey : handleNodeKey;
+		let isHandled = handleStageKey(game, focus, event);
+		if (!isHandled) isHandled = handlePageKey(game, keys, event);
+		if (isHandled) event.preventDefault();
 	});
 }

@@ -3,7 +3,7 @@
 // appear in the editor beside this page, or else here. The same happens when a promise breaks or
 // raft.c crashes.
 //
-// Other modules trigger this with events on window: lines:moment, lines:message (its number),
+// Other modules trigger this with events on window: lines:seek, lines:message (its number),
 // lines:broken (the steps at fault), lines:fault.
 import { eventText } from "../../viewer/describe.js";
 import { el } from "../../parts/dom.js";
@@ -57,16 +57,21 @@ export class Lines {
 		});
 		this.beside = new Beside(() => this.draw({ marked: true }));
 		this.close();
-		const hear = (name, answer) =>
+
+		const on = (name, answer) =>
 			addEventListener(`lines:${name}`, ({ detail }) => this.soon(() => answer(detail)));
-		hear("seek", () => this.showTime());
+		on("seek", () => this.showTime());
 		// The answer comes a moment later, when another run may have begun.
-		hear("message", (number) => this.run.messages[number] && this.ofMessage(number));
-		hear("broken", (steps) => this.run.failure && this.ofSteps(steps));
-		hear("fault", (fault) => this.ofFault(fault));
-		new MutationObserver(() => this.draw()).observe(document.documentElement, {
-			attributeFilter: ["lang"],
+		on("message", (number) => {
+			if (this.run.messages[number]) this.ofMessage(number);
 		});
+		on("broken", (steps) => {
+			if (this.run.failure) this.ofSteps(steps);
+		});
+		on("fault", (fault) => this.ofFault(fault));
+
+		const observer = new MutationObserver(() => this.draw());
+		observer.observe(document.documentElement, { attributeFilter: ["lang"] });
 	}
 
 	soon(answer) {
@@ -84,11 +89,8 @@ export class Lines {
 		const { game, run } = this;
 		const time = game.steps[0]?.to ?? game.time;
 		let event = Math.max(0, lastAtMost(run.times, time));
-		while (event > 0 && !game.scene.nodes[run.place[event]].isSeen)
-		// spare nodes tick, too
-		{
-			event--;
-		}
+		// Skip the ticks of spare nodes.
+		while (event > 0 && !game.scene.nodes[run.place[event]].isSeen) event--;
 		if (game.playing) this.close();
 		else this.show({ event });
 	}
@@ -113,6 +115,7 @@ export class Lines {
 		const last = Math.max(...ran.map(({ event }) => event));
 		const list = names.join(say("comma"));
 		const wrong = ran.filter(({ event }) => event === last).map(({ line }) => line);
+
 		if (wrong.length) {
 			this.show({
 				event: Math.max(0, last - run.starts),
@@ -141,22 +144,28 @@ export class Lines {
 		return this.game.cluster.engine;
 	}
 
+	// The engine counts each node's start as an event. The run merges these into its event 0.
+	#engineEvent(event) {
+		return event === 0 ? 0 : event + this.run.starts;
+	}
+
 	// The lines of the player's file that ran up to an event, as Engine.ran() gives them. The
 	// replay may crash.
 	ranUntil(event) {
 		try {
-			return this.engine
-				.ran(event && event + this.run.starts)
-				.filter(
-					({ file, line }) =>
-						file === this.source.path && !WITHOUT_CODE.test(this.texts[line]),
-				);
+			const all = this.engine.ran(this.#engineEvent(event));
+			const own = all.filter(({ file }) => file === this.source.path);
+			return own.filter(({ line }) => !WITHOUT_CODE.test(this.texts[line]));
 		} catch {
 			return [];
 		}
 	}
 
-	// event: the event whose lines are shown; wrong: lines with a mistake; why(): the text above
+	#ranAt(event) {
+		return this.ranUntil(event).filter((line) => line.event === this.#engineEvent(event));
+	}
+
+	// event: the event whose lines are shown; wrong: lines with a mistake; reason(): the text above
 	// the lines.
 	show({ event, wrong = [], reason = () => "" }) {
 		if (this.game.rafts.name !== "raft") {
@@ -164,11 +173,9 @@ export class Lines {
 			this.close();
 			return;
 		}
-		const number = event && event + this.run.starts;
-		const ran =
-			event === undefined
-				? wrong.map((line) => ({ line, times: 0 }))
-				: this.ranUntil(event).filter((one) => one.event === number);
+
+		const onlyWrong = wrong.map((line) => ({ line, times: 0 }));
+		const ran = event === undefined ? onlyWrong : this.#ranAt(event);
 		const own = ran.find(({ line }) =>
 			wrong.length ? wrong.includes(line) : this.stepAt(line),
 		);
@@ -199,49 +206,55 @@ export class Lines {
 	draw({ marked = this.marked } = {}) {
 		this.marked = marked;
 		if (!this.shown) return;
-		const { run, event, reason, ran } = this.shown;
-		const what =
-			event === undefined
-				? ""
-				: `${say("tick-at", (run.times[event] / run.tick).toFixed(1))}: ${eventText(run, event)}`;
-		this.element.replaceChildren(
-			el(
-				"header",
-				{},
-				el("h2", { id: "lines-title" }, say("lines")),
-				closeButton(() => this.close()),
-			),
-			el("p", {}, [reason(), what].filter(Boolean).join(" ")),
-			...(!this.beside.isThere
-				? []
-				: [el("p", { class: "soft" }, say(marked ? "lines-marked" : "lines-old"))]),
-			...(ran.length
-				? this.byFunction(ran).map((one) =>
-						marked ? this.drawName(one) : this.drawLines(one),
-					)
-				: [el("p", {}, say("lines-none", this.source.path))]),
-		);
+
+		const title = el("h2", { id: "lines-title" }, say("lines"));
+		const close = closeButton(() => this.close());
+		const content = [el("header", {}, title, close), el("p", {}, this.#introduction())];
+		if (this.beside.isThere) {
+			content.push(el("p", { class: "soft" }, say(marked ? "lines-marked" : "lines-old")));
+		}
+
+		const { ran } = this.shown;
+		if (!ran.length) content.push(el("p", {}, say("lines-none", this.source.path)));
+		for (const group of this.byFunction(ran)) {
+			content.push(marked ? this.drawName(group) : this.drawLines(group));
+		}
+
+		this.element.replaceChildren(...content);
 		this.element.hidden = false;
 		this.game.card.after(this.element);
+	}
+
+	#introduction() {
+		const { run, event, reason } = this.shown;
+		if (event === undefined) return reason();
+		const ticks = (run.times[event] / run.tick).toFixed(1);
+		const what = `${say("tick-at", ticks)}: ${eventText(run, event)}`;
+		return reason() ? `${reason()} ${what}` : what;
 	}
 
 	byFunction(ran) {
 		const found = new Map();
 		for (const one of ran) {
-			const head = this.functions.findLast(({ line }) => line <= one.line) ?? {
-				name: this.source.path,
-				line: 1,
-			};
-			found.set(head, [...(found.get(head) ?? []), one]);
+			const wholeFile = { name: this.source.path, line: 1 };
+			const head = this.functions.findLast(({ line }) => line <= one.line) ?? wholeFile;
+			if (!found.has(head)) found.set(head, []);
+			found.get(head).push(one);
 		}
-		const all = [...found].map(([{ name }, lines]) => ({
-			name,
-			lines,
-			steps: [...new Set(lines.map(({ line }) => this.stepAt(line)).filter(Boolean))],
-		}));
-		const rank = ({ lines, steps }) =>
-			2 * lines.some(({ line }) => this.shown.wrong.includes(line)) + (steps.length > 0);
-		return all.sort((a, b) => rank(b) - rank(a)); // mistakes first, then steps of the lab
+
+		const groups = [...found].map(([{ name }, lines]) => {
+			const steps = lines.map(({ line }) => this.stepAt(line)).filter(Boolean);
+			return { name, lines, steps: [...new Set(steps)] };
+		});
+		return groups.sort((a, b) => this.#rank(b) - this.#rank(a));
+	}
+
+	// Functions with mistakes come first, then functions with steps of the lab.
+	#rank({ lines, steps }) {
+		let rank = 0;
+		if (lines.some(({ line }) => this.shown.wrong.includes(line))) rank += 2;
+		if (steps.length > 0) rank += 1;
+		return rank;
 	}
 
 	drawName({ name, lines, steps }) {
@@ -255,33 +268,20 @@ export class Lines {
 	}
 
 	drawLines({ name, lines, steps }) {
+		const stepNames = el("small", {}, steps.join(say("comma")));
+		const summary = el("summary", {}, el("code", {}, `${name}()`), " ", stepNames);
+		const items = lines.map((line) => this.#drawLine(line));
+		return el("details", { open: steps.length > 0 }, summary, el("ol", {}, items));
+	}
+
+	#drawLine({ line, times }) {
+		const count = times ? `${times}×` : "";
 		return el(
-			"details",
-			{ open: steps.length > 0 },
-			el(
-				"summary",
-				{},
-				el("code", {}, `${name}()`),
-				" ",
-				el("small", {}, steps.join(say("comma"))),
-			),
-			el(
-				"ol",
-				{},
-				...lines.map(({ line, times }) =>
-					el(
-						"li",
-						{ class: this.shown.wrong.includes(line) && "wrong" },
-						el(
-							"span",
-							{ class: "times", title: say("lines-times", line, times) },
-							times ? `${times}×` : "",
-						),
-						el("span", { class: "number-of-line" }, line),
-						el("code", {}, this.texts[line].replace(/\t/g, "  ")),
-					),
-				),
-			),
+			"li",
+			{ class: this.shown.wrong.includes(line) && "wrong" },
+			el("span", { class: "times", title: say("lines-times", line, times) }, count),
+			el("span", { class: "number-of-line" }, line),
+			el("code", {}, this.texts[line].replace(/\t/g, "  ")),
 		);
 	}
 }

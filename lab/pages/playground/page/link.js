@@ -7,25 +7,18 @@ const MOST_RUN_BYTES = 1000000; // a link can unpack to a thousand times its siz
 
 // Packs the run's text for #r= in the address.
 export async function packText(text) {
-	const bytes = new Uint8Array(
-		await new Response(
-			new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw")),
-		).arrayBuffer(),
-	);
-	return btoa(String.fromCharCode(...bytes))
-		.replace(/\+/g, "-")
-		.replace(/\//g, "_")
-		.replace(/=+$/, "");
+	const deflated = new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw"));
+	const bytes = new Uint8Array(await new Response(deflated).arrayBuffer());
+	const base64 = btoa(String.fromCharCode(...bytes));
+	return base64.replace(/\+/g, "-").replace(/\//g, "_").replace(/=+$/, "");
 }
 
 // Throws if packed is not a packed text.
 export async function unpackText(packed) {
-	const bytes = Uint8Array.from(atob(packed.replace(/-/g, "+").replace(/_/g, "/")), (c) =>
-		c.charCodeAt(0),
-	);
-	return new TextDecoder("utf-8", { fatal: true }).decode(
-		await inflated(bytes, "deflate-raw", MOST_RUN_BYTES),
-	);
+	const base64 = packed.replace(/-/g, "+").replace(/_/g, "/");
+	const deflated = Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
+	const bytes = await inflated(deflated, "deflate-raw", MOST_RUN_BYTES);
+	return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
 }
 
 const ownAddress = () => new URL(outerSite?.url ?? location.href.split("#")[0]);
@@ -34,8 +27,10 @@ const ownAddress = () => new URL(outerSite?.url ?? location.href.split("#")[0]);
 // (another page has generated and embedded this one).
 export function linkReaches() {
 	const { protocol, hostname } = ownAddress();
-	if (!/^https?:$/.test(protocol)) return protocol === "file:" ? "here" : "nobody";
-	return /^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname) ? "here" : "all";
+	if (protocol === "file:") return "here";
+	if (!/^https?:$/.test(protocol)) return "nobody";
+	const isLoopback = /^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname);
+	return isLoopback ? "here" : "all";
 }
 
 export async function linkTo(text) {
@@ -46,8 +41,8 @@ export async function linkTo(text) {
 export async function pageWith(text) {
 	const page = document.documentElement.cloneNode(true);
 	for (const made of page.querySelectorAll(".page, #quiz, #reload, #compiler")) made.remove();
-	for (const { name } of [...page.attributes].filter((attribute) => attribute.name !== "lang")) {
-		page.removeAttribute(name);
+	for (const name of page.getAttributeNames()) {
+		if (name !== "lang") page.removeAttribute(name);
 	}
 	page.querySelector("#run").textContent = await packText(text);
 	return `<!DOCTYPE html>\n${page.outerHTML}\n`;

@@ -8,9 +8,21 @@ import { readText } from "../../stage/recording.js";
 const MOST_EVENTS = 150000; // some 100 MB, half an hour at the highest speed
 const IN_USE = 300000; // milliseconds without input after which the page counts as unattended
 
+const MOST_EVENTS_IN_USE = 1.5 * MOST_EVENTS;
+const RUN_SEEDS = 1e9;
+
+function withNextSeed(line) {
+	const [, seed] = /^set seed (\d+)$/.exec(line) ?? [];
+	if (seed === undefined) return line;
+	const next = (Number(seed) + 1) % RUN_SEEDS;
+	return `set seed ${next}`;
+}
+
 export class LongRun {
 	constructor(game) {
-		Object.assign(this, { game, used: -Infinity, begins: false });
+		this.game = game;
+		this.used = -Infinity;
+		this.begins = false;
 	}
 
 	// Records that the page is in use.
@@ -20,14 +32,10 @@ export class LongRun {
 
 	// Called while time runs.
 	watch() {
-		const { count } = this.game.recording.run;
-		if (
-			count > MOST_EVENTS &&
-			!this.begins &&
-			(count > 1.5 * MOST_EVENTS || performance.now() - this.used > IN_USE)
-		) {
-			this.renew();
-		}
+		if (this.begins) return;
+		const isUnattended = performance.now() - this.used > IN_USE;
+		const limit = isUnattended ? MOST_EVENTS : MOST_EVENTS_IN_USE;
+		if (this.game.recording.run.count > limit) this.renew();
 	}
 
 	async renew() {
@@ -35,12 +43,8 @@ export class LongRun {
 		const { cluster, missions } = game;
 		const { engine } = cluster;
 		const before = { text: engine.text(), time: game.now };
-		const next = readText(before.text).head.map((line) =>
-			line.replace(
-				/^(set seed) (\d+)$/,
-				(_, words, seed) => `${words} ${(Number(seed) + 1) % 1e9}`,
-			),
-		);
+		const next = readText(before.text).head.map(withNextSeed);
+
 		this.begins = true;
 		await game.begin(missions.current?.begin ?? `${next.join("\n")}\n`);
 		this.begins = false;

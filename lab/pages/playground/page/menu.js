@@ -20,11 +20,11 @@ export class Menu {
 		});
 		this.element.addEventListener("keydown", (event) => this.keyDown(event));
 		inside.append(this.element);
-		addEventListener(
-			"pointerdown",
-			(event) => !this.element.hidden && !this.element.contains(event.target) && this.close(),
-			true,
-		);
+
+		const closeIfOutside = (event) => {
+			if (this.isOpen && !this.element.contains(event.target)) this.close();
+		};
+		addEventListener("pointerdown", closeIfOutside, true);
 	}
 
 	get isOpen() {
@@ -37,36 +37,29 @@ export class Menu {
 		this.choose = choose;
 		this.actions = actions;
 		this.element.setAttribute("aria-label", title);
+
+		const buttons = actions.map((action) => this.#button(action));
 		this.element.replaceChildren(
 			el("h2", {}, title),
 			note && el("p", {}, note),
-			el(
-				"div",
-				{ class: "actions" },
-				...actions.map((action) =>
-					el(
-						"button",
-						{
-							type: "button",
-							"aria-disabled": action.reason ? "true" : null,
-							title: action.reason || null,
-							"data-do": action.word,
-							onclick: () => this.take(action),
-						},
-						el(
-							"span",
-							{},
-							say(action.word, ...(action.values ?? [])),
-							action.reason && el("small", {}, action.reason),
-						),
-						el("kbd", { "aria-hidden": "true" }, action.key),
-					),
-				),
-			),
+			el("div", { class: "actions" }, buttons),
 		);
 		this.element.hidden = false;
 		this.place(x, y, beside);
 		this.element.querySelector("button:not([aria-disabled])")?.focus({ preventScroll: true });
+	}
+
+	#button(action) {
+		const { word, key, reason, values = [] } = action;
+		const props = {
+			type: "button",
+			"aria-disabled": reason ? "true" : null,
+			title: reason || null,
+			"data-do": word,
+			onclick: () => this.take(action),
+		};
+		const label = el("span", {}, say(word, ...values), reason && el("small", {}, reason));
+		return el("button", props, label, el("kbd", { "aria-hidden": "true" }, key));
 	}
 
 	// Places the menu beside the point, fully inside its container.
@@ -74,14 +67,15 @@ export class Menu {
 		const { element, inside } = this;
 		const { offsetWidth: width, offsetHeight: height } = element;
 		const { clientWidth, clientHeight } = inside;
-		const left =
-			x + beside + width + MARGIN < clientWidth
-				? x + beside
-				: x - beside - width > MARGIN
-					? x - beside - width
-					: (clientWidth - width) / 2;
+		const fitsOnRight = x + beside + width + MARGIN < clientWidth;
+		const fitsOnLeft = x - beside - width > MARGIN;
+
+		let left = (clientWidth - width) / 2;
+		if (fitsOnRight) left = x + beside;
+		else if (fitsOnLeft) left = x - beside - width;
+		const top = Math.min(clientHeight - height - MARGIN, y - height / 2);
 		element.style.left = `${Math.max(MARGIN, left)}px`;
-		element.style.top = `${Math.max(MARGIN, Math.min(clientHeight - height - MARGIN, y - height / 2))}px`;
+		element.style.top = `${Math.max(MARGIN, top)}px`;
 	}
 
 	take(action) {
@@ -92,26 +86,30 @@ export class Menu {
 
 	close() {
 		if (!this.isOpen) return;
-		const had = this.element.contains(document.activeElement);
+		const hadFocus = this.element.contains(document.activeElement);
 		this.element.hidden = true;
-		if (had) this.back?.focus?.({ preventScroll: true });
+		if (hadFocus) this.back?.focus?.({ preventScroll: true });
 		this.closed();
 	}
 
+	// Focuses the next (1) or the previous (-1) element that matches the selector.
+	#moveFocus(selector, way) {
+		const elements = [...this.element.querySelectorAll(selector)];
+		const at = elements.indexOf(document.activeElement);
+		const next = (at + way + elements.length) % elements.length;
+		elements[next].focus();
+	}
+
 	keyDown(event) {
-		const buttons = [
-			...this.element.querySelectorAll(event.key === "Tab" ? "button, .word" : "button"),
-		];
-		const at = buttons.indexOf(document.activeElement);
+		if (hasModifier(event)) return;
 		const move = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[event.key];
 		const action = this.actions.find(({ key }) => key === event.key);
-		if (hasModifier(event)) return;
 		if (move) {
-			buttons[(at + move + buttons.length) % buttons.length].focus();
+			this.#moveFocus("button", move);
 		} else if (event.key === "Escape") {
 			this.close();
 		} else if (event.key === "Tab") {
-			buttons[(at + (event.shiftKey ? -1 : 1) + buttons.length) % buttons.length].focus();
+			this.#moveFocus("button, .word", event.shiftKey ? -1 : 1);
 		} else if (action) {
 			this.take(action);
 		} else {

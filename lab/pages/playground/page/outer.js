@@ -10,20 +10,25 @@ import { outerSite } from "./address.js";
 export function joinSite(game, follow) {
 	const { documentElement: root } = document;
 	const { quiz } = game;
-	// Makes language and colours equal on both sides, with the function for each that changes one
-	// side.
-	const match = (switchLanguage, switchColours) => {
-		if (root.lang !== outerRoot.lang) switchLanguage();
-		if (root.dataset.theme !== outerRoot.dataset.theme) switchColours();
-	};
-	const inner = {
-		follow,
-		match: () => match(() => (quiz.element.open ? quiz : game).switchLanguage(), toggleTheme),
-	};
-	inner.match();
-	new MutationObserver(() =>
-		match(() => outerSite.speak(languageName()), outerSite.switchColours),
-	).observe(root, { attributeFilter: ["lang", "data-theme"] });
-	quiz.element.addEventListener("close", () => !quiz.element.open && game.header());
-	outerSite.join(inner);
+	const languagesDiffer = () => root.lang !== outerRoot.lang;
+	const themesDiffer = () => root.dataset.theme !== outerRoot.dataset.theme;
+
+	function copyFromSite() {
+		const front = quiz.element.open ? quiz : game;
+		if (languagesDiffer()) front.switchLanguage();
+		if (themesDiffer()) toggleTheme();
+	}
+
+	function copyToSite() {
+		if (languagesDiffer()) outerSite.speak(languageName());
+		if (themesDiffer()) outerSite.switchColours();
+	}
+
+	copyFromSite();
+	new MutationObserver(copyToSite).observe(root, { attributeFilter: ["lang", "data-theme"] });
+	// After the questions, the site's header gets the playground's buttons back.
+	quiz.element.addEventListener("close", () => {
+		if (!quiz.element.open) game.header();
+	});
+	outerSite.join({ follow, match: copyFromSite });
 }

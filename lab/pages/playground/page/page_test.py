@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Tests the playground in a browser: each action by mouse, finger and key (page_browser.mjs), the
-help for beginners (tour_browser.mjs), and the questions (quiz_browser.mjs).
+"""Tests the playground in a browser: builds its pages, and runs each of SCRIPTS on them.
 
 The tests need a browser, and the same tools as `./raftLab_test.sh play`."""
 
@@ -22,7 +21,14 @@ from lab.pages.viewer.timeline_test import in_browser
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 AGAIN = "python3 -B -m lab.pages.playground.page.page_test"
-SCRIPTS = ("page_browser.mjs", "tour_browser.mjs", "quiz_browser.mjs")
+SCRIPTS = (
+    "page_browser.mjs",  # time, failures, sharing and missions
+    "actions_browser.mjs",  # each action by mouse, finger and key
+    "looks_browser.mjs",  # the layout and the logs
+    "lecture_browser.mjs",  # lectures and embedded pages
+    "tour_browser.mjs",  # the help for beginners
+    "quiz_browser.mjs",  # the questions
+)
 FORGETS_ITS_VOTE = (
     "bool can_vote = r->vote == m->from ||",
     "bool can_vote = true || r->vote == m->from ||",
@@ -47,19 +53,15 @@ def faulty(right: str) -> bytes:
 def pages() -> dict[str, str]:
     """The pages that the browser opens, by name."""
     right = read_source(os.path.join(TOP, RAFT_C))
-    wrong = right.replace(*FORGETS_ITS_VOTE)
-    empty = BLANK.sub(r"\1\2", right)
-    endless = BLANK.sub(LOOPS, right)
-    assert len({right, wrong, empty, endless}) == 4, "raft.c has other lines now"
-    made = {
-        name: page_of(compile_module(text))
-        for name, text in (
-            ("right", right),
-            ("wrong", wrong),
-            ("empty", empty),
-            ("endless", endless),
-        )
+    texts = {
+        "right": right,
+        "wrong": right.replace(*FORGETS_ITS_VOTE),
+        "empty": BLANK.sub(r"\1\2", right),
+        "endless": BLANK.sub(LOOPS, right),
     }
+    assert len(set(texts.values())) == len(texts), "raft.c has other lines now"
+    made = {name: page_of(compile_module(text)) for name, text in texts.items()}
+
     student = re.sub(
         r'(id="blanks">)[^<]*', r'\1{"student": true, "empty": ["Election Step5"]}', made["empty"]
     )
@@ -68,10 +70,11 @@ def pages() -> dict[str, str]:
 
 
 def main() -> None:
-    passed = failed = 0
+    passed = 0
+    failed = 0
     try:
         module = playwright()
-        with locked("site"):  # its build makes the same
+        with locked("site"):  # the site's build writes the same files
             make_base()
             bugs()
         with tempfile.TemporaryDirectory() as folder:
@@ -79,13 +82,14 @@ def main() -> None:
                 with open(os.path.join(folder, f"{name}.html"), "w", encoding="utf-8") as file:
                     file.write(text)
             for script in SCRIPTS:
-                counts = in_browser(os.path.join(HERE, script), module, folder, AGAIN)
-                passed = passed + counts[0]
-                failed = failed + counts[1]
+                path = os.path.join(HERE, script)
+                more_passed, more_failed = in_browser(path, module, folder, AGAIN)
+                passed += more_passed
+                failed += more_failed
     except (Absent, BuildError) as error:
         print(f"skip: the playground in a browser: {error}")
     print(f"{passed} passed, {failed} failed")
-    sys.exit(failed != 0)
+    sys.exit(1 if failed else 0)
 
 
 if __name__ == "__main__":

@@ -4,99 +4,121 @@
 import { pointIn } from "../../parts/dom.js";
 
 const TAP = 9; // pixels that a finger may move during a tap
-const HELD = 350; // milliseconds
-const near = (event) => (event.pointerType === "mouse" ? 7 : 18);
+const HELD = 350; // milliseconds that a finger rests before it cuts
+const CUT_VIBRATION_MS = 15;
+
+const isFromMouse = (event) => event.pointerType === "mouse";
+// The pixels by which a pointer may miss a thing.
+const near = (event) => (isFromMouse(event) ? 7 : 18);
+// Elements above the stage are not part of it.
+const isAboveStage = (event) => event.target.closest?.("[data-above]");
+// A node needs no gesture, because its button handles the click.
+const isLinkOrMessage = (found) => Boolean(found) && !("place" in found);
+
+class StageGesture {
+	start = null; // the point at which the pointer went down, while it is down
+	found = null; // the thing at that point
+	isCutting = false;
+	swallowsClick = false;
+	holdTimer = 0;
+
+	constructor(stage, on) {
+		this.stage = stage;
+		this.on = on;
+	}
+
+	down(event) {
+		if (event.button > 0 || !event.isPrimary || isAboveStage(event)) return;
+		this.start = pointIn(this.stage.element, event);
+		this.found = this.stage.at(this.start.x, this.start.y, near(event));
+		this.swallowsClick = isLinkOrMessage(this.found);
+		this.isCutting = false;
+		this.on.press(true);
+		if (isFromMouse(event)) return;
+
+		this.holdTimer = setTimeout(() => {
+			this.beginCut();
+			navigator.vibrate?.(CUT_VIBRATION_MS);
+			this.on.press(true); // gives visible feedback
+		}, HELD);
+	}
+
+	beginCut() {
+		this.isCutting = true;
+		this.swallowsClick = true;
+		this.stage.knife = [this.start];
+		this.stage.element.classList.add("cuts");
+	}
+
+	hover(event, { x, y }) {
+		const found = isAboveStage(event) ? null : this.stage.at(x, y, near(event));
+		this.on.hover(found, x, y);
+	}
+
+	move(event) {
+		const { stage, start } = this;
+		const point = pointIn(stage.element, event);
+		if (!start) {
+			if (isFromMouse(event)) this.hover(event, point);
+			return;
+		}
+
+		const hasMoved = Math.hypot(point.x - start.x, point.y - start.y) > TAP;
+		if (hasMoved && !this.isCutting) {
+			clearTimeout(this.holdTimer);
+			if (!isFromMouse(event)) return;
+			this.beginCut();
+			stage.element.setPointerCapture(event.pointerId);
+			this.on.hover(null);
+		}
+		stage.knife?.push(point);
+	}
+
+	up(event) {
+		const { stage, start, found, on } = this;
+		clearTimeout(this.holdTimer);
+		if (!start) return;
+
+		const { knife } = stage;
+		stage.element.classList.remove("cuts");
+		stage.knife = null;
+		this.start = null;
+		on.press(false);
+		if (event.type === "pointercancel") return; // the page scrolls
+
+		if (knife?.length > 1) on.cut(knife);
+		else if (isLinkOrMessage(found)) on.choose(found, start.x, start.y);
+		else this.swallowsClick = false;
+	}
+
+	// The page must not scroll during a cut.
+	touchMove(event) {
+		if (this.isCutting && this.start && event.cancelable) event.preventDefault();
+	}
+
+	contextMenu(event) {
+		if (this.start) event.preventDefault();
+	}
+
+	// A click that ends a stroke, or that hits a message in front of a node, must not reach the
+	// node.
+	click(event) {
+		const pointsAtNode = event.detail && event.target.closest(".node");
+		if (this.swallowsClick && pointsAtNode) event.stopPropagation();
+		this.swallowsClick = false;
+	}
+}
 
 // on: { press(is), choose(found, x, y), cut(points), hover(found, x, y) }
 export function watchPointing(stage, on) {
 	const { element } = stage;
-	let down = null;
-	let found = null;
-	let ownClick = false;
-	let isKnife = false;
-	let later = 0;
-	// elements above the stage are not part of it
-	const outside = (event) => event.target.closest?.("[data-above]");
-	const draw = () => {
-		isKnife = true;
-		stage.knife = [down];
-		element.classList.add("cuts");
-		ownClick = true;
-	};
-
-	element.addEventListener("pointerdown", (event) => {
-		if (event.button > 0 || !event.isPrimary || outside(event)) return;
-		down = pointIn(element, event);
-		found = stage.at(down.x, down.y, near(event));
-		ownClick = Boolean(found && !("place" in found));
-		isKnife = false;
-		on.press(true);
-		if (event.pointerType !== "mouse") {
-			later = setTimeout(() => {
-				draw();
-				navigator.vibrate?.(15);
-				on.press(true); // gives visible feedback
-			}, HELD);
-		}
-	});
-	element.addEventListener("pointermove", (event) => {
-		const now = pointIn(element, event);
-		if (!down) {
-			if (event.pointerType === "mouse") {
-				on.hover(outside(event) ? null : stage.at(now.x, now.y, near(event)), now.x, now.y);
-			}
-			return;
-		}
-		if (!isKnife && Math.hypot(now.x - down.x, now.y - down.y) > TAP) {
-			clearTimeout(later);
-			if (event.pointerType !== "mouse") return;
-			draw();
-			element.setPointerCapture(event.pointerId);
-			on.hover(null);
-		}
-		stage.knife?.push(now);
-	});
-	const up = (event) => {
-		clearTimeout(later);
-		if (!down) return;
-		const { knife } = stage;
-		const { x, y } = down;
-		element.classList.remove("cuts");
-		down = stage.knife = null;
-		on.press(false);
-		if (event.type === "pointercancel")
-		// the page scrolls
-		{
-			return;
-		}
-		if (knife?.length > 1) {
-			on.cut(knife);
-		} else if (found && !("place" in found))
-		// a node's button handles its own click
-		{
-			on.choose(found, x, y);
-		} else {
-			ownClick = false;
-		}
-	};
-	element.addEventListener("pointerup", up);
-	element.addEventListener("pointercancel", up);
+	const gesture = new StageGesture(stage, on);
+	element.addEventListener("pointerdown", (event) => gesture.down(event));
+	element.addEventListener("pointermove", (event) => gesture.move(event));
+	element.addEventListener("pointerup", (event) => gesture.up(event));
+	element.addEventListener("pointercancel", (event) => gesture.up(event));
 	element.addEventListener("pointerleave", () => on.hover(null));
-	// else the page would scroll
-	element.addEventListener(
-		"touchmove",
-		(event) => isKnife && down && event.cancelable && event.preventDefault(),
-		{ passive: false },
-	);
-	element.addEventListener("contextmenu", (event) => down && event.preventDefault());
-	// A click that ends a stroke, or that hits a message in front of a node, must not reach the
-	// node.
-	element.addEventListener(
-		"click",
-		(event) => {
-			if (ownClick && event.detail && event.target.closest(".node")) event.stopPropagation();
-			ownClick = false;
-		},
-		true,
-	);
+	element.addEventListener("touchmove", (event) => gesture.touchMove(event), { passive: false });
+	element.addEventListener("contextmenu", (event) => gesture.contextMenu(event));
+	element.addEventListener("click", (event) => gesture.click(event), true);
 }

@@ -18,7 +18,8 @@ import { QuizPool } from "./quiz_pool.js";
 import { labText, situationText } from "./quiz_text.js";
 import "./quiz_words.js";
 
-const OPTION_KEYS = "ABCD";
+const OPTION_KEYS = ["A", "B", "C", "D"];
+const QUIZ_TOAST_MS = 5000;
 // The ways to lay out a question on a projector: [the text's percentage of the width, the scale of
 // its words]. A long question takes room from the stage. Words shrink only in an unusual window, or
 // for a teacher's own longer question.
@@ -31,26 +32,37 @@ const PROJECTIONS = [
 	...[0.92, 0.84, 0.76, 0.68].map((scale) => [60, scale]),
 ];
 
+// The text begins with the event's number, such as "(1)".
+function quizEventLine(text) {
+	const number = text.slice(0, "(1)".length);
+	// An index or a term stays on one line with its value.
+	const rest = text.slice(number.length).replace(/(?<=index|term|索引|任期) (?=\d)/g, "\u00a0");
+	return el("p", { class: "quiz-event" }, el("b", {}, number), rest);
+}
+
 export class Quiz {
 	// phase is "asks", then "plays", then "tells". chosen is the chosen option, or null. more is
 	// the phase of the "And if ...?": "", then "asked", then "answered".
 	constructor(game) {
-		Object.assign(this, {
-			game,
-			question: null,
-			phase: "asks",
-			chosen: null,
-			topic: "",
-			right: 0,
-			tried: 0,
-		});
+		this.game = game;
+		this.question = null;
+		this.phase = "asks";
+		this.chosen = null;
+		this.topic = "";
+		this.right = 0;
+		this.tried = 0;
 		this.player = new QuizPlayer(() => this.explain());
-		this.toast = new Toast(5000);
+		this.toast = new Toast(QUIZ_TOAST_MS);
 		this.toast.element.id = "quiz-toast";
 		this.element = el("dialog", { class: "quiz", id: "quiz", onclose: () => this.closed() });
+
 		addEventListener("keydown", (event) => this.keyDown(event), true);
-		addEventListener("resize", () => this.element.open && this.fit());
-		watchTheme(() => this.element.open && this.player.recolour());
+		addEventListener("resize", () => {
+			if (this.element.open) this.fit();
+		});
+		watchTheme(() => {
+			if (this.element.open) this.player.recolour();
+		});
 	}
 
 	// wanted is the name of a question, a kind, a topic, or "". Returns whether the page has
@@ -62,44 +74,38 @@ export class Quiz {
 			game.toast.show(say("ask-none"));
 			return false;
 		}
+
 		this.pool ??= await QuizPool.load(packed);
 		this.engine ??= await Engine.load(await finishedModule());
 		const { pool } = this;
 		const question = pool.named(wanted);
-		const kind = wanted.replace(/-\d+$/, "");
-		if (question?.topic !== this.topic)
-		// Back stays within the topic
-		{
-			this.topic = pool.topics.includes(wanted) ? wanted : "";
-		}
+		// The browser's Back to an earlier question keeps the topic.
+		if (question?.topic !== this.topic) this.topic = pool.topics.includes(wanted) ? wanted : "";
+
 		if (!element.open) {
 			game.tour.close();
 			game.hold("quiz", true);
 			game.share.forget();
-			// outside of the playground, whose explanations of words would give hints
+			// The dialog is outside the playground, whose explanations of words would give hints.
 			document.body.append(element);
 			element.showModal();
 		}
 		this.build();
+
 		if (question) {
 			this.ask(question);
 		} else {
-			this.next(
-				[wanted, kind, ""].find((group) => pool.has(group)),
-				null,
-			);
+			const kind = wanted.replace(/-\d+$/, "");
+			const group = [wanted, kind, ""].find((name) => pool.has(name));
+			this.next(group, null);
+			if (!pool.has(wanted)) this.toast.show(say("ask-unknown", wanted));
 		}
-		if (!question && !pool.has(wanted)) this.toast.show(say("ask-unknown", wanted));
 		return true;
 	}
 
 	closed() {
 		const { game } = this;
-		if (this.element.open)
-		// it was opened again before the event arrived
-		{
-			return;
-		}
+		if (this.element.open) return; // it was opened again before the event arrived
 		this.player.scene = null; // stops its frames
 		game.hold("quiz", false);
 		if (readAddress().ask === null) return;
@@ -110,7 +116,10 @@ export class Quiz {
 	// ---- the phases
 
 	ask(question) {
-		Object.assign(this, { question, phase: "asks", chosen: null, more: "" });
+		this.question = question;
+		this.phase = "asks";
+		this.chosen = null;
+		this.more = "";
 		writeAddress(`ask=${question.name}`);
 		this.player.begin(question, playbackOf(this.engine, question));
 		this.draw();
@@ -120,7 +129,8 @@ export class Quiz {
 	// option is null if the user only wants to watch.
 	choose(option) {
 		if (this.phase !== "asks" || option === undefined) return;
-		Object.assign(this, { phase: "plays", chosen: option });
+		this.phase = "plays";
+		this.chosen = option;
 		this.pool.answer(this.question);
 		this.player.playAnswer();
 		this.draw();
@@ -131,7 +141,7 @@ export class Quiz {
 		this.phase = "tells";
 		if (this.chosen) {
 			this.tried++;
-			this.right += Number(this.chosen.is_right);
+			if (this.chosen.is_right) this.right++;
 		}
 		this.draw();
 	}
@@ -158,7 +168,8 @@ export class Quiz {
 	// answers it.
 	followUp() {
 		if (this.phase !== "tells" || !this.question.follow_up) return;
-		this.more = this.more || !this.game.isLecture ? "answered" : "asked";
+		const asksFirst = this.game.isLecture && !this.more;
+		this.more = asksFirst ? "asked" : "answered";
 		this.player.begin(this.question, this.player.playback, true);
 		this.draw();
 	}
@@ -183,37 +194,39 @@ export class Quiz {
 		this.draw();
 	}
 
+	// The function that a key calls, or undefined.
+	#actionOfKey(key) {
+		const option = OPTION_KEYS.indexOf(key.toUpperCase());
+		if (option >= 0) return () => this.choose(this.question.options[option]);
+
+		const goOn = () => this.goOn();
+		const isNextSlide = key === " " || key === "PageDown"; // a presenter's remote sends PageDown
+		if (this.game.isLecture && isNextSlide) return goOn;
+
+		const actions = {
+			Enter: goOn,
+			ArrowRight: goOn,
+			ArrowLeft: () => this.watchAgain(),
+			i: () => this.followUp(),
+			n: () => this.next(),
+			s: () => this.next(this.question.kind),
+			L: () => this.switchLecture(),
+			l: () => this.switchLanguage(),
+			t: toggleTheme,
+			Escape: () => this.element.close(),
+		};
+		return actions[key];
+	}
+
 	// While a question is open, the playground gets no keys.
 	keyDown(event) {
 		const { key, target } = event;
 		if (!this.element.open) return;
 		event.stopImmediatePropagation();
-		if (
-			hasModifier(event) ||
-			target.closest?.("select") ||
-			(["Enter", " "].includes(key) && target.closest?.("button"))
-		) {
-			return;
-		}
-		const goOn = () => this.goOn();
-		const hotkey = OPTION_KEYS.split("").indexOf(key.toUpperCase());
-		const action =
-			hotkey >= 0
-				? () => this.choose(this.question.options[hotkey])
-				: {
-						// a presenter's remote sends PageDown
-						Enter: goOn,
-						ArrowRight: goOn,
-						...(this.game.isLecture && { " ": goOn, PageDown: goOn }),
-						ArrowLeft: () => this.watchAgain(),
-						i: () => this.followUp(),
-						n: () => this.next(),
-						s: () => this.next(this.question.kind),
-						L: () => this.switchLecture(),
-						l: () => this.switchLanguage(),
-						t: toggleTheme,
-						Escape: () => this.element.close(),
-					}[key];
+		const pressesButton = ["Enter", " "].includes(key) && target.closest?.("button");
+		if (hasModifier(event) || target.closest?.("select") || pressesButton) return;
+
+		const action = this.#actionOfKey(key);
 		if (!action) return;
 		event.preventDefault();
 		if (!event.repeat) action();
@@ -228,35 +241,25 @@ export class Quiz {
 		this.score = el("span", { class: "quiz-score" });
 		this.words = el("div", { class: "quiz-words" });
 		this.element.ariaLabel = say("ask");
-		this.element.replaceChildren(
-			this.header(),
-			el(
-				"div",
-				{ class: "quiz-body" },
-				this.words,
-				player.stage.element,
-				player.logs.element,
-			),
-			this.toast.element,
+		const content = [this.words, player.stage.element, player.logs.element];
+		const body = el("div", { class: "quiz-body" }, content);
+		this.element.replaceChildren(this.header(), body, this.toast.element);
+	}
+
+	#topicChooser() {
+		const options = ["", ...this.pool.topics].map((value) =>
+			el("option", { value, selected: value === this.topic }, say(`ask-topic-${value}`)),
 		);
+		const select = el("select", { id: "quiz-topic", "aria-label": say("ask-topic") }, options);
+		select.addEventListener("change", () => {
+			this.topic = select.value;
+			this.next();
+			select.focus();
+		});
+		return el("span", { class: "whose" }, select);
 	}
 
 	header() {
-		const topics = el(
-			"select",
-			{
-				id: "quiz-topic",
-				"aria-label": say("ask-topic"),
-				onchange: () => {
-					this.topic = topics.value;
-					this.next();
-					topics.focus();
-				},
-			},
-			["", ...this.pool.topics].map((value) =>
-				el("option", { value, selected: value === this.topic }, say(`ask-topic-${value}`)),
-			),
-		);
 		const language = {
 			lang: languageName() === "zh" ? "en" : "zh-CN",
 			"aria-label": say("language-label"),
@@ -265,32 +268,24 @@ export class Quiz {
 			iconButton("fit", say("ask-lecture"), () => this.switchLecture(), {
 				id: "quiz-lecture",
 			});
-		const topic = el("span", { class: "whose" }, topics);
+		const topic = this.#topicChooser();
 		const leave = iconButton("close", say("ask-leave"), () => this.element.close(), {
 			id: "quiz-leave",
 		});
+
 		if (outerSite) {
 			// the site's header gets the buttons
 			outerSite.showTools([this.score, topic, lecture(), leave]);
-			return el(
-				"header",
-				{ class: "top for-projector" },
-				el("div", { class: "tools" }, lecture()),
-			);
+			const tools = el("div", { class: "tools" }, lecture());
+			return el("header", { class: "top for-projector" }, tools);
 		}
-		return pageHeader(
-			"ask",
-			topic,
-			this.score,
-			el(
-				"div",
-				{ class: "tools" },
-				textButton("language", () => this.switchLanguage(), language),
-				iconButton("theme", say("ask-colours"), toggleTheme),
-				lecture(),
-				leave,
-			),
-		);
+		const tools = [
+			textButton("language", () => this.switchLanguage(), language),
+			iconButton("theme", say("ask-colours"), toggleTheme),
+			lecture(),
+			leave,
+		];
+		return pageHeader("ask", topic, this.score, el("div", { class: "tools" }, tools));
 	}
 
 	text(words) {
@@ -309,28 +304,27 @@ export class Quiz {
 		Object.assign(element.dataset, { phase, more, question: question.name });
 		element.classList.toggle("projected", this.game.isLecture);
 		this.score.textContent = this.tried ? say("ask-score", this.right, this.tried) : "";
-		this.words.replaceChildren(
-			this.situation(),
-			title,
-			el(
-				"ol",
-				{ class: "quiz-options" },
-				question.options.map((option, i) => this.option(option, OPTION_KEYS[i])),
-			),
-			isExplained && question.follow_up ? this.andIf() : "",
-			isExplained ? this.explanation() : "",
-			el("div", { class: "quiz-keys" }, verdict, this.buttons()),
-		);
+
+		const options = question.options.map((option, i) => this.option(option, OPTION_KEYS[i]));
+		const content = [this.situation(), title, el("ol", { class: "quiz-options" }, options)];
+		if (isExplained && question.follow_up) content.push(this.andIf());
+		if (isExplained) content.push(this.explanation());
+		content.push(el("div", { class: "quiz-keys" }, verdict, this.buttons()));
+		this.words.replaceChildren(...content);
 		this.fit();
-		(more ? element.querySelector(".quiz-more > :last-child") : verdict || title).focus({
-			preventScroll: true,
-		});
-		// A phone does not show both the stage and the reasons.
-		for (const shown of phase === "plays"
-			? [this.player.stage.element]
-			: element.querySelectorAll(more ? ".quiz-more" : ".quiz-options :is(.right, .wrong)")) {
-			shown.scrollIntoView({ block: "nearest" });
-		}
+
+		let focused = title;
+		if (more) focused = element.querySelector(".quiz-more > :last-child");
+		else if (isExplained) focused = verdict;
+		focused.focus({ preventScroll: true });
+		for (const part of this.#partsToSee()) part.scrollIntoView({ block: "nearest" });
+	}
+
+	// A phone can't show both the stage and the reasons.
+	#partsToSee() {
+		if (this.phase === "plays") return [this.player.stage.element];
+		if (this.more) return this.element.querySelectorAll(".quiz-more");
+		return this.element.querySelectorAll(".quiz-options :is(.right, .wrong)");
 	}
 
 	situation() {
@@ -341,111 +335,80 @@ export class Quiz {
 			{ class: "quiz-situation", id: "quiz-situation" },
 			shown && el("p", {}, shown),
 			events.length > 0 && el("p", { class: "quiz-note" }, say("ask-events")),
-			events.map((text) =>
-				el(
-					"p",
-					{ class: "quiz-event" },
-					el("b", {}, text.slice(0, 3)),
-					text.slice(3).replace(/(?<=index|term|索引|任期) (?=\d)/g, "\u00a0"),
-				),
-			),
+			events.map(quizEventLine),
 			notes.map((text) => el("p", { class: "quiz-note" }, text)),
 		);
 	}
 
+	// On a projector, chooses the first layout that needs no scrolling.
 	fit() {
-		const {
-			element,
-			words,
-			player: { logs },
-		} = this;
-		for (const [width, scale] of this.game.isLecture ? PROJECTIONS : []) {
+		if (!this.game.isLecture) return;
+		const { element, words } = this;
+		const logs = this.player.logs.element;
+		for (const [width, scale] of PROJECTIONS) {
 			element.style.setProperty("--words", `${width}%`);
 			element.style.setProperty("--scale", Math.min(1, scale));
 			element.style.setProperty("--growth", Math.max(1, scale));
-			if (
-				words.scrollHeight <= words.clientHeight &&
-				logs.element.scrollWidth <= logs.element.clientWidth
-			) {
-				return;
-			}
+			const wordsFit = words.scrollHeight <= words.clientHeight;
+			const logsFit = logs.scrollWidth <= logs.clientWidth;
+			if (wordsFit && logsFit) return;
 		}
 	}
 
 	option(option, hotkey) {
-		const isExplained = this.phase === "tells";
-		const isChosen = option === this.chosen;
-		const mark = isExplained && (option.is_right ? "right" : isChosen && "wrong");
-		return el(
-			"li",
-			{ class: mark || (isChosen && "chosen") },
-			el(
-				"button",
-				{
-					type: "button",
-					disabled: this.phase !== "asks",
-					onclick: () => this.choose(option),
-				},
-				el("kbd", {}, hotkey),
-				el("span", {}, this.text(option.text)),
-				mark && el("b", { "aria-hidden": "true" }, option.is_right ? "✓" : "✗"),
-			),
-			mark && el("p", {}, this.text(option.why)),
+		const button = el(
+			"button",
+			{ type: "button", disabled: this.phase !== "asks", onclick: () => this.choose(option) },
+			el("kbd", {}, hotkey),
+			el("span", {}, this.text(option.text)),
 		);
+		const isChosen = option === this.chosen;
+		const isExplained = this.phase === "tells" && (option.is_right || isChosen);
+		if (!isExplained) return el("li", { class: isChosen && "chosen" }, button);
+
+		button.append(el("b", { "aria-hidden": "true" }, option.is_right ? "✓" : "✗"));
+		const reason = el("p", {}, this.text(option.why));
+		return el("li", { class: option.is_right ? "right" : "wrong" }, button, reason);
 	}
 
 	verdict() {
-		const {
-			question: { options },
-			chosen,
-		} = this;
-		const hotkeys = [options.find((option) => option.is_right), chosen].map(
-			(option) => OPTION_KEYS[options.indexOf(option)],
-		);
-		const kind = !chosen ? "answer" : chosen.is_right ? "right" : "wrong";
-		return el(
-			"p",
-			{ class: `quiz-verdict ${kind}`, tabindex: "-1" },
-			say(`ask-${kind}`, ...hotkeys),
-		);
+		const { chosen } = this;
+		const { options } = this.question;
+		const rightKey = OPTION_KEYS[options.findIndex((option) => option.is_right)];
+		const chosenKey = OPTION_KEYS[options.indexOf(chosen)];
+
+		let kind = "answer";
+		if (chosen) kind = chosen.is_right ? "right" : "wrong";
+		const text = say(`ask-${kind}`, rightKey, chosenKey);
+		return el("p", { class: `quiz-verdict ${kind}`, tabindex: "-1" }, text);
 	}
 
 	explanation() {
-		return el(
-			"section",
-			{ class: "quiz-explanation" },
-			el("h3", {}, say("ask-explanation")),
-			el(
-				"ol",
-				{},
-				this.question.story.map((text) => el("li", {}, this.text(text))),
-			),
-		);
+		const title = el("h3", {}, say("ask-explanation"));
+		const items = this.question.story.map((text) => el("li", {}, this.text(text)));
+		return el("section", { class: "quiz-explanation" }, title, el("ol", {}, items));
 	}
 
 	andIf() {
-		const {
-			question: {
-				follow_up: { ask, answer },
+		const { ask, answer } = this.question.follow_up;
+		const isAnswered = this.more === "answered";
+		const hidesQuestion = this.game.isLecture && !this.more;
+		const label = hidesQuestion ? say("ask-more") : this.text(ask);
+		const button = el(
+			"button",
+			{
+				type: "button",
+				id: "ask-more",
+				disabled: isAnswered,
+				onclick: () => this.followUp(),
 			},
-			more,
-		} = this;
-		return el(
-			"section",
-			{ class: "quiz-more" },
-			el(
-				"button",
-				{
-					type: "button",
-					id: "ask-more",
-					disabled: more === "answered",
-					onclick: () => this.followUp(),
-				},
-				el("kbd", {}, "I"),
-				el("span", {}, more || !this.game.isLecture ? this.text(ask) : say("ask-more")),
-			),
-			more === "answered" && el("p", { tabindex: "-1" }, this.text(answer)),
+			el("kbd", {}, "I"),
+			el("span", {}, label),
 		);
+
+		const section = el("section", { class: "quiz-more" }, button);
+		if (isAnswered) section.append(el("p", { tabindex: "-1" }, this.text(answer)));
+		return section;
 	}
 
 	buttons() {

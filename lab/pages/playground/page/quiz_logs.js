@@ -10,7 +10,8 @@ const FOUNDING_TERM = 1; // of the entry at index 1, with which each node begins
 // A node's row. A term of 0 stands for an entry that is in the snapshot.
 export function rowOf({ run, event }, { id, place, view }) {
 	const cells = run.cellsAt(place, event, view.first, view.last);
-	const termAt = (index) => cells.get(index)?.[0] ?? (view.first === 2 ? FOUNDING_TERM : 0);
+	const termBeforeLog = view.first === 2 ? FOUNDING_TERM : 0;
+	const termAt = (index) => cells.get(index)?.[0] ?? termBeforeLog;
 	return {
 		name: say("ask-node", id),
 		first: 1,
@@ -21,43 +22,26 @@ export function rowOf({ run, event }, { id, place, view }) {
 
 function logCell({ first, terms, commit = 0 }, index) {
 	const term = terms[index - first];
-	if (!term) {
-		return el(
-			"td",
-			term === 0 ? { class: "compacted", "aria-label": say("key-compacted") } : {},
-		);
+	if (term === 0) return el("td", { class: "compacted", "aria-label": say("key-compacted") });
+	if (!term) return el("td");
+
+	const cell = el("td", { class: `term-${term % TERM_COLOURS}` }, String(term));
+	if (index <= commit) {
+		cell.classList.add("committed");
+		cell.append(el("span", { class: "unseen" }, ` ${say("key-committed")}`));
 	}
-	return el(
-		"td",
-		{ class: `term-${term % TERM_COLOURS}${index <= commit ? " committed" : ""}` },
-		String(term),
-		index <= commit && el("span", { class: "unseen" }, ` ${say("key-committed")}`),
-	);
+	return cell;
 }
 
 function logTable(rows) {
-	const indexes = Array.from(
-		{ length: Math.max(...rows.map(({ first, terms }) => first + terms.length - 1)) },
-		(_, k) => k + 1,
-	);
-	return el(
-		"table",
-		{ "aria-label": say("logs") },
-		el(
-			"tr",
-			{},
-			el("th", { scope: "row" }, say("ask-index")),
-			indexes.map((index) => el("th", { scope: "col" }, String(index))),
-		),
-		rows.map((row) =>
-			el(
-				"tr",
-				{},
-				el("th", { scope: "row" }, row.name),
-				indexes.map((index) => logCell(row, index)),
-			),
-		),
-	);
+	const lastIndexes = rows.map(({ first, terms }) => first + terms.length - 1);
+	const indexes = Array.from({ length: Math.max(...lastIndexes) }, (_, k) => k + 1);
+	const tableRow = (name, cellAt) =>
+		el("tr", {}, el("th", { scope: "row" }, name), indexes.map(cellAt));
+
+	const head = tableRow(say("ask-index"), (index) => el("th", { scope: "col" }, String(index)));
+	const body = rows.map((row) => tableRow(row.name, (index) => logCell(row, index)));
+	return el("table", { "aria-label": say("logs") }, head, body);
 }
 
 export class QuizLogs {
@@ -70,26 +54,20 @@ export class QuizLogs {
 	}
 
 	showGiven({ logs }) {
-		this.#show(
-			logs.map(({ label, first, terms }) => ({ name: inLanguage(label), first, terms })),
-			"ask-cells",
-		);
+		const toRow = ({ label, first, terms }) => ({ name: inLanguage(label), first, terms });
+		this.#show(logs.map(toRow), "ask-cells");
 	}
 
 	// Shows the nodes whose logs the question gives, and those at which something happens after the
 	// moment `asks`.
 	showScene({ logs }, scene, asks) {
 		const { run } = scene;
-		const acts = ({ place }) =>
-			run.place.some(
-				(at, e) => at === place && run.times[e] > asks && run.events[e].k !== "drop",
-			);
-		const nodes = scene.nodes.filter(
-			(node) => acts(node) || logs.some(({ label }) => label.en === `node ${node.id}`),
-		);
-		this.#show(
-			nodes.map((node) => rowOf(scene, node)),
-			"ask-frames",
-		);
+		const isInAnswer = (e) => run.times[e] > asks && run.events[e].k !== "drop";
+		const acts = ({ place }) => run.place.some((at, e) => at === place && isInAnswer(e));
+		const isGiven = ({ id }) => logs.some(({ label }) => label.en === `node ${id}`);
+
+		const nodes = scene.nodes.filter((node) => acts(node) || isGiven(node));
+		const rows = nodes.map((node) => rowOf(scene, node));
+		this.#show(rows, "ask-frames");
 	}
 }

@@ -14,11 +14,14 @@ const NO_ACTION = /^\s*($|#|set\s|expect\s)/;
 
 // The run's text up to the situation that the question describes.
 function situationOf({ run, moment: count }) {
+	const lines = [];
 	let actions = 0;
-	return run
-		.split("\n")
-		.filter((line) => NO_ACTION.test(line) || ++actions <= count)
-		.join("\n");
+	for (const line of run.split("\n")) {
+		const isAction = !NO_ACTION.test(line);
+		if (isAction) actions++;
+		if (!isAction || actions <= count) lines.push(line);
+	}
+	return lines.join("\n");
 }
 
 // Returns the new time of each event, and the time at which its wave began. first is the first
@@ -26,23 +29,40 @@ function situationOf({ run, moment: count }) {
 function newTimes({ events, messages }, first) {
 	const senders = new Set(messages.map(({ se }) => se));
 	const isLink = ({ k }) => k === "cut" || k === "heal";
+
+	function isUnseen(e) {
+		const event = events[e];
+		if (event.k === "drop") return true;
+		if (event.k === "tick") return !senders.has(e);
+		return isLink(event) && isLink(events[e - 1]);
+	}
+
+	// A message joins a wave of messages if it was sent before that wave. In the answer, a node
+	// receives its messages one by one.
+	function joins(wave, e) {
+		const event = events[e];
+		const areMessages = "m" in event && "m" in events[wave.event];
+		if (!areMessages || messages[event.m].se >= wave.event) return false;
+		return e < first || event.n !== events[e - 1].n;
+	}
+
+	const times = [];
 	let now = 0;
 	let wave = { event: 0, time: 0 };
-	return events.map((event, e) => {
-		const travels =
-			"m" in event &&
-			"m" in events[wave.event] &&
-			messages[event.m].se < wave.event &&
-			(e < first || event.n !== events[e - 1].n);
-		const isUnseen =
-			event.k === "drop" ||
-			(event.k === "tick" && !senders.has(e)) ||
-			(isLink(event) && isLink(events[e - 1]));
-		if (event.k === "start") now = 0;
-		else if (e === first || !(travels || isUnseen)) wave = { event: e, time: (now += WAVE) };
-		else now += travels ? IN_WAVE : UNSEEN;
-		return { time: now, wave: wave.time };
-	});
+	for (const [e, event] of events.entries()) {
+		if (event.k === "start") {
+			now = 0;
+		} else if (e !== first && joins(wave, e)) {
+			now += IN_WAVE;
+		} else if (e !== first && isUnseen(e)) {
+			now += UNSEEN;
+		} else {
+			now += WAVE;
+			wave = { event: e, time: now };
+		}
+		times.push({ time: now, wave: wave.time });
+	}
+	return times;
 }
 
 // A message that was held back appears only for the last part of its time, or when the question is
@@ -50,15 +70,15 @@ function newTimes({ events, messages }, first) {
 // appear at all.
 function retimed(message, times, first, ends) {
 	const sent = times[message.se].time;
-	if (message.d === "lost" || (!("ae" in message) && message.se < first)) {
+	const hasEnded = "ae" in message;
+	const isLeftBehind = !hasEnded && message.se < first;
+	if (message.d === "lost" || isLeftBehind) {
 		return { ...message, a: sent, due: sent, b: undefined, d: undefined };
 	}
-	if (!("ae" in message)) return { ...message, a: sent, due: sent + (ends - sent) / HANGS };
-	return {
-		...message,
-		a: Math.max(sent, times[Math.min(message.ae, first)].wave - WAVE),
-		b: times[message.ae].time,
-	};
+	if (!hasEnded) return { ...message, a: sent, due: sent + (ends - sent) / HANGS };
+
+	const { wave } = times[Math.min(message.ae, first)];
+	return { ...message, a: Math.max(sent, wave - WAVE), b: times[message.ae].time };
 }
 
 // Plays a question's run in the engine. Returns { recording, asks, ends }: the playback, the moment
@@ -68,10 +88,12 @@ export function playbackOf(engine, question) {
 	const first = engine.takeUpdate().events.length;
 	engine.begin(question.run);
 	const update = engine.takeUpdate();
+
 	const times = newTimes(update, first);
 	const asks = times[first - 1].time + WAVE / 2;
 	const ends = times.at(-1).time + WAVE / 2;
 	const events = update.events.map((event, e) => ({ ...event, t: times[e].time }));
 	const messages = update.messages.map((message) => retimed(message, times, first, ends));
-	return { recording: new Recording({ ...update, now: ends, events, messages }, ""), asks, ends };
+	const recording = new Recording({ ...update, now: ends, events, messages }, "");
+	return { recording, asks, ends };
 }

@@ -9,8 +9,8 @@ import { Stage } from "../../stage/stage.js";
 import { QuizLogs } from "./quiz_logs.js";
 import { isolatedOf, messagesOf, subjectOf } from "./quiz_text.js";
 
-const LEAD_IN = 2500;
-const ANSWER = 9000; // the most milliseconds that these parts of a playback take
+const LEAD_IN = 2500; // the most milliseconds that a playback takes up to the question
+const ANSWER = 9000; // the most milliseconds that the answer takes
 const LEISURELY = 0.7; // ticks a second
 const WORDS_ACROSS = 15; // the stage is at least this many times as large as its words
 
@@ -20,7 +20,9 @@ class PlaybackScene extends Scene {
 	// without links. numbers has the number of each message's event.
 	constructor(recording, time, { subject, isolated, numbers }) {
 		super(recording, time);
-		Object.assign(this, { subject, isolated, numbers });
+		this.subject = subject;
+		this.isolated = isolated;
+		this.numbers = numbers;
 	}
 
 	isCut(a, b) {
@@ -32,9 +34,10 @@ class PlaybackScene extends Scene {
 		return super.flying().map((one) => {
 			const link = [...this.numbers.keys()].filter(({ from }) => from === one.m.from);
 			const rank = link.indexOf(one.m);
-			return link.length > 1 && rank >= 0
-				? { ...one, share: one.share ** (0.6 + 0.7 * rank), stillShare: 0.7 * 0.55 ** rank }
-				: one;
+			if (link.length < 2 || rank < 0) return one;
+			const share = one.share ** (0.6 + 0.7 * rank);
+			const stillShare = 0.7 * 0.55 ** rank;
+			return { ...one, share, stillShare };
 		});
 	}
 
@@ -46,10 +49,11 @@ class PlaybackScene extends Scene {
 		return this.numbers.has(m) ? `(${this.numbers.get(m)})` : super.wordOf(m);
 	}
 
-	// Grey says enough about the other followers, and large words need room.
+	// Other followers get no caption. Their colour shows their role, and large words need room.
 	caption(node) {
 		const caption = super.caption(node);
-		return caption.text === say("role-F") && node.id !== this.subject ? { text: "" } : caption;
+		const isOtherFollower = caption.text === say("role-F") && node.id !== this.subject;
+		return isOtherFollower ? { text: "" } : caption;
 	}
 
 	clockLeft({ view }) {
@@ -77,7 +81,8 @@ class VeiledScene extends PlaybackScene {
 	}
 
 	describe(node) {
-		return `${say("ask-node", node.id)}: ${this.caption(node).text || say("role-F")}, ${say("term")} ${node.view.term}`;
+		const role = this.caption(node).text || say("role-F");
+		return `${say("ask-node", node.id)}: ${role}, ${say("term")} ${node.view.term}`;
 	}
 }
 
@@ -91,7 +96,8 @@ function numberedMessages(question, { recording: { run }, asks }) {
 	const isClear =
 		named.length === arriving.length &&
 		named.every(({ from }, i) => from === run.ids[arriving[i].from]);
-	return new Map(isClear ? arriving.map((m, i) => [m, named[i].number]) : []);
+	if (!isClear) return new Map();
+	return new Map(arriving.map((m, i) => [m, named[i].number]));
 }
 
 export class QuizPlayer extends ClusterPlayer {
@@ -137,24 +143,28 @@ export class QuizPlayer extends ClusterPlayer {
 			numbers: numberedMessages(question, playback),
 		};
 		this.stage.hinted = playback.recording.run.placeOf.get(this.marks.subject);
-		Object.assign(this.cluster, { recording: playback.recording, now: playback.ends });
-		Object.assign(this, { question, playback, isVeiled: true, flying: [], shown: "" });
+		this.cluster.recording = playback.recording;
+		this.cluster.now = playback.ends;
+		this.question = question;
+		this.playback = playback;
+		this.isVeiled = true;
+		this.flying = [];
+		this.shown = "";
 		this.stage.eased.clear();
 		this.playPart(isStill ? playback.asks : 0, playback.asks, LEAD_IN);
 	}
 
 	playAnswer() {
-		Object.assign(this, { isVeiled: false, shown: "" });
+		this.isVeiled = false;
+		this.shown = "";
 		this.playPart(this.playback.asks, this.playback.ends, ANSWER);
 	}
 
 	playPart(from, to, longest) {
-		Object.assign(this, {
-			time: from,
-			halt: to,
-			playing: from < to,
-			stepped: performance.now(),
-		});
+		this.time = from;
+		this.halt = to;
+		this.playing = from < to;
+		this.stepped = performance.now();
 		this.pace.speed = Math.max(LEISURELY, (to - from) / longest);
 		this.scene = this.sceneAt(from);
 		this.drawBeside();
@@ -163,12 +173,14 @@ export class QuizPlayer extends ClusterPlayer {
 
 	// Goes to the end of the part that is playing.
 	skip() {
-		Object.assign(this, { time: this.halt, playing: false });
+		this.time = this.halt;
+		this.playing = false;
 		this.frames.wake();
 	}
 
 	sceneAt(time) {
-		return new (this.isVeiled ? VeiledScene : PlaybackScene)(this.recording, time, this.marks);
+		if (this.isVeiled) return new VeiledScene(this.recording, time, this.marks);
+		return new PlaybackScene(this.recording, time, this.marks);
 	}
 
 	drawBeside() {
@@ -178,10 +190,11 @@ export class QuizPlayer extends ClusterPlayer {
 
 	putWords() {
 		this.stage.nameButtons();
-		for (const button of this.stage.buttons.values())
-		// a node can be read here, but not pressed
-		{
-			Object.assign(button, { disabled: true, role: "img", ariaHasPopup: null });
+		for (const button of this.stage.buttons.values()) {
+			// a node can be read here, but not pressed
+			button.disabled = true;
+			button.role = "img";
+			button.ariaHasPopup = null;
 		}
 		this.stage.element.toggleAttribute("data-rests", !this.playing);
 		if (!this.isVeiled && !this.playing) this.ended();

@@ -8,25 +8,27 @@ const KEPT_ANSWERED = "raftlab-playground-answered";
 // Takes one from each group in turn.
 function inTurn(questions, groupOf) {
 	const counts = new Map();
-	const turnOf = (group) => counts.set(group, (counts.get(group) ?? 0) + 1).get(group);
-	return questions
-		.map((question) => [turnOf(groupOf(question)), question])
-		.sort(([a], [b]) => a - b)
-		.map(([, question]) => question);
+	const turns = new Map();
+	for (const question of questions) {
+		const group = groupOf(question);
+		const turn = counts.get(group) ?? 0;
+		turns.set(question, turn);
+		counts.set(group, turn + 1);
+	}
+	return [...questions].sort((a, b) => turns.get(a) - turns.get(b));
 }
 
 export class QuizPool {
 	// packed: the questions as JSON, as build.py packs them.
 	static async load(packed) {
-		return new QuizPool(JSON.parse(new TextDecoder().decode(await unpacked(packed))));
+		const json = new TextDecoder().decode(await unpacked(packed));
+		return new QuizPool(JSON.parse(json));
 	}
 
 	// Neighbours differ in topic, and within a topic in kind.
 	constructor(questions) {
-		this.questions = inTurn(
-			inTurn(questions, ({ kind }) => kind),
-			({ topic }) => topic,
-		);
+		const mixedKinds = inTurn(questions, ({ kind }) => kind);
+		this.questions = inTurn(mixedKinds, ({ topic }) => topic);
 		this.topics = [...new Set(questions.map(({ topic }) => topic))];
 		this.answered = keptNames(KEPT_ANSWERED);
 	}
@@ -43,15 +45,14 @@ export class QuizPool {
 	// all have been answered, the round begins again. An empty group means all questions.
 	next(group, last) {
 		const after = this.questions.indexOf(last) + 1;
-		const round = [...this.questions.slice(after), ...this.questions.slice(0, after)].filter(
-			({ topic, kind }) => ["", topic, kind].includes(group),
-		);
-		return (
-			round.find(({ name }) => !this.answered.has(name) && name !== last?.name) ?? round[0]
-		);
+		const rotated = [...this.questions.slice(after), ...this.questions.slice(0, after)];
+		const round = rotated.filter(({ topic, kind }) => ["", topic, kind].includes(group));
+		const isNew = ({ name }) => !this.answered.has(name) && name !== last?.name;
+		return round.find(isNew) ?? round[0];
 	}
 
 	answer({ name }) {
-		keepNames(KEPT_ANSWERED, this.answered.add(name));
+		this.answered.add(name);
+		keepNames(KEPT_ANSWERED, this.answered);
 	}
 }

@@ -120,8 +120,17 @@ const CONVENTIONS = {
 	"If a write": "ask-writes",
 };
 
-const rewritten = (text, rules) =>
-	rules[languageName()].reduce((now, [pattern, words]) => now.replace(pattern, words), text);
+// A numbered event that is a single message. The groups are its number and its sender.
+const MESSAGE_EVENT = /^\((\d)\) (?:\w+ from node|Node(?= \d (?:replies|acknowledges))) (\d)/;
+
+function rewritten(text, rules) {
+	let result = text;
+	for (const [pattern, replacement] of rules[languageName()]) {
+		result = result.replace(pattern, replacement);
+	}
+	return result;
+}
+
 const isEvent = ({ en }) => /^\(\d\)/.test(en);
 
 // The id of the node that a question describes, or NaN.
@@ -139,28 +148,31 @@ export const labText = (question, words) =>
 // The numbered events that are single messages to the subject: [{ number, from }].
 export function messagesOf({ situation }) {
 	return situation.flatMap(({ en }) => {
-		const [, number, from] =
-			/^\((\d)\) (?:\w+ from node|Node(?= \d (?:replies|acknowledges))) (\d)/.exec(en) ?? [];
+		const [, number, from] = MESSAGE_EVENT.exec(en) ?? [];
 		return number ? [{ number, from: Number(from) }] : [];
 	});
+}
+
+// A convention in its short form, if it has one, or "" if the page leaves it out.
+function conventionText(question, words) {
+	for (const [start, key] of Object.entries(CONVENTIONS)) {
+		if (words.en.startsWith(start)) return key ? say(key) : "";
+	}
+	return labText(question, words);
 }
 
 // The situation: { facts, pictured, events, notes }. pictured has only the facts that the picture
 // does not show.
 export function situationText(question) {
-	const texts = (wanted) =>
-		question.situation
-			.filter((words) => isEvent(words) === wanted)
-			.map((words) => labText(question, words));
-	const facts = texts(false).join(" ");
-	const notes = question.conventions.map((words) => {
-		const key = Object.entries(CONVENTIONS).find(([start]) => words.en.startsWith(start))?.[1];
-		return key === undefined ? labText(question, words) : key && say(key);
-	});
+	const { situation, conventions } = question;
+	const inLabWords = (words) => labText(question, words);
+	const sentences = situation.filter((words) => !isEvent(words));
+	const facts = sentences.map(inLabWords).join(" ");
+	const notes = conventions.map((words) => conventionText(question, words));
 	return {
 		facts,
 		pictured: rewritten(facts, PICTURED),
-		events: texts(true),
+		events: situation.filter(isEvent).map(inLabWords),
 		notes: notes.filter(Boolean),
 	};
 }

@@ -11,18 +11,16 @@ const OWN = "raft";
 const FINISHED = "finished";
 
 function moduleOf(name) {
-	return name === OWN
-		? packedModule(OWN)
-		: name === FINISHED
-			? finishedModule()
-			: bugModule(name);
+	if (name === OWN) return packedModule(OWN);
+	if (name === FINISHED) return finishedModule();
+	return bugModule(name);
 }
 
 export class Rafts {
 	constructor() {
 		this.engines = new Map();
 		this.name = "";
-		// for all runs except the bugs; the site's own page has no raft.c
+		// The raft.c for all runs except the bugs. The site's own page has only the finished one.
 		this.chosen = blanks.path && !blanks.text ? FINISHED : OWN;
 	}
 
@@ -42,10 +40,10 @@ export class Rafts {
 	// Switches to the raft.c that a run needs. The text of a bug's run names the bug.
 	useFor(text) {
 		const mission = missionName(text);
+		if (isBug(mission)) return this.use(mission);
 		const isTour = /^# tour$/m.test(text);
-		return this.use(
-			isBug(mission) ? mission : isTour && blanks.empty.length && hasBugs ? FINISHED : OWN,
-		);
+		const needsFinished = isTour && blanks.empty.length > 0;
+		return this.use(needsFinished && hasBugs ? FINISHED : OWN);
 	}
 
 	// The tour needs a raft.c with all steps filled in.
@@ -71,24 +69,16 @@ export class Rafts {
 		const own = "raft/raft.c";
 		const { length } = blanks.empty;
 		if (!blanks.student || !hasBugs) return el("span", { class: "whose" }, blanks.text && own);
+
 		const option = (name, text) =>
 			el("option", { value: name, selected: name === this.chosen }, text);
-		return el(
-			"span",
-			{ class: "whose" },
-			el(
-				"select",
-				{
-					id: "whose",
-					"aria-label": say("whose"),
-					onchange: (event) => {
-						this.chosen = event.target.value;
-						on();
-					},
-				},
-				option(OWN, length ? `${own} · ${say("still-empty", length)}` : own),
-				option(FINISHED, say("finished-raft")),
-			),
-		);
+		const ownLabel = length ? `${own} · ${say("still-empty", length)}` : own;
+		const options = [option(OWN, ownLabel), option(FINISHED, say("finished-raft"))];
+		const select = el("select", { id: "whose", "aria-label": say("whose") }, options);
+		select.addEventListener("change", () => {
+			this.chosen = select.value;
+			on();
+		});
+		return el("span", { class: "whose" }, select);
 	}
 }

@@ -27,43 +27,46 @@ export class ShareDialog extends Dialog {
 		});
 	}
 
+	#runText() {
+		return this.game.cluster.engine.text();
+	}
+
+	// A value with a title, and a button that copies it.
+	#field(id, title, value) {
+		const code = el("code", { id, tabindex: "0" }, value);
+		const copy = copyButton(() => value, this.game.toast, { id: `copy-${id}` });
+		const command = el("div", { class: "command" }, code, copy);
+		return el("div", { class: "field" }, el("h3", {}, say(title)), command);
+	}
+
+	#fileButtons(reaches) {
+		const savePage = async () => {
+			const page = await pageWith(this.#runText());
+			saveFile(page, PAGE_FILE, "text/html");
+		};
+		const savePageClass = reaches === "all" ? "text-button" : "text-button main";
+		return el(
+			"div",
+			{ class: "row" },
+			textButton("save-page", savePage, { id: "save-page", class: savePageClass }),
+			textButton("save-file", () => saveFile(this.#runText(), FILE), { id: "save" }),
+			textButton("open-file", () => this.file.click(), { id: "open" }),
+			this.file,
+		);
+	}
+
 	async open() {
-		const { game } = this;
 		const reaches = linkReaches();
-		const text = () => game.cluster.engine.text();
-		const field = (id, key, value) =>
-			el(
-				"div",
-				{ class: "field" },
-				el("h3", {}, say(key)),
-				el(
-					"div",
-					{ class: "command" },
-					el("code", { id, tabindex: "0" }, value),
-					copyButton(() => value, game.toast, { id: `copy-${id}` }),
-				),
-			);
-		const savePage = async () => saveFile(await pageWith(text()), PAGE_FILE, "text/html");
-		game.hold(this.element.id, true); // while the link is made
-		const { link, about, remarks } = await this.link(reaches, text());
+		this.game.hold(this.element.id, true); // while the link is made
+		const { link, about, remarks } = await this.link(reaches, this.#runText());
 		this.show(
 			"share",
 			el("p", {}, about),
-			link && field("link", "link-to-run", link),
+			link && this.#field("link", "link-to-run", link),
 			...remarks.map((remark) => el("p", { class: "reaches" }, remark)),
-			el(
-				"div",
-				{ class: "row" },
-				textButton("save-page", savePage, {
-					id: "save-page",
-					class: reaches === "all" ? "text-button" : "text-button main",
-				}),
-				textButton("save-file", () => saveFile(text(), FILE), { id: "save" }),
-				textButton("open-file", () => this.file.click(), { id: "open" }),
-				this.file,
-			),
+			this.#fileButtons(reaches),
 			el("p", {}, say("open-why")),
-			field("command", "replay-native", `build/sim --replay ${FILE} --trace run.html`),
+			this.#field("command", "replay-native", `build/sim --replay ${FILE} --trace run.html`),
 		);
 	}
 
@@ -78,7 +81,7 @@ export class ShareDialog extends Dialog {
 			});
 		}
 		return {
-			link: reaches !== "nobody" && (await linkTo(text)),
+			link: reaches === "nobody" ? "" : await linkTo(text),
 			about: say("share-why"),
 			remarks: reaches === "all" ? [] : [say(`link-reaches-${reaches}`)],
 		};
@@ -87,12 +90,15 @@ export class ShareDialog extends Dialog {
 	async read() {
 		const [file] = this.file.files;
 		this.file.value = "";
-		if (file && (await this.game.begin(await file.text(), false))) this.element.close();
+		if (!file) return;
+		const hasBegun = await this.game.begin(await file.text(), false);
+		if (hasBegun) this.element.close();
 	}
 
 	// Cancels a pending remember(), because the address is about to name something else.
 	forget() {
-		this.later = clearTimeout(this.later);
+		clearTimeout(this.later);
+		this.later = undefined;
 		delete document.documentElement.dataset.address;
 	}
 
@@ -100,15 +106,12 @@ export class ShareDialog extends Dialog {
 	remember() {
 		clearTimeout(this.later);
 		document.documentElement.dataset.address = "behind";
-		const own = (this.later = setTimeout(async () => {
-			const packed = await packText(this.game.cluster.engine.text());
-			if (own !== this.later)
-			// the player acted again while the run was being packed
-			{
-				return;
-			}
+		const timer = setTimeout(async () => {
+			const packed = await packText(this.#runText());
+			if (timer !== this.later) return; // the player acted again during the packing
 			writeAddress(`r=${packed}`);
 			delete document.documentElement.dataset.address;
-		}, REMEMBERED));
+		}, REMEMBERED);
+		this.later = timer;
 	}
 }

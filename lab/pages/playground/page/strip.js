@@ -8,7 +8,9 @@ import { View } from "../../viewer/view.js";
 
 const TICK = 46; // pixels
 const TALL_LANE_PX = 46; // pixels that a lane needs to show votes and commits
-// pixels; play.css leaves room for one row of clients
+const NARROW_STRIP_PX = 640;
+const HIDDEN_LANE_Y = -1000; // far outside the picture
+// The heights of rows, in pixels. play.css leaves room for one row of clients.
 const CUT_ROW = 18;
 const ASKED_ROW = 17;
 const LEAST_LANE = 23;
@@ -41,13 +43,11 @@ export class Strip {
 		this.element = el("div", { class: "strip", id: "strip" }, this.canvas);
 		this.picture = new Picture(this, this.canvas, this.element);
 		this.view = Object.assign(new View(), { scale: TICK, width: 0 });
-		Object.assign(this, {
-			hidden: new Set(),
-			chosen: -1,
-			pointed: null,
-			seen: [],
-			density: { draw: () => {} },
-		});
+		this.hidden = new Set();
+		this.chosen = -1;
+		this.pointed = null;
+		this.seen = [];
+		this.density = { draw: () => {} };
 		this.watch(go);
 	}
 
@@ -64,16 +64,23 @@ export class Strip {
 			element.setPointerCapture(event.pointerId);
 			drag(event);
 		});
-		element.addEventListener("pointermove", (event) => drags && drag(event));
+		element.addEventListener("pointermove", (event) => {
+			if (drags) drag(event);
+		});
 		for (const end of ["pointerup", "pointercancel"]) {
-			element.addEventListener(end, () => (drags = false));
+			element.addEventListener(end, () => {
+				drags = false;
+			});
 		}
 	}
 
 	begin({ run, axis }) {
-		Object.assign(this, { run, axis, ops: "" });
+		this.run = run;
+		this.axis = axis;
+		this.ops = "";
 		this.view.left = BEGIN;
-		this.layout = this.drawn = "";
+		this.layout = "";
+		this.drawn = "";
 	}
 
 	// Lays out the lanes of the nodes on the stage.
@@ -84,9 +91,15 @@ export class Strip {
 		const key = [places, width, height, cuts, rows].join();
 		if (this.layout === key) return;
 		this.layout = key;
-		const narrow = width < 640;
-		const top = AXIS_HEIGHT + cuts + rows * ASKED_ROW + (rows ? 4 : 0);
+
+		const narrow = width < NARROW_STRIP_PX;
+		const clientsHeight = rows ? rows * ASKED_ROW + 4 : 0;
+		const top = AXIS_HEIGHT + cuts + clientsHeight;
 		const lane = (height - top) / Math.max(1, places.length);
+		const middleOf = (place) => {
+			const row = places.indexOf(place);
+			return row < 0 ? HIDDEN_LANE_Y : top + lane * (row + 0.5);
+		};
 		this.lanes = {
 			width,
 			height,
@@ -99,12 +112,12 @@ export class Strip {
 			clientTop: AXIS_HEIGHT + cuts + 2,
 			clientRow: ASKED_ROW,
 			clientRows: rows,
-			y: run.ids.map((_, place) =>
-				places.includes(place) ? top + lane * (places.indexOf(place) + 0.5) : -1000,
-			),
+			y: run.ids.map((_, place) => middleOf(place)),
 		};
+
 		for (const mark of ["vote", "commit", "note"]) {
-			this.hidden[lane < TALL_LANE_PX ? "add" : "delete"](`mark:${mark}`);
+			if (lane < TALL_LANE_PX) this.hidden.add(`mark:${mark}`);
+			else this.hidden.delete(`mark:${mark}`);
 		}
 		this.view.width = width - this.lanes.gutter;
 	}
@@ -117,7 +130,10 @@ export class Strip {
 		const { run, view, axis, element } = this;
 		const { clientWidth: width, clientHeight: height } = element;
 		if (!width || !height) return;
-		Object.assign(this, { colours, time: scene.time, cursor: scene.event });
+		this.colours = colours;
+		this.time = scene.time;
+		this.cursor = scene.event;
+
 		const spare = height - AXIS_HEIGHT - CUT_ROW - 4 - places.length * LEAST_LANE;
 		const rows = Math.max(1, Math.min(2, Math.floor(spare / ASKED_ROW)));
 		const ops = [run.ops.length, run.answeredBy.size, rows].join();
@@ -126,12 +142,14 @@ export class Strip {
 			this.clients = new Clients(run, axis, rows);
 		}
 		this.layOut(places, width, height);
+
 		// The present is at the right edge. The view scrolls back if an earlier moment is chosen.
 		const span = (view.width - AHEAD) / view.scale;
 		const at = scene.time / run.tick;
 		if (at >= axis.end - 0.001) view.left = Math.max(BEGIN, axis.end - span);
 		else if (at < view.left + span * 0.1) view.left = Math.max(BEGIN, at - span * 0.1);
 		else if (at > view.left + span) view.left = at - span;
+
 		// A change of less than half a pixel needs no new drawing.
 		const key = [
 			Math.round(2 * at * view.scale),

@@ -9,9 +9,8 @@ const MOST_KEPT = 60000; // milliseconds that a page has to open
 
 // text: the run's text; event: the event at which the timeline opens.
 export async function openTimeline({ raw, run }, text, event) {
-	const [head, tail] = new TextDecoder()
-		.decode(await unpacked(document.getElementById("timeline").textContent))
-		.split("\0");
+	const bytes = await unpacked(document.getElementById("timeline").textContent);
+	const [head, tail] = new TextDecoder().decode(bytes).split("\0");
 	const whole = {
 		...raw,
 		format: 1,
@@ -23,9 +22,9 @@ export async function openTimeline({ raw, run }, text, event) {
 		command: "build/sim --replay run.sim",
 		source: JSON.parse(document.getElementById("source").textContent),
 	};
-	const page = new Blob([head, JSON.stringify(whole).replace(/</g, "\\u003c"), tail], {
-		type: "text/html",
-	});
+
+	const json = JSON.stringify(whole).replace(/</g, "\\u003c"); // so it can't end its element
+	const page = new Blob([head, json, tail], { type: "text/html" });
 	const url = URL.createObjectURL(page);
 	window.open(url);
 	setTimeout(() => URL.revokeObjectURL(url), MOST_KEPT);

@@ -12,19 +12,26 @@ import "./tour_words.js";
 const KEPT_TOUR = "raftlab-playground-tour"; // records that the tour was offered
 // a visitor of the site who comes this near to the end may soon want the compiler
 const LAST_STEPS = 5;
-// have their own keys
+// These elements handle keys themselves.
 const FOR_OTHERS = "dialog[open], .menu, input, select, textarea, [data-place], .link-focus, .word";
 
 // The parts of the tour: { part, steps: their indexes }.
-const TOUR_PARTS = STEPS.reduce((parts, { part }, index) => {
-	if (part) parts.push({ part, steps: [] });
-	parts.at(-1).steps.push(index);
-	return parts;
-}, []);
+const TOUR_PARTS = [];
+for (const [index, { part }] of STEPS.entries()) {
+	if (part) TOUR_PARTS.push({ part, steps: [] });
+	TOUR_PARTS.at(-1).steps.push(index);
+}
+
+const quietTourButton = (word, onclick) =>
+	textButton(word, onclick, { id: word, class: "text-button quiet" });
 
 export class Tour {
 	constructor(game) {
-		Object.assign(this, { game, at: -1, isOffered: false, isWelcome: false, began: 0 });
+		this.game = game;
+		this.at = -1;
+		this.isOffered = false;
+		this.isWelcome = false;
+		this.began = 0;
 		this.element = el("section", { class: "tour", id: "tour", hidden: true });
 		document.addEventListener("keydown", (event) => this.keyDown(event), true);
 	}
@@ -46,7 +53,9 @@ export class Tour {
 	// The first picture of the site: the offer, beside a cluster that runs. It stays while the
 	// visitor acts.
 	welcome() {
-		Object.assign(this, { at: -1, isWelcome: true, recording: this.game.recording });
+		this.at = -1;
+		this.isWelcome = true;
+		this.recording = this.game.recording;
 		this.build();
 	}
 
@@ -56,7 +65,8 @@ export class Tour {
 	}
 
 	keep() {
-		this.isOffered = this.isWelcome = false;
+		this.isOffered = false;
+		this.isWelcome = false;
 		keep(KEPT_TOUR, "1");
 	}
 
@@ -69,9 +79,11 @@ export class Tour {
 		this.keep();
 		await this.game.rafts.useFor(SINGLE_NODE);
 		this.plan = new TourPlan(this.game.rafts.engine);
-		const exists = number - 1 in STEPS;
+
+		const index = number - 1;
+		const exists = index in STEPS;
 		if (!exists) this.game.toast.show(say("tour-no-step", STEPS.length));
-		await this.show(exists ? number - 1 : 0);
+		await this.show(exists ? index : 0);
 		return true;
 	}
 
@@ -85,6 +97,7 @@ export class Tour {
 			game.toast.show(say("tour-stuck"));
 			return;
 		}
+
 		this.at = at;
 		await game.begin(step.text);
 		game.halt = step.ends;
@@ -103,13 +116,17 @@ export class Tour {
 	}
 
 	next() {
-		if (this.leadsOn && this.at + 1 >= STEPS.length - LAST_STEPS) outerSite.prepare();
-		if (this.at + 1 < STEPS.length) return this.show(this.at + 1);
-		return this.leadsOn ? outerSite.openCourse() : this.leave();
+		const next = this.at + 1;
+		const isNearEnd = next >= STEPS.length - LAST_STEPS;
+		if (this.leadsOn && isNearEnd) outerSite.prepare();
+
+		if (next < STEPS.length) this.show(next);
+		else if (this.leadsOn) outerSite.openCourse();
+		else this.leave();
 	}
 
 	back() {
-		return this.at > 0 && this.show(this.at - 1);
+		if (this.at > 0) this.show(this.at - 1);
 	}
 
 	// Leaves the tour. The cluster keeps running from here.
@@ -119,9 +136,8 @@ export class Tour {
 	}
 
 	close() {
-		const isNamed =
-			readAddress().tour !== null ||
-			(this.isWelcome && outerSite.isWelcome && !outerSite.parts().length);
+		const isWelcomeAddress = this.isWelcome && outerSite.isWelcome && !outerSite.parts().length;
+		const isNamed = readAddress().tour !== null || isWelcomeAddress;
 		this.keep();
 		this.at = -1;
 		this.game.halt = Infinity;
@@ -131,44 +147,46 @@ export class Tour {
 
 	// Checks at each moment whether the player has done something else.
 	update() {
+		if (this.isOpen && this.game.done.length) this.leave();
+		else if (this.#isOutdated()) this.close();
+	}
+
+	#isOutdated() {
 		const { game } = this;
-		if (this.isOpen && game.done.length) {
-			this.leave();
-		} else if (this.isWelcome && game.isLecture) {
-			this.close();
-		} else if (
-			this.isOpen || this.isWelcome
-				? game.recording !== this.recording
-				: this.isOffered && (game.playing || game.now > this.began)
-		) {
-			this.close();
-		}
+		if (this.isWelcome && game.isLecture) return true;
+		if (this.isOpen || this.isWelcome) return game.recording !== this.recording;
+		return this.isOffered && (game.playing || game.now > this.began);
 	}
 
 	// ---- drawing
 
 	build() {
 		const { element, game, isOpen, isWelcome } = this;
-		const had = element.contains(document.activeElement);
+		const hadFocus = element.contains(document.activeElement);
 		const shown = isOpen || this.isOffered || isWelcome;
 		element.hidden = !shown;
 		element.setAttribute("aria-label", say("tour"));
 		game.root.classList.toggle("touring", isOpen || isWelcome);
 		game.root.classList.toggle("welcome", isWelcome);
 		game.headline.element.hidden = shown && !isWelcome;
-		element.replaceChildren(
-			...(isOpen
-				? this.step()
-				: isWelcome
-					? this.invitation()
-					: shown
-						? this.question()
-						: []),
-		);
-		if (shown && (isOpen || had)) element.querySelector(".main").focus({ preventScroll: true });
-		const way = element.querySelector(".tour-where");
-		const current = way?.querySelector("[aria-current]");
-		way?.scrollTo(current.offsetLeft + (current.offsetWidth - way.clientWidth) / 2, 0);
+		element.replaceChildren(...this.#content());
+
+		const takesFocus = isOpen || (shown && hadFocus);
+		if (takesFocus) element.querySelector(".main").focus({ preventScroll: true });
+		if (isOpen) this.#centreCurrentStep();
+	}
+
+	#content() {
+		if (this.isOpen) return this.step();
+		if (this.isWelcome) return this.invitation();
+		if (this.isOffered) return this.question();
+		return [];
+	}
+
+	#centreCurrentStep() {
+		const way = this.element.querySelector(".tour-where");
+		const current = way.querySelector("[aria-current]");
+		way.scrollTo(current.offsetLeft + (current.offsetWidth - way.clientWidth) / 2, 0);
 	}
 
 	text(key, values = [], more = key) {
@@ -180,98 +198,69 @@ export class Tour {
 		);
 	}
 
+	#startButton(word) {
+		return textButton(word, () => this.open(), { id: "tour-take", class: "text-button main" });
+	}
+
 	question() {
-		return [
-			this.text("offer"),
-			el(
-				"div",
-				{ class: "tour-keys" },
-				textButton("tour-play", () => this.leave(), {
-					id: "tour-play",
-					class: "text-button quiet",
-				}),
-				textButton("tour-take", () => this.open(), {
-					id: "tour-take",
-					class: "text-button main",
-				}),
-			),
-		];
+		const play = quietTourButton("tour-play", () => this.leave());
+		const keys = el("div", { class: "tour-keys" }, play, this.#startButton("tour-take"));
+		return [this.text("offer"), keys];
 	}
 
 	invitation() {
-		return [
-			this.text("offer", [], "welcome"),
-			el(
-				"div",
-				{ class: "tour-keys" },
-				textButton("tour-see", () => this.open(), {
-					id: "tour-take",
-					class: "text-button main",
-				}),
-				textButton("tour-to-code", () => outerSite.openCourse(), {
-					id: "tour-to-code",
-					class: "text-button quiet",
-				}),
-			),
-		];
+		const toCode = quietTourButton("tour-to-code", () => outerSite.openCourse());
+		const keys = el("div", { class: "tour-keys" }, this.#startButton("tour-see"), toCode);
+		return [this.text("offer", [], "welcome"), keys];
+	}
+
+	#stepButton(index) {
+		const props = {
+			type: "button",
+			class: index <= this.at && "done",
+			"aria-current": index === this.at && "step",
+			"aria-label": say("tour-step", index + 1, STEPS.length),
+			onclick: () => this.show(index),
+		};
+		return el("button", props, el("span", {}, String(index + 1)));
 	}
 
 	// All steps, by part, with a button for each.
 	way() {
-		const button = (index) =>
-			el(
-				"button",
-				{
-					type: "button",
-					class: index <= this.at && "done",
-					"aria-current": index === this.at && "step",
-					"aria-label": say("tour-step", index + 1, STEPS.length),
-					onclick: () => this.show(index),
-				},
-				el("span", {}, String(index + 1)),
-			);
-		return el(
-			"nav",
-			{ class: "tour-where", "aria-label": say("tour-steps") },
-			TOUR_PARTS.map(({ part, steps }) =>
-				el(
-					"div",
-					{ role: "group", "aria-label": say(`tour-part-${part}`) },
-					el("small", { "aria-hidden": "true" }, say(`tour-part-${part}`)),
-					steps.map(button),
-				),
-			),
-		);
+		const groups = TOUR_PARTS.map(({ part, steps }) => {
+			const name = say(`tour-part-${part}`);
+			const label = el("small", { "aria-hidden": "true" }, name);
+			const buttons = steps.map((index) => this.#stepButton(index));
+			return el("div", { role: "group", "aria-label": name }, label, buttons);
+		});
+		return el("nav", { class: "tour-where", "aria-label": say("tour-steps") }, groups);
 	}
 
 	step() {
-		const { at } = this;
+		const { at, game } = this;
 		const { name, values } = this.plan.steps[at];
 		const isLast = at + 1 === STEPS.length;
 		const leadsOn = isLast && this.leadsOn;
-		const other = (word, onclick) =>
-			textButton(word, onclick, { id: word, class: "text-button quiet" });
+
+		const backProps = { id: "tour-back", title: "←", disabled: at === 0 };
+		const keys = [textButton("tour-back", () => this.back(), backProps)];
+		if (leadsOn) keys.push(quietTourButton("tour-rules", () => outerSite.openRules()));
+		if (isLast) {
+			const beginMission = () => game.beginMission(game.missions.first);
+			keys.push(quietTourButton("tour-mission", beginMission));
+		}
+
+		let nextWord = "tour-next";
+		if (leadsOn) nextWord = "tour-now-write";
+		else if (isLast) nextWord = "tour-play-on";
+		const nextProps = { id: "tour-next", class: "text-button main", title: "→" };
+		keys.push(textButton(nextWord, () => this.next(), nextProps));
+
 		return [
 			this.way(),
 			iconButton("close", say("tour-leave"), () => this.leave(), { id: "tour-leave" }),
 			this.text(leadsOn ? "end" : name, values),
-			el(
-				"div",
-				{ class: "tour-keys" },
-				textButton("tour-back", () => this.back(), {
-					id: "tour-back",
-					title: "←",
-					disabled: at === 0,
-				}),
-				leadsOn && other("tour-rules", () => outerSite.openRules()),
-				isLast &&
-					other("tour-mission", () => this.game.beginMission(this.game.missions.first)),
-				textButton(
-					leadsOn ? "tour-now-write" : isLast ? "tour-play-on" : "tour-next",
-					() => this.next(),
-					{ id: "tour-next", class: "text-button main", title: "→" },
-				),
-			),
+			el("div", { class: "tour-keys" }, keys),
 		];
 	}
 
@@ -283,15 +272,10 @@ export class Tour {
 			ArrowLeft: () => this.back(),
 			Escape: () => this.leave(),
 		}[key];
-		if (
-			!this.isOpen ||
-			!action ||
-			hasModifier(event) ||
-			target.closest?.(FOR_OTHERS) ||
-			(key === "Enter" && target.closest?.("button, a"))
-		) {
-			return;
-		}
+		if (!this.isOpen || !action || hasModifier(event)) return;
+		const pressesButton = key === "Enter" && target.closest?.("button, a");
+		if (pressesButton || target.closest?.(FOR_OTHERS)) return;
+
 		event.preventDefault();
 		event.stopPropagation();
 		action();

@@ -29,6 +29,12 @@ class Newcomer {
 		);
 	}
 
+	// Waits until exactly so many elements match the selector.
+	counts(selector, count) {
+		const hasCount = ([css, wanted]) => document.querySelectorAll(css).length === wanted;
+		return this.page.waitForFunction(hasCount, [selector, count]);
+	}
+
 	clock() {
 		return this.page.inputValue("#time-slider");
 	}
@@ -44,26 +50,24 @@ class Newcomer {
 				[left + 4, bottom - 4],
 				[right - 4, bottom - 4],
 			];
-			return (
-				e.scrollWidth <= e.clientWidth &&
-				e.scrollHeight <= e.clientHeight &&
-				corners.every(([x, y]) => e.contains(document.elementFromPoint(x, y)))
-			);
+			const fits = e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight;
+			const isUncovered = ([x, y]) => e.contains(document.elementFromPoint(x, y));
+			return fits && corners.every(isUncovered);
 		}, selector);
 	}
 }
 
 test(
-	"who comes for the first time is offered the tour, and nothing moves before",
-	async (q) => {
-		const { page } = q;
-		await q.open("right");
-		await q.reads(/five computers agree/);
-		const before = await q.clock();
+	"a first-time visitor is offered the tour, and nothing moves before",
+	async (visitor) => {
+		const { page } = visitor;
+		await visitor.open("right");
+		await visitor.reads(/five computers agree/);
+		const before = await visitor.clock();
 		await page.evaluate(async () => {
 			for (let frame = 0; frame < 30; frame++) await new Promise(requestAnimationFrame);
 		});
-		equal(await q.clock(), before, "the time");
+		equal(await visitor.clock(), before, "the time");
 		await page.click("#tour-play");
 		await page.waitForFunction(
 			(was) => document.getElementById("time-slider").value > Number(was),
@@ -83,17 +87,14 @@ for (const [viewport, locale] of [
 ]) {
 	test(
 		`the tour from its beginning to its end: ${viewport.width} by ${viewport.height}, ${locale}`,
-		async (q) => {
-			const { page } = q;
+		async (visitor) => {
+			const { page } = visitor;
 			const steps = [];
 			const heights = new Set();
-			await q.open("right");
+			await visitor.open("right");
 			await page.click("#tour-take");
-			const done = (count) =>
-				page.waitForFunction(
-					(wanted) => document.querySelectorAll(".tour-where .done").length === wanted,
-					count,
-				);
+
+			const done = (count) => visitor.counts(".tour-where .done", count);
 			for (let count = 1; ; count++) {
 				await done(count);
 				steps.push(await page.textContent("#tour h2"));
@@ -102,20 +103,21 @@ for (const [viewport, locale] of [
 				);
 				equal(await page.evaluate(POOR), [], `${steps.at(-1)}: poor contrast`);
 				if (await page.isVisible("#tour-mission")) break;
-				if (count % 3) await page.keyboard.press(count % 3 === 1 ? "ArrowRight" : "Enter");
+				// The three ways to go on take turns.
+				if (count % 3 === 1) await page.keyboard.press("ArrowRight");
+				else if (count % 3 === 2) await page.keyboard.press("Enter");
 				else await page.click("#tour-next");
 			}
 			truth(new Set(steps).size === steps.length && steps.length > 10, steps.join("; "));
 			equal(heights.size, 1, "its keys move up and down: heights");
+
 			await page.keyboard.press("ArrowLeft");
 			await done(steps.length - 1);
 			await page.keyboard.press("Escape");
 			await page.waitForSelector("#headline:not([hidden])");
-			await page.waitForFunction(
-				() =>
-					document.querySelectorAll(
-						'[data-place]:is([aria-label*="leader"], [aria-label*="领导者"])',
-					).length === 1,
+			await visitor.counts(
+				'[data-place]:is([aria-label*="leader"], [aria-label*="领导者"])',
+				1,
 			);
 		},
 		{ viewport, locale, touch: viewport === PHONE },
@@ -124,28 +126,28 @@ for (const [viewport, locale] of [
 
 test(
 	"the tour's steps can be chosen and linked, and the last ones split the network",
-	async (q) => {
-		const { page } = q;
+	async (visitor) => {
+		const { page } = visitor;
 		const hash = () => page.evaluate(() => location.hash);
-		await q.open("right", "#tour=8");
-		await q.reads(/A client writes a=1/);
-		await page.waitForFunction(
-			() => document.querySelectorAll('[data-place][aria-label*="leader"]').length === 1,
-		);
+		await visitor.open("right", "#tour=8");
+		await visitor.reads(/A client writes a=1/);
+		await visitor.counts('[data-place][aria-label*="leader"]', 1);
+
 		await page.click('[aria-label^="Step 18 of"]');
-		await q.reads(/Two nodes lead/);
+		await visitor.reads(/Two nodes lead/);
 		equal(await hash(), "#tour=18", "the address");
-		await page.waitForFunction(
-			() => document.querySelectorAll('[data-place][aria-label*="leader"]').length === 2,
-		);
+		await visitor.counts('[data-place][aria-label*="leader"]', 2);
 		await page.click('[aria-label^="Step 20 of"]');
-		await page.waitForFunction(
-			() => document.querySelectorAll('[data-place][aria-label*="holds a=3"]').length === 5,
-		);
-		await page.evaluate(() => (location.hash = "#lecture&tour=2"));
-		await q.reads(/breaks down/);
-		await page.evaluate(() => (location.hash = "#lecture&tour=99"));
-		await q.reads(/One computer/);
+		await visitor.counts('[data-place][aria-label*="holds a=3"]', 5);
+
+		await page.evaluate(() => {
+			location.hash = "#lecture&tour=2";
+		});
+		await visitor.reads(/breaks down/);
+		await page.evaluate(() => {
+			location.hash = "#lecture&tour=99";
+		});
+		await visitor.reads(/One computer/);
 		equal(await page.textContent("#toast"), "The tour has steps 1 to 20", "the message");
 		await page.keyboard.press("Escape");
 		equal(await hash(), "#lecture", "the address after the tour");
@@ -155,24 +157,22 @@ test(
 
 test(
 	"each view has one filled button",
-	async (q) => {
+	async (visitor) => {
 		const filled = () =>
-			q.page.evaluate(() => {
+			visitor.page.evaluate(() => {
 				const accent = getComputedStyle(document.querySelector(".brand svg")).fill;
+				const isFilled = (button) => getComputedStyle(button).backgroundColor === accent;
 				return [...document.querySelectorAll("button")]
-					.filter(
-						(b) =>
-							b.checkVisibility() && getComputedStyle(b).backgroundColor === accent,
-					)
-					.map((b) => b.id);
+					.filter((button) => button.checkVisibility() && isFilled(button))
+					.map((button) => button.id);
 			});
-		await q.open("right");
+		await visitor.open("right");
 		equal(await filled(), ["tour-take"], "at first");
-		await q.page.click("#tour-take");
-		await q.reads(/One computer/);
+		await visitor.page.click("#tour-take");
+		await visitor.reads(/One computer/);
 		equal(await filled(), ["tour-next"], "in the tour");
-		await q.page.keyboard.press("Escape");
-		await q.page.keyboard.press("n");
+		await visitor.page.keyboard.press("Escape");
+		await visitor.page.keyboard.press("n");
 		equal(await filled(), ["write"], "after the tour");
 	},
 	{ viewport: SMALL },
@@ -180,9 +180,9 @@ test(
 
 test(
 	"the tour needs no step of the student's",
-	async (q) => {
-		const { page } = q;
-		await q.open("empty", "#tour");
+	async (visitor) => {
+		const { page } = visitor;
+		await visitor.open("empty", "#tour");
 		for (const title of [
 			/One computer/,
 			/breaks down/,
@@ -191,20 +191,20 @@ test(
 			/asks for votes/,
 			/leads/,
 		]) {
-			await q.reads(title);
+			await visitor.reads(title);
 			await page.keyboard.press("ArrowRight");
 		}
-		await q.reads(/heartbeats/);
+		await visitor.reads(/heartbeats/);
 	},
 	{ viewport: SMALL },
 );
 
 test(
-	"who does something has left the tour, and the cluster goes on from there",
-	async (q) => {
-		const { page } = q;
-		await q.open("right", "#mission=tour");
-		await q.reads(/One computer/);
+	"an action ends the tour, and the cluster goes on from there",
+	async (visitor) => {
+		const { page } = visitor;
+		await visitor.open("right", "#mission=tour");
+		await visitor.reads(/One computer/);
 		for (const title of [
 			/breaks down/,
 			/five/,
@@ -214,7 +214,7 @@ test(
 			/heartbeats/,
 		]) {
 			await page.keyboard.press("ArrowRight");
-			await q.reads(title);
+			await visitor.reads(title);
 		}
 		await page.keyboard.press("W");
 		await page.waitForFunction(() =>
@@ -227,10 +227,10 @@ test(
 
 test(
 	"words are explained by mouse, by keys and by finger",
-	async (q) => {
-		const { page } = q;
+	async (visitor) => {
+		const { page } = visitor;
 		const tip = page.locator("#word-tip:not([hidden])");
-		await q.open("right", "#tour");
+		await visitor.open("right", "#tour");
 		await page.keyboard.press("Escape");
 		await page.waitForSelector("#headline .word");
 		await page.click("#play");
@@ -251,48 +251,50 @@ test(
 	{ touch: true },
 );
 
-test("the line of the step at fault is named", async (q) => {
-	await q.open("faulty");
-	await q.page.click("#tour-play");
-	await q.page.waitForSelector("#broken");
-	const fault = await q.page.textContent("#broken .fault");
+test("the line of the step at fault is named", async (visitor) => {
+	await visitor.open("faulty");
+	await visitor.page.click("#tour-play");
+	await visitor.page.waitForSelector("#broken");
+	const fault = await visitor.page.textContent("#broken .fault");
 	const [, line] = /^Replication Step4 \(raft\/raft\.c:(\d+)\)$/.exec(fault) ?? [];
-	truth(
-		line &&
-			JSON.parse(await q.page.textContent("#source"))
-				.text.split("\n")
-				[line - 1].includes("Replication Step4:"),
-		fault,
-	);
+	truth(line, fault);
+	const source = JSON.parse(await visitor.page.textContent("#source"));
+	const lines = source.text.split("\n");
+	truth(lines[line - 1].includes("Replication Step4:"), fault);
 });
 
 // The address of a run in which a bug is caught.
 function caught(bug) {
 	const read = (name) => readFileSync(join(MISSIONS, name), "utf8").replace(/^#.*\n/gm, "");
-	const run = `# mission bug-${bug}\n${read(`bug-${bug}.sim`)}${read(`test/bug-${bug}.sim`)}`;
+	const setUp = read(`bug-${bug}.sim`);
+	const solution = read(`test/bug-${bug}.sim`);
+	const run = `# mission bug-${bug}\n${setUp}${solution}`;
 	return `#r=${deflateRawSync(run).toString("base64url")}`;
 }
 
 for (const viewport of [SMALL, PHONE]) {
 	test(
 		`the lines that were wrong are seen at once: ${viewport.width} by ${viewport.height}`,
-		async (q) => {
+		async (visitor) => {
+			// The shortest bug, the longest, and those in steps of the lab.
 			for (const bug of [1, 2, 7, 8]) {
-				// the shortest, the longest, and those in steps of the lab
-				await q.page.goto("about:blank");
-				await q.open("right", caught(bug));
-				await q.page.waitForSelector(".changed");
-				truth(await q.isWhole(".changed"), `bug ${bug}: not all of it is to be seen`);
+				await visitor.page.goto("about:blank");
+				await visitor.open("right", caught(bug));
+				await visitor.page.waitForSelector(".changed");
+				truth(await visitor.isWhole(".changed"), `bug ${bug}: not all of it is to be seen`);
 			}
 		},
 		{ viewport, touch: viewport === PHONE },
 	);
 }
 
-test("students see of a step of the lab what was wrong, and not what is right", async (q) => {
-	await q.open("empty", caught(2));
-	await q.page.waitForSelector(".changed .is");
-	truth((await q.page.locator(".changed .was").count()) === 0, "the step's own line is shown");
+test("in a step of the lab, students see the wrong lines, but not the right ones", async (visitor) => {
+	await visitor.open("empty", caught(2));
+	await visitor.page.waitForSelector(".changed .is");
+	truth(
+		(await visitor.page.locator(".changed .was").count()) === 0,
+		"the step's own line is shown",
+	);
 });
 
 await runTests(module, chromiumPath, (page) => new Newcomer(page));

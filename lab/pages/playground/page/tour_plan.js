@@ -10,22 +10,34 @@ const MOST = 30; // ticks within which a step must end
 
 // The runs are marked as the tour's, because a student's raft.c may not be able to run them
 // (rafts.js).
-export const SINGLE_NODE =
-	"# tour\nset voters 1\nset election-tick 6\nset seed 1\nlive\n0.000 campaign 1\n1.000 put 1 a=1\n2.000 put 1 b=2\n4.000 stop\n";
-const SEVERAL =
-	"# tour\nset voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n0.000 stop\n";
+export const SINGLE_NODE = `# tour
+set voters 1
+set election-tick 6
+set seed 1
+live
+0.000 campaign 1
+1.000 put 1 a=1
+2.000 put 1 b=2
+4.000 stop
+`;
+const SEVERAL = `# tour
+set voters 5
+set spares 2
+set election-tick 6
+set heartbeat-tick 2
+set seed 132
+live
+0.000 stop
+`;
 
 // All nodes that the leader reaches know it and have caught up with it, and no message about that
 // is still on its way.
 function isSettled(scene) {
 	const { leader } = scene;
-	return (
-		Boolean(leader) &&
-		scene
-			.reached(leader)
-			.every(({ view }) => view.lead === leader.id && view.applied === leader.view.last) &&
-		scene.flying().every(({ m }) => m.from !== leader.place)
-	);
+	if (!leader) return false;
+	const hasCaughtUp = ({ view }) => view.lead === leader.id && view.applied === leader.view.last;
+	if (!scene.reached(leader).every(hasCaughtUp)) return false;
+	return scene.flying().every(({ m }) => m.from !== leader.place);
 }
 
 const broken = ({ voters }) => voters.find((node) => !node.isUp);
@@ -40,19 +52,25 @@ const standing = (scene) => [
 
 // Cuts the leader and its neighbour on the ring off from the other nodes.
 function splitLines({ leader, voters }) {
-	const few = [leader, voters[(voters.indexOf(leader) + 1) % voters.length]];
-	return few.flatMap((node) =>
-		voters
-			.filter((other) => !few.includes(other))
-			.flatMap((other) => bothWays("cut", node.id, other.id)),
-	);
+	const neighbour = voters[(voters.indexOf(leader) + 1) % voters.length];
+	const minority = [leader, neighbour];
+	const majority = voters.filter((node) => !minority.includes(node));
+	const cutOffLines = (node) => majority.flatMap((other) => bothWays("cut", node.id, other.id));
+	return minority.flatMap(cutOffLines);
 }
 
-// name: the key of the step's texts (tour_words.js). part: the key of a part of the tour that
-// begins here. run: a new run to begin. action: the first action, as one line or several. lasts:
-// the least number of ticks. until: the condition that ends the step. before: a condition that
-// becomes true just after its end, in the next step. Without any of these, time does not move.
-// values: the values for its texts, taken when the step begins.
+// A step has a name, and may have any of the other fields:
+//
+//	name     the key of its texts (tour_words.js)
+//	values   the values for its texts, taken when the step begins
+//	part     the key of a part of the tour that begins here
+//	run      a new run to begin
+//	action   the first action, as one line or several
+//	lasts    the least number of ticks
+//	until    the condition that ends the step
+//	before   a condition that becomes true just after its end, in the next step
+//
+// Without any of the last three, time does not move.
 export const STEPS = [
 	{ name: "single", part: "copies", run: SINGLE_NODE },
 	{ name: "gone", action: () => "crash 1", lasts: 1.5 },
@@ -121,13 +139,20 @@ export const STEPS = [
 // Finds the run that the tour shows, step by step.
 export class TourPlan {
 	constructor(engine) {
-		Object.assign(this, { engine, steps: [], text: "", recording: null, at: 0 });
+		this.engine = engine;
+		this.steps = [];
+		this.text = "";
+		this.recording = null;
+		this.at = 0;
 	}
 
 	// Returns the step at this index, after finding all earlier ones, or undefined if this raft.c
 	// does not get that far.
 	stepAt(index) {
-		while (this.steps.length <= index) if (!this.find()) return undefined;
+		while (this.steps.length <= index) {
+			const step = this.find();
+			if (!step) return undefined;
+		}
 		return this.steps[index];
 	}
 
@@ -138,14 +163,18 @@ export class TourPlan {
 		const { name, run, action, lasts = 0, until, before, values } = STEPS[this.steps.length];
 		const last = this.recording && new Scene(this.recording, this.at);
 		const isOver = until ?? before;
-		if (run || action) this.play(run ?? stoppedAt(this.text, this.at), action?.(last));
+		if (run || action) {
+			const text = run ?? stoppedAt(this.text, this.at);
+			this.play(text, action?.(last));
+		}
+
 		const { recording, at } = this;
 		const scene = new Scene(recording, at);
 		const least = at + lasts * 1000;
-		const over = isOver
-			? recording.run.times.find((time) => time > least && isOver(new Scene(recording, time)))
-			: least;
+		const endsAt = (time) => time > least && isOver(new Scene(recording, time));
+		const over = isOver ? recording.run.times.find(endsAt) : least;
 		if (over === undefined) return undefined;
+
 		this.steps.push({
 			name,
 			text: stoppedAt(this.text, at),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Takes pictures of the playground: node screencast.mjs PLAYWRIGHT CHROMIUM PAGE.html OUT
-// light|dark|preview.
+// Takes pictures of the playground:
+//
+//	node screencast.mjs PLAYWRIGHT CHROMIUM PAGE.html OUT light|dark|preview
 //
 // light, dark: plays as a newcomer would, and writes the frames into the folder OUT, with a line
 // "FILE MILLISECONDS" for each. preview: writes to OUT the picture that others show of a link to
@@ -15,8 +16,13 @@ const WIDTH = 820;
 const HEIGHT = 500;
 const CLUSTER =
 	"set voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n";
-const PREVIEW =
-	"8.000 put 3 a=1\n9.000 put 3 a=2\n10.000 crash 4\n11.000 put 3 a=3\n12.000 put 3 a=4\n12.150 stop\n";
+const PREVIEW = `8.000 put 3 a=1
+9.000 put 3 a=2
+10.000 crash 4
+11.000 put 3 a=3
+12.000 put 3 a=4
+12.150 stop
+`;
 const START = "4.500 stop\n"; // skips most of the wait for the first election
 const BEGIN = 60000;
 const FRAME = 100; // milliseconds
@@ -34,9 +40,8 @@ const page = await browser.newPage({
 });
 
 async function open(actions) {
-	await page.goto(
-		`${pathToFileURL(path).href}#lecture&r=${deflateRawSync(CLUSTER + actions).toString("base64url")}`,
-	);
+	const run = deflateRawSync(CLUSTER + actions).toString("base64url");
+	await page.goto(`${pathToFileURL(path).href}#lecture&r=${run}`);
 	await page.waitForSelector(".page:not([inert])");
 }
 
@@ -47,6 +52,7 @@ if (kind === "preview") {
 	await browser.close();
 	process.exit();
 }
+
 await page.addInitScript(() =>
 	localStorage.setItem(
 		"raftlab-playground-hints",
@@ -56,6 +62,8 @@ await page.addInitScript(() =>
 await page.clock.install({ time: 0 });
 await open(START);
 await page.clock.pauseAt(BEGIN); // from now on, only the script advances time
+
+// A screenshot has no mouse pointer, so the page gets a drawn one.
 await page.evaluate((css) => {
 	const sheet = new CSSStyleSheet(); // the page's policy allows no other style
 	sheet.replaceSync(css);
@@ -66,14 +74,10 @@ await page.evaluate((css) => {
 	hand.id = "hand";
 	hand.setAttribute("viewBox", "0 0 24 30");
 	arrow.setAttribute("d", "M2 2v21l5.5-5 3.6 8.4 4-1.7-3.6-8.2H19z");
-	for (const [name, value] of [
-		["fill", "#111"],
-		["stroke", "#fff"],
-		["stroke-width", "2"],
-		["stroke-linejoin", "round"],
-	]) {
-		arrow.setAttribute(name, value);
-	}
+	arrow.setAttribute("fill", "#111");
+	arrow.setAttribute("stroke", "#fff");
+	arrow.setAttribute("stroke-width", "2");
+	arrow.setAttribute("stroke-linejoin", "round");
 	hand.append(arrow);
 	document.body.append(hand);
 }, STYLE);
@@ -84,25 +88,27 @@ let count = 0;
 let hand = { x: WIDTH - 70, y: HEIGHT + 30 };
 
 async function picture(milliseconds = FRAME) {
-	const name = join(out, `${String(count++).padStart(4, "0")}.png`);
-	await page.evaluate(
-		({ x, y }) =>
-			(document.getElementById("hand").style.transform = `translate(${x}px, ${y}px)`),
-		hand,
-	);
+	const number = String(count).padStart(4, "0");
+	const name = join(out, `${number}.png`);
+	count++;
+	await page.evaluate(({ x, y }) => {
+		document.getElementById("hand").style.transform = `translate(${x}px, ${y}px)`;
+	}, hand);
 	await page.screenshot({ path: name, clip: { x: 0, y: 0, width: WIDTH, height: HEIGHT } });
 	console.log(`${name} ${milliseconds}`);
 }
 
+async function nextFrame(milliseconds = FRAME) {
+	await page.clock.runFor(FRAME);
+	await picture(milliseconds);
+}
+
 // Records until the headline matches the pattern, and a while longer.
 async function until(pattern, longer = 0) {
-	for (let after = -1; after < longer;) {
-		await page.clock.runFor(FRAME);
-		await picture();
-		if (after >= 0 || pattern.test(await page.textContent("#headline"))) {
-			after += after < 0 ? 1 : FRAME;
-		}
-	}
+	do {
+		await nextFrame();
+	} while (!pattern.test(await page.textContent("#headline")));
+	for (let passed = 0; passed < longer; passed += FRAME) await nextFrame();
 }
 
 // Sets the speed to a power of two.
@@ -119,8 +125,7 @@ async function moveTo(x, y, frames = 8) {
 	for (let i = 1; i <= frames; i++) {
 		const share = 1 - (1 - i / frames) ** 2;
 		hand = { x: from.x + (x - from.x) * share, y: from.y + (y - from.y) * share };
-		await page.clock.runFor(FRAME);
-		await picture();
+		await nextFrame();
 	}
 }
 
@@ -128,8 +133,7 @@ async function click(selector, hold) {
 	const box = await page.locator(selector).boundingBox();
 	await moveTo(box.x + box.width / 2, box.y + box.height / 2 + 4);
 	await page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
-	await page.clock.runFor(FRAME);
-	await picture(hold);
+	await nextFrame(hold);
 }
 
 await setSpeed(1);

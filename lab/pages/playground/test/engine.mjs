@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Calls methods of page/engine.js: node engine.mjs ENGINE.mjs RAFT.wasm <calls.json
+// Calls methods of stage/engine.js: node engine.mjs ENGINE.mjs RAFT.wasm <calls.json
 // The calls are [["begin", "set voters 5"], ["advance", 20000], ["takeUpdate"], ...]. The output is
 // an array with one item for each call: its result, or {"refused": why}, or {"fault": its fields}.
 import { readFileSync } from "node:fs";

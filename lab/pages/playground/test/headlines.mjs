@@ -9,25 +9,22 @@ import { pathToFileURL } from "node:url";
 
 const [, , folder, module, runs] = process.argv;
 globalThis.navigator ??= { language: "en" };
-const load = (name) => import(pathToFileURL(join(folder, "lab", name)));
-const [{ Engine, Refusal }, { Recording }, { Scene }, { summarize }, { learnWords }] =
-	await Promise.all(
-		[
-			"pages/stage/engine.js",
-			"pages/stage/recording.js",
-			"pages/stage/scene.js",
-			"pages/stage/summary.js",
-			"pages/parts/words.js",
-		].map(load),
-	);
+const load = (name) => import(pathToFileURL(join(folder, "lab/pages", name)));
+const { Engine, Refusal } = await load("stage/engine.js");
+const { Recording } = await load("stage/recording.js");
+const { Scene } = await load("stage/scene.js");
+const { summarize } = await load("stage/summary.js");
+const { ARRIVED } = await load("parts/kinds.js");
+const { learnWords } = await load("parts/words.js");
 
 // A headline is checked by its key and its values, so these replace the words.
 const keys = readFileSync(join(folder, "lab/pages/stage/stage_words.js"), "utf8")
 	.match(/"summary-[\w-]+"(?=: \[)/g)
 	.map((key) => JSON.parse(key));
-learnWords(
-	Object.fromEntries(keys.map((key) => [key, [0, 1].map(() => `${key}|{0}|{1}|{2}|{3}`)])),
-);
+for (const key of keys) {
+	const text = `${key}|{0}|{1}|{2}|{3}`;
+	learnWords({ [key]: [text, text] });
+}
 learnWords({
 	comma: [" ", " "],
 	and: [" ", " "],
@@ -39,6 +36,8 @@ learnWords({
 const TICK = 1000;
 const STEP = 250;
 const END = 120 * TICK;
+const FOUNDERS = [1, 2, 3, 4, 5];
+const SPARE = 6;
 const numbers = (text) => text.split(" ").map(Number);
 
 // ---- the facts, from the record
@@ -46,8 +45,10 @@ const numbers = (text) => text.split(" ").map(Number);
 class History {
 	constructor(recording, time, next) {
 		const { run } = recording;
-		// next: the moment of the player's next action
-		Object.assign(this, { run, recording, time, next });
+		this.run = run;
+		this.recording = recording;
+		this.time = time;
+		this.next = next; // the moment of the player's next action
 		this.event = run.times.findLastIndex((t) => t <= time);
 		this.nodes = run.ids.map((id, place) => ({ id, place, ...run.viewAt(place, this.event) }));
 		this.voters = this.nodes.filter(({ id }) => this.members.includes(id));
@@ -73,16 +74,18 @@ class History {
 		return node.first > index || this.log(node).get(index)?.[0] === term;
 	}
 
-	// Returns the node's latest entry with that label: [index, [term, label]].
-	entry(node, label) {
-		return [...this.log(node)].sort(([a], [b]) => b - a).find(([, cell]) => cell[1] === label);
+	// Returns the node's latest entry with that label: { index, term }, or undefined.
+	entry(node, wanted) {
+		const latestFirst = [...this.log(node)].sort(([a], [b]) => b - a);
+		for (const [index, [term, label]] of latestFirst) {
+			if (label === wanted) return { index, term };
+		}
+		return undefined;
 	}
 
 	isCut(from, to) {
-		const last = this.run.events.findLast(
-			({ k, p, n }, e) =>
-				e <= this.event && (k === "cut" || k === "heal") && p === from && n === to,
-		);
+		const changesLink = ({ k, p, n }) => ["cut", "heal"].includes(k) && p === from && n === to;
+		const last = this.run.events.findLast((event, e) => e <= this.event && changesLink(event));
 		return last?.k === "cut";
 	}
 
@@ -104,13 +107,11 @@ class History {
 	firstAsks() {
 		const { run } = this;
 		for (let e = this.event + 1; e < run.count && run.times[e] < this.next; e++) {
+			if (run.events[e].k !== "tick") continue;
 			const before = run.previous[e];
-			if (
-				run.events[e].k === "tick" &&
-				"FPC".includes(before.role) &&
-				before.e + 1 >= before.et &&
-				this.voters.some(({ place }) => place === run.place[e])
-			) {
+			const timesOut = "FPC".includes(before.role) && before.e + 1 >= before.et;
+			const isVoter = this.voters.some(({ place }) => place === run.place[e]);
+			if (timesOut && isVoter) {
 				return run.after[e].role !== "F" && run.after[e].e === 0;
 			}
 		}
@@ -120,245 +121,245 @@ class History {
 	// Whether a message from one to the other has arrived within so many ticks, or does so within a
 	// few more.
 	heard(from, to, ticks, more = 0) {
-		return this.run.messages.some(
-			(m) =>
-				this.run.ids[m.from] === from &&
-				this.run.ids[m.to] === to &&
-				m.delivery === 0 &&
-				m.arrived <= this.time + more * TICK &&
-				m.arrived > this.time - ticks * TICK,
-		);
+		const { ids, messages } = this.run;
+		const earliest = this.time - ticks * TICK;
+		const latest = this.time + more * TICK;
+		return messages.some((m) => {
+			if (ids[m.from] !== from || ids[m.to] !== to) return false;
+			return m.delivery === ARRIVED && earliest < m.arrived && m.arrived <= latest;
+		});
 	}
 }
 
-const leads = (w, id, term) => w.node(id).role === "L" && w.node(id).term === Number(term);
-const stands = (role) => (w, id, term) =>
-	w.node(id).role === role && (role === "P" || w.node(id).term === Number(term));
-const newest = (w) =>
-	w.nodes.filter(({ role }) => role === "L").reduce((a, b) => (b.term > a.term ? b : a));
-const wins = (w, wanted) =>
-	w.later(
-		(view, before, id) =>
-			view.role === "L" && before.role !== "L" && (!wanted || id === wanted),
-	);
-const isAway = (w, id) =>
-	!isUp(w.node(id)) ||
-	w.isPaused(w.node(id)) ||
-	w.isCut(Number(id), newest(w).id) ||
-	w.isCut(newest(w).id, Number(id));
+const leads = (history, id, term) =>
+	history.node(id).role === "L" && history.node(id).term === Number(term);
+const isCandidate = (history, id, term) =>
+	history.node(id).role === "C" && history.node(id).term === Number(term);
+const isPreCandidate = (history, id) => history.node(id).role === "P";
+const newestLeader = (history) =>
+	history.nodes.filter(({ role }) => role === "L").reduce((a, b) => (b.term > a.term ? b : a));
 const isUp = ({ role }) => role !== "-";
+const hasLeader = (history) => history.nodes.some(({ role }) => role === "L");
+const leaderEntry = (history, label) => history.entry(newestLeader(history), label);
+const isUncommitted = (history, label) =>
+	leaderEntry(history, label).index > newestLeader(history).commit;
+const isQuorum = (history, needed, all) =>
+	Number(all) === history.members.length && Number(needed) === Math.floor(all / 2) + 1;
+
+// Whether the wanted node, or else any node, becomes the leader before the player's next action.
+function wins(history, wanted) {
+	return history.later((view, before, id) => {
+		if (wanted && id !== wanted) return false;
+		return view.role === "L" && before.role !== "L";
+	});
+}
+
+function isAway(history, id) {
+	const node = history.node(id);
+	if (!isUp(node) || history.isPaused(node)) return true;
+	const leader = newestLeader(history);
+	return history.isCut(node.id, leader.id) || history.isCut(leader.id, node.id);
+}
 
 // Whether a node has received a certain message from a majority of its voters, between `since` and
 // the end of an event that may change the voters. The node itself counts.
 function hasReceived({ run }, { place }, since, until, what) {
-	const heard = run.messages.filter(
-		(m) =>
-			m.to === place &&
-			m.delivery === 0 &&
-			!m.x.reject &&
-			m.end > since &&
-			m.end <= until &&
-			what(m),
-	);
-	const ids = [...new Set([place, ...heard.map((m) => m.from)])].map((from) => run.ids[from]);
-	return [until - 1, until]
-		.map((e) => run.viewAt(place, e))
-		.some(({ conf: { v } }) => 2 * ids.filter((id) => v.includes(id)).length > v.length);
+	const senders = new Set([run.ids[place]]);
+	for (const m of run.messages) {
+		if (m.to !== place || m.delivery !== ARRIVED || m.x.reject) continue;
+		if (since < m.end && m.end <= until && what(m)) senders.add(run.ids[m.from]);
+	}
+	return [until - 1, until].some((e) => {
+		const voters = run.viewAt(place, e).conf.v;
+		return 2 * voters.filter((id) => senders.has(id)).length > voters.length;
+	});
 }
 
 // A leader has the votes of a majority of the voters that it knew.
-function wasElected(w, leader, needed, all) {
-	const { from } = w.run.bands[leader.place].findLast((band) => band.from <= w.event);
-	const { v } = w.run.previous[from].conf;
-	return (
-		all === v.length &&
-		needed === Math.floor(all / 2) + 1 &&
-		hasReceived(w, leader, 0, from, (m) => m.type === "MsgVoteResp" && m.term === leader.term)
-	);
+function wasElected(history, leader, needed, all) {
+	const { from } = history.run.bands[leader.place].findLast((band) => band.from <= history.event);
+	const voters = history.run.previous[from].conf.v;
+	if (all !== voters.length || needed !== Math.floor(all / 2) + 1) return false;
+	const isVote = (m) => m.type === "MsgVoteResp" && m.term === leader.term;
+	return hasReceived(history, leader, 0, from, isVote);
 }
 
 // A pre-candidate begins a new term when more than half say yes, and no sooner.
-function campaignsOnQuorum(w, node) {
-	const asked = (e) =>
-		w.run.messages.findLast(
-			(m) => m.from === node.place && m.type === "MsgPreVote" && m.sentEvent <= e,
-		).sentEvent;
-	const isSo = (e) =>
-		hasReceived(
-			w,
-			node,
-			asked(e),
-			e,
-			(m) => m.type === "MsgPreVoteResp" && m.term >= node.term,
-		);
-	return (
-		!isSo(w.event) &&
-		!w.later(
-			(view, before, id, e) =>
-				id === node.id &&
-				before.role === "P" &&
-				view.role === "C" &&
-				view.term === node.term + 1 &&
-				!isSo(e),
-		)
-	);
+function campaignsOnQuorum(history, node) {
+	const isRequest = (m) => m.from === node.place && m.type === "MsgPreVote";
+	const isPreVote = (m) => m.type === "MsgPreVoteResp" && m.term >= node.term;
+	const hasQuorum = (e) => {
+		const request = history.run.messages.findLast((m) => isRequest(m) && m.sentEvent <= e);
+		return hasReceived(history, node, request.sentEvent, e, isPreVote);
+	};
+	const campaignsEarly = (view, before, id, e) => {
+		const campaigns = before.role === "P" && view.role === "C" && view.term === node.term + 1;
+		return id === node.id && campaigns && !hasQuorum(e);
+	};
+	return !hasQuorum(history.event) && !history.later(campaignsEarly);
 }
 
 // A leader commits an entry when it knows that more than half have it, and no sooner.
-function commitsOnQuorum(w, leader, index) {
-	const since = w.run.bands[leader.place].findLast((band) => band.from <= w.event).from;
-	const isSo = (e) =>
-		hasReceived(
-			w,
-			leader,
-			since,
-			e,
-			(m) => m.type === "MsgAppResp" && m.term === leader.term && m.x.index >= index,
-		);
-	return !w.later(
-		(view, before, id, e) =>
-			id === leader.id &&
-			view.role === "L" &&
-			view.term === leader.term &&
-			before.commit < index &&
-			view.commit >= index !== isSo(e),
-	);
+function commitsOnQuorum(history, leader, index) {
+	const since = history.run.bands[leader.place].findLast(
+		(band) => band.from <= history.event,
+	).from;
+	const acknowledges = (m) =>
+		m.type === "MsgAppResp" && m.term === leader.term && m.x.index >= index;
+	const isWrong = (view, before, id, e) => {
+		const isSameLeader = id === leader.id && view.role === "L" && view.term === leader.term;
+		if (!isSameLeader || before.commit >= index) return false;
+		const commits = view.commit >= index;
+		return commits !== hasReceived(history, leader, since, e, acknowledges);
+	};
+	return !history.later(isWrong);
 }
 
 // More than half of the voters have the entry that a leader committed last. These are the voters at
 // that time, because the entry may change the members.
-function gotCommitted(w, leader) {
-	const { event, commit } = w.run.commits.findLast(
-		(one) => one.place === leader.place && one.event <= w.event,
+function gotCommitted(history, leader) {
+	const { event, commit } = history.run.commits.findLast(
+		(one) => one.place === leader.place && one.event <= history.event,
 	);
-	const [term] = w.log(leader).get(commit);
-	return [w.run.previous[event], w.run.after[event]].some(
-		({ conf: { v } }) =>
-			2 * v.filter((id) => w.has(w.node(id), commit, term)).length > v.length,
-	);
+	const [term] = history.log(leader).get(commit);
+	return [history.run.previous[event], history.run.after[event]].some(({ conf }) => {
+		const holders = conf.v.filter((id) => history.has(history.node(id), commit, term));
+		return 2 * holders.length > conf.v.length;
+	});
 }
 
-// For each sentence's key, a check that it is true. The first value of a "why" may be about the
-// headline's node: title.
+// For each sentence's key, a check that it is true. It gets the history and the sentence's values.
+// The check of a "why" finds the key and the values of its headline in history.title.
 const TRUE = {
 	// a spare node knows no members yet
-	"summary-dark": (w) => !w.nodes.some((node) => isUp(node) && node.conf.v.length),
-	"summary-dark-why": (w) => w.nodes.some((node) => !isUp(node)),
-	"summary-begin": (w) =>
-		!w.run.bands.flat().some((band) => band.role === "L" && band.from <= w.event),
-	"summary-nobody": (w) => !w.nodes.some(({ role }) => role === "L"),
-	"summary-begin-why": (w) => w.firstAsks(),
-	"summary-lost": (w, id) => !isUp(w.node(id)) && !w.nodes.some(({ role }) => role === "L"),
-	"summary-lost-why": (w) =>
-		w.firstAsks() &&
-		!w.later((view, before, id, e) => id === Number(w.title[1]) && w.run.sentBy.has(e)),
-	"summary-few": (w) => !wins(w),
-	"summary-few-why": (w, needed, all) =>
-		Number(all) === w.members.length && Number(needed) === Math.floor(all / 2) + 1,
-	"summary-stands": stands("C"),
-	"summary-stands-again": stands("C"),
-	"summary-stands-now": stands("C"),
-	"summary-stands-why": (w, yes, needed, all) =>
-		Number(yes) < needed && Number(all) === w.node(w.title[1]).conf.v.length,
-	"summary-stands-vain": (w) => !wins(w, Number(w.title[1])),
-	"summary-stands-deaf": (w, id, term) =>
-		leads(w, id, term) &&
-		w.nodes.some((node) => node.term > term && w.heard(Number(id), node.id, 2 * node.et + 2)),
-	"summary-asks": stands("P"),
-	"summary-asks-again": stands("P"),
-	"summary-asks-now": stands("P"),
-	"summary-asks-why": (w, yes, needed) => Number(yes) < needed,
-	"summary-both-ask": (w, ids) => numbers(ids).every((id) => w.node(id).role === "P"),
-	"summary-both-ask-why": (w) =>
-		numbers(w.title[1]).every((id) => campaignsOnQuorum(w, w.node(id))),
-	"summary-rivals": (w, ids) =>
-		numbers(ids).every(
-			(id) => w.node(id).role === "C" && w.node(id).term === w.node(numbers(ids)[0]).term,
+	"summary-dark": (history) => !history.nodes.some((node) => isUp(node) && node.conf.v.length),
+	"summary-dark-why": (history) => history.nodes.some((node) => !isUp(node)),
+	"summary-begin": (history) =>
+		!history.run.bands.flat().some((band) => band.role === "L" && band.from <= history.event),
+	"summary-nobody": (history) => !hasLeader(history),
+	"summary-begin-why": (history) => history.firstAsks(),
+	"summary-lost": (history, id) => !isUp(history.node(id)) && !hasLeader(history),
+	"summary-lost-why": (history) =>
+		history.firstAsks() &&
+		!history.later(
+			(view, before, id, e) => id === Number(history.title[1]) && history.run.sentBy.has(e),
 		),
-	"summary-rivals-why": (w, term) =>
-		w.firstAsks() &&
-		numbers(w.title[1]).every(
-			(id) => w.node(id).term === Number(term) && w.node(id).vote === id,
+	"summary-few": (history) => !wins(history),
+	"summary-few-why": isQuorum,
+	"summary-stands": isCandidate,
+	"summary-stands-again": isCandidate,
+	"summary-stands-now": isCandidate,
+	"summary-stands-why": (history, yes, needed, all) =>
+		Number(yes) < needed && Number(all) === history.node(history.title[1]).conf.v.length,
+	"summary-stands-vain": (history) => !wins(history, Number(history.title[1])),
+	"summary-stands-deaf": (history, id, term) =>
+		leads(history, id, term) &&
+		history.nodes.some(
+			(node) => node.term > term && history.heard(Number(id), node.id, 2 * node.et + 2),
+		),
+	"summary-asks": isPreCandidate,
+	"summary-asks-again": isPreCandidate,
+	"summary-asks-now": isPreCandidate,
+	"summary-asks-why": (history, yes, needed) => Number(yes) < needed,
+	"summary-both-ask": (history, ids) => numbers(ids).every((id) => history.node(id).role === "P"),
+	"summary-both-ask-why": (history) =>
+		numbers(history.title[1]).every((id) => campaignsOnQuorum(history, history.node(id))),
+	"summary-rivals": (history, ids) => {
+		const { term } = history.node(numbers(ids)[0]);
+		return numbers(ids).every((id) => isCandidate(history, id, term));
+	},
+	"summary-rivals-why": (history, term) =>
+		history.firstAsks() &&
+		numbers(history.title[1]).every(
+			(id) => history.node(id).term === Number(term) && history.node(id).vote === id,
 		),
 	"summary-elected": leads,
-	"summary-elected-why": (w, needed, all) =>
-		wasElected(w, newest(w), Number(needed), Number(all)),
+	"summary-elected-why": (history, needed, all) =>
+		wasElected(history, newestLeader(history), Number(needed), Number(all)),
 	"summary-leads": leads,
-	"summary-leads-why": (w) =>
-		w.voters.every(
-			(node) =>
-				node.role === "L" ||
-				w.heard(newest(w).id, node.id, node.et + 1, 3) ||
-				w.next < w.time + 3 * TICK,
-		),
-	"summary-single-why": (w) => w.members.length === 1,
+	"summary-leads-why": (history) => {
+		const graceTicks = 3;
+		if (history.next < history.time + graceTicks * TICK) return true;
+		const followers = history.voters.filter(({ role }) => role !== "L");
+		const leader = newestLeader(history);
+		return followers.every(({ id, et }) => history.heard(leader.id, id, et + 1, graceTicks));
+	},
+	"summary-single-why": (history) => history.members.length === 1,
 	"summary-without": isAway,
-	"summary-without-more": (w, ids) =>
-		numbers(ids).length > 1 && numbers(ids).every((id) => isAway(w, id)),
-	"summary-unheard": (w, id) => w.node(id).lead !== newest(w).id && !isAway(w, id),
-	"summary-ahead": (w, id, term, old) =>
-		w.node(id).term === Number(term) &&
-		newest(w).term === Number(old) &&
+	"summary-without-more": (history, ids) =>
+		numbers(ids).length > 1 && numbers(ids).every((id) => isAway(history, id)),
+	"summary-unheard": (history, id) =>
+		history.node(id).lead !== newestLeader(history).id && !isAway(history, id),
+	"summary-ahead": (history, id, term, old) =>
+		history.node(id).term === Number(term) &&
+		newestLeader(history).term === Number(old) &&
 		Number(old) < Number(term),
-	"summary-paused": (w, id) => w.isPaused(w.node(id)) && w.node(id).role === "L",
-	"summary-paused-why": (w) =>
-		!w.later((view, before, id, e) => id === newest(w).id && w.run.sentBy.has(e)),
-	"summary-two": (w, a, termA, b, termB) =>
-		leads(w, a, termA) && leads(w, b, termB) && Number(termA) < Number(termB),
-	"summary-two-why": (w, ahead, all, term) =>
-		w.isMajority(w.nodes.filter((node) => node.term >= term)) &&
-		w.nodes.filter((node) => node.term >= term).length >= ahead,
-	"summary-alone": (w, id) => w.node(id).role === "L",
-	"summary-alone-why": (w) =>
-		!w.later(
-			(view, before, id) =>
-				id === newest(w).id &&
-				view.role === "L" &&
-				view.term === newest(w).term &&
-				view.commit > newest(w).last,
+	"summary-paused": (history, id) =>
+		history.isPaused(history.node(id)) && history.node(id).role === "L",
+	"summary-paused-why": (history) =>
+		!history.later(
+			(view, before, id, e) => id === newestLeader(history).id && history.run.sentBy.has(e),
 		),
-	"summary-write": (w, label) =>
-		w.entry(newest(w), label)[0] > newest(w).commit &&
-		w.entry(newest(w), label)[1][0] === newest(w).term,
-	"summary-write-why": (w) => commitsOnQuorum(w, newest(w), w.entry(newest(w), w.title[1])[0]),
-	"summary-inherited": (w, label) => w.entry(newest(w), label)[0] > newest(w).commit,
-	"summary-change": (w, label) => w.entry(newest(w), label)[0] > newest(w).commit,
-	"summary-changed": (w, label) => w.entry(newest(w), label)[0] <= newest(w).applied,
-	"summary-changed-why": (w, needed, all) =>
-		Number(all) === w.members.length && Number(needed) === Math.floor(all / 2) + 1,
-	"summary-inherited-change": (w, label) => w.entry(newest(w), label)[0] > newest(w).commit,
-	"summary-inherited-why": (w, old, term) =>
-		Number(old) < Number(term) && newest(w).term === Number(term),
-	"summary-done": (w, label) => w.entry(newest(w), label)[0] <= newest(w).commit,
-	"summary-done-why": (w) => gotCommitted(w, newest(w)),
-	"summary-gone": (w, id, labels) =>
-		labels.split(" ").every((label) => !w.entry(w.node(id), label)),
-	"summary-gone-why": (w, ...rest) =>
-		rest.length > 0 &&
-		!w.run.ops.some(
-			(op) =>
-				op.ret >= 0 &&
-				op.kind === "put" &&
-				w.title[2].split(" ").includes(`${op.key}=${op.value}`),
+	"summary-two": (history, a, termA, b, termB) =>
+		leads(history, a, termA) && leads(history, b, termB) && Number(termA) < Number(termB),
+	"summary-two-why": (history, ahead, all, term) => {
+		const informed = history.nodes.filter((node) => node.term >= term);
+		return history.isMajority(informed) && informed.length >= ahead;
+	},
+	"summary-alone": (history, id) => history.node(id).role === "L",
+	"summary-alone-why": (history) => {
+		const leader = newestLeader(history);
+		return !history.later((view, before, id) => {
+			const isSameLeader = id === leader.id && view.role === "L" && view.term === leader.term;
+			return isSameLeader && view.commit > leader.last;
+		});
+	},
+	"summary-write": (history, label) =>
+		isUncommitted(history, label) &&
+		leaderEntry(history, label).term === newestLeader(history).term,
+	"summary-write-why": (history) =>
+		commitsOnQuorum(
+			history,
+			newestLeader(history),
+			leaderEntry(history, history.title[1]).index,
 		),
+	"summary-inherited": isUncommitted,
+	"summary-change": isUncommitted,
+	"summary-changed": (history, label) =>
+		leaderEntry(history, label).index <= newestLeader(history).applied,
+	"summary-changed-why": isQuorum,
+	"summary-inherited-change": isUncommitted,
+	"summary-inherited-why": (history, old, term) =>
+		Number(old) < Number(term) && newestLeader(history).term === Number(term),
+	"summary-done": (history, label) => !isUncommitted(history, label),
+	"summary-done-why": (history) => gotCommitted(history, newestLeader(history)),
+	"summary-gone": (history, id, labels) =>
+		labels.split(" ").every((label) => !history.entry(history.node(id), label)),
+	"summary-gone-why": (history, ...values) => {
+		const lost = history.title[2].split(" ");
+		const confirmed = history.run.ops.filter((op) => op.kind === "put" && op.ret >= 0);
+		return values.length > 0 && !confirmed.some((op) => lost.includes(`${op.key}=${op.value}`));
+	},
 };
 
 // A solid frame in the picture is final: no node ever commits another entry at that index.
-function framesHold(w, scene, kept) {
-	for (const node of w.nodes) {
-		for (const [index, [term]] of w.log(node)) {
+function framesHold(history, scene, kept) {
+	for (const node of history.nodes) {
+		for (const [index, [term]] of history.log(node)) {
 			if (index <= node.commit || scene.isCommitted(index, term)) {
-				if ((kept[index] ??= term) !== term) return false;
+				kept[index] ??= term;
+				if (kept[index] !== term) return false;
 			} else if (kept[index] === term) {
-				return false;
+				return false; // the entry is known to be committed, but is drawn as uncommitted
 			}
 		}
-	} // it is known to be committed, and drawn as one that may be lost
+	}
 	return true;
 }
 
 // ---- the players
 
+// Returns a function that draws a number below its argument, from a linear congruential generator.
 function random(seed) {
 	let state = seed;
 	return (below) => {
@@ -370,8 +371,14 @@ function random(seed) {
 function action(chance, count) {
 	const a = 1 + chance(5);
 	const b = 1 + ((a + chance(4)) % 5);
-	const new6 = `change ${a} ${["+", "~", "-"][chance(3)]}6`;
-	return [
+	const sign = ["+", "~", "-"][chance(3)];
+	const changeSpare = `change ${a} ${sign}${SPARE}`;
+	const peersOf = (id) => FOUNDERS.filter((peer) => peer !== id);
+	const isolate = peersOf(a).flatMap((peer) => [`cut ${a}->${peer}`, `cut ${peer}->${a}`]);
+	const healAll = FOUNDERS.flatMap((id) => peersOf(id).map((peer) => `heal ${id}->${peer}`));
+
+	// An action that is listed several times is more likely.
+	const actions = [
 		[`crash ${a}`],
 		[`restart ${a}`],
 		[`restart ${a}`],
@@ -385,48 +392,51 @@ function action(chance, count) {
 		[`pause ${a}`],
 		[`resume ${a}`],
 		[`resume ${a}`],
-		[new6],
-		[new6],
+		[changeSpare],
+		[changeSpare],
 		[`change ${a} -${b}`],
 		[`compact ${a}`],
 		[`transfer ${a} ${b}`],
-		[1, 2, 3, 4, 5].flatMap((other) =>
-			other === a ? [] : [`cut ${a}->${other}`, `cut ${other}->${a}`],
-		),
-		[1, 2, 3, 4, 5].flatMap((one) =>
-			[1, 2, 3, 4, 5]
-				.filter((other) => other !== one)
-				.map((other) => `heal ${one}->${other}`),
-		),
-	][chance(20)];
+		isolate,
+		healAll,
+	];
+	return actions[chance(actions.length)];
+}
+
+// Returns whether the engine has accepted the line.
+function tryLine(engine, line) {
+	try {
+		engine.intervene(line);
+		return true;
+	} catch (error) {
+		if (!(error instanceof Refusal)) throw error;
+		return false;
+	}
 }
 
 async function play(seed, wasm) {
 	const chance = random(seed);
 	const engine = await Engine.load(wasm);
-	const meddled = [];
-	engine.begin(
-		`set voters 5\nset spares 2\nset election-tick 5\nset seed ${seed}\n${seed % 3 ? "" : "set pre-vote 1\n"}`,
-	);
+	const actionTimes = [];
+	let text = `set voters 5\nset spares 2\nset election-tick 5\nset seed ${seed}\n`;
+	if (seed % 3 === 0) text += "set pre-vote 1\n";
+	engine.begin(text);
+
 	const recording = new Recording(engine.takeUpdate(), engine.text());
 	for (let time = STEP; time < END; time += STEP) {
 		engine.advance(time);
-		for (let actions = chance(8 + (seed % 20)) ? 0 : 1 + chance(3); actions > 0; actions--)
-		// several at the same moment, too
-		{
+		const acts = chance(8 + (seed % 20)) === 0;
+		const count = acts ? 1 + chance(3) : 0; // several at the same moment, too
+		for (let i = 0; i < count; i++) {
 			for (const line of action(chance, time / STEP)) {
-				try {
-					engine.intervene(line);
-					meddled.push(time);
-				} catch (error) {
-					if (!(error instanceof Refusal)) throw error;
-				}
+				const isAccepted = tryLine(engine, line);
+				if (isAccepted) actionTimes.push(time);
 			}
 		}
 		recording.add(engine.takeUpdate());
 	}
 	recording.readActions(engine.text());
-	return { recording, meddled };
+	return { recording, actionTimes };
 }
 
 // ---- checking
@@ -436,25 +446,30 @@ const seen = new Set();
 let told = 0;
 let wrong = 0;
 for (let seed = 1; seed <= Number(runs); seed++) {
-	const { recording, meddled } = await play(seed, wasm);
+	const { recording, actionTimes } = await play(seed, wasm);
 	const kept = [];
 	for (let time = STEP + 1; time < END; time += STEP) {
 		const scene = new Scene(recording, time);
-		const w = new History(recording, time, meddled.find((at) => at > time) ?? END);
+		const nextAction = actionTimes.find((at) => at > time) ?? END;
+		const history = new History(recording, time, nextAction);
 		const { title, reason } = summarize(scene);
-		w.title = title.split("|");
-		const lies = [title, reason].filter(Boolean).filter((sentence) => {
+		history.title = title.split("|");
+
+		const lies = [];
+		for (const sentence of [title, reason].filter(Boolean)) {
 			const [key, ...values] = sentence.split("|");
 			seen.add(key);
-			return !TRUE[key]?.(w, ...values);
-		});
-		if (!framesHold(w, scene, kept)) lies.push("a frame");
+			if (!TRUE[key]?.(history, ...values)) lies.push(sentence);
+		}
+		if (!framesHold(history, scene, kept)) lies.push("a frame");
+
 		told++;
 		wrong += lies.length;
 		for (const lie of lies) {
-			console.log(
-				`run ${seed}, ${time / TICK} ticks: ${lie}   (${title}; ${w.nodes.map((n) => `${n.id}${n.role}${n.term}`).join(" ")})`,
-			);
+			const nodes = history.nodes
+				.map(({ id, role, term }) => `${id}${role}${term}`)
+				.join(" ");
+			console.log(`run ${seed}, ${time / TICK} ticks: ${lie}   (${title}; ${nodes})`);
 		}
 	}
 }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the preview of a link to the playground (build.py). The last line is "N passed, M
-failed"."""
+"""Tests the preview of a link to the playground (build.py).
+
+The last line is "N passed, M failed"."""
 
 import os
 import shutil
@@ -28,7 +29,7 @@ class Preview(unittest.TestCase):
             with open(os.path.join(folder, "five.png"), "rb") as copy, open(PREVIEW, "rb") as whole:
                 self.assertEqual(whole.read(), copy.read())
 
-    def test_any_other_stays_one_file(self):
+    def test_a_page_without_an_address_stays_one_file(self):
         with tempfile.TemporaryDirectory() as folder:
             self.assertEqual("", preview(os.path.join(folder, "five.html"), ""))
             self.assertEqual([], os.listdir(folder))

@@ -9,24 +9,13 @@ import { pathToFileURL } from "node:url";
 const [, , folder, module, file] = process.argv;
 globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, "lab/pages", name)));
-const [
-	{ Engine },
-	{ Scene },
-	{ playbackOf },
-	{ rowOf },
-	{ say, speak },
-	{ labText, situationText, subjectOf },
-] = await Promise.all(
-	[
-		"stage/engine.js",
-		"stage/scene.js",
-		"playground/page/quiz_playback.js",
-		"playground/page/quiz_logs.js",
-		"parts/words.js",
-		"playground/page/quiz_text.js",
-		"playground/page/quiz_words.js",
-	].map(load),
-);
+const { Engine } = await load("stage/engine.js");
+const { Scene } = await load("stage/scene.js");
+const { playbackOf } = await load("playground/page/quiz_playback.js");
+const { rowOf } = await load("playground/page/quiz_logs.js");
+const { say, speak } = await load("parts/words.js");
+const { labText, situationText, subjectOf } = await load("playground/page/quiz_text.js");
+await load("playground/page/quiz_words.js");
 
 const engine = await Engine.load(readFileSync(module));
 const questions = JSON.parse(readFileSync(file, "utf8"));
@@ -37,37 +26,47 @@ function isReworded(question, language) {
 	const numbers = (text) => text.replace(/→ \d/, "").match(/\d+/g)?.sort().join();
 	globalThis.document = { documentElement: {} };
 	speak(language);
-	return [
-		...situation,
-		ask,
-		...options.flatMap(({ text, why: reason }) => [text, reason]),
-		...story,
-		...Object.values(more ?? {}),
-	].every((words) => {
+
+	const optionTexts = options.flatMap(({ text, why: reason }) => [text, reason]);
+	const texts = [...situation, ask, ...optionTexts, ...story, ...Object.values(more ?? {})];
+	return texts.every((words) => {
 		const text = labText(question, words);
-		return (
-			numbers(text) === numbers(words[language]) &&
-			!/[a-z][A-Z]|C_|NaN/.test(text.replaceAll("MsgApp", ""))
-		);
+		const keepsNumbers = numbers(text) === numbers(words[language]);
+		const hasLeftovers = /[a-z][A-Z]|C_|NaN/.test(text.replaceAll("MsgApp", ""));
+		return keepsNumbers && !hasLeftovers;
 	});
 }
 
 // Whether the stage shows the sentences that a slide leaves out.
 function isPictured(question, { nodes }) {
 	const { facts, pictured } = situationText(question);
+	if (facts === pictured) return true;
+
 	const [, count] = /^(\d) nodes/.exec(facts) ?? [];
 	const seen = nodes.filter((node) => node.isSeen);
+	if (count && Number(count) !== seen.length) return false;
+
 	const { role, term } = seen.find(({ id }) => id === subjectOf(question))?.view ?? {};
 	const name = { F: "a follower", C: "a candidate", L: "the leader" }[role];
-	return (
-		facts === pictured ||
-		(seen.length === Number(count ?? seen.length) &&
-			new RegExp(`is ${name} in term ${term}\\b`).test(facts))
-	);
+	return new RegExp(`is ${name} in term ${term}\\b`).test(facts);
 }
 
-// The claims about a question, and whether each holds. The logs of safety-logs come at the end of
-// the run, or never.
+function hasLog(scene, node, terms) {
+	const shown = rowOf(scene, node).terms;
+	const matches = (term, k) => !term || term === terms[k]; // a compacted entry has no term
+	return node.view.last === terms.length && shown.every(matches);
+}
+
+function hasGivenLogs(question, scene) {
+	// The logs of this kind come at the end of the run, or never.
+	if (question.kind === "safety-logs") return true;
+	return question.logs.every(({ label, terms }) => {
+		const isNamed = ({ id }) => label.en === `node ${id}` || label.en === "all nodes";
+		return scene.nodes.filter(isNamed).every((node) => hasLog(scene, node, terms));
+	});
+}
+
+// The claims about a question, and whether each holds.
 function claims(question) {
 	const { recording, asks, ends } = playbackOf(engine, question);
 	const { run } = recording;
@@ -76,31 +75,16 @@ function claims(question) {
 	const actions = question.run
 		.split("\n")
 		.filter((line) => line && !/^(#|set |expect )/.test(line));
+	const isInOrder = ({ sent, arrived }) => arrived === null || sent <= arrived;
+	const isBeforeAnswer = ({ m }) => m.sentEvent <= asked.event;
 	return {
 		"each action happens": new Scene(recording, ends).event === actions.length,
 		"the playback stops at the question's moment": asked.event === question.moment,
-		"the stage has the logs that the question gives":
-			question.kind === "safety-logs" ||
-			question.logs.every(({ label, terms }) =>
-				asked.nodes
-					.filter(({ id }) => [`node ${id}`, "all nodes"].includes(label.en))
-					.every(
-						(node) =>
-							rowOf(asked, node).terms.every(
-								(term, k) => !term || term === terms[k],
-							) && node.view.last === terms.length,
-					),
-			),
+		"the stage has the logs that the question gives": hasGivenLogs(question, asked),
 		"no promise breaks": !run.failure,
-		"no message arrives before it is sent": run.messages.every(
-			({ sent, arrived }) => arrived === null || sent <= arrived,
-		),
-		"the stage shows no message of the answer": asked
-			.flying()
-			.every(({ m }) => m.sentEvent <= asked.event),
-		"the lab's words lose nothing": ["zh", "en"].every((language) =>
-			isReworded(question, language),
-		),
+		"no message arrives before it is sent": run.messages.every(isInOrder),
+		"the stage shows no message of the answer": asked.flying().every(isBeforeAnswer),
+		"the lab's words lose nothing": isReworded(question, "zh") && isReworded(question, "en"),
 		"the stage shows what a slide leaves out": isPictured(question, asked),
 		"the topic has a title": say(topic) !== topic,
 	};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a WebAssembly program, with the exceptions that exports.c needs: node seeds.mjs PROGRAM.wasm
-// ARGUMENT...
+// Runs a WebAssembly program, with the exceptions that exports.c needs:
+//
+//	node seeds.mjs PROGRAM.wasm ARGUMENT...
 import { readFile } from "node:fs/promises";
 import { WASI } from "node:wasi";
 
@@ -26,8 +27,7 @@ function escape() {
 }
 
 const playground = { try: attempt, survive: attempt, escape, fault: escape };
-program = await WebAssembly.instantiate(
-	await WebAssembly.compile(await readFile(process.argv[2])),
-	{ wasi_snapshot_preview1: wasi.wasiImport, playground },
-);
+const imports = { wasi_snapshot_preview1: wasi.wasiImport, playground };
+const module = await WebAssembly.compile(await readFile(process.argv[2]));
+program = await WebAssembly.instantiate(module, imports);
 wasi.start(program);

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks that every sentence of the tour is true during its whole step: node tour.mjs FOLDER
-// RAFT.wasm (module_test.py starts it). FOLDER has the page's files. Each step is played as in the
-// page, and its texts are compared with the nodes' states, logs and messages. It prints a line for
-// each false text, and then the totals.
+// Checks that every sentence of the tour is true during its whole step. module_test.py starts it:
+//
+//	node tour.mjs FOLDER RAFT.wasm
+//
+// FOLDER has the page's files. Each step is played as in the page, and its texts are compared with
+// the nodes' states, logs and messages. It prints a line for each false text, and then the totals.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -10,14 +12,11 @@ import { pathToFileURL } from "node:url";
 const [, , folder, module] = process.argv;
 globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, "lab/pages", name)));
-const [{ Engine }, { Recording }, { STEPS, TourPlan }, { TOUR_WORDS }] = await Promise.all(
-	[
-		"stage/engine.js",
-		"stage/recording.js",
-		"playground/page/tour_plan.js",
-		"playground/page/tour_words.js",
-	].map(load),
-);
+const { Engine } = await load("stage/engine.js");
+const { Recording } = await load("stage/recording.js");
+const { ARRIVED } = await load("parts/kinds.js");
+const { STEPS, TourPlan } = await load("playground/page/tour_plan.js");
+const { TOUR_WORDS } = await load("playground/page/tour_words.js");
 
 const SAMPLES = 40; // in each step
 
@@ -25,14 +24,12 @@ const SAMPLES = 40; // in each step
 class ClusterState {
 	constructor(run, at, begin, ends) {
 		const event = run.times.findLastIndex((time) => time <= at);
-		Object.assign(this, {
-			run,
-			at,
-			begin,
-			ends,
-			event,
-			nodes: run.ids.map((id, place) => ({ id, place, ...run.viewAt(place, event) })),
-		});
+		this.run = run;
+		this.at = at;
+		this.begin = begin;
+		this.ends = ends;
+		this.event = event;
+		this.nodes = run.ids.map((id, place) => ({ id, place, ...run.viewAt(place, event) }));
 		this.voters = this.nodes.filter(({ id }) =>
 			this.nodes.some((node) => node.conf.v.includes(id)),
 		);
@@ -42,6 +39,10 @@ class ClusterState {
 
 	node(id) {
 		return this.nodes.find((node) => node.id === Number(id));
+	}
+
+	hasRole(id, ...roles) {
+		return roles.includes(this.node(id).role);
 	}
 
 	// The writes of clients in a node's log.
@@ -56,43 +57,33 @@ class ClusterState {
 	// Returns the messages of these types that were sent in this step. arrived: only those that
 	// have arrived.
 	sent(types, { arrived = false } = {}) {
-		return this.run.messages.filter(
-			(m) =>
-				types.includes(m.type) &&
-				m.sent >= this.begin &&
-				m.sent <= this.at &&
-				(!arrived || (m.delivery === 0 && m.arrived <= this.at)),
-		);
+		const isInStep = ({ sent }) => this.begin <= sent && sent <= this.at;
+		const hasArrived = (message) => message.delivery === ARRIVED && message.arrived <= this.at;
+		const all = this.run.messages.filter(({ type }) => types.includes(type)).filter(isInStep);
+		return arrived ? all.filter(hasArrived) : all;
 	}
 
-	hasMore(nodes) {
+	isMajority(nodes) {
 		return 2 * nodes.length > this.voters.length;
 	}
 
 	// The nodes that can exchange messages with this node, including itself.
 	side(id) {
 		const { place } = this.node(id);
-		const { links } = this.run.everyCut.findLast((cut) => cut.from <= this.event) ?? {
-			links: [],
-		};
-		return this.up.filter(
-			(node) =>
-				!links.some(
-					(link) =>
-						node.place !== place && link.includes(place) && link.includes(node.place),
-				),
-		);
+		const cuts = this.run.everyCut.findLast((cut) => cut.from <= this.event)?.links ?? [];
+		const ownCuts = cuts.filter((link) => link.includes(place));
+		const isCutOff = (node) => ownCuts.some((link) => link.includes(node.place));
+		return this.up.filter((node) => node.place === place || !isCutOff(node));
+	}
+
+	answeredWrites() {
+		const isAnswered = ({ ret }) => ret >= 0 && ret <= this.event;
+		return this.run.ops.filter((op) => op.kind === "put" && isAnswered(op));
 	}
 
 	// Whether a client has got the answer to its write of this value.
 	isDone(value) {
-		return this.run.ops.some(
-			(op) =>
-				op.kind === "put" &&
-				String(op.value) === value &&
-				op.ret >= 0 &&
-				op.ret <= this.event,
-		);
+		return this.answeredWrites().some((op) => String(op.value) === value);
 	}
 
 	// The nodes that have the leader's last entry.
@@ -102,105 +93,109 @@ class ClusterState {
 	}
 }
 
-const isAt =
-	(state, ...roles) =>
-	(id) =>
-		roles.includes(state.node(id).role);
-const nobodyAsks = (m) => !m.sent(["MsgVote", "MsgPreVote"]).length;
-const isStuck = (m, id) =>
-	isAt(m, "L")(id) && m.node(id).commit < m.node(id).last && !m.isDone("2");
-const needs = (m, needed, all) =>
-	Number(all) === m.voters.length && Number(needed) === Math.floor(all / 2) + 1;
+const nobodyAsks = (state) => !state.sent(["MsgVote", "MsgPreVote"]).length;
+const isStuck = (state, id) =>
+	state.hasRole(id, "L") && state.node(id).commit < state.node(id).last && !state.isDone("2");
+const needs = (state, needed, all) =>
+	Number(all) === state.voters.length && Number(needed) === Math.floor(all / 2) + 1;
 
 // For each step, checks that its texts are true at a moment, and that the described events have
 // happened by its end.
 const TRUE = {
-	single: (m) => m.up.length === 1 && m.voters.length === 1 && m.writes(m.up[0]) === "a=1 b=2",
-	gone: (m) => m.voters.length === 1 && !m.up.length,
-	several: (m) => m.up.length === 5 && new Set(m.up.map((node) => m.writes(node))).size === 1,
-	clocks: (m) => !m.leaders.length && nobodyAsks(m),
-	asks: (m, id, needed, all) =>
-		isAt(m, "C")(id) && m.node(id).vote === id && needs(m, needed, all),
-	leads: (m, id, term) =>
-		isAt(m, "L")(id) &&
-		m.node(id).term === term &&
-		m.hasMore(m.voters.filter((node) => node.vote === id)) &&
-		m.sent(["MsgApp"]).length >= 4,
-	beats: (m) => m.leaders.length === 1 && nobodyAsks(m),
-	write: (m) =>
-		m.writes(m.leaders[0]) === "a=1" &&
-		m.leaders[0].commit < m.leaders[0].last &&
-		new Set(m.sent(["MsgApp"]).map(({ to }) => to)).size === 4,
-	copies: (m) => m.leaders[0].commit < m.leaders[0].last && m.holders().length > 1,
-	committed: (m) => m.leaders[0].commit === m.leaders[0].last && m.hasMore(m.holders()),
-	breaks: (m, id) =>
-		isAt(m, "-")(id) &&
-		!m.leaders.length &&
-		!m.run.messages.some(
-			(one) => m.run.ids[one.from] === id && one.arrived > m.begin && one.arrived <= m.at,
-		),
-	again: (m, id, needed, all, term) =>
-		isAt(m, "C")(id) && m.node(id).term === term && needs(m, needed, all) && m.up.length === 4,
-	"next-leader": (m, id) =>
-		isAt(m, "L")(id) &&
-		m.writes(m.node(id)) === "a=1" &&
-		m.hasMore(m.voters.filter((node) => m.writes(node) === "a=1")),
-	returns: (m, id, term, leader) =>
-		isAt(m, "F")(id) && isAt(m, "L")(leader) && m.node(leader).term === term,
-	split: (m, id) =>
-		isAt(m, "L")(id) &&
-		m.up.length === 5 &&
-		m.up.every((node) => m.side(node.id).length === (m.side(id).includes(node) ? 2 : 3)),
-	minority: (m, id) =>
-		m.writes(m.node(id)) === "a=1 a=2" &&
-		isStuck(m, id) &&
-		m.up.every((node) => m.side(id).includes(node) || m.writes(node) === "a=1"),
-	majority: (m, id, old) =>
-		isAt(m, "C", "L")(id) && m.side(id).length === 3 && !m.side(id).includes(m.node(old)),
-	two: (m, id, old) =>
-		m.leaders.length === 2 &&
-		isAt(m, "L")(id) &&
-		m.writes(m.node(id)) === "a=1 a=3" &&
-		isStuck(m, old),
-	heals: (m, old) => m.side(old).length === 5 && !m.isDone("2"),
-	yours: (m) => m.up.length === 5 && m.leaders.length === 1,
+	single: (state) =>
+		state.up.length === 1 &&
+		state.voters.length === 1 &&
+		state.writes(state.up[0]) === "a=1 b=2",
+	gone: (state) => state.voters.length === 1 && !state.up.length,
+	several: (state) =>
+		state.up.length === 5 && new Set(state.up.map((node) => state.writes(node))).size === 1,
+	clocks: (state) => !state.leaders.length && nobodyAsks(state),
+	asks: (state, id, needed, all) =>
+		state.hasRole(id, "C") && state.node(id).vote === id && needs(state, needed, all),
+	leads: (state, id, term) =>
+		state.hasRole(id, "L") &&
+		state.node(id).term === term &&
+		state.isMajority(state.voters.filter((node) => node.vote === id)) &&
+		state.sent(["MsgApp"]).length >= 4,
+	beats: (state) => state.leaders.length === 1 && nobodyAsks(state),
+	write(state) {
+		const [leader] = state.leaders;
+		const receivers = new Set(state.sent(["MsgApp"]).map(({ to }) => to));
+		return (
+			state.writes(leader) === "a=1" && leader.commit < leader.last && receivers.size === 4
+		);
+	},
+	copies: (state) =>
+		state.leaders[0].commit < state.leaders[0].last && state.holders().length > 1,
+	committed: (state) =>
+		state.leaders[0].commit === state.leaders[0].last && state.isMajority(state.holders()),
+	breaks(state, id) {
+		const own = state.run.messages.filter(({ from }) => state.run.ids[from] === id);
+		const isHeard = own.some(({ arrived }) => arrived > state.begin && arrived <= state.at);
+		return state.hasRole(id, "-") && !state.leaders.length && !isHeard;
+	},
+	again: (state, id, needed, all, term) =>
+		state.hasRole(id, "C") &&
+		state.node(id).term === term &&
+		needs(state, needed, all) &&
+		state.up.length === 4,
+	"next-leader": (state, id) =>
+		state.hasRole(id, "L") &&
+		state.writes(state.node(id)) === "a=1" &&
+		state.isMajority(state.voters.filter((node) => state.writes(node) === "a=1")),
+	returns: (state, id, term, leader) =>
+		state.hasRole(id, "F") && state.hasRole(leader, "L") && state.node(leader).term === term,
+	split(state, id) {
+		const minority = state.side(id);
+		const sideSize = (node) => (minority.includes(node) ? 2 : 3);
+		const isSplit = state.up.every((node) => state.side(node.id).length === sideSize(node));
+		return state.hasRole(id, "L") && state.up.length === 5 && isSplit;
+	},
+	minority: (state, id) =>
+		state.writes(state.node(id)) === "a=1 a=2" &&
+		isStuck(state, id) &&
+		state.up.every((node) => state.side(id).includes(node) || state.writes(node) === "a=1"),
+	majority: (state, id, old) =>
+		state.hasRole(id, "C", "L") &&
+		state.side(id).length === 3 &&
+		!state.side(id).includes(state.node(old)),
+	two: (state, id, old) =>
+		state.leaders.length === 2 &&
+		state.hasRole(id, "L") &&
+		state.writes(state.node(id)) === "a=1 a=3" &&
+		isStuck(state, old),
+	heals: (state, old) => state.side(old).length === 5 && !state.isDone("2"),
+	yours: (state) => state.up.length === 5 && state.leaders.length === 1,
 };
+
 const AT_END = {
 	// only a timeout starts a vote: see "asks"
-	clocks: (m) => m.voters.some((node) => node.e + 1 >= node.et),
-	beats: (m) =>
-		m.voters.every(
-			({ role, place }) =>
-				role === "L" ||
-				m.sent(["MsgHeartbeat"], { arrived: true }).some(({ to }) => to === place),
-		),
-	copies: (m) =>
-		m.hasMore(m.holders()) &&
-		m
-			.holders()
-			.every(
-				({ role, place }) =>
-					role === "L" ||
-					m.run.messages.some(
-						({ from, type, sent }) =>
-							from === place && type === "MsgAppResp" && sent > m.begin - 1000,
-					),
-			),
-	committed: (m) =>
-		m.run.ops.some(({ kind, ret }) => kind === "put" && ret >= 0 && ret <= m.event) &&
-		m.up.every((node) => node.applied === m.leaders[0].commit),
-	breaks: (m) => m.up.every(({ e }) => e > 0),
-	returns: (m, id, term, leader) =>
-		m.node(id).term === term &&
-		m.node(id).lead === leader &&
-		m.node(id).last === m.node(leader).last,
-	minority: (m, id) => m.side(id).every((node) => m.writes(node) === "a=1 a=2"),
-	majority: (m, id) => isAt(m, "L")(id),
-	two: (m) => m.isDone("3"),
-	heals: (m, old, term) =>
-		isAt(m, "F")(old) &&
-		m.node(old).term === term &&
-		m.up.every((node) => m.writes(node) === "a=1 a=3" && node.applied === node.last),
+	clocks: (state) => state.voters.some((node) => node.e + 1 >= node.et),
+	beats(state) {
+		const receivers = state.sent(["MsgHeartbeat"], { arrived: true }).map(({ to }) => to);
+		return state.voters.every(({ role, place }) => role === "L" || receivers.includes(place));
+	},
+	copies(state) {
+		const isNewAnswer = ({ type, sent }) => type === "MsgAppResp" && sent > state.begin - 1000;
+		const senders = state.run.messages.filter(isNewAnswer).map(({ from }) => from);
+		const hasAnswered = ({ role, place }) => role === "L" || senders.includes(place);
+		return state.isMajority(state.holders()) && state.holders().every(hasAnswered);
+	},
+	committed: (state) =>
+		state.answeredWrites().length > 0 &&
+		state.up.every((node) => node.applied === state.leaders[0].commit),
+	breaks: (state) => state.up.every(({ e }) => e > 0),
+	returns: (state, id, term, leader) =>
+		state.node(id).term === term &&
+		state.node(id).lead === leader &&
+		state.node(id).last === state.node(leader).last,
+	minority: (state, id) => state.side(id).every((node) => state.writes(node) === "a=1 a=2"),
+	majority: (state, id) => state.hasRole(id, "L"),
+	two: (state) => state.isDone("3"),
+	heals: (state, old, term) =>
+		state.hasRole(old, "F") &&
+		state.node(old).term === term &&
+		state.up.every((node) => state.writes(node) === "a=1 a=3" && node.applied === node.last),
 };
 
 const engine = await Engine.load(readFileSync(module));
@@ -208,44 +203,47 @@ const plan = new TourPlan(engine);
 let wrong = 0;
 let looked = 0;
 
-function say(what) {
+function report(what) {
 	wrong++;
 	console.log(what);
+}
+
+function checkSentences({ name, text, ends, values }) {
+	engine.begin(text);
+	const first = engine.takeUpdate();
+	const recording = new Recording(first, text);
+	engine.advance(ends);
+	recording.add(engine.takeUpdate());
+
+	for (let k = 0; k <= SAMPLES; k++) {
+		const at = first.now + ((ends - first.now) * k) / SAMPLES;
+		const state = new ClusterState(recording.run, at, first.now, ends);
+		const checks = [TRUE[name]];
+		if (k === SAMPLES && AT_END[name]) checks.push(AT_END[name]);
+		looked++;
+		if (checks.every((check) => check(state, ...values))) continue;
+
+		const nodes = state.nodes.map(({ id, role, term }) => `${id}${role}${term}`).join(" ");
+		report(`${name}, at ${at / 1000} ticks: ${nodes}`);
+	}
+}
+
+function checkPlaceholders({ name, values }) {
+	const texts = [...TOUR_WORDS[`tour-${name}`], ...TOUR_WORDS[`tour-${name}-why`]];
+	for (const text of texts) {
+		for (const [, number] of text.matchAll(/\{(\d)\}/g)) {
+			if (values[number] === undefined) report(`${name}: nothing stands for {${number}}`);
+		}
+	}
 }
 
 for (const { name } of STEPS) {
 	const step = plan.find();
 	if (!step) {
-		say(`${name}: it does not come about`);
+		report(`${name}: it does not come about`);
 		break;
 	}
-	engine.begin(step.text);
-	const first = engine.takeUpdate();
-	const recording = new Recording(first, step.text);
-	const { run } = recording;
-	const length = step.ends - first.now;
-	engine.advance(step.ends);
-	recording.add(engine.takeUpdate());
-	for (let k = 0; k <= SAMPLES; k++, looked++) {
-		const state = new ClusterState(
-			run,
-			first.now + (length * k) / SAMPLES,
-			first.now,
-			step.ends,
-		);
-		if (
-			!TRUE[name](state, ...step.values) ||
-			(k === SAMPLES && AT_END[name]?.(state, ...step.values) === false)
-		) {
-			say(
-				`${name}, at ${state.at / 1000} ticks: ${state.nodes.map((n) => `${n.id}${n.role}${n.term}`).join(" ")}`,
-			);
-		}
-	}
-	for (const text of [`tour-${name}`, `tour-${name}-why`].flatMap((key) => TOUR_WORDS[key])) {
-		for (const [, value] of text.matchAll(/\{(\d)\}/g)) {
-			if (step.values[value] === undefined) say(`${name}: nothing stands for {${value}}`);
-		}
-	}
+	checkSentences(step);
+	checkPlaceholders(step);
 }
 console.log(JSON.stringify({ steps: plan.steps.length, looked, wrong }));

@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tests the playground in lectures and inside other pages. page_test.py starts it:
+//
+//	node lecture_browser.mjs PLAYWRIGHT CHROMIUM FOLDER
+import { readFileSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { equal, test, truth } from "../../browser/harness.mjs";
+import { folder, hashOf, runPlayerTests } from "./page_testing.mjs";
+
+test("Space stops and starts time wherever the focus is", async (player) => {
+	await player.open("right", { running: true });
+	const stands = async () =>
+		/Continue/.test(await player.page.getAttribute("#play", "aria-label"));
+	for (const place of [
+		"#write",
+		"#speed",
+		"#time-slider",
+		"[data-place='1']",
+		"#log-scroll",
+		"#new",
+	]) {
+		const before = await stands();
+		await player.page.focus(place);
+		await player.press("Space");
+		truth((await stands()) !== before, `nothing comes of it at ${place}`);
+	}
+	truth(!(await stands()), "time stands");
+	await player.click("[data-place='1']");
+	await player.press("Space");
+	truth(
+		!(await stands()) && !(await player.page.isVisible("#menu")),
+		"a menu keeps time standing",
+	);
+	equal(await player.done(), [], "what was done by it");
+});
+
+test("addresses that one can read", async (player) => {
+	const nodes = () => player.page.locator("[data-place]").count();
+	await player.open("right", { hash: "#nodes=3&lecture", running: true, elected: false });
+	equal(await nodes(), 3, "nodes");
+	truth(!(await player.page.isVisible("#missions-panel")), "a lecture shows the missions");
+	truth(!(await player.page.isVisible("#write")), "a lecture shows the toolbar");
+	truth(await player.page.isVisible("#logs"), "a lecture hides the logs");
+	await player.press("L");
+	truth(await player.page.isVisible("#write"), "the lecture does not end");
+	truth(!/lecture/.test(player.page.url()), "the address still names the lecture");
+
+	await player.page.evaluate(() => {
+		location.hash = "#mission=figure-8";
+	});
+	await player.shows("#missions-panel h2", /Figure 8/);
+	equal(await nodes(), 5, "nodes of the mission");
+	await player.page.evaluate(() => {
+		location.hash = "#lecture&bug=3";
+	});
+	await player.page.waitForFunction(
+		() =>
+			/Catch the bug/.test(document.querySelector("#missions-panel .kicker")?.textContent) &&
+			document.querySelector(".lecture"),
+	);
+	await player.page.evaluate(() => {
+		location.hash = "#nodes=200";
+	});
+	await player.shows("#toast", /can’t be read/);
+});
+
+test("a split vote and a partition at one key each, and back", async (player) => {
+	await player.open("right");
+	const leader = await player.leader();
+	await player.press("S");
+	await player.says(/ask for votes at the same time/);
+	equal((await player.text("#event-log")).match(/votes for/g).length >= 2, true, "votes");
+	// nobody has won, and so they try again
+	await player.page.waitForFunction(
+		() => !document.querySelector("#headline").textContent.includes("same time"),
+	);
+	await player.press("z");
+	equal(await player.done(), [], "what is left of it");
+	await player.press("P");
+	equal((await player.done()).length, 12, "directions that are cut");
+	await player.says(
+		new RegExp(`Two leaders: node ${leader}|Node ${leader} leads, but is in touch with only 2`),
+	);
+});
+
+test("Figure 8 at one key", async (player) => {
+	await player.open("right", { running: true, elected: false });
+	await player.press("F");
+	for (const part of "abcd") {
+		await player.page.waitForFunction(
+			(sign) => document.querySelector("#headline").textContent.includes(`(${sign})`),
+			part,
+		);
+		const third = await player.page.locator('[data-log="3"]').textContent();
+		equal(/a=1/.test(third), part === "c", `(${part}): whether node 3 has it`);
+		await player.press("Space");
+	}
+});
+
+// Runs in the page. Returns the main parts that are not wholly inside the window.
+function partsOutside() {
+	const selectors = [
+		".top button",
+		"#headline",
+		"#headline > *",
+		"#stage",
+		".cluster-tools button",
+		"#logs",
+		"[data-log]",
+		".controls > *",
+	];
+	const isOutside = (part) => {
+		const { left, top, right, bottom } = part.getBoundingClientRect();
+		return left < 0 || top < 0 || right > innerWidth + 1 || bottom > innerHeight + 1;
+	};
+	return [...document.querySelectorAll(selectors.join())]
+		.filter((part) => part.checkVisibility() && isOutside(part))
+		.map((part) => part.id || part.className || part.textContent);
+}
+
+for (const hash of ["", "#lecture", "#mission=figure-8"]) {
+	test(
+		`in a frame of 900 by 500 nothing is cut off ${hash}`,
+		async (player) => {
+			await player.open("right", { hash, running: true });
+			await player.press("W", "W", "W");
+			equal(await player.page.evaluate(partsOutside), [], "parts that are cut off");
+		},
+		{ viewport: { width: 900, height: 500 } },
+	);
+}
+
+test("the first picture appears before the engine has loaded", async (player) => {
+	await player.page.addInitScript(() => {
+		const { compile } = WebAssembly;
+		WebAssembly.compile = async (bytes) => {
+			await new Promise((done) => {
+				window.goOn = done;
+			});
+			return compile(bytes);
+		};
+	});
+	await player.page.goto(pathToFileURL(join(folder, "right.html")).href);
+	await player.page.waitForFunction(() => window.goOn);
+	equal(await player.page.locator("[data-place]").count(), 5, "nodes");
+	truth(/Nobody leads yet/.test(await player.text("#headline")), "nothing is said");
+	const isDrawn = await player.page.evaluate(() => {
+		const context = document.querySelector("#stage canvas").getContext("2d");
+		return context.getImageData(0, 0, 400, 400).data.some((byte) => byte !== 0);
+	});
+	truth(isDrawn, "nothing is drawn");
+
+	await player.page.evaluate(() => window.goOn());
+	await player.click("#tour-play"); // the tour is offered, as at each first visit
+	await player.says(/Node \d leads/);
+});
+
+test("a page at rest draws no frames", async (player) => {
+	await player.page.addInitScript(() => {
+		const ask = requestAnimationFrame;
+		window.asked = 0;
+		window.requestAnimationFrame = (draw) => {
+			// the page's callback takes the time; Playwright's takes nothing
+			window.asked += draw.length;
+			return ask(draw);
+		};
+	});
+	// Waits until the browser has drawn 30 frames in a row without a request from the page.
+	const rests = async () => {
+		await player.page.evaluate(() => {
+			window.quiet = 0;
+		});
+		await player.page.waitForFunction(() => {
+			window.quiet = window.asked === window.before ? window.quiet + 1 : 0;
+			window.before = window.asked;
+			return window.quiet >= 30;
+		});
+	};
+	await player.open("right");
+	await rests();
+	await player.press("Space");
+	for (const node of "12345") await player.press(node, "s");
+	await player.says(/All nodes are stopped/);
+	await rests();
+	await player.press("1", "s");
+	await player.says(/asks for votes|Nobody can be elected/);
+});
+
+test("a page within another page hands itself on as a file", async (player) => {
+	await player.page.goto("about:blank");
+	await player.page.evaluate(
+		(html) => {
+			const frame = document.createElement("iframe");
+			frame.width = 1200;
+			frame.height = 800;
+			frame.src = URL.createObjectURL(new Blob([html], { type: "text/html" }));
+			document.body.append(frame);
+		},
+		readFileSync(join(folder, "right.html"), "utf8"),
+	);
+	const frame = player.page.frameLocator("iframe");
+	await frame.locator(".page:not([inert])").waitFor();
+	await frame.locator("[data-place='0']").click();
+	await frame.locator('[data-do="do-stop"]').click();
+	await frame.locator("#share").click();
+	equal(await frame.locator("#link").count(), 0, "links that lead nowhere");
+	const [download] = await Promise.all([
+		player.page.waitForEvent("download"),
+		frame.locator("#save-page").click(),
+	]);
+	const path = join(folder, "handed-on.html");
+	renameSync(await download.path(), path);
+	await player.page.goto(pathToFileURL(path).href);
+	await player.logs(/Node 1 is stopped/);
+	await player.press("Space");
+	await player.says(/Node \d leads/);
+});
+
+test("a run that is left alone for hours does not take all memory", async (player) => {
+	await player.open("right", { hash: hashOf("13600.000 stop"), elected: false });
+	await player.page.waitForSelector("#toast:not([hidden])");
+	truth(/another one begins/.test(await player.text("#toast")), await player.text("#toast"));
+	truth(Number(await player.page.inputValue("#time-slider")) < 1000000, "it is the same run");
+	await player.click("#undo");
+	truth(
+		Number(await player.page.inputValue("#time-slider")) > 13000000,
+		"the old one does not come back",
+	);
+});
+
+await runPlayerTests();
