@@ -9,9 +9,9 @@ const ASIDE = 7; // pixels: messages in both directions pass beside each other
 const AT_HOME = 0.16; // fraction of the way in which a label would hide the sender
 const MOST_WORDS = 14; // with more messages in flight, none gets a label
 
-// The looks of important and of routine messages. Lengths are in pixels.
-const IMPORTANT_LOOK = { radius: 9.5, tail: 46, width: 3, alpha: 0.45 };
-const ROUTINE_LOOK = { radius: 5.5, tail: 20, width: 1.5, alpha: 0.3 };
+// The styles of important and of routine messages. Lengths are in pixels.
+const IMPORTANT_MESSAGE_STYLE = { radius: 9.5, tail: 46, width: 3, alpha: 0.45 };
+const ROUTINE_MESSAGE_STYLE = { radius: 5.5, tail: 20, width: 1.5, alpha: 0.3 };
 
 // Where a message is: { x, y, line }, or null if one of its ends is not on the stage.
 function placeOf(ring, { from, to }, share) {
@@ -75,16 +75,16 @@ function drawOne(pen, stage, { number, m, share, stillShare = 0.6 }, loud, word)
 	const colour = colours.kinds[m.group];
 	if (!at) return;
 
-	const look = loud ? IMPORTANT_LOOK : ROUTINE_LOOK;
+	const style = loud ? IMPORTANT_MESSAGE_STYLE : ROUTINE_MESSAGE_STYLE;
 	const scale = ring.r > 30 ? Math.max(1, ring.r / 50) : 0.8;
-	const r = look.radius * scale;
-	const tail = Math.min(look.tail, Math.hypot(at.x - at.line.x1, at.y - at.line.y1));
+	const r = style.radius * scale;
+	const tail = Math.min(style.tail, Math.hypot(at.x - at.line.x1, at.y - at.line.y1));
 	const tailEnd = [at.x - at.line.ux * tail, at.y - at.line.uy * tail];
 	const dash = m.copy ? [5, 4] : [];
 	pen.line([tailEnd, [at.x, at.y]], {
 		stroke: colour,
-		width: look.width,
-		alpha: look.alpha,
+		width: style.width,
+		alpha: style.alpha,
 		dash,
 	});
 	if (stage.chosen?.message === number || stage.pointed?.message === number) {

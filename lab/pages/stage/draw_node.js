@@ -101,8 +101,8 @@ function drawNumbers(pen, { colours, isSmall, ring }, node, { x, y }, r) {
 	pen.text(node.name, x, nameY, centred(ink, nameSize, 700));
 	if (!hasTerm) return;
 
-	const hasRoom = r > ROOMY_NODE && !ring.leastWord;
-	const prefix = hasRoom ? `${say("term")} ` : say("T");
+	const fitsWord = r > ROOMY_NODE && !ring.leastWord;
+	const prefix = fitsWord ? `${say("term")} ` : say("T");
 	const termSize = Math.max(9.5, ring.leastWord, Math.round(r * 0.29));
 	const termY = y + r * (ring.leastWord ? 0.48 : 0.42);
 	pen.text(`${prefix}${node.view.term}`, x, termY, centred(ink, termSize, 600));

@@ -33,21 +33,21 @@ function cutOff(scene, node) {
 	return action("i", "do-join", linesTo("heal"));
 }
 
-function whyNoCampaign(node) {
+function reasonAgainstCampaign(node) {
 	if (!node.isUp) return say("why-down");
 	if (node.view.role === "L") return say("why-leads");
 	if (!node.votes) return say("why-no-voter");
 	return "";
 }
 
-function whyNoTransfer(node, leader) {
+function reasonAgainstTransfer(node, leader) {
 	if (!leader) return say("why-no-leader");
 	if (node === leader) return say("why-leads");
 	if (!node.isUp) return say("why-down");
 	return "";
 }
 
-function whyNoSnapshot(node) {
+function reasonAgainstSnapshot(node) {
 	if (!node.isUp) return say("why-down");
 	if (node.view.applied < node.view.first) return say("why-short");
 	return "";
@@ -65,12 +65,17 @@ export function nodeActions(scene, place) {
 	return [
 		isUp ? stop : start,
 		node.isPaused ? resume : pause,
-		action("e", "do-campaign", [`campaign ${id}`], whyNoCampaign(node)),
-		action("o", "do-lead", [`transfer ${leader?.id} ${id}`], whyNoTransfer(node, leader)),
+		action("e", "do-campaign", [`campaign ${id}`], reasonAgainstCampaign(node)),
+		action(
+			"o",
+			"do-lead",
+			[`transfer ${leader?.id} ${id}`],
+			reasonAgainstTransfer(node, leader),
+		),
 		action("w", "do-write", [`put ${id} ${READ}=${nextValue(scene)}`], down),
 		action("r", "do-read", [`get ${id} ${READ}`], down),
 		cutOff(scene, node),
-		action("k", "do-compact", [`compact ${id}`], whyNoSnapshot(node)),
+		action("k", "do-compact", [`compact ${id}`], reasonAgainstSnapshot(node)),
 		...membership(node, leader),
 	];
 }

@@ -14,8 +14,8 @@ export function joinSite(game, follow) {
 	const themesDiffer = () => root.dataset.theme !== outerRoot.dataset.theme;
 
 	function copyFromSite() {
-		const front = quiz.element.open ? quiz : game;
-		if (languagesDiffer()) front.switchLanguage();
+		const visible = quiz.element.open ? quiz : game;
+		if (languagesDiffer()) visible.switchLanguage();
 		if (themesDiffer()) toggleTheme();
 	}
 

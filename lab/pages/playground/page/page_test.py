@@ -24,7 +24,7 @@ AGAIN = "python3 -B -m lab.pages.playground.page.page_test"
 SCRIPTS = (
     "page_browser.mjs",  # time, failures, sharing and missions
     "actions_browser.mjs",  # each action by mouse, finger and key
-    "looks_browser.mjs",  # the layout and the logs
+    "layout_browser.mjs",  # the layout and the logs
     "lecture_browser.mjs",  # lectures and embedded pages
     "tour_browser.mjs",  # the help for beginners
     "quiz_browser.mjs",  # the questions

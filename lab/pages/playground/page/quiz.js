@@ -200,7 +200,7 @@ export class Quiz {
 		if (option >= 0) return () => this.choose(this.question.options[option]);
 
 		const goOn = () => this.goOn();
-		const isNextSlide = key === " " || key === "PageDown"; // a presenter's remote sends PageDown
+		const isNextSlide = key === " " || key === "PageDown"; // a remote sends PageDown
 		if (this.game.isLecture && isNextSlide) return goOn;
 
 		const actions = {

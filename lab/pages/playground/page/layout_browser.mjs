@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tests the playground's layout and its table of logs. page_test.py starts it:
 //
-//	node looks_browser.mjs PLAYWRIGHT CHROMIUM FOLDER
+//	node layout_browser.mjs PLAYWRIGHT CHROMIUM FOLDER
 import { equal, test, truth, POOR, PHONE } from "../../browser/harness.mjs";
 import { hashOf, runPlayerTests } from "./page_testing.mjs";
 
@@ -148,7 +148,7 @@ function recordTexts() {
 }
 
 // Runs in the page, after recordTexts(). Moves through the run, and compares the drawn texts.
-async function surveyTexts() {
+async function scanTexts() {
 	const slider = document.getElementById("time-slider");
 	const overlap = (a, b) =>
 		a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
@@ -188,14 +188,14 @@ test(
 				"9.500 stop",
 			),
 		});
-		const { covered, seen, rows } = await player.page.evaluate(surveyTexts);
+		const { covered, seen, rows } = await player.page.evaluate(scanTexts);
 		equal(covered, [], "texts that cover others");
 
 		const expected = ["client", "vote for me?", "a=1", "got it", "leader"];
 		const missing = expected.filter((text) => !seen.includes(text));
 		equal(missing, [], "texts that were never drawn");
-		const areApart = rows.slice(1).every((top, i) => top - rows[i] >= 22.9);
-		truth(rows.length === 5 && areApart, `the rows are at ${rows}`);
+		const areSpaced = rows.slice(1).every((top, i) => top - rows[i] >= 22.9);
+		truth(rows.length === 5 && areSpaced, `the rows are at ${rows}`);
 	},
 	{ viewport: SMALL[0] },
 );
