@@ -36,14 +36,25 @@ set args --no-fork ={test}
 """
 
 
+def install(program: str, commands: str, env: dict[str, str]) -> None:
+    """Puts the test program and gdb's commands where launch.json expects them."""
+    OUT.mkdir(parents=True, exist_ok=True)
+    (OUT / "test").unlink(missing_ok=True)  # it may still be running
+    shutil.copy(program, OUT / "test")
+    for name, value in env.items():
+        commands += f"set environment {name}={value}\n"
+    (OUT / "test.gdb").write_text(commands, encoding="utf-8")
+
+
 def build_step(name: str, lang: str) -> str:
-    """Returns: why there is no program, or "" if there is one."""
+    """Returns: the error message, or "" if the program was built."""
     argv = ["gdb", *name.split()]
     course = courses.choose(argv)
     ids = options.parse(argv, course.table).ids
     if len(ids) != 1:
         return words.say(lang, "gdb-which")
     step = ids[0]
+
     reference = course.reference(own=True)
     build = courses.build(course, "", lambda: print(words.say(lang, "waiting")))
     with course.case(course.read(), RAFT_C, reference, lang, ids, build, own_outside=True) as case:
@@ -51,26 +62,19 @@ def build_step(name: str, lang: str) -> str:
         result = case.result.steps[step]
         if case.program is None or result.diagnostics:
             return "\n".join(line for line in (result.reason, result.diagnostics, "FAIL") if line)
+
         test, fails = debugger.choose_test(case, step)
         blank = case.source.blanks[step]
-        place = f"{blank.file}:{blank.first if blank.first <= blank.last else blank.ends}"
-        env = {k: v for k, v in case.program.env.items() if os.environ.get(k) != v} | {
-            "RAFTLAB_STUDENT": step
-        }
-        OUT.mkdir(parents=True, exist_ok=True)
-        (OUT / "test").unlink(missing_ok=True)  # it may still be running
-        shutil.copy(case.program.path, OUT / "test")
-    bit = 1 << [row.id for row in reference.source.table].index(step)
-    (OUT / "test.gdb").write_text(
-        COMMANDS.format(top=TOP, place=place, bit=bit, test=test)
-        + "".join(f"set environment {k}={v}\n" for k, v in env.items()),
-        encoding="utf-8",
-    )
-    print(
-        words.say(
-            lang, "gdb-fails" if fails else "gdb-passes", name=blank.name, test=test, place=place
-        )
-    )
+        line = blank.first if blank.first <= blank.last else blank.ends
+        place = f"{blank.file}:{line}"
+        all_ids = [row.id for row in reference.source.table]
+        commands = COMMANDS.format(top=TOP, place=place, bit=1 << all_ids.index(step), test=test)
+        env = {k: v for k, v in case.program.env.items() if os.environ.get(k) != v}
+        env["RAFTLAB_STUDENT"] = step
+        install(case.program.path, commands, env)
+
+    key = "gdb-fails" if fails else "gdb-passes"
+    print(words.say(lang, key, name=blank.name, test=test, place=place))
     return ""
 
 

@@ -27,18 +27,18 @@ def question(kind, seed, topic, run=""):
     options = [Option(both(f"option {n}"), n == 2, both(f"reason {n}")) for n in (1, 2, 3)]
     logs = [Log(both("node 1"), 1, [1, 1, 3]), Log(both("node 22"), 3, [3, 10])]
     return Question(
-        kind,
-        seed,
-        topic,
-        [both("situation")],
-        logs,
-        both("why?"),
-        options,
-        [both("event")],
-        run,
-        0,
-        [both("rule 1."), both("rule 2.")],
-        FollowUp(both("And if?"), both("Then no reason.")),
+        kind=kind,
+        seed=seed,
+        topic=topic,
+        situation=[both("situation")],
+        logs=logs,
+        ask=both("why?"),
+        options=options,
+        explanation=[both("event")],
+        run=run,
+        setup_actions=0,
+        conventions=[both("rule 1."), both("rule 2.")],
+        follow_up=FollowUp(both("And if?"), both("Then no reason.")),
     )
 
 
@@ -70,13 +70,10 @@ class Asking(unittest.TestCase):
         return out.read()
 
     def test_right_and_wrong_answers_get_reasons(self):
-        self.assertRegex(
-            self.asked(typed=b"b\n"),
-            r"(?s)rule 1. rule 2.*Right\.\nreason 2\n.*  - event\n\nAnd if",
-        )
-        self.assertIn(
-            "No, not c.\nreason 3\n\nThe answer is b: option 2\nreason 2\n", self.asked(typed=b"c")
-        )
+        output = self.asked(typed=b"b\n")
+        self.assertRegex(output, r"(?s)rule 1. rule 2.*Right\.\nreason 2\n.*  - event\n\nAnd if")
+        output = self.asked(typed=b"c")
+        self.assertIn("No, not c.\nreason 3\n\nThe answer is b: option 2\nreason 2\n", output)
 
     def test_logs_are_aligned_by_index(self):
         self.assertIn(
@@ -96,7 +93,8 @@ class Asking(unittest.TestCase):
             self.assertNotIn("reason", output)
 
     def test_ctrl_c(self):
-        stdin = mock.Mock(**{"buffer.readline.side_effect": KeyboardInterrupt})
+        stdin = mock.Mock()
+        stdin.buffer.readline.side_effect = KeyboardInterrupt
         self.assertTrue(self.asked(typed=stdin, status=130).endswith("skips): \n"))
 
     def test_each_try_gives_another_question(self):
@@ -121,16 +119,22 @@ class Asking(unittest.TestCase):
 
     def with_blanks(self, **texts):
         reference = COURSE.reference()
-        return mock.patch.object(
-            type(COURSE), "read", return_value=reference.source.graft(reference.texts | texts)
-        )
+        text = reference.source.graft(reference.texts | texts)
+        return mock.patch.object(type(COURSE), "read", return_value=text)
 
     def test_a_step_must_pass_first(self):
         with self.with_blanks(r2="\n"):
             self.assertIn("r2 has not passed yet", self.asked("r2", status=1))
 
     def test_the_question_is_about_the_students_code(self):
-        code = '\nputs("seen: 1");\nif (r)\n\tr->election_elapsed += /* one */\n\t\t1;\nelse\n\treturn;\n'
+        code = (
+            '\nputs("seen: 1");\n'
+            "if (r)\n"
+            "\tr->election_elapsed += /* one */\n"
+            "\t\t1;\n"
+            "else\n"
+            "\treturn;\n"
+        )
         with self.with_blanks(e1=code):
             output = self.asked("e1", typed=b"a\n")
         self.assertRegex(output, r"without `r->election_elapsed \+= 1;` in line \d+\?")
@@ -149,12 +153,10 @@ class Asking(unittest.TestCase):
                 found = ask.about_step(COURSE, step, ask.Terminal("en"))
             self.assertTrue(found)
             for one in found:
-                text = one.ask["en"] + next(
-                    option.text["en"] for option in one.options if option.is_right
-                )
-                self.assertFalse(
-                    [pair for pair in pairs if all(word in text for word in pair)], text
-                )
+                right = next(option for option in one.options if option.is_right)
+                text = one.ask["en"] + right.text["en"]
+                for code, words in pairs:
+                    self.assertFalse(code in text and words in text, text)
 
     @testing.thorough("it builds the simulator")
     def test_the_timeline_runs_on_the_reference(self):

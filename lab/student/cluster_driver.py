@@ -10,7 +10,6 @@ line of JSON."""
 
 import hashlib
 import http.client
-import itertools
 import json
 import os
 import sys
@@ -38,8 +37,9 @@ def peer_url(host: Host) -> str:
 
 
 def member_id(host: Host) -> int:
-    """As membership_member_id()."""
-    return int.from_bytes(hashlib.sha1((peer_url(host) + TOKEN).encode()).digest()[:8], "big")
+    """Computes the id as the server's membership_member_id() does."""
+    digest = hashlib.sha1((peer_url(host) + TOKEN).encode()).digest()
+    return int.from_bytes(digest[:8], "big")
 
 
 class Driver:
@@ -59,63 +59,63 @@ class Driver:
             host.link_to_driver().delay_ns = ANSWER_DELAY_NS
 
     def links(self, one: str, other: str) -> list[simulation.Link]:
-        return [
-            self.hosts[to].link_from(self.hosts[sender])
-            for to, sender in itertools.permutations((one, other))
-        ]
+        """Both directions between two members."""
+        first = self.hosts[one]
+        second = self.hosts[other]
+        return [first.link_from(second), second.link_from(first)]
 
     def run(self) -> None:
         """Returns when gdb has closed stdin."""
-        write(
-            {
-                "pid": os.getpid(),
-                "folder": os.getcwd(),
-                "delays": DELAY_NS,
-                "ids": {name: member_id(host) for name, host in self.hosts.items()},
-            }
-        )
+        ids = {name: member_id(host) for name, host in self.hosts.items()}
+        write({"pid": os.getpid(), "folder": os.getcwd(), "delays": DELAY_NS, "ids": ids})
         self.start(*self.hosts)
+
         while True:
             write(self.report)
             self.report = {}
-            os.getsid(0)
+            os.getsid(0)  # gdb's breakpoint
+
             lines = sys.stdin.buffer.read()
-            if lines == b"":
-                return
-            for line in (lines or b"").splitlines():
-                name, *args = json.loads(line)
-                getattr(self, name)(*args)
-            if not lines:
+            if lines is None:  # stdin does not block, and has no action
                 simulation.wait_for_interrupt(CHECKPOINT_NS)
+                continue
+            if not lines:
+                return
+            for line in lines.splitlines():
+                name, *args = json.loads(line)
+                action = getattr(self, name)
+                action(*args)
 
     def start(self, *names: str) -> None:
         """Reports the ids of the new processes, and waits for a line: gdb has then attached to
         them."""
-        write({name: self.start_member(self.hosts[name]) for name in names})
+        pids = {}
+        for name in names:
+            pids[name] = self.start_member(self.hosts[name])
+        write(pids)
+
         os.set_blocking(0, True)
         sys.stdin.buffer.readline()
         os.set_blocking(0, False)
 
     def start_member(self, host: Host) -> int:
-        """Without pre-vote, an election is that of the paper."""
+        """Returns: the process id. Pre-vote is off, so that elections follow the paper."""
         client_url = f"http://{host.address}:{CLIENT_PORT}"
         cluster = ",".join(f"{member.name}={peer_url(member)}" for member in self.hosts.values())
-        host.start(
-            [
-                self.etcd,
-                f"--name={host.name}",
-                f"--data-dir={host.disk}",
-                "--log-level=error",
-                "--pre-vote=false",
-                f"--listen-client-urls={client_url}",
-                f"--advertise-client-urls={client_url}",
-                f"--listen-peer-urls={peer_url(host)}",
-                f"--initial-advertise-peer-urls={peer_url(host)}",
-                f"--initial-cluster={cluster}",
-                f"--initial-cluster-token={TOKEN}",
-            ],
-            {"SIMULATION_PTRACE": "1"},
-        )
+        command = [
+            self.etcd,
+            f"--name={host.name}",
+            f"--data-dir={host.disk}",
+            "--log-level=error",
+            "--pre-vote=false",
+            f"--listen-client-urls={client_url}",
+            f"--advertise-client-urls={client_url}",
+            f"--listen-peer-urls={peer_url(host)}",
+            f"--initial-advertise-peer-urls={peer_url(host)}",
+            f"--initial-cluster={cluster}",
+            f"--initial-cluster-token={TOKEN}",
+        ]
+        host.start(command, {"SIMULATION_PTRACE": "1"})
         return host.pid
 
     def kill(self, name: str) -> None:
@@ -147,7 +147,7 @@ def write(report: dict[str, Any]) -> None:
 
 def main(args: Sequence[str]) -> int:
     simulation.preload()
-    # Addresses then repeat, too. Some containers forbid this.
+    # Without randomization, each run has the same addresses. Some containers forbid this.
     simulation.native.personality(ADDR_NO_RANDOMIZE)
     try:
         simulation.run(SEED, lambda: Driver(args[0]).run())

@@ -21,15 +21,19 @@ from lab.base import testing
 
 TOP = Path(testing.TOP)
 SECONDS = 300  # for a command, on a machine that has much else to do
+CTRL_C = b"\3"
+CTRL_D = b"\4"
 PROMPT = re.compile(r"\(gdb( [abc])?\) $")
 NOISE = r"\[(New|Switching|Thread|Inferior)|Python Exception|Traceback|Program stopped|warning"
 # Replication Step3 gets these mistakes. The value of a put chooses one.
 STEP3 = "\t\traft_handle_append_entries(r, m);\n\t\t/* RaftLab"
 MISTAKES = """\
-#define HAS(text) (m->entries.len && memmem(m->entries.v[0].data, m->entries.v[0].len, text, strlen(text)))
+#define HAS(text) \
+(m->entries.len && memmem(m->entries.v[0].data, m->entries.v[0].len, text, strlen(text)))
 if (HAS("=crash")) *(volatile int *)8 = 1;
 if (HAS("=loop")) for (;;) r->lead = m->from;
-if (HAS("=flood")) for (;;) raft_send(r, &(struct raft_message){.to = m->from, .type = MSG_APP_RESP});
+if (HAS("=flood")) for (;;) \
+raft_send(r, &(struct raft_message){.to = m->from, .type = MSG_APP_RESP});
 if (HAS("=panic")) raft_send(r, &(struct raft_message){.to = m->from, .type = MSG_VOTE});
 if (HAS("=nobody")) raft_send(r, &(struct raft_message){.to = 7, .type = MSG_APP_RESP});
 if (HAS("=local")) raft_send(r, &(struct raft_message){.to = m->from, .type = MSG_BEAT});
@@ -45,29 +49,17 @@ def make_tree(top, old, new):
         (top / name).symlink_to(TOP / name)
     (top / "Makefile").write_text("bin/etcd build/libsimulation.so:\n")
     (top / "bin").mkdir()
+
     text = (TOP / "raft/raft.c").read_text()
     assert text.count(old) == 1
     (top / "raft/raft.c").write_text(text.replace(old, new))
-    libraries = re.search(r"^SERVER_LIBS := (.*)", (TOP / "Makefile").read_text(), re.M)[1].split()
-    subprocess.run(
-        [
-            "cc",
-            "-g",
-            "-w",
-            "-I.",
-            "-D_GNU_SOURCE",
-            "-o",
-            "bin/etcd",
-            "-Wl,--allow-multiple-definition",
-            "raft/raft.c",
-            "build/obj/server/main.o",
-            "build/libraft_debug.o",
-            "build/libserver.a",
-            *libraries,
-        ],
-        cwd=top,
-        check=True,
-    )
+
+    makefile = (TOP / "Makefile").read_text()
+    libraries = re.search(r"^SERVER_LIBS := (.*)", makefile, re.M)[1].split()
+    flags = ["-g", "-w", "-I.", "-D_GNU_SOURCE", "-Wl,--allow-multiple-definition"]
+    objects = ["build/obj/server/main.o", "build/libraft_debug.o", "build/libserver.a"]
+    command = ["cc", *flags, "-o", "bin/etcd", "raft/raft.c", *objects, *libraries]
+    subprocess.run(command, cwd=top, check=True)
 
 
 class Terminal(unittest.TestCase):
@@ -103,9 +95,12 @@ class Terminal(unittest.TestCase):
 
     def read(self, until=PROMPT):
         data = b""
-        while not until.search(text := data.decode(errors="replace").replace("\r", "")):
-            self.assertTrue(select.select([self.terminal], [], [], SECONDS)[0], text)
+        text = ""
+        while not until.search(text):
+            readable, _, _ = select.select([self.terminal], [], [], SECONDS)
+            self.assertTrue(readable, text)
             data += os.read(self.terminal, 1 << 16)
+            text = data.decode(errors="replace").replace("\r", "")
         self.assertNotRegex(text, NOISE)
         return text
 
@@ -118,10 +113,9 @@ class Terminal(unittest.TestCase):
         return text
 
     def state(self):
-        return [
-            re.sub(r"0x\w+", "", self.type(command))
-            for command in ("raft-cluster", "backtrace", "raft-msgs")
-        ]
+        """The cluster, the stack and the messages as gdb shows them, without addresses."""
+        outputs = [self.type(command) for command in ("raft-cluster", "backtrace", "raft-msgs")]
+        return [re.sub(r"0x\w+", "", output) for output in outputs]
 
 
 class Commands(Terminal):
@@ -214,9 +208,8 @@ class Commands(Terminal):
         """c acknowledges the entry twice: at once, and when it learns of the commit."""
         self.start("r2")
         self.type("put k v")
-        self.type(
-            "break raft_send if r->id == $c && m->type == MSG_APP_RESP && r->raft_log.committed == m->index"
-        )
+        condition = "r->id == $c && m->type == MSG_APP_RESP && r->raft_log.committed == m->index"
+        self.type(f"break raft_send if {condition}")
         self.type("continue", "(gdb c)")
         self.type("raft-follow", "[a: c->a MsgAppResp")
         self.type("raft-node", "c: StateReplicate match=9")
@@ -233,7 +226,7 @@ class Commands(Terminal):
         self.type("python point = Waits('raft_bcast_heartbeat')")
         os.write(self.terminal, b"continue\n")
         self.read(re.compile("<<<"))
-        os.write(self.terminal, b"\3\n")
+        os.write(self.terminal, CTRL_C + b"\n")
         self.assertIn("Interrupted.", self.read())
         state = self.state()
         self.type("delete")
@@ -282,19 +275,25 @@ class Commands(Terminal):
             self.start("r2")
             pids = re.findall(r"process (\d+)", self.type("info inferiors"))
             folder = os.readlink(f"/proc/{pids[0]}/cwd")
-            self.assertEqual((4, True), (len(pids), os.path.exists(f"{folder}/a/member")))
-            if isinstance(ending, str):
-                os.write(self.terminal, b"quit\n" if ending == "quit" else b"\4")
+            self.assertEqual(4, len(pids))
+            self.assertTrue(os.path.exists(f"{folder}/a/member"))
+
+            if ending == "quit":
+                os.write(self.terminal, b"quit\n")
+            elif ending == "EOF":
+                os.write(self.terminal, CTRL_D)
             else:
-                os.kill(int(self.type("python print(os.getpid())").split()[0]), ending)
+                gdb_pid = int(self.type("python print(os.getpid())").split()[0])
+                os.kill(gdb_pid, ending)
             self.process.wait(SECONDS)
+
+            # A killed gdb cannot wait until the data is removed.
             until = time.monotonic() + (60 if ending == signal.SIGKILL else 0)
             while os.path.exists(folder) and time.monotonic() < until:
                 time.sleep(0.1)
             self.assertFalse(os.path.exists(folder), ending)
-            self.assertEqual(
-                [], [pid for pid in pids if os.path.exists(f"/proc/{pid}/exe")], ending
-            )
+            running = [pid for pid in pids if os.path.exists(f"/proc/{pid}/exe")]
+            self.assertEqual([], running, ending)
 
     def test_mistakes(self):
         self.start("r2")

@@ -15,14 +15,14 @@ from typing import Any
 
 from lab.base.words import say
 from lab.grader import options as command_line
-from lab.grader.blanks import SourceError
+from lab.grader.blanks import Blank, SourceError
 from lab.grader.build import Build
 from lab.grader.steps import TOP
 from lab.student import debugger
 
 PROGRAM = os.path.join("bin", "etcd")
 LIBRARY = os.path.join("build", "libsimulation.so")
-EACH_TICK = "e1"  # a stop in this step would interrupt the way of each request through a cluster
+EACH_TICK = "e1"  # this step runs at each tick, so it stops a cluster only during the start
 
 
 def main(command: str, args: Sequence[str], lang: str, course: Any) -> int:
@@ -36,59 +36,67 @@ def main(command: str, args: Sequence[str], lang: str, course: Any) -> int:
     if not debugger.is_there():
         print(say(lang, "tools-missing", tools="gdb", packages="gdb"))
         return 2
+
     try:
         found = course.source(course.read()).blanks
     except SourceError as error:
         print(str(error).replace(TOP + os.sep, ""))
         return 2
     blanks = [found[step.id] for step in course.table if step.id in found]
-    is_cluster = command == "gdb-cluster"
-    if not build(lang) or is_cluster and not build_library():
+    settings = blank_settings(blanks, options.ids)
+
+    if not build(lang):
         return 2
-    places = [
-        {"name": blank.name, "file": blank.file, "first": blank.first}
-        for blank in blanks
-        if blank.filled and (not options.ids or blank.id in options.ids)
-    ]
-    debug = debug_cluster if is_cluster else debug_node
-    debug(
-        lang,
-        {
-            "places": places,
-            "empty": [blank.name for blank in blanks if not blank.filled],
-            "only_at_start": [
-                blank.name for blank in blanks if blank.id == EACH_TICK and not options.ids
-            ],
-        },
-    )
+    if command == "gdb-cluster":
+        if not build_library():
+            return 2
+        debug_cluster(lang, settings)
+    else:
+        debug_node(lang, settings)
     return 0
+
+
+def blank_settings(blanks: list[Blank], chosen: Sequence[str]) -> dict[str, Any]:
+    """Describes the blanks for the script in gdb. chosen: the steps on the command line."""
+    places = []
+    empty = []
+    only_at_start = []
+    for blank in blanks:
+        if not blank.filled:
+            empty.append(blank.name)
+        elif not chosen or blank.id in chosen:
+            places.append({"name": blank.name, "file": blank.file, "first": blank.first})
+        if blank.id == EACH_TICK and not chosen:
+            only_at_start.append(blank.name)
+    return {"places": places, "empty": empty, "only_at_start": only_at_start}
+
+
+def succeeds(*command: str, quiet: bool = False) -> bool:
+    """Runs a command at the top of the tree, without the settings of an outer make."""
+    done = subprocess.run(command, cwd=TOP, env=Build().env, capture_output=quiet, check=False)
+    return done.returncode == 0
+
+
+def is_up_to_date() -> bool:
+    if not os.path.exists(os.path.join(TOP, PROGRAM)) or not shutil.which("make"):
+        return False
+    return succeeds("make", "-q", PROGRAM, quiet=True)
 
 
 def build(lang: str) -> bool:
     """Runs ./build.sh, unless the server is up to date. Returns: whether the server is up to date
     now."""
-    env = Build().env  # without the settings of an outer make
-    if (
-        os.path.exists(os.path.join(TOP, PROGRAM))
-        and shutil.which("make")
-        and subprocess.run(
-            ["make", "-q", PROGRAM], cwd=TOP, env=env, capture_output=True, check=False
-        ).returncode
-        == 0
-    ):
+    if is_up_to_date():
         return True
     print(say(lang, "gdb-server-builds"), flush=True)
-    if subprocess.run(["sh", "build.sh"], cwd=TOP, env=env, check=False).returncode == 0:
+    if succeeds("sh", "build.sh"):
         return True
     print(say(lang, "gdb-server-not-built"))
     return False
 
 
 def build_library() -> bool:
-    return (
-        subprocess.run(["make", "-s", LIBRARY], cwd=TOP, env=Build().env, check=False).returncode
-        == 0
-    )
+    return succeeds("make", "-s", LIBRARY)
 
 
 @contextlib.contextmanager
@@ -104,11 +112,8 @@ def reserved_port() -> Iterator[int]:
 def environment(lang: str, **settings: Any) -> dict[str, str]:
     """The environment of gdb. The settings of the student's other servers and clients do not
     apply."""
-    env = {
-        name: value
-        for name, value in os.environ.items()
-        if not name.startswith(("ETCD_", "ETCDCTL_"))
-    }
+    prefixes = ("ETCD_", "ETCDCTL_")
+    env = {name: value for name, value in os.environ.items() if not name.startswith(prefixes)}
     return env | debugger.for_script(lang, "gdb-", **settings)
 
 
@@ -123,7 +128,7 @@ def load(script: str) -> list[str]:
 
 
 def debug_node(lang: str, blanks: dict[str, Any]) -> None:
-    """Runs gdb. blanks: the `places` that get a breakpoint, and the names of the `empty` blanks."""
+    """Runs one node in gdb. blanks: the result of blank_settings()."""
     with (
         tempfile.TemporaryDirectory(prefix="raftlab.") as data,
         reserved_port() as port,
@@ -148,6 +153,7 @@ def debug_node(lang: str, blanks: dict[str, Any]) -> None:
 def debug_cluster(lang: str, blanks: dict[str, Any]) -> None:
     """As debug_node(). gdb starts the driver, and the driver starts the members."""
     driver = [sys.executable, "-B", "-m", "lab.student.cluster_driver", os.path.join(TOP, PROGRAM)]
-    commands = say(lang, "usage-gdb-cluster").split("\n\n", 2)[2]
+    # The usage lists the commands after its first two paragraphs.
+    _, _, commands = say(lang, "usage-gdb-cluster").split("\n\n", 2)
     env = environment(lang, driver=driver, top=TOP, help=commands, **blanks)
     debugger.in_terminal([*load("cluster-gdb.py"), "run"], [PROGRAM], TOP, env)

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`./raftLab_test.sh play [--watch] [--at ADDRESS] [FILE]`: writes a page in which the student
 plays with a cluster that runs their raft.c. With --watch, each save of raft.c rewrites the page,
-and the open page updates itself. With
---at, links to the published page show a picture."""
+and the open page updates itself. With --at, links to the published page show a picture."""
 
 import os
 import shutil
@@ -39,18 +38,15 @@ def build(out: str, watched: bool, lang: str, only_raft_c: bool = False, address
 
 def show(path: str) -> None:
     """Opens the page in a browser, if there is a screen."""
-    screen = sys.stdout.isatty() and (
-        os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY")
-    )
-    if screen and shutil.which("xdg-open"):
-        with open(os.devnull, "r+b") as nothing:
-            subprocess.Popen(
-                ["xdg-open", path],
-                stdin=nothing,
-                stdout=nothing,
-                stderr=nothing,
-                start_new_session=True,
-            )
+    has_screen = os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY")
+    if sys.stdout.isatty() and has_screen and shutil.which("xdg-open"):
+        subprocess.Popen(
+            ["xdg-open", path],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            start_new_session=True,
+        )
 
 
 def watch(out: str, lang: str, course: Any, address: str) -> None:
@@ -72,33 +68,46 @@ def interrupted(_number: int, _frame: FrameType | None) -> None:
     sys.exit(0)
 
 
-def main(argv: list[str], lang: str, course: Any) -> int:
-    """The exit status."""
-    if {"-h", "--help"} & set(argv):
-        print(say(lang, "usage-play"))
-        return 0
-    watched = "--watch" in argv
+def parse(argv: list[str], lang: str) -> tuple[str, str]:
+    """Returns: the page's path, and the address after --at. Raises UsageError."""
     address = ""
     names = [arg for arg in argv if arg != "--watch"]
     if "--at" in names:
         at = names.index("--at")
-        address = "".join(names[at + 1 : at + 2])
+        if at + 1 < len(names):
+            address = names[at + 1]
         if not address.startswith(("https://", "http://")):
             raise UsageError(say(lang, "play-address"))
         del names[at : at + 2]
+
     unknown = [name for name in names if name.startswith("-")] or names[1:]
     if unknown:
         raise UsageError(say(lang, "no-option", option=unknown[0]))
     out = os.path.abspath(names[0]) if names else os.path.join(TOP, PAGE)
-    if taken := in_the_way(out, watched, address):
+    return out, address
+
+
+def main(argv: list[str], lang: str, course: Any) -> int:
+    """Returns: the exit status."""
+    if "-h" in argv or "--help" in argv:
+        print(say(lang, "usage-play"))
+        return 0
+
+    watched = "--watch" in argv
+    out, address = parse(argv, lang)
+    taken = in_the_way(out, watched, address)
+    if taken:
         raise UsageError(say(lang, "play-in-the-way", file=taken))
+
     if sys.stdout.isatty():
         print(say(lang, "play-builds"), flush=True)
     written = build(out, watched, lang, address=address)
     if written:
-        near = os.path.relpath(out)
-        print(say(lang, "play-ready", file=out if near.startswith("..") else near), flush=True)
+        relative = os.path.relpath(out)
+        shown = out if relative.startswith("..") else relative
+        print(say(lang, "play-ready", file=shown), flush=True)
         show(out)
+
     if watched:
         signal.signal(signal.SIGINT, interrupted)
         try:

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """`./raftLab_test.sh reset STEP...`: gives a step its markers and its empty blank back."""
 
-import itertools
 import os
 import shutil
 import sys
@@ -16,33 +15,35 @@ from lab.grader.reference import NoReference
 from lab.grader.steps import TOP
 
 
+def back_up(name: str) -> str:
+    """Copies a file to FILE.~1~, FILE.~2~ and so on, as `cp -b` does. Returns: the copy's name."""
+    number = 1
+    while os.path.lexists(Path(TOP, f"{name}.~{number}~")):
+        number += 1
+    copy = f"{name}.~{number}~"
+    shutil.copy2(Path(TOP, name), Path(TOP, copy))
+    return copy
+
+
 def main(ids: Sequence[str], lang: str, course: InRaft) -> int:
-    """Returns the exit status. A changed file is copied first, to FILE.~1~, FILE.~2~ and so on, as
-    by `cp -b`."""
+    """Resets the steps, and keeps a copy of each file that changes. Returns: the exit status."""
     try:
         text = course.read()
-        empty = course.source(course.reference(own=True).solved(), course.table).emptied()
-        before, after = (
-            course.gather(one, lambda _: "")
-            for one in (text, course.edit.reset(text, empty, ids, lang))
-        )
+        solved = course.reference(own=True).solved()
+        empty = course.source(solved, course.table).emptied()
+        new_text = course.edit.reset(text, empty, ids, lang)
+        before = course.gather(text, lambda _: "")
+        after = course.gather(new_text, lambda _: "")
     except (SourceError, NoReference) as error:
         print(str(error).replace(TOP + os.sep, ""), file=sys.stderr)
         return 1
-    print(
-        say(
-            lang,
-            "reset-done",
-            steps=join(lang, [step.marker for step in course.table if step.id in ids]),
-        )
-    )
-    for name in (name for name in after if after[name] != before[name]):
-        copy = next(
-            path
-            for n in itertools.count(1)
-            if not os.path.lexists(Path(TOP, path := f"{name}.~{n}~"))
-        )
-        shutil.copy2(Path(TOP, name), Path(TOP, copy))
+
+    markers = [step.marker for step in course.table if step.id in ids]
+    print(say(lang, "reset-done", steps=join(lang, markers)))
+    for name in after:
+        if after[name] == before[name]:
+            continue
+        copy = back_up(name)
         Path(TOP, name).write_bytes(encode(after[name]))
         print(say(lang, "reset-copy", file=next_commands.path(copy)))
     return 0

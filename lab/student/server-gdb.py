@@ -50,35 +50,34 @@ class Node:
         """The raft thread begins."""
         self.server = gdb.parse_and_eval("(struct etcdserver *)arg")
         self.server.fetch_lazy()
-        gdb.parse_and_eval(
-            f"((struct etcdserver *){int(self.server)})->request_timeout_ns = {REQUEST_TIMEOUT_NS}"
-        )
-        # for the commands of raft-gdb.py
+        server = f"((struct etcdserver *){int(self.server)})"
+        gdb.parse_and_eval(f"{server}->request_timeout_ns = {REQUEST_TIMEOUT_NS}")
+        # The commands of raft-gdb.py use $rn.
         gdb.set_convenience_variable("rn", self.server["raft"]["node"])
         return False
+
+    def ready_message(self) -> str:
+        """Reports the end of the start, and the blanks that the node has not run yet."""
+        active = [blank for blank in self.blanks if blank.is_valid() and blank.enabled]
+        unreached = [blank.name for blank in active if blank.armed]
+        if not unreached:
+            return say("node-ready")
+        return say("node-unreached", names=listed(unreached)) + "\n" + say("node-ready")
 
     def on_tick(self) -> bool:
         """Returns: whether the student gets the prompt."""
         self.ticks += 1
+        is_waiting = self.request is not None or not self.ready
         if not self.ready and is_idle(self.server):
             self.ready = True
-            unreached = [
-                blank.name
-                for blank in self.blanks
-                if blank.armed and blank.is_valid() and blank.enabled
-            ]
-            self.pending_output = (
-                say("node-unreached", names=listed(unreached)) + "\n" if unreached else ""
-            )
-            self.pending_output += say("node-ready")
+            self.pending_output = self.ready_message()
         elif self.request and self.request.is_answered():
             self.pending_output = answer_text(self.request.answer())
             self.request = None
-        elif self.ticks >= MAX_TICKS and (self.request or not self.ready):
-            self.pending_output = say(
-                "node-no-answer" if self.request else "node-not-ready", ticks=self.ticks
-            )
-        elif self.ready and not self.request and is_idle(self.server):
+        elif is_waiting and self.ticks >= MAX_TICKS:
+            key = "node-no-answer" if self.request else "node-not-ready"
+            self.pending_output = say(key, ticks=self.ticks)
+        elif not is_waiting and is_idle(self.server):
             self.arm(True)  # for the request of another client
             if self.ticks == IDLE_TICKS:
                 print(say("node-runs", port=SETTINGS["port"]), flush=True)
@@ -108,11 +107,13 @@ class Node:
             raise gdb.GdbError(say("node-not-running"))
         if self.request:
             raise gdb.GdbError(say("node-busy"))
+
         if not self.ready:
             self.arm(False)
             gdb.execute("continue")
         if not self.ready:
             raise gdb.GdbError(say("node-not-sent"))
+
         try:
             self.request = Request("127.0.0.1", SETTINGS["port"], key, value)
         except OSError as error:
@@ -125,7 +126,7 @@ def main() -> None:
     keep_quiet()
     node = Node()
     Hook("etcdserver_raft_main", node.on_start)
-    # the server's own code, so it runs whatever the student has written
+    # This is the server's own code, so it runs whatever the student has written.
     Hook("raft_warnings_tick", node.on_tick)
     gdb.events.stop.connect(node.on_stop)
     gdb.events.exited.connect(node.on_exit)

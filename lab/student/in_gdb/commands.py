@@ -26,6 +26,19 @@ def count_of(text: str, usage: str) -> int:
     return int(text)
 
 
+def run_script(script: str) -> bool:
+    """Runs the `commands` of a breakpoint, except a final `continue`. Returns: whether they end
+    with one."""
+    lines = script.splitlines()
+    resumes = bool(lines) and lines[-1].strip() in RESUMES
+    if resumes:
+        lines.pop()
+    text = "\n".join(lines)
+    if text:
+        gdb.execute(text)
+    return resumes
+
+
 class Commands:
     def __init__(self) -> None:
         self.session = Session()
@@ -62,13 +75,15 @@ class Commands:
         return self.member(name)
 
     def set_variables(self) -> None:
-        """$rn is for the commands of raft-gdb.py."""
+        """Sets $r and $rn for the selected member. The commands of raft-gdb.py use $rn."""
         member = self.processes.current()
-        known = member is not None and member.has_raft()
-        gdb.set_convenience_variable(
-            "rn", member.server()["raft"]["node"] if member and known else None
-        )
-        gdb.set_convenience_variable("r", member.raft() if member and known else None)
+        node = None
+        raft = None
+        if member and member.has_raft():
+            node = member.server()["raft"]["node"]
+            raft = member.raft()
+        gdb.set_convenience_variable("rn", node)
+        gdb.set_convenience_variable("r", raft)
 
     def prompt(self, _old: str) -> str:
         self.session.before_prompt()
@@ -83,12 +98,13 @@ class Commands:
         session.history = []
         with session.without_breakpoints():
             session.start()
+
         for member in session.members.values():
             select_main_thread(member.inferior)
             RAFT_GDB.NAMES[member.id] = member.name
-            gdb.set_convenience_variable(
-                member.name, gdb.Value(member.id).cast(gdb.lookup_type("raft_id"))
-            )
+            id_ = gdb.Value(member.id).cast(gdb.lookup_type("raft_id"))
+            gdb.set_convenience_variable(member.name, id_)
+
         session.arm()
         if SETTINGS["empty"]:
             print(say("cluster-empty", names=listed(SETTINGS["empty"])))
@@ -103,16 +119,15 @@ class Commands:
     def proceed(self, count: str = "1") -> None:
         session = self.session
         ignored = count_of(count, "continue [COUNT]") - 1
-        for hit in session.event.breakpoints if ignored else ():
-            if hit.is_valid() and hit.visible and not isinstance(hit, Blank):
-                hit.ignore_count = ignored
+        if ignored:
+            for hit in session.event.breakpoints:
+                if hit.is_valid() and hit.visible and not isinstance(hit, Blank):
+                    hit.ignore_count = ignored
+
         self.remove_crashed()
         while True:
             self.run_to_next_stop()
-            *script, last = session.event.script.splitlines() or [""]
-            resumes = last.strip() in RESUMES
-            if text := "\n".join(script if resumes else [*script, last]):
-                gdb.execute(text)
+            resumes = run_script(session.event.script)
             if not resumes or session.watchdog.is_interrupted():
                 return
 
@@ -122,11 +137,30 @@ class Commands:
             reached = session.run(lambda: not session.waits_for_answer)
         elif session.ready:
             reached = session.run()
-        elif reached := session.run(session.is_quiet, asks=lambda: True):
-            session.notes.append(say("cluster-ready"))
+        else:
+            reached = session.run(session.is_quiet, asks=lambda: True)
+            if reached:
+                session.notes.append(say("cluster-ready"))
+
         if reached:
             session.focus = lambda: False  # the blanks wait for the next request or fault
         session.arrive(explained=reached)
+
+    def finish_start(self) -> None:
+        """Runs without a stop until the cluster is ready for a request."""
+        session = self.session
+        with session.without_breakpoints():
+            session.run(session.is_quiet, asks=lambda: True)
+        session.arrive(explained=session.ready)
+        if not session.ready:
+            raise gdb.GdbError(say("cluster-not-sent"))
+        session.settle()
+
+    def put(self, key: str, value: str, name: str | None = None) -> None:
+        self.request(key, value, name)
+
+    def get(self, key: str, name: str | None = None) -> None:
+        self.request(key, None, name)
 
     def request(self, key: str, value: str | None, name: str | None) -> None:
         session = self.session
@@ -138,13 +172,12 @@ class Commands:
         if not session.running():
             raise gdb.GdbError(say("cluster-none-runs"))
         if not session.ready:
-            with session.without_breakpoints():
-                session.run(session.is_quiet, asks=lambda: True)
-            session.arrive(explained=session.ready)
-            if not session.ready:
-                raise gdb.GdbError(say("cluster-not-sent"))
-            session.settle()
-        member = self.up(name) if name else session.leader() or session.running()[0]
+            self.finish_start()
+
+        if name:
+            member = self.up(name)
+        else:
+            member = session.leader() or session.running()[0]
         words = ["get", key] if value is None else ["put", key, value]
         session.record(shlex.join(words), [["request", member.name, key, value]])
         self.proceed()
@@ -175,12 +208,13 @@ class Commands:
         self.remove_crashed()
         if member.is_up():
             raise gdb.GdbError(say("cluster-is-running", member=name))
+
         with session.without_breakpoints(), Hook("etcdserver_raft_main", lambda: True):
             session.record(f"restart {name}", [["start", name]])
             if member.is_up():
                 session.run()
         if member.has_raft():
-            # the first line of the raft thread is of no interest
+            # The student need not see the first line of the raft thread.
             session.event.is_hidden = bool(session.event.signal)
             session.notes.append(say("cluster-is-running", member=name))
         session.arrive()
@@ -189,7 +223,8 @@ class Commands:
         text = say("cluster-is-paused" if paused else "cluster-is-running", member=name)
         if self.up(name).paused == paused:
             raise gdb.GdbError(text)
-        self.session.record(f"{'pause' if paused else 'resume'} {name}", [["pause", name, paused]])
+        verb = "pause" if paused else "resume"
+        self.session.record(f"{verb} {name}", [["pause", name, paused]])
         print(text)
 
     def cut(self, is_cut: bool, *names: str) -> None:
@@ -197,21 +232,20 @@ class Commands:
         members = {self.member(name) for name in names}
         if len(members) < len(names):
             raise gdb.GdbError(say("cluster-same"))
-        links = [
-            link(*pair)
-            for pair in itertools.combinations(self.session.members.values(), 2)
-            if members <= set(pair) and (is_cut or self.processes.is_cut(*pair))
-        ]
+
+        links = []
+        for pair in itertools.combinations(self.session.members.values(), 2):
+            if members.issubset(pair) and (is_cut or self.processes.is_cut(*pair)):
+                links.append(link(*pair))
         if not links:
             raise gdb.GdbError(say("cluster-not-cut"))
-        self.session.record(
-            " ".join(["cut" if is_cut else "heal", *names]),
-            [["cut", *pair, is_cut] for pair in links],
-        )
-        for pair in links:
-            print(
-                say("cluster-is-cut" if is_cut else "cluster-is-healed", one=pair[0], other=pair[1])
-            )
+
+        verb = "cut" if is_cut else "heal"
+        actions = [["cut", *ends, is_cut] for ends in links]
+        self.session.record(" ".join([verb, *names]), actions)
+        key = "cluster-is-cut" if is_cut else "cluster-is-healed"
+        for ends in links:
+            print(say(key, one=ends[0], other=ends[1]))
 
     # --- looking ---
 
@@ -222,24 +256,35 @@ class Commands:
             r = member.raft()
             log = r["raft_log"]
             last = int(log["unstable"]["offset"]) + int(log["unstable"]["entries"]["len"]) - 1
-            vote, leader = (RAFT_GDB.node_name(int(r[name])) for name in ("vote", "lead"))
-            return (
-                f"{RAFT_GDB.enum_name(r['state'], 'RAFT_STATE_'):9}  term {int(r['term'])}  vote {vote:4}  "
-                f"leader {leader:4}  last {last}  committed {int(log['committed'])}  applied {int(log['applied'])}"
-            )
+            role = RAFT_GDB.enum_name(r["state"], "RAFT_STATE_")
+            term = int(r["term"])
+            vote = RAFT_GDB.node_name(int(r["vote"]))
+            leader = RAFT_GDB.node_name(int(r["lead"]))
+            committed = int(log["committed"])
+            applied = int(log["applied"])
+        return (
+            f"{role:9}  term {term}  vote {vote:4}  leader {leader:4}  "
+            f"last {last}  committed {committed}  applied {applied}"
+        )
+
+    def faults_of(self, member: Member) -> list[str]:
+        faults = []
+        if member.paused:
+            faults.append(say("cluster-paused"))
+        members = self.session.members.values()
+        cuts = [other.name for other in members if self.processes.is_cut(member, other)]
+        if cuts:
+            faults.append(say("cluster-cut-from", members=", ".join(cuts)))
+        return faults
 
     def show_cluster(self) -> None:
-        members = self.session.members.values()
-        for member in members:
-            cuts = [other.name for other in members if self.processes.is_cut(member, other)]
-            remarks = [say("cluster-paused")] * member.paused
-            remarks += [say("cluster-cut-from", members=", ".join(cuts))] * bool(cuts)
-            mark = "*" if member is self.processes.current() and member.is_up() else " "
-            print(
-                f"{mark} {member.name}  {self.line_of(member)}"
-                + "".join(f"  ({text})" for text in remarks)
-            )
-        print(say("cluster-time", seconds=f"{self.processes.now_ns() / 1e9:.3f}"))
+        for member in self.session.members.values():
+            is_selected = member is self.processes.current() and member.is_up()
+            mark = "*" if is_selected else " "
+            faults = "".join(f"  ({text})" for text in self.faults_of(member))
+            print(f"{mark} {member.name}  {self.line_of(member)}{faults}")
+        seconds = self.processes.now_ns() / 1e9
+        print(say("cluster-time", seconds=f"{seconds:.3f}"))
 
     def select(self, name: str) -> None:
         self.with_raft(name).select()
@@ -274,6 +319,12 @@ class IdPrinter:
         return str(RAFT_GDB.node_name(int(self.value)))
 
 
+def printer_for(value: gdb.Value) -> IdPrinter | None:
+    if value.type.unqualified().name == "raft_id":
+        return IdPrinter(value)
+    return None
+
+
 def refuse_plain_kill() -> None:
     raise gdb.GdbError(say("cluster-usage", usage="kill a | kill b | kill c"))
 
@@ -290,6 +341,7 @@ def set_up_gdb() -> None:
     ):
         with contextlib.suppress(gdb.error):  # not every gdb has debuginfod
             gdb.execute("set " + setting)
+
     # The watchdog replaces the simulation's own check for endless loops, which uses SIGPROF.
     for handling in (
         f"{watchdog.SIGNAL.name} stop nopass",
@@ -298,26 +350,21 @@ def set_up_gdb() -> None:
         "SIGSEGV SIGBUS SIGFPE SIGILL nopass",
     ):
         gdb.execute("handle " + handling, to_string=True)
-    gdb.pretty_printers.append(
-        lambda value: IdPrinter(value) if value.type.unqualified().name == "raft_id" else None
-    )
+    gdb.pretty_printers.append(printer_for)
 
 
 def install() -> None:
     set_up_gdb()
     commands = Commands()
     add = commands.add
-    # gdb's own commands would start a member outside the simulation
+
+    # gdb's own commands would start a member outside the simulation.
     for name in ("run", "start", "starti"):
         Command(name, say("help-run"), commands.run)
     Command("raft-help", say("help-help"), lambda: print(SETTINGS["help"]))
     add("continue [COUNT]", "continue", commands.proceed, repeats=True)
-    add(
-        "put KEY VALUE [MEMBER]",
-        "put",
-        lambda key, value, name=None: commands.request(key, value, name),
-    )
-    add("get KEY [MEMBER]", "get", lambda key, name=None: commands.request(key, None, name))
+    add("put KEY VALUE [MEMBER]", "put", commands.put)
+    add("get KEY [MEMBER]", "get", commands.get)
     add("raft-follow [MEMBER]", "follow", commands.follow, repeats=True)
     add("raft-back [COUNT]", "back", commands.back, repeats=True)
     add("raft-cluster", "cluster", commands.show_cluster)
@@ -327,11 +374,13 @@ def install() -> None:
     add("resume MEMBER", "resume", functools.partial(commands.pause, False))
     add("cut MEMBER [MEMBER]", "cut", functools.partial(commands.cut, True))
     add("heal [MEMBER] [MEMBER]", "heal", functools.partial(commands.cut, False))
+
     # `kill a` is a subcommand of gdb's own `kill`, since we need its `kill inferiors`.
     for name in NAMES:
         add(f"kill {name}", "kill", functools.partial(commands.kill, name))
     Command("lab-plain-kill", say("help-kill"), refuse_plain_kill)
     gdb.execute("define hook-kill\nlab-plain-kill\nend")
+
     for original in (RAFT_GDB.RaftNode, RAFT_GDB.RaftLog, RAFT_GDB.RaftMsgs):
         commands.accept_member(original)
     gdb.prompt_hook = commands.prompt

@@ -20,7 +20,10 @@ def say(key: str, **names: Any) -> str:
 
 
 def listed(names: list[str]) -> str:
-    return ", ".join(names[:NAMES_SHOWN]) + (", ..." if names[NAMES_SHOWN:] else "")
+    shown = names[:NAMES_SHOWN]
+    if len(names) > NAMES_SHOWN:
+        shown.append("...")
+    return ", ".join(shown)
 
 
 def answer_text(answer: dict[str, Any]) -> str:
@@ -32,17 +35,19 @@ def answer_text(answer: dict[str, Any]) -> str:
 
 def is_idle(server: gdb.Value) -> bool:
     """Whether a struct etcdserver admits clients, and has applied all of its log."""
+    if not server["logged_ready"]:
+        return False
     log = server["raft"]["node"]["raft"]["raft_log"]
-    return (
-        bool(server["logged_ready"])
-        and int(log["unstable"]["entries"]["len"]) == 0
-        and int(log["applied"]) == int(log["unstable"]["offset"]) - 1
-    )
+    if int(log["unstable"]["entries"]["len"]) != 0:
+        return False
+    last_index = int(log["unstable"]["offset"]) - 1
+    return int(log["applied"]) == last_index
 
 
 class Blank(gdb.Breakpoint):
-    """The breakpoint of a blank. It stops once, until it is armed again. applies: whether it may
-    stop now."""
+    """The breakpoint of a blank. It stops once, until it is armed again.
+
+    applies: tells whether it may stop now."""
 
     def __init__(self, name: str, place: str, applies: Callable[[], bool]) -> None:
         super().__init__(place)
@@ -90,17 +95,18 @@ class Hook(gdb.Breakpoint):
 
 
 class Command(gdb.Command):
-    """A command that passes its words to a function. usage: such as "put KEY VALUE [MEMBER]"; the
-    name is its words in lower case. repeats: whether an empty line runs the command again."""
+    """A command that passes its words to a function.
+
+    usage: such as "put KEY VALUE [MEMBER]". The words in lower case are the command's name.
+    repeats: whether an empty line runs the command again."""
 
     def __init__(
         self, usage: str, text: str, function: Callable[..., None], repeats: bool = False
     ) -> None:
         self.__doc__ = f"{text}\nUsage: {usage}"  # for `help`
         words = usage.split()
-        super().__init__(
-            " ".join(filter(str.islower, words)), gdb.COMMAND_RUNNING, gdb.COMPLETE_NONE
-        )
+        name = " ".join(word for word in words if word.islower())
+        super().__init__(name, gdb.COMMAND_RUNNING, gdb.COMPLETE_NONE)
         self.parameters = [word for word in words if word.isupper()]
         self.usage = usage
         self.function = function
@@ -109,16 +115,18 @@ class Command(gdb.Command):
     def invoke(self, argument: str, _from_tty: bool) -> None:
         if not self.repeats:
             self.dont_repeat()
-        usage = gdb.GdbError(
-            say("node-usage" if "KEY" in self.parameters else "cluster-usage", usage=self.usage)
-        )
         try:
             args = shlex.split(argument)
         except ValueError:
-            raise usage from None
-        if not sum(word[0] != "[" for word in self.parameters) <= len(args) <= len(self.parameters):
-            raise usage
+            raise self.usage_error() from None
+        required = [word for word in self.parameters if not word.startswith("[")]
+        if not len(required) <= len(args) <= len(self.parameters):
+            raise self.usage_error()
         self.function(*args)
+
+    def usage_error(self) -> gdb.GdbError:
+        key = "node-usage" if "KEY" in self.parameters else "cluster-usage"
+        return gdb.GdbError(say(key, usage=self.usage))
 
 
 def keep_quiet() -> None:

@@ -14,6 +14,7 @@ import gdb
 from lab.student.in_gdb.processes import Member, frames, source_of
 
 PAGE_BYTES = 4096  # Linux moves code by whole pages
+MAX_FRAMES = 12  # whose variables are compared
 NUMBER_TYPES = (gdb.TYPE_CODE_INT, gdb.TYPE_CODE_ENUM, gdb.TYPE_CODE_BOOL)
 
 
@@ -27,6 +28,7 @@ class Position:
 
 
 def mappings(pid: int) -> Iterator[tuple[int, int, str]]:
+    """Yields the first address, the end and the file's name of each mapping of a process."""
     with open(f"/proc/{pid}/maps", encoding="utf-8", errors="surrogateescape") as file:
         for line in file:
             addresses, *_, name = line.rstrip("\n").split(maxsplit=5)
@@ -35,7 +37,17 @@ def mappings(pid: int) -> Iterator[tuple[int, int, str]]:
 
 
 def base_of(member: Member, file: str) -> int:
-    return next((low for low, _, name in mappings(member.inferior.pid) if name == file), 0)
+    for low, _, name in mappings(member.inferior.pid):
+        if name == file:
+            return low
+    return 0
+
+
+def file_at(member: Member, address: int) -> str:
+    for low, high, name in mappings(member.inferior.pid):
+        if low <= address < high:
+            return name
+    return ""
 
 
 def stack() -> list[int]:
@@ -54,38 +66,63 @@ def numbers(value: gdb.Value) -> Iterator[int]:
             yield from numbers(value[field])
 
 
-def variables_of(frame: gdb.Frame, arguments: bool) -> Iterator[int]:
-    """The arguments, or the local variables that are declared above the current line."""
+def symbols_of(frame: gdb.Frame) -> Iterator[gdb.Symbol]:
+    """The symbols in scope, from the innermost block to that of the function."""
     block = frame.block()
-    line = frame.find_sal().line
     while block is not None and not block.is_static:
-        for symbol in block:
-            if arguments and symbol.is_argument and symbol.name == "m":
-                yield from numbers(symbol.value(frame).dereference())
-            elif symbol.is_argument if arguments else symbol.is_variable and symbol.line < line:
-                if symbol.type.strip_typedefs().code in NUMBER_TYPES:
-                    yield from numbers(symbol.value(frame))
-        block = None if block.function else block.superblock
+        yield from block
+        if block.function:
+            return
+        block = block.superblock
+
+
+def is_number(symbol: gdb.Symbol) -> bool:
+    return symbol.type.strip_typedefs().code in NUMBER_TYPES
+
+
+def arguments_of(frame: gdb.Frame) -> Iterator[int]:
+    """The integer arguments, and the integers in the message m."""
+    for symbol in symbols_of(frame):
+        if not symbol.is_argument:
+            continue
+        if symbol.name == "m":
+            yield from numbers(symbol.value(frame).dereference())
+        elif is_number(symbol):
+            yield from numbers(symbol.value(frame))
+
+
+def locals_of(frame: gdb.Frame) -> Iterator[int]:
+    """The local integers that are declared above the current line."""
+    line = frame.find_sal().line
+    for symbol in symbols_of(frame):
+        if symbol.is_variable and symbol.line < line and is_number(symbol):
+            yield from numbers(symbol.value(frame))
 
 
 def variables(member: Member) -> list[list[int]]:
     """Two lists: the struct raft and the arguments in raft.c; the local variables in raft.c."""
-    found: list[list[int]] = [
-        list(numbers(member.raft().dereference())) if member.has_raft() else [],
-        [],
-    ]
-    for frame in frames(most=12):
+    state: list[int] = []
+    local: list[int] = []
+    if member.has_raft():
+        state += numbers(member.raft().dereference())
+    for frame in frames(most=MAX_FRAMES):
         try:
             if source_of(frame) == "raft/raft.c":
-                found[0] += variables_of(frame, arguments=True)
-                found[1] += variables_of(frame, arguments=False)
+                state += arguments_of(frame)
+                local += locals_of(frame)
         except (gdb.error, RuntimeError):
             pass  # for example, m is not set before the function's first line
-    return found
+    return [state, local]
 
 
 def position_of(member: Member, now_ns: int) -> Position:
     """Requires: the thread that has stopped is selected."""
     pc = int(gdb.newest_frame().pc())
-    file = next((name for low, high, name in mappings(member.inferior.pid) if low <= pc < high), "")
-    return Position(now_ns, file, pc - base_of(member, file), stack(), variables(member))
+    file = file_at(member, pc)
+    return Position(
+        now_ns=now_ns,
+        file=file,
+        offset=pc - base_of(member, file),
+        stack=stack(),
+        variables=variables(member),
+    )

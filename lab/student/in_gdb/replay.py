@@ -10,24 +10,29 @@ from typing import Any
 import gdb
 
 from lab.student.in_gdb.common import Hook, say
-from lab.student.in_gdb.position import base_of, stack, variables
-from lab.student.in_gdb.processes import select_main_thread
+from lab.student.in_gdb.position import Position, base_of, stack, variables
+from lab.student.in_gdb.processes import Member, select_main_thread
 from lab.student.in_gdb.session import Session, Stop
 
-MAX_ROUNDS = 300  # of a loop, in which a stop is looked for
+MAX_ROUNDS = 300  # the search for a stop gives up after so many rounds of a loop
+NO_DEADLINE_NS = 1 << 63
 
 
 def go_back(session: Session, count: int) -> None:
-    """Raises gdb.GdbError."""
+    """Returns to the stop that was `count` stops ago. Raises gdb.GdbError."""
     if count >= len(session.history):
         raise gdb.GdbError(say("back-first", count=len(session.history) - 1))
+
     history = session.history[:-count]
     target = history[-1]
-    undone = [command for stop in session.history[-count - 1 :] for command in stop.commands]
+    undone = list(target.commands)
+    for later in session.history[-count:]:
+        undone += later.commands
     session.history = history
     target.actions = []
     target.commands = []
-    addresses = [member.server_address for member in session.members.values()]
+
+    addresses = {member: member.server_address for member in session.members.values()}
     with session.without_breakpoints():
         # A variable that has no value yet can differ between two runs. So each try compares fewer
         # variables.
@@ -35,31 +40,35 @@ def go_back(session: Session, count: int) -> None:
             missed = replay(session, history, compared)
             if missed is None or session.watchdog.is_interrupted():
                 break
-    if any(
-        old != member.server_address
-        for old, member in zip(addresses, session.members.values())
-        if old and member.server_address
-    ):
+    if any(has_new_address(member, old) for member, old in addresses.items()):
         delete_watchpoints()
-    session.notes = [say("back-undone", commands="; ".join(undone))] if undone else []
+
+    session.notes = []
+    if undone:
+        session.notes.append(say("back-undone", commands="; ".join(undone)))
     stop = target if missed is None else history[missed]
     session.focus = stop.focus
     session.ready = stop.ready
-    for blank, armed in zip(session.blanks, stop.armed):
+    for blank, armed in zip(session.blanks, stop.armed, strict=True):
         blank.armed = armed
+
     if missed is not None:
         session.history = history[:missed]
-        session.notes.append(
-            say("cluster-interrupted" if session.watchdog.is_interrupted() else "back-differs")
-        )
+        key = "cluster-interrupted" if session.watchdog.is_interrupted() else "back-differs"
+        session.notes.append(say(key))
         session.arrive(explained=True)
         return
     session.has_moved = False
     session.show(shows_table=True)
 
 
+def has_new_address(member: Member, old: int) -> bool:
+    """Whether the member's server exists in both runs, at different addresses."""
+    return old != 0 and member.server_address not in (0, old)
+
+
 def delete_watchpoints() -> None:
-    """For a run with other addresses."""
+    """Watchpoints are useless in a run with other addresses."""
     for point in gdb.breakpoints():
         if point.visible and point.expression:
             print(say("back-watchpoint", number=point.number))
@@ -71,18 +80,21 @@ def needed(history: list[Stop]) -> list[int]:
     indexes = []
     turn = None
     for index, stop in reversed(list(enumerate(history))):
-        own_turn = stop.position and stop.position.now_ns
-        if stop is history[-1] or stop.actions or stop.signal or own_turn and own_turn == turn:
+        own_turn = stop.position.now_ns if stop.position else None
+        is_in_needed_turn = bool(own_turn) and own_turn == turn
+        if stop is history[-1] or stop.actions or stop.signal or is_in_needed_turn:
             indexes.append(index)
             turn = own_turn
     return indexes[::-1]
 
 
 def replay(session: Session, history: list[Stop], compared: int) -> int | None:
-    """compared: how many lists of Position.variables must be equal.
+    """Repeats the history in a new simulation.
+
+    compared: how many lists of Position.variables must be equal.
     Returns: the index of the stop that was not reached, or None."""
     session.start()
-    session.deadline_ns = 1 << 63
+    session.deadline_ns = NO_DEADLINE_NS
     for index in needed(history):
         if not reach(session, history[index], compared):
             return index
@@ -102,20 +114,30 @@ def write(session: Session, name: str, server_address: int, address: int, data: 
 
 
 def reach(session: Session, stop: Stop, compared: int) -> bool:
-    processes = session.processes
-    if processes.checkpoints < stop.checkpoints and not session.run(
-        lambda: processes.checkpoints >= stop.checkpoints
-    ):
-        return False
+    """Runs to a stop of the history. Returns: whether it was reached."""
+
+    def has_passed_checkpoints() -> bool:
+        return session.processes.checkpoints >= stop.checkpoints
+
+    if not has_passed_checkpoints():
+        reached = session.run(has_passed_checkpoints)
+        if not reached:
+            return False
     if not stop.position:
         return True
+
     member = session.members[stop.member]
-    position = stop.position
     if not member.is_up():
         return False
     if stop.signal:
         session.run(lambda: True)
         return session.event.member is member and session.event.signal == stop.signal
+    return reach_position(session, member, stop.position, compared)
+
+
+def reach_position(session: Session, member: Member, position: Position, compared: int) -> bool:
+    """Runs to a position before the next checkpoint. Returns: whether it was reached."""
+    processes = session.processes
     rounds = 0
     if session.event.signal:
         compared = 0  # the watchdog stops an endless loop in another round each time
@@ -130,12 +152,14 @@ def reach(session: Session, stop: Stop, compared: int) -> bool:
 
     def ends_search() -> bool:
         nonlocal rounds
-        rounds += processes.now_ns() == position.now_ns
+        if processes.now_ns() == position.now_ns:
+            rounds += 1
         return is_there() or rounds > MAX_ROUNDS
 
     if compared and session.event.member is member and is_there():
         return True  # for example, `step` has entered an inlined function
     select_main_thread(member.inferior)
-    with Hook(f"*{base_of(member, position.file) + position.offset}", ends_search):
+    address = base_of(member, position.file) + position.offset
+    with Hook(f"*{address}", ends_search):
         session.run(lambda: True)
     return session.event.member is member and is_there()

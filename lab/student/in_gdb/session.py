@@ -62,9 +62,7 @@ class Session:
         self.blanks = break_in_blanks(lambda: self.focus is None or self.focus())
         self.processes = Processes(self.on_checkpoint)
         self.members = self.processes.members
-        self.watchdog = watchdog.Watchdog(
-            lambda: [member.ptid for member in self.members.values() if member.ptid[0]]
-        )
+        self.watchdog = watchdog.Watchdog(self.raft_threads)
         self.history: list[Stop] = []
         self.event = Event()
         self.has_moved = False  # since the last arrive()
@@ -76,10 +74,16 @@ class Session:
         self.deadline_ns = 0
         self.wants_checkpoint: Callable[[], bool] = lambda: False
         self.exit_hook = Hook("log_exit", lambda: True)
+
         gdb.events.cont.connect(self.on_resume)
         gdb.events.stop.connect(self.on_stop)
         gdb.events.exited.connect(self.on_exit)
         gdb.events.memory_changed.connect(self.on_write)
+
+    def raft_threads(self) -> list[tuple[int, int]]:
+        """(pid, tid) of each member's raft thread."""
+        threads = [member.ptid for member in self.members.values()]
+        return [(pid, tid) for pid, tid in threads if pid]
 
     # --- events of gdb ---
 
@@ -93,9 +97,9 @@ class Session:
         hits = list(getattr(event, "breakpoints", ()))
         signal = "exit" if self.exit_hook in hits else getattr(event, "stop_signal", "")
         member = self.processes.current()
-        self.event = Event(
-            member if member and member.is_up() else None, hits, signal, self.is_silent
-        )
+        if member and not member.is_up():
+            member = None
+        self.event = Event(member=member, breakpoints=hits, signal=signal, is_hidden=self.is_silent)
 
     def on_exit(self, event: gdb.ExitedEvent) -> None:
         for member in self.members.values():
@@ -111,9 +115,8 @@ class Session:
         member = self.processes.current()
         if member and self.history and not self.has_moved:
             data = member.inferior.read_memory(event.address, event.length)
-            self.history[-1].actions.append(
-                ["write", member.name, member.server_address, event.address, bytes(data)]
-            )
+            action = ["write", member.name, member.server_address, event.address, bytes(data)]
+            self.history[-1].actions.append(action)
             self.history[-1].commands.append("set variable")
 
     def on_checkpoint(self, report: dict[str, Any]) -> bool:
@@ -133,7 +136,7 @@ class Session:
         self.watchdog.note_progress()
 
     def settle(self) -> None:
-        """Catches up with a command of gdb, and allows the next command its time."""
+        """Records the stop after one of gdb's own commands, and sets the next deadline."""
         if self.has_moved:
             self.arrive()
         if self.processes.runs():
@@ -148,14 +151,16 @@ class Session:
         """Starts a new simulation, and runs it to the first checkpoint."""
         self.watchdog.hold_interrupts()
         self.processes.start()
-        self.ready = self.waits_for_answer = False
+        self.ready = False
+        self.waits_for_answer = False
         self.notes = []
         self.allow(RUN_SECONDS)
         self.run(lambda: True)
 
     def restart(self, name: str) -> None:
-        """Starts a member again, unless another member crashes first. Requires:
-        without_breakpoints()."""
+        """Starts a member again, unless another member crashes first.
+
+        Requires: without_breakpoints()."""
         for _ in range(2):  # the driver does earlier actions after the first checkpoint
             self.processes.observer.interrupt()
             if not self.run(lambda: True):
@@ -164,13 +169,14 @@ class Session:
         self.run(lambda: True)
 
     def act(self, action: list[Any]) -> None:
-        if action[0] == "start":
-            self.restart(action[1])
+        kind, name, *_ = action
+        if kind == "start":
+            self.restart(name)
             return
         self.processes.act(action, self.event.member)
-        if action[0] == "request":
+        if kind == "request":
             self.waits_for_answer = True
-        if action[0] == "kill" and self.event.member is self.members[action[1]]:
+        if kind == "kill" and self.event.member is self.members[name]:
             self.event = Event()
 
     def record(self, command: str, actions: list[list[Any]]) -> None:
@@ -184,8 +190,9 @@ class Session:
 
     def arm(self, focus: Callable[[], bool] | None = None) -> None:
         self.focus = focus
+        is_start = not self.history
         for blank in self.blanks:
-            blank.armed = blank.name not in SETTINGS["only_at_start"] or not self.history
+            blank.armed = is_start or blank.name not in SETTINGS["only_at_start"]
 
     @contextlib.contextmanager
     def without_breakpoints(self) -> Iterator[None]:
@@ -209,16 +216,17 @@ class Session:
         }
         for point, script in scripts.items():
             point.commands = "silent" if script.startswith("silent\n") else ""
+
         self.processes.bind_conditions()
         self.processes.select_driver()
+        suppress = "on" if self.is_silent else "off"
         try:
-            output = quietly(
-                f"with suppress-cli-notifications {'on' if self.is_silent else 'off'} -- signal 0"
-            )
+            output = quietly(f"with suppress-cli-notifications {suppress} -- signal 0")
         finally:
             for point, script in scripts.items():
                 if point.is_valid():
                     point.commands = script
+
         if not self.is_silent:
             print(NOISE.sub("", output), end="")
         self.event.script = "".join(
@@ -230,8 +238,9 @@ class Session:
     ) -> bool:
         """Runs until a member stops, until the goal is reached at a checkpoint, or until
         must_stop().
-        asks: whether to stop at a checkpoint and test the goal, if the goal cannot be tested while
-        the members run.
+
+        asks: whether to stop at a checkpoint and test the goal. It is needed for a goal that cannot
+            be tested while the members run.
         Returns: whether the goal is reached."""
         self.wants_checkpoint = asks or goal
         try:
@@ -240,10 +249,7 @@ class Session:
                 if self.event.member:
                     if self.event.signal or self.event.breakpoints or not self.is_silent:
                         break
-                elif (
-                    self.processes.runs()
-                    and self.processes.checkpoint_hook in self.event.breakpoints
-                ):
+                elif self.is_at_checkpoint():
                     if goal():
                         return True
                     if self.must_stop():
@@ -251,6 +257,9 @@ class Session:
             return False
         finally:
             self.wants_checkpoint = lambda: False
+
+    def is_at_checkpoint(self) -> bool:
+        return self.processes.runs() and self.processes.checkpoint_hook in self.event.breakpoints
 
     def is_quiet(self) -> bool:
         """Whether the members that run have applied the same entries, and have no others. Sets
@@ -260,7 +269,10 @@ class Session:
             if not member.has_raft():
                 return False
             with member.selected():
-                if not is_idle(member.server()) or not member.server()["members"]["version"][0]:
+                if not is_idle(member.server()):
+                    return False
+                knows_version = bool(member.server()["members"]["version"][0])
+                if not knows_version:
                     return False
                 applied.add(int(member.raft()["raft_log"]["applied"]))
         self.ready = len(applied) == 1
@@ -276,7 +288,9 @@ class Session:
             with member.selected():
                 if str(member.raft()["state"]) == "RAFT_STATE_LEADER":
                     terms[member] = int(member.raft()["term"])
-        return max(terms, key=terms.__getitem__) if terms else None
+        if not terms:
+            return None
+        return max(terms, key=lambda member: terms[member])
 
     # --- stops ---
 
@@ -284,44 +298,47 @@ class Session:
         return self.event.member is not None and self.event.signal not in ("", watchdog.SIGNAL.name)
 
     def arrive(self, label: str = "", explained: bool = False) -> None:
-        """Adds the stop to the history, and shows it. label: the message that the member is about
-        to step.
+        """Adds the stop to the history, and shows it.
+
+        label: the message that the member is about to step.
         explained: the notes say why the cluster has stopped at a checkpoint."""
         self.has_moved = False
         if not self.processes.runs():
             self.processes.end()
-            print("\n".join(filter(None, (self.processes.error_text(), say("cluster-ended")))))
+            errors = self.processes.error_text()
+            if errors:
+                print(errors)
+            print(say("cluster-ended"))
             return
-        member = self.event.member
-        label = label or ", ".join(
-            hit.name for hit in self.event.breakpoints if isinstance(hit, Blank)
-        )
-        self.history.append(
-            Stop(
-                self.processes.checkpoints,
-                member.name if member else "",
-                position_of(member, self.processes.now_ns()) if member else None,
-                self.event.signal if member else "",
-                [blank.armed for blank in self.blanks],
-                self.focus,
-                self.ready,
-                label,
-            )
-        )
-        if not member and not explained and self.must_stop():
+
+        self.history.append(self.current_stop(label))
+        if not self.event.member and not explained and self.must_stop():
             self.notes.append(self.reason_for_limit())
         self.show(shows_table=not explained)
+
+    def current_stop(self, label: str) -> Stop:
+        member = self.event.member
+        blanks = [hit.name for hit in self.event.breakpoints if isinstance(hit, Blank)]
+        return Stop(
+            checkpoints=self.processes.checkpoints,
+            member=member.name if member else "",
+            position=position_of(member, self.processes.now_ns()) if member else None,
+            signal=self.event.signal if member else "",
+            armed=[blank.armed for blank in self.blanks],
+            focus=self.focus,
+            ready=self.ready,
+            label=label or ", ".join(blanks),
+        )
 
     def reason_for_limit(self) -> str:
         if self.watchdog.is_interrupted():
             return say("cluster-interrupted")
         if self.ready:
             return say("cluster-no-stop", seconds=RUN_SECONDS)
-        advice = (
-            say("cluster-fill-in", name=SETTINGS["empty"][0])
-            if SETTINGS["empty"]
-            else say("cluster-check")
-        )
+        if SETTINGS["empty"]:
+            advice = say("cluster-fill-in", name=SETTINGS["empty"][0])
+        else:
+            advice = say("cluster-check")
         return say("cluster-not-ready", seconds=RUN_SECONDS) + "\n" + advice
 
     def show(self, shows_table: bool) -> None:
@@ -331,43 +348,41 @@ class Session:
         self.notes = []
         for text in notes:
             print(text)
-        if member and stop.signal:
-            self.show_signal(member)
-        elif member and self.event.is_hidden:
-            gdb.execute("frame\ndisplay")
-        if member and stop.label:
-            print(f"[{member.name}: {stop.label}]")
+
         if not member:
             self.select_any()
             if shows_table:
                 gdb.execute("raft-cluster")
+            return
+
+        if stop.signal:
+            self.show_signal(member)
+        elif self.event.is_hidden:
+            gdb.execute("frame\ndisplay")
+        if stop.label:
+            print(f"[{member.name}: {stop.label}]")
 
     def show_signal(self, member: Member) -> None:
         select_own_frame()
         if self.event.is_hidden or gdb.selected_frame() != gdb.newest_frame():
             gdb.execute("frame")
-        if self.has_crashed():
-            if self.event.signal in ("SIGABRT", "exit") and (
-                text := self.processes.last_log_message(member)
-            ):
+
+        if not self.has_crashed():
+            key = "cluster-interrupted" if self.watchdog.is_interrupted() else "cluster-loops"
+            print(say(key, member=member.name))
+            return
+
+        if self.event.signal in ("SIGABRT", "exit"):
+            text = self.processes.last_log_message(member)
+            if text:
                 print(say("cluster-log", member=member.name, text=text))
-            print(
-                f"[{member.name}: {self.event.signal}]\n"
-                + say("cluster-crashed", member=member.name)
-            )
-        else:
-            print(
-                say(
-                    "cluster-interrupted" if self.watchdog.is_interrupted() else "cluster-loops",
-                    member=member.name,
-                )
-            )
+        print(f"[{member.name}: {self.event.signal}]")
+        print(say("cluster-crashed", member=member.name))
 
     def select_any(self) -> None:
         """Selects the leader, or else another member."""
-        members = [*self.running(), *self.members.values()]
-        member = self.leader() or next((member for member in members if member.has_raft()), None)
-        if member:
-            member.select()
-        else:
-            self.processes.select_driver()
+        for member in [self.leader(), *self.running(), *self.members.values()]:
+            if member and member.has_raft():
+                member.select()
+                return
+        self.processes.select_driver()

@@ -16,24 +16,31 @@ MAX_CPU_SECONDS = 2  # of one thread, between two checkpoints
 MAX_GROWTH_BYTES = 256 << 20  # a loop that sends messages fills the memory long before that
 INTERRUPT_SECONDS = 2  # after Ctrl-C, a checkpoint gets this long to come
 PERIOD_SECONDS = 0.05
+# The indexes of fields in /proc/PID/stat, counted after the command's name.
+UTIME = 11
+STIME = 12
+RSS = 21
 
 
 def usage(pid: int, tid: int) -> tuple[float, int]:
     """(seconds of processor time of the thread, bytes of memory of its process). Raises OSError."""
     with open(f"/proc/{pid}/task/{tid}/stat", encoding="ascii") as file:
         fields = file.read().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK"), int(
-        fields[21]
-    ) * os.sysconf("SC_PAGESIZE")
+    ticks = int(fields[UTIME]) + int(fields[STIME])
+    seconds = ticks / os.sysconf("SC_CLK_TCK")
+    size = int(fields[RSS]) * os.sysconf("SC_PAGESIZE")
+    return seconds, size
 
 
 class Watchdog:
-    """threads: returns (pid, tid) of the threads that run the student's code. Another thread calls
-    it, so it must not use gdb."""
+    """Watches the members from a thread of its own.
+
+    threads: returns (pid, tid) of the threads that run the student's code. The watchdog's thread
+        calls it, so it must not use gdb."""
 
     def __init__(self, threads: Callable[[], Sequence[tuple[int, int]]]) -> None:
         self.threads = threads
-        self.running = False  # the cluster
+        self.running = False  # whether the cluster runs
         self.baseline: dict[tuple[int, int], tuple[float, int]] = {}
         self.interrupted_seconds = 0.0
         # gdb's signals must go to its main thread.
@@ -70,17 +77,18 @@ class Watchdog:
 
     def check(self) -> None:
         growth = []
-        for thread in self.threads():
-            seconds, size = usage(*thread)
-            old_seconds, old_size = self.baseline.setdefault(thread, (seconds, size))
-            growth.append((seconds - old_seconds, size - old_size, thread[1]))
+        for pid, tid in self.threads():
+            seconds, size = usage(pid, tid)
+            old_seconds, old_size = self.baseline.setdefault((pid, tid), (seconds, size))
+            growth.append((seconds - old_seconds, size - old_size, tid))
         if self.is_interrupted():
             self.interrupted_seconds += PERIOD_SECONDS
-        seconds, size, tid = sorted(growth)[-1]
-        if (
-            seconds > MAX_CPU_SECONDS
-            or size > MAX_GROWTH_BYTES
-            or self.interrupted_seconds > INTERRUPT_SECONDS
-        ):
+        if not growth:
+            return
+
+        seconds, size, tid = max(growth)  # the busiest thread
+        is_looping = seconds > MAX_CPU_SECONDS or size > MAX_GROWTH_BYTES
+        ignores_interrupt = self.interrupted_seconds > INTERRUPT_SECONDS
+        if is_looping or ignores_interrupt:
             self.note_progress()
             os.kill(tid, SIGNAL)  # Linux prefers the thread with this id
