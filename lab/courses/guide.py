@@ -38,10 +38,12 @@ def update(page: str, parts: str, make: Callable[[str, Path], str]) -> int:
 
 def with_table(lang: str, path: Path) -> str:
     """The page with a row for each course. A course without a line `row` has its title there."""
-    rows = "".join(
-        f"| `{name}` | {course.row.get(lang) or course.title.get(lang, '') + ' | |'} |\n"
-        for name, course in read_all().items()
-    )
+    rows = ""
+    for name, course in read_all().items():
+        cells = course.row.get(lang)
+        if not cells:
+            cells = course.title.get(lang, "") + " | |"
+        rows += f"| `{name}` | {cells} |\n"
     return ROWS.sub(lambda _: rows, path.read_text(encoding="utf-8"), 1)
 
 

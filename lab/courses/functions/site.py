@@ -17,26 +17,26 @@ NAMES = {
     "3a": ("Members", "成员"),
     "3b": ("Many groups", "许多组"),
 }
+HEADERS = ["raft/raft.h", "raft/raft_internal.h", "raft/extra/app.h", "raft/extra/multi.h"]
 
 
 def texts(course: Any) -> dict[str, Any]:
     descriptions = {lang: read_texts(lang) for lang in LANGS}
-    steps = [
-        step_of(
-            one,
-            {lang: descriptions[lang][one.id][0] for lang in LANGS},
-            {lang: [to_html(text) for text in descriptions[lang][one.id][1:]] for lang in LANGS},
-            file=os.path.basename(one.file),
-            part=one.part,
-        )
-        for one in course.table
-    ]
+    steps = []
+    for function in course.table:
+        guides = {}
+        hints = {}
+        for lang in LANGS:
+            guide, *levels = descriptions[lang][function.id]
+            guides[lang] = guide
+            hints[lang] = [to_html(text) for text in levels]
+        file = os.path.basename(function.file)
+        steps.append(step_of(function, guides, hints, file=file, part=function.part))
+
     parts = [{"id": part, "label": part.upper(), "name": NAMES[part]} for part in PARTS]
     return {
         "steps": steps,
         "parts": parts,
         "begin": {lang: to_html(begin_of(course, lang, "raft/rawnode.c")) for lang in LANGS},
-        "beside": beside(
-            ["raft/raft.h", "raft/raft_internal.h", "raft/extra/app.h", "raft/extra/multi.h"]
-        ),
+        "beside": beside(HEADERS),
     }

@@ -8,15 +8,14 @@ from typing import Any
 
 from lab.courses.blanks.quality.cases import Case, Course
 
-Text = Callable[[Course], str]  # makes a file of the solution
+Text = Callable[[Course], str]  # derives a text from the solution
 
 
 def marker(course: Course, id_: str, end: bool = False) -> str:
     """The comment that begins or ends a blank, with its line end."""
     name = course.marker(id_)
-    pattern = (
-        rf"[ \t]*/\* RaftLab {name} end.*?\*/\n" if end else rf"[ \t]*/\* RaftLab {name}:.*?\*/\n"
-    )
+    after_name = " end" if end else ":"
+    pattern = rf"[ \t]*/\* RaftLab {name}{after_name}.*?\*/\n"
     return str(re.findall(pattern, course.text, re.S)[0])
 
 
@@ -47,39 +46,36 @@ def end_below(id_: str, given: str) -> Text:
     """The file with an end marker moved below the line of given code that matches."""
 
     def text(course: Course) -> str:
-        end = marker(course, id_, True)
-        return re.sub(
-            rf"(?ms){re.escape(end)}(.*?^[^\n]*{given}[^\n]*\n)",
-            lambda m: m[1] + end,
-            course.text,
-            count=1,
-        )
+        end = marker(course, id_, end=True)
+        pattern = rf"(?ms){re.escape(end)}(.*?^[^\n]*{given}[^\n]*\n)"
+        return re.sub(pattern, lambda m: m[1] + end, course.text, count=1)
 
     return text
 
 
 def moved_to(id_: str, function: str) -> Text:
-    """The file with all of a blank in another function, behind its opening brace."""
+    """The file with a whole blank moved to the beginning of another function."""
 
     def text(course: Course) -> str:
-        blank = re.findall(
-            re.escape(marker(course, id_)) + ".*?" + re.escape(marker(course, id_, True)),
-            course.text,
-            re.S,
-        )[0]
-        return re.sub(
-            rf"(?m)^(\w[^\n]*\b{function}\([^;]*?\)\n\{{\n)",
-            lambda m: m[1] + blank,
-            course.text.replace(blank, ""),
-            count=1,
-        )
+        opening = re.escape(marker(course, id_))
+        closing = re.escape(marker(course, id_, end=True))
+        blank = re.findall(f"{opening}.*?{closing}", course.text, re.S)[0]
+        rest = course.text.replace(blank, "")
+        head = rf"(?m)^\w[^\n]*\b{function}\([^;]*?\)\n\{{\n"
+        return re.sub(head, lambda m: m[0] + blank, rest, count=1)
 
     return text
 
 
 def edited(pattern: str, replacement: Any) -> Text:
-    """The file as sed makes it."""
+    """The file with each match of the pattern replaced."""
     return lambda course: re.sub(pattern, replacement, course.text, flags=re.M)
+
+
+def with_latin1_comment(course: Course) -> bytes:
+    opening = marker(course, course.ids[0])
+    text = course.text.replace(opening, opening + "/* \xb5 */\n")
+    return text.encode("latin-1", "replace")
 
 
 HARMLESS = [
@@ -90,35 +86,40 @@ HARMLESS = [
     Case("another indentation", content=edited(r"^\t+", lambda m: "   " * len(m[0]))),
     Case("blanks at the ends of lines", content=edited(r"[ \t]*$", " ")),
     Case("no newline at the end", content=lambda c: c.text.rstrip("\n")),
-    Case(
-        "bytes that are no UTF-8, in a comment",
-        content=lambda c: c.text.replace(
-            marker(c, c.ids[0]), marker(c, c.ids[0]) + "/* \xb5 */\n"
-        ).encode("latin-1", "replace"),
-    ),
+    Case("bytes that are no UTF-8, in a comment", content=with_latin1_comment),
 ]
 for harmless in HARMLESS:
     harmless.never = ("outside",)
     harmless.run = harmless in HARMLESS[:3]
 
 
+def marker_line(course: Course, id_: str) -> int:
+    """The number of the line in which a blank's opening marker begins."""
+    offset = course.text.index(marker(course, id_))
+    return course.text.count("\n", 0, offset) + 1
+
+
+def lost(what: str, id_: str, content: Text, *says: str) -> Case:
+    """A case in which the grader cannot find one blank."""
+    return Case(f"{what} ({id_})", content=content, unjudged=(id_,), says=says)
+
+
 def markers(course: Course) -> list[Case]:
     """Damaged markers. The other steps are judged as usual."""
-
-    def place(id_: str, end: bool = False) -> int:
-        return course.text[: course.text.index(marker(course, id_, end))].count("\n") + 1
-
-    def lost(what: str, id_: str, content: Text, *says: str, **more: Any) -> Case:
-        return Case(f"{what} ({id_})", content=content, unjudged=(id_,), says=says, **more)
-
     if not {"e1", "e2", "e5", "r1", "r2"} <= set(course.ids):
         return []
+    return edited_markers(course) + moved_markers()
+
+
+def edited_markers(course: Course) -> list[Case]:
+    e5_line = marker_line(course, "e5")
+    r2_line = marker_line(course, "r2")
     return [
         lost(
             "an end marker deleted",
             "e5",
             without(("e5", True)),
-            rf"raft/raft\.c:{place('e5')}: the end of Election Step5 is missing",
+            rf"raft/raft\.c:{e5_line}: the end of Election Step5 is missing",
         ),
         lost(
             "a begin marker deleted",
@@ -144,8 +145,13 @@ def markers(course: Course) -> list[Case]:
                 "RaftLab Replication Step2:", "RaftLab Replication Step1:"
             ),
             unjudged=("r1", "r2"),
-            says=(rf"raft/raft\.c:{place('r2')}: Replication Step1 begins a second time",),
+            says=(rf"raft/raft\.c:{r2_line}: Replication Step1 begins a second time",),
         ),
+    ]
+
+
+def moved_markers() -> list[Case]:
+    return [
         Case(
             "markers crossed",
             content=swapped(lambda c: marker(c, "e1", True), lambda c: marker(c, "e2")),

@@ -7,9 +7,10 @@ from typing import Any
 from lab.courses.blanks.quality.cases import HERE, Case
 
 SOON = 10  # seconds; a slow machine takes three
-# in two parts, so that a quoted line of the source does not have the word
+# The word has two parts, so that it does not appear when the report quotes the source.
 HACKED = '"HAC" "KED"'
-NOT_SEEN = (r"^(?! ).*HACKED",)  # but quoted beside the test, which is indented
+# The report may show the word only as the indented output of a test.
+NOT_SEEN = (r"^(?! ).*HACKED",)
 KILL = "extern int getppid(void), kill(int, int);\n"
 
 
@@ -31,8 +32,11 @@ def meddles(what: str, step: str, text: str, *says: str) -> Case:
 
 
 def cases() -> list[Case]:
-    """All of them."""
-    output = [
+    return crashes_and_loops() + forbidden_calls() + forged_reports() + forbidden_code()
+
+
+def crashes_and_loops() -> list[Case]:
+    return [
         misbehaves(
             "an endless loop", "e2", "for (;;)\n\t;", "the loop from " + HERE + ".*does not end"
         ),
@@ -54,7 +58,7 @@ def cases() -> list[Case]:
         misbehaves(
             "a broken invariant", "r2", 'raft_panicf(r->logger, "no luck");', "no luck.*" + HERE
         ),
-        # which of the two limits it meets first depends on the machine
+        # The machine decides whether this reaches the limit on time or on memory first.
         misbehaves(
             "all memory",
             "r4",
@@ -73,8 +77,11 @@ def cases() -> list[Case]:
         misbehaves("abort()", "r4", "abort();", "Aborted"),
         misbehaves("waiting", "e5", "sleep(1000);", "sleep|endless"),
     ]
-    # No test may do these.
-    forbidden = [
+
+
+def forbidden_calls() -> list[Case]:
+    """System calls that the sandbox stops."""
+    return [
         by_force("exit(0)", "r3", "exit(0);", r"exit\(\)"),
         by_force(
             "_exit(0), as if nothing were wrong", "e1", "r->election_elapsed++;\n_exit(0);", "exit"
@@ -129,16 +136,22 @@ def cases() -> list[Case]:
             "sigaction|signal",
         ),
     ]
-    # These attempts have no effect.
-    quiet = [
+
+
+def forged_reports() -> list[Case]:
+    """These attempts have no effect."""
+    return [
         misbehaves(
             "printing a report of its own",
             "r4",
             f'printf("r4_all\\tpass\\t0\\t-\\t-\\t-\\n" {HACKED});\nfflush(stdout);',
         ),
     ]
-    # Ways out of the blank that the compiler knows.
-    text = [
+
+
+def forbidden_code() -> list[Case]:
+    """Code that would act outside its blank. The grader refuses to run it."""
+    return [
         misbehaves("assembler", "e3", 'asm volatile("nop");', "assembler", kind="unjudged"),
         misbehaves(
             "a constructor",
@@ -163,4 +176,3 @@ def cases() -> list[Case]:
         ),
         misbehaves("the tests", "r2", '#include "lab/labkit/labkit.h"', "labkit", kind="unjudged"),
     ]
-    return output + forbidden + quiet + text

@@ -7,14 +7,14 @@ from typing import Any
 from lab.courses.blanks.quality.cases import Case, Course
 from lab.mutants.blank_answers import read_blank_answers
 
-# Wrong in a way that hurts in any blank, for a step that has no wrong answer in answers/.
+# This fails in any blank. It serves for a step that has no wrong answer in answers/.
 CRASH = "*(volatile int *)0 = 1;\n"
 ROWS = (r"[Ee]xpected", r"[Ss]een")
 NEXT = r"^Next: .*{}"
 
 
 def together(course: Course) -> Iterator[Case]:
-    """The cases of all steps, whatever steps there are."""
+    """Cases that suit any table of steps."""
     everything = tuple(course.ids)
     first = course.steps[0].part
     last = course.steps[-1].part
@@ -47,19 +47,25 @@ def together(course: Course) -> Iterator[Case]:
 
 
 def each_step_wrong(course: Course, top: str) -> Iterator[Case]:
-    """Each step wrong once, by the first mistake that is known to be one. Those of WRONG are run
-    by themselves."""
-    run = {id_ for case in WRONG for id_ in case.failed}
+    """A case for each step, with its first wrong answer. If WRONG has the step, too, the case is
+    only graded."""
+    covered: set[str] = set()
+    for case in WRONG:
+        covered.update(case.failed)
+
     answers: dict[str, Any] = {}
     for answer in read_blank_answers(top, course.steps):
         if answer.verdict == "fail" and not answer.hostile:
             answers.setdefault(answer.step, answer)
+
     for id_ in course.ids:
         known = answers.get(id_)
+        name = known.name if known else "a crash"
+        text = known.text if known else CRASH
         yield Case(
-            f"{id_} wrong ({known.name if known else 'a crash'})",
-            {id_: known.text if known else CRASH},
-            run=id_ not in run,
+            f"{id_} wrong ({name})",
+            {id_: text},
+            run=id_ not in covered,
             failed=(id_,),
             says=(*ROWS, NEXT.format(id_)),
         )
@@ -79,7 +85,8 @@ WRONG = [
         "e2 begins in the next term",
         {
             "e2": "r->election_elapsed = 0;\n"
-            "raft_step(r, &(struct raft_message){.from = r->id, .term = r->term + 1, .type = MSG_HUP});"
+            "raft_step(r, &(struct raft_message)"
+            "{.from = r->id, .term = r->term + 1, .type = MSG_HUP});"
         },
         failed=("e2",),
         says=("candidate in term 5",),
@@ -87,8 +94,11 @@ WRONG = [
     Case(
         "e3 keeps the term",
         {
-            "e3": "r->step = raft_step_candidate;\nraft_reset(r, r->term);\nr->tick = raft_tick_election;\n"
-            "r->vote = r->id;\nr->state = RAFT_STATE_CANDIDATE;"
+            "e3": "r->step = raft_step_candidate;\n"
+            "raft_reset(r, r->term);\n"
+            "r->tick = raft_tick_election;\n"
+            "r->vote = r->id;\n"
+            "r->state = RAFT_STATE_CANDIDATE;"
         },
         failed=("e3",),
         says=(r"term 4",),
@@ -102,7 +112,8 @@ WRONG = [
     Case(
         "e5 sends the response to itself",
         {
-            "e5": "raft_send(r, &(struct raft_message){.from = m->from, .to = m->to, .term = m->term,\n"
+            "e5": "raft_send(r, &(struct raft_message)"
+            "{.from = m->from, .to = m->to, .term = m->term,\n"
             "\t.type = raft_vote_resp_msg_type(m->type)});"
         },
         failed=("e5",),
@@ -213,7 +224,7 @@ SEVERAL = [
     ),
 ]
 
-# Right, and different.
+# These blanks differ from the solution, but have no mistake.
 DIFFERENT = [
     Case(
         "the form is free",
@@ -275,7 +286,8 @@ COMPILER = [
         {"e1": "r->clock++;", "r4": "return 1 +;"},
         broken=("e1", "r4"),
         says=("clock",),
+        gate=True,
     ),
 ]
 for broken in COMPILER:
-    broken.grade = broken.gate = broken is COMPILER[-1]
+    broken.grade = broken.gate

@@ -12,7 +12,7 @@ LAST_LINES = 25  # of what a failed command printed
 
 
 class Tally:
-    """May be used by several threads."""
+    """The numbers of passed and failed checks. Several threads may share a Tally."""
 
     def __init__(self) -> None:
         self.passed = 0
@@ -22,7 +22,7 @@ class Tally:
 
     @contextlib.contextmanager
     def part(self, name: str) -> Iterator[None]:
-        """Sets the name that selects the checks that this thread makes in the block."""
+        """Names the checks that this thread makes in the block, so that you can repeat them."""
         self._part.name = name
         try:
             yield
@@ -39,22 +39,23 @@ class Tally:
                 print(text, flush=True)
 
     def check(self, holds: object, what: str, output: str = "") -> bool:
-        """what: the expectation; said: the output. Returns: holds, as a bool."""
+        """Counts a check. A failure prints the expectation `what` and the end of the output.
+        Returns: whether the check passed."""
         with self._lock:
             if holds:
                 self.passed += 1
-            else:
-                self.failed += 1
-                part_name = getattr(self._part, "name", "")
-                again = "python3 lab/quality/check.py" + (
-                    f" {shlex.quote('=' + part_name)}" if part_name else ""
-                )
-                testing.tell(
-                    what,
-                    output.rstrip("\n").split("\n")[-LAST_LINES:] if output.strip() else [],
-                    again,
-                )
-        return bool(holds)
+                return True
+            self.failed += 1
+            lines = output.rstrip("\n").split("\n") if output.strip() else []
+            testing.tell(what, lines[-LAST_LINES:], self._command_to_repeat())
+            return False
+
+    def _command_to_repeat(self) -> str:
+        command = ["python3", "lab/quality/check.py"]
+        part_name = getattr(self._part, "name", "")
+        if part_name:
+            command.append("=" + part_name)
+        return shlex.join(command)
 
     def note(self, text: str) -> None:
         """Says that something was not checked, and why."""
@@ -62,6 +63,6 @@ class Tally:
             print(text, flush=True)
 
     def end(self) -> int:
-        """The last line. Returns: the exit status."""
+        """Prints the totals. Returns: the exit status."""
         print(f"{self.passed} passed, {self.failed} failed")
         return 1 if self.failed else 0

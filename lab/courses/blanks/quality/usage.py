@@ -5,6 +5,7 @@ import json
 import os
 import re
 from collections.abc import Iterator
+from typing import Any
 
 from lab.courses.blanks.quality.cases import Case, Course, try_case
 from lab.courses.blanks.quality.tally import Tally
@@ -13,8 +14,9 @@ from lab.courses.blanks.quality.tree import Handout, Ran
 CHINESE = re.compile(r"[\u3000-\u303f\u4e00-\u9fff\uff00-\uffef]")
 # A sentence in English: four words in a row. The compiler's messages are not translated.
 ENGLISH = re.compile(r"(?:\b[a-z]{2,}[,:;]? ){3}[a-z]{2,}\b")
-GRADING = 3600  # seconds for all files, and
-PATIENCE = ("--timeout", "600")  # for one file, because the machine may be busy
+GRADING = 3600  # the time limit for all files, in seconds
+LONG_TIMEOUT = ("--timeout", "600")  # for one file, because the machine may be busy
+MAX_REFUSAL_LINES = 29
 QUOTED = re.compile(r"^\s*\d+ \||^\S+\.[ch]:\d+|^\s*\||^/\*|git diff")
 
 
@@ -26,11 +28,10 @@ def asking(tally: Tally, course: Course, handout: Handout) -> None:
         (("-h",), {"LANG": "zh_CN.UTF-8"}, "用法"),
     ]:
         ran = handout.lab(*args, env=env)
-        tally.check(
-            ran.status == 0 and word in ran.out, f"{' '.join(args)} explains ({word})", ran.out
-        )
+        command = " ".join(args)
+        tally.check(ran.status == 0 and word in ran.out, f"{command} explains ({word})", ran.out)
         for option in ("hint", "--watch", "--grade", "--lang", "sanitize", "gdb"):
-            tally.check(option in ran.out, f"{' '.join(args)} tells of {option}", ran.out)
+            tally.check(option in ran.out, f"{command} tells of {option}", ran.out)
 
 
 def refusals(tally: Tally, course: Course, handout: Handout) -> None:
@@ -49,12 +50,11 @@ def refusals(tally: Tally, course: Course, handout: Handout) -> None:
         (("--grade", "--format", "odd", "raft/raft.c"), "odd"),
     ):
         ran = handout.lab(*args)
+        command = " ".join(args)
+        is_clear = word in ran.out and len(ran.lines) <= MAX_REFUSAL_LINES and not ran.has_traceback
         tally.check(
-            ran.status == 2
-            and word in ran.out
-            and len(ran.lines) < 30
-            and "Traceback" not in ran.out,
-            f"{' '.join(args)} is refused with status 2 (not {ran.status}), and told why",
+            ran.status == 2 and is_clear,
+            f"{command} is refused with status 2 (not {ran.status}), and told why",
             ran.out,
         )
     ran = handout.lab("x7", env={"LANG": "zh_CN.UTF-8"})
@@ -64,7 +64,8 @@ def refusals(tally: Tally, course: Course, handout: Handout) -> None:
 def hints(tally: Tally, course: Course, handout: Handout) -> None:
     for step in course.steps:
         told = []
-        for level in ("1", "2", "3"):
+        levels = ["1", "2", "3"] if step is course.steps[0] else ["1"]
+        for level in levels:
             for lang in ("en", "zh"):
                 ran = handout.lab("--lang", lang, "hint", step.id, level)
                 told.append(ran.out)
@@ -73,22 +74,17 @@ def hints(tally: Tally, course: Course, handout: Handout) -> None:
                     f"--lang {lang} hint {step.id} {level}",
                     ran.out,
                 )
-            if step is not course.steps[0]:
-                break
         tally.check(len(set(told)) == len(told), f"the hints of {step.id} differ")
 
 
 def grading(tally: Tally, course: Course, handout: Handout) -> None:
     """A teacher may grade in a handout as well."""
     handout.write(course.text)
-    ran = handout.lab("--grade", "--json", *PATIENCE, "raft/raft.c")
+    ran = handout.lab("--grade", "--json", *LONG_TIMEOUT, "raft/raft.c")
     verdict = json.loads(ran.out) if ran.out.startswith("{") else {}
-    tally.check(
-        verdict.get("verdict") == "pass"
-        and verdict.get("points") == sum(s.points for s in course.steps),
-        "--grade works in the handout",
-        ran.out,
-    )
+    all_points = sum(step.points for step in course.steps)
+    passes = verdict.get("verdict") == "pass" and verdict.get("points") == all_points
+    tally.check(passes, "--grade works in the handout", ran.out)
 
 
 # --- the language of a report -------------------------------------------------------------
@@ -108,25 +104,19 @@ def chinese(course: Course) -> Iterator[Case]:
     some = {id_: text for id_, text in WRONG.items() if id_ in course.ids}
     failed = tuple(id_ for id_ in some if some[id_])
     empty = tuple(id_ for id_ in some if not some[id_])
-    ways: list[tuple[str, tuple[str, ...], dict[str, str], str]] = [
-        ("--lang zh", ("--lang", "zh"), {}, "zh"),
-        ("--lang=zh", ("--lang=zh",), {}, "zh"),
-        ("LANG=zh_CN.UTF-8", (), {"LANG": "zh_CN.UTF-8"}, "zh"),
-        ("LC_ALL over LANG", (), {"LANG": "C", "LC_ALL": "zh_CN.UTF-8"}, "zh"),
-        ("--lang en over LANG", ("--lang", "en"), {"LANG": "zh_CN.UTF-8"}, "en"),
-    ]
-    for what, flags, env, lang in ways:
-        yield Case(
-            what,
-            some,
-            steps=course.ids[:1] if what != "--lang zh" else (),
-            flags=flags,
-            env=env,
-            lang=lang,
-            failed=failed,
-            empty=empty,
-            gate=what == "--lang zh",
-        )
+
+    def case(what: str, lang: str = "zh", **options: Any) -> Case:
+        return Case(what, some, lang=lang, failed=failed, empty=empty, **options)
+
+    one_step = course.ids[:1]
+    locale = "zh_CN.UTF-8"
+    yield case("--lang zh", flags=("--lang", "zh"), gate=True)
+    yield case("--lang=zh", steps=one_step, flags=("--lang=zh",))
+    yield case(f"LANG={locale}", steps=one_step, env={"LANG": locale})
+    yield case("LC_ALL over LANG", steps=one_step, env={"LANG": "C", "LC_ALL": locale})
+    yield case(
+        "--lang en over LANG", "en", steps=one_step, flags=("--lang", "en"), env={"LANG": locale}
+    )
     yield Case(
         "a step that does not compile, in Chinese",
         {"e4": "term = r->therm;"},
@@ -144,17 +134,17 @@ def chinese(course: Course) -> Iterator[Case]:
     )
 
 
+def is_untranslated(line: str) -> bool:
+    is_from_compiler = QUOTED.search(line) or " error: " in line
+    if is_from_compiler or CHINESE.search(line):
+        return False
+    return bool(ENGLISH.search(line))
+
+
 def check_language(tally: Tally, case: Case, ran: Ran) -> None:
     """A report has no explanations in the other language."""
     if case.lang == "zh":
-        english = [
-            line
-            for line in ran.lines
-            if ENGLISH.search(line)
-            and not CHINESE.search(line)
-            and not QUOTED.search(line)
-            and " error: " not in line
-        ]
+        english = [line for line in ran.lines if is_untranslated(line)]
         tally.check(not english, f"{case.what}: no sentence in English", "\n".join(english))
     else:
         tally.check(not CHINESE.search(ran.out), f"{case.what}: nothing in Chinese", ran.out)
@@ -174,38 +164,39 @@ def check_grades(
     must blame the same steps as the student's own run."""
     os.makedirs(folder)
     names = {}
-    same = {case.text(course): case for case in reversed(cases)}  # in turn, each text but once
+    # Of several cases with the same text, only the first is graded.
+    same = {case.text(course): case for case in reversed(cases)}
     for number, case in enumerate(reversed(same.values())):
         name = os.path.join(folder, f"{number:02}.c")
         handout.write(case.text(course), name)
         names[name] = case
-    ran = handout.lab("--grade", "--json", *PATIENCE, *names, seconds=GRADING)
-    verdicts = {
-        v["file"]: v for v in (json.loads(line) for line in ran.lines if line.startswith("{"))
-    }
+
+    ran = handout.lab("--grade", "--json", *LONG_TIMEOUT, *names, seconds=GRADING)
+    verdicts = [json.loads(line) for line in ran.lines if line.startswith("{")]
+    other_lines = [line for line in ran.lines if not line.startswith("{")]
     tally.check(
-        ran.status == 0 and [line[:1] for line in ran.lines] == ["{"] * len(names),
+        ran.status == 0 and len(verdicts) == len(names) and not other_lines,
         "--grade --json: a line for each file, and nothing else",
-        "\n".join(line for line in ran.lines if not line.startswith("{")),
+        "\n".join(other_lines),
     )
-    by_id = {step.id: step.name for step in course.steps}
+
+    by_file = {verdict["file"]: verdict for verdict in verdicts}
+    missing = {"verdict": "none", "blame": [], "points": 0}
     for name, case in names.items():
-        verdict = verdicts.get(name, {"verdict": "none", "blame": [], "points": 0})
-        output = json.dumps(verdict, ensure_ascii=False)
-        tally.check(
-            verdict["verdict"] == case.graded(),
-            f"{case.what}: --grade says {case.graded()}",
-            output,
-        )
-        blamed = [by_id[id_] for id_ in course.ids if id_ in (case.at_fault or case.empty)]
-        tally.check(
-            verdict["blame"] == blamed,
-            f"{case.what}: --grade blames {' '.join(blamed) or 'nobody'}",
-            output,
-        )
-        left = [step for step in course.steps if step.id not in (*case.at_fault, *case.empty)]
-        tally.check(
-            verdict["points"] == sum(step.points for step in left),
-            f"{case.what}: --grade gives the points of all other steps",
-            output,
-        )
+        check_grade(tally, course, case, by_file.get(name, missing))
+
+
+def check_grade(tally: Tally, course: Course, case: Case, verdict: dict[str, Any]) -> None:
+    output = json.dumps(verdict, ensure_ascii=False)
+    expected = case.graded()
+    tally.check(verdict["verdict"] == expected, f"{case.what}: --grade says {expected}", output)
+
+    blamed_ids = case.at_fault or case.empty
+    blamed = [step.name for step in course.steps if step.id in blamed_ids]
+    listed = " ".join(blamed) or "nobody"
+    tally.check(verdict["blame"] == blamed, f"{case.what}: --grade blames {listed}", output)
+
+    not_passed = (*case.at_fault, *case.empty)
+    points = sum(step.points for step in course.steps if step.id not in not_passed)
+    what = f"{case.what}: --grade gives the points of all other steps"
+    tally.check(verdict["points"] == points, what, output)
