@@ -28,6 +28,13 @@ NOT_HERE = re.compile(
 )
 # A block to be written to a file has the file's name above it, alone in its line.
 FILE_TO_WRITE = re.compile(r"\*\*`[^`]+`\*\*$")
+# Code matches, too, so that nothing in it is taken for a link.
+CODE_OR_LINK = re.compile(
+    r"^```.*?^```|`[^`\n]*`"
+    r"|\]\((?P<markdown>[^)\s]+)\)"
+    r'|<(?:a|img)\b[^>]* (?:href|src)="(?P<html>[^"]+)"',
+    re.M | re.S,
+)
 # Handouts, messages and other people's pages link to these places of server.md. Their texts have moved to other pages.
 PUBLISHED = """
     start-use-stop as-a-service over-http health-and-metrics users room-history-quota-alarms tls ways-in clusters
@@ -169,6 +176,18 @@ class Page:
                 self.quoted(number, text, section)
 
 
+def check_all_links(tally, files):
+    """Readers of the repository also open the Markdown files that are no PAGES."""
+    for path in sorted(path for path in files if path.endswith(".md")):
+        page = Page(path, files, identifiers=set(), make=set())
+        for found in CODE_OR_LINK.finditer(page.text):
+            target = found["markdown"] or found["html"]
+            if target:
+                line = page.text.count("\n", 0, found.start()) + 1
+                page.link(line, target)
+        tally.check(not page.wrong, f"the links of {path} work", *page.wrong)
+
+
 def main():
     if runs_twice():
         print("no program is run here\n0 passed, 0 failed")
@@ -192,6 +211,7 @@ def main():
         if "lab/HANDOUT" not in files:
             check_pages_named(tally, files)
             check_files_named(tally, files)
+            check_all_links(tally, files)
     print(f"{tally.passed} passed, {tally.failed} failed")
     return 1 if tally.failed else 0
 
