@@ -5,7 +5,8 @@ import io
 import sys
 
 from lab.questions.compute import KINDS, TOPICS, make
-from lab.questions.sheets.command import Source, main
+from lab.questions.sheets.command import main
+from lab.questions.sheets.settings import Source
 
 if isinstance(sys.stdout, io.TextIOWrapper):
     sys.stdout.reconfigure(errors="replace")  # the terminal may lack the letters of a name

@@ -4,6 +4,7 @@
 import hashlib
 from collections import Counter
 from collections.abc import Iterable
+from itertools import combinations
 
 from lab.questions.question import is_control
 
@@ -30,7 +31,9 @@ CORE = {
 
 def hash_of(*causes: object) -> int:
     """A random number that depends only on its causes, in every version of Python."""
-    return int.from_bytes(hashlib.sha256("\n".join(map(str, causes)).encode()).digest()[:8], "big")
+    text = "\n".join(map(str, causes))
+    digest = hashlib.sha256(text.encode()).digest()
+    return int.from_bytes(digest[:8], "big")
 
 
 def shuffled(names: Iterable[str], *causes: object) -> list[str]:
@@ -45,54 +48,64 @@ def shares(kinds: Kinds, count: int, *causes: object) -> dict[str, int]:
 
 def _in_turn(order: list[str], count: int, *causes: object) -> list[Wanted]:
     """Questions of these kinds. No kind occurs again before all have occurred."""
-    return [
-        (kind, SEEDS[(hash_of(*causes, kind) + at) % len(SEEDS)])
-        for at in range(count)
-        for kind in [order[at % len(order)]]
-    ]
+    wanted = []
+    for at in range(count):
+        kind = order[at % len(order)]
+        offset = hash_of(*causes, kind) + at
+        wanted.append((kind, SEEDS[offset % len(SEEDS)]))
+    return wanted
 
 
 def _decisive(kind: str, seed: int) -> Wanted:
     """The question itself, or the next one if it is a control."""
-    return kind, seed + is_control(seed)
+    if is_control(seed):
+        return kind, seed + 1
+    return kind, seed
 
 
 def questions(kinds: list[str], count: int, *causes: object) -> list[Wanted]:
-    """A student's questions on one topic. The first is of a core kind, if the topic has one, and no
-    control."""
+    """A student's questions on one topic.
+
+    If the topic has a core kind, the first question is of such a kind, and is no control."""
     order = shuffled(kinds, *causes, "kinds")
-    core = [kind for kind in order if kind in CORE][:1]
-    first, *rest = _in_turn(core + [kind for kind in order if kind not in core], count, *causes)
-    return [_decisive(*first) if core else first, *rest]
+    core = [kind for kind in order if kind in CORE]
+    if not core:
+        return _in_turn(order, count, *causes)
+
+    order.remove(core[0])
+    first, *rest = _in_turn([core[0], *order], count, *causes)
+    return [_decisive(*first), *rest]
 
 
 def pools(
     kinds: list[str], share: int, size: int, *causes: object
 ) -> list[tuple[int, list[Wanted]]]:
-    """A topic's groups of about `size` questions, for a platform that draws by itself. Each comes
-    with the number of questions that a student gets from it. As on a sheet, one of them is of a
-    core kind, and no control."""
+    """A topic's groups of about `size` questions, for a platform that draws by itself.
+
+    Each group comes with the number of questions that a student gets from it. As on a sheet, one
+    question is of a core kind, and is no control."""
     order = shuffled(kinds, *causes, "kinds")
     core = [kind for kind in order if kind in CORE]
     if not core:
         return [(share, _in_turn(order, size, *causes))]
-    first = list(dict.fromkeys(_decisive(*one) for one in _in_turn(core, size, *causes, "core")))
+
+    decisive = [_decisive(kind, seed) for kind, seed in _in_turn(core, size, *causes, "core")]
+    first = list(dict.fromkeys(decisive))
+    remaining = share - 1
+    if remaining <= 0:
+        return [(1, first)]
+
     others = [kind for kind in order if kind not in core]
-    rest = [
-        one
-        for one in _in_turn(others if share - 1 <= len(others) > 0 else order, size, *causes)
-        if one not in first
-    ]
-    return [(1, first), (share - 1, rest)] if share > 1 else [(1, first)]
+    further_kinds = others if len(others) >= remaining else order
+    rest = [one for one in _in_turn(further_kinds, size, *causes) if one not in first]
+    return [(1, first), (remaining, rest)]
 
 
 def sheet(kinds: Kinds, count: int, seed: int, student: str) -> list[Wanted]:
     """The questions of a student. They don't depend on the rest of the class."""
-    wanted = [
-        one
-        for topic, share in shares(kinds, count, seed, student).items()
-        for one in questions(kinds[topic], share, seed, student)
-    ]
+    wanted = []
+    for topic, share in shares(kinds, count, seed, student).items():
+        wanted += questions(kinds[topic], share, seed, student)
     return sorted(wanted, key=lambda one: hash_of(seed, student, *one))
 
 
@@ -100,19 +113,22 @@ def seating(sheets: list[list[Wanted]]) -> list[int]:
     """An order of the sheets in which neighbours share few kinds, as indexes into the list."""
     kinds = [{kind for kind, _ in one} for one in sheets]
 
-    def shared(left: int | None, right: int | None) -> int:
-        return 0 if left is None or right is None else len(kinds[left] & kinds[right]) ** 2
+    def cost(left: int | None, right: int | None) -> int:
+        if left is None or right is None:  # an end of the row
+            return 0
+        return len(kinds[left] & kinds[right]) ** 2
 
-    # Reverse a part of the row as long as that helps. Each reversal lowers the sum of shared(), so
-    # this ends.
+    # Reverse a part of the row as long as that lowers the total cost (2-opt).
     row: list[int | None] = [None, *range(len(sheets)), None]
     has_improved = True
     while has_improved:
         has_improved = False
-        for i in range(1, len(row) - 1):
-            for j in range(i + 1, len(row) - 1):
-                now = shared(row[i - 1], row[i]) + shared(row[j], row[j + 1])
-                if now and shared(row[i - 1], row[j]) + shared(row[i], row[j + 1]) < now:
-                    row[i : j + 1] = reversed(row[i : j + 1])
-                    has_improved = True
+        for i, j in combinations(range(1, len(row) - 1), 2):
+            before = cost(row[i - 1], row[i]) + cost(row[j], row[j + 1])
+            if before == 0:
+                continue
+            after = cost(row[i - 1], row[j]) + cost(row[i], row[j + 1])
+            if after < before:
+                row[i : j + 1] = reversed(row[i : j + 1])
+                has_improved = True
     return [at for at in row if at is not None]

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Printed sheets keep their key, and typed letters find their sheets. The last line is "N passed, M
-failed"."""
+"""Printed sheets keep their key, and typed letters find their sheets.
+
+The last line is "N passed, M failed"."""
 
 import csv
 import io
@@ -22,9 +23,21 @@ from lab.questions.sheets.testing import Case, example
 OLD = {path.name: path.read_bytes() for path in Path(__file__).with_name("old_folder").iterdir()}
 
 
+def articles(files):
+    return re.findall("<article>.*?</article>", files["all.html"].decode())
+
+
 class Keeping(Case):
     def questions(self):
         return {sheet.label: sheet.questions for sheet in read_key(self.out)}
+
+    def ids(self):
+        return {sheet.label: sheet.id for sheet in read_key(self.out)}
+
+    def assert_kept(self, before):
+        now = self.questions()
+        for label, questions in before.items():
+            self.assertEqual(now.get(label), questions)
 
     def test_the_key_has_the_questions_of_the_sheet(self):
         self.make()
@@ -48,10 +61,9 @@ class Keeping(Case):
             self.enrol(*lines)
             with mock.patch.object(draw, "SEEDS", range(1000)):  # as in another release
                 self.make()
-            self.assertEqual(self.questions() | before, self.questions())
-            self.assertLessEqual(
-                owners.items(), {sheet.label: sheet.id for sheet in read_key(self.out)}.items()
-            )
+            self.assert_kept(before)
+            self.assertLessEqual(owners.items(), self.ids().items())
+
         self.assertEqual([len(some) for some in self.questions().values()], [3] * 4)
         self.assertEqual(len(list(self.out.glob("sheets/*"))), 4)
 
@@ -59,6 +71,7 @@ class Keeping(Case):
         with mock.patch.object(command, "version", lambda: "0.9 (old)"):
             self.make()
         before = self.files()["sheets/Ada.html"]
+
         self.enrol("Ada", "Newcomer")
         self.make()
         self.assertEqual(self.files()["sheets/Ada.html"], before)
@@ -73,9 +86,8 @@ class Keeping(Case):
         self.make("SEED=5")
         before = self.files()
         for setting in ("SEED=1", "N=7", "TOPICS=votes"):
-            self.assertRegex(
-                self.make(setting, status=2), "may have been printed.*another OUT.*REPLACE=1"
-            )
+            printed = self.make(setting, status=2)
+            self.assertRegex(printed, "may have been printed.*another OUT.*REPLACE=1")
         self.assertEqual(self.files(), before)
 
     def test_a_missing_damaged_or_later_key_is_refused(self):
@@ -87,6 +99,7 @@ class Keeping(Case):
         ):
             (self.out / "key.json").write_text(content)
             self.assertIn(message, self.make(status=2))
+
         for name, message in (
             ("key.json", "key.json is missing"),
             ("key.html", "has sheets, but no key"),
@@ -97,30 +110,28 @@ class Keeping(Case):
     def test_the_folder_of_an_earlier_release(self):
         out_folder.write(self.out, "questions", OLD)
         sheets = {sheet.label: sheet for sheet in read_key(self.out)}
-        rows = re.findall(
-            "<tr><th><bdi>(.*?)</bdi></th><td>(.)</td><td>(.)", OLD["key.html"].decode()
-        )
-        self.assertEqual(
-            {label: tuple(one.letters) for label, one in sheets.items()},
-            {r[0]: r[1:] for r in rows},
-        )
+        key = OLD["key.html"].decode()
+        rows = re.findall("<tr><th><bdi>(.*?)</bdi></th><td>(.)</td><td>(.)", key)
+        printed = {label: first + second for label, first, second in rows}
+        self.assertEqual({label: sheet.letters for label, sheet in sheets.items()}, printed)
         for question in sheets["Li, Wei (2)"].questions:
             self.assertEqual(question.topic[:4], question.kind[:4])
             for letter, option in options(question).items():
-                self.assertIn(
-                    f"{letter}</b><span><em>{option.text['en']}</em> {option.reason['en']}<",
-                    OLD["key.html"].decode(),
-                )
+                text = option.text["en"]
+                reason = option.reason["en"]
+                self.assertIn(f"{letter}</b><span><em>{text}</em> {reason}<", key)
 
         rows = ["Name,ID", '"Li, Wei",7', "Late,1", '"Lovelace, Ada",8', '"Li, Wei",9']
         self.enrol(*rows, '"Li, Wei",10')
         self.assertIn("whose they are", self.make(status=2))
+
         self.enrol(*rows)
         self.assertIn("RAFTLAB_LANG", self.make("RAFTLAB_LANG=zh", status=2))
         self.assertIn(
             '"Li, Wei (2)" has no id. By the order of the list, it belongs to Li, Wei (9)',
             self.make(),
         )
+
         self.enrol(rows[0], *reversed(rows[1:]))
         self.make()
         *kept, late = read_key(self.out)
@@ -133,19 +144,15 @@ class Keeping(Case):
             list(sheets.values()),
         )
         self.assertEqual((late.label, len(late.questions)), ("Late (1)", 2))
-        old, new = (
-            re.findall("<article>.*?</article>", one["all.html"].decode())
-            for one in (OLD, self.files())
-        )
-        self.assertEqual(new[:6], old)
+        self.assertEqual(articles(self.files())[:6], articles(OLD))
 
     def test_an_earlier_key_without_its_sheets(self):
         out_folder.write(self.out, "questions", {"key.html": OLD["key.html"]})
         before = self.questions()
-        # one student in two sections
+        # Wei Li is one student in two sections.
         self.enrol("Name,ID", "Ada Lovelace,1", "Late,", "Wei Li,2", "Wei Li,2")
         self.make()
-        self.assertEqual(self.questions() | before, self.questions())
+        self.assert_kept(before)
         self.assertEqual([path.name for path in self.out.glob("sheets/*")], ["Late.html"])
 
 
@@ -177,41 +184,29 @@ class Typed(Case):
 
     def test_as_spreadsheets_save_it(self):
         cells = ["ab-c", " A b ? C", "'-aaa", "ｃｃ？ａ", "b,b,b,b", "????", "cab-"]
-        right = dict(
-            zip(
-                [one.label for one in read_key(self.out)],
-                "AB-C AB-C -AAA CC-A BBBB ---- CAB-".split(),
-            )
-        )
+        answers = ["AB-C", "AB-C", "-AAA", "CC-A", "BBBB", "----", "CAB-"]
+        labels = [sheet.label for sheet in read_key(self.out)]
+        right = dict(zip(labels, answers, strict=True))
+
+        header, *rows = self.rows
+        untidy = []
+        plain = []
+        for (number, student, _), cell, answer in zip(rows, cells, answers, strict=True):
+            untidy.append([number, student, cell, "a note"])
+            plain.append([number, student, answer.replace("-", "?")])
+
+        # Where lists have semicolons, Excel shows each line in one cell.
         lines = self.path.read_text(encoding="utf-8-sig").splitlines()
-        typed = [[*row[:2], cell, "a note"] for row, cell in zip(self.rows[1:], cells)]
+        in_next_cell = list(zip(lines, ["", *answers], strict=True))
+        in_same_cell = [[line + answer] for line, answer in in_next_cell]
+        unanswered = [[line, ""] for line in lines]
+
         for delimiter in ",;\t":
-            self.assertEqual(
-                self.read([self.rows[0], *reversed(typed)], delimiter, "utf-16"), right
-            )
-            self.assertEqual(
-                self.read(
-                    [
-                        self.rows[0],
-                        *(
-                            row[:2] + [letters.replace("-", "?")]
-                            for row, letters in zip(typed, right.values())
-                        ),
-                    ],
-                    delimiter,
-                    "cp1252",
-                ),
-                right,
-            )
-            # Where lists have semicolons, Excel shows each line in one cell.
-            self.assertEqual(self.read(zip(lines, ["", *right.values()]), delimiter), right)
-            self.assertEqual(
-                self.read(
-                    [[line + one] for line, one in zip(lines, ["", *right.values()])], delimiter
-                ),
-                right,
-            )
-            self.assertEqual(self.read([[line, ""] for line in lines], delimiter), {})
+            self.assertEqual(self.read([header, *reversed(untidy)], delimiter, "utf-16"), right)
+            self.assertEqual(self.read([header, *plain], delimiter, "cp1252"), right)
+            self.assertEqual(self.read(in_next_cell, delimiter), right)
+            self.assertEqual(self.read(in_same_cell, delimiter), right)
+            self.assertEqual(self.read(unanswered, delimiter), {})
 
     def test_each_bad_cell_is_named(self):
         rows = [
@@ -225,27 +220,31 @@ class Typed(Case):
             ["Li, Wei (008)", "aaaa"],
         ]
         self.assertEqual(self.read(rows[:2]), {"Li, Wei (008)": "ABCA"})
-        with self.assertRaisesRegex(
-            ValueError,
-            "(?s)^[^\n]*:3: 张伟.*3 answers.*:4: .*question 4 has no option X.*:5: "
-            ".*several sheets.*:6: .*no sheet.*:7: .*formula.*:8: .*earlier row",
-        ):
+
+        errors = [
+            ":3: 张伟.*3 answers",
+            ":4: .*question 4 has no option X",
+            ":5: .*several sheets",
+            ":6: .*no sheet",
+            ":7: .*formula",
+            ":8: .*earlier row",
+        ]
+        with self.assertRaisesRegex(ValueError, "(?s)^[^\n]*" + ".*".join(errors)):
             self.read(rows)
+
+        numbers = {name: number for number, name, _ in self.rows}
         with self.assertRaisesRegex(ValueError, "no sheet has this name"):
-            self.read(
-                [
-                    self.rows[0],
-                    *([number, "刘鑫", "abca"] for number, name, _ in self.rows if name == "张伟"),
-                ]
-            )
+            self.read([self.rows[0], [numbers["张伟"], "刘鑫", "abca"]])
 
     def test_typed_answers_are_never_replaced(self):
-        self.read([self.rows[0], [*self.rows[1][:2], "abca"]])
+        number, student, _ = self.rows[1]
+        self.read([self.rows[0], [number, student, "abca"]])
         typed = self.path.read_bytes()
         self.enrol("Late")
         row = re.search("Add this row to it: (.*)", self.make())[1]
         self.assertIn("letters.csv was changed", self.make("REPLACE=1", status=2))
         self.assertEqual(self.path.read_bytes(), typed)
+
         self.path.write_bytes(typed + f"{row}bbbb".encode())
         self.assertEqual(read_letters(self.path)["Late"], "BBBB")
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The HTML of a question, which paper, Moodle and Canvas share. Canvas removes pictures, so logs
-are tables."""
+"""The HTML of a question, which paper, Moodle and Canvas share.
+
+Canvas removes pictures, so logs are tables."""
 
 import html
 
@@ -11,6 +12,7 @@ INDEX = {"en": "index", "zh": "索引"}
 # Moodle and Canvas import no style sheet.
 CELL = "padding: 0.05em 0.5em; text-align: center"
 ENTRY = f"{CELL}; border: 1px solid"
+HEAD = f"{CELL}; font-weight: normal"
 LABEL = "padding: 0 0.6em 0 0; text-align: right; font-weight: normal; white-space: nowrap"
 
 
@@ -21,9 +23,10 @@ def text(words: str) -> str:
 
 def conventions(questions: list[Question], lang: str) -> str:
     """The conventions of these questions, each once."""
-    return text(
-        " ".join(dict.fromkeys(one[lang] for question in questions for one in question.conventions))
-    )
+    sentences = []
+    for question in questions:
+        sentences += [convention[lang] for convention in question.conventions]
+    return text(" ".join(dict.fromkeys(sentences)))
 
 
 def statement(question: Question, lang: str) -> str:
@@ -35,24 +38,31 @@ def statement(question: Question, lang: str) -> str:
 
 def explanation(question: Question, lang: str) -> str:
     """The events that prove the answer."""
-    return (
-        "<ol>"
-        + "".join(f"<li>{text(event[lang])}</li>" for event in question.explanation)
-        + "</ol>"
-    )
+    items = "".join(f"<li>{text(event[lang])}</li>" for event in question.explanation)
+    return f"<ol>{items}</ol>"
 
 
 def table(logs: list[Log], lang: str) -> str:
     """A row for each log, in which entries with the same index are in the same column."""
-    indexes = range(min(log.first for log in logs), max(log.first + len(log.terms) for log in logs))
-    head = "".join(
-        f'<th scope="col" style="{CELL}; font-weight: normal">{index}</th>' for index in indexes
+    first = min(log.first for log in logs)
+    end = max(log.first + len(log.terms) for log in logs)
+    indexes = range(first, end)
+
+    head = "".join(f'<th scope="col" style="{HEAD}">{index}</th>' for index in indexes)
+    rows = "".join(table_row(log, indexes, lang) for log in logs)
+    return (
+        '<table class="logs" style="border-collapse: collapse">'
+        f'<thead><tr><th style="{LABEL}">{INDEX[lang]}</th>{head}</tr></thead>'
+        f"<tbody>{rows}</tbody></table>"
     )
-    rows = [f'<thead><tr><th style="{LABEL}">{INDEX[lang]}</th>{head}</tr></thead><tbody>']
-    for log in logs:
-        terms = dict(enumerate(log.terms, log.first))
-        cells = "".join(
-            f'<td style="{ENTRY}">{terms[i]}</td>' if i in terms else "<td></td>" for i in indexes
-        )
-        rows.append(f'<tr><th scope="row" style="{LABEL}">{text(log.label[lang])}</th>{cells}</tr>')
-    return f'<table class="logs" style="border-collapse: collapse">{"".join(rows)}</tbody></table>'
+
+
+def table_row(log: Log, indexes: range, lang: str) -> str:
+    terms = dict(enumerate(log.terms, log.first))
+    cells = ""
+    for index in indexes:
+        if index in terms:
+            cells += f'<td style="{ENTRY}">{terms[index]}</td>'
+        else:
+            cells += "<td></td>"
+    return f'<tr><th scope="row" style="{LABEL}">{text(log.label[lang])}</th>{cells}</tr>'

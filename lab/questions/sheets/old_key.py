@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads the questions from the HTML of a folder that has no key.json, because an earlier release
-wrote it. That markup no longer changes."""
+"""Reads the questions from the HTML of a folder that has no key.json.
+
+Only earlier releases wrote such folders, so that markup no longer changes."""
 
 import re
 import shlex
@@ -21,76 +22,119 @@ TOPICS = {
 
 
 def read(folder: Path) -> tuple[dict[str, str], dict[str, list[Question]], list[str]]:
-    """The settings, the questions by student in the order of the class list, and the students in
-    the order of the pile. If a student's sheet was deleted, the questions have only their
-    options."""
+    """The settings, each student's questions, and the students in the order of the pile.
+
+    The questions are in the order of the class list. If a student's sheet was deleted, the
+    questions have only their options."""
     key = (folder / "key.html").read_text(encoding="utf-8")
     overview = sections(key, "overview")[0]
-    settings = dict(word.split("=") for word in shlex.split(overview.findtext(".//code", ""))[2:])
+    command = shlex.split(overview.findtext(".//code", ""))  # make questions N=8 ...
+    settings = dict(word.split("=") for word in command[2:])
     settings["RAFTLAB_LANG"] = "zh" if '<html lang="zh">' in key else "en"
-    asked: dict[str, list[Element]] = {}
+
+    on_sheets = articles_of_sheets(folder)
+    questions: dict[str, list[Question]] = {}
+    for label, in_key in articles(key).items():
+        questions[label] = []
+        for at, explained in enumerate(in_key):
+            asked = on_sheets[label][at] if label in on_sheets else None
+            questions[label].append(question(explained, asked))
+
+    has_all_students = len(questions) == len(overview.findall(".//tbody/tr"))
+    has_all_questions = all(len(some) == int(settings["N"]) for some in questions.values())
+    if not has_all_students or not has_all_questions:
+        raise ValueError("pages are missing")
+
+    pile = [label for label in on_sheets if label in questions]
+    pile += [label for label in questions if label not in on_sheets]
+    return settings, questions, pile
+
+
+def articles_of_sheets(folder: Path) -> dict[str, list[Element]]:
+    """Each student's articles from all.html, or else from the student's own file."""
+    found: dict[str, list[Element]] = {}
     for path in (folder / "all.html", *sorted(folder.glob("sheets/*.html"))):
         if path.is_file():
-            asked |= {
-                label: some
-                for label, some in articles(path.read_text(encoding="utf-8")).items()
-                if label not in asked
-            }
-    questions = {
-        label: [
-            question(one, asked[label][at] if label in asked else None)
-            for at, one in enumerate(some)
-        ]
-        for label, some in articles(key).items()
-    }
-    if len(questions) != len(overview.findall(".//tbody/tr")) or any(
-        len(some) != int(settings["N"]) for some in questions.values()
-    ):
-        raise ValueError("pages are missing")
-    return settings, questions, [label for label in asked | questions if label in questions]
+            for label, elements in articles(path.read_text(encoding="utf-8")).items():
+                found.setdefault(label, elements)
+    return found
 
 
 def sections(document: str, style: str) -> list[Element]:
-    return [
-        fromstring(one.replace("<br>", " "))
-        for one in re.findall(f'<section class="{style}">.*?</section>', document, re.S)
-    ]
+    found = re.findall(f'<section class="{style}">.*?</section>', document, re.S)
+    return [fromstring(section.replace("<br>", " ")) for section in found]
 
 
 def articles(document: str) -> dict[str, list[Element]]:
     """The element of each question, by student."""
     found: dict[str, list[Element]] = {}
     for page in sections(document, "page"):
-        found.setdefault(page.findtext(".//h1/bdi", ""), []).extend(page.iter("article"))
+        label = page.findtext(".//h1/bdi", "")
+        found.setdefault(label, []).extend(page.iter("article"))
     return found
 
 
 def same(text: str | None) -> Words:
-    """A sheet has only one language."""
+    """The same text for both languages, because a sheet has only one."""
     return dict.fromkeys(("en", "zh"), (text or "").strip())
 
 
-def question(explained: Element, asked: Element | None) -> Question:
-    """explained: from the key. asked: from the sheet."""
-    title = explained.findall("p[@class='source']/b")[0]
-    kind, _, seed = (title.tail or "").strip().rpartition("-")
-    topic = [topic for topic, titles in TOPICS.items() if title.text in titles][0]
-    options = [
-        Option(same(chosen.text), item.get("class") == "right", same(chosen.tail))
-        for item in sorted(explained.iter("li"), key=lambda item: item.findtext("b", ""))
-        for chosen in item.iter("em")
-    ]
-    events = [same(run.tail) for run in explained.iterfind("p[@class='run']/b")]
-    if asked is None:
-        return Question(kind, int(seed), topic, [], [], same(""), options, events, "", 0)
-    if [same(one.text) for one in asked.iterfind("ul/li/span")] != [
-        option.text for option in options
-    ]:
-        raise ValueError("the key belongs to other sheets")
-    *situation, ask = (same("".join(paragraph.itertext())) for paragraph in asked.iterfind("p"))
+def topic_of(title: str | None) -> str:
+    for topic, titles in TOPICS.items():
+        if title in titles:
+            return topic
+    raise ValueError(f"no topic has the title {title}")
+
+
+def options_of(explained: Element) -> list[Option]:
+    """The options in the order of their letters. The key lists the right one first."""
+    options = []
+    for item in sorted(explained.iter("li"), key=lambda item: item.findtext("b", "")):
+        is_right = item.get("class") == "right"
+        for answer in item.iter("em"):
+            options.append(Option(same(answer.text), is_right, reason=same(answer.tail)))
+    return options
+
+
+def logs_of(asked: Element) -> list[Log]:
     indexes = [int(cell.text or "") for cell in asked.iterfind(".//th[@scope='col']")]
+    first_column = min(indexes, default=1)
     logs = []
     for label, *cells in asked.iterfind(".//tbody/tr"):
-        terms = {index: int(cell.text) for index, cell in zip(indexes, cells) if cell.text}
-        logs.append(Log(same(label.text), min(terms or indexes or [1]), list(terms.values())))
-    return Question(kind, int(seed), topic, situation, logs, ask, options, events, "", 0)
+        columns = zip(indexes, cells, strict=False)
+        terms = {index: int(cell.text) for index, cell in columns if cell.text}
+        first = min(terms, default=first_column)
+        logs.append(Log(same(label.text), first, list(terms.values())))
+    return logs
+
+
+def question(explained: Element, asked: Element | None) -> Question:
+    """Reads a question from its article in the key (explained), and on the sheet (asked)."""
+    title = explained.findall("p[@class='source']/b")[0]
+    name = (title.tail or "").strip()
+    kind, _, seed = name.rpartition("-")
+    options = options_of(explained)
+
+    situation: list[Words] = []
+    logs = []
+    ask = same("")
+    if asked is not None:
+        printed = [same(option.text) for option in asked.iterfind("ul/li/span")]
+        if printed != [option.text for option in options]:
+            raise ValueError("the key belongs to other sheets")
+        paragraphs = ["".join(paragraph.itertext()) for paragraph in asked.iterfind("p")]
+        *situation, ask = map(same, paragraphs)
+        logs = logs_of(asked)
+
+    return Question(
+        kind=kind,
+        seed=int(seed),
+        topic=topic_of(title.text),
+        situation=situation,
+        logs=logs,
+        ask=ask,
+        options=options,
+        explanation=[same(run.tail) for run in explained.iterfind("p[@class='run']/b")],
+        run="",
+        setup_actions=0,
+    )

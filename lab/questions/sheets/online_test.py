@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads our files by the rules of the importers of Moodle and Canvas. The last line is "N passed, M
-failed".
+"""Reads our files by the rules of the importers of Moodle and Canvas.
 
 Moodle's rules are in question/format.php and question/format/xml/format.php. Canvas's are in
-gems/plugins/qti_exporter/lib/qti/ and gems/canvas_sanitize/."""
+gems/plugins/qti_exporter/lib/qti/ and gems/canvas_sanitize/.
+
+The last line is "N passed, M failed"."""
 
 import html
 import io
@@ -17,11 +18,18 @@ from lab.questions.sheets.testing import TOPICS, Case, example
 
 # Canvas removes other elements, attributes and styles. These are the parts of its lists that
 # concern text and tables.
-ELEMENTS = set("div p ol ul li b strong em small code table thead tbody tr th td".split())
+TEXT_ELEMENTS = {"div", "p", "ol", "ul", "li", "b", "strong", "em", "small", "code"}
+ELEMENTS = TEXT_ELEMENTS | {"table", "thead", "tbody", "tr", "th", "td"}
 ATTRIBUTES = {"class", "style", "scope"}
-STYLES = set(
-    "border border-collapse padding margin text-align font-weight font-size white-space width".split()
-)
+TEXT_STYLES = {"text-align", "font-weight", "font-size", "white-space"}
+STYLES = TEXT_STYLES | {"border", "border-collapse", "padding", "margin", "width"}
+
+QUESTIONS = 140  # in an export for a small class: 5 of each kind
+
+
+def category_path(text):
+    """In Moodle, one slash separates categories, and two are a slash in a name."""
+    return [name.replace("//", "/") for name in re.split("(?<!/)/(?!/)", text)]
 
 
 def original(name):
@@ -36,7 +44,8 @@ class Online(Case):
         for element in tree.iter():
             self.assertIn(element.tag, ELEMENTS)
             self.assertLessEqual(set(element.attrib), ATTRIBUTES)
-            self.assertLessEqual(set(re.findall(r"([-\w]+):", element.get("style", ""))), STYLES)
+            styles = re.findall(r"([-\w]+):", element.get("style", ""))
+            self.assertLessEqual(set(styles), STYLES)
         for text in texts:
             self.assertIn(text, list(tree.itertext()))
 
@@ -53,39 +62,33 @@ class Online(Case):
             self.make("FORMAT=moodle", f"RAFTLAB_LANG={lang}")
             quiz = ElementTree.fromstring(self.files()["moodle.xml"])
             self.assertEqual((quiz.tag, quiz[0].get("type")), ("quiz", "category"))
-            ids = [
-                question.findtext("idnumber")
-                for question in quiz.findall("question[@type='multichoice']")
-            ]
-            self.assertEqual(
-                (len(ids), len(set(ids))), (140, 140), "Moodle drops an id that repeats"
-            )
+
+            questions = quiz.findall("question[@type='multichoice']")
+            ids = [question.findtext("idnumber") for question in questions]
+            self.assertEqual(len(ids), QUESTIONS)
+            self.assertEqual(len(set(ids)), QUESTIONS, "Moodle drops an id that repeats")
+
             for element in quiz:
                 if element.get("type") == "category":
-                    # One slash separates categories, and two are a slash in a name.
-                    path = [
-                        name.replace("//", "/")
-                        for name in re.split("(?<!/)/(?!/)", element.findtext("*/text"))
-                    ]
-                    self.assertEqual((path[:2], len(path)), (["$course$", "top"], 4))
+                    path = category_path(element.findtext("*/text"))
+                    self.assertEqual(path[:2], ["$course$", "top"])
+                    self.assertEqual(len(path), 4)
                 else:
                     self.check_moodle_question(element, path[-1], lang)
 
     def check_moodle_question(self, element, category, lang):
         question = original(element.findtext("name/text"))
-        self.assertEqual(
-            (element.get("type"), category), ("multichoice", TOPICS[question.topic][lang])
-        )
+        self.assertEqual(element.get("type"), "multichoice")
+        self.assertEqual(category, TOPICS[question.topic][lang])
         self.assertLessEqual(len(element.findtext("idnumber")), 100)
-        self.assertFalse(
-            [text for text in element.iter("text") if len(text)], "<text> may contain only a string"
-        )
-        self.assertEqual(
-            {part.get("format") for part in element.iterfind(".//*[@format]")}, {"html"}
-        )
-        self.assertEqual(
-            (element.findtext("single"), element.findtext("answernumbering")), ("true", "ABCD")
-        )
+        self.assertEqual(element.findtext("single"), "true")
+        self.assertEqual(element.findtext("answernumbering"), "ABCD")
+
+        for text in element.iter("text"):
+            self.assertEqual(list(text), [], "<text> may contain only a string")
+        formats = {part.get("format") for part in element.iterfind(".//*[@format]")}
+        self.assertEqual(formats, {"html"})
+
         self.assert_html(
             element.findtext("questiontext/text"),
             question.situation[0][lang],
@@ -107,10 +110,13 @@ class Online(Case):
             }
         manifest = files.pop("imsmanifest.xml")
         self.assertEqual({file.get("href") for file in manifest.iterfind(".//{*}file")}, set(files))
+
         resource = manifest.find(".//{*}resource[@type='imsqti_xmlv1p2']")
         dependency = resource.find("{*}dependency").get("identifierref")
-        meta = files[manifest.find(f".//{{*}}resource[@identifier='{dependency}']").get("href")]
-        quiz = files[resource.find("{*}file").get("href")].find("{*}assessment")
+        meta_path = manifest.find(f".//{{*}}resource[@identifier='{dependency}']").get("href")
+        quiz_path = resource.find("{*}file").get("href")
+        meta = files[meta_path]
+        quiz = files[quiz_path].find("{*}assessment")
         self.assertEqual({quiz.get("ident"), meta.get("identifier")}, {resource.get("identifier")})
         return quiz, meta
 
@@ -119,14 +125,14 @@ class Online(Case):
             quiz, meta = self.canvas("N=9", f"RAFTLAB_LANG={lang}")
             groups = quiz.findall("{*}section/{*}section")
             shares = [int(group.findtext(".//{*}selection_number")) for group in groups]
-            self.assertEqual(
-                (sorted(shares), meta.findtext("{*}points_possible")), ([1] * 5 + [2] * 2, "9")
-            )
+            self.assertEqual(sorted(shares), [1, 1, 1, 1, 1, 2, 2])
+            self.assertEqual(meta.findtext("{*}points_possible"), "9")
+
             idents = [part.get("ident") for part in groups + quiz.findall(".//{*}item")]
-            self.assertEqual(len(set(idents)), 7 + 140)
-            self.assertTrue(
-                all(re.fullmatch(r"[a-z]\w*", ident) for ident in idents), "they become file names"
-            )
+            self.assertEqual(len(set(idents)), len(TOPICS) + QUESTIONS)
+            for ident in idents:
+                self.assertRegex(ident, r"\A[a-z]\w*\Z", "it becomes a file name")
+
             for group in groups:
                 for item in group.findall("{*}item"):
                     self.check_canvas_item(item, group.get("title"), lang)
@@ -141,6 +147,7 @@ class Online(Case):
             question.situation[0][lang],
             question.ask[lang],
         )
+
         feedback = {
             part.get("ident"): part.findtext(".//{*}mattext")
             for part in item.iterfind("{*}itemfeedback")
@@ -148,36 +155,36 @@ class Online(Case):
         self.assert_html(feedback.pop("general_fb"), question.explanation[0][lang])
         # Canvas takes feedback with these words in its id for that of the whole question.
         self.assertNotRegex(" ".join(feedback), "(?i)wrong|correct|solution|general|all")
+
         scores = {}
         reasons = {}
+        response = item.find(".//{*}response_lid").get("ident")
         for condition in item.iterfind(".//{*}respcondition"):
             for chosen in condition.iterfind(".//{*}varequal"):
-                self.assertEqual(
-                    chosen.get("respident"), item.find(".//{*}response_lid").get("ident")
-                )
-                # the last counts
+                self.assertEqual(chosen.get("respident"), response)
+                # The last condition that names an option sets its score.
                 scores[chosen.text] = float(condition.findtext("{*}setvar[@varname='SCORE']", "0"))
                 for link in condition.iterfind("{*}displayfeedback"):
                     reasons.setdefault(chosen.text, feedback[link.get("linkrefid")])
+
         labels = {
             label.get("ident"): label.findtext(".//{*}mattext[@texttype='text/plain']")
             for label in item.iterfind(".//{*}response_label")
         }
         self.assertEqual(fields["original_answer_ids"], ",".join(labels))
-        self.assertEqual(
-            [(text, scores[ident] > 0, reasons[ident]) for ident, text in labels.items()],
-            [
-                (option.text[lang], option.is_right, option.reason[lang])
-                for option in question.options
-            ],
-        )
+        for ident, option in zip(labels, question.options, strict=True):
+            self.assertEqual(labels[ident], option.text[lang])
+            self.assertEqual(scores[ident] > 0, option.is_right)
+            self.assertEqual(reasons[ident], option.reason[lang])
 
     def test_another_quiz_does_not_replace_the_first_in_canvas(self):
-        first, *others = (
-            {item.get("ident") for item in self.canvas("N=1", setting)[0].iterfind(".//{*}item")}
-            for setting in ("SEED=1", "SEED=2", "TITLE=<2>", "DATE=3 May")
-        )
-        self.assertFalse(first & set().union(*others))
+        def idents(setting):
+            quiz, _ = self.canvas("N=1", setting)
+            return {item.get("ident") for item in quiz.iterfind(".//{*}item")}
+
+        first = idents("SEED=1")
+        for setting in ("SEED=2", "TITLE=<2>", "DATE=3 May"):
+            self.assertFalse(first & idents(setting))
 
     def test_another_quiz_gets_other_categories_in_moodle(self):
         quizzes = []
@@ -189,13 +196,13 @@ class Online(Case):
             "DATE=3 May",
         ):
             printed = self.make("FORMAT=moodle", "N=1", "SEED=987654321", setting)
-            self.assertNotIn(b"987654321", self.files()["moodle.xml"])
-            path = ElementTree.fromstring(self.files()["moodle.xml"]).findtext(
-                "question/category/text"
-            )
-            _, _, quiz, _ = re.split("(?<!/)/(?!/)", path)
+            content = self.files()["moodle.xml"]
+            self.assertNotIn(b"987654321", content)
+
+            path = ElementTree.fromstring(content).findtext("question/category/text")
+            _, _, quiz, _ = category_path(path)
             self.assertNotIn("<", quiz)
-            self.assertIn(quiz.replace("//", "/").strip(), printed)
+            self.assertIn(quiz.strip(), printed)
             quizzes.append(quiz)
         self.assertEqual(len(set(quizzes)), 5)
 

@@ -1,15 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
 """Sheets and their key, as HTML files for printing."""
 
+import math
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass
+from itertools import pairwise
 from pathlib import Path
 
-from lab.questions.question import Question, Words
-from lab.questions.sheets.key import LETTERS, MARK, Sheet, right_letter
+from lab.questions.question import Option, Question, Words
+from lab.questions.sheets.key import MARK, Sheet, options, right_letter
 from lab.questions.sheets.markup import conventions, statement, text
 
+HERE = Path(__file__).parent
+SAFETY_TOPICS = ("votes", "commit")  # their rules make Raft safe
 SHORT = 26  # bytes; options up to this length share a line
 PER_LEAF = 8  # questions on the two sides of a piece of paper
 
@@ -41,37 +45,44 @@ class Frame:
 def sheets(pile: list[Sheet], frame: Frame) -> str:
     """A file with these sheets. Each begins on a new page."""
     title = pile[0].label if len(pile) == 1 else frame.title
-    return document(title, (page for sheet in pile for page in pages(sheet, frame)), frame.lang)
+    sections: list[str] = []
+    for sheet in pile:
+        sections += pages(sheet, frame)
+    return document(title, sections, frame.lang)
 
 
 def key(pile: list[Sheet], topics: dict[str, Words], settings: str, frame: Frame) -> str:
-    """A table of the right letters, then the reasons for each sheet. settings: the command that
-    made the sheets."""
-    lang = frame.lang
-    numbers = "".join(f"<th>{at + 1}</th>" for at in range(len(pile[0].questions)))
-    rows = "".join(
-        f"<tr><th>{student(sheet)}</th>"
-        + "".join(f"<td>{letter}</td>" for letter in sheet.letters)
-        + "<td></td></tr>\n"
-        for sheet in pile
-    )
-    versions = ", ".join(
-        dict.fromkeys(f"RaftLab {sheet.version}" for sheet in pile if sheet.version)
-    )
-    overview = f"""<section class="overview">
-<header><div>{brand(frame)}<h1>{WORDS["key"][lang]}</h1></div></header>
-<p class="rules"><code>{text(settings)}</code> {text(versions)}<br>{WORDS["reasons"][lang]}</p>
-<table><thead><tr><th>{WORDS["student"][lang]}</th>{numbers}<th>{WORDS["points"][lang]}</th></tr></thead>
+    """A table of the right letters, then the reasons for each sheet.
+
+    settings: the command that made the sheets."""
+    sections = [overview(pile, settings, frame)]
+    for sheet in pile:
+        sections += key_pages(sheet, topics, frame)
+    return document(WORDS["key"][frame.lang], sections, frame.lang)
+
+
+def overview(pile: list[Sheet], settings: str, frame: Frame) -> str:
+    words = {name: translations[frame.lang] for name, translations in WORDS.items()}
+    count = len(pile[0].questions)
+    numbers = "".join(f"<th>{number}</th>" for number in range(1, count + 1))
+    rows = "".join(overview_row(sheet) for sheet in pile)
+    made_by = [f"RaftLab {sheet.version}" for sheet in pile if sheet.version]
+    versions = ", ".join(dict.fromkeys(made_by))
+    return f"""<section class="overview">
+<header><div>{brand(frame)}<h1>{words["key"]}</h1></div></header>
+<p class="rules"><code>{text(settings)}</code> {text(versions)}<br>{words["reasons"]}</p>
+<table><thead><tr><th>{words["student"]}</th>{numbers}<th>{words["points"]}</th></tr></thead>
 <tbody>{rows}</tbody></table></section>"""
-    reasons = (page for sheet in pile for page in key_pages(sheet, topics, frame))
-    return document(WORDS["key"][lang], [overview, *reasons], lang)
+
+
+def overview_row(sheet: Sheet) -> str:
+    letters = "".join(f"<td>{letter}</td>" for letter in sheet.letters)
+    return f"<tr><th>{student(sheet)}</th>{letters}<td></td></tr>\n"
 
 
 def document(title: str, sections: Iterable[str], lang: str) -> str:
-    style, script = (
-        Path(__file__).with_name(name).read_text(encoding="utf-8")
-        for name in ("paper.css", "fit.js")
-    )
+    style = (HERE / "paper.css").read_text(encoding="utf-8")
+    script = (HERE / "fit.js").read_text(encoding="utf-8")
     body = "\n".join(sections)
     return f"""<!doctype html>
 <html lang="{lang}"><head><meta charset="utf-8"><title>{text(title)}</title>
@@ -85,66 +96,60 @@ def document(title: str, sections: Iterable[str], lang: str) -> str:
 def parts(sheet: Sheet) -> list[list[tuple[int, Question]]]:
     """The questions with their numbers, spread evenly over as few pieces of paper as possible."""
     numbered = list(enumerate(sheet.questions, 1))
-    count = -(-len(numbered) // PER_LEAF)
-    return [
-        numbered[at * len(numbered) // count : (at + 1) * len(numbered) // count]
-        for at in range(count)
-    ]
+    count = math.ceil(len(numbered) / PER_LEAF)
+    starts = [leaf * len(numbered) // count for leaf in range(count)]
+    return [numbered[start:end] for start, end in pairwise([*starts, len(numbered)])]
 
 
 def pages(sheet: Sheet, frame: Frame) -> Iterable[str]:
-    """A front with the boxes and the conventions, and a back, for each piece of paper. A short
-    sheet has no back."""
+    """The pages of a sheet. The front of each piece of paper has the boxes and the conventions."""
     lang = frame.lang
     has_back = len(sheet.questions) > PER_LEAF // 2
     top = brand(frame, version=sheet.version)
+    back_head = header(f'<p class="brand">{WORDS["more"][lang]}</p>', sheet, {})
+
     for part in parts(sheet):
-        rules = f'<p class="how">{WORDS["how"][lang]} {conventions([question for _, question in part], lang)}</p>'
+        empty_boxes = {number: "" for number, _ in part}
+        rules = conventions([question for _, question in part], lang)
+        head = header(top, sheet, empty_boxes)
+        head += f'<p class="how">{WORDS["how"][lang]} {rules}</p>'
         articles = [asked(number, question, lang) for number, question in part]
-        half = (len(part) + 1) // 2 if has_back else len(part)
-        yield page(
-            header(top, sheet, {number: "" for number, _ in part}) + rules, articles[:half], "asked"
-        )
         if has_back:
-            yield page(
-                header(f'<p class="brand">{WORDS["more"][lang]}</p>', sheet, {}),
-                articles[half:],
-                "asked",
-            )
+            half = math.ceil(len(articles) / 2)
+            yield page(head, articles[:half], "asked")
+            yield page(back_head, articles[half:], "asked")
+        else:
+            yield page(head, articles, "asked")
 
 
 def key_pages(sheet: Sheet, topics: dict[str, Words], frame: Frame) -> Iterable[str]:
     lang = frame.lang
+    top = brand(frame, WORDS["key"][lang])
     for at, part in enumerate(parts(sheet)):
-        head = header(
-            brand(frame, WORDS["key"][lang]),
-            sheet,
-            {number: right_letter(one) for number, one in part},
-        )
-        articles = [
-            explained(number, question, topics[question.topic], lang) for number, question in part
-        ]
-        yield page(head + (follow_up(sheet, lang) if at == 0 else ""), articles, "explained")
+        letters = {number: right_letter(question) for number, question in part}
+        head = header(top, sheet, letters)
+        if at == 0:
+            head += follow_up(sheet, lang)
+        articles = [explained(number, one, topics[one.topic], lang) for number, one in part]
+        yield page(head, articles, "explained")
 
 
 def follow_up(sheet: Sheet, lang: str) -> str:
-    """One "And if ...?" with its answer; if possible, on the rules that make Raft safe."""
-    found = [
-        (question.topic not in ("votes", "commit"), number, question.follow_up)
-        for number, question in enumerate(sheet.questions, 1)
-        if question.follow_up
-    ]
-    if not found:
-        return ""
-    _, number, chosen = min(found)
-    return (
-        f'<p class="talk">{WORDS["talk"][lang].format(number)} <b>{text(chosen.ask[lang])}</b> '
-        f"{text(chosen.answer[lang])}</p>"
-    )
+    """One "And if ...?" with its answer; if possible, on one of SAFETY_TOPICS."""
+    numbered = list(enumerate(sheet.questions, 1))
+    preferred = [(number, one) for number, one in numbered if one.topic in SAFETY_TOPICS]
+    for number, question in preferred + numbered:
+        if question.follow_up:
+            label = WORDS["talk"][lang].format(number)
+            ask = text(question.follow_up.ask[lang])
+            answer = text(question.follow_up.answer[lang])
+            return f'<p class="talk">{label} <b>{ask}</b> {answer}</p>'
+    return ""
 
 
 def page(head: str, articles: list[str], style: str) -> str:
-    return f'<section class="page">{head}\n<div class="{style}">{"".join(articles)}</div></section>'
+    body = "".join(articles)
+    return f'<section class="page">{head}\n<div class="{style}">{body}</div></section>'
 
 
 def brand(frame: Frame, name: str = "RaftLab", version: str = "") -> str:
@@ -155,11 +160,14 @@ def brand(frame: Frame, name: str = "RaftLab", version: str = "") -> str:
 
 def student(sheet: Sheet) -> str:
     """The name and the id. A sheet that was first printed as "Li Wei (2)" keeps that number."""
-    is_numbered = re.fullmatch(
-        rf"{re.escape(sheet.name)} \((?!{re.escape(sheet.id)}\))\d{{1,2}}\)", sheet.label
-    )
-    its_id = f' <bdi class="id">{text(sheet.id)}</bdi>' if sheet.id not in ("", sheet.name) else ""
-    return f"<bdi>{text(sheet.label if is_numbered else sheet.name)}</bdi>{its_id}"
+    suffix = re.fullmatch(re.escape(sheet.name) + r" \((\d{1,2})\)", sheet.label)
+    is_numbered = suffix is not None and suffix[1] != sheet.id
+    name = sheet.label if is_numbered else sheet.name
+
+    shown = f"<bdi>{text(name)}</bdi>"
+    if sheet.id and sheet.id != sheet.name:
+        shown += f' <bdi class="id">{text(sheet.id)}</bdi>'
+    return shown
 
 
 def header(top: str, sheet: Sheet, letters: dict[int, str]) -> str:
@@ -167,30 +175,37 @@ def header(top: str, sheet: Sheet, letters: dict[int, str]) -> str:
     boxes = "".join(
         f"<div><small>{number}</small><b>{letter}</b></div>" for number, letter in letters.items()
     )
-    return f'<header><div>{top}<h1>{student(sheet)}</h1></div><div class="boxes">{boxes}</div></header>'
+    name = student(sheet)
+    return f'<header><div>{top}<h1>{name}</h1></div><div class="boxes">{boxes}</div></header>'
 
 
 def asked(number: int, question: Question, lang: str) -> str:
-    options = "".join(
-        f"<li><b>{LETTERS[at]}</b><span>{text(option.text[lang])}</span></li>"
-        for at, option in enumerate(question.options)
+    """A question as the sheet shows it."""
+    items = "".join(
+        f"<li><b>{letter}</b><span>{text(option.text[lang])}</span></li>"
+        for letter, option in options(question).items()
     )
     are_short = all(len(option.text[lang].encode()) <= SHORT for option in question.options)
-    return (
-        f"<article><h2>{number}</h2>{statement(question, lang)}"
-        f'<ul class="{"short" if are_short else "long"}">{options}</ul></article>\n'
-    )
+    style = "short" if are_short else "long"
+    body = statement(question, lang)
+    return f'<article><h2>{number}</h2>{body}<ul class="{style}">{items}</ul></article>\n'
+
+
+def explained_option(letter: str, option: Option, lang: str) -> str:
+    style = "right" if option.is_right else "wrong"
+    answer = text(option.text[lang])
+    reason = text(option.reason[lang])
+    return f'<li class="{style}"><b>{letter}</b><span><em>{answer}</em> {reason}</span></li>'
 
 
 def explained(number: int, question: Question, topic: Words, lang: str) -> str:
-    options = "".join(
-        f'<li class="{"right" if option.is_right else "wrong"}"><b>{LETTERS[at]}</b>'
-        f"<span><em>{text(option.text[lang])}</em> {text(option.reason[lang])}</span></li>"
-        for at, option in sorted(enumerate(question.options), key=lambda one: not one[1].is_right)
-    )
+    """A question as the key shows it, with the right option first."""
+    by_letter = options(question)
+    right = right_letter(question)
+    wrong = [letter for letter in by_letter if letter != right]
+    items = "".join(explained_option(letter, by_letter[letter], lang) for letter in [right, *wrong])
+
+    source = f'<p class="source"><b>{text(topic[lang])}</b> {text(question.name)}</p>'
     events = " ".join(text(event[lang]) for event in question.explanation)
     run = f'<p class="run"><b>{WORDS["run"][lang]}</b> {events}</p>' if events else ""
-    return (
-        f'<article><h2>{number}</h2><p class="source"><b>{text(topic[lang])}</b> {text(question.name)}</p>'
-        f"<ul>{options}</ul>{run}</article>\n"
-    )
+    return f"<article><h2>{number}</h2>{source}<ul>{items}</ul>{run}</article>\n"

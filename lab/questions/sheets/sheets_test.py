@@ -23,32 +23,34 @@ def asked(page):
     return re.findall(r"situation (\S+)", page.decode())
 
 
+def kinds_of(sheet):
+    return {kind for kind, _ in sheet}
+
+
 class Drawing(unittest.TestCase):
     def test_topics_are_covered_evenly_and_no_kind_repeats_early(self):
         for count in (1, 5, 7, 8, 20, 28, 40):
             sheet = draw.sheet(BY_TOPIC, count, 2027, "Ada")
             shares = Counter(KINDS[kind] for kind, _ in sheet)
             self.assertEqual(len(set(sheet)), count)
-            self.assertLessEqual(max(shares.values()) - min(shares[topic] for topic in TOPICS), 1)
-            self.assertEqual(len({kind for kind, _ in sheet}), min(count, len(KINDS)))
+            counts = [shares[topic] for topic in TOPICS]
+            self.assertLessEqual(max(counts) - min(counts), 1)
+            self.assertEqual(len(kinds_of(sheet)), min(count, len(KINDS)))
 
     def test_a_seed_gives_the_same_sheet_in_every_release(self):
-        self.assertEqual(
-            draw.sheet(BY_TOPIC, 2, 2027, "Ada"), [("members-c", 352575), ("matching-c", 283163)]
-        )
+        sheet = draw.sheet(BY_TOPIC, 2, 2027, "Ada")
+        self.assertEqual(sheet, [("members-c", 352575), ("matching-c", 283163)])
 
     def test_neighbours_share_few_kinds(self):
         sheets = [draw.sheet(BY_TOPIC, 8, 2027, student) for student in CLASS]
         order = draw.seating(sheets)
         self.assertEqual(sorted(order), list(range(len(CLASS))))
-        shared = [
-            len(dict(sheets[left]).keys() & dict(sheets[right]).keys())
-            for left, right in pairwise(order)
-        ]
+
+        row = [kinds_of(sheets[at]) for at in order]
+        shared = [len(left & right) for left, right in pairwise(row)]
+        average = sum(shared) / len(shared)
         self.assertLessEqual(max(shared), 2)
-        self.assertLess(
-            sum(shared) / len(shared), 0.75, "in a random order, they share two on average"
-        )
+        self.assertLess(average, 0.75, "in a random order, they share two on average")
 
 
 class Paper(Case):
@@ -57,12 +59,14 @@ class Paper(Case):
         first = self.files()
         self.make("SEED=7")
         self.assertEqual(self.files(), first)
+
         self.make("SEED=8", "REPLACE=1")
         self.assertFalse(set(asked(self.files()["all.html"])) & set(asked(first["all.html"])))
 
     def test_a_new_student_changes_no_other_sheet(self):
         self.make()
         before = self.files()
+
         self.enrol("Aaron", "Ada", "Al", "Bo", "Bo")
         self.make("REPLACE=1")
         after = self.files()
@@ -75,13 +79,14 @@ class Paper(Case):
         self.make("SEED=2027")
         files = self.files()
         order = draw.seating([draw.sheet(BY_TOPIC, 8, 2027, student) for student in CLASS])
-        pile = [files[f"sheets/Student-{n + 10}.html"] for n in order]
-        self.assertEqual(
-            asked(files["all.html"]), [question for sheet in pile for question in asked(sheet)]
-        )
-        self.assertEqual(
-            re.findall(r"Student \d+", files["letters.csv"].decode()), [CLASS[n] for n in order]
-        )
+        seated = [CLASS[at] for at in order]
+
+        questions = []
+        for student in seated:
+            name = student.replace(" ", "-")
+            questions += asked(files[f"sheets/{name}.html"])
+        self.assertEqual(asked(files["all.html"]), questions)
+        self.assertEqual(re.findall(r"Student \d+", files["letters.csv"].decode()), seated)
 
     def test_the_key_names_the_right_options(self):
         self.make("N=11")
@@ -90,25 +95,19 @@ class Paper(Case):
             sheet = self.files()[f"sheets/{student}.html"].decode()
             letters = re.findall(r"<b>(\w)</b><span>right", sheet)
             self.assertEqual(len(letters), 11)
-            self.assertEqual(
-                sheet.count(f"<h1><bdi>{student}<"),
-                4,
-                "each side of two pieces of paper has the name",
-            )
-            self.assertIn(
-                f"<bdi>{student}</bdi></th>" + "".join(f"<td>{letter}</td>" for letter in letters),
-                key,
-            )
+            headings = sheet.count(f"<h1><bdi>{student}<")
+            self.assertEqual(headings, 4, "each side of two pieces of paper has the name")
+
+            cells = "".join(f"<td>{letter}</td>" for letter in letters)
+            self.assertIn(f"<bdi>{student}</bdi></th>{cells}", key)
             boxes = "".join(re.findall(f"<h1><bdi>{student}<.*?</header>", key))
             self.assertEqual(re.findall(r"<b>(\w)</b>", boxes), letters)
         self.assertEqual(len(re.findall(r"<em>right (\d)[^<]*</em> because \1", key)), 22)
 
     def test_a_sheet_reveals_neither_answers_nor_the_seed(self):
         self.make("SEED=987654321")
-        self.assertNotRegex(
-            self.files()["all.html"].decode(),
-            'because|event |and if|mistake-|class="right|987654321',
-        )
+        page = self.files()["all.html"].decode()
+        self.assertNotRegex(page, 'because|event |and if|mistake-|class="right|987654321')
 
     def test_namesakes_keep_their_sheets_in_any_order(self):
         rows = ['"Li, Wei",007', "Ada,12", '"Li, Wei",008']
@@ -117,6 +116,7 @@ class Paper(Case):
         first = self.files()
         for page in ("sheets/Li-Wei-007.html", "key.html"):
             self.assertIn('<bdi>Li, Wei</bdi> <bdi class="id">007</bdi>', first[page].decode())
+
         self.enrol("Name,ID", *reversed(rows))
         for again in ("REPLACE=0", "REPLACE=1"):
             self.make(again)
@@ -131,15 +131,16 @@ class Paper(Case):
     def test_each_piece_of_paper_has_each_of_its_conventions_once(self):
         self.make("N=10", "TOPICS=votes")
         page = self.files()["sheets/Ada.html"].decode()
-        self.assertEqual((page.count("convention &lt;"), page.count("custom of votes")), (2, 2))
+        self.assertEqual(page.count("convention &lt;"), 2)
+        self.assertEqual(page.count("custom of votes"), 2)
 
     def test_the_key_has_one_follow_up_for_each_student(self):
         self.make("N=11")
-        found = re.findall(
-            r"question (\d+): <b>and if (\S+) .*?</b> then \2 ", self.files()["key.html"].decode()
-        )
+        key = self.files()["key.html"].decode()
+        found = re.findall(r"question (\d+): <b>and if (\S+) .*?</b> then \2 ", key)
         for (number, name), student in zip(found, ("Ada", "Bo"), strict=True):
-            self.assertEqual(asked(self.files()[f"sheets/{student}.html"])[int(number) - 1], name)
+            questions = asked(self.files()[f"sheets/{student}.html"])
+            self.assertEqual(questions[int(number) - 1], name)
 
     def test_title_and_date_stay_text_and_stay_with_the_folder(self):
         self.make(f"TITLE=Quiz {NASTY} {{N}}", "DATE=<3 May")
@@ -153,9 +154,8 @@ class Paper(Case):
     def test_topics_and_language(self):
         self.make("TOPICS=reads, votes", "RAFTLAB_LANG=zh")
         page = self.files()["sheets/Ada.html"]
-        self.assertEqual(
-            Counter(name.split("-")[0] for name in asked(page)), {"reads": 4, "votes": 4}
-        )
+        topics = Counter(name.split("-")[0] for name in asked(page))
+        self.assertEqual(topics, {"reads": 4, "votes": 4})
         self.assertEqual(page.decode().count("中文 situation"), 8)
         self.assertIn("请在每个方框里写一个字母", page.decode())
 
@@ -163,12 +163,11 @@ class Paper(Case):
         name = "../</title><script>alert(1)</script> & Müller"
         self.enrol(name)
         self.make()
-        pages = {
-            path: page.decode() for path, page in self.files().items() if path.endswith(".html")
-        }
-        self.assertEqual(
-            set(pages), {"all.html", "key.html", "sheets/title-script-alert-1-script-Müller.html"}
-        )
+
+        files = self.files()
+        pages = {path: page.decode() for path, page in files.items() if path.endswith(".html")}
+        own_page = "sheets/title-script-alert-1-script-Müller.html"
+        self.assertEqual(set(pages), {"all.html", "key.html", own_page})
         for page in pages.values():
             self.assertIn(html.escape(name), page)
             self.assertNotIn("<script>alert", page)
@@ -176,7 +175,9 @@ class Paper(Case):
 
     def test_entries_are_in_the_column_of_their_index(self):
         table = ElementTree.fromstring(markup.table(example("votes-a", 1).logs, "en"))
-        rows = ["".join(cell.text or "." for cell in row[1:]) for row in table.iter("tr")]
+        rows = []
+        for _label, *cells in table.iter("tr"):
+            rows.append("".join(cell.text or "." for cell in cells))
         self.assertEqual(rows, ["1234", "112.", "..24", "...."])
 
     def test_bad_settings(self):
@@ -203,6 +204,7 @@ class Folder(Case):
         (self.out / "key.html").write_text("mine")
         self.assertIn("key.html", self.make(status=2))
         self.assertEqual(self.files(), {"key.html": b"mine"})
+
         (self.out / "key.html").unlink()
         self.make()
         (self.out / "sheets/Bo.html").write_text("changed")
@@ -222,6 +224,7 @@ class Folder(Case):
         self.make("FORMAT=moodle")
         (self.out / "sheets/copy.html").write_bytes(self.files()["sheets/Bo.html"])
         (self.out / "sheets/Cy.html").write_text("changed")
+
         self.enrol("Ada")
         self.make("REPLACE=1")
         self.assertEqual(
@@ -243,14 +246,14 @@ class Folder(Case):
 @testing.thorough("it compiles the wrong versions")
 class RealQuestions(Case):
     def test_make(self):
-        out, title = self.top / "Ada's $class", """Bo's "quiz", <5$ #1 `x` \\ 100% $(a"""
-        environ = {
-            name: value for name, value in os.environ.items() if name in ("PATH", "HOME", "TMPDIR")
-        }
-        for settings in (
-            ["N=2", "SEED=7", "TOPICS=votes", f"TITLE={title}", "DATE=$(error no)"],
-            [],
-        ):
+        out = self.top / "Ada's $class"
+        title = """Bo's "quiz", <5$ #1 `x` \\ 100% $(a"""
+        inherited = ("PATH", "HOME", "TMPDIR")
+        environ = {name: value for name, value in os.environ.items() if name in inherited}
+        first_settings = ["N=2", "SEED=7", "TOPICS=votes", f"TITLE={title}", "DATE=$(error no)"]
+
+        # The second run takes its settings from the folder.
+        for settings in (first_settings, []):
             done = subprocess.run(
                 ["make", "-s", "questions", f"CLASS={self.top}/names.txt", f"OUT={out}", *settings],
                 cwd=testing.TOP,
@@ -260,14 +263,13 @@ class RealQuestions(Case):
                 check=False,
             )
             self.assertEqual(done.returncode, 0, done.stderr)
+
+        sheets = (out / "all.html").read_text(encoding="utf-8")
+        key = (out / "key.html").read_text(encoding="utf-8")
         for text in (title, "$(error no)"):
-            self.assertIn(
-                html.escape(text, quote=False), (out / "all.html").read_text(encoding="utf-8")
-            )
-        self.assertEqual((out / "all.html").read_text(encoding="utf-8").count("<article>"), 4)
-        self.assertEqual(
-            (out / "key.html").read_text(encoding="utf-8").count('<li class="right">'), 4
-        )
+            self.assertIn(html.escape(text, quote=False), sheets)
+        self.assertEqual(sheets.count("<article>"), 4)
+        self.assertEqual(key.count('<li class="right">'), 4)
 
 
 if __name__ == "__main__":

@@ -1,16 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
-"""For tests: questions that cost no time to make, with texts that need escaping, and a way to run
-the command."""
+"""For tests: cheap questions whose texts need escaping, and a way to run the command."""
 
 import contextlib
 import io
 import tempfile
 import unittest
+from itertools import product
 from pathlib import Path
 
 from lab.base import testing
 from lab.questions.question import FollowUp, Log, Option, Question, Words
-from lab.questions.sheets.command import Source, main
+from lab.questions.sheets.command import main
+from lab.questions.sheets.settings import Source
 
 NASTY = "<b> & \"x\" 'y' ]]> &amp;"
 
@@ -21,41 +22,41 @@ def words(text: str) -> Words:
 
 TOPICS = {
     topic: words(f"{topic} / title")
-    for topic in "votes terms matching commit restarts reads members".split()
+    for topic in ["votes", "terms", "matching", "commit", "restarts", "reads", "members"]
 }
-KINDS = {f"{topic}-{letter}": topic for topic in TOPICS for letter in "abcd"}
+KINDS = {f"{topic}-{letter}": topic for topic, letter in product(TOPICS, "abcd")}
+
+
+def example_option(at: int, is_right: bool) -> Option:
+    reason = words(f"because {at}")
+    if is_right:
+        return Option(words(f"right {at}"), is_right, reason)
+    return Option(words(f"wrong {at}"), is_right, reason, mistakes=[f"mistake-{at}"])
 
 
 def example(kind: str, seed: int) -> Question:
     """The right option is the only one whose text begins with "right"."""
     count = 3 + seed % 2
-    options = [
-        Option(
-            words(f"{'right' if at == seed % count else 'wrong'} {at}"),
-            at == seed % count,
-            words(f"because {at}"),
-            [] if at == seed % count else [f"mistake-{at}"],
-        )
-        for at in range(count)
-    ]
+    right = seed % count
+    options = [example_option(at, at == right) for at in range(count)]
     logs = [
         Log(words("node 1"), 1, [1, 1, 2]),
         Log(words("node 2"), 3, [2, 4]),
         Log(words("node 3"), 1, []),
     ]
     return Question(
-        kind,
-        seed,
-        KINDS[kind],
-        [words(f"situation {kind}-{seed}")],
-        logs,
-        words("ask"),
-        options,
-        [words("event")],
-        "",
-        0,
-        [words("convention"), words(f"custom of {KINDS[kind]}")],
-        FollowUp(words(f"and if {kind}-{seed}"), words(f"then {kind}-{seed}")),
+        kind=kind,
+        seed=seed,
+        topic=KINDS[kind],
+        situation=[words(f"situation {kind}-{seed}")],
+        logs=logs,
+        ask=words("ask"),
+        options=options,
+        explanation=[words("event")],
+        run="",
+        setup_actions=0,
+        conventions=[words("convention"), words(f"custom of {KINDS[kind]}")],
+        follow_up=FollowUp(words(f"and if {kind}-{seed}"), words(f"then {kind}-{seed}")),
     )
 
 
