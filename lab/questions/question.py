@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A question about Raft, as sheets, the terminal and the pages show it. All texts are plain
-text."""
+"""A question about Raft, as sheets, the terminal and the pages show it. No text has markup."""
 
 from dataclasses import asdict, dataclass, field
 from typing import Any
@@ -8,13 +7,24 @@ from typing import Any
 Words = dict[str, str]  # a text by language: "en" and "zh"
 # Fields whose names differ in pool.json.gz and in the pages.
 KEYS = {"reason": "why", "explanation": "story", "setup_actions": "moment"}
+FIELDS = {key: name for name, key in KEYS.items()}
+CONTROL_EVERY = 5  # seeds
 
 
 def is_control(seed: int) -> bool:
-    """Whether the mistake that a kind is about gives the right answer here. Such questions keep
-    students from learning a kind's answer by heart. With any other seed, that mistake leads to a
-    wrong option."""
-    return seed % 5 == 0
+    """Whether the mistake that a kind is about gives the right answer here.
+
+    Such questions keep students from learning a kind's answer by heart. With any other seed, that
+    mistake leads to a wrong option."""
+    return seed % CONTROL_EVERY == 0
+
+
+def _to_keys(fields: list[tuple[str, Any]]) -> dict[str, Any]:
+    return {KEYS.get(name, name): value for name, value in fields}
+
+
+def _to_fields(data: dict[str, Any]) -> dict[str, Any]:
+    return {FIELDS.get(key, key): value for key, value in data.items() if key != "name"}
 
 
 @dataclass(frozen=True)
@@ -33,7 +43,7 @@ class Option:
     text: Words
     is_right: bool
     reason: Words  # the rule if the answer is right, else the mistake that leads to it
-    # the wrong versions whose runs give this wrong answer
+    # The wrong versions whose runs give this wrong answer.
     mistakes: list[str] = field(default_factory=list)
 
 
@@ -59,14 +69,13 @@ class Question:
     explanation: list[Words]  # the events that prove the answer, a sentence for each
     run: str  # a schedule of the simulator that reaches the situation and plays the answer
     setup_actions: int  # so many actions of the run lead to the situation
-    # shared by many questions; a sheet prints each once
+    # Many questions share these, and a sheet prints each once.
     conventions: list[Words] = field(default_factory=list)
     follow_up: FollowUp | None = None
 
     def __post_init__(self) -> None:
-        assert sum(option.is_right for option in self.options) == 1, (
-            f"{self.name} needs one right option"
-        )
+        right = [option for option in self.options if option.is_right]
+        assert len(right) == 1, f"{self.name} needs one right option"
 
     @property
     def name(self) -> str:
@@ -74,25 +83,13 @@ class Question:
         return f"{self.kind}-{self.seed}"
 
     def to_json(self) -> dict[str, Any]:
-        data = asdict(
-            self, dict_factory=lambda pairs: {KEYS.get(name, name): value for name, value in pairs}
-        )
+        data = asdict(self, dict_factory=_to_keys)
         return data | {"name": self.name}
 
     @staticmethod
     def from_json(data: dict[str, Any]) -> "Question":
-        def fields(one: dict[str, Any]) -> dict[str, Any]:
-            names = {key: name for name, key in KEYS.items()}
-            return {names.get(key, key): value for key, value in one.items() if key != "name"}
-
-        follow_up = FollowUp(**data["follow_up"]) if data.get("follow_up") else None
-        return Question(
-            **fields(
-                data
-                | {
-                    "logs": [Log(**log) for log in data["logs"]],
-                    "follow_up": follow_up,
-                    "options": [Option(**fields(option)) for option in data["options"]],
-                }
-            )
-        )
+        fields = _to_fields(data)
+        fields["logs"] = [Log(**log) for log in data["logs"]]
+        fields["options"] = [Option(**_to_fields(option)) for option in data["options"]]
+        fields["follow_up"] = FollowUp(**data["follow_up"]) if data.get("follow_up") else None
+        return Question(**fields)

@@ -12,6 +12,7 @@ import multiprocessing
 import os
 from concurrent.futures import ProcessPoolExecutor
 from contextlib import closing
+from itertools import chain
 
 from lab.questions.compute import proof, safety
 from lab.questions.compute.topics import commit, matching, members, reads, restarts, terms, votes
@@ -29,13 +30,15 @@ _MODULES = {
     "safety": safety,
 }
 TOPICS: dict[str, Words] = {topic: module.TITLE for topic, module in _MODULES.items()}
-KINDS: dict[str, str] = {
-    kind.name: topic for topic, module in _MODULES.items() for kind in module.KINDS
-}
-SCRIPTS: dict[str, proof.Kind | safety.Kind] = {
-    kind.name: kind for module in _MODULES.values() for kind in module.KINDS
-}
+KINDS: dict[str, str] = {}  # the topic of each kind
+SCRIPTS: dict[str, proof.Kind | safety.Kind] = {}  # each kind by its name
+for _topic, _module in _MODULES.items():
+    for _kind in _module.KINDS:
+        KINDS[_kind.name] = _topic
+        SCRIPTS[_kind.name] = _kind
+
 BATCH = 200  # more questions than this are made on several cores
+MOST_WORKERS = 8
 
 
 def _question(name: str, seed: int, versions: Versions) -> Question:
@@ -50,22 +53,28 @@ def _make_here(wanted: list[tuple[str, int]]) -> list[Question]:
         return [_question(kind, seed, versions) for kind, seed in wanted]
 
 
+def _make_in_workers(wanted: list[tuple[str, int]]) -> list[Question]:
+    # Build the versions first, or each worker would build them.
+    versions = {RAFT, PAPER}
+    for kind, _ in wanted:
+        versions.update(SCRIPTS[kind].mistakes)
+    for version in versions:
+        program(version)
+
+    batches = [wanted[at : at + BATCH] for at in range(0, len(wanted), BATCH)]
+    count = min(os.cpu_count() or 1, MOST_WORKERS)
+    with ProcessPoolExecutor(count, multiprocessing.get_context("fork")) as workers:
+        return list(chain.from_iterable(workers.map(_make_here, batches)))
+
+
 def make(wanted: list[tuple[str, int]]) -> list[Question]:
     """A question for each kind and seed, always the same one. Raises ValueError with a message for
     the teacher."""
     for kind, _ in wanted:
         if kind not in KINDS:
-            raise ValueError(
-                f"there is no kind of question {kind}; the kinds are {', '.join(KINDS)}"
-            )
+            known = ", ".join(KINDS)
+            raise ValueError(f"there is no kind of question {kind}; the kinds are {known}")
+
     if len(wanted) <= BATCH:
         return _make_here(wanted)
-    for version in {RAFT, PAPER}.union(*(SCRIPTS[kind].mistakes for kind, _ in wanted)):
-        program(version)  # or each worker would build it
-    with ProcessPoolExecutor(
-        min(os.cpu_count() or 1, 8), multiprocessing.get_context("fork")
-    ) as workers:
-        batches = workers.map(
-            _make_here, [wanted[at : at + BATCH] for at in range(0, len(wanted), BATCH)]
-        )
-        return [question for batch in batches for question in batch]
+    return _make_in_workers(wanted)

@@ -1,25 +1,49 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Can these logs occur? Possible logs come from a run of raft.c. Impossible logs come from a wrong
-version, and violate exactly one invariant. Their run shows the step at which raft.c does something
-else."""
+"""Can these logs occur?
+
+Possible logs come from a run of raft.c. Impossible logs come from a wrong version, and violate
+exactly one invariant. Their run shows the step at which raft.c does something else."""
 
 from collections.abc import Callable, Iterator
 from functools import partial
+from itertools import chain, combinations
+from typing import NamedTuple
 
 from lab.questions.compute.safety import invariants, scenarios
 from lab.questions.compute.safety.kind import Draft, Logs, logs_of, spelled
 from lab.questions.compute.scene import Scene, need
-from lab.questions.compute.words import NOTHING, join, say, terms
+from lab.questions.compute.words import join, say, terms
 from lab.questions.question import FollowUp, Option, Words
 
-# Each wrong version, its scenario, and the invariant that it violates.
-CAUSES: dict[str, tuple[Callable[[Scene], scenarios.Scenario], Callable[[Logs], Words | None]]] = {
-    "never-truncates": (partial(scenarios.conflict, matches=True), invariants.falling_terms),
-    "no-consistency-check": (scenarios.conflict, invariants.log_matching),
-    "log-not-compared": (scenarios.third_branch, invariants.no_voter),
+
+class Cause(NamedTuple):
+    """The scenario in which a wrong version violates an invariant."""
+
+    scenario: Callable[[Scene], scenarios.Scenario]
+    invariant: Callable[[Logs], Words | None]
+
+
+CAUSES = {
+    "never-truncates": Cause(partial(scenarios.conflict, matches=True), invariants.falling_terms),
+    "no-consistency-check": Cause(scenarios.conflict, invariants.log_matching),
+    "log-not-compared": Cause(scenarios.third_branch, invariants.no_voter),
 }
 MISTAKES = list(CAUSES)
+
 YES = say("Yes.", "可能。")
+TERMS_FALL = Option(
+    text=say("No: terms never decrease along a log.", "不可能：日志中的任期从不减小。"),
+    is_right=False,
+    reason=say("No term decreases in these logs.", "这些日志中的任期都没有减小。"),
+)
+LOGS_MISMATCH = Option(
+    text=say("No: they violate Log Matching.", "不可能：它们违反日志匹配。"),
+    is_right=False,
+    reason=say(
+        "Wherever two of these logs have the same term at an index, they are equal up to it.",
+        "这些日志只要在某个索引处任期相同，到该索引为止就完全相同。",
+    ),
+)
 
 
 def history(scene: Scene) -> Iterator[int]:
@@ -28,33 +52,46 @@ def history(scene: Scene) -> Iterator[int]:
         yield scene.history(1)
 
 
-def refusals(term: int) -> list[tuple[Words, Words]]:
-    """For each of CAUSES: the option, and the reason if it is wrong."""
-    return [
-        (
-            say("No: terms never decrease along a log.", "不可能：日志中的任期从不减小。"),
-            say("No term decreases in these logs.", "这些日志中的任期都没有减小。"),
+def nobody_wins(term: int) -> Option:
+    return Option(
+        text=say(
+            f"No: nobody could have won term {term}.",
+            f"不可能：任期 {term} 不可能有节点当选。",
         ),
-        (
-            say("No: they violate Log Matching.", "不可能：它们违反日志匹配。"),
-            say(
-                "Wherever two of these logs have the same term at an index, they are equal up to it.",
-                "这些日志只要在某个索引处任期相同，到该索引为止就完全相同。",
-            ),
+        is_right=False,
+        reason=say(
+            f"A node wins term {term} in the run.",
+            f"在这次运行中，有节点在任期 {term} 当选。",
         ),
-        (
-            say(
-                f"No: nobody could have won term {term}.", f"不可能：任期 {term} 不可能有节点当选。"
-            ),
-            say(
-                f"A node wins term {term} in the run.", f"在这次运行中，有节点在任期 {term} 当选。"
-            ),
-        ),
-    ]
+    )
 
 
-def violations(logs: Logs) -> list[Words | None]:
-    return [check(logs) for _, check in CAUSES.values()]
+def refusals(term: int) -> list[Option]:
+    """A wrong option for each of CAUSES."""
+    return [TERMS_FALL, LOGS_MISMATCH, nobody_wins(term)]
+
+
+def violations(logs: Logs) -> dict[str, Words]:
+    """The violations of invariants, by the names of their CAUSES."""
+    found = {}
+    for version, cause in CAUSES.items():
+        violation = cause.invariant(logs)
+        if violation:
+            found[version] = violation
+    return found
+
+
+def highest_terms(logs: Logs, count: int) -> list[int]:
+    all_terms = set(chain.from_iterable(logs.values()))
+    return sorted(all_terms)[-count:]
+
+
+def with_other_log(node: int, log: list[int], answer: Words) -> FollowUp:
+    ask = say(
+        f"And if node {node} had the log {terms(log)}?",
+        f"如果节点 {node} 的日志是 {terms(log)} 呢？",
+    )
+    return FollowUp(ask, answer)
 
 
 def draft(
@@ -63,118 +100,95 @@ def draft(
     scene.end()
     scene.setup_actions = 1  # or the page would play the answer before it asks
     return Draft(
-        say("A cluster has 3 nodes.", "集群有 3 个节点。"),
-        say("Can they have these logs at the same time?", "它们可能同时拥有这些日志吗？"),
-        options,
-        explanation,
-        follow_up,
-        logs,
+        situation=say("A cluster has 3 nodes.", "集群有 3 个节点。"),
+        ask=say("Can they have these logs at the same time?", "它们可能同时拥有这些日志吗？"),
+        options=options,
+        explanation=explanation,
+        follow_up=follow_up,
+        logs=logs,
     )
+
+
+def figure_8_option(scene: Scene, logs: Logs, leaders: list[int]) -> Option:
+    """The belief that the second leader can't have won: it lacks an entry that a majority has."""
+    _, rival, leader = leaders
+    (follower,) = scene.others(leader, rival)
+    term = logs[rival][-1]
+    need(term > logs[follower][-1])
+
+    plain = nobody_wins(term)
+    only_later = say(
+        "The entry that it lacks reaches a majority only later (figure 8).",
+        "它缺少的条目后来才到达过半数节点（图 8）。",
+    )
+    reason = join([plain.reason, only_later])
+    return Option(plain.text, is_right=False, reason=reason, mistakes=["figure-8"])
 
 
 def possible(scene: Scene, is_figure_8: bool) -> Draft:
+    run = scenarios.figure_8(scene, 3) if is_figure_8 else history(scene)
     explanation = []
     leaders = []
-    for leader in scenarios.figure_8(scene, 3) if is_figure_8 else history(scene):
-        term = scene.nodes[leader].term
+    for leader in run:
         leaders.append(leader)
-        explanation.append(
-            join(
-                [
-                    say(f"Node {leader} leads term {term}.", f"节点 {leader} 领导任期 {term}。"),
-                    spelled(logs_of(scene.nodes)),
-                ]
-            )
-        )
+        term = scene.nodes[leader].term
+        leads = say(f"Node {leader} leads term {term}.", f"节点 {leader} 领导任期 {term}。")
+        explanation.append(join([leads, spelled(logs_of(scene.nodes))]))
+
     logs = logs_of(scene.nodes)
-    assert not any(violations(logs))
-    need(any(x != y for a in logs.values() for b in logs.values() for x, y in zip(a, b)))
-    term = scene.one(sorted({term for log in logs.values() for term in log})[-2:])
-    options = [Option(text, False, reason) for text, reason in refusals(term)]
-    if is_figure_8:  # the second leader lacks an entry that a majority has
-        _, rival, leader = leaders
-        text, reason = refusals(logs[rival][-1])[-1]
-        need(logs[rival][-1] > logs[scene.others(leader, rival)[0]][-1])
-        options[-1] = Option(
-            text,
-            False,
-            join(
-                [
-                    reason,
-                    say(
-                        "The entry that it lacks reaches a majority only later (figure 8).",
-                        "它缺少的条目后来才到达过半数节点（图 8）。",
-                    ),
-                ]
-            ),
-            ["figure-8"],
-        )
+    assert not violations(logs)
+    need(any(invariants.conflict(a, b) for a, b in combinations(logs.values(), 2)))
+
+    reason = say("The run ends with these logs.", "这次运行结束时就是这些日志。")
+    term = scene.one(highest_terms(logs, 2))
+    options = [Option(YES, is_right=True, reason=reason), *refusals(term)]
+    if is_figure_8:
+        options[-1] = figure_8_option(scene, logs, leaders)
+
     node = max(logs, key=lambda one: logs[one][-1])
-    other = [*logs[node], logs[node][-1] - 1]
-    return draft(
-        scene,
-        logs,
-        [
-            Option(YES, True, say("The run ends with these logs.", "这次运行结束时就是这些日志。")),
-            *options,
-        ],
-        explanation,
-        FollowUp(
-            say(
-                f"And if node {node} had the log {terms(other)}?",
-                f"如果节点 {node} 的日志是 {terms(other)} 呢？",
-            ),
-            refusals(0)[0][0],
-        ),
-    )
+    lower_term = logs[node][-1] - 1
+    follow_up = with_other_log(node, [*logs[node], lower_term], TERMS_FALL.text)
+    return draft(scene, logs, options, explanation, follow_up)
 
 
 def impossible(scene: Scene, version: str) -> Draft:
-    scenario = CAUSES[version][0](scene)
+    scenario = CAUSES[version].scenario(scene)
     is_election = scenario.steps[0].message is None
-    node = min(scene.nodes.values(), key=lambda one: one.last).id
-    right, wrong = scenario.play(
-        scene, version, *[scene.put(node)] * is_election * scene.one((1, 2))
-    )
+
+    # A node that wins by mistake appends entries. The random draws take place in each scenario,
+    # because the questions of all seeds depend on them.
+    stalest = min(scene.nodes.values(), key=lambda one: one.last)
+    put = scene.put(stalest.id)
+    count = scene.one((1, 2))
+    writes = [put] * count if is_election else []
+    right, wrong = scenario.play(scene, version, *writes)
+
     logs = logs_of(wrong[-1].nodes)
     real = logs_of(right[-1].nodes)
     found = violations(logs)
-    need([bool(one) for one in found] == [one == version for one in CAUSES])
-    violation = join(one or NOTHING for one in found)
-    term = scene.one(
-        sorted({term for log in logs.values() for term in log})[-1 if is_election else -2 :]
-    )
-    options = [
-        Option(text, bool(one), one or reason) for (text, reason), one in zip(refusals(term), found)
-    ]
+    need(list(found) == [version])
+    violation = found[version]
+
+    term = scene.one(highest_terms(logs, 1 if is_election else 2))
+    options = [Option(YES, is_right=False, reason=violation, mistakes=[version])]
+    for cause, refusal in zip(CAUSES, refusals(term), strict=True):
+        if cause == version:
+            options.append(Option(refusal.text, is_right=True, reason=violation))
+        else:
+            options.append(refusal)
+
+    nearly = say("The run comes within one step of these logs.", "这次运行离这些日志只差一步。")
+    explanation = [join([nearly, spelled(logs_of(right[0].nodes))])]
+    explanation += [step.text for step in scenario.steps]
+    explanation.append(scenario.outcome)
+
     (node,) = (one for one in logs if logs[one] != real[one])
-    return draft(
-        scene,
-        logs,
-        [Option(YES, False, violation, [version]), *options],
-        [
-            join(
-                [
-                    say(
-                        "The run comes within one step of these logs.",
-                        "这次运行离这些日志只差一步。",
-                    ),
-                    spelled(logs_of(right[0].nodes)),
-                ]
-            ),
-            *(step.text for step in scenario.steps),
-            scenario.outcome,
-        ],
-        FollowUp(
-            say(
-                f"And if node {node} had the log {terms(real[node])}?",
-                f"如果节点 {node} 的日志是 {terms(real[node])} 呢？",
-            ),
-            YES,
-        ),
-    )
+    return draft(scene, logs, options, explanation, with_other_log(node, real[node], YES))
 
 
 def script(scene: Scene, seed: int) -> Draft:
-    cause = [*CAUSES, "figure-8", ""][seed % 5]
-    return impossible(scene, cause) if cause in CAUSES else possible(scene, bool(cause))
+    cases = [*CAUSES, "figure-8", "any history"]
+    case = cases[seed % len(cases)]
+    if case in CAUSES:
+        return impossible(scene, case)
+    return possible(scene, is_figure_8=case == "figure-8")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Which promise breaks without this rule? A version without the rule plays a scenario, and its run
-is checked.
+"""Which property breaks without this rule?
+
+A version without the rule plays a scenario, and its run is checked.
 
 Without most rules, several properties of figure 3 break in the end. So a wrong option names a
 property that does not depend on the rule, or one that can break only after the right one."""
@@ -8,9 +9,10 @@ property that does not depend on the rule, or one that can break only after the 
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
+from itertools import chain
 
 from lab.questions.compute.safety import invariants, scenarios
-from lab.questions.compute.safety.kind import Draft, logs_of, spelled, winners
+from lab.questions.compute.safety.kind import Draft, Logs, logs_of, spelled, winners
 from lab.questions.compute.scene import Scene, need
 from lab.questions.compute.state import LEADER, View
 from lab.questions.compute.words import join, say
@@ -66,8 +68,8 @@ MACHINE = Property(
 PROPERTIES = [ELECTION, APPEND_ONLY, MATCHING, COMPLETENESS, MACHINE]
 NONE = say("None of them.", "都不会。")
 STRICTER = say(
-    "The change only withholds votes or commits, as lost messages do. That can stop progress, but it breaks "
-    "no safety property.",
+    "The change only withholds votes or commits, as lost messages do. "
+    "That can stop progress, but it breaks no safety property.",
     "这个改动只会少给选票或推迟提交，效果与丢失消息相同。它可能妨碍进展，但不破坏任何安全性质。",
 )
 
@@ -80,6 +82,15 @@ class Change:
     effect: Words
 
 
+@dataclass(frozen=True)
+class Case:
+    """Changes of Raft that have the same answer."""
+
+    broken: Property | None
+    wrong_answers: list[Property]
+    changes: list[Change]
+
+
 TWO_LEADERS = say(
     "Two candidates of one term can then both get a majority.",
     "这样，同一任期的两个候选人都可能得到过半数选票。",
@@ -88,12 +99,11 @@ STALE_LEADER = say(
     "A node that lacks a committed entry can then win (section 5.4.1).",
     "这样，缺少已提交条目的节点也可能当选（5.4.1 节）。",
 )
-# The property that breaks, the wrong options, and the changes.
-CASES: list[tuple[Property | None, list[Property], list[Change]]] = [
-    (
-        None,
-        PROPERTIES,
-        [
+CASES = [
+    Case(
+        broken=None,
+        wrong_answers=PROPERTIES,
+        changes=[
             Change(
                 "needs-all",
                 say(
@@ -114,10 +124,10 @@ CASES: list[tuple[Property | None, list[Property], list[Change]]] = [
             ),
         ],
     ),
-    (
-        COMPLETENESS,
-        [ELECTION, APPEND_ONLY, MATCHING],
-        [
+    Case(
+        broken=COMPLETENESS,
+        wrong_answers=[ELECTION, APPEND_ONLY, MATCHING],
+        changes=[
             Change(
                 "figure-8",
                 say(
@@ -126,16 +136,17 @@ CASES: list[tuple[Property | None, list[Property], list[Change]]] = [
                 ),
                 scenarios.old_entry,
                 say(
-                    "A node without that entry, but with a higher last term, can still win (figure 8).",
+                    "A node without that entry, but with a higher last term, "
+                    "can still win (figure 8).",
                     "没有该条目但末尾任期更高的节点仍然可能当选（图 8）。",
                 ),
             )
         ],
     ),
-    (
-        ELECTION,
-        [MATCHING, COMPLETENESS, MACHINE],
-        [
+    Case(
+        broken=ELECTION,
+        wrong_answers=[MATCHING, COMPLETENESS, MACHINE],
+        changes=[
             Change(
                 "vote-given-twice",
                 say(
@@ -153,10 +164,10 @@ CASES: list[tuple[Property | None, list[Property], list[Change]]] = [
             ),
         ],
     ),
-    (
-        COMPLETENESS,
-        [ELECTION, APPEND_ONLY, MATCHING],
-        [
+    Case(
+        broken=COMPLETENESS,
+        wrong_answers=[ELECTION, APPEND_ONLY, MATCHING],
+        changes=[
             Change(
                 "longest-log-wins",
                 say("Voters compare logs only by their lengths.", "投票者只按长度比较日志。"),
@@ -171,10 +182,10 @@ CASES: list[tuple[Property | None, list[Property], list[Change]]] = [
             ),
         ],
     ),
-    (
-        MATCHING,
-        [ELECTION, APPEND_ONLY],
-        [
+    Case(
+        broken=MATCHING,
+        wrong_answers=[ELECTION, APPEND_ONLY],
+        changes=[
             Change(
                 "no-consistency-check",
                 say("Followers do not check prevLogTerm.", "跟随者不检查 prevLogTerm。"),
@@ -186,10 +197,10 @@ CASES: list[tuple[Property | None, list[Property], list[Change]]] = [
             )
         ],
     ),
-    (
-        MACHINE,
-        [ELECTION, APPEND_ONLY, MATCHING, COMPLETENESS],
-        [
+    Case(
+        broken=MACHINE,
+        wrong_answers=[ELECTION, APPEND_ONLY, MATCHING, COMPLETENESS],
+        changes=[
             Change(
                 "commit-all-new-entries",
                 say(
@@ -205,59 +216,85 @@ CASES: list[tuple[Property | None, list[Property], list[Change]]] = [
         ],
     ),
 ]
-MISTAKES = [change.version for _, _, changes in CASES for change in changes]
+CHANGES = list(chain.from_iterable(case.changes for case in CASES))
+MISTAKES = [change.version for change in CHANGES]
+
+
+def reason_against(answer: Property, broken: Property) -> Words:
+    if broken is ELECTION:
+        return say(
+            "It can break, too, but only after a term has had two leaders.",
+            "它也可能被破坏，但要先有一个任期出现两个领导者。",
+        )
+    return join([say("This property still holds.", "这个性质仍然成立。"), answer.basis])
+
+
+def choose_options(scene: Scene, case: Case, change: Change) -> list[Option]:
+    if case.broken is None:
+        options = [Option(NONE, is_right=True, reason=STRICTER)]
+        for answer in scene.some(case.wrong_answers, 3, 3):
+            options.append(Option(answer.name, is_right=False, reason=STRICTER))
+        return options
+
+    options = [
+        Option(case.broken.name, is_right=True, reason=change.effect),
+        Option(NONE, is_right=False, reason=change.effect, mistakes=[change.version]),
+    ]
+    for answer in scene.some(case.wrong_answers, 2, 2):
+        reason = reason_against(answer, case.broken)
+        options.append(Option(answer.name, is_right=False, reason=reason))
+    return options
+
+
+def assert_only_stricter(scene: Scene, logs: Logs, version: str, views: list[View]) -> None:
+    """The version elects no node that Raft would refuse, and its run has no new leader."""
+    assert set(winners(scene, logs, version)) <= set(winners(scene, logs))
+    for node in views[-1].nodes.values():
+        if node.role == LEADER:
+            assert node == views[0].nodes[node.id]
+
+
+def follow_up(scene: Scene, broken: Property | None) -> FollowUp:
+    """Asks about a change that has another answer."""
+    case = scene.one([case for case in CASES if case.broken is not broken])
+    change = case.changes[0]
+    answer = case.broken.name if case.broken else NONE
+    return FollowUp(
+        ask=join([say("And if this is the change?", "如果改动是下面这样呢？"), change.text]),
+        answer=join([answer, change.effect]),
+    )
 
 
 def script(scene: Scene, seed: int) -> Draft:
-    broken, others, changes = CASES[seed % len(CASES)]
-    change = changes[seed // len(CASES) % len(changes)]
+    turn, at = divmod(seed, len(CASES))
+    case = CASES[at]
+    change = case.changes[turn % len(case.changes)]
     scenario = change.scenario(scene)
     right, wrong = scenario.play(scene, change.version)
     scene.end()
     assert not any(one.check(right) for one in PROPERTIES)
-    found = [(one, violation) for one in PROPERTIES if (violation := one.check(wrong))]
-    need([one for one, _ in found] == ([broken] if broken else []))
+
+    violated = [one for one in PROPERTIES if one.check(wrong)]
     logs = logs_of(right[0].nodes)
-    if broken:
-        result = found[0][1]
-        options = [
-            Option(broken.name, True, change.effect),
-            Option(NONE, False, change.effect, [change.version]),
-        ]
-        reason = (
-            say(
-                "It can break, too, but only after a term has had two leaders.",
-                "它也可能被破坏，但要先有一个任期出现两个领导者。",
-            )
-            if broken is ELECTION
-            else say("This property still holds.", "这个性质仍然成立。")
-        )
-        options += [
-            Option(one.name, False, reason if broken is ELECTION else join([reason, one.basis]))
-            for one in scene.some(others, 2, 2)
-        ]
+    if case.broken:
+        need(violated == [case.broken])
+        result = case.broken.check(wrong)
+        assert result
     else:
-        assert set(winners(scene, logs, change.version)) <= set(winners(scene, logs))
-        assert all(
-            node.role != LEADER or node == wrong[0].nodes[node.id]
-            for node in wrong[-1].nodes.values()
-        )
+        need(not violated)
+        assert_only_stricter(scene, logs, change.version, wrong)
         result = say("Nobody wins.", "没有节点当选。")
-        options = [Option(NONE, True, STRICTER)]
-        options += [Option(one.name, False, STRICTER) for one in scene.some(others, 3, 3)]
-    then, other = scene.one([(case[0], case[2][0]) for case in CASES if case[0] is not broken])
+
+    introduction = say("Raft is changed in one rule:", "Raft 的一条规则被改成：")
     return Draft(
-        join([say("Raft is changed in one rule:", "Raft 的一条规则被改成："), change.text]),
-        say("Which safety property can break first?", "哪个安全性质可能最先被破坏？"),
-        options,
-        [
+        situation=join([introduction, change.text]),
+        ask=say("Which safety property can break first?", "哪个安全性质可能最先被破坏？"),
+        options=choose_options(scene, case, change),
+        explanation=[
             spelled(logs),
             *(step.text for step in scenario.steps),
             join([say("With the change:", "改动的结果："), result]),
             join([say("The run keeps the rule:", "这次运行遵守原来的规则："), scenario.outcome]),
         ],
-        FollowUp(
-            join([say("And if this is the change?", "如果改动是下面这样呢？"), other.text]),
-            join([then.name if then else NONE, other.effect]),
-        ),
+        follow_up=follow_up(scene, case.broken),
     )

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Questions about commitIndex: sections 5.3 and 5.4.2 of the paper. They ask what a node knows, not
-what is safe."""
+"""Questions about commitIndex: sections 5.3 and 5.4.2 of the paper.
+
+They ask what a node knows, not what is safe."""
 
 from lab.questions.compute import parts, sentences
 from lab.questions.compute.parts import Part
@@ -12,8 +13,8 @@ from lab.questions.compute.words import nodes, say
 from lab.questions.question import Words
 
 WRITES = say(
-    "If a write reaches some nodes, the leader appends it, replicates its whole log to only these nodes, and "
-    "receives their replies.",
+    "If a write reaches some nodes, the leader appends it, "
+    "replicates its whole log to only these nodes, and receives their replies.",
     "“写入到达某些节点”指：领导者追加该写入，把整个日志只复制到这些节点，并收到它们的响应。",
 )
 
@@ -32,38 +33,45 @@ def count(scene: Scene) -> list[Part]:
     return counted(scene, scene.converge())
 
 
+def _next_reply(scene: Scene, leader: int, follower: int) -> Message:
+    """A follower receives some entries. Returns: its last reply, which raises its matchIndex."""
+    for _ in range(scene.rng.randint(1, 3)):
+        scene.do(f"deliver {leader}->{follower} MsgApp")
+    match = scene.nodes[leader].match[follower - 1]
+    inbox = scene.inbox(leader, APPEND_REPLY)
+    replies = [m for m in inbox if m.sender == follower and m.at > match]
+    return scene.one(replies[-1:])
+
+
 def _old_entries(scene: Scene, replies: int) -> int:
     """A leader replicates entries of its earlier term, as in figure 8. Returns: the leader."""
     scene.begin(scene.one((3, 5, 5)), per_message=1)
     leader = scene.converge()
     scene.write(leader, scene.one((1, 2, 2)))
     scene.spread(leader, ())
+
     scene.campaign(leader, scene.next_term())
-    scene.do(*scene.flow(scene.ids, VOTES)[:1])
+    scene.do(scene.deliver(scene.ids, VOTES))
     scene.write(leader, scene.one((0, 1)))
     for one in scene.others(leader):  # it refuses, so the leader sends the first old entry
         scene.do(f"deliver {leader}->{one} MsgApp", f"deliver {one}->{leader} MsgAppResp")
 
-    def reply(one: int) -> Message:
-        scene.do(*[f"deliver {leader}->{one} MsgApp"] * scene.rng.randint(1, 3))
-        return scene.one(
-            [
-                m
-                for m in scene.inbox(leader, APPEND_REPLY)
-                if m.sender == one and m.at > scene.nodes[leader].match[one - 1]
-            ][-1:]
-        )
-
     followers = scene.some(scene.others(leader), 2, 3)
-    for _ in range(scene.one((0, 1, 2)) if len(scene.ids) > 3 else 0):
-        scene.do(f"pass {reply(followers[0]).id}")
+    if len(scene.ids) > 3:
+        for _ in range(scene.one((0, 1, 2))):
+            reply = _next_reply(scene, leader, followers[0])
+            scene.do(f"pass {reply.id}")
+
     scene.describe(leader, "log", "commit", "match")
-    scene.keep([m for one in followers for m in scene.inbox(one, APPEND)])
+    requests = []
+    for one in followers:
+        requests += scene.inbox(one, APPEND)
+    scene.keep(requests)
+
     for _ in range(replies):
         node = scene.nodes[leader]
-        scene.receive(
-            reply(scene.one([one for one in followers if node.match[one - 1] < len(node.log)]))
-        )
+        behind = [one for one in followers if node.match[one - 1] < len(node.log)]
+        scene.receive(_next_reply(scene, leader, scene.one(behind)))
     return leader
 
 
@@ -76,7 +84,9 @@ def old_term(scene: Scene) -> list[Part]:
 def old_entry(scene: Scene) -> list[Part]:
     leader = _old_entries(scene, 3)
     node = scene.views[0].nodes[leader]
-    return [parts.commits(leader, scene.one(range(node.commit + 1, node.log.index(node.term) + 1)))]
+    last_old_index = node.log.index(node.term)
+    index = scene.one(range(node.commit + 1, last_old_index + 1))
+    return [parts.commits(leader, index)]
 
 
 def follower(scene: Scene) -> list[Part]:
@@ -84,29 +94,33 @@ def follower(scene: Scene) -> list[Part]:
     m = repair(scene, scene.one((0, 1, 2)))
     scene.describe(m.to, "log", "commit")
     scene.receive(m)
-    # To copy leaderCommit is to commit beyond the log, which no option may show.
-    return [
-        parts.commit(m.to),
-        *[parts.last_index(m.to)] * ("commit-min-missing" not in scene.about),
-    ]
+
+    if "commit-min-missing" in scene.about:
+        # This mistake commits beyond the log, which no option may show.
+        return [parts.commit(m.to)]
+    return [parts.commit(m.to), parts.last_index(m.to)]
 
 
 def reaching(scene: Scene, leader: int, reached: list[int]) -> list[tuple[Words, list[int]]]:
-    """Changes of the followers that the next event reaches."""
+    """Variants in which the next event reaches one or two followers more, or fewer."""
     at = len(scene.events) + 1
     missed = scene.others(leader, *reached)
-    more = [(nodes(missed[:n]), reached + missed[:n]) for n in range(1, min(len(missed), 2) + 1)]
-    fewer = [(nodes(reached[:n]), reached[n:]) for n in range(1, min(len(reached), 2) + 1)]
-    return [
-        (say(f"({at}) also reached {en}", f"({at}) 还到达了{zh}"), some) for (en, zh), some in more
-    ] + [
-        (say(f"({at}) did not reach {en}", f"({at}) 没有到达{zh}"), some)
-        for (en, zh), some in fewer
-    ]
+    changes = []
+    for more in range(1, min(len(missed), 2) + 1):
+        en, zh = nodes(missed[:more])
+        text = say(f"({at}) also reached {en}", f"({at}) 还到达了{zh}")
+        changes.append((text, reached + missed[:more]))
+    for fewer in range(1, min(len(reached), 2) + 1):
+        en, zh = nodes(reached[:fewer])
+        text = say(f"({at}) did not reach {en}", f"({at}) 没有到达{zh}")
+        changes.append((text, reached[fewer:]))
+    return changes
 
 
 def write(scene: Scene, leader: int) -> None:
     """An event: the leader replicates a write to some followers."""
+    reached = scene.some(scene.others(leader), 1, len(scene.ids) - 2)
+    put = scene.put(leader, client=2)
 
     def commands(followers: list[int]) -> list[str]:
         return [put, *scene.flow([leader, *followers], (APPEND, APPEND_REPLY))]
@@ -114,17 +128,14 @@ def write(scene: Scene, leader: int) -> None:
     def explain(_: View, new: View) -> Words:
         return sentences.commit(new.nodes[leader])
 
-    reached = scene.some(scene.others(leader), 1, len(scene.ids) - 2)
-    put, (en, zh) = scene.put(leader, client=2), nodes(reached)
-    scene.conventions += [WRITES] * (WRITES not in scene.conventions)
-    scene.event(
-        say(f"Write a={scene.value} reaches {en}.", f"写入 a={scene.value} 到达{zh}。"),
-        commands(reached),
-        explain,
-        others=[
-            Event(text, commands(some), explain) for text, some in reaching(scene, leader, reached)
-        ],
-    )
+    if WRITES not in scene.conventions:
+        scene.conventions.append(WRITES)
+
+    changes = reaching(scene, leader, reached)
+    others = [Event(change, commands(followers), explain) for change, followers in changes]
+    en, zh = nodes(reached)
+    text = say(f"Write a={scene.value} reaches {en}.", f"写入 a={scene.value} 到达{zh}。")
+    scene.event(text, commands(reached), explain, others=others)
 
 
 def partition(scene: Scene) -> list[Part]:
@@ -148,9 +159,10 @@ MAJORITY = [
     "r4-one-too-many",
 ]
 RULE = say(
-    "A leader commits the highest entry of its own term that more than half of the nodes are known to have, "
-    "itself included. This commits all earlier entries, too (figure 2, section 5.4.2).",
-    "领导者提交的是已知被过半数节点（含它自己）拥有的、本任期的最高条目。之前的所有条目随之提交（图 2，5.4.2 节）。",
+    "A leader commits the highest entry of its own term that more than half of the nodes are known "
+    "to have, itself included. This commits all earlier entries, too (figure 2, section 5.4.2).",
+    "领导者提交的是已知被过半数节点（含它自己）拥有的、本任期的最高条目。"
+    "之前的所有条目随之提交（图 2，5.4.2 节）。",
 )
 KINDS = [
     Kind("commit-count", count, MAJORITY, RULE, own=3),
@@ -168,9 +180,10 @@ KINDS = [
             "appends-at-the-end",
         ],
         say(
-            "A follower that accepts entries raises its commitIndex to leaderCommit, but not beyond the last new "
-            "entry. A refused request changes no commitIndex (figure 2).",
-            "跟随者接受条目后把 commitIndex 提高到 leaderCommit，但不超过最后一个新条目。被拒绝的请求不改变 commitIndex（图 2）。",
+            "A follower that accepts entries raises its commitIndex to leaderCommit, but not "
+            "beyond the last new entry. A refused request changes no commitIndex (figure 2).",
+            "跟随者接受条目后把 commitIndex 提高到 leaderCommit，但不超过最后一个新条目。"
+            "被拒绝的请求不改变 commitIndex（图 2）。",
         ),
         own=3,
     ),

@@ -15,11 +15,11 @@ def append(scene: Scene) -> list[Part]:
     m = repair(scene, scene.one((0, 0, 1)))
     scene.describe(m.to, "log", "commit")
     scene.receive(m)
-    # To keep entries after a conflict gives a log whose terms fall, which no option may show.
-    return [
-        parts.last_index(m.to) if "never-truncates" in scene.about else parts.log(m.to),
-        parts.commit(m.to),
-    ]
+
+    if "never-truncates" in scene.about:
+        # This mistake gives a log whose terms fall, which no option may show.
+        return [parts.last_index(m.to), parts.commit(m.to)]
+    return [parts.log(m.to), parts.commit(m.to)]
 
 
 def late(scene: Scene) -> list[Part]:
@@ -30,27 +30,30 @@ def late(scene: Scene) -> list[Part]:
     scene.write(leader, 7)
     requests = [m for m in scene.inbox(node, APPEND) if m.entries]
     arrived = scene.one((2, 3))
-    scene.do(*(f"repeat {m.id}" for m in requests[:arrived]))
+    for m in requests[:arrived]:
+        scene.do(f"repeat {m.id}")
     scene.describe(node, "log")
+
     again = requests[arrived - 1] if scene.is_control else scene.one(requests[: arrived - 1])
     due = requests[arrived]
     early = scene.one(requests[arrived + 2 :])
-    events = scene.one(
-        (
-            [again, due, early],
-            [again, due, early],
-            [again, early, due],
-            [early, again, due],
-            [due, again, early],
-            [early, due, again],
-        )
+    orders = (
+        [again, due, early],
+        [again, due, early],
+        [again, early, due],
+        [early, again, due],
+        [due, again, early],
+        [early, due, again],
     )
+    events = scene.one(orders)
     scene.receive(*events)
+
     at = {m.id: number for number, m in enumerate(events, 1)}
     is_due_at_stake = at[again.id] < at[due.id] and not scene.is_control
-    other = (
-        parts.accepts(node, at[due.id]) if is_due_at_stake else parts.last_index(node, at[again.id])
-    )
+    if is_due_at_stake:
+        other = parts.accepts(node, at[due.id])
+    else:
+        other = parts.last_index(node, at[again.id])
     return sorted([parts.accepts(node, at[early.id]), other], key=lambda part: part.event)
 
 
@@ -70,16 +73,19 @@ def index(scene: Scene) -> list[Part]:
     leader = scene.converge()
     scene.write(leader, 4)
     followers = sorted(scene.some(scene.others(leader), 2, 2))
+
     replies = []
     for follower in followers:
         requests = scene.inbox(follower, APPEND)
         lost = scene.one(requests[1:])
-        scene.do(*(f"pass {m.id}" for m in requests if m != lost))
-        replies += scene.some(
-            [m for m in scene.inbox(leader, APPEND_REPLY) if m.sender == follower], 2, 2
-        )
+        for m in requests:
+            if m != lost:
+                scene.do(f"pass {m.id}")
+        sent = [m for m in scene.inbox(leader, APPEND_REPLY) if m.sender == follower]
+        replies += scene.some(sent, 2, 2)
+
     scene.describe(leader, "log", "match")
-    scene.receive(*scene.some(replies, 4))
+    scene.receive(*scene.shuffled(replies))
     return [parts.match(leader, follower) for follower in followers]
 
 
@@ -93,11 +99,11 @@ APPENDING = [
 ]
 COMMITTING = ["commit-min-missing", "commit-all-new-entries", "commit-not-from-append"]
 RULE = say(
-    "A follower accepts entries only from a leader whose term is not lower, and only if it has the entry "
-    "before them. It deletes entries only from a conflict on. Its commitIndex rises to leaderCommit, "
-    "but not beyond the last new entry (figure 2).",
-    "跟随者只接受任期不低于自己的领导者的条目，而且必须已有这些条目之前的那个条目。它只从冲突处起删除条目。"
-    "它的 commitIndex 升到 leaderCommit，但不超过最后一个新条目（图 2）。",
+    "A follower accepts entries only from a leader whose term is not lower, "
+    "and only if it has the entry before them. It deletes entries only from a conflict on. "
+    "Its commitIndex rises to leaderCommit, but not beyond the last new entry (figure 2).",
+    "跟随者只接受任期不低于自己的领导者的条目，而且必须已有这些条目之前的那个条目。"
+    "它只从冲突处起删除条目。它的 commitIndex 升到 leaderCommit，但不超过最后一个新条目（图 2）。",
 )
 KINDS = [
     Kind(
@@ -118,9 +124,10 @@ KINDS = [
         late,
         ["always-truncates", "gaps-are-filled-later"],
         say(
-            "A follower accepts a request if it has the entry at prevLogIndex, also a repeated request. It deletes "
-            "entries only from a conflict on (figure 2).",
-            "跟随者只要有 prevLogIndex 处的条目就接受请求，重复的请求也一样。它只从冲突处起删除条目（图 2）。",
+            "A follower accepts a request if it has the entry at prevLogIndex, "
+            "also a repeated request. It deletes entries only from a conflict on (figure 2).",
+            "跟随者只要有 prevLogIndex 处的条目就接受请求，重复的请求也一样。"
+            "它只从冲突处起删除条目（图 2）。",
         ),
         own=2,
         is_about_all=True,
@@ -136,8 +143,8 @@ KINDS = [
         index,
         ["match-goes-back", "match-is-log-now", "ack-rejection-counts"],
         say(
-            "matchIndex is the highest entry that the follower has acknowledged. It never falls within a term "
-            "(figure 2).",
+            "matchIndex is the highest entry that the follower has acknowledged. "
+            "It never falls within a term (figure 2).",
             "matchIndex 是跟随者已确认的最高条目，在一个任期内从不减小（图 2）。",
         ),
         own=3,

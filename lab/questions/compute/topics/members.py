@@ -10,25 +10,25 @@ from lab.questions.compute import parts
 from lab.questions.compute.parts import Part
 from lab.questions.compute.proof import Kind
 from lab.questions.compute.scene import Scene
+from lab.questions.compute.state import command
 from lab.questions.compute.topics import COUNTING, acknowledgements, ballots
 from lab.questions.compute.topics.commit import counted
 from lab.questions.compute.words import say
 
+# The sizes to choose from: the number of voters in C_old, and the number of nodes that join.
+COMMIT_SIZES = ((3, 2), (3, 2), (4, 2), (4, 1), (5, 2))
+ELECTION_SIZES = ((3, 2), (4, 1), (5, 1), (5, 2))
 
-def _joint(
-    scene: Scene, sizes: Sequence[tuple[int, int]] = ((3, 2), (3, 2), (4, 2), (4, 1), (5, 2))
-) -> int:
-    """Enters a joint configuration, which may remove the leader. sizes: of C_old, and how many
-    nodes join.
 
-    Returns: the leader."""
+def _joint(scene: Scene, sizes: Sequence[tuple[int, int]] = COMMIT_SIZES) -> int:
+    """Enters a joint configuration, which may remove the leader. Returns: the leader."""
     voters, added = scene.one(sizes)
     scene.begin(voters, added)
     leader = scene.converge()
-    changes = [f"+{one}" for one in scene.ids[voters:]] + [
-        f"-{one}" for one in scene.some(scene.ids[:voters], 1, 2)
-    ]
-    scene.do(f"change {leader} {' '.join(changes)} explicit")
+
+    additions = [f"+{one}" for one in scene.ids[voters:]]
+    removals = [f"-{one}" for one in scene.some(scene.ids[:voters], 1, 2)]
+    scene.do(command("change", leader, *additions, *removals, "explicit"))
     scene.spread(leader, scene.ids)
     return leader
 
@@ -48,7 +48,8 @@ def joint_replies(scene: Scene) -> list[Part]:
 
 
 def joint_election(scene: Scene) -> list[Part]:
-    node = scene.one(scene.others(_joint(scene, ((3, 2), (4, 1), (5, 1), (5, 2)))))
+    leader = _joint(scene, ELECTION_SIZES)
+    node = scene.one(scene.others(leader))
     replies = ballots(scene, node, scene.others(node))
     scene.describe(node, "vote")
     scene.receive(*replies)
@@ -71,9 +72,10 @@ JOINT = [
     "quorum-commit-by-one",
 ]
 RULE = say(
-    "In a joint configuration, an election and a commit each need more than half of C_old and also more than "
-    "half of C_new. A node counts only where it is a member (section 6).",
-    "在联合配置中，选举和提交都既需要 C_old 的过半数，也需要 C_new 的过半数。节点只在它所属的配置中计数（第 6 节）。",
+    "In a joint configuration, an election and a commit each need more than half of C_old and also "
+    "more than half of C_new. A node counts only where it is a member (section 6).",
+    "在联合配置中，选举和提交都既需要 C_old 的过半数，也需要 C_new 的过半数。"
+    "节点只在它所属的配置中计数（第 6 节）。",
 )
 KINDS = [
     Kind("joint-commit", joint_commit, [*JOINT, "r4-one-too-few"], RULE, in_figure=False, own=3),
@@ -98,9 +100,10 @@ KINDS = [
         learners,
         ["learner-counts-for-commit", *COUNTING, "r4-one-too-few"],
         say(
-            "A leader commits an entry of its term when more than half of the voters have it. Non-voting members "
-            "receive entries, but do not count (section 6).",
-            "过半数的有投票权的节点拥有本任期的条目时，领导者就提交它。没有投票权的成员接收条目，但不计入（第 6 节）。",
+            "A leader commits an entry of its term when more than half of the voters have it. "
+            "Non-voting members receive entries, but do not count (section 6).",
+            "过半数的有投票权的节点拥有本任期的条目时，领导者就提交它。"
+            "没有投票权的成员接收条目，但不计入（第 6 节）。",
         ),
         in_figure=False,
     ),

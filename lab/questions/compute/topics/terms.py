@@ -16,7 +16,8 @@ from lab.questions.compute.words import say
 def leader(scene: Scene) -> list[Part]:
     """A leader receives requests of other terms."""
     node = bystander(scene, LEADER)
-    first, second = (of_any_term(scene, node, VOTE, APPEND) for _ in range(2))
+    first = of_any_term(scene, node, VOTE, APPEND)
+    second = of_any_term(scene, node, VOTE, APPEND)
     need(first.term != second.term)
     scene.describe(node, "log")
     scene.receive(first, second)
@@ -34,19 +35,19 @@ def candidate(scene: Scene) -> list[Part]:
 
 
 def asked_twice(scene: Scene, skipped_terms: Sequence[int]) -> tuple[int, list[Message]]:
-    """A node, and the requests of two candidates in higher terms. Except in a control, one has an
-    older log."""
+    """A node, and the requests of two candidates in higher terms.
+
+    Except in a control, the first candidate has an older log than the node."""
     voter(scene)
-    last = {one: node.last for one, node in scene.nodes.items()}
+    suitable = []
+    for node, first, second in itertools.permutations(scene.ids, 3):
+        if scene.is_control or scene.nodes[first].last < scene.nodes[node].last:
+            suitable.append((node, first, second))
+    node, *candidates = scene.one(suitable)
+
     term = scene.next_term()
-    node, *candidates = scene.one(
-        [
-            ids
-            for ids in itertools.permutations(scene.ids, 3)
-            if scene.is_control or last[ids[1]] < last[ids[0]]
-        ]
-    )
-    return node, [scene.request(one, term + scene.one(skipped_terms), node) for one in candidates]
+    requests = [scene.request(one, term + scene.one(skipped_terms), node) for one in candidates]
+    return node, requests
 
 
 def timeouts(scene: Scene) -> list[Part]:
@@ -54,16 +55,16 @@ def timeouts(scene: Scene) -> list[Part]:
     node, requests = asked_twice(scene, (0, 1, 2))
     scene.describe(node, "vote", "log")
     scene.keep(requests)
-    events = scene.some([*requests, None], 3)
+
+    events = scene.shuffled([*requests, None])
     for m in events:
         if m:
             scene.receive(m)
         else:
             scene.timeout(node)
-    return [
-        parts.term(node),
-        *scene.some([parts.vote(node, at) for at, m in enumerate(events, 1) if m], 2),
-    ]
+
+    votes = [parts.vote(node, number) for number, m in enumerate(events, 1) if m]
+    return [parts.term(node), *scene.shuffled(votes)]
 
 
 def vote(scene: Scene) -> list[Part]:
@@ -71,10 +72,11 @@ def vote(scene: Scene) -> list[Part]:
     node, requests = asked_twice(scene, (0, 1))
     need(scene.nodes[node].vote)
     scene.describe(node, "vote", "log")
-    scene.receive(*scene.some(requests, 2))
-    return scene.one(
-        ([parts.term(node, 1), parts.vote(node)], [parts.vote(node, 1), parts.term(node)])
-    )
+    scene.receive(*scene.shuffled(requests))
+
+    term_first = [parts.term(node, 1), parts.vote(node)]
+    vote_first = [parts.vote(node, 1), parts.term(node)]
+    return scene.one((term_first, vote_first))
 
 
 TITLE = say("Terms", "任期")
@@ -86,9 +88,10 @@ KINDS = [
         leader,
         ["leads-on-in-new-term", "old-leaders-depose", "refusal-keeps-the-term", *TERMS],
         say(
-            "A higher term in any message makes a leader a follower in that term. A lower term changes nothing "
-            "(section 5.1).",
-            "任何消息中更高的任期都会使领导者成为该任期的跟随者。更低的任期不改变任何状态（5.1 节）。",
+            "A higher term in any message makes a leader a follower in that term. "
+            "A lower term changes nothing (section 5.1).",
+            "任何消息中更高的任期都会使领导者成为该任期的跟随者。"
+            "更低的任期不改变任何状态（5.1 节）。",
         ),
         own=3,
     ),
@@ -99,14 +102,16 @@ KINDS = [
             "candidate-goes-on",
             "old-terms-entered",
             "equal-term-deposes",
-            *TERMS[:2],
+            "vote-request-changes-no-term",
+            "term-higher-not-taken",
             "term-not-incremented",
             "e3-term-raised-twice",
         ],
         say(
-            "A candidate steps down for a higher term, or for the leader of its own term. Each election begins the "
-            "next term (section 5.2).",
-            "候选人遇到更高的任期或本任期的领导者时退为跟随者。每次选举都开启下一个任期（5.2 节）。",
+            "A candidate steps down for a higher term, or for the leader of its own term. "
+            "Each election begins the next term (section 5.2).",
+            "候选人遇到更高的任期或本任期的领导者时退为跟随者。"
+            "每次选举都开启下一个任期（5.2 节）。",
         ),
         own=2,
     ),
@@ -115,9 +120,10 @@ KINDS = [
         timeouts,
         [*NEW_TERM, *TERMS, "term-not-incremented", "e3-term-raised-twice"],
         say(
-            "A node enters each higher term that it sees, and adds one for each election that it starts. A new term "
-            "clears votedFor (figure 2).",
-            "节点见到更高的任期就进入该任期，每发起一次选举任期加一。新任期会清空 votedFor（图 2）。",
+            "A node enters each higher term that it sees, "
+            "and adds one for each election that it starts. A new term clears votedFor (figure 2).",
+            "节点见到更高的任期就进入该任期，每发起一次选举任期加一。"
+            "新任期会清空 votedFor（图 2）。",
         ),
         own=2,
         is_about_all=True,
@@ -133,9 +139,10 @@ KINDS = [
             *TERMS,
         ],
         say(
-            "A node enters a higher term even if it refuses its vote. A new term clears votedFor, and only a granted "
-            "vote sets it (figure 2).",
-            "即使拒绝投票，节点也要进入更高的任期。新任期会清空 votedFor，只有同意投票才会设置它（图 2）。",
+            "A node enters a higher term even if it refuses its vote. "
+            "A new term clears votedFor, and only a granted vote sets it (figure 2).",
+            "即使拒绝投票，节点也要进入更高的任期。"
+            "新任期会清空 votedFor，只有同意投票才会设置它（图 2）。",
         ),
         own=2,
         is_about_all=True,
