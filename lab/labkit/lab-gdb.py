@@ -16,9 +16,11 @@ class LabFailure(gdb.Command):
 
     def invoke(self, _argument: str, _from_tty: bool) -> None:
         message = gdb.parse_and_eval("child_slot->msg").string(errors="replace")
-        for label, text in (("expected: ", "期望："), ("seen: ", "看到：")):
-            message = message.replace(label, text) if CHINESE else message
+        if CHINESE:
+            message = message.replace("expected: ", "期望：")
+            message = message.replace("seen: ", "看到：")
         print(message)
+
         frame = gdb.newest_frame()
         while frame and not self.is_test(frame):
             frame = frame.older()

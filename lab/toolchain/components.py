@@ -8,17 +8,20 @@ from pathlib import Path
 
 TOP = Path(__file__).absolute().parents[2]
 NO_COMPONENT = re.compile(r"[_/]main\.c$|_(test|testing|fuzz|bench)\.c$")
+DEFINITION = re.compile(r"^sources\.(\S+) *:=(.*)", re.M)
+REFERENCE = re.compile(r"\$\(sources\.(\S+)\)")  # to an earlier definition
 
 
 @functools.cache
 def table() -> dict[str, list[str]]:
     """The patterns of each component."""
-    text = (TOP / "lab/toolchain/components.mk").read_text(encoding="utf-8").replace("\\\n", " ")
+    text = (TOP / "lab/toolchain/components.mk").read_text(encoding="utf-8")
+    text = text.replace("\\\n", " ")
+
     found: dict[str, list[str]] = {}
-    for name, value in re.findall(r"^sources\.(\S+) *:=(.*)", text, re.M):
-        found[name] = re.sub(
-            r"\$\(sources\.(\S+)\)", lambda match: " ".join(found[match[1]]), value
-        ).split()
+    for name, value in DEFINITION.findall(text):
+        expanded = REFERENCE.sub(lambda match: " ".join(found[match[1]]), value)
+        found[name] = expanded.split()
     return found
 
 
@@ -30,20 +33,25 @@ def matching(pattern: str) -> set[str]:
 
 @functools.cache
 def _c_files() -> list[str]:
-    names = (
-        path.relative_to(TOP).as_posix()
-        for folder in ("raft", "lab")
-        for path in (TOP / folder).rglob("*.c")
-    )
+    paths = [*TOP.glob("raft/**/*.c"), *TOP.glob("lab/**/*.c")]
+    names = [path.relative_to(TOP).as_posix() for path in paths]
     return [name for name in names if not NO_COMPONENT.search(name)]
+
+
+def _files_of(component: str) -> set[str]:
+    included: set[str] = set()
+    excluded: set[str] = set()
+    for pattern in table()[component]:
+        if pattern.startswith("-"):
+            excluded |= matching(pattern.removeprefix("-"))
+        else:
+            included |= matching(pattern)
+    return included - excluded
 
 
 def sources(*components: str) -> list[str]:
     """The C files of these components, sorted, as paths from the top of the tree."""
     found: set[str] = set()
-    for patterns in (table()[name] for name in components):
-        left_out = {
-            name for pattern in patterns if pattern[0] == "-" for name in matching(pattern[1:])
-        }
-        found |= {name for pattern in patterns for name in matching(pattern)} - left_out
+    for component in components:
+        found |= _files_of(component)
     return sorted(found)

@@ -11,23 +11,19 @@ from lab.toolchain import components, native
 class Table(unittest.TestCase):
     def test_each_pattern_matches_a_file(self):
         """A file that was renamed would otherwise drop out of its component without a message."""
-        stale = [
-            (name, pattern)
-            for name, patterns in components.table().items()
-            for pattern in patterns
-            if not components.matching(pattern.removeprefix("-"))
-        ]
+        stale = []
+        for name, patterns in components.table().items():
+            for pattern in patterns:
+                if not components.matching(pattern.removeprefix("-")):
+                    stale.append((name, pattern))
         self.assertEqual([], stale)
 
     def test_make_reads_it_as_python_does(self):
         recipe = "".join(f"echo $(call component,{name}); " for name in components.table())
-        lines = native.checked(
-            "make", "-s", "--eval", f"components: ; @{recipe}", "components"
-        ).splitlines()
-        self.assertEqual(
-            [components.sources(name) for name in components.table()],
-            [line.split() for line in lines],
-        )
+        output = native.checked("make", "-s", "--eval", f"components: ; @{recipe}", "components")
+        by_make = [line.split() for line in output.splitlines()]
+        by_python = [components.sources(name) for name in components.table()]
+        self.assertEqual(by_python, by_make)
 
     def test_tests_and_programs_belong_to_no_component(self):
         found = components.sources("libraft", "libsim")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Links the simulator to a changed libraft. Only the changed files are compiled; make has built all
-other objects."""
+"""Links the simulator to a changed libraft.
+
+Only the changed files are compiled; make has built all other objects."""
 
 from pathlib import Path
 
@@ -14,27 +15,27 @@ DEBUG = ("-g", "-fno-omit-frame-pointer")  # for gdb, and for the backtrace of a
 
 def library() -> dict[str, Path]:
     """The objects of the tree's libraft, by their sources."""
-    return {
-        name: (BUILT / "obj" / name).with_suffix(".o") for name in components.sources("libraft")
-    }
+    sources = components.sources("libraft")
+    return {name: (BUILT / "obj" / name).with_suffix(".o") for name in sources}
 
 
 def build(*more: str) -> None:
-    """Builds the parts that link() needs, and more files below build/, such as an object with
-    main()."""
-    native.make(*more, *ARCHIVES, *(str(path.relative_to(BUILT)) for path in library().values()))
+    """Builds the parts that link() needs, and more files below build/, such as MAIN."""
+    objects = [str(path.relative_to(BUILT)) for path in library().values()]
+    native.make(*more, *ARCHIVES, *objects)
 
 
 def link(main: str | Path, program: Path, own: dict[str, Path], debug: bool = False) -> Path:
-    """Makes a program. own has objects that replace those of library(), by their sources. debug:
-    keep the debugging information, which makes linking slower."""
-    native.cc(
-        "-fno-lto",
-        *["-Wl,-S"] * (not debug),
-        "-o",
-        program,
-        BUILT / main,
-        *dict.fromkeys((library() | own).values()),
-        *(BUILT / name for name in ARCHIVES),
-    )
+    """Makes a program.
+
+    own: the objects that replace those of library(), by their sources.
+    debug: keep the debugging information, which makes linking slower."""
+    flags = ["-fno-lto"]
+    if not debug:
+        flags.append("-Wl,-S")
+
+    by_source = library() | own
+    objects = dict.fromkeys(by_source.values())  # several sources may share one object
+    archives = [BUILT / name for name in ARCHIVES]
+    native.cc(*flags, "-o", program, BUILT / main, *objects, *archives)
     return program

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compiles and links WebAssembly modules with clang. In the lab's web page, in_page.py replaces
-run()."""
+"""Compiles and links WebAssembly modules with clang.
+
+In the lab's web page, in_page.py replaces run()."""
 
 import shutil
 
@@ -31,13 +32,12 @@ def run(argv: list[str], text: str | None = None) -> None:
 
 def missing_tools() -> list[str]:
     """The tools that are not installed."""
-    if missing := [tool for tool in ("clang", "wasm-ld") if not shutil.which(tool)]:
+    missing = [tool for tool in ("clang", "wasm-ld") if not shutil.which(tool)]
+    if missing:
         return missing
-    return (
-        ["wasi-libc"]
-        if native.run_limited([*TARGET, "-x", "c", "-", "-o", "/dev/null"], TOP, SMALLEST)[0]
-        else []
-    )
+
+    status, _ = native.run_limited([*TARGET, "-x", "c", "-", "-o", "/dev/null"], TOP, SMALLEST)
+    return ["wasi-libc"] if status else []
 
 
 def compile_text(text: str, to: str, *flags: str) -> None:
