@@ -15,15 +15,16 @@ from server.test.web_socket import WebSocket
 
 Message = dict[str, Any]
 PORT = 2379
+READ_BUFFER_BYTES = 1 << 17
+CRLF = b"\r\n"
 
 
 class NotSent(Exception):
-    """Nobody was there to ask, so nothing has happened."""
+    """The client could not connect, so the request has no effect."""
 
 
 class NoAnswer(Exception):
-    """What was asked for may happen, or have happened, or not. `code` is gRPC's status, if the
-    server gave one."""
+    """The request may or may not take effect. `code` is gRPC's status, if the server gave one."""
 
     def __init__(self, text: str, code: int | None = None) -> None:
         super().__init__(text)
@@ -43,13 +44,14 @@ class Transport:
         self.connected = False
 
     def ask(self, path: str, message: Message) -> Message:
-        """Raises NotSent, NoAnswer: also if it says that it failed, for most errors leave that
-        open."""
+        """Raises NotSent or NoAnswer. An error from the server is a NoAnswer, too, because most
+        errors do not tell whether the request took effect."""
         try:
             if not self.connected:
                 self.connect()
         except OSError as err:
             raise NotSent(str(err)) from err
+
         try:
             return self.exchange(path, message)
         except (OSError, EOFError, ValueError) as err:
@@ -70,7 +72,7 @@ class Transport:
         except OSError:
             self.sock.close()
             raise
-        self.file = io.BufferedReader(self.sock.makefile("rb", 0), 1 << 17)
+        self.file = io.BufferedReader(self.sock.makefile("rb", 0), READ_BUFFER_BYTES)
         self.connected = True
 
     def read(self, size: int) -> bytes:
@@ -91,14 +93,15 @@ class Connection(Transport):
 
     def exchange(self, path: str, message: Message) -> Message:
         body = json.dumps(message)
-        self.sock.sendall(
-            f"POST {path} HTTP/1.1\r\nHost: {self.address}\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode()
-        )
+        head = f"POST {path} HTTP/1.1\r\nHost: {self.address}\r\nContent-Length: {len(body)}\r\n"
+        self.sock.sendall(head.encode() + CRLF + body.encode())
+
         ok, text = self.read_response()
         answer = json.loads(text.decode())
         error = answer.get("error")
-        if isinstance(error, dict):  # of a stream
-            raise NoAnswer(str(error.get("message")), error.get("grpc_code", error.get("code")))
+        if isinstance(error, dict):  # streams report errors in this form
+            code = error.get("grpc_code", error.get("code"))
+            raise NoAnswer(str(error.get("message")), code)
         if not ok:
             raise NoAnswer(str(answer.get("message") or error or answer), answer.get("code"))
         return answer
@@ -109,26 +112,25 @@ class Connection(Transport):
         fields = self.read_fields()
         if b"content-length" in fields:
             text = self.read(int(fields[b"content-length"]))
+        elif fields.get(b"transfer-encoding") == b"chunked":
+            text = self.read_chunks()
         else:
-            text = (
-                self.read_chunks()
-                if fields.get(b"transfer-encoding") == b"chunked"
-                else self.file.read()
-            )
+            text = self.file.read()
+
         if fields.get(b"connection") == b"close":
             self.close()
         return ok, text
 
     def read_line(self) -> bytes:
         line = self.file.readline()
-        if not line.endswith(b"\r\n"):
+        if not line.endswith(CRLF):
             raise EOFError("closed by the server")
         return line
 
     def read_fields(self) -> dict[bytes, bytes]:
         """Header or trailer fields, in lower case."""
         fields = {}
-        while (line := self.read_line()) != b"\r\n":
+        while (line := self.read_line()) != CRLF:
             name, _, value = line.lower().partition(b":")
             fields[name] = value.strip()
         return fields
@@ -136,7 +138,8 @@ class Connection(Transport):
     def read_chunks(self) -> bytes:
         chunks = []
         while size := int(self.read_line(), 16):
-            chunks.append(self.read(size + 2)[:-2])
+            chunk = self.read(size + len(CRLF))
+            chunks.append(chunk[:size])
         self.read_fields()
         return b"".join(chunks)
 

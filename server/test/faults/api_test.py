@@ -21,13 +21,14 @@ from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream  # noqa:
 HOST = "127.0.0.1"
 KEY = {"key": encode("k")}
 ALL = {"key": encode("\0"), "range_end": encode("\0")}
-# more than the window of a stream; three are more than the client's window
+# One such value exceeds the window of a stream, and three exceed the client's window.
 LARGE = encode("v" * 400_000)
 SWAP = {
     "compare": [{**KEY, "result": "EQUAL", "target": "CREATE", "create_revision": "0"}],
     "success": [{"request_put": {**KEY, "value": encode("1")}}],
     "failure": [{"request_range": KEY}],
 }
+VALUE_IS_1 = {**KEY, "result": "EQUAL", "target": "VALUE", "value": encode("1")}
 # These differ between two servers, or with time. Their types are compared.
 VARYING = {
     "cluster_id",
@@ -46,11 +47,7 @@ REQUESTS = [
     *[("kv/put", {"key": encode(key), "value": LARGE, "prev_kv": True}, 0) for key in "abcc"],
     ("kv/txn", SWAP, 0),
     ("kv/txn", SWAP, 0),
-    (
-        "kv/txn",
-        {**SWAP, "compare": [{**KEY, "result": "EQUAL", "target": "VALUE", "value": encode("1")}]},
-        0,
-    ),
+    ("kv/txn", {**SWAP, "compare": [VALUE_IS_1]}, 0),
     ("kv/range", ALL, 0),
     ("kv/range", {**ALL, "limit": "1", "revision": "0", "serializable": True}, 0),
     ("kv/range", {**KEY, "revision": "99"}, 11),
@@ -76,9 +73,10 @@ REQUESTS = [
     ("cluster/member/update", {"ID": "1", "peerURLs": ["http://127.0.0.1:1"]}, 5),
     ("cluster/member/add", {"peerURLs": ["no URL"], "isLearner": True}, 3),
 ]
+# The request, and a field that the second response must have.
 WATCH_REQUESTS = [
-    {"create_request": {**ALL, "start_revision": "3", "prev_kv": True}},
-    {"create_request": {**ALL, "start_revision": "1"}},
+    ({"create_request": {**ALL, "start_revision": "3", "prev_kv": True}}, "events"),
+    ({"create_request": {**ALL, "start_revision": "1"}}, "compact_revision"),
 ]
 
 
@@ -105,20 +103,20 @@ def answers(server, transport):
 
 def compare(program):
     with Server(program) as one, Server(program) as two:
-        for request, json, grpc in zip(
-            REQUESTS, answers(one, Connection), answers(two, GrpcConnection), strict=True
-        ):
+        json_answers = answers(one, Connection)
+        grpc_answers = answers(two, GrpcConnection)
+        for request, json, grpc in zip(REQUESTS, json_answers, grpc_answers, strict=True):
             assert json == grpc, f"{request!s:.200}\n{json!s:.2000}\n{grpc!s:.2000}"
-        # 3.4's gateway lacks this path
-        hashkv = ["/v3/maintenance/hashkv"] if program == testlib.OURS else []
-        for path in ["/v3/cluster/member/list", *hashkv]:
-            equal(
-                *[ask_once(transport, one.port, path) for transport in (Connection, GrpcConnection)]
-            )
-        for request, field in zip(WATCH_REQUESTS, ("events", "compact_revision")):
-            json, grpc = [
-                watch(transport, one.port, request) for transport in (WatchStream, GrpcWatchStream)
-            ]
+
+        paths = ["/v3/cluster/member/list"]
+        if program == testlib.OURS:  # 3.4's gateway lacks this path
+            paths.append("/v3/maintenance/hashkv")
+        for path in paths:
+            equal(ask_once(Connection, one.port, path), ask_once(GrpcConnection, one.port, path))
+
+        for request, field in WATCH_REQUESTS:
+            json = watch(WatchStream, one.port, request)
+            grpc = watch(GrpcWatchStream, one.port, request)
             assert json == grpc and field in grpc[1]["result"], f"{json!s:.2000}\n{grpc!s:.2000}"
 
 
@@ -154,6 +152,7 @@ if testlib.REAL in testlib.SIDES:
 def test_only_a_refused_connection_is_not_sent():
     for transport in (Connection, GrpcConnection):
         equal(NotSent, failure(transport(HOST, PATIENCE, free_port()))[0])
+
     cases = [
         (Connection, None, "timed out"),
         (GrpcConnection, None, "timed out"),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What members have in the end."""
+"""Checks the data and the logs of the members at the end of a run."""
 
 import itertools
 from typing import Iterator
@@ -11,48 +11,43 @@ from server.test.faults.wal import Log
 
 
 def check_state(name: str, state: State, truth: Truth) -> Iterator[Violation]:
-    """A member has of each key what was written last."""
+    """A member has the latest value of each key."""
     for key in sorted(truth.keys.keys() | state.keys()):
         wanted = truth.pair(key, truth.last)
         if wanted != state.get(key, NOTHING):
-            yield Violation(
-                SAME,
-                f"of {key}, member {name} has {state.get(key)}; the last was {wanted}",
-                member=name,
-            )
+            what = f"member {name} has {key} = {state.get(key)}; the last write was {wanted}"
+            yield Violation(SAME, what, member=name)
 
 
 def check_member_lists(lists: dict[str, list[str]]) -> Iterator[Violation]:
     """After a linearizable read, all members list the same members."""
     for (name, listed), (other, theirs) in itertools.pairwise(lists.items()):
         if listed != theirs:
-            yield Violation(
-                SAME,
-                f"member {name} lists {listed}, and member {other} lists {theirs}",
-                member=other,
-            )
+            what = f"member {name} lists {listed}, and member {other} lists {theirs}"
+            yield Violation(SAME, what, member=other)
 
 
 def check_logs(logs: dict[str, Log]) -> Iterator[Violation]:
-    """Members agree on what they know to be committed, and none has voted twice."""
-    committed: dict[int, tuple[str, str]] = {}
+    """Members agree on the committed entries, and none has voted twice in a term."""
+    committed: dict[int, tuple[str, str]] = {}  # by index: the first member, and its entry
     for name, log in logs.items():
         for index, entry in log.entries.items():
-            other, same = (
-                committed.setdefault(index, (name, entry)) if index <= log.commit else (name, entry)
-            )
-            if same != entry:
-                yield Violation(
-                    LOG,
-                    f"entry {index} is {entry} at member {name}, and {same} at member {other}",
-                    member=name,
-                )
+            if index > log.commit:
+                continue
+            other, theirs = committed.setdefault(index, (name, entry))
+            if theirs != entry:
+                what = f"entry {index} is {entry} at member {name}, and {theirs} at member {other}"
+                yield Violation(LOG, what, member=name)
                 break
-        for (term, vote), (later, other_vote) in itertools.pairwise(log.votes):
-            if later < term or later == term and vote not in (0, other_vote):
-                yield Violation(
-                    VOTE,
-                    f"member {name} has saved that it voted for {vote:x} in term {term}, and then "
-                    f"for {other_vote:x} in term {later}",
-                    member=name,
-                )
+        yield from check_votes(name, log)
+
+
+def check_votes(name: str, log: Log) -> Iterator[Violation]:
+    for (term, vote), (next_term, next_vote) in itertools.pairwise(log.votes):
+        changed_vote = next_term == term and vote not in (0, next_vote)
+        if next_term < term or changed_vote:
+            what = (
+                f"member {name} has saved that it voted for {vote:x} in term {term}, "
+                f"and then for {next_vote:x} in term {next_term}"
+            )
+            yield Violation(VOTE, what, member=name)

@@ -1,44 +1,46 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads and writes of single keys. Their order in real time is judged by the simulator's checker,
-too (lab/judge/linearizable.h)."""
+"""Checks reads and writes of single keys.
+
+The simulator's checker (lab/judge/linearizable.h) judges their order in real time."""
 
 import os
 import subprocess
+from collections import deque
 from typing import Iterator
 
 from server.simulation.simulation import BUILD
+from server.test.faults.clock import format_time
 from server.test.faults.history import NOTHING, Op, twin
 from server.test.faults.promises import COMPACT, DURABLE, FORWARD, ONCE, ORDER, TRUE, Violation
 from server.test.faults.truth import Truth
 
 CHECKER = os.path.join(BUILD, "linearizable")
+ANY_MEMBER = ""
 
 
 def writes(op: Op) -> bool:
-    """Whether it was acknowledged that it has changed something."""
-    return op.ret is not None and (
-        op.kind in ("put", "swap") or op.kind == "delete" and op.seen > 0
-    )
+    """Whether the answer acknowledged a change."""
+    if op.ret is None:
+        return False
+    if op.kind == "delete":
+        return op.seen > 0
+    return op.kind in ("put", "swap")
 
 
 def check_write(op: Op, truth: Truth) -> Iterator[Violation]:
-    """What was acknowledged is there, at the revision that was named."""
+    """An acknowledged write is stored in the revision that its answer named."""
     if not writes(op):
         return
-    keys = (
-        (op.key, twin(op.key))
-        if op.kind == "swap" or op.kind == "delete" and op.seen > 1
-        else (op.key,)
-    )
+
+    wanted = {op.key: op.value}
+    deleted_twin = op.kind == "delete" and op.seen > 1
+    if op.kind == "swap" or deleted_twin:
+        wanted[twin(op.key)] = op.value
+
     changes = {key: pair.value for key, pair in truth.events.get(op.revision, {}).items()}
-    if changes != dict.fromkeys(keys, op.value):
-        yield Violation(
-            DURABLE,
-            f"{describe(op)}; but in that revision there is {changes or 'nothing'}",
-            op.ret or 0,
-            op.member,
-            (op,),
-        )
+    if changes != wanted:
+        found = changes or "nothing"
+        yield Violation.of(op, DURABLE, f"{describe(op)}; but that revision has {found}")
 
 
 def check_effects(ops: list[Op], truth: Truth) -> Iterator[Violation]:
@@ -48,161 +50,173 @@ def check_effects(ops: list[Op], truth: Truth) -> Iterator[Violation]:
     for key in sorted({op.key for op in ops}):
         deletes = [op for op in possible if op.kind == "delete" and op.key == key]
         acknowledged = {op.revision for op in deletes if writes(op)}
-        unanswered = sum(op.ret is None for op in deletes)
+        unanswered = [op for op in deletes if op.ret is None]
+
         for revision, pair in truth.keys.get(key, []):
-            if pair == NOTHING:
-                unanswered -= revision not in acknowledged
-                if unanswered < 0:
-                    yield Violation(
-                        ONCE,
-                        f"revision {revision} deletes {key}, and no request is left to explain it",
-                    )
-                    break
-            elif not (op := unapplied.pop(pair.value, None)):
-                asked = tuple(op for op in ops if op.value == pair.value)
-                how = (
-                    "again" if asked and asked[0].refused is None else "though no request may do so"
-                )
-                yield Violation(
-                    ONCE,
-                    f"revision {revision} writes {key} = {pair.value} {how}"
-                    + "".join(f": {describe(op)}" for op in asked),
-                    member=asked[0].member if asked else "",
-                    ops=asked,
-                )
-            elif op.kind == "swap" and truth.pair(key, revision - 1).value != op.seen:
-                yield Violation(
-                    TRUE,
-                    f"{describe(op)}; but before revision {revision} there was "
-                    f"{truth.pair(key, revision - 1)}",
-                    op.call,
-                    op.member,
-                    (op,),
-                )
+            if pair.value in unapplied:
+                op = unapplied.pop(pair.value)
+                yield from check_swap(op, key, revision, truth)
+            elif pair != NOTHING:
+                yield unexplained_write(ops, key, pair.value, revision)
+            elif revision in acknowledged:
+                continue
+            elif unanswered:
+                unanswered.pop()  # each one can explain one deletion
+            else:
+                what = f"revision {revision} deletes {key}, and no request is left to explain it"
+                yield Violation(ONCE, what)
+                break
+
+
+def check_swap(op: Op, key: str, revision: int, truth: Truth) -> Iterator[Violation]:
+    """A swap that wrote the key in this revision has replaced the value that it expected."""
+    if op.kind != "swap":
+        return
+    before = truth.pair(key, revision - 1)
+    if before.value != op.seen:
+        what = f"{describe(op)}; but before revision {revision} there was {before}"
+        yield Violation.of(op, TRUE, what, at=op.call)
+
+
+def unexplained_write(ops: list[Op], key: str, value: int, revision: int) -> Violation:
+    requests = tuple(op for op in ops if op.value == value)
+    what = f"revision {revision} writes {key} = {value}"
+    if requests and requests[0].refused is None:
+        what += " again"
+    else:
+        what += " though no request may do so"
+    for op in requests:
+        what += f": {describe(op)}"
+
+    member = requests[0].member if requests else ""
+    return Violation(ONCE, what, member=member, ops=requests)
 
 
 def check_old_read(op: Op, truth: Truth) -> Iterator[Violation]:
-    """A client reads only at revisions that it has heard of. Such a read fails just if they are
-    compacted."""
+    """A read at a past revision fails if, and only if, that revision is compacted."""
     if op.kind != "old":
         return
     if op.ret is not None and op.at < truth.surely_compacted(op.call):
-        yield Violation(
-            COMPACT, f"{describe(op)}; but that was compacted", op.ret, op.member, (op,)
-        )
-    if op.refused is not None and "future revision" in op.error:
-        yield Violation(FORWARD, describe(op), op.refused, op.member, (op,))
-    if (
-        op.refused is not None
-        and "compacted" in op.error
-        and op.at >= truth.maybe_compacted(op.refused)
-    ):
-        yield Violation(
-            COMPACT, f"{describe(op)}; but nobody had compacted that", op.refused, op.member, (op,)
-        )
+        yield Violation.of(op, COMPACT, f"{describe(op)}; but that was compacted")
+    if op.refused is None:
+        return
+
+    # A client asks only for revisions that it has seen.
+    if "future revision" in op.error:
+        yield Violation.of(op, FORWARD, describe(op), at=op.refused)
+    if "compacted" in op.error and op.at >= truth.maybe_compacted(op.refused):
+        what = f"{describe(op)}; but nobody had compacted that"
+        yield Violation.of(op, COMPACT, what, at=op.refused)
 
 
 def check_read(op: Op, truth: Truth) -> Iterator[Violation]:
-    """What was read was there, at the revision that was named. Here it need not be the latest."""
+    """An answer shows the key as it was at the named revision, which need not be the latest."""
     if op.ret is None:
         return
-    was = truth.pair(op.key, op.at or op.revision - writes(op))
-    if op.seen != was.value if op.kind == "swap" else op.pair != was:
-        yield Violation(
-            TRUE,
-            f"{describe(op)}; of {op.pair}; but what was there was {was}",
-            op.ret,
-            op.member,
-            (op,),
-        )
+
+    if op.at:
+        revision = op.at
+    elif writes(op):
+        revision = op.revision - 1  # a write returns the previous value
+    else:
+        revision = op.revision
+    stored = truth.pair(op.key, revision)
+
+    if op.kind == "swap":
+        is_right = op.seen == stored.value
+    else:
+        is_right = op.pair == stored
+    if not is_right:
+        what = f"{describe(op)}; it got {op.pair}, but the store had {stored}"
+        yield Violation.of(op, TRUE, what)
 
 
 def check_revisions(ops: list[Op]) -> Iterator[Violation]:
-    """What is asked after an answer has come has no older revision; a write has a newer one. Those
-    that may be answered without the others only keep to what their member has said."""
-    latest: dict[str, Op] = {}
+    """A request that follows an answer gets no older revision, and a write gets a newer one.
+
+    A serializable read is compared only with the answers of its own member."""
     answered = sorted((op for op in ops if op.ret is not None), key=lambda op: op.ret or 0)
-    before = iter(answered)
-    next_answer = next(before, None)
+    pending = deque(answered)
+    latest: dict[str, Op] = {}  # by member: the answer with the highest revision so far
+
+    def note(member: str, answer: Op) -> None:
+        if member not in latest or latest[member].revision < answer.revision:
+            latest[member] = answer
+
     for op in sorted(answered, key=lambda op: op.call):
-        while next_answer and next_answer.ret and next_answer.ret < op.call:
-            for where in (
-                ("", next_answer.member) if next_answer.kind != "stale" else (next_answer.member,)
-            ):
-                if where not in latest or latest[where].revision < next_answer.revision:
-                    latest[where] = next_answer
-            next_answer = next(before, None)
-        known = latest.get(op.member if op.kind == "stale" else "")
-        if known and op.revision < known.revision + writes(op):
-            yield Violation(
-                FORWARD,
-                f"{describe(op)}; but before, {describe(known)}",
-                op.ret or 0,
-                op.member,
-                (op, known),
-            )
+        while pending and pending[0].ret and pending[0].ret < op.call:
+            answer = pending.popleft()
+            note(answer.member, answer)
+            if answer.kind != "stale":
+                note(ANY_MEMBER, answer)
+
+        known = latest.get(op.member if op.kind == "stale" else ANY_MEMBER)
+        if not known:
+            continue
+        lowest = known.revision + 1 if writes(op) else known.revision
+        if op.revision < lowest:
+            what = f"{describe(op)}; but before, {describe(known)}"
+            yield Violation(FORWARD, what, at=op.ret or 0, member=op.member, ops=(op, known))
+
+
+def checker_input(ops: list[Op]) -> str:
+    """One line for each request."""
+    key_numbers: dict[str, int] = {}
+    lines = []
+    for op in ops:
+        key = key_numbers.setdefault(op.key, len(key_numbers))
+        ret = "-" if op.ret is None else str(op.ret)
+        if op.kind == "swap":
+            lines.append(f"swap {key} {op.seen} {op.value} {op.call} {ret}\n")
+        elif op.kind == "get":
+            lines.append(f"get {key} {op.seen} {op.call} {ret}\n")
+        else:
+            lines.append(f"put {key} {op.value} {op.call} {ret}\n")
+    return "".join(lines)
 
 
 def check_order(ops: list[Op]) -> tuple[str, list[Violation]]:
-    """Has each read seen the latest write? Returns: the checker's word, too."""
-    keys: dict[str, int] = {}
-    lines = []
-    of = []
-    for op in ops:
-        if op.kind in ("stale", "old") or op.refused is not None:
-            continue
-        ends = "-" if op.ret is None else str(op.ret)
-        key = keys.setdefault(op.key, len(keys))
-        if op.kind == "swap":
-            lines.append(f"swap {key} {op.seen} {op.value} {op.call} {ends}")
-        elif op.kind == "get":
-            lines.append(f"get {key} {op.seen} {op.call} {ends}")
-        else:
-            lines.append(f"put {key} {op.value} {op.call} {ends}")
-        of.append(op)
+    """Each read sees the latest write. Returns: "yes", "no" or "unknown", and the violations."""
+    checked = [op for op in ops if op.kind not in ("stale", "old") and op.refused is None]
     ran = subprocess.run(
-        [CHECKER],
-        input="".join(f"{line}\n" for line in lines),
-        capture_output=True,
-        text=True,
-        check=False,
+        [CHECKER], input=checker_input(checked), capture_output=True, text=True, check=False
     )
-    word, _, line = ran.stdout.strip().partition(" ")
-    if word == "no":
-        op = of[int(line) - 1]
-        return word, [
-            Violation(
-                ORDER,
-                f"no order of the writes explains this: {describe(op)}",
-                op.ret or 0,
-                op.member,
-                (op,),
-            )
-        ]
-    if word not in ("yes", "unknown"):
+    verdict, _, line = ran.stdout.strip().partition(" ")
+    if verdict in ("yes", "unknown"):
+        return verdict, []
+    if verdict != "no":
         raise RuntimeError(f"{CHECKER} ended with {ran.returncode}: {ran.stderr}")
-    return word, []
+
+    op = checked[int(line) - 1]
+    what = f"no order of the writes explains this: {describe(op)}"
+    return verdict, [Violation.of(op, ORDER, what)]
 
 
 def describe(op: Op) -> str:
-    """In words."""
-    did = {
-        "put": f"put {op.key} = {op.value}",
-        "delete": f"deleted {op.key}",
-        "swap": f"swapped {op.key} from {op.seen} to {op.value}",
-    }.get(op.kind, f"read {op.key} = {op.seen}")
-    how = (
-        " (serializable)"
-        if op.kind == "stale"
-        else f" at revision {op.at}"
-        if op.kind == "old"
-        else ""
+    """A request and its answer, as a sentence."""
+    return (
+        f"client {op.client} {describe_action(op)} at member {op.member}, "
+        f"asked at {format_time(op.call)}, {describe_answer(op)}"
     )
-    ends = (
-        "without an answer"
-        if op.ret is None
-        else f"answered at {op.ret / 1e6:.3f} s with revision {op.revision}"
-    )
+
+
+def describe_action(op: Op) -> str:
+    if op.kind == "put":
+        return f"put {op.key} = {op.value}"
+    if op.kind == "delete":
+        return f"deleted {op.key}"
+    if op.kind == "swap":
+        return f"swapped {op.key} from {op.seen} to {op.value}"
+    if op.kind == "stale":
+        return f"read {op.key} = {op.seen} (serializable)"
+    if op.kind == "old":
+        return f"read {op.key} = {op.seen} at revision {op.at}"
+    return f"read {op.key} = {op.seen}"
+
+
+def describe_answer(op: Op) -> str:
     if op.refused is not None:
-        ends = f"refused at {op.refused / 1e6:.3f} s: {op.error}"
-    return f"client {op.client} {did}{how} at member {op.member}, asked at {op.call / 1e6:.3f} s, {ends}"
+        return f"refused at {format_time(op.refused)}: {op.error}"
+    if op.ret is None:
+        return "without an answer"
+    return f"answered at {format_time(op.ret)} with revision {op.revision}"

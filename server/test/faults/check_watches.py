@@ -1,82 +1,94 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Watches, and lists that are read in pages."""
+"""Checks watches, and lists that are read in pages."""
 
 from typing import Iterator
 
-from server.test.faults.history import NOTHING, Listing, Watch
+from server.test.faults.history import NOTHING, Event, Listing, State, Watch
 from server.test.faults.promises import COMPACT, PAGES, PROGRESS, WATCH, Violation
 from server.test.faults.truth import Truth
 
 
+def broken(watch: Watch, what: str, at: int = 0, promise: str = WATCH) -> Violation:
+    subject = f"a watch of {watch.keys} from revision {watch.first} on, at member {watch.member}"
+    return Violation(promise, f"{subject}, {what}", at, watch.member)
+
+
 def check_watch(watch: Watch, truth: Truth) -> Iterator[Violation]:
-    """It has seen each change of its keys once, in order, whole, and nothing else."""
-
-    def broken(what: str, at: int = 0, promise: str = WATCH) -> Violation:
-        return Violation(
-            promise,
-            f"a watch of {watch.keys} from revision {watch.first} on, at member {watch.member}, "
-            f"{what}",
-            at,
-            watch.member,
-        )
-
+    """A watch receives each change of its keys once, in order and complete, and nothing else."""
     wanted = truth.changes(watch.keys, watch.first)
     for place, event in enumerate(watch.events):
-        revision, changes = wanted[place] if place < len(wanted) else (0, {})
-        if event.revision != revision:
-            yield broken(
-                f"has revision {event.revision}, where {revision or 'nothing'} should come",
-                event.at,
-            )
+        difference = compare_event(event, wanted, place)
+        if difference:
+            yield broken(watch, difference, event.at)
             return
-        if event.changes != changes:
-            yield broken(
-                f"has {event.changes} in revision {event.revision}, where it was {changes}",
-                event.at,
-            )
-            return
-        before = {key: truth.pair(key, revision - 1) for key in changes}
-        # What was there before may be compacted when a watch is behind.
-        if event.before != before and not (
-            revision <= truth.maybe_compacted(event.at)
-            and all(pair in (NOTHING, before[key]) for key, pair in event.before.items())
-        ):
-            yield broken(
-                f"says that {event.before} was there before revision {revision}; it was {before}",
-                event.at,
-            )
-    if len(watch.events) < len(wanted) and not watch.ends:
-        yield broken(f"ends before revision {wanted[len(watch.events)][0]}, of {truth.last}")
+        yield from check_previous_values(watch, event, truth)
+
+    revisions = [revision for revision, _ in wanted]
+    missing = revisions[len(watch.events) :]
+    if missing and not watch.ends:
+        yield broken(watch, f"ends before revision {missing[0]}, of {truth.last}")
+
+    yield from check_progress(watch, revisions)
+    yield from check_cancellation(watch, truth)
+
+
+def compare_event(event: Event, wanted: list[tuple[int, State]], place: int) -> str:
+    """Returns: how the event differs from wanted[place], or ""."""
+    if place >= len(wanted):
+        return f"has revision {event.revision}, where nothing should come"
+    revision, changes = wanted[place]
+    if event.revision != revision:
+        return f"has revision {event.revision}, where {revision} should come"
+    if event.changes != changes:
+        return f"has {event.changes} in revision {event.revision}, where it was {changes}"
+    return ""
+
+
+def check_previous_values(watch: Watch, event: Event, truth: Truth) -> Iterator[Violation]:
+    before = {key: truth.pair(key, event.revision - 1) for key in event.changes}
+    if event.before == before:
+        return
+
+    # If a watch is behind, a compaction may have removed the previous values.
+    maybe_compacted = event.revision <= truth.maybe_compacted(event.at)
+    only_missing = all(pair in (NOTHING, before[key]) for key, pair in event.before.items())
+    if maybe_compacted and only_missing:
+        return
+
+    what = f"says that {event.before} was there before revision {event.revision}; it was {before}"
+    yield broken(watch, what, event.at)
+
+
+def check_progress(watch: Watch, revisions: list[int]) -> Iterator[Violation]:
+    """A progress notice overtakes no event. revisions: of the events that the watch must get."""
     for notice in watch.notices:
-        if notice.told < len(wanted) and wanted[notice.told][0] <= notice.revision:
-            yield broken(
-                f"was told that it has all up to revision {notice.revision}, before "
-                f"{wanted[notice.told][0]} came",
-                notice.at,
-                PROGRESS,
-            )
-    if (end := watch.compacted) and not watch.first < end.revision <= truth.maybe_compacted(end.at):
-        yield broken(
-            f"was told that the history begins at revision {end.revision}", end.at, COMPACT
-        )
+        if notice.told >= len(revisions):
+            continue
+        pending = revisions[notice.told]
+        if pending <= notice.revision:
+            what = f"got a progress notice for revision {notice.revision} before event {pending}"
+            yield broken(watch, what, notice.at, PROGRESS)
+
+
+def check_cancellation(watch: Watch, truth: Truth) -> Iterator[Violation]:
+    """The server cancels a watch only if its first revision is compacted."""
+    end = watch.compacted
+    if end and not watch.first < end.revision <= truth.maybe_compacted(end.at):
+        what = f"was told that the history begins at revision {end.revision}"
+        yield broken(watch, what, end.at, COMPACT)
     for error in watch.errors:
-        yield broken(f"was refused: {error}")
+        yield broken(watch, f"was refused: {error}")
 
 
 def check_listing(listing: Listing, truth: Truth) -> Iterator[Violation]:
-    """All of it was there at the one revision, and all that was there is in it."""
+    """Together, the pages hold exactly the keys that existed at the revision of the list."""
     wanted = truth.state(listing.keys, listing.at)
     if listing.pairs != wanted:
-        yield Violation(
-            PAGES,
-            f"a list of {listing.keys} at member {listing.member}, revision {listing.at}, has "
-            f"{listing.pairs}; there was {wanted}",
-            member=listing.member,
-        )
+        what = f"has {listing.pairs}; there was {wanted}"
     elif any(before + count != len(wanted) for before, count in listing.counts):
-        yield Violation(
-            PAGES,
-            f"a list of {listing.keys} at member {listing.member}, revision {listing.at}, says how "
-            f"many there are: {listing.counts}, of {len(wanted)}",
-            member=listing.member,
-        )
+        what = f"has the counts {listing.counts}; there were {len(wanted)} keys"
+    else:
+        return
+
+    subject = f"a list of {listing.keys} at member {listing.member}, revision {listing.at}"
+    yield Violation(PAGES, f"{subject}, {what}", member=listing.member)

@@ -3,6 +3,8 @@
 
 import time
 
+SECOND_US = 1_000_000
+
 began_ns = time.monotonic_ns()
 
 
@@ -17,4 +19,9 @@ def restart() -> None:
 
 
 def sleep_until(microsecond: float) -> None:
-    time.sleep(max(0.0, (microsecond - now()) / 1e6))
+    seconds = (microsecond - now()) / SECOND_US
+    time.sleep(max(0.0, seconds))
+
+
+def format_time(microsecond: int) -> str:
+    return f"{microsecond / SECOND_US:.3f} s"

@@ -9,7 +9,7 @@ import signal
 import subprocess
 import threading
 import time
-from typing import Callable, Mapping, Sequence, TypeVar
+from typing import Callable, Iterator, Mapping, Sequence, TypeVar
 
 from server.test.crash_points import CrashPoints
 from server.test.faults.api import PORT, Connection, Message, NoAnswer, NotSent, Transport, encode
@@ -18,10 +18,10 @@ from server.test.faults.grpc_api import GrpcConnection
 from server.test.faults.machine import Machine
 from server.test.faults.options import Options
 
-# More seconds than anything takes on a busy machine: after them something hangs.
+# Nothing takes this long, even on a busy machine, unless it hangs.
 STUCK_SECONDS = 120
-# So many seconds are enough for what a member does all the time.
-PASSES = 3
+# A member reaches each of its frequent crash points within this time.
+CRASH_POINT_SECONDS = 3
 Found = TypeVar("Found")
 PEER_PORT = 2380
 # These files report that a start has failed.
@@ -30,7 +30,7 @@ ETCD_CALLER = re.compile(r'"caller":"[^"]*\.go:')
 
 
 class Stuck(Exception):
-    """What should have come in the end, and has not."""
+    """An expected event did not happen within STUCK_SECONDS."""
 
 
 class Member:
@@ -47,15 +47,13 @@ class Member:
         self.lock = threading.Lock()
         self.quality = threading.Lock()  # a thread that loses or delays its packets holds this
         self.was_started = threading.Event()  # clear while its process is known to be gone
-        self.failing_disks = 0  # so many faults allow its start or its shutdown to fail
-        self.joins = False  # a cluster that is there already
-        self.started: int | None = None  # when its process was; None after we have ended it
+        self.failing_disks = 0  # the number of faults that allow its start or shutdown to fail
+        self.joins = False  # whether it joins an existing cluster
+        self.started: int | None = None  # when its process started; None after we have ended it
         self.log_offset = 0  # where the output of its last process begins
-        # processes that ended by themselves: their start and their status
-        self.ended: list[tuple[int, int]] = []
-        # when a client could not read one, and its error
-        self.bad_answers: list[tuple[int, str]] = []
-        self.died_at: list[str] = []  # places in its code
+        self.ended: list[tuple[int, int]] = []  # start time and status of each unexpected exit
+        self.bad_answers: list[tuple[int, str]] = []  # time and error of each unreadable answer
+        self.died_at: list[str] = []  # crash points
 
     @property
     def peer_url(self) -> str:
@@ -63,17 +61,15 @@ class Member:
 
     @property
     def is_ours(self) -> bool:
-        """Ours promises some things that the original does not."""
+        """Our server makes some promises that the original etcd does not."""
         return "--early-election" in help_of(self.program)
 
     def start(self, flags: list[str]) -> None:
         self.started = now()
         if os.path.exists(self.host.log):
             self.log_offset = os.path.getsize(self.host.log)
-        self.host.start(
-            [self.program, *flags],
-            {**self.points.env, "wal_segment_size": str(self.options.segment_bytes)},
-        )
+        env = {**self.points.env, "wal_segment_size": str(self.options.segment_bytes)}
+        self.host.start([self.program, *flags], env)
         self.was_started.set()
 
     def runs(self) -> bool:
@@ -83,7 +79,7 @@ class Member:
         self.host.signal(number)
 
     def note_end(self, *expected: int) -> None:
-        """Notes if the process has ended by itself, with another status than these."""
+        """Records an exit of the process, unless its status is expected."""
         status = self.host.status
         if status == 1 and self.failing_disks and self.disk_excuses_exit():
             expected += (1,)
@@ -108,29 +104,34 @@ class Member:
         self.host.lose_power()
 
     def kill_at(self, point: str) -> None:
-        """Kills it when it passes this place of its code, or soon if it does not."""
+        """Kills the member at a crash point, or anywhere if it does not get there soon."""
         self.points.arm(point)
-        end = time.monotonic() + PASSES
+        end = time.monotonic() + CRASH_POINT_SECONDS
         while self.runs() and time.monotonic() < end:
             self.go_to(point)
             time.sleep(0.01)
         self.points.arm(point, 0)
+
         if self.host.status == -signal.SIGKILL:
             self.died_at.append(point)
         self.note_end(-signal.SIGKILL)
         self.host.kill()
 
     def go_to(self, point: str) -> None:
-        """Asks for what leads to a place, where a member does not get by itself."""
+        """Sends the request that leads to a crash point, if the clients' requests do not."""
         with contextlib.suppress(NotSent, NoAnswer):
             if "defrag" in point or "rename" in point:
                 self.ask("/v3/maintenance/defragment", {})
             if "conf_change" in point:
-                me = self.ask("/v3/maintenance/status", {})["header"]["member_id"]
-                self.ask("/v3/cluster/member/update", {"ID": me, "peerURLs": [self.peer_url]})
+                update = {"ID": self.member_id(), "peerURLs": [self.peer_url]}
+                self.ask("/v3/cluster/member/update", update)
+
+    def member_id(self) -> str:
+        """Raises NotSent, NoAnswer."""
+        return self.ask("/v3/maintenance/status", {})["header"]["member_id"]
 
     def stop(self) -> None:
-        """Ends it in good order. Raises Stuck."""
+        """Shuts the member down cleanly. Raises Stuck."""
         was_running = self.runs()
         self.signal(signal.SIGTERM)
         until(lambda: not self.runs(), lambda: f"{self.name} does not end when it should")
@@ -149,7 +150,7 @@ class Member:
 
 
 class Cluster:
-    """The three, and what can be said of them together."""
+    """Starts the members, sends them requests, and changes the membership."""
 
     MEMBER = Member
 
@@ -162,11 +163,11 @@ class Cluster:
     ) -> None:
         """programs: by the members' names; any etcd will do."""
         self.more_flags = more_flags
-        self.replacing = threading.Lock()  # two at once would leave one that can't decide alone
+        self.replacing = threading.Lock()  # two replacements at once would lose the quorum
         self.members = {
             name: self.MEMBER(name, machines[name], programs[name], options) for name in machines
         }
-        self.alike = len(set(programs.values())) == 1
+        self.alike = len(set(programs.values())) == 1  # all members run the same program
         for member in self.members.values():
             self.start(member)
 
@@ -174,68 +175,73 @@ class Cluster:
         member.start([*self.flags(member), *self.more_flags])
 
     def flags(self, member: Member) -> list[str]:
-        client = f"http://{member.host.address}:{PORT}"
+        client_url = f"http://{member.host.address}:{PORT}"
+        state = "existing" if member.joins else "new"
         options = member.options
-        chosen = {
-            "--early-election=false": not options.early_election,
-            f"--backend-batch-interval={options.batch_ms}ms": options.batch_ms,
-            f"--backend-batch-limit={options.batch_limit}": options.batch_limit,
-            f"--compaction-batch-limit={options.compaction_batch}": options.compaction_batch,
-            f"--max-wals={options.max_wals}": options.max_wals,
-        }
-        newer = [
-            f"--snapshot-catchup-entries={options.catchup_entries}",
-            f"--watch-progress-notify-interval={options.progress_ms}ms",
-            *(flag for flag, wanted in chosen.items() if wanted),
-            *([] if self.alike else ["--max-cluster-version=3.4"]),
-        ]
-        return [
-            "--name",
-            member.name,
-            "--data-dir",
-            f"{member.host.disk}/data",
-            "--listen-client-urls",
-            client,
-            "--advertise-client-urls",
-            client,
-            "--listen-peer-urls",
-            member.peer_url,
-            "--initial-advertise-peer-urls",
-            member.peer_url,
-            "--initial-cluster-token",
-            "faults",
-            "--initial-cluster",
-            self.everybody(),
-            "--initial-cluster-state",
-            "existing" if member.joins else "new",
+
+        flags = ["--name", member.name]
+        flags += ["--data-dir", f"{member.host.disk}/data"]
+        flags += ["--listen-client-urls", client_url]
+        flags += ["--advertise-client-urls", client_url]
+        flags += ["--listen-peer-urls", member.peer_url]
+        flags += ["--initial-advertise-peer-urls", member.peer_url]
+        flags += ["--initial-cluster-token", "faults"]
+        flags += ["--initial-cluster", self.everybody()]
+        flags += ["--initial-cluster-state", state]
+        flags += [
             "--logger=zap",
             f"--snapshot-count={options.snapshot_count}",
             f"--heartbeat-interval={options.heartbeat_ms}",
             f"--election-timeout={options.election_ms}",
-            *([] if options.pre_vote else ["--pre-vote=false"]),
-            *(flag for flag in newer if flag.partition("=")[0] in help_of(member.program)),
         ]
+        if not options.pre_vote:
+            flags.append("--pre-vote=false")
+
+        for flag in self.newer_flags(options):
+            name, _, _ = flag.partition("=")
+            if name in help_of(member.program):
+                flags.append(flag)
+        return flags
+
+    def newer_flags(self, options: Options) -> Iterator[str]:
+        """Flags that some releases of etcd lack."""
+        yield f"--snapshot-catchup-entries={options.catchup_entries}"
+        yield f"--watch-progress-notify-interval={options.progress_ms}ms"
+        if not options.early_election:
+            yield "--early-election=false"
+        if options.batch_ms:
+            yield f"--backend-batch-interval={options.batch_ms}ms"
+        if options.batch_limit:
+            yield f"--backend-batch-limit={options.batch_limit}"
+        if options.compaction_batch:
+            yield f"--compaction-batch-limit={options.compaction_batch}"
+        if options.max_wals:
+            yield f"--max-wals={options.max_wals}"
+        if not self.alike:
+            yield "--max-cluster-version=3.4"
 
     def leader(self) -> Member | None:
-        """Who says that it leads, in the latest term."""
-        found: tuple[int, Member] | None = None
+        """The member that reports itself as the leader with the highest term."""
+        leader = None
+        highest_term = -1
         for member in self.members.values():
             try:
-                status = member.ask("/v3/maintenance/status", {}, 0.5)
+                status = member.ask("/v3/maintenance/status", {}, seconds=0.5)
             except (NotSent, NoAnswer):
                 continue
             if status.get("leader") == status["header"]["member_id"]:
                 term = int(status["raftTerm"])
-                if not found or term > found[0]:
-                    found = term, member
-        return found[1] if found else None
+                if term > highest_term:
+                    leader = member
+                    highest_term = term
+        return leader
 
     def ask_any(self, path: str, message: Message) -> Message:
-        """What the first says that answers. Raises Stuck."""
+        """Asks all members in turn until one answers. Raises Stuck."""
         return self.ask_one_of(list(self.members.values()), path, message)
 
     def ask_one_of(self, members: list[Member], path: str, message: Message) -> Message:
-        """The same, of these."""
+        """Asks these members in turn until one answers. Raises Stuck."""
         errors: dict[str, str] = {}
 
         def ask() -> Message | None:
@@ -249,52 +255,51 @@ class Cluster:
         return until(ask, lambda: f"nobody answers {path}: {errors}")
 
     def hashes(self, revision: int) -> list[int]:
-        """Of all members' data, as it was then."""
+        """The hash of each member's data at a revision. Raises Stuck."""
 
         def hash_of(member: Member) -> Message | None:
-            # etcd 3.4 has no JSON path for it
+            # etcd 3.4 has no JSON path for this request.
             connection = GrpcConnection(member.host.address, STUCK_SECONDS)
             with contextlib.closing(connection), contextlib.suppress(NotSent, NoAnswer):
                 return connection.ask("/v3/maintenance/hashkv", {"revision": str(revision)})
             return None
 
-        return [
-            until(functools.partial(hash_of, member), lambda: "a member tells no hash").get(
-                "hash", 0
-            )
-            for member in self.members.values()
-        ]
+        hashes = []
+        for member in self.members.values():
+            answer = until(functools.partial(hash_of, member), lambda: "a member reports no hash")
+            hashes.append(answer.get("hash", 0))
+        return hashes
 
     def member_lists(self) -> dict[str, list[str]]:
         """The members that each member knows. Raises Stuck."""
-        return {
-            name: sorted(
-                f"{each['ID']} {each['peerURLs']}{' learner' * each.get('isLearner', False)}"
-                for each in self.ask_one_of([member], "/v3/cluster/member/list", {})["members"]
-            )
-            for name, member in self.members.items()
-        }
+        lists = {}
+        for name, member in self.members.items():
+            answer = self.ask_one_of([member], "/v3/cluster/member/list", {})
+            lists[name] = sorted(describe_listed(entry) for entry in answer["members"])
+        return lists
 
     def listed(self, member: Member) -> Message:
-        """What the cluster knows of the member that listens where this one does. Raises Stuck."""
+        """The entry of the member list that has this member's peer URL, or {}. Raises Stuck."""
 
         def members() -> list[Message] | None:
             for other in self.members.values():
                 try:
-                    # Who has answered a linearizable read knows the latest members, too.
+                    # After a linearizable read, the member's list is up to date.
                     other.ask("/v3/kv/range", {"key": encode("writes")})
                     return other.ask("/v3/cluster/member/list", {}).get("members")
                 except (NotSent, NoAnswer):
                     pass
             return None
 
-        found = until(members, lambda: "nobody knows who is a member")
-        return next((m for m in found if m["peerURLs"] == [member.peer_url]), {})
+        for entry in until(members, lambda: "nobody returns the member list"):
+            if entry["peerURLs"] == [member.peer_url]:
+                return entry
+        return {}
 
     def replace(self, member: Member, learns: bool) -> None:
-        """Removes a member that does not run, and adds it anew, with an empty disk. A request that
-        is not answered may be carried out all the same, so the list of members says what is done.
-        Raises Stuck."""
+        """Removes a stopped member, and adds it again with an empty disk. Raises Stuck.
+
+        A request can take effect without an answer, so only the member list shows the progress."""
         old = self.listed(member).get("ID")
 
         def is_removed() -> bool:
@@ -306,9 +311,8 @@ class Cluster:
         def is_added() -> bool:
             if self.listed(member).get("ID", old) != old:
                 return True
-            self.try_all(
-                "/v3/cluster/member/add", {"peerURLs": [member.peer_url], "isLearner": learns}
-            )
+            request = {"peerURLs": [member.peer_url], "isLearner": learns}
+            self.try_all("/v3/cluster/member/add", request)
             return False
 
         until(is_removed, lambda: f"{member.name} cannot be removed")
@@ -317,8 +321,7 @@ class Cluster:
         member.host.clear_disk()
 
     def join(self, member: Member) -> None:
-        """Starts a new member, and again if it exits because it cannot reach the others. Raises
-        Stuck."""
+        """Starts a new member, and retries while it cannot reach the others. Raises Stuck."""
 
         def has_joined() -> bool:
             if os.path.isdir(f"{member.host.disk}/data/member/wal"):
@@ -343,7 +346,7 @@ class Cluster:
         until(votes, lambda: f"{member.name} stays a learner")
 
     def try_all(self, path: str, message: Message) -> None:
-        """Asks one after the other until one says that it is done."""
+        """Asks each member at most once, and stops at the first success."""
         for member in self.members.values():
             try:
                 member.ask(path, message)
@@ -352,7 +355,15 @@ class Cluster:
                 pass
 
     def everybody(self) -> str:
-        return ",".join(f"{m.name}={m.peer_url}" for m in self.members.values())
+        """The value of --initial-cluster."""
+        return ",".join(f"{member.name}={member.peer_url}" for member in self.members.values())
+
+
+def describe_listed(entry: Message) -> str:
+    text = f"{entry['ID']} {entry['peerURLs']}"
+    if entry.get("isLearner"):
+        text += " learner"
+    return text
 
 
 @functools.cache
@@ -367,7 +378,9 @@ def help_of(program: str) -> str:
 
 
 def until(condition: Callable[[], Found | None], what: Callable[[], str]) -> Found:
-    """Waits for it. Raises Stuck."""
+    """Polls until the condition returns a true value, and returns that value.
+
+    Raises Stuck, with the text of what()."""
     end = time.monotonic() + STUCK_SECONDS
     while not (found := condition()):
         if time.monotonic() > end:

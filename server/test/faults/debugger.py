@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Attaches gdb to a member of a simulated run. While gdb holds the member, the clock stands
-still."""
+"""Attaches gdb to a member of a simulated run. The clock stops while gdb holds the member."""
 
 import os
 import re
@@ -8,7 +7,7 @@ import subprocess
 from typing import Mapping
 
 from server.simulation.simulation import ROOT
-from server.test.faults.clock import now
+from server.test.faults.clock import SECOND_US, now
 from server.test.faults.schedule import NAMES
 from server.test.faults.simulated_machine import SimulatedMachine
 
@@ -32,36 +31,32 @@ class Debugger:
         self.machine.after_start = self.attach_if_due
 
     def attach_if_due(self) -> None:
-        if self.gdb or not self.machine or not self.machine.runs() or now() < self.second * 1e6:
+        if self.gdb or not self.machine:
             return
+        if self.machine.runs() and now() >= self.second * SECOND_US:
+            self.attach(self.machine.pid)
+
+    def attach(self, pid: int) -> None:
+        """Returns when gdb has stopped the process. gdb reports that through a pipe."""
+        second = now() / SECOND_US
         print(
-            f"gdb has member {self.name} at second {now() / 1e6:.2f}. Set breakpoints, and type `continue`.",
+            f"gdb has member {self.name} at second {second:.2f}. "
+            "Set breakpoints, and type `continue`.",
             flush=True,
         )
+
         attached, notify = os.pipe()
-        self.gdb = subprocess.Popen(
-            [
-                "gdb",
-                "-q",
-                "-iex",
-                "set print thread-events off",
-                "-iex",
-                "set print symbol-loading off",
-                "-iex",
-                "set auto-load python-scripts off",
-                "-p",
-                str(self.machine.pid),
-                "-ex",
-                f"directory {ROOT}",
-                "-x",
-                f"{ROOT}/raft/raft-gdb.py",
-                "-ex",
-                "handle SIGTERM SIGUSR1 nostop noprint pass",
-                "-ex",
-                f"python import os; os.write({notify}, b'.')",
-            ],
-            pass_fds=[notify],
-        )
+        command = ["gdb", "-q"]
+        command += ["-iex", "set print thread-events off"]
+        command += ["-iex", "set print symbol-loading off"]
+        command += ["-iex", "set auto-load python-scripts off"]
+        command += ["-p", str(pid)]
+        command += ["-ex", f"directory {ROOT}"]
+        command += ["-x", f"{ROOT}/raft/raft-gdb.py"]
+        command += ["-ex", "handle SIGTERM SIGUSR1 nostop noprint pass"]
+        command += ["-ex", f"python import os; os.write({notify}, b'.')"]
+        self.gdb = subprocess.Popen(command, pass_fds=[notify])
+
         os.close(notify)
         os.read(attached, 1)
         os.close(attached)
@@ -71,5 +66,6 @@ class Debugger:
             self.gdb.wait()
         else:
             print(
-                f"gdb was not started: member {self.name} does not run at second {self.second:g} or later"
+                f"gdb was not started: member {self.name} does not run "
+                f"at second {self.second:g} or later"
             )

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A disk that can be full, and lose power: a file system of its own in a file, which is in
-memory."""
+"""A disk that can fill up and lose power. It is an ext4 image in memory, on a loop device."""
 
 import errno
 import os
@@ -8,12 +7,13 @@ import subprocess
 
 from server.test.faults.network import run
 
-MEGABYTES = 400
+MEGABYTE = 1 << 20
+BLOCK_BYTES = 4096
+DISK_BYTES = 400 * MEGABYTE
 
 
 class Disk:
-    """Mounted where its name says. What is made of files and mounts lives in the mount namespace of
-    the process that makes it, and goes with that."""
+    """Mounted at `path`. The image and the mount disappear with our mount namespace."""
 
     def __init__(self, path: str) -> None:
         self.path = path
@@ -22,13 +22,14 @@ class Disk:
         self.clear()
 
     def clear(self) -> None:
-        """A new one."""
+        """Replaces the file system with an empty one."""
         if os.path.ismount(self.path):
             run("umount", self.path)
         if os.path.exists(self.image):
             os.unlink(self.image)
+
         with open(self.image, "wb") as image:
-            image.truncate(MEGABYTES << 20)
+            image.truncate(DISK_BYTES)
         run("mkfs.ext4", "-q", "-m", "0", self.image)
         self.mount()
 
@@ -38,10 +39,11 @@ class Disk:
     def fill(self) -> None:
         """Leaves no room."""
         with open(f"{self.path}/filler", "ab") as filler:
-            for size in 1 << 20, 1 << 12:
+            for size in MEGABYTE, BLOCK_BYTES:
                 try:
                     while True:
-                        os.posix_fallocate(filler.fileno(), filler.seek(0, os.SEEK_END), size)
+                        end = filler.seek(0, os.SEEK_END)
+                        os.posix_fallocate(filler.fileno(), end, size)
                 except OSError as full:
                     if full.errno != errno.ENOSPC:
                         raise
@@ -51,14 +53,14 @@ class Disk:
             os.unlink(f"{self.path}/filler")
 
     def lose_power(self) -> None:
-        """Leaves what had reached the disk: what a program had not synced is lost, as far as the
-        system has not written it by itself. Nobody may use it now."""
+        """Drops the data that is only in the page cache. Requires: no process uses the disk."""
         after = f"{self.image}.after"
-        # What is the same when it is looked at again was all there at one moment between.
+        # The kernel may write back during the copy. A copy that equals the image is consistent.
         while True:
             run("cp", "--sparse=always", self.image, after)
             if subprocess.run(["cmp", "-s", self.image, after], check=False).returncode == 0:
                 break
+
         run("umount", self.path)
         os.replace(after, self.image)
         self.mount()

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The transport of api.py's requests over gRPC. It does without gRPC's library, whose threads
-cannot be simulated."""
+"""Sends api.py's requests over gRPC, without gRPC's library, whose threads cannot be simulated."""
 
 import functools
 import struct
@@ -11,34 +10,32 @@ from server.test.differential import protobuf
 from server.test.faults.api import PORT, Message, NoAnswer, Transport
 
 METHODS = {
-    f"/v3/{path}": method
-    for path, method in {
-        "kv/range": "Range",
-        "kv/put": "Put",
-        "kv/deleterange": "DeleteRange",
-        "kv/txn": "Txn",
-        "kv/compaction": "Compact",
-        "lease/grant": "LeaseGrant",
-        "lease/revoke": "LeaseRevoke",
-        "lease/keepalive": "LeaseKeepAlive",
-        "lease/timetolive": "LeaseTimeToLive",
-        "lease/leases": "LeaseLeases",
-        "lock/lock": "Lock",
-        "lock/unlock": "Unlock",
-        "cluster/member/add": "MemberAdd",
-        "cluster/member/remove": "MemberRemove",
-        "cluster/member/list": "MemberList",
-        "cluster/member/update": "MemberUpdate",
-        "cluster/member/promote": "MemberPromote",
-        "maintenance/alarm": "Alarm",
-        "maintenance/status": "Status",
-        "maintenance/defragment": "Defragment",
-        "maintenance/hash": "Hash",
-        "maintenance/hashkv": "HashKV",
-        "maintenance/transfer-leadership": "MoveLeader",
-        "maintenance/downgrade": "Downgrade",
-    }.items()
+    "/v3/kv/range": "Range",
+    "/v3/kv/put": "Put",
+    "/v3/kv/deleterange": "DeleteRange",
+    "/v3/kv/txn": "Txn",
+    "/v3/kv/compaction": "Compact",
+    "/v3/lease/grant": "LeaseGrant",
+    "/v3/lease/revoke": "LeaseRevoke",
+    "/v3/lease/keepalive": "LeaseKeepAlive",
+    "/v3/lease/timetolive": "LeaseTimeToLive",
+    "/v3/lease/leases": "LeaseLeases",
+    "/v3/lock/lock": "Lock",
+    "/v3/lock/unlock": "Unlock",
+    "/v3/cluster/member/add": "MemberAdd",
+    "/v3/cluster/member/remove": "MemberRemove",
+    "/v3/cluster/member/list": "MemberList",
+    "/v3/cluster/member/update": "MemberUpdate",
+    "/v3/cluster/member/promote": "MemberPromote",
+    "/v3/maintenance/alarm": "Alarm",
+    "/v3/maintenance/status": "Status",
+    "/v3/maintenance/defragment": "Defragment",
+    "/v3/maintenance/hash": "Hash",
+    "/v3/maintenance/hashkv": "HashKV",
+    "/v3/maintenance/transfer-leadership": "MoveLeader",
+    "/v3/maintenance/downgrade": "Downgrade",
 }
+PREFIX_BYTES = 5  # a gRPC message starts with a flag and four bytes of length
 
 # RFC 9113. Sizes are in bytes.
 DEFAULT_WINDOW = 65535
@@ -55,9 +52,11 @@ HELLO = (
 
 @functools.cache
 def request_headers(path: str, seconds: float | None) -> bytes:
-    return h2.request_headers(
-        path, [("grpc-timeout", f"{round(seconds * 1000)}m")] if seconds else []
-    )
+    fields = []
+    if seconds:
+        milliseconds = round(seconds * 1000)
+        fields.append(("grpc-timeout", f"{milliseconds}m"))
+    return h2.request_headers(path, fields)
 
 
 class GrpcConnection(Transport):
@@ -68,7 +67,8 @@ class GrpcConnection(Transport):
         self.output = [HELLO]  # goes out with the next request, or before the next read
         self.decoder = h2.Decoder()
         self.stream = -1
-        self.initial_window = self.connection_window = DEFAULT_WINDOW  # for sending
+        self.initial_window = DEFAULT_WINDOW  # this window and the next limit what we send
+        self.connection_window = DEFAULT_WINDOW
         self.received = 0  # bytes since our last WINDOW_UPDATE
         self.reusable = True
 
@@ -78,7 +78,9 @@ class GrpcConnection(Transport):
         self.send(protobuf.encode(request, message), last=True)
         self.wait_for_end()
         answer = protobuf.decode(response, self.receive(), as_json=True)
-        return {"result": answer} if response == "LeaseKeepAliveResponse" else answer
+        if response == "LeaseKeepAliveResponse":  # the gateway wraps the messages of a stream
+            return {"result": answer}
+        return answer
 
     def open(self, path: str, seconds: float | None) -> None:
         """Starts a call, with a deadline or without."""
@@ -87,9 +89,8 @@ class GrpcConnection(Transport):
         self.data = bytearray()
         self.headers: dict[str, str] = {}
         self.ended = False
-        self.output.append(
-            h2.frame(h2.HEADERS, h2.END_HEADERS, self.stream, request_headers(path, seconds))
-        )
+        headers = request_headers(path, seconds)
+        self.output.append(h2.frame(h2.HEADERS, h2.END_HEADERS, self.stream, headers))
 
     def send(self, message: bytes, last: bool) -> None:
         """Sends one message as flow control allows, unless the server ends the call first."""
@@ -103,6 +104,7 @@ class GrpcConnection(Transport):
             if size <= 0:
                 self.read_frame()
                 continue
+
             flags = h2.END_STREAM if last and at + size == len(data) else 0
             self.output.append(h2.frame(h2.DATA, flags, self.stream, data[at : at + size]))
             self.stream_window -= size
@@ -122,19 +124,26 @@ class GrpcConnection(Transport):
     def receive(self) -> bytes:
         """The next message. If the call ends first, raises NoAnswer for an error status, and else
         EOFError."""
-        while len(self.data) < (end := 5 + int.from_bytes(self.data[1:5], "big")):
+        while len(self.data) < self.message_end():
             if self.ended:
                 self.check_status()
                 raise EOFError("the call has ended without a message")
             self.read_frame()
-        message = bytes(self.data[5:end])
+
+        end = self.message_end()
+        message = bytes(self.data[PREFIX_BYTES:end])
         del self.data[:end]
         return message
+
+    def message_end(self) -> int:
+        """The offset in `data` at which the next message ends, as far as its prefix has arrived."""
+        return PREFIX_BYTES + int.from_bytes(self.data[1:PREFIX_BYTES], "big")
 
     def check_status(self) -> None:
         if "grpc-status" not in self.headers:
             raise EOFError("the call has ended without a status")
-        if code := int(self.headers["grpc-status"]):
+        code = int(self.headers["grpc-status"])
+        if code:
             raise NoAnswer(urllib.parse.unquote(self.headers.get("grpc-message", "")), code)
 
     def flush(self) -> None:
@@ -145,40 +154,50 @@ class GrpcConnection(Transport):
         """Neither our server nor Go's pads frames, or has headers that need a CONTINUATION."""
         if self.output:
             self.flush()
-        first, flags, stream = FRAME_HEAD.unpack(self.read(FRAME_HEAD.size))
-        kind = first & 0xFF
-        payload = self.read(first >> 8)
+        length_and_kind, flags, stream = FRAME_HEAD.unpack(self.read(FRAME_HEAD.size))
+        length, kind = divmod(length_and_kind, 256)
+        payload = self.read(length)
+
         if kind == h2.HEADERS:  # the server sends no more of them on a stream that has ended
             self.headers.update(self.decoder.decode(payload))
             self.ended = bool(flags & h2.END_STREAM)
         elif kind == h2.DATA:
             self.data += payload
             self.ended = bool(flags & h2.END_STREAM)
-            self.received += len(payload)
-            if self.received >= RECEIVE_WINDOW // 2:
-                self.output += [
-                    h2.frame(h2.WINDOW_UPDATE, 0, n, struct.pack(">I", self.received))
-                    for n in (0, stream)
-                ]
-                self.received = 0
+            self.refill_windows(stream, len(payload))
         elif kind == h2.WINDOW_UPDATE and stream == 0:
             self.connection_window += int.from_bytes(payload, "big")
         elif kind == h2.WINDOW_UPDATE and stream == self.stream:
             self.stream_window += int.from_bytes(payload, "big")
         elif kind == h2.RST_STREAM and stream == self.stream:
-            raise EOFError(f"RST_STREAM with code {int.from_bytes(payload, 'big')}")
+            code = int.from_bytes(payload, "big")
+            raise EOFError(f"RST_STREAM with code {code}")
         elif kind == h2.GOAWAY:
             self.reusable = False
-            if int.from_bytes(payload[:4], "big") < self.stream:
+            last_stream = int.from_bytes(payload[:4], "big")
+            if last_stream < self.stream:
                 raise EOFError("GOAWAY")
         elif kind == h2.SETTINGS and not flags & h2.ACK:
-            for setting, value in struct.iter_unpack(">HI", payload):
-                if setting == SETTINGS_INITIAL_WINDOW_SIZE:
-                    self.stream_window += value - self.initial_window
-                    self.initial_window = value
-            self.output.append(h2.frame(h2.SETTINGS, h2.ACK, 0))
+            self.apply_settings(payload)
         elif kind == h2.PING and not flags & h2.ACK:
             self.output.append(h2.frame(h2.PING, h2.ACK, 0, payload))
+
+    def refill_windows(self, stream: int, size: int) -> None:
+        """Counts received bytes, and lets the server send more when half of the window is used."""
+        self.received += size
+        if self.received < RECEIVE_WINDOW // 2:
+            return
+        increment = struct.pack(">I", self.received)
+        self.output.append(h2.frame(h2.WINDOW_UPDATE, 0, 0, increment))
+        self.output.append(h2.frame(h2.WINDOW_UPDATE, 0, stream, increment))
+        self.received = 0
+
+    def apply_settings(self, payload: bytes) -> None:
+        for setting, value in struct.iter_unpack(">HI", payload):
+            if setting == SETTINGS_INITIAL_WINDOW_SIZE:
+                self.stream_window += value - self.initial_window
+                self.initial_window = value
+        self.output.append(h2.frame(h2.SETTINGS, h2.ACK, 0))
 
 
 class GrpcWatchStream:
@@ -187,18 +206,18 @@ class GrpcWatchStream:
     def __init__(self, address: str, seconds: float, port: int = PORT) -> None:
         self.connection = GrpcConnection(address, seconds, port)
         self.connection.connect()
-        self.connection.open(protobuf.METHODS["Watch"][0], None)
+        path, _, _ = protobuf.METHODS["Watch"]
+        self.connection.open(path, seconds=None)
 
     def send(self, request: Message) -> None:
         self.connection.send(protobuf.encode("WatchRequest", request), last=False)
 
     def next(self) -> Message:
         try:
-            return {
-                "result": protobuf.decode("WatchResponse", self.connection.receive(), as_json=True)
-            }
+            message = self.connection.receive()
         except NoAnswer as err:
             return {"error": {"grpc_code": err.code, "message": str(err)}}
+        return {"result": protobuf.decode("WatchResponse", message, as_json=True)}
 
     def close(self) -> None:
         self.connection.close()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What clients were told in a run, and what members had in the end.
+"""The record of a run: the answers that clients received, and the final state of the members.
 
 Times are microseconds of one clock, from the beginning of the run."""
 
@@ -10,46 +10,47 @@ from server.test.faults.wal import Log
 
 
 class Pair(NamedTuple):
-    """A key at some revision, as etcd tells it. A value is a number; 0: there is nothing."""
+    """A key at some revision, as etcd reports it."""
 
-    value: int = 0
-    created: int = 0  # the revisions
-    modified: int = 0
+    value: int = 0  # 0: the key does not exist
+    created: int = 0  # create_revision
+    modified: int = 0  # mod_revision
     version: int = 0
 
 
+FIRST_REVISION = 2  # of a write; an empty store has revision 1
 NOTHING = Pair()
 State = dict[str, Pair]
-# from the first one on, before the second one; as texts, whose order is that of their bytes
+# The range of keys [start, end).
 Keys = tuple[str, str]
 ALL: Keys = ("\0", "\x7f")
 
 
 def twin(key: str) -> str:
-    """What a swap changes with a key."""
+    """The second key that a swap writes."""
     return f"{key}-twin"
 
 
 @dataclasses.dataclass
 class Op:
-    """A question about a key, and the answer. No value is written twice."""
+    """A request for one key, and its answer. No value is written twice.
+
+    The kinds are put, delete, get, stale (a serializable get), old (a get at a past revision), and
+    swap (a compare-and-swap; see Writer.swap)."""
 
     client: str
     member: str
-    # put, delete, get; stale: a serializable get; old: one at an older revision; swap: see
-    # Writer.swap
     kind: str
     key: str
-    call: int
-    value: int = 0  # put, swap: what is to be written
-    # get, stale, old: what was there; swap: what has to be there; delete: 1, if anything was
-    seen: int = 0
-    ret: int | None = None  # None: there was no answer
-    revision: int = 0  # of the store, as the answer has it
-    at: int = 0  # old: the revision that was asked for
-    pair: Pair | None = None  # what was there, in full; put and delete: before them
+    call: int  # when the request was sent
+    value: int = 0  # put, swap: the value to write
+    seen: int = 0  # reads: the value; swap: the expected value; delete: the number of keys
+    ret: int | None = None  # when the answer arrived, if it did
+    revision: int = 0  # from the header of the answer
+    at: int = 0  # old: the requested revision
+    pair: Pair | None = None  # reads: the result; put, delete: the previous pair
     error: str = ""
-    refused: int | None = None  # when an error came that promises that the request has no effect
+    refused: int | None = None  # when an error arrived that rules out any effect
 
 
 @dataclasses.dataclass
@@ -70,81 +71,83 @@ class Listing:
     at: int
     revision: int
     pairs: list[tuple[str, Pair]] = dataclasses.field(default_factory=list)
-    # For each page: the pairs before it, and how many there are from there on, as it says.
+    # For each page: the number of pairs before it, and the count in its answer.
     counts: list[tuple[int, int]] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass
 class Event:
-    """What a watch said of one revision, and when."""
+    """The changes that a watch received for one revision, and when they arrived."""
 
     revision: int
     at: int
     changes: State
-    before: State = dataclasses.field(default_factory=dict)  # the same keys
+    before: State = dataclasses.field(default_factory=dict)  # the previous pairs of these keys
 
 
 class Notice(NamedTuple):
-    """The word that all changes up to a revision have been told."""
+    """A progress notice: the server has sent all changes up to a revision."""
 
     revision: int
     at: int
-    told: int  # events by then
+    told: int  # the number of events that the watch had received by then
 
 
 @dataclasses.dataclass
 class Watch:
-    """What a watch was told."""
+    """Everything that one watch received."""
 
     member: str
-    first: int  # revision that it asked for
+    first: int  # its start revision
     keys: Keys = ALL
-    ends: bool = False  # before all has happened
+    ends: bool = False  # it may end before the run does
     events: list[Event] = dataclasses.field(default_factory=list)
     notices: list[Notice] = dataclasses.field(default_factory=list)
     errors: list[str] = dataclasses.field(default_factory=list)
     compacted: Notice | None = None  # it was canceled, because the history begins at that revision
 
     def until(self, last: int) -> "Watch":
-        """The same without what came behind a revision."""
-        return dataclasses.replace(self, events=[e for e in self.events if e.revision <= last])
+        """A copy without the events after a revision."""
+        events = [event for event in self.events if event.revision <= last]
+        return dataclasses.replace(self, events=events)
 
 
 @dataclasses.dataclass
 class Lease:
-    """What its holder was told."""
+    """A lease, as its holder saw it."""
 
     client: str
     member: str
     id: str
-    key: str  # that hangs on it
-    attached: int = 0  # the revision that wrote it
-    locked: int | None = None  # since when it has the lock
-    # when that was asked for, for how long
+    key: str  # is attached to the lease
+    attached: int = 0  # the revision that wrote the key
+    locked: int | None = None  # when the holder got the lock
+    # For the grant and each renewal: the time of the request, and the TTL in seconds.
     renewed: list[tuple[int, int]] = dataclasses.field(default_factory=list)
-    missed: int | None = None  # when the lease was said to be gone
-    revoked: int | None = None  # when that was asked for
+    missed: int | None = None  # when a member reported the lease as missing
+    revoked: int | None = None  # when the holder sent the revocation
     clock_rate: float = 1  # no member's clock has run faster
     gone: int = 0  # the revision in the answer to the revocation
-    # a key that came from the holder's previous lease, and at which revision
+    # A key that was taken over from the holder's previous lease, and the revision of that write.
     moved: tuple[str, int] | None = None
     detached: int = 0  # the revision that wrote the moved key without a lease
-    # its keys, in each answer to TimeToLive
+    # The keys in each answer to TimeToLive.
     listed: list[list[str]] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass
 class History:
-    """All there is to judge. Without watches, the run has been given up before its end."""
+    """The input of the judge. It has no watches if the run was aborted."""
 
     ops: list[Op] = dataclasses.field(default_factory=list)
     leases: list[Lease] = dataclasses.field(default_factory=list)
     listings: list[Listing] = dataclasses.field(default_factory=list)
-    # together, those of ALL have seen each revision
+    # Together, the watches of all keys have seen each revision.
     watches: list[Watch] = dataclasses.field(default_factory=list)
     compactions: list[Compaction] = dataclasses.field(default_factory=list)
-    # what each member had in the end
+
+    # The final state of each member.
     states: dict[str, State] = dataclasses.field(default_factory=dict)
-    hashes: list[int] = dataclasses.field(default_factory=list)  # of each
-    member_lists: dict[str, list[str]] = dataclasses.field(default_factory=dict)  # of each
-    logs: dict[str, Log] = dataclasses.field(default_factory=dict)  # of each
+    hashes: list[int] = dataclasses.field(default_factory=list)
+    member_lists: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    logs: dict[str, Log] = dataclasses.field(default_factory=dict)

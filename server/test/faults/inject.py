@@ -1,39 +1,43 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Makes the faults of a schedule, and ends them."""
+"""Injects the faults of a schedule. Each fault is a context manager; kinds.py describes them."""
 
 import contextlib
+import dataclasses
 import signal
 import threading
 import time
-from typing import Callable, Iterator, NamedTuple
+from typing import Callable, Iterator
 
 from server.test.faults.api import NoAnswer, NotSent
-from server.test.faults.clock import now, sleep_until
+from server.test.faults.clock import SECOND_US, now, sleep_until
 from server.test.faults.cluster import PEER_PORT, Cluster, Member
 from server.test.faults.schedule import Fault
 
 Injection = contextlib.AbstractContextManager[None]
 MS_NS = 1_000_000
 DELAY_STEP_MS = 50
+DELAY_STEP_SECONDS = 0.025  # between two steps
+PPM_PER_PERCENT = 10_000
 EXIT_SECONDS = 2  # a member that gives up on its disk has ended after this time
 
 
 class Busy(Exception):
-    """Something else is done to the member's process just now."""
+    """The fault cannot take place, because another fault controls the member."""
 
 
-class Played(NamedTuple):
-    """What a fault has come to."""
+@dataclasses.dataclass(frozen=True)
+class Played:
+    """The record of a fault that has ended."""
 
     began: int
     ended: int
     text: str
-    took_place: bool  # or something else was done to the member's process just then
+    took_place: bool  # False if it raised Busy
 
 
 @contextlib.contextmanager
 def held(lock: threading.Lock) -> Iterator[None]:
-    """Raises Busy."""
+    """Holds the lock, or raises Busy if another thread has it."""
     if not lock.acquire(blocking=False):
         raise Busy
     try:
@@ -127,11 +131,8 @@ def raised(fields: object, name: str, amount: int) -> Iterator[None]:
 
 
 def slow_link(_: Cluster, sender: Member, receiver: Member, milliseconds: str) -> Injection:
-    return raised(
-        receiver.host.simulated.link_from(sender.host.simulated),
-        "delay_ns",
-        int(milliseconds) * MS_NS,
-    )
+    link = receiver.host.simulated.link_from(sender.host.simulated)
+    return raised(link, "delay_ns", int(milliseconds) * MS_NS)
 
 
 def slow_from(cluster: Cluster, member: Member, milliseconds: str) -> Injection:
@@ -144,29 +145,25 @@ def slow_from(cluster: Cluster, member: Member, milliseconds: str) -> Injection:
 def slow_to(cluster: Cluster, member: Member, milliseconds: str) -> Iterator[None]:
     """The delay grows as in a queue that fills. After a sudden delay, a leader would step down for
     lack of a quorum."""
+
+    def add_step(peer: Member) -> Injection:
+        return slow_link(cluster, peer, member, str(DELAY_STEP_MS))
+
     with contextlib.ExitStack() as stack:
         for _ in range(0, int(milliseconds), DELAY_STEP_MS):
-            stack.enter_context(
-                with_each_peer(
-                    cluster,
-                    member,
-                    lambda peer: slow_link(cluster, peer, member, str(DELAY_STEP_MS)),
-                )
-            )
-            time.sleep(DELAY_STEP_MS / 2000)
+            stack.enter_context(with_each_peer(cluster, member, add_step))
+            time.sleep(DELAY_STEP_SECONDS)
         yield
 
 
 def slow_streams(_: Cluster, sender: Member, receiver: Member, milliseconds: str) -> Injection:
-    return raised(
-        receiver.host.simulated.link_from(sender.host.simulated),
-        "lag_ns",
-        int(milliseconds) * MS_NS,
-    )
+    link = receiver.host.simulated.link_from(sender.host.simulated)
+    return raised(link, "lag_ns", int(milliseconds) * MS_NS)
 
 
 def slow_clients(_: Cluster, member: Member, milliseconds: str) -> Injection:
-    return raised(member.host.simulated.link_from(None), "lag_ns", int(milliseconds) * MS_NS)
+    link = member.host.simulated.link_from(None)
+    return raised(link, "lag_ns", int(milliseconds) * MS_NS)
 
 
 def slow_disk(_: Cluster, member: Member, milliseconds: str) -> Injection:
@@ -175,7 +172,7 @@ def slow_disk(_: Cluster, member: Member, milliseconds: str) -> Injection:
 
 @contextlib.contextmanager
 def drift(member: Member, percent: int) -> Iterator[None]:
-    member.host.simulated.set_drift(percent * 10_000)
+    member.host.simulated.set_drift(percent * PPM_PER_PERCENT)
     yield
     member.host.simulated.set_drift(0)
 
@@ -227,7 +224,7 @@ def blackout(cluster: Cluster) -> Iterator[None]:
         for member in members:
             stack.enter_context(held(member.lock))
         for member in members:
-            member.signal(signal.SIGSTOP)  # none hears from one that lives on
+            member.signal(signal.SIGSTOP)  # so that no member outlives another
         for member in members:
             member.lose_power()
         yield
@@ -322,7 +319,7 @@ def clock(_: Cluster, member: Member, hours: str) -> Iterator[None]:
 @contextlib.contextmanager
 def lead(cluster: Cluster, member: Member) -> Iterator[None]:
     with contextlib.suppress(NotSent, NoAnswer):
-        target = member.ask("/v3/maintenance/status", {})["header"]["member_id"]
+        target = member.member_id()
         cluster.try_all("/v3/maintenance/transfer-leadership", {"targetID": target})
     yield
 
@@ -385,7 +382,7 @@ MAKES: dict[str, Callable[..., Injection]] = {
 
 
 class Player(threading.Thread):
-    """Waits for the time of a fault, and sees it through."""
+    """A thread that starts and ends one fault at the times of the schedule."""
 
     def __init__(
         self, cluster: Cluster, fault: Fault, begins: int, make: Callable[..., Injection]
@@ -404,33 +401,33 @@ class Player(threading.Thread):
             self.wait_until(self.fault.at)
             self.play()
         except Exception as error:
-            self.error = error  # for who waits for it
+            self.error = error  # Trial.play() raises it
 
     def wait_until(self, second: float) -> None:
-        sleep_until(self.begins + second * 1e6)
+        sleep_until(self.begins + second * SECOND_US)
 
     def play(self) -> None:
         began = now()
         members = self.members()
         words = [members.get(word, word) for word in self.fault.words]
-        names = [w.name if isinstance(w, Member) else w for w in words]
+        names = [word.name if isinstance(word, Member) else word for word in words]
+        text = " ".join([self.fault.kind, *names])
+
         took_place = True
         try:
             with self.make(self.cluster, *words):
                 self.wait_until(self.fault.at + self.fault.lasts)
         except Busy:
             took_place = False
-        self.played = Played(began, now(), " ".join([self.fault.kind, *names]), took_place)
+        self.played = Played(began=began, ended=now(), text=text, took_place=took_place)
 
     def members(self) -> dict[str, Member]:
-        """Those that the words of the fault mean: the leader is who leads now, if anybody does."""
-        found = {
-            word: self.cluster.members[word]
-            for word in self.fault.words
-            if word in self.cluster.members
-        }
+        """The members that the fault names. Another member stands in for "leader" if there is no
+        leader, or if the fault names it already."""
+        members = self.cluster.members
+        found = {word: members[word] for word in self.fault.words if word in members}
         if "leader" in self.fault.words:
-            others = [m for m in self.cluster.members.values() if m not in found.values()]
+            others = [member for name, member in members.items() if name not in found]
             leader = self.cluster.leader()
-            found["leader"] = leader if leader in others and leader else others[0]
+            found["leader"] = leader if leader and leader in others else others[0]
         return found

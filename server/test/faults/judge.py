@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Did the cluster keep what it promised? What clients were told is compared with what the members
-say, afterwards, that has happened: the changes of each revision, as the watches of all keys show
-them."""
+"""Decides whether the cluster kept its promises.
+
+The watches of all keys show the changes of each revision. The judge compares all answers, and the
+final state of the members, with these changes."""
+
+from typing import Iterator
 
 from server.test.faults.check_leases import check_lease, check_lease_keys, check_lock
 from server.test.faults.check_members import check_logs, check_member_lists, check_state
@@ -14,38 +17,66 @@ from server.test.faults.check_requests import (
     check_write,
 )
 from server.test.faults.check_watches import check_listing, check_watch
-from server.test.faults.history import ALL, History
+from server.test.faults.history import ALL, History, Watch
 from server.test.faults.promises import SAME, Violation
 from server.test.faults.truth import Truth
 
 
 def judge(history: History) -> tuple[str, list[Violation]]:
-    """Returns: what the checker says of the order, and all violations."""
-    word, found = check_order(history.ops)
-    found += [*check_revisions(history.ops), *check_lock(history.leases), *check_logs(history.logs)]
-    if not history.watches:
-        return word, found
-    events = {
-        e.revision: e
-        for watch in reversed(history.watches)
-        if watch.keys == ALL
-        for e in watch.events
-    }
-    truth = Truth(list(events.values()), history.compactions)
+    """Returns: the verdict of the linearizability checker, and all violations."""
+    verdict, violations = check_order(history.ops)
+    violations += check_revisions(history.ops)
+    violations += check_lock(history.leases)
+    violations += check_logs(history.logs)
+
+    if history.watches:
+        truth = truth_of(history)
+        violations += check_answers(history, truth)
+        violations += check_final_state(history, truth)
+    return verdict, violations
+
+
+def truth_of(history: History) -> Truth:
+    """If watches disagree about a revision, the first watch wins."""
+    events = {}
+    for watch in reversed(history.watches):
+        if watch.keys == ALL:
+            for event in watch.events:
+                events[event.revision] = event
+    return Truth(list(events.values()), history.compactions)
+
+
+def first_seen(watches: list[Watch]) -> dict[int, int]:
+    """For each revision, the earliest time at which a watch received it."""
     seen: dict[int, int] = {}
-    for event in sorted((e for watch in history.watches for e in watch.events), key=lambda e: e.at):
-        seen.setdefault(event.revision, event.at)
+    for watch in watches:
+        for event in watch.events:
+            if event.revision not in seen or event.at < seen[event.revision]:
+                seen[event.revision] = event.at
+    return seen
+
+
+def check_answers(history: History, truth: Truth) -> Iterator[Violation]:
     for op in history.ops:
-        found += [*check_write(op, truth), *check_read(op, truth), *check_old_read(op, truth)]
-    found += check_effects(history.ops, truth)
+        yield from check_write(op, truth)
+        yield from check_read(op, truth)
+        yield from check_old_read(op, truth)
+    yield from check_effects(history.ops, truth)
+
+    seen = first_seen(history.watches)
     for lease in history.leases:
-        found += [*check_lease(lease, truth, seen), *check_lease_keys(lease, truth)]
+        yield from check_lease(lease, truth, seen)
+        yield from check_lease_keys(lease, truth)
+
     for listing in history.listings:
-        found += check_listing(listing, truth)
+        yield from check_listing(listing, truth)
     for watch in history.watches:
-        found += check_watch(watch, truth)
+        yield from check_watch(watch, truth)
+
+
+def check_final_state(history: History, truth: Truth) -> Iterator[Violation]:
     for name, state in history.states.items():
-        found += check_state(name, state, truth)
+        yield from check_state(name, state, truth)
     if len(set(history.hashes)) > 1:
-        found.append(Violation(SAME, f"at revision {truth.last} their hashes are {history.hashes}"))
-    return word, [*found, *check_member_lists(history.member_lists)]
+        yield Violation(SAME, f"at revision {truth.last} their hashes are {history.hashes}")
+    yield from check_member_lists(history.member_lists)

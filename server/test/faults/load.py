@@ -1,26 +1,45 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Clients that write, read and hold leases while all goes wrong, and note what they are told."""
+"""Clients that write, read and hold leases during the faults, and record the answers."""
 
 import contextlib
 import threading
+from itertools import chain
 from typing import Any, Sequence
 
 from server.test.faults.api import Message, NoAnswer, NotSent, decode, encode, revision
-from server.test.faults.client import Client, pair_in
-from server.test.faults.clock import now
+from server.test.faults.client import Client, pair_in, pair_of, value_base
+from server.test.faults.clock import SECOND_US, now
 from server.test.faults.cluster import Cluster, Member
-from server.test.faults.history import Compaction, Lease, Listing, Op, Watch, twin
+from server.test.faults.history import (
+    FIRST_REVISION,
+    NOTHING,
+    Compaction,
+    Lease,
+    Listing,
+    Op,
+    Watch,
+    twin,
+)
 from server.test.faults.watching import Lister, Watcher
 
 KEYS = ("k1", "k2", "k3")
-SWAPPED = ("s1", "s2")  # nobody else writes there, so that most swaps find what they need
+SWAPPED = ("s1", "s2")  # puts avoid these keys, so that most swaps succeed
 WRITES = {"put": 45, "swap": 20, "delete": 5}  # how often each kind is drawn
 READS = {"get": 20, "stale": 4, "old": 6}
-NOT_FOUND = 5  # gRPC's code
-# A request that fails with one of these codes, or with this text, has no effect
-# (server/api/rpctypes.h).
-REFUSALS = (4, 9, 11, "raft proposal dropped")
-READER = 9  # its number among the clients of its member
+READER = 9  # the reader's number among the clients of its member
+
+# gRPC's status codes.
+DEADLINE_EXCEEDED = 4
+NOT_FOUND = 5
+FAILED_PRECONDITION = 9
+OUT_OF_RANGE = 11
+
+
+def is_refusal(error: NoAnswer) -> bool:
+    """Whether our server promises that the request has no effect (server/api/rpctypes.h)."""
+    if error.code in (DEADLINE_EXCEEDED, FAILED_PRECONDITION, OUT_OF_RANGE):
+        return True
+    return str(error) == "raft proposal dropped"
 
 
 class Writer(Client):
@@ -33,42 +52,64 @@ class Writer(Client):
         self.readers = readers
         self.weights = WRITES | READS if member.options.writers_read else WRITES
         self.ops: list[Op] = []
-        # value that was written
-        self.last = (ord(member.name) - ord("a") + 1) * 10_000_000 + number * 1_000_000
-        self.known = dict.fromkeys(SWAPPED, 0)
-        self.revision = 2  # the latest that it has heard of
+        self.last = value_base(member, number)  # the latest value that it wrote
+        self.known = dict.fromkeys(SWAPPED, 0)  # the values that its swaps expect
+        self.revision = FIRST_REVISION  # the highest revision that it has seen
 
     def step(self) -> None:
-        kind = self.rng.choices(list(self.weights), list(self.weights.values()))[0]
-        keys = SWAPPED if kind == "swap" else KEYS if kind == "put" else KEYS + SWAPPED
-        op = Op(self.name, self.member.name, kind, self.rng.choice(keys), now())
-        if kind in ("put", "swap"):
-            self.last += 1
-            op.value = self.last
+        op = self.draw()
+        send = getattr(self, op.kind)
         try:
-            getattr(self, kind)(op)
-            op.ret = now()
-            if op.key in self.known and op.kind != "old":
-                self.known[op.key] = 0 if op.kind == "delete" else op.value or op.seen
-            for reader in self.readers if op.value else ():
-                reader.written.set()
+            send(op)
         except NotSent:
             self.wait_for_member()
             return
         except NoAnswer as err:
             op.error = str(err)
-            if self.member.is_ours and (err.code in REFUSALS or op.error in REFUSALS):
+            if self.member.is_ours and is_refusal(err):
                 op.refused = now()
             self.ends.wait(0.05)
+        else:
+            self.note_answer(op)
+
         self.ops.append(op)
         self.think()
+
+    def draw(self) -> Op:
+        [kind] = self.rng.choices(list(self.weights), list(self.weights.values()))
+        if kind == "swap":
+            key = self.rng.choice(SWAPPED)
+        elif kind == "put":
+            key = self.rng.choice(KEYS)
+        else:
+            key = self.rng.choice(KEYS + SWAPPED)
+
+        op = Op(client=self.name, member=self.member.name, kind=kind, key=key, call=now())
+        if kind in ("put", "swap"):
+            self.last += 1
+            op.value = self.last
+        return op
+
+    def note_answer(self, op: Op) -> None:
+        op.ret = now()
+        if op.key in self.known:
+            if op.kind == "delete":
+                self.known[op.key] = 0
+            elif op.kind != "old":
+                self.known[op.key] = op.value or op.seen
+        if op.value:
+            for reader in self.readers:
+                reader.written.set()
 
     def think(self) -> None:
         """Requests come in bursts, so that members get batches: often a writer goes on at once, or
         waits for the same moment as the others."""
-        most = self.member.options.think_ms / 1000
-        together = -now() / 1e6 % most if most else 0
-        self.ends.wait(self.rng.choice((0, together, together, self.rng.uniform(0, most))))
+        period = self.member.options.think_ms / 1000
+        second = now() / SECOND_US
+        until_next_period = -second % period if period else 0
+        random_delay = self.rng.uniform(0, period)
+        delay = self.rng.choice((0, until_next_period, until_next_period, random_delay))
+        self.ends.wait(delay)
 
     def ask(self, op: Op, path: str, message: Message) -> Message:
         op.call = now()
@@ -78,62 +119,70 @@ class Writer(Client):
         return answer
 
     def text_of(self, value: int) -> str:
-        """As it is stored: some are long, so that disks fill and messages take their time."""
+        """The value as it is stored. Some are padded, so that disks fill and messages are slow."""
         options = self.member.options
-        large = 100_000 if value % 32 == 0 else 10_000 if value % 8 == 0 else 0
-        return str(value) + " " * (
-            large * options.large_values or options.padding_bytes * (value % 5) // 4
-        )
+        if options.large_values and value % 32 == 0:
+            padding = 100_000
+        elif options.large_values and value % 8 == 0:
+            padding = 10_000
+        else:
+            quarters = value % 5
+            padding = options.padding_bytes * quarters // 4
+        return str(value) + " " * padding
 
     def put_request(self, key: str, value: int) -> Message:
         return {"key": encode(key), "value": encode(self.text_of(value))}
 
     def put(self, op: Op) -> None:
-        answer = self.ask(op, "/v3/kv/put", {**self.put_request(op.key, op.value), "prev_kv": True})
-        op.pair = pair_in([answer["prev_kv"]] if "prev_kv" in answer else [])
+        request = {**self.put_request(op.key, op.value), "prev_kv": True}
+        answer = self.ask(op, "/v3/kv/put", request)
+        op.pair = pair_of(answer["prev_kv"]) if "prev_kv" in answer else NOTHING
 
     def delete(self, op: Op) -> None:
         """Deletes a swapped key together with its twin."""
-        end = {"range_end": encode(twin(op.key) + "\0")} if op.key in SWAPPED else {}
-        answer = self.ask(op, "/v3/kv/deleterange", {"key": encode(op.key), **end, "prev_kv": True})
+        keys = {"key": encode(op.key)}
+        if op.key in SWAPPED:
+            keys["range_end"] = encode(twin(op.key) + "\0")
+        answer = self.ask(op, "/v3/kv/deleterange", {**keys, "prev_kv": True})
         op.seen = int(answer.get("deleted", 0))
         op.pair = pair_in(answer.get("prev_kvs", []))
 
     def get(self, op: Op, **more: Any) -> None:
-        op.pair = pair_in(
-            self.ask(op, "/v3/kv/range", {"key": encode(op.key), **more}).get("kvs", [])
-        )
+        answer = self.ask(op, "/v3/kv/range", {"key": encode(op.key), **more})
+        op.pair = pair_in(answer.get("kvs", []))
         op.seen = op.pair.value
 
     def stale(self, op: Op) -> None:
         self.get(op, serializable=True)
 
     def old(self, op: Op) -> None:
-        op.at = max(2, self.revision - self.rng.randint(0, self.rng.choice((3, 50))))
+        max_age = self.rng.choice((3, 50))
+        age = self.rng.randint(0, max_age)
+        op.at = max(FIRST_REVISION, self.revision - age)
         self.get(op, revision=str(op.at))
 
     def swap(self, op: Op) -> None:
-        """If the key has still the value that this client knows of, writes another one, and the
-        same to the key's twin. Else it reads, and is a get."""
+        """Writes the key and its twin if the key still has the value that this client saw last.
+        Otherwise the transaction reads the key, and is recorded as a get."""
         op.seen = self.known[op.key]
         compare: Message = {"key": encode(op.key), "result": "EQUAL"}
-        compare |= (
-            {"target": "VALUE", "value": encode(self.text_of(op.seen))}
-            if op.seen
-            else {"target": "CREATE", "create_revision": "0"}
-        )
-        puts = [{"request_put": self.put_request(key, op.value)} for key in (op.key, twin(op.key))]
-        answer = self.ask(
-            op,
-            "/v3/kv/txn",
-            {
-                "compare": [compare],
-                "success": puts
-                if self.rng.random() < 0.7
-                else [puts[0], {"request_txn": {"success": puts[1:]}}],
-                "failure": [{"request_range": {"key": encode(op.key)}}],
-            },
-        )
+        if op.seen:
+            compare |= {"target": "VALUE", "value": encode(self.text_of(op.seen))}
+        else:
+            compare |= {"target": "CREATE", "create_revision": "0"}
+
+        put_key = {"request_put": self.put_request(op.key, op.value)}
+        put_twin = {"request_put": self.put_request(twin(op.key), op.value)}
+        is_nested = self.rng.random() >= 0.7
+        if is_nested:
+            put_twin = {"request_txn": {"success": [put_twin]}}
+
+        transaction = {
+            "compare": [compare],
+            "success": [put_key, put_twin],
+            "failure": [{"request_range": {"key": encode(op.key)}}],
+        }
+        answer = self.ask(op, "/v3/kv/txn", transaction)
         if not answer.get("succeeded"):
             op.kind = "get"
             op.value = 0
@@ -158,8 +207,8 @@ class Reader(Writer):
 
 
 class Holder(Client):
-    """Holds a lease for a while, with keys on it and perhaps a lock that all want, lets it end or
-    revokes it, and takes another."""
+    """Holds one lease after another, with keys and sometimes with a shared lock. Each lease is
+    renewed for a while, and then expires or is revoked."""
 
     def __init__(self, member: Member, seed: int) -> None:
         super().__init__(f"{member.name}-holder", member, seed)
@@ -169,36 +218,57 @@ class Holder(Client):
         try:
             lease = self.grant()
             if self.rng.random() < 0.5:
-                key = f"moved/{self.member.name}"
-                lease.moved = key, self.attach(lease, key)
-                if self.rng.random() < 0.4:
-                    lease.detached = revision(
-                        self.connection.ask(
-                            "/v3/kv/put", {"key": encode(key), "value": encode("1")}
-                        )
-                    )
+                self.move_key(lease)
             if self.rng.random() < 0.3:
-                self.connection.ask("/v3/lock/lock", {"name": encode("lock"), "lease": lease.id})
-                lease.locked = now()
+                self.lock(lease)
         except (NotSent, NoAnswer):
             self.ends.wait(0.2)
             return
-        for _ in range(self.rng.randint(0, self.rng.choice((4, 20)))):
-            if self.ends.wait(self.rng.uniform(0.2, 0.8)) or lease.missed is not None:
+
+        max_rounds = self.rng.choice((4, 20))
+        for _ in range(self.rng.randint(0, max_rounds)):
+            is_ending = self.ends.wait(self.rng.uniform(0.2, 0.8))
+            if is_ending or lease.missed is not None:
                 return
             with contextlib.suppress(NotSent, NoAnswer):
-                (self.list_keys if self.member.is_ours and self.rng.random() < 0.2 else self.renew)(
-                    lease
-                )
+                if self.member.is_ours and self.rng.random() < 0.2:
+                    self.list_keys(lease)
+                else:
+                    self.renew(lease)
+
         if self.rng.random() < 0.3:
-            lease.revoked = now()
-            with contextlib.suppress(NotSent, NoAnswer):
-                lease.gone = revision(self.connection.ask("/v3/lease/revoke", {"ID": lease.id}))
+            self.revoke(lease)
+
+    def move_key(self, lease: Lease) -> None:
+        """Takes a key over from the previous lease, and sometimes detaches it again."""
+        key = f"moved/{self.member.name}"
+        attached = self.attach(lease, key)
+        lease.moved = (key, attached)
+        if self.rng.random() < 0.4:
+            lease.detached = self.put(key)
+
+    def lock(self, lease: Lease) -> None:
+        self.connection.ask("/v3/lock/lock", {"name": encode("lock"), "lease": lease.id})
+        lease.locked = now()
+
+    def revoke(self, lease: Lease) -> None:
+        lease.revoked = now()
+        with contextlib.suppress(NotSent, NoAnswer):
+            answer = self.connection.ask("/v3/lease/revoke", {"ID": lease.id})
+            lease.gone = revision(answer)
+
+    def put(self, key: str, **more: str) -> int:
+        """Returns: the revision."""
+        request = {"key": encode(key), "value": encode("1"), **more}
+        return revision(self.connection.ask("/v3/kv/put", request))
 
     def grant(self) -> Lease:
         asked = now()
-        granted = self.connection.ask("/v3/lease/grant", {"TTL": str(self.rng.randint(1, 4))})
-        lease = Lease(self.name, self.member.name, granted["ID"], f"lease/{granted['ID']}")
+        ttl = self.rng.randint(1, 4)
+        granted = self.connection.ask("/v3/lease/grant", {"TTL": str(ttl)})
+
+        lease_id = granted["ID"]
+        lease = Lease(self.name, self.member.name, id=lease_id, key=f"lease/{lease_id}")
         lease.renewed.append((asked, int(granted["TTL"])))
         self.leases.append(lease)
         lease.attached = self.attach(lease, lease.key)
@@ -207,11 +277,7 @@ class Holder(Client):
     def attach(self, lease: Lease, key: str) -> int:
         """Returns: the revision."""
         try:
-            return revision(
-                self.connection.ask(
-                    "/v3/kv/put", {"key": encode(key), "value": encode("1"), "lease": lease.id}
-                )
-            )
+            return self.put(key, lease=lease.id)
         except NoAnswer as err:
             if err.code == NOT_FOUND:
                 lease.missed = now()
@@ -219,11 +285,8 @@ class Holder(Client):
 
     def renew(self, lease: Lease) -> None:
         asked = now()
-        left = int(
-            self.connection.ask("/v3/lease/keepalive", {"ID": lease.id})
-            .get("result", {})
-            .get("TTL", 0)
-        )
+        answer = self.connection.ask("/v3/lease/keepalive", {"ID": lease.id})
+        left = int(answer.get("result", {}).get("TTL", 0))
         if left > 0:
             lease.renewed.append((asked, left))
         else:
@@ -247,14 +310,18 @@ class Compactor(Client):
 
     def step(self) -> None:
         self.ends.wait(self.rng.uniform(0.5, 5))
-        to = (max if self.member.options.compacts_ahead else min)(w.next for w in self.watchers) - 1
-        if to > (self.compactions[-1].revision if self.compactions else 1):
-            self.compactions.append(Compaction(to, now()))
-            with contextlib.suppress(NotSent, NoAnswer):
-                self.connection.ask(
-                    "/v3/kv/compaction", {"revision": str(to), "physical": self.rng.random() < 0.3}
-                )
-                self.compactions[-1].ret = now()
+        seen = [watcher.next - 1 for watcher in self.watchers]
+        target = max(seen) if self.member.options.compacts_ahead else min(seen)
+        previous = self.compactions[-1].revision if self.compactions else 1
+        if target <= previous:
+            return
+
+        compaction = Compaction(target, now())
+        self.compactions.append(compaction)
+        request = {"revision": str(target), "physical": self.rng.random() < 0.3}
+        with contextlib.suppress(NotSent, NoAnswer):
+            self.connection.ask("/v3/kv/compaction", request)
+            compaction.ret = now()
 
 
 class Load:
@@ -262,36 +329,35 @@ class Load:
 
     def __init__(self, cluster: Cluster, seed: int) -> None:
         members = cluster.members.values()
-        readers = [Reader(m, seed) for m in members]
-        self.writers = [
-            *(Writer(n, m, seed, readers) for m in members for n in range(m.options.writers)),
-            *readers,
-        ]
-        self.holders = [
-            Holder(m, seed) for number, m in enumerate(members) if number < m.options.holders
-        ]
-        self.watchers = [Watcher(m, 2, seed=seed) for m in members]
-        self.compactors = [Compactor(m, self.watchers, seed) for m in members]
-        self.listers = [Lister(m, seed) for m in members if m.options.listers]
-        for client in (
-            *self.watchers,
-            *self.writers,
-            *self.holders,
-            *self.compactors,
-            *self.listers,
-        ):
+        readers = [Reader(member, seed) for member in members]
+        self.writers: list[Writer] = []
+        for member in members:
+            for number in range(member.options.writers):
+                self.writers.append(Writer(number, member, seed, readers))
+        self.writers += readers
+
+        self.holders: list[Holder] = []
+        for number, member in enumerate(members):
+            if number < member.options.holders:
+                self.holders.append(Holder(member, seed))
+
+        self.watchers = [Watcher(member, FIRST_REVISION, seed=seed) for member in members]
+        self.compactors = [Compactor(member, self.watchers, seed) for member in members]
+        self.listers = [Lister(member, seed) for member in members if member.options.listers]
+        for client in (*self.watchers, *self.all_but_watchers()):
             client.start()
 
+    def all_but_watchers(self) -> list[Client]:
+        return [*self.writers, *self.holders, *self.compactors, *self.listers]
+
     def stop_writing(self) -> None:
-        """Watchers go on."""
-        clients = (*self.writers, *self.holders, *self.compactors, *self.listers)
+        clients = self.all_but_watchers()
         for client in clients:
             client.ends.set()
         for client in clients:
             client.join()
 
     def stop(self) -> None:
-        """Ends all."""
         self.stop_writing()
         for watcher in self.watchers:
             watcher.ends.set()
@@ -299,21 +365,22 @@ class Load:
             watcher.join()
 
     def ops(self) -> list[Op]:
-        return sorted((op for w in self.writers for op in w.ops), key=lambda op: op.call)
+        ops = chain.from_iterable(writer.ops for writer in self.writers)
+        return sorted(ops, key=lambda op: op.call)
 
     def history_begins(self) -> int:
-        """The first revision that is certainly still there."""
+        """The first revision that is certainly not compacted."""
         return max((each.revision for each in self.compactions()), default=1) + 1
 
     def compactions(self) -> list[Compaction]:
-        return [each for compactor in self.compactors for each in compactor.compactions]
+        return list(chain.from_iterable(compactor.compactions for compactor in self.compactors))
 
     def watches(self) -> list[Watch]:
-        """Those of the listers."""
-        return [watch for lister in self.listers for watch in lister.watches]
+        """The watches of the listers."""
+        return list(chain.from_iterable(lister.watches for lister in self.listers))
 
     def listings(self) -> list[Listing]:
-        return [listing for lister in self.listers for listing in lister.listings]
+        return list(chain.from_iterable(lister.listings for lister in self.listers))
 
     def leases(self) -> list[Lease]:
-        return [lease for h in self.holders for lease in h.leases]
+        return list(chain.from_iterable(holder.leases for holder in self.holders))

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a member runs on. real_machine.py makes one of the kernel's parts, and simulated_machine.py
-simulates one."""
+"""The interface of a member's machine. real_machine.py and simulated_machine.py implement it."""
 
 from typing import Any, Mapping, Protocol, Sequence
 
@@ -51,10 +50,10 @@ class Machine(Protocol):
         """New connections to the port are refused."""
 
     def lose(self, percent: int) -> None:
-        """So many packets to this machine are lost."""
+        """Drops this share of the packets to the machine."""
 
     def delay(self, milliseconds: int) -> None:
-        """Packets from and to this machine take so much longer."""
+        """Delays the packets from and to the machine."""
 
     def jump_clock(self, seconds: int) -> None:
-        """The wall clock is so far ahead."""
+        """Sets the wall clock ahead of the true time."""

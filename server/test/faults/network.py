@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Hosts of the test's own: a network namespace for each, joined by a bridge. All of it lives in the
-namespaces of the process that makes it, and goes with them."""
+"""A private network: each host is a network namespace, and a bridge joins them. The network
+disappears with the namespaces of the process that creates it."""
 
 import os
 import subprocess
@@ -26,22 +26,24 @@ table inet faults {
 
 
 def run(*command: str, text: str = "") -> None:
-    """Raises RuntimeError if it fails, with what it said."""
+    """Raises RuntimeError, with the output, if the command fails."""
     ran = subprocess.run(command, input=text, capture_output=True, text=True, check=False)
     if ran.returncode:
-        raise RuntimeError(f"{' '.join(command)}: {ran.stderr.strip() or ran.stdout.strip()}")
+        output = ran.stderr.strip() or ran.stdout.strip()
+        raise RuntimeError(f"{' '.join(command)}: {output}")
 
 
 class Host:
-    """One host, and what is wrong with its links."""
+    """One host, and the faults of its links."""
 
     def __init__(self, name: str, number: int) -> None:
         self.name = name
         self.number = number
         self.address = f"{SUBNET}.{number}"
-        # What the sets of the rules have, and for how many reasons.
+        # A reference count for each element of each set in RULES.
         self.elements: Counter[tuple[str, str]] = Counter()
-        self.changing = threading.Lock()  # elements
+        self.changing = threading.Lock()  # protects `elements`
+
         run("ip", "netns", "add", name)
         run("ip", "link", "add", self.link, "type", "veth", "peer", "name", "eth0", "netns", name)
         run("ip", "link", "set", self.link, "master", "hosts", "up")
@@ -55,36 +57,40 @@ class Host:
         return f"to-{self.name}"
 
     def inside(self, *command: str) -> list[str]:
-        """The command that runs there; it keeps the process id."""
+        """Wraps a command so that it runs on this host, without an extra process."""
         return ["nsenter", f"--net=/run/netns/{self.name}", *command]
 
     def nft(self, rules: str) -> None:
         run(*self.inside("nft", "-f", "-"), text=rules)
 
     def change(self, where: str, element: str, on: bool) -> None:
-        """Adds the element to a set of the rules, or removes it once that has been asked for as
-        often. The sets are cut and refused, with the addresses of senders, and closed, with
-        ports."""
+        """Adds a reference to an element of a set in RULES, or drops one.
+
+        The sets `cut` and `refused` hold the addresses of senders, and `closed` holds ports."""
         with self.changing:
             self.elements[where, element] += 1 if on else -1
-            if self.elements[where, element] == int(on):
-                self.nft(f"{'add' if on else 'delete'} element inet faults {where} {{ {element} }}")
+            references = self.elements[where, element]
+            if on and references == 1:
+                self.nft(f"add element inet faults {where} {{ {element} }}")
+            elif not on and references == 0:
+                self.nft(f"delete element inet faults {where} {{ {element} }}")
 
     def lose(self, percent: int) -> None:
-        """So many packets to it are lost; 0: none."""
-        rule = (
-            f"add rule inet faults loss numgen random mod 100 < {percent} drop\n" if percent else ""
-        )
-        self.nft(f"flush chain inet faults loss\n{rule}")
+        """Drops this share of the packets to the host."""
+        rules = "flush chain inet faults loss\n"
+        if percent:
+            rules += f"add rule inet faults loss numgen random mod 100 < {percent} drop\n"
+        self.nft(rules)
 
     def delay(self, milliseconds: int) -> None:
-        """Its packets, in both directions, take so much longer, and a fifth of it more or less.
+        """Delays the host's packets in both directions, with a jitter of 20 percent.
 
-        Not every kernel has netem; this works on all: the link goes to a bridge of its own, and
-        wirefilter carries the packets from there to that of all hosts."""
-        near, far, own, switch = (
-            f"{what}-{self.name}" for what in ("near", "far", "slow", "/run/vde")
-        )
+        Some kernels lack netem. So the link moves to a bridge of its own, and wirefilter carries
+        the packets between that bridge and the common one."""
+        near = f"near-{self.name}"
+        far = f"far-{self.name}"
+        own = f"slow-{self.name}"
+        switch = f"/run/vde-{self.name}"
         if not os.path.exists(switch):
             for tap in near, far:
                 run("ip", "tuntap", "add", tap, "mode", "tap")
@@ -93,15 +99,11 @@ class Host:
             run("ip", "link", "set", near, "master", own, "up")
             run("ip", "link", "set", far, "master", "hosts", "up")
             run("vde_switch", "--daemon", "--hub", "--tap", near, "--sock", switch)
-        # It ends when its input does.
+
+        jitter = milliseconds // 5
+        # wirefilter exits when its input is closed.
         self.wire = subprocess.Popen(
-            [
-                "wirefilter",
-                "-v",
-                f"{switch}:tap://{far}",
-                "-d",
-                f"{milliseconds}+{milliseconds // 5}",
-            ],
+            ["wirefilter", "-v", f"{switch}:tap://{far}", "-d", f"{milliseconds}+{jitter}"],
             stdin=subprocess.PIPE,
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,
@@ -116,7 +118,7 @@ class Host:
 
 
 def connect(names: str) -> dict[str, Host]:
-    """Hosts of these names. Who makes them reaches them, too."""
+    """Creates a host for each letter. The calling process can reach all of them."""
     run("ip", "link", "set", "lo", "up")
     run("ip", "link", "add", "hosts", "type", "bridge")
     run("ip", "address", "add", f"{SUBNET}.254/24", "dev", "hosts")

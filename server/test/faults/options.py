@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""How members and clients are set up. In the simulation each seed chooses, so that rare paths are
-common in some."""
+"""The settings of members and clients.
+
+In the simulation, the seed chooses them, so that each rare path is common in some runs."""
 
 import random
 from typing import Any, NamedTuple
@@ -9,7 +10,7 @@ MOST = 100_000_000
 
 
 class StoreOptions(NamedTuple):
-    """Only for bin/raftstore. Four are its flags."""
+    """Only for bin/raftstore. The first four are its flags."""
 
     initial_ranges: int = 1
     range_bytes: int = 1024
@@ -17,8 +18,7 @@ class StoreOptions(NamedTuple):
     move_bytes: int = 64 << 20
     keys: int = 40  # that the clients use in the end; at most 100
     value_bytes: int = 400  # at most
-    # of all links between nodes, so that a fault often meets messages in flight
-    latency_ms: int = 0
+    latency_ms: int = 0  # of all links between nodes, so that faults meet messages in flight
     sync_ms: int = 0  # of all disks
 
 
@@ -34,55 +34,74 @@ class Options(NamedTuple):
     segment_bytes: int = 300_000  # of the WAL
     progress_ms: int = 100  # between the progress notices of an idle watch
     early_election: bool = True
-    # between commits of the database; 0 leaves the server's default, here and in the next three
-    batch_ms: int = 0
+
+    # For these four, 0 keeps the server's default.
+    batch_ms: int = 0  # between commits of the database
     batch_limit: int = 0  # writes in one commit
     compaction_batch: int = 0
     max_wals: int = 0
+
     writers: int = 3  # for each member
     think_ms: int = 30  # a writer waits up to this long between an answer and its next request
     request_timeout_ms: int = 2000  # of the clients
     large_values: bool = True
-    padding_bytes: int = 0  # the other values have up to so many
-    # otherwise reads come only just after writes, and do not queue behind each other
+    padding_bytes: int = 0  # the limit for the values that are not large
+    # If this is False, reads come only just after writes, and do not queue behind each other.
     writers_read: bool = True
     listers: bool = True
-    holders: int = 3  # so many members have a client that holds leases
+    holders: int = 3  # the number of members with a client that holds leases
     awaits_expiry: bool = False  # in the end, all leases must expire
     compacts_ahead: bool = False  # of the watches at members that are behind
+
     preempt_per_mille: int = 0  # at each unlock, wakeup and crash point
     preempt_max_ms: int = 0  # a few preempted threads sleep, for up to this time
     raftstore: StoreOptions = StoreOptions()
 
     def __str__(self) -> str:
-        return " ".join(
-            f"{name}={value}" for name, value in zip(self._fields, self) if name != "raftstore"
-        )
+        values = self._asdict()
+        del values["raftstore"]
+        return format_values(values)
+
+
+def format_values(values: dict[str, Any]) -> str:
+    return " ".join(f"{name}={value}" for name, value in values.items())
+
+
+def parse_value(word: str, is_boolean: bool) -> int | bool:
+    """word: as in "writers=2". Raises ValueError."""
+    name, _, value = word.partition("=")
+    if is_boolean:
+        if value not in ("True", "False"):
+            raise ValueError(f"{word}: write {name}=True or {name}=False")
+        return value == "True"
+
+    if not value.isdecimal() or int(value) > MOST:
+        raise ValueError(f"{word}: write a whole number up to {MOST}")
+    return int(value)
 
 
 def change(options: Options, text: str) -> Options:
-    """text: some options, as they are printed. Raises ValueError."""
+    """Overrides the options in a text such as "writers=2 listers=False". Raises ValueError."""
     values: dict[str, Any] = options._asdict() | options.raftstore._asdict()
     del values["raftstore"]
     for word in text.split():
-        name, _, value = word.partition("=")
+        name, _, _ = word.partition("=")
         if name not in values:
             raise ValueError(f"there is no option {name}; there are {', '.join(values)}")
-        if isinstance(values[name], bool) and value not in ("True", "False"):
-            raise ValueError(f"{word}: write {name}=True or {name}=False")
-        if not isinstance(values[name], bool) and not (value.isdecimal() and int(value) <= MOST):
-            raise ValueError(f"{word}: write a whole number up to {MOST}")
-        values[name] = value == "True" if isinstance(values[name], bool) else int(value)
+        values[name] = parse_value(word, is_boolean=isinstance(values[name], bool))
     if values["members"] not in (1, 3):
         raise ValueError("write members=1 or members=3")
-    store = StoreOptions._make(values.pop(name) for name in StoreOptions._fields)
-    return Options(**values, raftstore=store)
+
+    store = {name: values[name] for name in StoreOptions._fields}
+    common = {name: value for name, value in values.items() if name not in store}
+    return Options(**common, raftstore=StoreOptions(**store))
 
 
 def draw(seed: int) -> Options:
     rng = random.Random(f"options {seed}")
-    heartbeat_ms = rng.choices((100, 50, 20), (12, 3, 1))[0]
+    [heartbeat_ms] = rng.choices((100, 50, 20), weights=(12, 3, 1))
     preempt_per_mille = rng.choice((0, 10, 10, 100, 300))
+    preempt_limits_ms = (1, 10, 100) if preempt_per_mille > 10 else (10, 100, 3000)
     return Options(
         members=1 if rng.random() < 0.15 else 3,
         heartbeat_ms=heartbeat_ms,
@@ -108,5 +127,5 @@ def draw(seed: int) -> Options:
         awaits_expiry=True,
         compacts_ahead=rng.random() < 0.5,
         preempt_per_mille=preempt_per_mille,
-        preempt_max_ms=rng.choice((1, 10, 100) if preempt_per_mille > 10 else (10, 100, 3000)),
+        preempt_max_ms=rng.choice(preempt_limits_ms),
     )

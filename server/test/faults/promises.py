@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a cluster promises, and what is said of one that breaks a promise."""
+"""The promises of a cluster, and the report of their violations."""
 
 from typing import NamedTuple
 
@@ -21,8 +21,10 @@ LOCK = "a lock has one owner"
 SAME = "all members hold the same"
 LOG = "what is committed is the same in all logs"
 VOTE = "a member has one vote in a term"
-ALIVE = "the cluster recovers when all troubles have ended"
+ALIVE = "the cluster recovers when all faults have ended"
 RUNS = "members do not end by themselves"
+
+ALWAYS_SHOWN = 5  # violations
 
 
 class Violation(NamedTuple):
@@ -30,20 +32,31 @@ class Violation(NamedTuple):
 
     promise: str
     what: str
-    at: int = 0  # when it showed; 0: only in the end
+    at: int = 0  # when it became visible; 0: at the end of the run
     member: str = ""
     ops: tuple[Op, ...] = ()
 
+    @classmethod
+    def of(cls, op: Op, promise: str, what: str, at: int | None = None) -> "Violation":
+        """A violation that one request shows. The default time is that of the answer."""
+        if at is None:
+            at = op.ret or 0
+        return cls(promise, what, at=at, member=op.member, ops=(op,))
+
 
 def describe(violations: list[Violation]) -> str:
-    """The first five, and the first one of each other promise, as indented lines."""
-    firsts = {violation.promise: violation for violation in reversed(violations)}.values()
-    shown = [violation for at, violation in enumerate(violations) if at < 5 or violation in firsts]
-    more = (
-        [f"     and {len(violations) - len(shown)} more violations"]
-        if len(violations) > len(shown)
-        else []
-    )
-    return "\n".join(
-        [*(f"     {violation.promise}\n       {violation.what}" for violation in shown), *more]
-    )
+    """The first few violations, and the first one of each other promise, as indented lines."""
+    first_of: dict[str, Violation] = {}
+    lines = []
+    hidden = 0
+    for place, violation in enumerate(violations):
+        first_of.setdefault(violation.promise, violation)
+        if place < ALWAYS_SHOWN or violation == first_of[violation.promise]:
+            lines.append(f"     {violation.promise}")
+            lines.append(f"       {violation.what}")
+        else:
+            hidden += 1
+
+    if hidden:
+        lines.append(f"     and {hidden} more violations")
+    return "\n".join(lines)

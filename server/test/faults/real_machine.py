@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A machine of the kernel's parts: a network namespace, a file system in a file, and a preloaded
-clock."""
+"""A machine that consists of a network namespace, a disk image and a preloaded clock."""
 
 import os
 import subprocess
@@ -62,7 +61,10 @@ class RealMachine:
         self.file_system.clear()
 
     def fill_disk(self, on: bool) -> None:
-        (self.file_system.fill if on else self.file_system.free)()
+        if on:
+            self.file_system.fill()
+        else:
+            self.file_system.free()
 
     def cut(self, sender: "RealMachine", on: bool) -> None:
         self.host.change("cut", sender.address, on)

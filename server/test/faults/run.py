@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Three members on hosts of their own, through partitions, crashes and full disks, while clients
-write, read, watch and hold leases; afterwards it is judged whether all promises were kept.
+"""`make test-faults`: three members on hosts of their own go through partitions, crashes and full
+disks, while clients write, read, watch and hold leases. Then the judge checks all promises.
 
     python3 -B -m server.test.faults.run [--seed N] [--seeds N] [--schedule FILE]
 
-Hosts, disks and processes live in namespaces that end with this program, however it ends. What is
-needed to understand a violation stays in build/faults/."""
+Hosts, disks and processes live in namespaces that end with this program, however it ends. A failed
+run leaves its schedule, history, logs and timeline in build/faults/."""
 
 import argparse
 import os
@@ -20,7 +20,7 @@ from typing import Any
 
 from server.test import wrong_clock
 from server.test.faults import schedule, timeline
-from server.test.faults.clock import now
+from server.test.faults.clock import SECOND_US, now
 from server.test.faults.network import connect
 from server.test.faults.options import Options
 from server.test.faults.promises import describe
@@ -38,20 +38,15 @@ NEEDED = {
     "wirefilter": "vde-wirefilter",
     "mkfs.ext4": "e2fsprogs",
 }
-# The network, the mounts and the processes of a run end with its first process, and that with us.
-SANDBOX = [
-    "setpriv",
-    "--pdeathsig",
-    "KILL",
-    "unshare",
-    "--net",
-    "--mount",
-    "--pid",
-    "--fork",
-    "--kill-child",
-    "--mount-proc",
-]
-TRIES = "mount -t tmpfs none /run && truncate -s 9M /run/i && mkfs.ext4 -q /run/i && mount -o loop /run/i /mnt"
+# The network, mounts and processes of a run end with its first process, which ends with ours.
+DIE_WITH_PARENT = ["setpriv", "--pdeathsig", "KILL"]
+UNSHARE = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
+SANDBOX = DIE_WITH_PARENT + UNSHARE
+# This script fails if we lack a permission that a run needs.
+PROBE = (
+    "mount -t tmpfs none /run && truncate -s 9M /run/i && "
+    "mkfs.ext4 -q /run/i && mount -o loop /run/i /mnt"
+)
 
 
 def inside(options: argparse.Namespace) -> int:
@@ -60,15 +55,18 @@ def inside(options: argparse.Namespace) -> int:
     os.makedirs("/run/netns")
     with open(f"{options.inside}/schedule", encoding="utf-8") as file:
         faults = schedule.read(file.read())
-    began = time.time() - now() / 1e6
+
+    began = time.time() - now() / SECOND_US
     start = time.monotonic()
     machines = {name: RealMachine(host, options.inside) for name, host in connect(NAMES).items()}
     trial = Trial(machines, programs(options), Options(), options.seed)
     summary = trial.run(faults)
     trial.save_history(options.inside)
     if not trial.violations:
-        print(f"ok   {options.title}: {summary}, {time.monotonic() - start:.0f} s", flush=True)
+        seconds = time.monotonic() - start
+        print(f"ok   {options.title}: {summary}, {seconds:.0f} s", flush=True)
         return 0
+
     timeline.write(options.inside, options.title, options.again, began, trial)
     print(f"FAIL {options.title}: {summary}\n{describe(trial.violations)}")
     print(
@@ -83,7 +81,7 @@ def inside(options: argparse.Namespace) -> int:
 
 
 def programs(options: argparse.Namespace) -> dict[str, str]:
-    """Which program each member is."""
+    """The program of each member."""
     found = dict.fromkeys(NAMES, os.path.abspath(options.etcd))
     if options.real:
         found[NAMES[-1]] = options.real
@@ -91,18 +89,30 @@ def programs(options: argparse.Namespace) -> dict[str, str]:
 
 
 def skip_reason() -> str:
-    """Returns: what is missing here; nothing if nothing is."""
+    """Returns: why this machine cannot run the test, or ""."""
     missing = [package for program, package in NEEDED.items() if not shutil.which(program)]
     if missing:
         return f"not installed: {' '.join(missing)}"
+
     tried = subprocess.run(
-        [*SANDBOX, "sh", "-c", TRIES], capture_output=True, text=True, check=False
+        [*SANDBOX, "sh", "-c", PROBE], capture_output=True, text=True, check=False
     )
-    return (
-        f"no right to make namespaces, mounts or loop devices: {tried.stderr.strip()}"
-        if tried.returncode
-        else ""
-    )
+    if tried.returncode:
+        return f"no right to make namespaces, mounts or loop devices: {tried.stderr.strip()}"
+    return ""
+
+
+def repeat_command(options: argparse.Namespace, seed: int) -> str:
+    """The command that repeats a run."""
+    variables = {"SEED": seed, "SCHEDULE": options.schedule, "REAL": options.real}
+    if options.etcd != OURS:
+        variables["ETCD"] = options.etcd
+
+    command = "make test-faults"
+    for name, value in variables.items():
+        if value:
+            command += f" {name}={shlex.quote(str(value))}"
+    return command
 
 
 def play(options: argparse.Namespace, seed: int, faults: list[Fault]) -> int:
@@ -112,42 +122,20 @@ def play(options: argparse.Namespace, seed: int, faults: list[Fault]) -> int:
     if options.schedule:
         title = options.schedule
         folder = f"{FOLDER}/played"
-    values = {
-        "SEED": seed,
-        "SCHEDULE": options.schedule,
-        "REAL": options.real,
-        "ETCD": options.etcd if options.etcd != OURS else "",
-    }
-    again = " ".join(
-        ["make test-faults", *(f"{k}={shlex.quote(str(v))}" for k, v in values.items() if v)]
-    )
     shutil.rmtree(folder, ignore_errors=True)
     os.makedirs(folder)
     schedule.save(f"{folder}/schedule", faults, title)
-    command = [
-        *SANDBOX,
-        sys.executable,
-        "-B",
-        "-m",
-        "server.test.faults.run",
-        "--inside",
-        folder,
-        "--seed",
-        str(seed),
-        "--title",
-        title,
-        "--again",
-        again,
-        "--etcd",
-        options.etcd,
-        "--real",
-        options.real,
-    ]
+
+    command = [*SANDBOX, sys.executable, "-B", "-m", "server.test.faults.run"]
+    command += ["--inside", folder, "--seed", str(seed)]
+    command += ["--title", title, "--again", repeat_command(options, seed)]
+    command += ["--etcd", options.etcd, "--real", options.real]
     with subprocess.Popen(command) as process:
         try:
             status = process.wait()
         finally:
             process.kill()
+
     if status == 0 and not options.keep and not options.schedule:
         shutil.rmtree(folder)
     return status
@@ -155,7 +143,7 @@ def play(options: argparse.Namespace, seed: int, faults: list[Fault]) -> int:
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
-        description="Three members on hosts of their own, and all that can go wrong."
+        description="Tests three members under faults of the network, the disks and the processes."
     )
     parser.add_argument("--seed", type=int, default=1, help="the first schedule (1)")
     parser.add_argument("--seeds", type=int, default=1, help="how many, one after the other (1)")
@@ -164,7 +152,7 @@ def arguments() -> argparse.Namespace:
     )
     parser.add_argument("--etcd", default=OURS, help="the program of the members (ours)")
     parser.add_argument(
-        "--real", default="", help="another one for the third, such as /usr/bin/etcd"
+        "--real", default="", help="another program for the third member, such as /usr/bin/etcd"
     )
     parser.add_argument(
         "--keep", action="store_true", help="keep logs and history of runs that go well"
@@ -185,10 +173,12 @@ def main() -> int:
         signal.signal(number, stop)
     if options.inside:
         return inside(options)
+
     reason = skip_reason()
     if reason:
         print(f"skip faults on a real network: {reason}\n0 passed, 0 failed")
         return 0
+
     played = None
     if options.schedule:
         try:
@@ -196,13 +186,18 @@ def main() -> int:
         except schedule.Wrong as err:
             print(f"test-faults: {err}", file=sys.stderr)
             return 2
+
     os.makedirs(FOLDER, exist_ok=True)
     wrong_clock.build(CLOCK)
-    passed = failed = 0
+    passed = 0
+    failed = 0
     for seed in range(options.seed, options.seed + options.seeds):
-        status = play(options, seed, schedule.draw(seed) if played is None else played)
-        passed += status == 0
-        failed += status != 0
+        faults = schedule.draw(seed) if played is None else played
+        status = play(options, seed, faults)
+        if status == 0:
+            passed += 1
+        else:
+            failed += 1
     print(f"{passed} passed, {failed} failed")
     return 1 if failed else 0
 

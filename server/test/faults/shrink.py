@@ -12,14 +12,15 @@ def shrink(faults: list[Fault], fails: Callable[[list[Fault]], bool]) -> list[Fa
     """Removes faults as long as the rest still fails: large groups first, and late ones before
     early ones.
 
-    Up to the first removed fault, the run stays the same. After it, threads take other turns, so a
-    fault may have to stay only because the failure needs luck."""
+    Up to the first removed fault, the run stays the same. After it, threads run in another order.
+    So a fault may remain only because the failure depends on that order."""
     size = len(faults)
     runs = 0
     while size and runs < MOST_RUNS:
         end = len(faults)
         while end > 0 and runs < MOST_RUNS:
-            rest = faults[: max(0, end - size)] + faults[end:]
+            start = max(0, end - size)
+            rest = faults[:start] + faults[end:]
             runs += 1
             if fails(rest):
                 faults = rest

@@ -19,6 +19,7 @@ from typing import Generator
 
 from server.simulation import simulation
 from server.test.faults import options, schedule
+from server.test.faults.clock import SECOND_US
 from server.test.faults.debugger import Debugger
 from server.test.faults.promises import RUNS, Violation, describe
 from server.test.faults.schedule import NAMES, Fault
@@ -29,18 +30,20 @@ FOLDER = "build/sim-server"
 FILES = "timeline.html, schedule, history.json, the members' logs"
 MOST_REPORTS = 3  # later failures get one line each
 GDB_LEAD_SECONDS = 0.2
+MAX_COUNT = (1 << 63) - 1
 
 
 def plan_of(args: argparse.Namespace, seed: int) -> Plan:
-    chosen = options.change(PROGRAMS[args.program].draw_options(seed), args.options)
-    faults = (
-        PROGRAMS[args.program].draw_faults(seed, chosen) if args.faults is None else args.faults
-    )
+    program = PROGRAMS[args.program]
+    chosen = options.change(program.draw_options(seed), args.options)
+    faults = args.faults
+    if faults is None:
+        faults = program.draw_faults(seed, chosen)
     if schedule.needs_peers(faults):
         chosen = chosen._replace(members=len(NAMES))
-    return Plan(
-        args.program, os.path.abspath(os.path.join(args.bin, args.program)), seed, chosen, faults
-    )
+
+    path = os.path.abspath(os.path.join(args.bin, args.program))
+    return Plan(program=args.program, path=path, seed=seed, options=chosen, faults=faults)
 
 
 def command(args: argparse.Namespace, seed: int, path: str = "") -> str:
@@ -52,62 +55,66 @@ def command(args: argparse.Namespace, seed: int, path: str = "") -> str:
         "OPTIONS": args.options,
         "SCHEDULE": path or args.schedule,
     }
-    return " ".join(
-        [
-            "make sim-server",
-            *(f"{name}={shlex.quote(value)}" for name, value in values.items() if value),
-        ]
-    )
+    variables = [f"{name}={shlex.quote(value)}" for name, value in values.items() if value]
+    return " ".join(["make sim-server", *variables])
 
 
 def place_for_gdb(violation: Violation) -> str:
-    """A moment just before the request that was answered wrongly, or before the violation
-    showed."""
+    """A member and a second just before the faulty request, or else before the violation."""
     if violation.promise == RUNS:  # its time is the start of the process that has ended
-        return f"{violation.member}@{max(0, violation.at - 1) / 1e6:.6f}"
+        second = max(0, violation.at - 1) / SECOND_US
+        return f"{violation.member}@{second:.6f}"
+
     at = violation.ops[0].call if violation.ops else violation.at
-    return f"{violation.member or NAMES[0]}@{max(0, at / 1e6 - GDB_LEAD_SECONDS):.1f}"
+    second = max(0, at / SECOND_US - GDB_LEAD_SECONDS)
+    member = violation.member or NAMES[0]
+    return f"{member}@{second:.1f}"
 
 
 def run_with_report(args: argparse.Namespace, plan: Plan) -> tuple[str, Outcome]:
-    """Returns: the folder of the report, too."""
-    folder = f"{FOLDER}/{plan.program}-{plan.seed}" + (
-        "-played" if args.schedule or args.options else ""
-    )
+    """Returns: the folder of the report, and the outcome."""
+    folder = f"{FOLDER}/{plan.program}-{plan.seed}"
+    if args.schedule or args.options:
+        folder += "-played"
+
     report = Report(
-        empty_folder(folder), f"{plan.program}, seed {plan.seed}", command(args, plan.seed)
+        folder=empty_folder(folder),
+        title=f"{plan.program}, seed {plan.seed}",
+        command=command(args, plan.seed),
     )
     schedule.save(f"{folder}/schedule", plan.faults, report.title)
     return folder, simulate(plan, report, args.debugger)
 
 
+def print_details(plan: Plan, folder: str) -> None:
+    program = PROGRAMS[plan.program]
+    print(f"     options: {program.describe(plan.options)}")
+    print(f"     see {folder}/: {FILES}")
+
+
 def explain(args: argparse.Namespace, plan: Plan, folder: str, outcome: Outcome) -> None:
     """Prints all that is needed to understand a failure."""
     first = outcome.violations[0]
-    print(
-        f"{describe(outcome.violations)}\n     options: {PROGRAMS[plan.program].describe(plan.options)}\n"
-        f"     see {folder}/: {FILES}\n"
-        f"     again: {command(args, plan.seed)}\n"
-        f"     in gdb: {command(args, plan.seed)} GDB={place_for_gdb(first)}",
-        flush=True,
-    )
+    again = command(args, plan.seed)
+    print(describe(outcome.violations))
+    print_details(plan, folder)
+    print(f"     again: {again}")
+    print(f"     in gdb: {again} GDB={place_for_gdb(first)}", flush=True)
     if args.debugger or args.schedule or args.no_shrink:
         return
 
     def fails(faults: list[Fault]) -> bool:
-        return any(
-            v.promise == first.promise for v in simulate(plan._replace(faults=faults)).violations
-        )
+        violations = simulate(plan._replace(faults=faults)).violations
+        return any(violation.promise == first.promise for violation in violations)
 
     needed = shrink(plan.faults, fails)
-    schedule.save(f"{folder}/shrunk", needed, f"{plan.program}, seed {plan.seed}, shrunk")
-    print(
-        f"     {len(needed)} of the {len(plan.faults)} faults are enough:",
-        *(f"     {fault}" for fault in needed),
-        f"     with only these: {command(args, plan.seed, f'{folder}/shrunk')}",
-        sep="\n",
-        flush=True,
-    )
+    path = f"{folder}/shrunk"
+    schedule.save(path, needed, f"{plan.program}, seed {plan.seed}, shrunk")
+
+    print(f"     {len(needed)} of the {len(plan.faults)} faults are enough:")
+    for fault in needed:
+        print(f"     {fault}")
+    print(f"     with only these: {command(args, plan.seed, path)}", flush=True)
 
 
 def work(args: argparse.Namespace, seeds: range, processor: int, outcomes: Connection) -> None:
@@ -124,23 +131,27 @@ def work(args: argparse.Namespace, seeds: range, processor: int, outcomes: Conne
 
 
 def run_all(args: argparse.Namespace, seeds: range) -> Generator[Outcome, None, None]:
-    """The outcomes in the order of the seeds. There is a worker for each processor. (A
-    multiprocessing.Pool would need /dev/shm, which some containers lack.) Raises
-    simulation.Failed."""
+    """The outcomes in the order of the seeds. Raises simulation.Failed.
+
+    Each processor gets a worker. A multiprocessing.Pool would need /dev/shm, which some containers
+    lack."""
     context = multiprocessing.get_context("fork")
-    processors = sorted(os.sched_getaffinity(0))[: args.jobs or None][: len(seeds)]
+    processors = sorted(os.sched_getaffinity(0))[: len(seeds)]
+    if args.jobs:
+        processors = processors[: args.jobs]
+
     with contextlib.ExitStack() as workers:
         pipes = []
         for number, processor in enumerate(processors):
             ours, theirs = context.Pipe(duplex=False)
-            worker = context.Process(
-                target=work, args=(args, seeds[number :: len(processors)], processor, theirs)
-            )
+            share = seeds[number :: len(processors)]
+            worker = context.Process(target=work, args=(args, share, processor, theirs))
             worker.start()
             workers.callback(worker.join)
             workers.callback(worker.terminate)
             theirs.close()
             pipes.append(ours)
+
         for _, pipe in zip(seeds, itertools.cycle(pipes)):
             outcome = pipe.recv()
             if isinstance(outcome, simulation.Failed):
@@ -149,7 +160,8 @@ def run_all(args: argparse.Namespace, seeds: range) -> Generator[Outcome, None, 
 
 
 def line(seed: int, outcome: Outcome) -> str:
-    return f"{'FAIL' if outcome.violations else 'ok  '} seed {seed}: {outcome.summary}; digest {outcome.digest}"
+    verdict = "FAIL" if outcome.violations else "ok  "
+    return f"{verdict} seed {seed}: {outcome.summary}; digest {outcome.digest}"
 
 
 def run_one(args: argparse.Namespace) -> int:
@@ -159,18 +171,16 @@ def run_one(args: argparse.Namespace) -> int:
     print(line(plan.seed, outcome))
     if outcome.violations:
         explain(args, plan, folder, outcome)
-    else:
-        print(
-            f"     options: {PROGRAMS[plan.program].describe(plan.options)}\n     see {folder}/: {FILES}"
-        )
-    return int(bool(outcome.violations))
+        return 1
+    print_details(plan, folder)
+    return 0
 
 
 def processor_seconds() -> float:
-    """Of this process, and of its children that have ended."""
-    return sum(
-        sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)
-    )
+    """The processor time of this process, and of its children that have ended."""
+    own = resource.getrusage(resource.RUSAGE_SELF)
+    children = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return own.ru_utime + own.ru_stime + children.ru_utime + children.ru_stime
 
 
 def run_many(args: argparse.Namespace) -> int:
@@ -182,26 +192,29 @@ def run_many(args: argparse.Namespace) -> int:
         for seed, outcome in enumerate(outcomes, seeds.start):
             print(line(seed, outcome), flush=True)
             seconds += outcome.seconds
-            failed += bool(outcome.violations)
-            if outcome.violations and failed <= MOST_REPORTS:
+            if not outcome.violations:
+                continue
+
+            failed += 1
+            if failed <= MOST_REPORTS:
                 plan = plan_of(args, seed)
-                explain(args, plan, run_with_report(args, plan)[0], outcome)
-            elif outcome.violations:
-                print(
-                    f"     {outcome.violations[0].promise}; again: {command(args, seed)}",
-                    flush=True,
-                )
+                folder, _ = run_with_report(args, plan)
+                explain(args, plan, folder, outcome)
+            else:
+                promise = outcome.violations[0].promise
+                print(f"     {promise}; again: {command(args, seed)}", flush=True)
+
     print(f"{seconds:.0f} simulated seconds in {processor_seconds():.1f} s of processor time")
     return failed
 
 
 def count(text: str) -> int:
-    if not text.isdecimal() or int(text) >= 1 << 63:
+    if not text.isdecimal() or int(text) > MAX_COUNT:
         raise argparse.ArgumentTypeError(f"{text!r} is not a whole number from 0 on, such as 17")
     return int(text)
 
 
-def arguments() -> argparse.Namespace:
+def argument_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="sim-server", description=__doc__, usage=argparse.SUPPRESS
     )
@@ -233,26 +246,32 @@ def arguments() -> argparse.Namespace:
     parser.add_argument(
         "--no-shrink", action="store_true", help="do not look for the faults that a failure needs"
     )
+    return parser
+
+
+def arguments() -> argparse.Namespace:
+    parser = argument_parser()
     args = parser.parse_args()
-    if not args.seeds or args.gdb and args.seeds > 1:
+    if not args.seeds or (args.gdb and args.seeds > 1):
         parser.error("SEEDS must be 1 or more, and 1 with GDB")
     if args.gdb and not shutil.which("gdb"):
         parser.error("gdb is not installed: run apt install gdb")
     if not os.access(os.path.join(args.bin, args.program), os.X_OK):
         parser.error(f"there is no {args.bin}/{args.program}: run make sim-server")
+
     try:
         options.change(options.Options(), args.options)
         args.debugger = Debugger(args.gdb) if args.gdb else None
-        args.faults = (
-            schedule.load(args.schedule, PROGRAMS[args.program].KINDS) if args.schedule else None
-        )
+        args.faults = None
+        if args.schedule:
+            args.faults = schedule.load(args.schedule, PROGRAMS[args.program].KINDS)
     except (ValueError, schedule.Wrong) as error:
         parser.error(str(error))
-    if (
-        args.debugger
-        and args.debugger.name not in NAMES[: plan_of(args, args.seed).options.members]
-    ):
-        parser.error(f"seed {args.seed} has only one member: use GDB={NAMES[0]}")
+
+    if args.debugger:
+        members = plan_of(args, args.seed).options.members
+        if args.debugger.name not in NAMES[:members]:
+            parser.error(f"seed {args.seed} has only one member: use GDB={NAMES[0]}")
     return args
 
 
@@ -263,6 +282,7 @@ def main() -> int:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     if args.debugger:
         signal.signal(signal.SIGINT, lambda *_: None)  # Ctrl-C belongs to gdb
+
     try:
         failed = run_one(args) if args.seeds == 1 else run_many(args)
     except simulation.Failed as error:

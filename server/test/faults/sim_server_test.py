@@ -25,17 +25,10 @@ from server.test.simulated import ETCD, POINTS_BIN, SEED  # noqa: E402
 
 
 def sim_server(folder, *arguments, typed=""):
-    """Runs it in the folder. Returns: its exit status and all its output."""
+    """Runs the program in the folder. Returns: its exit status and all its output."""
+    program = [sys.executable, "-B", "-m", "server.test.faults.sim_server"]
     ran = subprocess.run(
-        [
-            sys.executable,
-            "-B",
-            "-m",
-            "server.test.faults.sim_server",
-            "--bin",
-            POINTS_BIN,
-            *arguments,
-        ],
+        [*program, "--bin", POINTS_BIN, *arguments],
         cwd=folder,
         env={**os.environ, "PYTHONPATH": ROOT},
         input=typed,
@@ -63,18 +56,19 @@ def folder_with(files):
 def test_seeds_pass_and_repeat():
     """The second run of a seed is alone, in another folder, and writes a timeline."""
     seeds = 2 if testlib.GATE else 8
-    for program in ["etcd"] if testlib.GATE and testlib.SANITIZED else simulate.PROGRAMS:
+    programs = ["etcd"] if testlib.GATE and testlib.SANITIZED else simulate.PROGRAMS
+    for program in programs:
         with folder_with({}) as first, folder_with({}) as second:
             status, output = sim_server(
                 first, f"--program={program}", f"--seed={SEED}", f"--seeds={seeds}"
             )
-            equal((0, seeds), (status, len(set(digests(output)))), output)
+            expected = digests(output)
+            equal(0, status, output)
+            equal(seeds, len(set(expected)), output)
+
             for seed in range(SEED + 1, SEED + seeds):
-                equal(
-                    [digests(output)[seed - SEED]],
-                    digests(sim_server(second, f"--program={program}", f"--seed={seed}")[1]),
-                    f"{program} {seed}",
-                )
+                _, repeated = sim_server(second, f"--program={program}", f"--seed={seed}")
+                equal([expected[seed - SEED]], digests(repeated), f"{program} {seed}")
                 assert os.path.getsize(f"{second}/build/sim-server/{program}-{seed}/timeline.html")
 
 
@@ -86,9 +80,10 @@ def test_a_server_that_does_not_sync_fails():
     }
     with folder_with(files) as folder:
         status, output = sim_server(folder, "--bin=.", "--schedule=schedule")
-    assert status == 1 and any(
-        p in output for p in (promises.DURABLE, promises.ALIVE, promises.RUNS)
-    ), output
+
+    equal(1, status, output)
+    possible = (promises.DURABLE, promises.ALIVE, promises.RUNS)
+    assert any(promise in output for promise in possible), output
     for wanted in (
         "options: heartbeat_ms=",
         "again: make sim-server SEED=1 SCHEDULE=schedule\n",
@@ -117,7 +112,9 @@ def test_bad_input_is_refused():
             ("--schedule=none", "No such file"),
         ):
             status, output = sim_server(folder, argument)
-            assert status == 2 and message in output and "Traceback" not in output, output
+            equal(2, status, output)
+            assert message in output, output
+            assert "Traceback" not in output, output
 
 
 @unsanitized

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One seed in the simulation: the cluster, its clients and its faults on one clock, and the
-verdict."""
+"""Runs and judges one seed, with the cluster, its clients and its faults on a simulated clock."""
 
 import glob
 import hashlib
@@ -12,10 +11,12 @@ from typing import NamedTuple
 from server.simulation import simulation
 from server.test.faults import clock, timeline
 from server.test.faults.debugger import Debugger
+from server.test.faults.inject import MS_NS
+from server.test.faults.kinds import POWER_CUTS
 from server.test.faults.options import Options
 from server.test.faults.promises import Violation
 from server.test.faults.raftstore.trial import StoreTrial
-from server.test.faults.schedule import NAMES, POWER_CUTS, SECONDS, Fault
+from server.test.faults.schedule import NAMES, SECONDS, Fault
 from server.test.faults.simulated_machine import SimulatedMachine
 from server.test.faults.trial import Trial
 
@@ -23,7 +24,7 @@ PROGRAMS: dict[str, type[Trial]] = {"etcd": Trial, "raftstore": StoreTrial}
 
 
 class Plan(NamedTuple):
-    """All that decides a run."""
+    """Everything that determines a run."""
 
     program: str  # a key of PROGRAMS
     path: str  # absolute
@@ -41,7 +42,7 @@ class Report(NamedTuple):
 
 
 class Outcome(NamedTuple):
-    """What a run has come to."""
+    """The result of a run."""
 
     summary: str
     violations: list[Violation]
@@ -50,20 +51,21 @@ class Outcome(NamedTuple):
 
 
 def simulate(plan: Plan, report: Report | None = None, debugger: Debugger | None = None) -> Outcome:
-    """Neither a report nor a debugger changes the run. Requires: simulation.preload(). Raises
-    simulation.Failed."""
+    """Neither a report nor a debugger changes the run.
+
+    Requires: simulation.preload(). Raises simulation.Failed."""
     return simulation.run(plan.seed, lambda: inside(plan, report, debugger))
 
 
 def machines_for(plan: Plan) -> dict[str, SimulatedMachine]:
     power_cuts = any(fault.kind in POWER_CUTS for fault in plan.faults)
     names = NAMES[: plan.options.members]
-    machines = {
-        name: SimulatedMachine(name, number, power_cuts) for number, name in enumerate(names, 1)
-    }
-    for machine in machines.values():
+    machines = {}
+    for number, name in enumerate(names, 1):
+        machine = SimulatedMachine(name, number, power_cuts)
         machine.faults.preempt_per_mille = plan.options.preempt_per_mille
-        machine.faults.preempt_max_ns = plan.options.preempt_max_ms * 1_000_000
+        machine.faults.preempt_max_ns = plan.options.preempt_max_ms * MS_NS
+        machines[name] = machine
     return machines
 
 
@@ -73,16 +75,19 @@ def inside(plan: Plan, report: Report | None, debugger: Debugger | None) -> Outc
     machines = machines_for(plan)
     if debugger:
         debugger.watch(machines)
-    trial = PROGRAMS[plan.program](
-        machines, dict.fromkeys(NAMES, plan.path), plan.options, plan.seed
-    )
+
+    trial_class = PROGRAMS[plan.program]
+    programs = dict.fromkeys(NAMES, plan.path)
+    trial = trial_class(machines, programs, plan.options, plan.seed)
     if debugger:
         trial.each_tick = debugger.attach_if_due
     summary = trial.run(plan.faults, SECONDS)
+
     digest = hashlib.sha256(f"{simulation.digest()} {trial.history.ops}".encode())
     for machine in machines.values():
         with open(machine.log, "rb") as log:
             digest.update(log.read())
+
     if report:
         for path in glob.glob("*.log"):
             shutil.copy(path, report.folder)
@@ -90,7 +95,12 @@ def inside(plan: Plan, report: Report | None, debugger: Debugger | None) -> Outc
         timeline.write(report.folder, report.title, report.command, began, trial)
     if debugger:
         debugger.wait()
-    return Outcome(summary, trial.violations, digest.hexdigest()[:12], clock.now() / 1e6)
+    return Outcome(
+        summary=summary,
+        violations=trial.violations,
+        digest=digest.hexdigest()[:12],
+        seconds=clock.now() / clock.SECOND_US,
+    )
 
 
 def empty_folder(path: str) -> str:

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A run, as a page for the browser: the simulator's timeline (lab/timeline/format.md), made of
-what the members have logged, of the faults, and of the requests for the key that is in question."""
+"""Writes a run as a timeline for the browser (lab/timeline/format.md).
+
+The page shows the members' logs, the faults, and the requests for the key of a violation."""
 
 import json
 import re
@@ -19,11 +20,11 @@ from server.test.faults.trial import Trial
 
 PAGE = f"{BUILD}/timeline-page"
 MOST_OPS = 60  # around the violation: more of them hide what happens
-ENDS = ("kill", "stop", "power", "blackout", "replace", "relearn")  # a process
+ENDS_PROCESS = ("kill", "stop", "power", "blackout", "replace", "relearn")
 
 
 def in_numbers(text: str) -> str:
-    """A text with the members as the page has them."""
+    """Replaces "member a" with "node 1", as the page calls it."""
     return re.sub(r"\bmember ([abc])\b", lambda found: f"node {number(found[1])}", text)
 
 
@@ -34,65 +35,75 @@ def event(at: int, name: str, kind: str, text: str, **state: Any) -> Part:
     return {"t": at, "n": number(name), "k": kind, "x": text, "l": [[0, text, 0]], "s": state}
 
 
-def fault_events(played: list[Played], members: list[str]) -> Iterator[Part]:
-    """The faults, as notes at the members that they befell, and the links that were cut."""
-    for fault in played:
-        kind, *names = fault.text.split()
-        words = " ".join([kind, *(str(number(name)) if name in NAMES else name for name in names)])
-        for name in [name for name in names if name in NAMES] or members:
-            for at, text in (fault.began, words), (fault.ended, f"end of {words}"):
-                note = event(at, name, "trouble", text)
-                note["l"][0][2] = 1
-                if at == fault.began and kind in ENDS and fault.took_place:
-                    note |= {"k": "crash", "s": {"role": "-"}}
-                yield note
-        for sender, receiver in links(kind, names):
-            yield {**event(fault.began, receiver, "cut", ""), "p": number(sender), "l": []}
-            yield {**event(fault.ended, receiver, "heal", ""), "p": number(sender), "l": []}
+def fault_note(at: int, name: str, text: str) -> Part:
+    return {**event(at, name, "trouble", text), "l": [[0, text, 1]]}
 
 
-def links(kind: str, names: list[str]) -> list[tuple[str, str]]:
-    if kind == "cut":
-        return [
-            pair
-            for other in NAMES
-            if other != names[0]
-            for pair in ((names[0], other), (other, names[0]))
-        ]
-    if kind in ("cut-from", "cut-to"):
-        return [pair for pair in links("cut", names) if pair[kind == "cut-to"] == names[0]]
-    if kind == "cut-between":
-        return [(names[0], names[1]), (names[1], names[0])]
-    return [(names[0], names[1])] if kind == "cut-one-way" else []
+def link_event(at: int, kind: str, sender: str, receiver: str) -> Part:
+    return {**event(at, receiver, kind, ""), "p": number(sender), "l": []}
+
+
+def fault_events(fault: Played, members: list[str]) -> Iterator[Part]:
+    """Notes at the victims of a fault, and the links that it cut."""
+    kind, *words = fault.text.split()
+    numbered = [str(number(word)) if word in NAMES else word for word in words]
+    title = " ".join([kind, *numbered])
+    victims = [word for word in words if word in NAMES]
+    is_crash = kind in ENDS_PROCESS and fault.took_place
+
+    for name in victims or members:
+        for at, text in (fault.began, title), (fault.ended, f"end of {title}"):
+            note = fault_note(at, name, text)
+            if is_crash and at == fault.began:
+                note |= {"k": "crash", "s": {"role": "-"}}
+            yield note
+
+    for sender, receiver in cut_links(kind, victims):
+        yield link_event(fault.began, "cut", sender, receiver)
+        yield link_event(fault.ended, "heal", sender, receiver)
+
+
+def cut_links(kind: str, victims: list[str]) -> Iterator[tuple[str, str]]:
+    """The sender and the receiver of each link that a fault cuts."""
+    if not victims:
+        return
+    victim, *peers = victims
+    if not peers:
+        peers = [name for name in NAMES if name != victim]
+
+    for peer in peers:
+        if kind in ("cut", "cut-between", "cut-from", "cut-one-way"):
+            yield victim, peer
+        if kind in ("cut", "cut-between", "cut-to"):
+            yield peer, victim
 
 
 # --- requests -----------------------------------------------------------------------------------
 
 
 def in_question(ops: list[Op], violation: Violation) -> list[Op]:
-    """Those for the same key that are nearest to the violation."""
+    """The last requests before a violation that are for the same key."""
     if not violation.ops:
         return []
     wrong = violation.ops[0]
-    same = [op for op in ops if op.key == wrong.key and op.call <= (wrong.ret or wrong.call)]
+    until = wrong.ret or wrong.call
+    same = [op for op in ops if op.key == wrong.key and op.call <= until]
     return same[-MOST_OPS:]
 
 
-def asked(ops: list[Op]) -> Iterator[Part]:
+def request_events(ops: list[Op]) -> Iterator[Part]:
+    """The calls and the answers. link_requests() removes the fields "asks" and "answers"."""
     for place, op in enumerate(ops):
         kind = "put" if op.kind in ("put", "delete", "swap") else "get"
-        yield {
-            **event(op.call, op.member, kind, in_numbers(describe(op))),
-            "o": place,
-            "asks": place,
-        }
+        text = in_numbers(describe(op))
+        yield {**event(op.call, op.member, kind, text), "o": place, "asks": place}
         if op.ret is not None:
-            yield {**event(op.ret, op.member, "answer", in_numbers(describe(op))), "answers": place}
+            yield {**event(op.ret, op.member, "answer", text), "answers": place}
 
 
 def request(op: Op) -> Part:
-    """As the page has it; the events of its call and return are still to be found."""
-    client = number(op.client[0]) * 10 + int(op.client[1])
+    """A request in the format of the page, not yet linked to its events."""
+    client = number(op.client[0]) * 10 + int(op.client[1])  # "b3" becomes 23
     reads = op.kind in ("get", "stale", "old")
     return {
         "c": client,
@@ -102,6 +113,17 @@ def request(op: Op) -> Part:
         "n": number(op.member),
         "call": 0,
     }
+
+
+def link_requests(requests: list[Part], events: list[Part]) -> None:
+    """Gives each request the positions of its call and its answer among the events."""
+    for place, each in enumerate(events):
+        if "asks" in each:
+            index = each.pop("asks")
+            requests[index]["call"] = place
+        if "answers" in each:
+            index = each.pop("answers")
+            requests[index]["ret"] = place
 
 
 # --- the page -------------------------------------------------------------------------------------
@@ -121,22 +143,23 @@ def failure(violation: Violation, events: list[Part]) -> Part:
 def write(folder: str, title: str, again: str, began: float, trial: Trial) -> None:
     """Writes timeline.html beside the members' logs. It shows the first violation, if there is one.
     began: the beginning of the run by the clock of the logs."""
-    shown = in_question(per_key(trial.history.ops), trial.violations[0]) if trial.violations else []
+    violation = trial.violations[0] if trial.violations else None
+    shown = in_question(per_key(trial.history.ops), violation) if violation else []
     members = list(trial.cluster.members)
     nodes = [number(name) for name in members]
     conf = {"v": nodes, "o": [], "l": [], "ln": []}
-    beginning: list[Part] = [
-        {**event(0, name, "start", "", conf=conf), "l": []} for name in members
-    ]
     lines = read(folder, began)
-    happened = [*changes(lines), *fault_events(trial.played, members), *asked(shown)]
-    events = beginning + sorted(happened, key=lambda e: e["t"])
+
+    events: list[Part] = [{**event(0, name, "start", "", conf=conf), "l": []} for name in members]
+    events += changes(lines)
+    for fault in trial.played:
+        events += fault_events(fault, members)
+    events += request_events(shown)
+    events.sort(key=lambda each: each["t"])
+
     requests = [request(op) for op in shown]
-    for place, each in enumerate(events):
-        if "asks" in each:
-            requests[each.pop("asks")]["call"] = place
-        if "answers" in each:
-            requests[each.pop("answers")]["ret"] = place
+    link_requests(requests, events)
+
     run = {
         "format": 1,
         "title": {"en": title, "zh": title},
@@ -149,7 +172,7 @@ def write(folder: str, title: str, again: str, began: float, trial: Trial) -> No
         "messages": votes(lines),
         "ops": requests,
         "story": {"en": [], "zh": []},
-        "failure": failure(trial.violations[0], events) if trial.violations else None,
+        "failure": failure(violation, events) if violation else None,
     }
     with open(f"{folder}/timeline.html", "wb") as page:
         subprocess.run([PAGE], input=json.dumps(run).encode(), stdout=page, check=True)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One run: a cluster, its clients and its faults, and what is known of them afterwards."""
+"""One run: starts a cluster and its clients, plays the faults, and collects the history."""
 
 import dataclasses
 import itertools
@@ -12,9 +12,9 @@ from typing import Callable, Mapping
 from server.test.faults import inject, schedule, wal
 from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
 from server.test.faults.client import pair_of
-from server.test.faults.clock import now, sleep_until
+from server.test.faults.clock import SECOND_US, now, sleep_until
 from server.test.faults.cluster import Cluster, Member, Stuck, until
-from server.test.faults.history import History
+from server.test.faults.history import History, State, Watch
 from server.test.faults.inject import Played, Player
 from server.test.faults.judge import judge
 from server.test.faults.load import Load
@@ -30,9 +30,13 @@ WRITE = {"key": encode("writes"), "value": encode("1")}
 TICK_SECONDS = 0.1
 
 
+def fastest_clock_rate(faults: list[Fault]) -> float:
+    percents = [int(fault.words[1]) for fault in faults if fault.kind == "fast-clock"]
+    return 1 + max(percents, default=0) / 100
+
+
 class Trial:
-    """Lives through a schedule, and is judged. This class is for bin/etcd; raftstore/trial.py
-    adapts it."""
+    """Plays a schedule on bin/etcd, and judges the result. raftstore/trial.py has a subclass."""
 
     CLUSTER = Cluster
     KINDS = schedule.KINDS  # the faults that its program can go through
@@ -63,7 +67,7 @@ class Trial:
         self.each_tick: Callable[[], None] = lambda: None
 
     def run(self, faults: list[Fault], seconds: float = 0) -> str:
-        """The clients work for at least so many seconds. Returns: how it went, in a few words."""
+        """The clients work for at least `seconds`. Returns: a summary of one line."""
         try:
             self.wait_for_writes()
             self.start_clients()
@@ -73,42 +77,45 @@ class Trial:
         except Stuck as stuck:
             self.violations.append(Violation(ALIVE, str(stuck), now()))
         self.stop_clients(faults)
+
+        # Freeze all members first, or two would elect a leader after the first one has ended.
         for member in self.cluster.members.values():
-            # or the last two would elect a leader after the first has ended
             member.signal(signal.SIGSTOP)
         for member in self.cluster.members.values():
             self.end(member)
-        word, violations = self.judge()
-        self.violations = violations + self.violations  # what clients noticed comes first
-        answered = sum(op.ret is not None for op in self.history.ops)
-        died_at = [point for member in self.cluster.members.values() for point in member.died_at]
-        return (
-            f"{answered} requests answered, {len(self.history.ops) - answered} not; linearizable: {word}"
-            + "".join(f"; killed at {point}" for point in died_at)
-        )
+
+        verdict, violations = self.judge()
+        self.violations = violations + self.violations  # wrong answers come first
+        return self.summarize(verdict)
+
+    def summarize(self, verdict: str) -> str:
+        answered = len([op for op in self.history.ops if op.ret is not None])
+        unanswered = len(self.history.ops) - answered
+        summary = f"{answered} requests answered, {unanswered} not; linearizable: {verdict}"
+        for member in self.cluster.members.values():
+            for point in member.died_at:
+                summary += f"; killed at {point}"
+        return summary
 
     def start_clients(self) -> None:
         self.load = Load(self.cluster, self.seed)
 
     def stop_clients(self, faults: list[Fault]) -> None:
-        """Adds what they have noted to the history."""
-        if not (load := self.load):
+        """Stops the clients, and adds their records to the history."""
+        load = self.load
+        if not load:
             return
         load.stop()
+
         self.history.ops = load.ops()
         self.history.leases = load.leases()
-        rate = (
-            1
-            + max(
-                (int(fault.words[1]) for fault in faults if fault.kind == "fast-clock"), default=0
-            )
-            / 100
-        )
+        rate = fastest_clock_rate(faults)
         for lease in self.history.leases:
             lease.clock_rate = rate
         self.history.listings = load.listings()
         self.history.compactions = load.compactions()
-        self.history.watches += load.watches() if self.history.watches else []
+        if self.history.watches:  # an aborted run must have none
+            self.history.watches += load.watches()
 
     def judge(self) -> tuple[str, list[Violation]]:
         return judge(self.history)
@@ -119,18 +126,21 @@ class Trial:
 
     def play(self, faults: list[Fault], seconds: float) -> None:
         """A fault gets its thread only just before it begins. So in the simulation it has no effect
-        on the run before it, and shrink() can remove it. Raises Stuck, when all have ended."""
+        on the run before it, and shrink() can remove it. Errors such as Stuck are raised only after
+        all faults have ended."""
         begins = now()
         waiting = sorted(faults)
         players: list[Player] = []
         for tick in itertools.count(1):
             self.each_tick()
-            while waiting and waiting[0].at < tick * TICK_SECONDS:
+            tick_end = tick * TICK_SECONDS
+            while waiting and waiting[0].at < tick_end:
                 fault = waiting.pop(0)
                 players.append(Player(self.cluster, fault, begins, self.MAKES[fault.kind]))
-            if not waiting and tick * TICK_SECONDS > seconds:
+            if not waiting and tick_end > seconds:
                 break
-            sleep_until(begins + tick * TICK_SECONDS * 1e6)
+            sleep_until(begins + tick_end * SECOND_US)
+
         for player in players:
             player.join()
         self.played = [player.played for player in players if player.played]
@@ -139,7 +149,7 @@ class Trial:
                 raise player.error
 
     def wait_for_writes(self) -> None:
-        """Until each member serves. Raises Stuck."""
+        """Waits until each member accepts a write. Raises Stuck."""
         errors: dict[str, str] = {}
 
         def writes(member: Member) -> bool:
@@ -155,60 +165,68 @@ class Trial:
             until(partial(writes, member), lambda: f"these members do not write: {errors}")
 
     def wait_for_expiry(self) -> None:
-        """Until the leases and their keys are gone. Raises Stuck."""
+        """Waits until the leases and their keys are gone. Raises Stuck."""
 
         def left() -> list[str]:
             time.sleep(0.5)
-            return [
-                each["ID"]
-                for each in self.cluster.ask_any("/v3/lease/leases", {}).get("leases", [])
-            ] or [
-                decode(each["key"])
-                for each in self.cluster.ask_any("/v3/kv/range", LEASED).get("kvs", [])
-            ]
+            leases = self.cluster.ask_any("/v3/lease/leases", {}).get("leases")
+            if leases:
+                return [lease["ID"] for lease in leases]
+            entries = self.cluster.ask_any("/v3/kv/range", LEASED).get("kvs", [])
+            return [decode(entry["key"]) for entry in entries]
 
         until(lambda: not left(), lambda: f"these leases or keys do not expire: {left()}")
 
     def collect_history(self) -> None:
-        """Fills the history with what watches have seen, others see only now, and members have.
-        Raises Stuck."""
+        """Adds the watches and the final state of the members to the history. Raises Stuck."""
         load = self.load
         members = self.cluster.members.values()
         assert load
         load.stop_writing()
         if load.holders and all(member.options.awaits_expiry for member in members):
             self.wait_for_expiry()
-        # so there is one that is not compacted
+
+        # This write makes sure that the last revision is not compacted.
         last = revision(self.cluster.ask_any("/v3/kv/put", WRITE))
-        late = [
-            Watcher(member, load.history_begins(), "late-watcher", seed=self.seed)
-            for member in members
-        ]
+        self.history.watches = self.finish_watches(load, last)
+        for member in members:
+            self.history.states[member.name] = self.read_state(member, last)
+        self.history.member_lists = self.cluster.member_lists()
+
+        # Before 3.5.18, etcd hashes the deletions in a compacted revision differently.
+        if self.cluster.alike:
+            self.history.hashes = self.cluster.hashes(last)
+
+    def finish_watches(self, load: Load, last: int) -> list[Watch]:
+        """Adds a watcher to each member, and waits until all watchers reach a revision."""
+        first = load.history_begins()
+        members = self.cluster.members.values()
+        late = [Watcher(member, first, "late-watcher", seed=self.seed) for member in members]
         watchers = load.watchers + late
         for watcher in late:
             watcher.start()
-        until(
-            lambda: all(w.next > last or w.seen.errors for w in watchers),
-            lambda: (
-                f"of {last} revisions, watches have only {[(w.name, w.next - 1) for w in watchers]}"
-            ),
-        )
+
+        def are_done() -> bool:
+            return all(watcher.next > last or watcher.seen.errors for watcher in watchers)
+
+        def progress() -> str:
+            reached = [(watcher.name, watcher.next - 1) for watcher in watchers]
+            return f"of {last} revisions, watches have only {reached}"
+
+        until(are_done, progress)
         for watcher in watchers:
             watcher.ends.set()
-        # Leases still end, so there may be more.
-        self.history.watches = [
-            watch.until(last) for w in watchers for watch in (*w.canceled, w.seen)
-        ]
-        for member in members:
-            there = self.cluster.ask_one_of(
-                [member], "/v3/kv/range", {**EVERYTHING, "revision": str(last)}
-            )
-            self.history.states[member.name] = {
-                decode(each["key"]): pair_of(each) for each in there.get("kvs", [])
-            }
-        self.history.member_lists = self.cluster.member_lists()
-        # Etcds before 3.5.18 count deletions at which was compacted otherwise than later ones.
-        self.history.hashes = self.cluster.hashes(last) if self.cluster.alike else []
+
+        watches = []
+        for watcher in watchers:
+            watches += [*watcher.canceled, watcher.seen]
+        # Leases still expire, so there may be later revisions.
+        return [watch.until(last) for watch in watches]
+
+    def read_state(self, member: Member, at: int) -> State:
+        request = {**EVERYTHING, "revision": str(at)}
+        answer = self.cluster.ask_one_of([member], "/v3/kv/range", request)
+        return {decode(entry["key"]): pair_of(entry) for entry in answer.get("kvs", [])}
 
     def read_disk(self, member: Member) -> None:
         self.history.logs[member.name] = wal.read(f"{member.host.disk}/data/member/wal")
@@ -220,5 +238,5 @@ class Trial:
             what = f"an answer of member {member.name} caused {error}"
             self.violations.insert(0, Violation(READABLE, what, at, member.name))
         for started, status in member.ended:
-            what = f"member {member.name} did, with status {status}; its log says why"
+            what = f"member {member.name} exited with status {status}; its log says why"
             self.violations.insert(0, Violation(RUNS, what, started, member.name))

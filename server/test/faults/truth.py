@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What has happened in a run, by revisions: from that follows what each answer had to be."""
+"""A model of the store at each revision of a run. It determines the right answers."""
 
 import bisect
 from typing import Sequence
@@ -8,33 +8,35 @@ from server.test.faults.history import NOTHING, Compaction, Event, Keys, Pair, S
 
 
 class Truth:
-    """Made of the events of all revisions. Of these, only keys and values are believed."""
+    """Replays the events of all revisions. It trusts only their keys and values, and computes the
+    other fields of each pair itself."""
 
     def __init__(self, events: list[Event], compactions: Sequence[Compaction] = ()) -> None:
         self.compactions = compactions
         self.events: dict[int, State] = {}
         self.keys: dict[str, list[tuple[int, Pair]]] = {}  # ascending
-        for event in sorted(events, key=lambda e: e.revision):
-            self.events[event.revision] = {
-                key: self.change(event.revision, key, pair.value)
-                for key, pair in event.changes.items()
-            }
+        for event in sorted(events, key=lambda event: event.revision):
+            changes = {}
+            for key, pair in event.changes.items():
+                changes[key] = self.change(event.revision, key, pair.value)
+            self.events[event.revision] = changes
         self.revisions = list(self.events)
         self.last = max(self.events, default=1)
 
     def change(self, revision: int, key: str, value: int) -> Pair:
+        """Records a write, or a deletion if the value is 0. Returns: the new pair."""
         changes = self.keys.setdefault(key, [])
         before = changes[-1][1] if changes else NOTHING
-        after = (
-            Pair(value, before.created or revision, revision, before.version + 1)
-            if value
-            else NOTHING
-        )
+        if value:
+            created = before.created or revision
+            after = Pair(value, created=created, modified=revision, version=before.version + 1)
+        else:
+            after = NOTHING
         changes.append((revision, after))
         return after
 
     def pair(self, key: str, revision: int) -> Pair:
-        """What the key had then."""
+        """The key as it was at a revision."""
         changes = self.keys.get(key, [])
         place = bisect.bisect_right(changes, revision, key=lambda change: change[0])
         return changes[place - 1][1] if place else NOTHING
@@ -45,30 +47,23 @@ class Truth:
 
     def surely_compacted(self, at: int) -> int:
         """At that time, the revisions before this one were certainly compacted."""
-        return max(
-            (each.revision for each in self.compactions if each.ret is not None and each.ret < at),
-            default=0,
-        )
+        done = [each for each in self.compactions if each.ret is not None and each.ret < at]
+        return max((each.revision for each in done), default=0)
 
     def state(self, keys: Keys, revision: int) -> list[tuple[str, Pair]]:
-        """All that there was between two keys, in order."""
-        pairs = [
-            (key, self.pair(key, revision)) for key in sorted(self.keys) if keys[0] <= key < keys[1]
-        ]
+        """The keys of a range that existed at a revision, in order."""
+        start, end = keys
+        pairs = [(key, self.pair(key, revision)) for key in sorted(self.keys) if start <= key < end]
         return [(key, pair) for key, pair in pairs if pair != NOTHING]
 
     def changes(self, keys: Keys, first: int) -> list[tuple[int, State]]:
-        """What has changed between two keys from a revision on."""
-        later = self.revisions[bisect.bisect_left(self.revisions, first) :]
-        found = [
-            (
-                revision,
-                {
-                    key: pair
-                    for key, pair in self.events[revision].items()
-                    if keys[0] <= key < keys[1]
-                },
-            )
-            for revision in later
-        ]
-        return [(revision, changes) for revision, changes in found if changes]
+        """The changes in a range of keys, from revision `first` on."""
+        start, end = keys
+        place = bisect.bisect_left(self.revisions, first)
+        found = []
+        for revision in self.revisions[place:]:
+            event = self.events[revision]
+            changes = {key: pair for key, pair in event.items() if start <= key < end}
+            if changes:
+                found.append((revision, changes))
+        return found

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a member has in its write-ahead log. etcd's format: frames of a length and a record, which
-is a message of protobuf as everything in it."""
+"""Reads a member's write-ahead log.
+
+In etcd's format, a frame has a header with the length, a protobuf record, and padding."""
 
 import dataclasses
 import glob
@@ -8,54 +9,88 @@ import struct
 import zlib
 from typing import Iterator
 
-ENTRY, STATE, SNAPSHOT = 2, 3, 5  # types of records
-LENGTH = (1 << 56) - 1
-Message = dict[int, int | bytes]
+# The top byte of a frame's header describes the padding. The other bytes are the length.
+HEADER = struct.Struct("<Q")
+LENGTH_BITS = 56
+IS_PADDED = 0x80
+PADDING_MASK = 0x07
+
+# Types of records.
+ENTRY = 2
+STATE = 3
+SNAPSHOT = 5
+
+# Protobuf's wire types.
+VARINT = 0
+BYTES = 2
+
+Message = dict[int, int | bytes]  # by field number
 
 
 @dataclasses.dataclass
 class Log:
-    """Its entries, and what the member has promised."""
+    """A member's entries and hard state."""
 
-    # terms and checksums by index
+    # The term and the checksum of each entry, by ascending index.
     entries: dict[int, str] = dataclasses.field(default_factory=dict)
     commit: int = 0
-    # terms, and for whom, as they were saved
+    # Each term and vote, in the order in which they were saved.
     votes: list[tuple[int, int]] = dataclasses.field(default_factory=list)
 
 
 def read(folder: str) -> Log:
-    """The log in a folder of segments; those that are no longer needed may be gone."""
+    """Reads a folder of segments. The member may have purged the oldest ones."""
     log = Log()
     for path in sorted(glob.glob(f"{folder}/*.wal")):
         with open(path, "rb") as segment:
             for record in records(segment.read()):
-                take(log, record)
+                replay(log, record)
     return log
 
 
-def take(log: Log, record: Message) -> None:
+def replay(log: Log, record: Message) -> None:
     kind = record.get(1, 0)
     data = record.get(3, b"")
     assert isinstance(data, bytes)
-    message = decode(data) if kind in (ENTRY, STATE, SNAPSHOT) else {}
     if kind == ENTRY:
-        index = number(message, 3)
-        # A new leader's entries replace what was never committed.
-        for later in range(index, next(reversed(log.entries), 0) + 1):
-            log.entries.pop(later, None)
-        log.entries[index] = f"{number(message, 2)} {zlib.crc32(data)}"
+        replay_entry(log, data)
     elif kind == STATE:
-        log.commit = number(message, 3)
-        vote = number(message, 1), number(message, 2)
-        if log.votes[-1:] != [vote]:
-            log.votes.append(vote)
+        replay_state(log, data)
     elif kind == SNAPSHOT:
-        at = number(message, 1)
-        term = number(message, 2)
-        # One that a leader has sent replaces what came before.
-        if at >= next(iter(log.entries), 0) and not log.entries.get(at, "").startswith(f"{term} "):
-            log.entries.clear()
+        replay_snapshot(log, data)
+
+
+def replay_entry(log: Log, data: bytes) -> None:
+    entry = decode(data)
+    term = number(entry, field=2)
+    index = number(entry, field=3)
+
+    # A new leader's entries replace uncommitted ones.
+    last_index = next(reversed(log.entries), 0)
+    for later in range(index, last_index + 1):
+        log.entries.pop(later, None)
+    log.entries[index] = f"{term} {zlib.crc32(data)}"
+
+
+def replay_state(log: Log, data: bytes) -> None:
+    state = decode(data)
+    term = number(state, field=1)
+    vote = number(state, field=2)
+    log.commit = number(state, field=3)
+    if not log.votes or log.votes[-1] != (term, vote):
+        log.votes.append((term, vote))
+
+
+def replay_snapshot(log: Log, data: bytes) -> None:
+    snapshot = decode(data)
+    index = number(snapshot, field=1)
+    term = number(snapshot, field=2)
+
+    # A snapshot that does not match the log came from a leader, and replaces the log.
+    first_index = next(iter(log.entries), 0)
+    matches_log = log.entries.get(index, "").startswith(f"{term} ")
+    if index >= first_index and not matches_log:
+        log.entries.clear()
 
 
 def number(message: Message, field: int) -> int:
@@ -65,18 +100,24 @@ def number(message: Message, field: int) -> int:
 
 
 def records(segment: bytes) -> Iterator[Message]:
-    """Until zeros follow, or a record whose end is missing."""
+    """The records of a segment, up to its unused space or to a torn record."""
     at = 0
-    while at + 8 <= len(segment):
-        (head,) = struct.unpack_from("<Q", segment, at)
-        length = head & LENGTH
-        if not length or at + 8 + length > len(segment):
+    while at + HEADER.size <= len(segment):
+        (header,) = HEADER.unpack_from(segment, at)
+        top_byte, length = divmod(header, 1 << LENGTH_BITS)
+        start = at + HEADER.size
+        end = start + length
+        if not length or end > len(segment):
             return
+
         try:
-            yield decode(segment[at + 8 : at + 8 + length])
+            yield decode(segment[start:end])
         except (IndexError, ValueError):
             return
-        at += 8 + length + (head >> 56 & 7 if head >> 63 else 0)
+
+        at = end
+        if top_byte & IS_PADDED:
+            at += top_byte & PADDING_MASK
 
 
 def decode(data: bytes) -> Message:
@@ -84,25 +125,29 @@ def decode(data: bytes) -> Message:
     message: Message = {}
     at = 0
     while at < len(data):
-        key, at = varint(data, at)
+        tag, at = varint(data, at)
+        field, wire_type = divmod(tag, 8)
         value, at = varint(data, at)
-        if key & 7 == 2:
+        if wire_type == BYTES:
             if at + value > len(data):
                 raise ValueError("a field is longer than its message")
-            message[key >> 3] = data[at : at + value]
+            message[field] = data[at : at + value]
             at += value
-        elif key & 7 == 0:
-            message[key >> 3] = value
+        elif wire_type == VARINT:
+            message[field] = value
         else:
-            raise ValueError("no such field is in a log")
+            raise ValueError(f"a log has no fields of wire type {wire_type}")
     return message
 
 
 def varint(data: bytes, at: int) -> tuple[int, int]:
-    """Returns: the number there, and the place behind it."""
-    value = shift = 0
-    while data[at] & 128:
-        value |= (data[at] & 127) << shift
-        at = at + 1
-        shift = shift + 7
-    return value | data[at] << shift, at + 1
+    """Returns: the number at an offset, and the offset after it."""
+    value = 0
+    shift = 0
+    while True:
+        byte = data[at]
+        at += 1
+        value |= (byte & 0x7F) << shift
+        if byte < 0x80:
+            return value, at
+        shift += 7

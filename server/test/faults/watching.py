@@ -10,19 +10,30 @@ from server.test.faults.client import Client, pair_of
 from server.test.faults.clock import now
 from server.test.faults.cluster import Member
 from server.test.faults.grpc_api import GrpcWatchStream
-from server.test.faults.history import ALL, NOTHING, Event, Keys, Listing, Notice, Watch
+from server.test.faults.history import (
+    ALL,
+    FIRST_REVISION,
+    NOTHING,
+    Event,
+    Keys,
+    Listing,
+    Notice,
+    Watch,
+)
 
-NOT_NOW = (9, 14)  # gRPC's codes of a server that is still a learner, and of one that ends
-SILENCE = 5.0  # in seconds: it is long where a member hangs, or hears nothing new
+NOT_NOW = (9, 14)  # gRPC's codes from a learner, and from a server that shuts down
+SILENCE = 5.0  # seconds without a message, after which a watcher reconnects
 TRANSPORTS: list[type[GrpcWatchStream] | type[WatchStream]] = [GrpcWatchStream, WatchStream]
 PAGE = 2  # keys
 LISTED = (ALL, ("k", "l"), ("s1", "s2"), ("s1-twin", "s2"))
 
 
 class Watcher(Client):
-    """Sees all that changes from a revision on, or from now on if that is 0. It goes on where it
-    was when it is interrupted, and begins a new watch at the compacted revision if it has fallen
-    behind that.
+    """Records all changes from a revision on, or from now on if that revision is 0.
+
+    After an interruption, it resumes where it was. If that revision is compacted, it begins a new
+    watch at the compacted revision.
+
     Each of its streams uses gRPC or a websocket, as its seed decides."""
 
     def __init__(
@@ -44,25 +55,32 @@ class Watcher(Client):
         try:
             stream = transport(self.member.host.address, SILENCE)
             with contextlib.closing(stream):
-                stream.send(
-                    {
-                        "create_request": {
-                            **span(self.seen.keys),
-                            "start_revision": str(self.next),
-                            "prev_kv": True,
-                            "progress_notify": True,
-                        }
-                    }
-                )
-                while self.take(answer := stream.next()) and not self.ends.is_set():
-                    if self.rng.random() < (0.5 if "created" in answer["result"] else 0.1):
-                        stream.send({"progress_request": {}})
+                self.follow(stream)
         except (OSError, ValueError, EOFError):
             pass
         self.wait_for_member()
 
+    def follow(self, stream: GrpcWatchStream | WatchStream) -> None:
+        """Creates the watch, and reads its responses. Sometimes asks for a progress notice."""
+        request = {
+            **span(self.seen.keys),
+            "start_revision": str(self.next),
+            "prev_kv": True,
+            "progress_notify": True,
+        }
+        stream.send({"create_request": request})
+
+        while True:
+            answer = stream.next()
+            is_open = self.take(answer)
+            if not is_open or self.ends.is_set():
+                return
+            chance = 0.5 if "created" in answer["result"] else 0.1
+            if self.rng.random() < chance:
+                stream.send({"progress_request": {}})
+
     def take(self, answer: Message) -> bool:
-        """Returns: whether more may come."""
+        """Records a response. Returns: whether the watch is still open."""
         if answer.get("error", {}).get("grpc_code") in NOT_NOW:
             return False
         result = answer.get("result", {})
@@ -72,22 +90,24 @@ class Watcher(Client):
         if "error" in answer or result.get("canceled"):
             self.seen.errors.append(f"revision {self.next}: {answer}")
             return False
+
         if "events" in result:
             self.note(result["events"])
         elif result.get("created"):
             if not self.next:
-                self.next = self.seen.first = revision(result) + 1
+                self.next = revision(result) + 1
+                self.seen.first = self.next
         else:
             self.seen.notices.append(Notice(revision(result), now(), len(self.seen.events)))
             self.next = max(self.next, revision(result) + 1)  # clients rely on it
         return True
 
     def begin_again(self, compacted: int) -> None:
-        """Etcds before 3.5.16 lose the deletions of the compacted revision itself."""
-        self.canceled.append(
-            dataclasses.replace(self.seen, ends=True, compacted=Notice(compacted, now(), 0))
-        )
-        self.next = compacted + (not self.member.is_ours)
+        notice = Notice(compacted, at=now(), told=0)
+        self.canceled.append(dataclasses.replace(self.seen, ends=True, compacted=notice))
+
+        # Before 3.5.16, etcd loses the deletions of the compacted revision itself.
+        self.next = compacted if self.member.is_ours else compacted + 1
         self.seen = Watch(self.member.name, self.next, self.seen.keys, self.seen.ends)
 
     def note(self, events: list[Any]) -> None:
@@ -95,10 +115,9 @@ class Watcher(Client):
         new: dict[int, Event] = {}
         for told in events:
             entry = told["kv"]
-            key = decode(told["kv"]["key"])
-            event = new.setdefault(
-                int(entry["mod_revision"]), Event(int(entry["mod_revision"]), now(), {})
-            )
+            key = decode(entry["key"])
+            modified = int(entry["mod_revision"])
+            event = new.setdefault(modified, Event(modified, at=now(), changes={}))
             event.changes[key] = NOTHING if told.get("type") == "DELETE" else pair_of(entry)
             event.before[key] = pair_of(told["prev_kv"]) if "prev_kv" in told else NOTHING
         self.seen.events += new.values()
@@ -117,18 +136,19 @@ class Lister(Client):
     def step(self) -> None:
         try:
             listing = self.list(self.rng.choice(LISTED))
-        except (NotSent, NoAnswer):  # it may be compacted by now
+        except (NotSent, NoAnswer):  # the revision of the first page may be compacted by now
             self.ends.wait(0.2)
             return
         self.listings.append(listing)
+
         first = listing.at + 1
         if self.member.is_ours:
-            first = self.rng.choice(
-                (first, first, 0, max(2, first - self.rng.randint(1, 30)), first + 10)
-            )
-        watcher = Watcher(
-            self.member, first, "reflector", listing.keys, ends=True, seed=self.rng.getrandbits(32)
-        )
+            past = max(FIRST_REVISION, first - self.rng.randint(1, 30))
+            future = first + 10
+            first = self.rng.choice((first, first, 0, past, future))
+
+        seed = self.rng.getrandbits(32)
+        watcher = Watcher(self.member, first, "reflector", listing.keys, ends=True, seed=seed)
         watcher.start()
         self.ends.wait(self.rng.uniform(0, 4))
         watcher.ends.set()
@@ -137,14 +157,16 @@ class Lister(Client):
 
     def list(self, keys: Keys) -> Listing:
         """Raises NotSent, NoAnswer."""
-        listing = Listing(self.member.name, keys, 0, 0)
+        start, end = keys
+        listing = Listing(self.member.name, keys, at=0, revision=0)
         page: Message = {"more": True}
         while page.get("more"):
-            first = listing.pairs[-1][0] + "\0" if listing.pairs else keys[0]
-            page = self.connection.ask(
-                "/v3/kv/range",
-                {**span((first, keys[1])), "limit": str(PAGE), "revision": str(listing.at)},
-            )
+            if listing.pairs:
+                last_key, _ = listing.pairs[-1]
+                start = last_key + "\0"
+            request = {**span((start, end)), "limit": str(PAGE), "revision": str(listing.at)}
+            page = self.connection.ask("/v3/kv/range", request)
+
             listing.revision = revision(page)
             listing.at = listing.at or listing.revision
             listing.counts.append((len(listing.pairs), int(page.get("count", 0))))
@@ -153,4 +175,5 @@ class Lister(Client):
 
 
 def span(keys: Keys) -> Message:
-    return {"key": encode(keys[0]), "range_end": encode(keys[1])}
+    start, end = keys
+    return {"key": encode(start), "range_end": encode(end)}

@@ -6,10 +6,11 @@ import itertools
 from typing import Iterable, Iterator, Mapping, Sequence
 
 from server.test.faults.check_requests import describe
+from server.test.faults.clock import format_time
 from server.test.faults.history import NOTHING, Op, Pair
 from server.test.faults.promises import ONCE, SAME, Violation
 from server.test.faults.raftstore.clients import Request, Sighting
-from server.test.faults.raftstore.nodes import Range
+from server.test.faults.raftstore.nodes import AFTER_ALL_KEYS, Range
 
 SCAN = "a scan has each of its keys once, in order, and counts them"
 OWNER = "a key belongs to one range"
@@ -18,10 +19,16 @@ SIZE = "a node knows the size of each range"
 
 
 def per_key(ops: Sequence[Op]) -> list[Op]:
-    """What requests have found out about single keys, and done to them. A write that returns the
-    previous value is a swap. Ops of bin/etcd stay as they are."""
+    """Splits requests into operations on single keys. A write that returns the previous value
+    becomes a swap. Ops of bin/etcd stay as they are."""
     keys = sorted({op.key for op in ops if op.kind == "put"})
-    return [part for op in ops for part in (parts(op, keys) if isinstance(op, Request) else [op])]
+    single: list[Op] = []
+    for op in ops:
+        if isinstance(op, Request):
+            single += parts(op, keys)
+        else:
+            single.append(op)
+    return single
 
 
 def parts(request: Request, keys: list[str]) -> Iterator[Op]:
@@ -29,74 +36,79 @@ def parts(request: Request, keys: list[str]) -> Iterator[Op]:
     found = dict(request.pairs)
     if request.ret is None and (request.refused or not writes):
         return
-    last = request.pairs[-1][0] if request.more and request.pairs else "~"
-    for key in sorted({*found, *(key for key in keys if request.covers(key) and key <= last)}):
+
+    # An answer that was cut off at its limit tells nothing about later keys.
+    last = AFTER_ALL_KEYS
+    if request.more and request.pairs:
+        last, _ = request.pairs[-1]
+    covered = {key for key in keys if request.covers(key) and key <= last}
+
+    for key in sorted(covered | found.keys()):
         seen = found.get(key, NOTHING).value
-        kind = (
-            request.kind
-            if request.ret is None
-            else "swap"
-            if writes and (seen or request.value)
-            else "get"
-        )
+        if request.ret is None:
+            kind = request.kind
+        elif writes and (seen or request.value):
+            kind = "swap"
+        else:
+            kind = "get"
         yield Op(
-            request.client,
-            request.member,
-            kind,
-            key,
-            request.call,
-            request.value,
-            seen,
-            request.ret,
-            request.revision,
+            client=request.client,
+            member=request.member,
+            kind=kind,
+            key=key,
+            call=request.call,
+            value=request.value,
+            seen=seen,
+            ret=request.ret,
+            revision=request.revision,
         )
 
 
 def check_scan(request: Request) -> Iterator[Violation]:
     if request.ret is None or request.kind == "put":
         return
+
     keys = [key for key, _ in request.pairs]
-    if (
-        keys != sorted(set(filter(request.covers, keys)))
-        or len(keys) != min(request.count, request.limit or 1 << 63)
-        or request.more != (request.count > len(keys))
-    ):
-        yield Violation(
-            SCAN,
-            f"client {request.client}'s {request.kind} from {request.key!r} to {request.end!r} with "
-            f"the limit {request.limit} at member {request.member} has returned {keys}, the count "
-            f"{request.count}, and more={request.more}",
-            request.ret,
-            request.member,
-            (request,),
-        )
+    wanted_keys = sorted({key for key in keys if request.covers(key)})
+    wanted_length = min(request.count, request.limit) if request.limit else request.count
+    wanted_more = request.count > len(keys)
+    if keys == wanted_keys and len(keys) == wanted_length and request.more == wanted_more:
+        return
+
+    what = (
+        f"client {request.client}'s {request.kind} from {request.key!r} to {request.end!r} "
+        f"with the limit {request.limit} at member {request.member} "
+        f"has returned {keys}, the count {request.count}, and more={request.more}"
+    )
+    yield Violation.of(request, SCAN, what)
+
+
+def written_pair(put: Request) -> Pair:
+    """The pair that an acknowledged put has stored."""
+    before = put.pairs[0][1] if put.pairs else NOTHING
+    created = before.created or put.revision
+    return Pair(put.value, created=created, modified=put.revision, version=before.version + 1)
 
 
 def check_once(requests: list[Request]) -> Iterator[Violation]:
     """No two puts have the same value. So all answers show a value at one revision, and with one
     version."""
     puts = {request.value: request for request in requests if request.kind == "put"}
-    first: dict[int, Pair] = {}
-    for put in puts.values():
-        if put.ret is not None:
-            before = put.pairs[0][1] if put.pairs else NOTHING
-            first[put.value] = Pair(
-                put.value, before.created or put.revision, put.revision, before.version + 1
-            )
+    first = {value: written_pair(put) for value, put in puts.items() if put.ret is not None}
+
     for request in requests:
         for _, pair in request.pairs:
-            same = first.setdefault(pair.value, pair)
-            if pair.value in puts and (same != pair or puts[pair.value].refused):
-                put = puts.pop(pair.value)
-                other = f", and another answer has {same}" if same != pair else ""
-                yield Violation(
-                    ONCE,
-                    f"{describe(put)}; at {(request.ret or 0) / 1e6:.3f} s client {request.client} "
-                    f"has found {pair}{other}",
-                    request.ret or 0,
-                    put.member,
-                    (put,),
-                )
+            known = first.setdefault(pair.value, pair)
+            put = puts.get(pair.value)
+            if not put or (known == pair and not put.refused):
+                continue
+
+            del puts[pair.value]  # report each put once
+            at = request.ret or 0
+            what = f"{describe(put)}; at {format_time(at)} client {request.client} has found {pair}"
+            if known != pair:
+                what += f", and another answer has {known}"
+            yield Violation.of(put, ONCE, what, at=at)
 
 
 def check_ranges(sightings: Iterable[Sighting]) -> Iterator[Violation]:
@@ -106,29 +118,27 @@ def check_ranges(sightings: Iterable[Sighting]) -> Iterator[Violation]:
     gaps: dict[tuple[str, str, str], Sighting] = {}
     for each in sightings:
         if each.start > each.end:
-            yield Violation(
-                OWNER,
-                f"member {each.member} has two ranges with the keys from {each.end!r} to "
-                f"{each.start!r}",
-                each.ret,
-                each.member,
+            what = (
+                f"member {each.member} has two ranges "
+                f"with the keys from {each.end!r} to {each.start!r}"
             )
+            yield Violation(OWNER, what, each.ret, each.member)
             return
         place = each.node, each.start, each.end
-        # the first answer, and the last call
+        # A gap keeps the time of its first answer, and of its last call.
         gaps[place] = gaps.get(place, each)._replace(call=each.call)
+
     for one, other in itertools.combinations(gaps.values(), 2):
         start = max(one.start, other.start)
         end = min(one.end, other.end)
-        if one.node != other.node and start < end and one.ret < other.call and other.ret < one.call:
-            at = max(one.ret, other.ret)
-            yield Violation(
-                MAJORITY,
-                f"at {at / 1e6:.3f} s, both member {one.member} and member {other.member} lack "
-                f"the keys from {start!r} to {end!r}",
-                at,
-                max(one, other, key=lambda gap: gap.ret).member,
+        at_same_time = one.ret < other.call and other.ret < one.call
+        if one.node != other.node and start < end and at_same_time:
+            later = max(one, other, key=lambda gap: gap.ret)
+            what = (
+                f"at {format_time(later.ret)}, both member {one.member} and member {other.member} "
+                f"lack the keys from {start!r} to {end!r}"
             )
+            yield Violation(MAJORITY, what, later.ret, later.member)
 
 
 def check_databases(
@@ -136,18 +146,14 @@ def check_databases(
 ) -> Iterator[Violation]:
     """Only leaders answer reads, so clients cannot see what a follower has."""
     for (name, pairs), (other, others) in itertools.pairwise(databases.items()):
-        if keys := sorted(
-            key for key in pairs.keys() | others.keys() if pairs.get(key) != others.get(key)
-        ):
-            yield Violation(
-                SAME, f"member {name} and member {other} differ in the keys {keys}", member=name
-            )
+        keys = sorted(pairs.keys() | others.keys())
+        different = [key for key in keys if pairs.get(key) != others.get(key)]
+        if different:
+            what = f"member {name} and member {other} differ in the keys {different}"
+            yield Violation(SAME, what, member=name)
+
     for name, pairs in databases.items():
         for each in ranges:
-            size = sum(
-                len(key) + len(value)
-                for key, value in pairs.items()
-                if each.start <= key < (each.end or "~")
-            )
+            size = sum(len(key) + len(value) for key, value in pairs.items() if each.covers(key))
             if size != each.size:
                 yield Violation(SIZE, f"member {name} has {size} bytes in {each}", member=name)

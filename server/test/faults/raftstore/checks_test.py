@@ -33,13 +33,11 @@ def promises(violations):
 
 def broken(puts=PUTS, **changes):
     scan = dataclasses.replace(SCAN, **changes)
-    return promises(
-        [
-            *checks.check_scan(scan),
-            *checks.check_once([*puts, scan]),
-            *check_order(checks.per_key([*puts, scan]))[1],
-        ]
-    )
+    requests = [*puts, scan]
+    _, violations = check_order(checks.per_key(requests))
+    violations += checks.check_scan(scan)
+    violations += checks.check_once(requests)
+    return promises(violations)
 
 
 def test_scans():
@@ -70,26 +68,31 @@ def test_a_put_takes_effect_once():
 
 
 def ranges(*bounds, size=0):
-    return [Range(start, end, "1", (1, 2, 3), 0, size, 1, True) for start, end in bounds]
+    return [
+        Range(start, end, id="1", voters=(1, 2, 3), learner=0, size=size, leader=1, asleep=True)
+        for start, end in bounds
+    ]
+
+
+def sighting(name, start, end, call):
+    return Sighting(member=name, node=name, start=start, end=end, call=call, ret=call + 1)
 
 
 def test_gaps_and_overlaps():
     equal([], mismatches(ranges(("", "3"), ("3", ""))))
     equal([("", "1"), ("4", "3"), ("5", "~")], mismatches(ranges(("1", "4"), ("3", "5"))))
-    equal({checks.OWNER}, promises(checks.check_ranges([Sighting("a", "a", "4", "3", 1, 2)])))
-    long_gap = [Sighting("a", "a", "3", "5", 10, 11), Sighting("a", "a", "3", "5", 20, 21)]
+    overlap = sighting("a", "4", "3", call=1)
+    equal({checks.OWNER}, promises(checks.check_ranges([overlap])))
+
+    long_gap = [sighting("a", "3", "5", call=10), sighting("a", "3", "5", call=20)]
     for start, call, wanted in (
         ("4", 15, {checks.MAJORITY}),
         ("5", 15, set()),
         ("4", 10, set()),
         ("4", 20, set()),
     ):
-        equal(
-            wanted,
-            promises(
-                checks.check_ranges([*long_gap, Sighting("b", "b", start, "6", call, call + 1)])
-            ),
-        )
+        other_gap = sighting("b", start, "6", call)
+        equal(wanted, promises(checks.check_ranges([*long_gap, other_gap])))
 
 
 def test_databases():

@@ -11,7 +11,7 @@ from typing import Iterator, Mapping, NamedTuple, Sequence
 from server.simulation.simulation import HOSTS, faults_of
 from server.test import crash_points
 from server.test.faults.api import PORT, Connection, Message, NoAnswer, NotSent, decode
-from server.test.faults.clock import now
+from server.test.faults.clock import SECOND_US, now
 from server.test.faults.cluster import Cluster, Member
 from server.test.faults.grpc_api import GrpcConnection
 from server.test.faults.inject import MS_NS, Busy, held
@@ -21,6 +21,7 @@ from server.test.faults.schedule import SECONDS
 from server.test.faults.simulated_machine import SimulatedMachine
 
 OWN_POINTS = crash_points.names(raftstore=True)
+AFTER_ALL_KEYS = "~"
 
 
 class Range(NamedTuple):
@@ -34,6 +35,25 @@ class Range(NamedTuple):
     size: int
     leader: int
     asleep: bool
+
+    @classmethod
+    def from_json(cls, entry: Message) -> "Range":
+        return cls(
+            start=decode(entry["start"]),
+            end=decode(entry["end"]),
+            id=entry["id"],
+            voters=tuple(entry["members"]),
+            learner=entry["learner"],
+            size=entry["bytes"],
+            leader=entry["leader"],
+            asleep=entry["asleep"],
+        )
+
+    def covers(self, key: str) -> bool:
+        return self.start <= key < (self.end or AFTER_ALL_KEYS)
+
+    def is_at_rest(self) -> bool:
+        return self.asleep and bool(self.leader) and not self.learner
 
 
 class View(NamedTuple):
@@ -49,7 +69,8 @@ class Pages(Connection):
 
     def exchange(self, path: str, message: Message) -> Message:
         self.sock.sendall(f"GET {path} HTTP/1.1\r\nHost: {self.address}\r\n\r\n".encode())
-        return {"text": self.read_response()[1].decode()}
+        _, body = self.read_response()
+        return {"text": body.decode()}
 
     def view(self) -> View:
         """Raises NotSent, NoAnswer."""
@@ -58,21 +79,9 @@ class Pages(Connection):
             raise NoAnswer(text)
         page = json.loads(text)
         return View(
-            page["self"],
-            {node["name"]: node["state"] for node in page["nodes"]},
-            [
-                Range(
-                    decode(r["start"]),
-                    decode(r["end"]),
-                    r["id"],
-                    tuple(r["members"]),
-                    r["learner"],
-                    r["bytes"],
-                    r["leader"],
-                    r["asleep"],
-                )
-                for r in page["ranges"]
-            ],
+            id=page["self"],
+            states={node["name"]: node["state"] for node in page["nodes"]},
+            ranges=[Range.from_json(entry) for entry in page["ranges"]],
         )
 
 
@@ -84,7 +93,9 @@ def key_of(number: int) -> str:
 def newest_key(options: Options) -> int:
     """Ranges never merge. So clients begin with few keys and use more and more, and ranges split
     all the time."""
-    return min(int(options.raftstore.keys * now() / 1e6 / SECONDS), options.raftstore.keys - 1)
+    keys = options.raftstore.keys
+    reached = int(keys * now() / SECOND_US / SECONDS)
+    return min(reached, keys - 1)
 
 
 class Node(Member):
@@ -101,7 +112,14 @@ class Node(Member):
         self.has_gap = False  # in that view
 
     def go_to(self, point: str) -> None:
-        """Writes lead to all places."""
+        """The clients' writes reach all crash points."""
+
+    def should_have_all_ranges(self) -> bool:
+        """A new node lacks ranges until they have moved to it."""
+        if self.node_name == self.name:
+            return True
+        predecessor = self.cluster_flags[-1]  # the value of --replaces
+        return self.view.states.get(predecessor) == "removed"
 
     def page(self, path: str) -> str:
         """Raises NotSent, NoAnswer."""
@@ -130,8 +148,9 @@ class StoreCluster(Cluster):
         more_flags: Sequence[str] = (),
     ) -> None:
         self.replaced: list[str] = []  # names of nodes
-        self.newest: Node | None = None  # of those that have replaced another
-        self.retired: list[Node] = []  # were replaced while they ran
+        self.newest: Node | None = None  # the latest successor
+        self.retired: list[Node] = []  # nodes that were replaced while they ran
+
         for faults in map(faults_of, range(1, HOSTS)):  # of the spare machines, too
             faults.preempt_per_mille = options.preempt_per_mille
             faults.preempt_max_ns = options.preempt_max_ms * MS_NS
@@ -151,15 +170,13 @@ class StoreCluster(Cluster):
         assert isinstance(member, Node)
         options = member.options
         store = member.options.raftstore
-        member.cluster_flags = member.cluster_flags or ["--initial-cluster", self.everybody()]
-        return [
-            "--name",
-            member.node_name,
-            "--data-dir",
-            f"{member.host.disk}/data",
-            *member.cluster_flags,
-            "--listen-client-urls",
-            f"http://{member.host.address}:{PORT}",
+        if not member.cluster_flags:
+            member.cluster_flags = ["--initial-cluster", self.everybody()]
+
+        flags = ["--name", member.node_name, "--data-dir", f"{member.host.disk}/data"]
+        flags += member.cluster_flags
+        flags += ["--listen-client-urls", f"http://{member.host.address}:{PORT}"]
+        return flags + [
             f"--heartbeat-interval={options.heartbeat_ms}",
             f"--election-timeout={options.election_ms}",
             f"--initial-ranges={store.initial_ranges}",
@@ -173,9 +190,7 @@ class StoreCluster(Cluster):
         for node in self.nodes:
             view = node.fetch_view(0.5)
             key = key_of(newest_key(node.options))
-            if view and any(
-                r.start <= key < (r.end or "~") and r.leader == view.id for r in view.ranges
-            ):
+            if view and any(each.covers(key) and each.leader == view.id for each in view.ranges):
                 return node
         return None
 
@@ -185,21 +200,25 @@ class StoreCluster(Cluster):
 
     def check_can_lose(self, node: Node) -> None:
         """While ranges move, the manual allows only the loss of the new node. Raises Busy."""
-        moved = all(self.has_moved(other.view) for other in self.nodes)
-        known = all(
-            node.node_name in other.view.states for other in self.nodes if other is not node
-        )
-        allowed = (
-            moved and not any(old.runs() for old in self.retired) or node is self.newest and known
-        )
-        if not allowed or node.failing_disks:  # that fault will restart it
+        if node.failing_disks:  # that fault will restart the node
+            raise Busy
+
+        has_moved = all(self.has_moved(other.view) for other in self.nodes)
+        if has_moved and not any(old.runs() for old in self.retired):
+            return
+
+        peers = [other for other in self.nodes if other is not node]
+        is_known = all(node.node_name in peer.view.states for peer in peers)
+        if node is not self.newest or not is_known:
             raise Busy
 
     def name_successor(self, node: Node, old: str) -> None:
         self.replaced.append(old)
-        node.node_name = f"{node.name}{int(old[1:] or 1) + 1}"
+        generation = int(old[1:] or 1) + 1
+        node.node_name = f"{node.name}{generation}"
         node.cluster_flags = ["--initial-cluster", self.everybody(), "--replaces", old]
-        node.view, self.newest = View(0, {}, []), node
+        node.view = View(0, {}, [])
+        self.newest = node
 
 
 @contextlib.contextmanager
@@ -217,13 +236,19 @@ def replace(cluster: StoreCluster, node: Node) -> Iterator[None]:
 def retire(cluster: StoreCluster, old: Node) -> Iterator[None]:
     number = len(cluster.members) + len(cluster.retired) + 1
     cluster.check_can_lose(old)
-    # for ever: no later fault ends its process
-    if number == HOSTS or not old.lock.acquire(blocking=False):
+    if number == HOSTS:  # no spare machine is left
         raise Busy
-    machine = SimulatedMachine(f"spare{number}", number, bool(old.host.simulated.journal))
+    # The lock is never released, so no later fault ends the old process.
+    if not old.lock.acquire(blocking=False):
+        raise Busy
+
+    power_cuts = bool(old.host.simulated.journal)
+    machine = SimulatedMachine(f"spare{number}", number, power_cuts)
     machine.log = old.host.log
-    new = cluster.members[old.name] = Node(old.name, machine, old.program, old.options)
+    new = Node(old.name, machine, old.program, old.options)
     new.died_at = old.died_at
+
+    cluster.members[old.name] = new
     cluster.retired.append(old)
     cluster.name_successor(new, old.node_name)
     cluster.start(new)

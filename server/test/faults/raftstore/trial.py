@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One simulated run of bin/raftstore: its faults, its clients, and the state that it must reach in
-the end."""
+"""One simulated run of bin/raftstore: its faults, its clients, and the state that it must reach."""
 
 import signal
+from itertools import chain
 from typing import Mapping
 
 from server.test.faults import inject
@@ -12,7 +12,7 @@ from server.test.faults.machine import Machine
 from server.test.faults.options import Options
 from server.test.faults.promises import Violation
 from server.test.faults.raftstore import checks, database, draw, nodes
-from server.test.faults.raftstore.clients import RangeWatcher, Writer, mismatches
+from server.test.faults.raftstore.clients import RangeWatcher, Request, Writer, mismatches
 from server.test.faults.raftstore.nodes import Range, StoreCluster
 from server.test.faults.schedule import Fault
 from server.test.faults.trial import Trial
@@ -39,13 +39,13 @@ class StoreTrial(Trial):
         self.databases: dict[str, dict[str, bytes]] = {}
 
     def run(self, faults: list[Fault], seconds: float = 0) -> str:
-        return f"{super().run(faults, seconds)}; ranges: {len(self.ranges)}; replaced: {len(self.cluster.replaced)}"
+        summary = super().run(faults, seconds)
+        return f"{summary}; ranges: {len(self.ranges)}; replaced: {len(self.cluster.replaced)}"
 
     def start_clients(self) -> None:
         for node in self.cluster.nodes:
-            self.writers += [
-                Writer(n, node, self.cluster, self.seed) for n in range(node.options.writers)
-            ]
+            for number in range(node.options.writers):
+                self.writers.append(Writer(number, node, self.cluster, self.seed))
             self.watchers.append(RangeWatcher(node, self.cluster, self.seed))
         for client in (*self.writers, *self.watchers):
             client.start()
@@ -55,17 +55,20 @@ class StoreTrial(Trial):
             client.ends.set()
         for client in (*self.writers, *self.watchers):
             client.join()
-        self.history.ops = sorted(
-            (each for writer in self.writers for each in writer.requests), key=lambda r: r.call
-        )
+        self.history.ops = list(self.requests())
+
+    def requests(self) -> list[Request]:
+        requests = chain.from_iterable(writer.requests for writer in self.writers)
+        return sorted(requests, key=lambda request: request.call)
 
     def collect_history(self) -> None:
-        """Each node must serve all keys, and all must come to rest with the same ranges. Raises
-        Stuck."""
+        """Each node must serve all keys, and all must settle on the same ranges. Raises Stuck."""
         self.stop_clients([])
-        for writer in {writer.member.name: writer for writer in self.writers}.values():
+        one_per_member = {writer.member.name: writer for writer in self.writers}
+        for writer in one_per_member.values():
             until(writer.read_all, lambda: "a member does not serve all keys")
         until(lambda: not self.unrest(), self.unrest)
+
         for node in self.cluster.nodes:
             node.signal(signal.SIGTERM)
         for node in self.cluster.nodes:
@@ -74,21 +77,28 @@ class StoreTrial(Trial):
 
     def unrest(self) -> str:
         """Returns: why the cluster is not at rest yet, or ""."""
-        if running := [old.node_name for old in self.cluster.retired if old.runs()]:
+        running = [old.node_name for old in self.cluster.retired if old.runs()]
+        if running:
             return f"replaced nodes do not stop: {running}"
+
         for place, node in enumerate(self.cluster.nodes):
-            if not (view := node.fetch_view()):
+            view = node.fetch_view()
+            if not view:
                 return f"member {node.name} does not list its ranges"
             if not self.cluster.has_moved(view):
                 return f"the ranges have not moved: member {node.name} has the nodes {view.states}"
-            if wrong := mismatches(view.ranges):
+
+            wrong = mismatches(view.ranges)
+            if wrong:
                 return f"the ranges of member {node.name} have gaps or overlaps: {wrong}"
-            if busy := [
-                each for each in view.ranges if not each.asleep or not each.leader or each.learner
-            ]:
+
+            busy = [each for each in view.ranges if not each.is_at_rest()]
+            if busy:
                 return f"member {node.name} has ranges that do not sleep under a leader: {busy}"
-            if place and (different := set(view.ranges) ^ set(self.ranges)):
-                return f"member {node.name} and the one before it have different ranges: {sorted(different)}"
+
+            odd = sorted(set(view.ranges) ^ set(self.ranges))
+            if place > 0 and odd:
+                return f"member {node.name} and the one before it have different ranges: {odd}"
             self.ranges = view.ranges
         return ""
 
@@ -103,14 +113,14 @@ class StoreTrial(Trial):
         super().end(member)
 
     def judge(self) -> tuple[str, list[Violation]]:
-        requests = sorted(
-            (each for writer in self.writers for each in writer.requests), key=lambda r: r.call
-        )
-        word, order = check_order(checks.per_key(requests))
-        return word, [
-            *checks.check_once(requests),
-            *(found for each in requests for found in checks.check_scan(each)),
-            *order,
-            *checks.check_ranges(each for watcher in self.watchers for each in watcher.sightings),
-            *checks.check_databases(self.databases, self.ranges),
-        ]
+        requests = self.requests()
+        verdict, wrong_order = check_order(checks.per_key(requests))
+        sightings = chain.from_iterable(watcher.sightings for watcher in self.watchers)
+
+        violations = list(checks.check_once(requests))
+        for request in requests:
+            violations += checks.check_scan(request)
+        violations += wrong_order
+        violations += checks.check_ranges(sightings)
+        violations += checks.check_databases(self.databases, self.ranges)
+        return verdict, violations
