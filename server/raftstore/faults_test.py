@@ -27,6 +27,9 @@ from server.test.faults.simulated_machine import SimulatedMachine  # noqa: E402
 
 PROGRAM = os.path.join(simulated.POINTS_BIN, "raftstore")
 KEY = {"key": encode("k")}
+ALL_KEYS = {"key": encode("\0"), "range_end": encode("\0")}
+DEADLINE_EXCEEDED = 4
+UNAVAILABLE = 14
 
 
 def start(ranges=1, prepare=lambda: None):
@@ -36,11 +39,8 @@ def start(ranges=1, prepare=lambda: None):
         for number, name in enumerate(NAMES, 1)
     }
     prepare()
-    cluster = StoreCluster(
-        machines,
-        dict.fromkeys(NAMES, PROGRAM),
-        Options(raftstore=StoreOptions(initial_ranges=ranges)),
-    )
+    options = Options(raftstore=StoreOptions(initial_ranges=ranges))
+    cluster = StoreCluster(machines, dict.fromkeys(NAMES, PROGRAM), options)
     return cluster, *cluster.nodes
 
 
@@ -49,9 +49,7 @@ def put(cluster, node, value):
 
 
 def values(cluster, node):
-    answer = cluster.ask_one_of(
-        [node], "/v3/kv/range", {"key": encode("\0"), "range_end": encode("\0")}
-    )
+    answer = cluster.ask_one_of([node], "/v3/kv/range", ALL_KEYS)
     return [decode(pair["value"]) for pair in answer.get("kvs", [])]
 
 
@@ -91,12 +89,14 @@ def wait_for_move(cluster):
     names = sorted(node.node_name for node in cluster.nodes)
 
     def has_moved(node):
-        return (
-            node.fetch_view()
-            and all(sorted(row[2].split(",")) == names for row in table(node, "/ranges"))
-            and "raftstore_ranges_moving 0\n" in node.page("/metrics")
-            and table(node, "/ranges")
-        )
+        if not node.fetch_view():
+            return False
+        members = [sorted(row[2].split(",")) for row in table(node, "/ranges")]
+        if any(each != names for each in members):
+            return False
+        if "raftstore_ranges_moving 0\n" not in node.page("/metrics"):
+            return False
+        return bool(table(node, "/ranges"))
 
     until(lambda: all(map(has_moved, cluster.nodes)), lambda: "the ranges do not move")
 
@@ -150,7 +150,9 @@ def test_a_clients_time_is_up():
     put(cluster, a, "v")
     b.stop()
     c.stop()
-    for path, code in (("range", 4), ("put", 14), ("deleterange", 14)):
+
+    codes = {"range": DEADLINE_EXCEEDED, "put": UNAVAILABLE, "deleterange": UNAVAILABLE}
+    for path, code in codes.items():
         connection = a.TRANSPORT(a.host.address, 5)
         connection.connect()
         connection.seconds = 0.3  # for the call's deadline; the socket waits longer
@@ -168,6 +170,7 @@ def test_a_node_without_its_data_is_not_believed():
     equal(0, c.host.status)
     cluster.start(c)
     equal(["v"], values(cluster, c))
+
     c.kill()
     c.host.clear_disk()
     cluster.start(c)
@@ -186,6 +189,7 @@ def test_a_lost_majority_names_the_backup():
     replace(cluster, c)
     b.cluster_flags = []
     cluster.start(b)
+
     wait_for_log(a, "restore a backup")
     wait_for_log(c, "restore a backup")
     wait_for_mismatch(b)
@@ -200,6 +204,7 @@ def test_one_node_of_an_earlier_cluster_cannot_remove_a_node():
     wait_for_move(cluster)
     for node in a, b, c:
         node.stop()
+
     a.node_name = "a"
     a.cluster_flags = b.cluster_flags
     a.host.clear_disk()
@@ -207,6 +212,7 @@ def test_one_node_of_an_earlier_cluster_cannot_remove_a_node():
     for node in c, a, b:
         cluster.start(node)
     wait_for_log(a, "one node reports that this node was replaced")
+
     time.sleep(10)
     put(cluster, a, "now")
     equal(["now"], values(cluster, b))
@@ -228,17 +234,18 @@ def test_data_of_format_1_opens_and_a_lost_node_is_replaced():
     written = [f"value{i:02}" * 20 for i in range(40)]
     cluster, a, b, c = start(prepare=unpack_format_1)
     equal(written, values(cluster, c))
+
     replace(cluster, c)
     wait_for_move(cluster)
-    equal(
-        [["a", "-"], ["b", "-"], ["c", "-"], ["c2", "c"]],
-        [[row[0], row[4]] for row in table(c, "/nodes")],
-    )
+    predecessors = [(row[0], row[4]) for row in table(c, "/nodes")]
+    equal([("a", "-"), ("b", "-"), ("c", "-"), ("c2", "c")], predecessors)
+
     for node in a, b, c:
         node.kill()
     cluster.start(c)
     cluster.start(b)  # its flags still name the first nodes
     equal(written, values(cluster, c))
+
     a.cluster_flags = []
     cluster.start(a)
     equal(written, values(cluster, a))
@@ -252,6 +259,7 @@ def test_a_running_node_is_replaced_and_stops():
         equal(0, wait_for_exit(c))
     wait_for_move(cluster)
     equal(["v"], values(cluster, cluster.members["c"]))
+
     cluster.start(c)
     equal(0, wait_for_exit(c))
     equal(2, log(c).count("this node has been replaced"))
@@ -265,18 +273,20 @@ def test_mistakes_in_replacing():
     c.node_name = "d"
     c.cluster_flags = []
     new = [*cluster.flags(c), "--data-dir", "c/new"]
+    wrong_nodes = cluster.everybody().replace("b=", "x=")
+
     for flags, want in (
         (["--replaces=x"], 'no node \\"x\\". Check --replaces'),
         ([], "give --replaces again"),
-        (
-            ["--replaces=c", "--initial-cluster", cluster.everybody().replace("b=", "x=")],
-            "Check --initial",
-        ),
+        (["--replaces=c", "--initial-cluster", wrong_nodes], "Check --initial"),
         (["--replaces=c", "--data-dir", "c/data"], "has the data of an existing node"),
     ):
         before = len(log(c))
         c.start([*new, *flags])
-        assert wait_for_exit(c) and want in log(c)[before:], (flags, log(c)[before:])
+        status = wait_for_exit(c)
+        output = log(c)[before:]
+        assert status and want in output, (flags, output)
+
     equal(3, len(table(a, "/nodes")))
     c.start([*new, "--replaces=c"])
     equal(["v"], values(cluster, c))
@@ -292,10 +302,12 @@ def test_the_successor_of_a_single_node_loses_power():
     )
     old = cluster.nodes[0]
     put(cluster, old, "kept")
+
     new = Node("b", SimulatedMachine("b", 2), PROGRAM, old.options)
     new.cluster_flags = ["--initial-cluster", f"a={old.peer_url},b={new.peer_url}", "--replaces=a"]
     cluster.start(new)
     wait_for_log(new, "all ranges have moved")
+
     old.kill()
     new.lose_power()
     cluster.start(new)

@@ -5,7 +5,7 @@
 import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 
-const [, , module, executablePath] = process.argv;
+const [module, executablePath] = process.argv.slice(2);
 const errors = [];
 const { chromium } = await import(pathToFileURL(module));
 const browser = await chromium.launch({
@@ -15,15 +15,16 @@ const browser = await chromium.launch({
 const page = await browser.newPage({ locale: "en-US", viewport: { width: 1280, height: 720 } });
 page.setDefaultTimeout(300000);
 page.on("pageerror", (error) => errors.push(error.stack));
-page.on(
-	"console",
-	(message) => /Security Policy/.test(message.text()) && errors.push(message.text()),
-);
+page.on("console", (message) => {
+	if (message.text().includes("Security Policy")) errors.push(message.text());
+});
 
 for await (const line of createInterface({ input: process.stdin })) {
 	const [path, ...values] = JSON.parse(line);
 	const [method, part] = path.split(".").reverse();
-	const result = await (part ? page[part] : page)[method](...values);
-	console.log(JSON.stringify({ result: method === "evaluate" ? result : null, errors }));
+	const target = part ? page[part] : page;
+	const returned = await target[method](...values);
+	const result = method === "evaluate" ? returned : null;
+	console.log(JSON.stringify({ result, errors }));
 }
 await browser.close();

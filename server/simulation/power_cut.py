@@ -1,37 +1,40 @@
 # SPDX-License-Identifier: Apache-2.0
 """A power cut: it undoes changes to files that were not synced, by the journal that disk.c writes.
 
-- Each sector of 512 bytes keeps one of the contents that it has had since the last sync of its file.
-- The changes of a file's size survive up to some point. So do the changes of names, on the whole disk.
+- Each sector of 512 bytes keeps one of the contents it has had since its file was last synced.
+- The changes of a file's size survive up to some point. So do the changes of names, on the whole
+  disk.
 - A sync of a directory makes its names durable, and all earlier changes of names.
-- After a failed sync, Linux marks the pages as clean. So no later sync writes them, unless they change again."""
+- After a failed sync, Linux marks the pages as clean. So no later sync writes them, unless they
+  change again."""
 
+import dataclasses
 import os
 import random
 import shutil
 import struct
 from collections import defaultdict
 from collections.abc import Callable, Iterator
-from typing import BinaryIO, NamedTuple
+from typing import BinaryIO
 
 SECTOR = 512
 PAGE = 4096
 HEAD = struct.Struct("6Q")  # struct record
+NEVER = 1 << 64  # a position after all records
 
-# `length` bytes were written at `offset` of a file that had `size`; the payload was there before
-(
-    WRITE,
-    CUT_OFF,  # the payload was at `offset`, and the next RESIZE cuts it off
-    RESIZE,  # from `size` to `offset`
-    SYNC,  # of the records before position `offset`
-    FAILED_SYNC,
-    CREATE,  # a file or a directory
-    MOVE,  # a rename or an unlink
-    REMOVE_DIRECTORY,
-) = range(8)
+# The kinds of records.
+WRITE = 0  # of `length` bytes at `offset`, in a file that had `size`; the payload is the old data
+CUT_OFF = 1  # the payload was at `offset`, and the next RESIZE cuts it off
+RESIZE = 2  # from `size` to `offset`
+SYNC = 3  # of the records before position `offset`
+FAILED_SYNC = 4
+CREATE = 5  # a file or a directory
+MOVE = 6  # a rename or an unlink
+REMOVE_DIRECTORY = 7
 
 
-class Record(NamedTuple):
+@dataclasses.dataclass(slots=True)
+class Record:
     """One change, or a sync."""
 
     position: int  # in the journal
@@ -48,12 +51,10 @@ class Record(NamedTuple):
         at = self.offset
         end = self.offset + self.length
         while at < end:
-            stop = min(end, (at // unit + 1) * unit)
-            yield (
-                at // unit,
-                at,
-                bytes(self.payload[at - self.offset : stop - self.offset]).ljust(stop - at, b"\0"),
-            )
+            number = at // unit
+            stop = min(end, (number + 1) * unit)
+            old = bytes(self.payload[at - self.offset : stop - self.offset])
+            yield number, at, old.ljust(stop - at, b"\0")
             at = stop
 
 
@@ -62,14 +63,15 @@ class File:
 
     def __init__(self) -> None:
         self.unsynced: list[Record] = []
-        # by failed syncs: the offsets and old bytes, by page
+        # The writes that failed syncs have dropped: their offsets and old bytes, by page.
         self.dropped: dict[int, list[tuple[int, bytes]]] = {}
 
     def sync(self, record: Record) -> None:
-        covered = [r for r in self.unsynced if r.position < record.offset]
+        covered = [change for change in self.unsynced if change.position < record.offset]
         del self.unsynced[: len(covered)]
         if record.kind == SYNC and not self.dropped:
             return
+
         for change in covered:
             for page, offset, old in change.pieces(PAGE):
                 if record.kind == FAILED_SYNC and change.kind == WRITE:
@@ -81,22 +83,25 @@ class File:
         """first_lost() chooses a position in the journal: the changes from there on are lost."""
         size = file.seek(0, os.SEEK_END)
         sizes_lost = first_lost()
+
         # Nothing that was written after a lost truncation survives.
-        all_lost = min(
-            (r.position for r in self.unsynced if r.kind == CUT_OFF and r.position >= sizes_lost),
-            default=1 << 64,
-        )
+        truncations = [change.position for change in self.unsynced if change.kind == CUT_OFF]
+        lost_truncations = [position for position in truncations if position >= sizes_lost]
+        all_lost = min(lost_truncations, default=NEVER)
         sector_lost: dict[int, int] = defaultdict(first_lost)
+
+        def is_lost(change: Record, sector: int) -> bool:
+            if change.position >= all_lost:
+                return True
+            return change.kind == WRITE and change.position >= sector_lost[sector]
+
         for change in reversed(self.unsynced):
             for sector, offset, old in change.pieces(SECTOR):
-                if (
-                    change.position >= all_lost
-                    or change.kind == WRITE
-                    and change.position >= sector_lost[sector]
-                ):
+                if is_lost(change, sector):
                     os.pwrite(file.fileno(), old, offset)
             if change.position >= sizes_lost:
                 size = change.size
+
         for pieces in self.dropped.values():
             for offset, old in reversed(pieces):
                 os.pwrite(file.fileno(), old, offset)
@@ -107,9 +112,10 @@ def records(journal: bytes) -> Iterator[Record]:
     view = memoryview(journal)
     position = 0
     while position < len(journal):
-        *fields, payload_length = HEAD.unpack_from(journal, position)
+        kind, inode, offset, length, size, payload_length = HEAD.unpack_from(journal, position)
         start = position + HEAD.size
-        yield Record._make((position, *fields, view[start : start + payload_length]))
+        payload = view[start : start + payload_length]
+        yield Record(position, kind, inode, offset, length, size, payload)
         position = start + payload_length
 
 
@@ -131,17 +137,37 @@ def chooser(changes: list[Record], rng: random.Random) -> Callable[[], int]:
     """How a file or the names lose their changes: all of them, all from one point on, or each
     sector differently."""
     # A truncation is one change, however many records the holes of the real file have made of it.
-    positions = [
-        change.position
-        for before, change in zip([None, *changes], changes)
-        if not (before and before.kind == CUT_OFF)
-    ] + [1 << 64]
-    choices = rng.choice(([0], [rng.choice(positions)], positions))
+    positions = []
+    in_truncation = False
+    for change in changes:
+        if not in_truncation:
+            positions.append(change.position)
+        in_truncation = change.kind == CUT_OFF
+    positions.append(NEVER)
+
+    everything = [0]
+    one_point = [rng.choice(positions)]
+    choices = rng.choice((everything, one_point, positions))
     return lambda: rng.choice(choices)
 
 
-def cut_power(disk: str, journal_folder: str, rng: random.Random) -> None:
-    """Requires: no process uses the files below `disk`. Afterwards the journal is empty."""
+def sync_names(names: list[Record], sync: Record) -> None:
+    """Removes the changes that the sync of a directory has made durable."""
+    durable = 0
+    for count, change in enumerate(names, 1):
+        if change.inode == sync.inode and change.position < sync.offset:
+            durable = count
+    del names[:durable]
+
+
+def files_below(disk: str) -> Iterator[str]:
+    for folder, _, names in os.walk(disk):
+        for name in names:
+            yield os.path.join(folder, name)
+
+
+def unsynced_changes(journal_folder: str) -> tuple[dict[int, File], list[Record]]:
+    """Returns: the changes of each file by its inode, and the changes of names."""
     files: dict[int, File] = defaultdict(File)
     names: list[Record] = []
     with open(f"{journal_folder}/journal", "rb") as journal:
@@ -150,29 +176,28 @@ def cut_power(disk: str, journal_folder: str, rng: random.Random) -> None:
                 if record.inode in files:
                     files[record.inode].sync(record)
                 elif record.kind == SYNC:
-                    del names[
-                        : max(
-                            (
-                                i + 1
-                                for i, name in enumerate(names)
-                                if name.inode == record.inode and name.position < record.offset
-                            ),
-                            default=0,
-                        )
-                    ]
+                    sync_names(names, record)
             elif record.kind in (WRITE, CUT_OFF, RESIZE):
                 files[record.inode].unsynced.append(record)
             else:
                 names.append(record)
-    names_lost = chooser(names, rng)()
+    return files, names
+
+
+def cut_power(disk: str, journal_folder: str, rng: random.Random) -> None:
+    """Requires: no process uses the files below `disk`. Afterwards the journal is empty."""
+    files, names = unsynced_changes(journal_folder)
+
+    first_lost = chooser(names, rng)
+    names_lost = first_lost()
     for change in reversed(names):
         if change.position >= names_lost:
             undo_name(change)
-    for path in sorted(
-        os.path.join(folder, name) for folder, _, found in os.walk(disk) for name in found
-    ):
+
+    for path in sorted(files_below(disk)):
         changes = files[os.stat(path).st_ino]
         with open(path, "r+b", buffering=0) as file:
             changes.undo(file, chooser(changes.unsynced, rng))
+
     shutil.rmtree(journal_folder)
     os.mkdir(journal_folder)

@@ -6,7 +6,8 @@ says how.
 
     def scenario():
         a = Host("a", 1)
-        a.start([etcd, "--data-dir", a.disk, "--listen-client-urls", f"http://{a.address}:2379", ...])
+        url = f"http://{a.address}:2379"
+        a.start([etcd, "--data-dir", a.disk, "--listen-client-urls", url, ...])
         time.sleep(3600)  # takes no real time
         a.lose_power()
 
@@ -41,6 +42,8 @@ LIBRARY = os.path.join(BUILD, "libsimulation.so")
 HOSTS = 8  # the driver is host 0
 PR_SET_PDEATHSIG = 1
 STATE_FILE = "simulation"
+INHERITED = ("SAN_OPTIONS", "PROFILE_FILE")  # the endings of environment variables
+SCRATCH_BYTES = 2 << 30
 Result = TypeVar("Result")
 
 native = ctypes.CDLL(None)  # libc, and the library if it is preloaded
@@ -51,7 +54,11 @@ class Link(ctypes.Structure):
     """struct link of simulation.h."""
 
     _fields_ = [
-        (name, ctypes.c_int64) for name in ("cut", "refused", "loss_percent", "delay_ns", "lag_ns")
+        ("cut", ctypes.c_int64),
+        ("refused", ctypes.c_int64),
+        ("loss_percent", ctypes.c_int64),
+        ("delay_ns", ctypes.c_int64),
+        ("lag_ns", ctypes.c_int64),
     ]
 
 
@@ -59,21 +66,16 @@ class Faults(ctypes.Structure):
     """struct faults of simulation.h. You can change a field at any time."""
 
     _fields_ = [
-        *(
-            (name, ctypes.c_int64)
-            for name in (
-                "paused",
-                "powered_off",
-                "closed_port",
-                "wall_offset_ns",
-                "preempt_per_mille",
-                "preempt_max_ns",
-                "disk_full",
-                "copy_on_write",
-                "disk_error_percent",
-                "sync_delay_ns",
-            )
-        ),
+        ("paused", ctypes.c_int64),
+        ("powered_off", ctypes.c_int64),
+        ("closed_port", ctypes.c_int64),
+        ("wall_offset_ns", ctypes.c_int64),
+        ("preempt_per_mille", ctypes.c_int64),
+        ("preempt_max_ns", ctypes.c_int64),
+        ("disk_full", ctypes.c_int64),
+        ("copy_on_write", ctypes.c_int64),
+        ("disk_error_percent", ctypes.c_int64),
+        ("sync_delay_ns", ctypes.c_int64),
         ("links", Link * HOSTS),
     ]
 
@@ -107,19 +109,17 @@ class Host:
     def start(self, command: Sequence[str], env: Mapping[str, str] | None = None) -> None:
         """command[0] is an absolute path. Of our environment, the process gets only the options of
         sanitizers and of coverage."""
-        variables = {
-            k: v for k, v in os.environ.items() if k.endswith(("SAN_OPTIONS", "PROFILE_FILE"))
-        }
-        variables |= {**(env or {}), "SIMULATION": STATE_FILE, "LD_PRELOAD": "./libsimulation.so"}
+        variables = {name: value for name, value in os.environ.items() if name.endswith(INHERITED)}
+        variables.update(env or {})
+        variables["SIMULATION"] = STATE_FILE
+        variables["LD_PRELOAD"] = "./libsimulation.so"
         if self.journal:
             variables["SIMULATION_JOURNAL"] = self.journal
-        self.faults.powered_off = self.faults.paused = False
-        native.simulation_start(
-            self.number,
-            strings(command),
-            strings([f"{k}={v}" for k, v in variables.items()]),
-            os.fsencode(self.log),
-        )
+        environment = strings([f"{name}={value}" for name, value in variables.items()])
+
+        self.faults.powered_off = False
+        self.faults.paused = False
+        native.simulation_start(self.number, strings(command), environment, os.fsencode(self.log))
 
     @property
     def pid(self) -> int:
@@ -132,11 +132,9 @@ class Host:
     @property
     def status(self) -> int | None:
         """As Popen.poll(): None while the process runs, and negative if a signal has ended it."""
-        return (
-            None
-            if self.runs()
-            else os.waitstatus_to_exitcode(native.simulation_status(self.number))
-        )
+        if self.runs():
+            return None
+        return os.waitstatus_to_exitcode(native.simulation_status(self.number))
 
     def signal(self, number: int) -> None:
         """After SIGKILL, the process is gone."""
@@ -162,11 +160,11 @@ class Host:
         return link
 
     def set_drift(self, ppm: int) -> None:
-        """From now on its clocks run fast by so many millionths, or slow."""
+        """Makes the host's clocks run fast by `ppm` millionths, or slow if it is negative."""
         native.simulation_set_drift(self.number, ppm)
 
     def lose_power(self) -> None:
-        """The process ends without a word to its peers, and unsynced data is lost or torn. Until
+        """The process ends without sending FIN or RST, and unsynced data is lost or torn. Until
         the next start(), packets to the host are lost."""
         assert self.journal
         self.faults.powered_off = True
@@ -175,9 +173,10 @@ class Host:
             cut_power(self.disk, self.journal, rng)
 
     def clear_disk(self) -> None:
-        for folder in filter(None, (self.disk, self.journal)):
-            shutil.rmtree(folder, ignore_errors=True)
-            os.mkdir(folder)
+        for folder in self.disk, self.journal:
+            if folder:
+                shutil.rmtree(folder, ignore_errors=True)
+                os.mkdir(folder)
 
 
 class Observer:
@@ -203,7 +202,10 @@ def wait_for_interrupt(duration_ns: int) -> None:
 
 
 def strings(texts: Sequence[str]) -> Any:
-    return (ctypes.c_char_p * (len(texts) + 1))(*map(os.fsencode, texts), None)
+    """An array of C strings that ends with NULL."""
+    encoded = [os.fsencode(text) for text in texts]
+    array_type = ctypes.c_char_p * (len(encoded) + 1)
+    return array_type(*encoded, None)
 
 
 def digest() -> int:
@@ -217,28 +219,27 @@ def preload() -> None:
         native.simulation_faults.restype = ctypes.c_void_p
         native.simulation_digest.restype = ctypes.c_uint64
         return
-    if not os.path.exists(LIBRARY) or os.environ.get("LD_PRELOAD", "").startswith("/proc/"):
+
+    has_tried = os.environ.get("LD_PRELOAD", "").startswith("/proc/")
+    if has_tried or not os.path.exists(LIBRARY):
         sys.exit(f"{LIBRARY} cannot be loaded: run make {os.path.relpath(LIBRARY, ROOT)}")
+
     # LD_PRELOAD cannot hold a path with a space or a colon.
     descriptor = os.open(LIBRARY, os.O_RDONLY)
     os.set_inheritable(descriptor, True)
-    # gdb opens it, too, and has another /proc/self
+    # gdb opens the library, too, and has another /proc/self.
     path = f"{os.path.realpath('/proc/self')}/fd/{descriptor}"
+
+    env = {**os.environ, "LD_PRELOAD": path, "PYTHONHASHSEED": "0"}
     sys.stdout.flush()
-    os.execve(
-        sys.executable,
-        [sys.executable, *sys.orig_argv[1:]],
-        {**os.environ, "LD_PRELOAD": path, "PYTHONHASHSEED": "0"},
-    )
+    os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]], env)
 
 
 def scratch_parent() -> str | None:
     """Memory is faster than a disk, but a container may have little of it in /dev/shm."""
-    return (
-        "/dev/shm"
-        if os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free > 2 << 30
-        else None
-    )
+    if os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free > SCRATCH_BYTES:
+        return "/dev/shm"
+    return None
 
 
 def speed_up_switches() -> None:
@@ -258,7 +259,9 @@ def call(function: Callable[[], object]) -> tuple[bool, object]:
         result = function()
     except Exception:
         errors.append(traceback.format_exc())
-    return (False, errors[0]) if errors else (True, result)
+    if errors:
+        return False, errors[0]
+    return True, result
 
 
 def drive(seed: int, function: Callable[[], object], folder: str, parent: int) -> NoReturn:
@@ -267,17 +270,20 @@ def drive(seed: int, function: Callable[[], object], folder: str, parent: int) -
         native.prctl(PR_SET_PDEATHSIG, int(signal.SIGKILL))
         if os.getppid() != parent:
             os._exit(1)
+
         os.chdir(folder)
         os.symlink(LIBRARY, "libsimulation.so")
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
         speed_up_switches()
         gc.disable()  # it would close sockets at times that depend on the parent's history
         rng.seed(seed)
+
         native.simulation_begin(os.fsencode(STATE_FILE), ctypes.c_uint64(seed))
         outcome = call(function)
         for number in range(1, HOSTS):
             if native.simulation_pid(number):
                 native.simulation_signal(number, int(signal.SIGKILL))
+
         with open(os.path.join(folder, "outcome"), "wb") as file:
             pickle.dump(outcome, file)
         sys.stdout.flush()
@@ -299,12 +305,15 @@ def run(seed: int, function: Callable[[], Result]) -> Result:
         child = os.fork()
         if child == 0:
             drive(seed, function, folder, parent)
+
         try:
-            status = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+            _, wait_status = os.waitpid(child, 0)
         except BaseException:
             os.kill(child, signal.SIGKILL)
             os.waitpid(child, 0)
             raise
+
+        status = os.waitstatus_to_exitcode(wait_status)
         if status:
             raise Failed(f"the simulation has ended with status {status}{last_words(folder)}")
         with open(os.path.join(folder, "outcome"), "rb") as file:
@@ -320,5 +329,6 @@ def last_words(folder: str) -> str:
     text = ""
     for name in sorted(name for name in os.listdir(folder) if name.endswith(".log")):
         with open(os.path.join(folder, name), encoding="utf-8", errors="replace") as log:
-            text += f"\n--- the end of {name}\n" + "".join(log.readlines()[-5:]).rstrip()
+            tail = "".join(log.readlines()[-5:]).rstrip()
+        text += f"\n--- the end of {name}\n{tail}"
     return text

@@ -25,11 +25,30 @@ from server.test import simulated  # noqa: E402
 
 ECHO = """
 import _socket
-s = _socket.socket(); s.bind(("0.0.0.0", 7)); s.listen()
+listener = _socket.socket()
+listener.bind(("0.0.0.0", 7))
+listener.listen()
 while True:
-    c = _socket.socket(2, 1, 0, s._accept()[0])
-    while data := c.recv(1 << 20):
-        c.sendall(data)
+    fd, _ = listener._accept()
+    connection = _socket.socket(_socket.AF_INET, _socket.SOCK_STREAM, 0, fd)
+    while data := connection.recv(1 << 20):
+        connection.sendall(data)
+"""
+FILE_HELPERS = """
+def create(name):
+    return os.open("a/" + name, os.O_RDWR | os.O_CREAT)
+
+def sync_names():
+    os.fsync(os.open("a", os.O_RDONLY))
+"""
+TRY_TO_WRITE = """
+try:
+    f = os.open("a/f", os.O_RDWR | os.O_CREAT)
+    os.write(f, b"x")
+    os.fsync(f)
+    print("ok")
+except OSError as error:
+    print(error.strerror)
 """
 
 
@@ -71,20 +90,26 @@ def raises(kind, function, *arguments):
 
 @unsanitized
 def test_the_seed_decides_the_order_of_threads():
+    def take_turns(number, ran):
+        for _ in range(9):
+            time.sleep(0)
+            ran.append(number)
+
     def order():
         ran = []
-        threads = [
-            threading.Thread(target=lambda n=n: [(time.sleep(0), ran.append(n)) for _ in range(9)])
-            for n in range(4)
-        ]
+        threads = [threading.Thread(target=take_turns, args=(number, ran)) for number in range(4)]
         for thread in threads:
             thread.start()
         for thread in threads:
             thread.join()
         return tuple(ran), simulation.digest()
 
-    runs = [simulation.run(seed, order) for seed in (1, 1, 2)]
-    assert runs[0] == runs[1] and runs[0][0] != runs[2][0] and runs[0][1] != runs[2][1], runs
+    first_order, first_digest = simulation.run(1, order)
+    equal((first_order, first_digest), simulation.run(1, order))
+
+    other_order, other_digest = simulation.run(2, order)
+    assert other_order != first_order, other_order
+    assert other_digest != first_digest, other_digest
 
 
 @unsanitized
@@ -95,15 +120,19 @@ def test_clocks_drift_and_jump():
     host.faults.wall_offset_ns = -7200 * 10**9
     began = time.time()
     printed = run_to_end(host, "time.sleep(100); print(time.time())")
-    equal((80, 100 - 7200), (round(time.time() - began), round(float(printed) - began)))
+    equal(80, round(time.time() - began))
+    equal(100 - 7200, round(float(printed) - began))
 
 
 @unsanitized
 @simulated.test
 def test_bytes_arrive_in_order_despite_losses():
     host, connection = echo()
-    host.link_from(None).loss_percent = host.link_to_driver().loss_percent = 20
-    sent, received = bytes(range(251)) * 9000, b""  # more than all buffers hold
+    host.link_from(None).loss_percent = 20
+    host.link_to_driver().loss_percent = 20
+
+    sent = bytes(range(251)) * 9000  # more than all buffers hold
+    received = b""
     threading.Thread(target=connection.sendall, args=[sent]).start()
     while len(received) < len(sent):
         received += connection.recv(100_000)
@@ -116,12 +145,15 @@ def test_links_are_slow_cut_and_reset():
     host, connection = echo()
     link = host.link_from(None)
     assert round_trip(connection) < 0.001
+
     link.delay_ns = 10**9
     assert 0.8 <= round_trip(connection) < 1.001
+
     link.delay_ns = 0
     link.cut = True
     threading.Timer(2, setattr, [link, "cut", False]).start()
     equal(3.0, round(round_trip(connection), 1), "retransmissions after 0.2, 0.4, 0.8 and 1.6 s")
+
     link.refused = True
     raises(ConnectionResetError, round_trip, connection)
     raises(ConnectionRefusedError, socket.create_connection, (host.address, 7))
@@ -134,6 +166,7 @@ def test_a_killed_process_sends_fin_but_a_power_cut_is_silent():
     round_trip(connection)
     host.kill()
     equal((-signal.SIGKILL, b""), (host.status, connection.recv(1)))
+
     host, connection = echo()
     round_trip(connection)
     host.lose_power()
@@ -151,23 +184,14 @@ def test_a_paused_process_answers_later():
     equal(30, round(round_trip(connection)))
 
 
-def after_power_cuts(code):
+def after_power_cuts(*lines):
     """Returns: the different contents of the disk that 60 power cuts leave after this program."""
+    program = "\n".join([FILE_HELPERS, *lines, "os._exit(0)"])
 
     def cuts():
         found = set()
         host = Host("a", 1)
-        equal(
-            "",
-            run_to_end(
-                host,
-                f"""
-def create(name): return os.open("a/" + name, os.O_RDWR | os.O_CREAT)
-def sync_names(): os.fsync(os.open("a", os.O_RDONLY))
-{code}
-os._exit(0)""",
-            ),
-        )
+        equal("", run_to_end(host, program))
         for _ in range(60):
             found.add(cut_a_copy(host))
         return found
@@ -177,20 +201,27 @@ os._exit(0)""",
 
 def cut_a_copy(host):
     """Cuts the power, and afterwards restores the files, with their inodes."""
-    names = [
-        f"{folder}/{name}" for folder in (host.disk, host.journal) for name in os.listdir(folder)
-    ]
+    names = []
+    for folder in host.disk, host.journal:
+        names += [f"{folder}/{name}" for name in os.listdir(folder)]
     before = {name: contents(name) for name in names}
     for number, name in enumerate(names):
         os.link(name, f"kept{number}")
+
     host.lose_power()
-    left = tuple((name, contents(f"a/{name}")) for name in sorted(os.listdir("a")))
+    left = disk(**{name: contents(f"a/{name}") for name in os.listdir("a")})
+
     host.clear_disk()
     for number, name in enumerate(names):
         os.rename(f"kept{number}", name)
         with open(name, "wb") as file:
             file.write(before[name])
     return left
+
+
+def disk(**files):
+    """The contents of a disk, in a form that a set can hold."""
+    return tuple(sorted(files.items()))
 
 
 def contents(path):
@@ -203,64 +234,76 @@ def test_a_power_cut_tears_only_what_is_not_synced():
     old = b"o" * 512
     new = b"n" * 512
     found = after_power_cuts(
-        "f = create('f'); sync_names(); os.write(f, b'o' * 1536); os.fdatasync(f)\n"
-        "os.pwrite(f, b'n' * 1024, 512)"
+        "f = create('f')",
+        "sync_names()",
+        "os.write(f, b'o' * 1536)",
+        "os.fdatasync(f)",
+        "os.pwrite(f, b'n' * 1024, 512)",
     )
-    equal({(("f", old + second + third),) for second in (old, new) for third in (old, new)}, found)
+    tails = (old + old, old + new, new + old, new + new)
+    equal({disk(f=old + tail) for tail in tails}, found)
 
 
 @unsanitized
 def test_a_power_cut_undoes_names_in_order():
     replace = (
-        "f = create('f'); os.write(f, b'old'); os.fsync(f); sync_names()\n"
-        "g = create('g'); os.write(g, b'new'); os.fsync(g); os.rename('a/g', 'a/f')\n"
+        "f = create('f')",
+        "os.write(f, b'old')",
+        "os.fsync(f)",
+        "sync_names()",
+        "g = create('g')",
+        "os.write(g, b'new')",
+        "os.fsync(g)",
+        "os.rename('a/g', 'a/f')",
     )
-    equal(
-        {(("f", b"old"),), (("f", b"old"), ("g", b"new")), (("f", b"new"),)},
-        after_power_cuts(replace),
-    )
-    equal({(("f", b"new"),)}, after_power_cuts(replace + "sync_names()"))
+    equal({disk(f=b"old"), disk(f=b"old", g=b"new"), disk(f=b"new")}, after_power_cuts(*replace))
+    equal({disk(f=b"new")}, after_power_cuts(*replace, "sync_names()"))
 
 
 @unsanitized
 def test_a_power_cut_undoes_sizes():
     found = after_power_cuts(
-        "f = create('f'); os.write(f, b'abcd'); os.fsync(f); sync_names(); os.ftruncate(f, 1)"
+        "f = create('f')",
+        "os.write(f, b'abcd')",
+        "os.fsync(f)",
+        "sync_names()",
+        "os.ftruncate(f, 1)",
     )
-    equal({(("f", b"abcd"),), (("f", b"a"),)}, found)
+    equal({disk(f=b"abcd"), disk(f=b"a")}, found)
+
+
+def record(position, kind, offset, old=b""):
+    return power_cut.Record(
+        position, kind, inode=1, offset=offset, length=len(old), size=8192, payload=memoryview(old)
+    )
 
 
 def test_a_page_is_lost_after_a_failed_sync_unless_it_is_written_again():
     file = power_cut.File()
-    file.unsynced.append(
-        power_cut.Record(0, power_cut.WRITE, 1, 0, 8192, 8192, memoryview(bytes(8192)))
-    )
-    file.sync(power_cut.Record(1, power_cut.FAILED_SYNC, 1, 1, 0, 0, memoryview(b"")))
-    file.unsynced.append(power_cut.Record(2, power_cut.WRITE, 1, 5000, 1, 8192, memoryview(b"x")))
-    file.sync(power_cut.Record(3, power_cut.SYNC, 1, 3, 0, 0, memoryview(b"")))
-    equal(([], {0: [(0, bytes(4096))]}), (file.unsynced, file.dropped))
+    file.unsynced.append(record(0, power_cut.WRITE, offset=0, old=bytes(8192)))
+    file.sync(record(1, power_cut.FAILED_SYNC, offset=1))
+    file.unsynced.append(record(2, power_cut.WRITE, offset=5000, old=b"x"))
+    file.sync(record(3, power_cut.SYNC, offset=3))
+    equal([], file.unsynced)
+    equal({0: [(0, bytes(4096))]}, file.dropped)
 
 
 @unsanitized
 @simulated.test
 def test_disks_are_full_slow_and_failing():
-    write = (
-        "try: f = os.open('a/f', os.O_RDWR | os.O_CREAT); os.write(f, b'x'); os.fsync(f); print('ok')\n"
-        "except OSError as e: print(e.strerror)"
-    )
     host = Host("a", 1)
     host.faults.disk_full = True
-    run_to_end(host, write)
+    run_to_end(host, TRY_TO_WRITE)
+
     host.faults.disk_full = False
     host.faults.disk_error_percent = 100
-    run_to_end(host, write)
+    run_to_end(host, TRY_TO_WRITE)
+
     host.faults.disk_error_percent = 0
     host.faults.sync_delay_ns = 10 * 10**9
     began = time.monotonic()
-    equal(
-        ["No space left on device", "Input/output error", "ok"],
-        run_to_end(host, write).splitlines(),
-    )
+    output = run_to_end(host, TRY_TO_WRITE)
+    equal(["No space left on device", "Input/output error", "ok"], output.splitlines())
     assert 5 <= time.monotonic() - began < 10.1
 
 
@@ -277,13 +320,15 @@ def test_a_process_that_ends_passes_the_turn_on():
 
 @unsanitized
 def test_a_failure_inside_is_raised_outside():
-    assert "ZeroDivisionError" in raises(simulation.Failed, simulation.run, 1, lambda: 1 // 0)
-    assert "ZeroDivisionError" in raises(
-        simulation.Failed,
-        simulation.run,
-        1,
-        lambda: [threading.Thread(target=lambda: 1 // 0).start(), time.sleep(1)],
-    )
+    def fail():
+        return 1 // 0
+
+    def fail_in_thread():
+        threading.Thread(target=fail).start()
+        time.sleep(1)
+
+    for function in fail, fail_in_thread:
+        assert "ZeroDivisionError" in raises(simulation.Failed, simulation.run, 1, function)
 
 
 @unsanitized
