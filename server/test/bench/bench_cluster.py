@@ -3,7 +3,7 @@
 """Three members of ours beside three of a real etcd: the same load on both clusters, in turn, on
 the same machine.
 
-    server/test/bench/bench_cluster.py [--etcd FILE] [--real FILE] [--load FILE] [--rounds N] [--json FILE] [NAME...]
+    server/test/bench/bench_cluster.py [OPTION...] [NAME...]
 
 Each cluster is started on fresh directories for each measurement, fsync on, with the flags that a
 lone member gets. The table is bench_server.py's: medians of --rounds, with the least and the
@@ -27,15 +27,18 @@ STATUS = ("/v3/maintenance/status", "{}")
 LOCAL_GET = ("/v3/kv/range", '{"key":"Zm9v","serializable":true}')
 STEP = 0.005  # between two puts that look for a leader
 KILLS = 7  # of leaders, in a round
+PUTS_BEFORE_STOP = 100
+IDLE_SECONDS = 5
+MIB = 1 << 20
 
 
 def revision(member: Server) -> int:
-    """How far a member's own store has come."""
+    """The revision of a member's own store."""
     return int(json.loads(member.wait(LOCAL_GET))["header"]["revision"])
 
 
 def until(done: Callable[[], bool]) -> float:
-    """Waits for something that is sure to come. Returns: for how long, in seconds."""
+    """Waits without a time limit. Returns: the seconds that it took."""
     began = time.monotonic()
     while not done():
         time.sleep(STEP)
@@ -43,7 +46,7 @@ def until(done: Callable[[], bool]) -> float:
 
 
 class Cluster:
-    """Three members, or more, of whom the first is the leader."""
+    """Three or more members. The first one is the leader."""
 
     def __init__(self, program: str, scratch: str, size: int = 3):
         self.members = [Server(program, scratch, name) for name in "abcdefg"[:size]]
@@ -54,7 +57,7 @@ class Cluster:
         self.find_leader()
 
     def find_leader(self) -> None:
-        self.members.sort(key=lambda m: not self.leads(m))
+        self.members.sort(key=lambda member: not self.leads(member))
 
     @staticmethod
     def leads(member: Server) -> bool:
@@ -62,7 +65,7 @@ class Cluster:
         return status["leader"] == status["header"]["member_id"]
 
     def sum(self, figure: Callable[[Server], float]) -> float:
-        return sum(figure(m) for m in self.members)
+        return sum(figure(member) for member in self.members)
 
     def stop(self) -> None:
         for member in self.members:
@@ -73,13 +76,9 @@ class Cluster:
 
 async def put(member: Server, acknowledged: list[float]) -> None:
     """Puts once, and notes when that was acknowledged, if it was."""
-    path, body = PUT
     try:
         reader, writer = await asyncio.open_connection("127.0.0.1", member.port)
-        writer.write(
-            f"POST {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
-            f"Content-Length: {len(body)}\r\n\r\n{body}".encode()
-        )
+        writer.write(compare.http_post(PUT))
         if b" 200 " in await reader.readline():
             acknowledged.append(time.monotonic())
         writer.close()
@@ -88,33 +87,40 @@ async def put(member: Server, acknowledged: list[float]) -> None:
 
 
 async def longest_pause(member: Server, stop_leader: Callable[[], None]) -> float:
-    """Puts through member all the while the leader is being stopped, until a second has passed since the others
-    write again. Returns: the longest time, in seconds, in which nothing was acknowledged."""
+    """Sends puts through a member while the leader is stopped, and for a second after the recovery.
+
+    Returns: the longest time between two acknowledgements, in seconds."""
     acknowledged: list[float] = []
     puts = []
     stopped = float("inf")
     for n in itertools.count():
         puts.append(asyncio.create_task(put(member, acknowledged)))
         await asyncio.sleep(STEP)
-        if n == 100:
+        if n == PUTS_BEFORE_STOP:
             stop_leader()
             stopped = time.monotonic()
-        after = [t for t in acknowledged[-200:] if t > stopped + 0.1]
+        # An answer just after the stop may still come from the old leader.
+        after = [at for at in acknowledged[-200:] if at > stopped + 0.1]
         if after and time.monotonic() - after[0] > 1:
             break
+
     for task in puts:
         task.cancel()
     await asyncio.gather(*puts, return_exceptions=True)
     times = sorted(acknowledged)
-    return max(later - earlier for earlier, later in zip(times, times[1:]))
+    return max(later - earlier for earlier, later in itertools.pairwise(times))
+
+
+def pause_ms(member: Server, stop_leader: Callable[[], None]) -> float:
+    return 1e3 * asyncio.run(longest_pause(member, stop_leader))
 
 
 class Bench(compare.Load):
-    """What both clusters are measured by. Each method named bench_x returns {metric: value}. One
-    that is named bench_x_of_5 gets five members."""
+    """Each method bench_x returns {metric: value}. A method bench_x_of_5 gets five members."""
 
     def run(self, name: str, program: str) -> Metrics | Series:
-        cluster = Cluster(program, self.scratch, 5 if name.endswith("_of_5") else 3)
+        size = 5 if name.endswith("_of_5") else 3
+        cluster = Cluster(program, self.scratch, size)
         try:
             return getattr(self, "bench_" + name)(cluster)
         finally:
@@ -123,11 +129,11 @@ class Bench(compare.Load):
     def measured(self, cluster: Cluster, asked: Server, op: str, n: int, clients: int) -> Metrics:
         self.load(asked, op, requests=n // 5, clients=clients)
         cpu = cluster.sum(Server.cpu)
-        r = self.load(asked, op, requests=n, clients=clients)
+        result = self.load(asked, op, requests=n, clients=clients)
         return {
-            "ops/s": r["ops"],
-            "p50 us": r["p50"],
-            "p99 us": r["p99"],
+            "ops/s": result["ops"],
+            "p50 us": result["p50"],
+            "p99 us": result["p99"],
             "members' cpu us/op": (cluster.sum(Server.cpu) - cpu) / n * 1e6,
         }
 
@@ -144,20 +150,18 @@ class Bench(compare.Load):
         return self.measured(cluster, cluster.members[1], "put", 60000, 64)
 
     def bench_range_64_by_follower(self, cluster: Cluster) -> Metrics:
-        """Linearizable: each read asks the leader how far it has to be."""
+        """The reads are linearizable, so the follower asks the leader for a read index."""
         self.load(cluster.members[0], "fill", requests=1000, clients=2)
         return self.measured(cluster, cluster.members[1], "range", 60000, 64)
 
     def bench_leader_killed(self, cluster: Cluster) -> Series:
-        """From the last answer to the next, for who tries again and again at one of the others."""
+        """The outage that a client sees if it keeps retrying at a follower."""
         pauses = []
         for _ in range(KILLS):
             cluster.find_leader()
             leader, other = cluster.members[:2]
-            pauses.append(
-                1e3
-                * asyncio.run(longest_pause(other, functools.partial(leader.stop, signal.SIGKILL)))
-            )
+            kill_leader = functools.partial(leader.stop, signal.SIGKILL)
+            pauses.append(pause_ms(other, kill_leader))
             leader.start(cluster.members)
             leader.wait(PUT)
         return {"pause ms": pauses}
@@ -167,14 +171,11 @@ class Bench(compare.Load):
 
     def bench_leader_stopped(self, cluster: Cluster) -> Metrics:
         leader, other, _ = cluster.members
-        return {
-            "pause ms": 1e3
-            * asyncio.run(longest_pause(other, lambda: leader.process.send_signal(signal.SIGTERM)))
-        }
+        return {"pause ms": pause_ms(other, leader.process.terminate)}
 
     def bench_leader_stays(self, cluster: Cluster) -> Metrics:
-        """Nothing happens: what the machine itself adds to the two above."""
-        return {"pause ms": 1e3 * asyncio.run(longest_pause(cluster.members[1], lambda: None))}
+        """The baseline for the benchmarks above: the pauses that the machine itself causes."""
+        return {"pause ms": pause_ms(cluster.members[1], lambda: None)}
 
     def bench_million_behind(self, cluster: Cluster) -> Metrics:
         """A follower that was away while a million keys were written."""
@@ -186,15 +187,15 @@ class Bench(compare.Load):
         took = until(lambda: revision(away) >= goal)
         return {
             "catching up ms": took * 1e3,
-            "members' RssAnon MiB": cluster.sum(Server.rss_anon) / (1 << 20),
+            "members' RssAnon MiB": cluster.sum(Server.rss_anon) / MIB,
         }
 
     def bench_idle(self, cluster: Cluster) -> Metrics:
         cpu = cluster.sum(Server.cpu)
-        time.sleep(5)
+        time.sleep(IDLE_SECONDS)
         return {
-            "members' cpu ms/s": (cluster.sum(Server.cpu) - cpu) / 5 * 1e3,
-            "members' RssAnon MiB": cluster.sum(Server.rss_anon) / (1 << 20),
+            "members' cpu ms/s": (cluster.sum(Server.cpu) - cpu) / IDLE_SECONDS * 1e3,
+            "members' RssAnon MiB": cluster.sum(Server.rss_anon) / MIB,
         }
 
 

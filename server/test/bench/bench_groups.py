@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What many Raft groups on a node cost: three nodes of bin/raftstore with 1, 100 and 10,000 ranges.
+"""The cost of many Raft groups: three nodes of bin/raftstore with 1, 100 and 10,000 ranges.
 
-    server/test/bench/bench_groups.py [--raftstore FILE] [--load FILE] [--rounds N] [--json FILE] [RANGES...]
+    server/test/bench/bench_groups.py [OPTION...] [RANGES...]
 
 Each node has a fresh directory, fsync on. The table has medians of --rounds, with the least and the
-greatest value behind them. Figures of a node are those of the one that has most."""
+greatest value behind them. Processor time and memory are the maximum of the three nodes."""
 
 import argparse
 import json
@@ -21,12 +21,15 @@ import urllib.request
 from compare import ROOT, Metrics, cpu_seconds, free_port, shown, summary
 
 NODES = "abc"
-REST = 10  # seconds in which nothing is asked
-STEP = 0.01
+LINKS = 6  # one from each node to each other node
+REST = 10  # seconds without requests
+STEP = 0.01  # seconds between two polls
+
+Results = dict[str, dict[int, list[float]]]  # by metric and by the number of ranges
 
 
 class Node:
-    """One process, and what it says of itself."""
+    """One process, and its metrics."""
 
     def __init__(self, command: list[str], port: int):
         self.port = port
@@ -45,7 +48,7 @@ class Node:
         return cpu_seconds(self.process.pid)
 
     def memory(self) -> int:
-        """Bytes, with the parts of files that are mapped."""
+        """The resident bytes, including mapped files."""
         status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text(encoding="ascii")
         return int(re.findall(r"VmRSS:\s*(\d+)", status)[0]) * 1024
 
@@ -60,30 +63,27 @@ class Cluster:
     def __init__(self, program: str, load: str, ranges: int, scratch: str):
         self.load = load
         self.ranges = ranges
-        urls = ",".join(f"{n}=http://127.0.0.1:{free_port()}" for n in NODES)
+        self.keys = max(ranges, 1000)
+        urls = ",".join(f"{name}=http://127.0.0.1:{free_port()}" for name in NODES)
         self.nodes = []
         for name in NODES:
             port = free_port()
-            self.nodes.append(
-                Node(
-                    [
-                        program,
-                        f"--name={name}",
-                        f"--data-dir={scratch}/{name}",
-                        f"--initial-cluster={urls}",
-                        f"--initial-ranges={ranges}",
-                        f"--listen-client-urls=http://127.0.0.1:{port}",
-                    ],
-                    port,
-                )
-            )
+            command = [
+                program,
+                f"--name={name}",
+                f"--data-dir={scratch}/{name}",
+                f"--initial-cluster={urls}",
+                f"--initial-ranges={ranges}",
+                f"--listen-client-urls=http://127.0.0.1:{port}",
+            ]
+            self.nodes.append(Node(command, port))
 
-    def until(self, count: str, least: int, most: int) -> None:
-        """Waits until that count is within these bounds, at all nodes."""
+    def until(self, count: str, value: int) -> None:
+        """Waits until a metric has this value at all nodes."""
         for node in self.nodes:
             while True:
                 try:
-                    if least <= node.count(count) <= most:
+                    if node.count(count) == value:
                         break
                 except OSError:
                     if node.process.poll() is not None:
@@ -95,56 +95,82 @@ class Cluster:
 
     def put(self, requests: int, clients: int, node: int = 0) -> Metrics:
         """Puts to all ranges in turn, by one node."""
-        done = subprocess.run(
-            [
-                self.load,
-                f"--requests={requests}",
-                f"--clients={clients}",
-                f"--keys={max(self.ranges, 1000)}",
-                "spread",
-                f"127.0.0.1:{self.nodes[node].port}",
-            ],
-            capture_output=True,
-            check=False,
-            text=True,
-        )
+        command = [self.load, f"--requests={requests}", f"--clients={clients}"]
+        command += [f"--keys={self.keys}", "spread", f"127.0.0.1:{self.nodes[node].port}"]
+        done = subprocess.run(command, capture_output=True, check=False, text=True)
         if done.returncode:
             raise SystemExit(f"wrong answers: {done.stderr}")
         return json.loads(done.stdout)
 
 
-def measure(c: Cluster) -> Metrics:
-    """Everything, from the start to the death of a node."""
-    began = time.monotonic()
-    c.until("ranges", c.ranges, c.ranges)
-    c.until("leaderless", 0, 0)
-    found = {"s until all have leaders": time.monotonic() - began}
-    c.until("awake", 0, 0)
-    cpu = [n.cpu() for n in c.nodes]
-    batches = c.total("parcels_sent_total")
-    messages = c.total("messages_sent_total")
+def measure_at_rest(cluster: Cluster) -> Metrics:
+    cluster.until("awake", 0)
+    cpu_before = {node: node.cpu() for node in cluster.nodes}
+    batches_before = cluster.total("parcels_sent_total")
+    messages_before = cluster.total("messages_sent_total")
     time.sleep(REST)
-    found["at rest: % of a core"] = (
-        100 * max(n.cpu() - before for n, before in zip(c.nodes, cpu)) / REST
-    )
-    found["at rest: MB of memory"] = max(n.memory() for n in c.nodes) / 1e6
-    found["at rest: messages/s between two nodes"] = (
-        (c.total("parcels_sent_total") - batches) / REST / 6
-    )
-    found["at rest: words of groups/s"] = (c.total("messages_sent_total") - messages) / REST
-    for clients, requests in (1, 500), (64, 20000):
-        syncs = c.total("log_syncs_total")
-        result = c.put(requests, clients)
-        found[f"{clients} clients: puts/s"] = result["ops"]
-        found[f"{clients} clients: syncs of a node for a put"] = (
-            (c.total("log_syncs_total") - syncs) / 3 / requests
-        )
-    c.until("awake", 0, 0)
-    c.nodes[2].kill()
+
+    cpu = max(node.cpu() - cpu_before[node] for node in cluster.nodes)
+    memory = max(node.memory() for node in cluster.nodes)
+    batches = cluster.total("parcels_sent_total") - batches_before
+    messages = cluster.total("messages_sent_total") - messages_before
+    return {
+        "at rest: % of a core": 100 * cpu / REST,
+        "at rest: MB of memory": memory / 1e6,
+        "at rest: messages/s between two nodes": batches / REST / LINKS,
+        "at rest: words of groups/s": messages / REST,
+    }
+
+
+def measure_puts(cluster: Cluster, requests: int, clients: int) -> Metrics:
+    syncs_before = cluster.total("log_syncs_total")
+    result = cluster.put(requests, clients)
+    syncs = cluster.total("log_syncs_total") - syncs_before
+    return {
+        f"{clients} clients: puts/s": result["ops"],
+        f"{clients} clients: syncs of a node for a put": syncs / len(NODES) / requests,
+    }
+
+
+def measure(cluster: Cluster) -> Metrics:
+    """All metrics, from the start of the cluster to the loss of a node."""
     began = time.monotonic()
-    c.put(max(c.ranges, 1000), 256)
+    cluster.until("ranges", cluster.ranges)
+    cluster.until("leaderless", 0)
+    found = {"s until all have leaders": time.monotonic() - began}
+
+    found |= measure_at_rest(cluster)
+    found |= measure_puts(cluster, requests=500, clients=1)
+    found |= measure_puts(cluster, requests=20000, clients=64)
+
+    cluster.until("awake", 0)
+    cluster.nodes[-1].kill()
+    began = time.monotonic()
+    cluster.put(requests=cluster.keys, clients=256)
     found["killed: s until each range was written to"] = time.monotonic() - began
     return found
+
+
+def measure_new_cluster(args: argparse.Namespace, ranges: int) -> Metrics:
+    with tempfile.TemporaryDirectory(prefix="bench.") as scratch:
+        cluster = Cluster(args.raftstore, args.load, ranges, scratch)
+        try:
+            return measure(cluster)
+        finally:
+            for node in cluster.nodes:
+                node.kill()
+
+
+def print_row(title: str, cells: list[str]) -> None:
+    print(title.ljust(42) + "".join(cell.rjust(26) for cell in cells))
+
+
+def print_table(results: Results, columns: list[int]) -> None:
+    print_row("ranges", [f"{ranges:,}" for ranges in columns])
+    for name, row in results.items():
+        least = min(min(values) for values in row.values())
+        digits = 0 if least >= 100 else 2
+        print_row(name, [shown(summary(row[ranges]), digits) for ranges in columns])
 
 
 def main() -> None:
@@ -157,23 +183,16 @@ def main() -> None:
     parser.add_argument("--json")
     parser.add_argument("ranges", nargs="*", type=int, default=[1, 100, 10000])
     args = parser.parse_args()
-    raw: dict[str, dict[int, list[float]]] = {}
-    for r in range(args.rounds):
+
+    raw: Results = {}
+    for number in range(1, args.rounds + 1):
         for ranges in args.ranges:
-            print(f"round {r + 1}: {ranges} ranges", file=sys.stderr)
-            with tempfile.TemporaryDirectory(prefix="bench.") as scratch:
-                cluster = Cluster(args.raftstore, args.load, ranges, scratch)
-                try:
-                    for name, value in measure(cluster).items():
-                        raw.setdefault(name, {}).setdefault(ranges, []).append(value)
-                finally:
-                    for node in cluster.nodes:
-                        node.kill()
-    print(f"{'ranges':42}" + "".join(f"{n:>26,}" for n in args.ranges))
-    for name, values in raw.items():
-        digits = 0 if min(least for measured in values.values() for least in measured) >= 100 else 2
-        cells = (shown(summary(values[n]), digits) for n in args.ranges)
-        print(f"{name:42}" + "".join(f"{cell:>26}" for cell in cells))
+            print(f"round {number}: {ranges} ranges", file=sys.stderr)
+            for name, value in measure_new_cluster(args, ranges).items():
+                row = raw.setdefault(name, {})
+                row.setdefault(ranges, []).append(value)
+
+    print_table(raw, args.ranges)
     if args.json:
         pathlib.Path(args.json).write_text(json.dumps(raw, indent=1) + "\n", encoding="utf-8")
 

@@ -84,10 +84,12 @@ def main() -> None:
     parser.add_argument("--list", action="store_true", help="names the server's rows")
     parser.add_argument("words", nargs="*", metavar="WORD")
     args = parser.parse_args()
+
     rows = [row for row in ROWS if is_chosen(row.name, args.words)]
     if args.list:
         print("\n".join(row.name for row in rows))
         return
+
     print(f"{'job':68} {'n':>7} {'ms at n':>9} {'ms at 10 n':>10} factor")
     for row in rows:
         measure(row, args)

@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What a large Kubernetes asks of its etcd, of bin/etcd and of a real etcd, in turn, on the same
-machine.
+"""The load of a large Kubernetes cluster, on bin/etcd and on a real etcd, on the same machine.
 
-    server/test/bench/bench_kubernetes.py [--etcd FILE] [--real FILE] [--load FILE] [--rounds N] [--json FILE] [NAME...]
+    server/test/bench/bench_kubernetes.py [OPTION...] [NAME...]
 
 Each server is started on a fresh directory for each measurement, fsync on. The table is
-bench_server.py's. What the clients need on the same processors is in all times.
+bench_server.py's. The clients run on the same processors, so all times include their work.
 """
 
 import re
@@ -26,6 +25,7 @@ from h2 import (
     ACK,
     DATA,
     END_STREAM,
+    PREFACE,
     SETTINGS,
     WINDOW_UPDATE,
     Connection,
@@ -43,29 +43,44 @@ GRANT = "/etcdserverpb.Lease/LeaseGrant"
 KEEP = "/etcdserverpb.Lease/LeaseKeepAlive"
 
 OBJECTS = 100_000
-OBJECT = 2000
-PAGE = 500
+OBJECT = 2000  # bytes
+PAGE = 500  # objects
 WATCHERS = 10_000
 PREFIXES = 50
 CONNECTIONS = 50
 LEASES = 20_000
 MILLION = 1_000_000
-WIDE = struct.pack(">HI", 4, 1 << 30)  # the window of each stream: nobody waits for permission
+LEASE_BATCH = 4000  # a server accepts this many keep-alive requests at once
+LEASE_ROUNDS = 5
+TTL = 600
+SLOW_CHANGES = 500
+SLOW_RATE = 100  # changes in a second
+FAST_CHANGES = 1000
+MARK = re.compile(rb"@(\d{6})@")  # a value with the number of its change
+MARK_BYTES = 8
+
+WINDOW = 1 << 30  # so large that flow control never makes the server wait
+SETTINGS_INITIAL_WINDOW_SIZE = 4
+FRAME_HEAD_BYTES = 9
+PREFIX_BYTES = 5  # before each gRPC message
+WIRE_TYPE_BYTES = 2
+KVS_FIELD = 2  # of a RangeResponse
+
+
+def window_update(increment: int) -> bytes:
+    return frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", increment))
 
 
 class Client(Connection):
-    """Takes in what comes without copying it again and again."""
+    """A connection that reads large responses with few copies."""
 
     def __init__(self, port: int):
         super().__init__(port, hello=False)
-        self.send(
-            b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-            + frame(SETTINGS, 0, 0, WIDE)
-            + frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
-        )
-        self.left = 1 << 30  # that the server may send
+        settings = struct.pack(">HI", SETTINGS_INITIAL_WINDOW_SIZE, WINDOW)
+        self.send(PREFACE + frame(SETTINGS, 0, 0, settings) + window_update(WINDOW))
+        self.left = WINDOW  # bytes that the server may still send
         self.rest: bytes = b""
-        self.at = 0  # how much of that has been taken
+        self.at = 0  # the offset of the first unread byte in `rest`
 
     def _bytes(self, n: int) -> bytes:
         while len(self.rest) - self.at < n:
@@ -78,58 +93,64 @@ class Client(Connection):
         return self.rest[self.at - n : self.at]
 
     def fetch(self, path: str, payload: bytes) -> bytes:
-        """A call with much to say. Returns: its data, with gRPC's heads of messages."""
+        """Makes a call with a large response. Returns: its messages, with their prefixes."""
         stream = self.open(path, message(payload))
         got: list[bytes] = []
         while True:
-            head = self._bytes(9)
+            head = self._bytes(FRAME_HEAD_BYTES)
             size = int.from_bytes(head[:3], "big")
             kind = head[3]
             flags = head[4]
             body = self._bytes(size)
+
             if kind == SETTINGS and not flags & ACK:
                 self.send(frame(SETTINGS, ACK, 0))
             if kind == DATA:
                 got.append(body)
                 self.left -= size
-                if self.left < 1 << 29:
-                    self.send(frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", (1 << 30) - self.left)))
-                    self.left = 1 << 30
+                if self.left < WINDOW // 2:
+                    self.send(window_update(WINDOW - self.left))
+                    self.left = WINDOW
             if flags & END_STREAM and int.from_bytes(head[5:], "big") == stream:
                 return b"".join(got)
 
 
-def number(b: bytes, at: int) -> tuple[int, int]:
-    """A varint, and where it ends."""
-    value = shift = 0
+def varint(data: bytes, at: int) -> tuple[int, int]:
+    """Returns: the number at an offset, and the offset after it."""
+    value = 0
+    shift = 0
     while True:
-        value |= (b[at] & 127) << shift
-        at = at + 1
-        shift = shift + 7
-        if b[at - 1] < 128:
+        byte = data[at]
+        at += 1
+        value |= (byte & 0x7F) << shift
+        if byte < 0x80:
             return value, at
+        shift += 7
 
 
 def pairs(response: bytes) -> tuple[int, bytes]:
-    """How many a RangeResponse has, and the last one's key."""
-    at = 5
-    n = 0
+    """Returns: the number of pairs in a RangeResponse, and the last key."""
+    at = PREFIX_BYTES
+    count = 0
     last = b""
     while at < len(response):
-        tag, at = number(response, at)
-        if tag & 7 != 2:
-            _, at = number(response, at)
+        tag, at = varint(response, at)
+        size, at = varint(response, at)
+        if tag & 7 != WIRE_TYPE_BYTES:
             continue
-        size, at = number(response, at)
-        if tag >> 3 == 2:
-            n = n + 1
+        if tag >> 3 == KVS_FIELD:
+            count += 1
             last = response[at : at + size]
         at += size
-    return n, last[2 : 2 + last[1]] if last else b""
+
+    if not last:
+        return count, b""
+    key_size, key_start = varint(last, 1)  # the key is the first field
+    return count, last[key_start : key_start + key_size]
 
 
 class Memory:
-    """The most that a server takes while something lasts."""
+    """Samples the peak memory of a server during a `with` block."""
 
     def __init__(self, server: Server):
         self.server = server
@@ -165,44 +186,50 @@ def timed(work: Callable[[], object]) -> float:
 
 
 class Watchers:
-    """Many streams on some connections. Changes are numbered in their values, and it is noted when
-    the last watcher of each has heard it."""
+    """Many watch streams on a few connections. Each value has the number of its change."""
 
     def __init__(self, port: int):
         self.selector = selectors.DefaultSelector()
-        self.heard: dict[int, int] = {}
-        self.last: dict[int, float] = {}
-        self.rest: dict[int, bytes] = {}
+        self.heard: dict[int, int] = {}  # by change: how many watchers have received it
+        self.last: dict[int, float] = {}  # by change: when its last watcher received it
+        self.rest: dict[int, bytes] = {}  # by socket: bytes that may be the start of a mark
+
         clients = [Client(port) for _ in range(CONNECTIONS)]
         for i in range(WATCHERS):
             prefix = b"p%02d/" % (i % PREFIXES)
             create = field(1, prefix) + field(2, prefix[:-1] + b"0")
             clients[i % CONNECTIONS].open(WATCH, message(field(1, create)), end=False)
         self.clients = clients
+
         for client in clients:
-            while not all(s.data for s in client.streams.values()):
+            while not all(stream.data for stream in client.streams.values()):
                 client.step()
             client.sock.setblocking(False)
-            self.selector.register(client.sock, selectors.EVENT_READ)
+            self.selector.register(client.sock, selectors.EVENT_READ, data=client.sock)
 
     def listen(self, until: int) -> None:
-        """Until so many changes have been heard by all who watch them."""
+        """Reads until this many changes have reached all their watchers."""
         while len(self.last) < until:
             for key, _ in self.selector.select():
-                data = self.rest.get(key.fd, b"") + key.fileobj.recv(1 << 20)  # type: ignore[union-attr]
-                now = time.monotonic()
-                end = 0
-                for found in re.finditer(rb"@(\d{6})@", data):
-                    change = int(found[1])
-                    end = found.end()
-                    self.heard[change] = self.heard.get(change, 0) + 1
-                    if self.heard[change] == WATCHERS // PREFIXES:
-                        self.last[change] = now
-                self.rest[key.fd] = data[max(end, len(data) - 7) :]
+                self.count_marks(key.fd, key.data.recv(1 << 20))
+
+    def count_marks(self, fd: int, received: bytes) -> None:
+        data = self.rest.get(fd, b"") + received
+        now = time.monotonic()
+        end = 0
+        for found in MARK.finditer(data):
+            change = int(found[1])
+            end = found.end()
+            self.heard[change] = self.heard.get(change, 0) + 1
+            if self.heard[change] == WATCHERS // PREFIXES:
+                self.last[change] = now
+
+        keep_from = max(end, len(data) - MARK_BYTES + 1)
+        self.rest[fd] = data[keep_from:]
 
 
 class Bench(compare.Load):
-    """What both servers are measured by. Each method named bench_x returns {metric: value}."""
+    """Each method bench_x returns {metric: value}."""
 
     def run(self, name: str, program: str) -> Metrics:
         server = Server(program, self.scratch).start()
@@ -222,11 +249,10 @@ class Bench(compare.Load):
             start = b"\0"
             seen = 0
             while start:
-                n, last = pairs(
-                    client.fetch(RANGE, field(1, start) + field(2, b"\0") + field(3, PAGE))
-                )
-                seen += n
-                start = last + b"\0" if n == PAGE else b""
+                request = field(1, start) + field(2, b"\0") + field(3, PAGE)
+                count, last = pairs(client.fetch(RANGE, request))
+                seen += count
+                start = last + b"\0" if count == PAGE else b""
             assert seen == OBJECTS + 1, seen
 
         def at_once(path: str) -> Callable[[], object]:
@@ -234,7 +260,8 @@ class Bench(compare.Load):
 
         found: Metrics = {}
         ways = [("pages", pages), ("at once", at_once(RANGE))]
-        if Connection(server.port).call(STREAM, field(1, "x")).result[0] == "0":  # 3.5 has none
+        status, _ = Connection(server.port).call(STREAM, field(1, "x")).result
+        if status == "0":  # etcd 3.5 has no RangeStream
             ways.append(("RangeStream", at_once(STREAM)))
         for name, way in ways:
             with Memory(server) as memory:
@@ -243,81 +270,87 @@ class Bench(compare.Load):
         return found
 
     def bench_watch(self, server: Server) -> Metrics:
-        """10,000 watchers of 50 prefixes: how late the last one hears, and how many changes a
-        second they bear."""
+        """10,000 watchers of 50 prefixes: the latency of the slowest one, and the throughput."""
         watchers = Watchers(server.port)
         writer = Connection(server.port)
         asked: dict[int, float] = {}
 
         def change(n: int) -> None:
             asked[n] = time.monotonic()
-            writer.call(
-                "/etcdserverpb.KV/Put",
-                field(1, b"p%02d/x" % (n % PREFIXES)) + field(2, b"@%06d@" % n),
-            )
+            key = b"p%02d/x" % (n % PREFIXES)
+            mark = b"@%06d@" % n
+            writer.call("/etcdserverpb.KV/Put", field(1, key) + field(2, mark))
 
         def slowly() -> None:
-            for n in range(500):
+            for n in range(SLOW_CHANGES):
                 change(n)
-                time.sleep(max(0, asked[0] + (n + 1) / 100 - time.monotonic()))
-
-        cpu = server.cpu()
-        thread = threading.Thread(target=slowly)
-        thread.start()
-        watchers.listen(500)
-        thread.join()
-        late = sorted(watchers.last[n] - asked[n] for n in range(500))
-        found = {
-            "100/s: p99 us": 1e6 * late[494],
-            "100/s: p50 us": 1e6 * late[250],
-            "100/s: cpu ms a second": 200 * (server.cpu() - cpu),
-        }
+                next_at = asked[0] + (n + 1) / SLOW_RATE
+                time.sleep(max(0, next_at - time.monotonic()))
 
         def quickly() -> None:
-            for n in range(500, 1500):
-                change(n)
+            for n in range(FAST_CHANGES):
+                change(SLOW_CHANGES + n)
 
-        thread = threading.Thread(target=quickly)
-        began = time.monotonic()
-        thread.start()
-        watchers.listen(1500)
-        thread.join()
-        return found | {"changes/s": 1000 / (time.monotonic() - began)}
+        def listen_during(write: Callable[[], None], until: int) -> None:
+            thread = threading.Thread(target=write)
+            thread.start()
+            watchers.listen(until)
+            thread.join()
+
+        cpu_before = server.cpu()
+        listen_during(slowly, SLOW_CHANGES)
+        cpu_ms = 1e3 * (server.cpu() - cpu_before)
+        latencies = sorted(watchers.last[n] - asked[n] for n in range(SLOW_CHANGES))
+
+        fast_seconds = timed(lambda: listen_during(quickly, SLOW_CHANGES + FAST_CHANGES))
+        return {
+            "100/s: p99 us": 1e6 * latencies[SLOW_CHANGES * 99 // 100 - 1],
+            "100/s: p50 us": 1e6 * latencies[SLOW_CHANGES // 2],
+            "100/s: cpu ms a second": cpu_ms / (SLOW_CHANGES / SLOW_RATE),
+            "changes/s": FAST_CHANGES / fast_seconds,
+        }
 
     def bench_leases(self, server: Server) -> Metrics:
         """20,000 leases kept alive, five times."""
         client = Client(server.port)
         for first in range(1, LEASES + 1, 100):
-            streams = [
-                client.open(GRANT, message(field(1, 600) + field(2, first + i))) for i in range(100)
-            ]
+            streams = []
+            for lease in range(first, first + 100):
+                streams.append(client.open(GRANT, message(field(1, TTL) + field(2, lease))))
             for stream in streams:
                 client.wait(stream)
                 del client.streams[stream]
+
         cpu = server.cpu()
         began = time.monotonic()
-        for first in [*range(1, LEASES + 1, 4000)] * 5:  # as many as a server lets in at once
-            stream = client.open(KEEP, b"".join(message(field(1, first + i)) for i in range(4000)))
-            client.wait(stream)
-            # each has its 600 seconds again
-            assert client.streams.pop(stream).data.count(b"\x18\xd8\x04") >= 4000
+        for _ in range(LEASE_ROUNDS):
+            for first in range(1, LEASES + 1, LEASE_BATCH):
+                requests = [message(field(1, lease)) for lease in range(first, first + LEASE_BATCH)]
+                stream = client.open(KEEP, b"".join(requests))
+                client.wait(stream)
+                responses = client.streams.pop(stream).data
+                assert responses.count(field(3, TTL)) >= LEASE_BATCH
+
+        renewals = LEASE_ROUNDS * LEASES
         return {
-            "kept alive/s": 5 * LEASES / (time.monotonic() - began),
-            "cpu ns each": (server.cpu() - cpu) / 5 / LEASES * 1e9,
+            "kept alive/s": renewals / (time.monotonic() - began),
+            "cpu ns each": (server.cpu() - cpu) / renewals * 1e9,
         }
 
     def bench_compact(self, server: Server) -> Metrics:
-        """A million revisions are compacted, and the database defragmented, while 64 clients
-        write."""
+        """Compacts a million revisions, and defragments the database, while 64 clients write."""
+        transactions = MILLION // 100  # each has a hundred puts
         for _ in range(2):
-            self.load(server, "fill", requests=MILLION // 200, clients=4, value=100)
-        compact = self.beside_puts(server, COMPACT, field(1, 2 * MILLION // 200) + field(2, 1))
-        defragment = self.beside_puts(server, DEFRAGMENT, b"")
+            self.load(server, "fill", requests=transactions // 2, clients=4, value=100)
+
+        physical_compaction = field(1, transactions) + field(2, 1)
+        compact_seconds, compact_put_us = self.beside_puts(server, COMPACT, physical_compaction)
+        defragment_seconds, defragment_put_us = self.beside_puts(server, DEFRAGMENT, b"")
         return {
-            "compaction ms": 1e3 * compact[0],
-            "longest put us": compact[1],
-            "defragment ms": 1e3 * defragment[0],
-            "longest put us then": defragment[1],
+            "compaction ms": 1e3 * compact_seconds,
+            "longest put us": compact_put_us,
+            "defragment ms": 1e3 * defragment_seconds,
+            "longest put us then": defragment_put_us,
         }
 
     def beside_puts(self, server: Server, path: str, request: bytes) -> tuple[float, float]:

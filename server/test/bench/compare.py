@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The same benchmarks on a real etcd and on ours, in turn: what bench_server.py and
-bench_cluster.py share."""
+"""Runs the same benchmarks on a real etcd and on ours, in turn, and prints a table."""
 
 import argparse
+import itertools
 import json
 import pathlib
 import signal
@@ -12,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -23,13 +24,21 @@ PUT = ("/v3/kv/put", '{"key":"Zm9v","value":"YmFy"}')
 COUNT = ("/v3/kv/range", '{"key":"AA==","range_end":"AA==","count_only":true}')
 
 Metrics = dict[str, float]
-Series = dict[str, list[float]]  # for who measures more than once in a round
-# By benchmark and metric: ours is to be at most (<), or at least (>), so much of the real one's.
+Series = dict[str, list[float]]  # from a benchmark that measures more than once in a round
+# By benchmark, metric and program: a summary().
+Results = dict[str, dict[str, dict[str, Any]]]
+# By benchmark and metric: the upper (<) or lower (>) limit for the ratio of ours to the real etcd.
 Goals = Mapping[tuple[str, str], tuple[str, float]]
 
 
 class Overloaded(Exception):
-    """A server refused requests, since more came than it can answer."""
+    """A server refused requests because it had too many."""
+
+
+def http_post(request: tuple[str, str]) -> bytes:
+    path, body = request
+    head = f"POST {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: {len(body)}"
+    return f"{head}\r\n\r\n{body}".encode()
 
 
 def cpu_seconds(pid: int) -> float:
@@ -53,29 +62,28 @@ class Server:
     def start(self, members: Sequence["Server"] = (), flags: Sequence[str] = ()) -> "Server":
         """Starts it alone, or as one of members."""
         client = f"http://{self.address}"
-        cluster = ",".join(f"{m.name}={m.peer_url}" for m in members or [self])
+        cluster = ",".join(f"{member.name}={member.peer_url}" for member in members or [self])
+        command = [
+            self.program,
+            f"--name={self.name}",
+            f"--data-dir={self.dir}/data",
+            f"--listen-client-urls={client}",
+            f"--advertise-client-urls={client}",
+            f"--listen-peer-urls={self.peer_url}",
+            f"--initial-advertise-peer-urls={self.peer_url}",
+            f"--initial-cluster={cluster}",
+            "--logger=zap",
+            "--log-level=error",
+            f"--quota-backend-bytes={8 << 30}",
+            *flags,
+        ]
         self.process = subprocess.Popen(
-            [
-                self.program,
-                f"--name={self.name}",
-                f"--data-dir={self.dir}/data",
-                f"--listen-client-urls={client}",
-                f"--advertise-client-urls={client}",
-                f"--listen-peer-urls={self.peer_url}",
-                f"--initial-advertise-peer-urls={self.peer_url}",
-                f"--initial-cluster={cluster}",
-                "--logger=zap",
-                "--log-level=error",
-                f"--quota-backend-bytes={8 << 30}",
-                *flags,
-            ],
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
+            command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
         )
         return self
 
     def wait(self, request: tuple[str, str]) -> bytes:
-        """Repeats a request until it is answered well. Returns: the last answer's body."""
+        """Repeats a request until it succeeds. Returns: the body of the answer."""
         while True:
             if self.process.poll() is not None:
                 raise SystemExit(f"{self.program} has ended with status {self.process.returncode}")
@@ -85,15 +93,12 @@ class Server:
                 time.sleep(0.0005)
 
     def gateway(self, request: tuple[str, str], timeout: float = 10) -> bytes:
-        path, body = request
-        with socket.create_connection(("127.0.0.1", self.port), timeout=timeout) as s:
-            s.sendall(
-                f"POST {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
-                f"Content-Length: {len(body)}\r\n\r\n{body}".encode()
-            )
+        with socket.create_connection(("127.0.0.1", self.port), timeout=timeout) as sock:
+            sock.sendall(http_post(request))
             answer = b""
-            while piece := s.recv(65536):
+            while piece := sock.recv(65536):
                 answer += piece
+
         head, _, rest = answer.partition(b"\r\n\r\n")
         if b" 200 " not in head.split(b"\r\n")[0]:
             raise ValueError(answer[:200])
@@ -113,11 +118,8 @@ class Server:
         return self.proc("status", "RssAnon:") * 1024
 
     def proc(self, file: str, field: str) -> int:
-        for line in (
-            pathlib.Path(f"/proc/{self.process.pid}/{file}")
-            .read_text(encoding="utf-8")
-            .splitlines()
-        ):
+        path = pathlib.Path(f"/proc/{self.process.pid}/{file}")
+        for line in path.read_text(encoding="utf-8").splitlines():
             if line.startswith(field):
                 return int(line.split()[1])
         raise ValueError(f"no {field} in {file}")
@@ -154,8 +156,12 @@ def summary(values: list[float]) -> dict[str, Any]:
     }
 
 
-def shown(s: Mapping[str, Any], digits: int = 0) -> str:
-    return f"{s['median']:,.{digits}f} ({s['least']:,.{digits}f}-{s['greatest']:,.{digits}f})"
+def shown(figures: Mapping[str, Any], digits: int = 0) -> str:
+    form = f",.{digits}f"
+    median = format(figures["median"], form)
+    least = format(figures["least"], form)
+    greatest = format(figures["greatest"], form)
+    return f"{median} ({least}-{greatest})"
 
 
 def verdict(goal: tuple[str, float] | None, ratio: float) -> str:
@@ -163,23 +169,23 @@ def verdict(goal: tuple[str, float] | None, ratio: float) -> str:
         return ""
     sign, limit = goal
     met = ratio <= limit if sign == "<" else ratio >= limit
-    return (
-        f"{'reached' if met else 'missed'} ({'at most' if sign == '<' else 'at least'} {limit:.2g})"
-    )
+    outcome = "reached" if met else "missed"
+    bound = "at most" if sign == "<" else "at least"
+    return f"{outcome} ({bound} {limit:.2g})"
 
 
-def table(results: Mapping[str, Mapping[str, Mapping[str, Any]]], goals: Goals) -> None:
+def table(results: Results, goals: Goals) -> None:
     print(f"{'benchmark':26} {'':22} {'etcd':>26} {'ours':>26} {'ratio':>7}  goal")
     for name, metrics in results.items():
         title = name
         for metric, pair in metrics.items():
-            real, ours = (
-                shown(pair[who]) if who in pair else "no figures" for who in ("etcd", "ours")
-            )
+            real = shown(pair["etcd"]) if "etcd" in pair else "no figures"
+            ours = shown(pair["ours"]) if "ours" in pair else "no figures"
             row = f"{title:26} {metric:22} {real:>26} {ours:>26}"
             if len(pair) == 2 and pair["etcd"]["median"]:
                 ratio = pair["ours"]["median"] / pair["etcd"]["median"]
-                row += f" {ratio:7.2f}  {verdict(goals.get((name, metric)), ratio)}"
+                goal = goals.get((name, metric))
+                row += f" {ratio:7.2f}  {verdict(goal, ratio)}"
             print(row.rstrip())
             title = ""
 
@@ -198,43 +204,55 @@ def arguments(doc: str | None) -> argparse.Namespace:
     return parser.parse_args()
 
 
-def main(bench_class: Any, goals: Goals, doc: str | None) -> None:
-    """Runs the methods of bench_class that are named bench_x, on both programs, and prints the
-    table.
+def measure(bench: Any, name: str, program: str) -> Series:
+    try:
+        measured = bench.run(name, program)
+    except Overloaded as error:
+        print(f"no figures of this one: {error}", file=sys.stderr)
+        return {}
+    return {
+        metric: value if isinstance(value, list) else [value] for metric, value in measured.items()
+    }
 
-    bench_class(load program, scratch).run(x, program) returns {metric: value}, or {metric:
-    values}."""
-    names = [n.removeprefix("bench_") for n in vars(bench_class) if n.startswith("bench_")]
+
+def run_rounds(bench: Any, names: list[str], programs: dict[str, str], rounds: int) -> Results:
+    samples = defaultdict(list)
+    order = sorted(programs)
+    for number in range(1, rounds + 1):
+        for name, who in itertools.product(names, order):
+            print(f"round {number}: {name}: {who}", file=sys.stderr)
+            for metric, values in measure(bench, name, programs[who]).items():
+                samples[name, metric, who].extend(values)
+        order.reverse()  # so that neither program always runs first
+
+    results: Results = {}
+    for (name, metric, who), values in samples.items():
+        metrics = results.setdefault(name, {})
+        pair = metrics.setdefault(metric, {})
+        pair[who] = summary(values)
+    return results
+
+
+def main(bench_class: Any, goals: Goals, doc: str | None) -> None:
+    """Runs each method bench_x of bench_class on both programs, and prints the table.
+
+    bench_class(load program, scratch).run(x, program) returns Metrics or Series."""
+    names = [name.removeprefix("bench_") for name in vars(bench_class) if name.startswith("bench_")]
     args = arguments(doc)
-    chosen = [n for n in names if not args.names or any(part in n for part in args.names)]
     if args.list:
         print("\n".join(names))
         return
+    if args.names:
+        names = [name for name in names if any(part in name for part in args.names)]
+
     programs = {
         "etcd": str(pathlib.Path(args.real).absolute()),
         "ours": str(pathlib.Path(args.etcd).absolute()),
     }
-    raw: dict[str, dict[str, dict[str, list[float]]]] = {}
     with tempfile.TemporaryDirectory(prefix="bench.") as scratch:
         bench = bench_class(str(pathlib.Path(args.load).absolute()), scratch)
-        for r in range(args.rounds):
-            for name in chosen:
-                for who in sorted(programs, reverse=bool(r % 2)):
-                    print(f"round {r + 1}: {name}: {who}", file=sys.stderr)
-                    try:
-                        measured = bench.run(name, programs[who])
-                    except Overloaded as e:
-                        print(f"no figures of this one: {e}", file=sys.stderr)
-                        continue
-                    for metric, value in measured.items():
-                        values = value if isinstance(value, list) else [value]
-                        raw.setdefault(name, {}).setdefault(metric, {}).setdefault(who, []).extend(
-                            values
-                        )
-    results = {
-        n: {m: {who: summary(v) for who, v in p.items()} for m, p in ms.items()}
-        for n, ms in raw.items()
-    }
+        results = run_rounds(bench, names, programs, args.rounds)
+
     table(results, goals)
     if args.json:
         pathlib.Path(args.json).write_text(json.dumps(results, indent=1) + "\n", encoding="utf-8")

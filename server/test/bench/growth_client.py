@@ -20,7 +20,7 @@ PREFIX_BYTES = 5  # before each gRPC message
 
 
 def framed(method: str, requests: Iterable[Message]) -> bytes:
-    kind = METHODS[method][1]
+    _, kind, _ = METHODS[method]
     return b"".join(h2.message(encode(kind, request)) for request in requests)
 
 
@@ -48,7 +48,8 @@ class Call:
 
     def receive(self) -> Message:
         _, size = struct.unpack(">BI", self.read(PREFIX_BYTES))
-        return decode(METHODS[self.method][2], self.read(size), as_json=True)
+        _, _, kind = METHODS[self.method]
+        return decode(kind, self.read(size), as_json=True)
 
     def status(self) -> str:
         """Waits for the end of the call."""
@@ -65,7 +66,8 @@ class Client:
 
     def replay(self, method: str, requests: Iterable[Message], clients: int = 64) -> None:
         """Sends the requests by build/load. All must succeed."""
-        argv = [self.load, f"--path={METHODS[method][0]}", f"--clients={clients}"]
+        path, _, _ = METHODS[method]
+        argv = [self.load, f"--path={path}", f"--clients={clients}"]
         if self.token:
             argv.append(f"--token={self.token}")
         argv += ["--connections=1", "replay", self.server.address]
@@ -76,7 +78,8 @@ class Client:
         requests = [] if request is None else [request]
         headers = [("token", self.token)] if self.token else []
         body = framed(method, requests)
-        number = self.connection.open(METHODS[method][0], body, end=bool(requests), extra=headers)
+        path, _, _ = METHODS[method]
+        number = self.connection.open(path, body, end=bool(requests), extra=headers)
         return Call(self.connection, method, number)
 
     def call(self, method: str, **request: Any) -> Message:

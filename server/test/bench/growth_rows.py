@@ -2,15 +2,16 @@
 """The server's rows of bench_growth.py. The work in each is proportional to n: either n small
 calls on a state of size n, or a fixed number of calls that each cover the whole state."""
 
+import dataclasses
 from collections.abc import Sequence
-from typing import NamedTuple
 
 import growth_steps as steps
 from growth_client import Message
 from growth_steps import ALL, LOCK, VALUE, Step, b64, each, in_turn, key, name, number, once, times
 
 
-class Row(NamedTuple):
+@dataclasses.dataclass(frozen=True)
+class Row:
     name: str  # "METHOD, METHOD: job"
     setup: Sequence[Step]  # not measured
     job: Step
@@ -19,7 +20,7 @@ class Row(NamedTuple):
 
 
 def revision(i: int) -> int:
-    """Of the put with this number. A new server is at revision 2."""
+    """The revision of put number i. A new server is at revision 2."""
     return i + 3
 
 
@@ -69,10 +70,10 @@ KV_ROWS = [
         [KEYS],
         times(10, "Range", sort_target="MOD", sort_order="DESCEND", **ALL),
     ),
-    Row("Range: n counts of n keys", [KEYS], each("Range", count_only=True, **ALL), 500),
+    Row("Range: n counts of n keys", [KEYS], each("Range", count_only=True, **ALL), n=500),
     Row("Range: n keys in pages", [KEYS], steps.list_in_pages("NONE")),
-    Row("Range: n keys in pages, ASCEND by key", [KEYS], steps.list_in_pages("ASCEND"), 1000),
-    Row("Range: n keys in pages, DESCEND by key", [KEYS], steps.list_in_pages("DESCEND"), 1000),
+    Row("Range: n keys in pages, ASCEND by key", [KEYS], steps.list_in_pages("ASCEND"), n=1000),
+    Row("Range: n keys in pages, DESCEND by key", [KEYS], steps.list_in_pages("DESCEND"), n=1000),
     Row("RangeStream: all n keys", [KEYS], steps.download("RangeStream", **ALL)),
     Row("DeleteRange: each of n keys", [KEYS], each("DeleteRange", key=key)),
     Row("DeleteRange: all n keys", [KEYS], DELETE_ALL),
@@ -81,7 +82,7 @@ KV_ROWS = [
         "Txn: one with n compares and n puts",
         [KEYS],
         once("Txn", compare=compares, success=puts),
-        1000,
+        n=1000,
     ),
     Row("Txn: one with n deletes", [KEYS], once("Txn", success=deletes)),
     Row("Txn: one with n nested transactions", [], once("Txn", success=nested_puts)),
@@ -124,33 +125,33 @@ WATCH_ROWS = [
         "Watch: each of n watchers catches up on one of n keys",
         [KEYS, STREAM],
         steps.watch("events", key=key, start_revision=1),
-        1000,
+        n=1000,
     ),
     Row(
         "Watch: n watchers of one key catch up on ten versions",
         [times(10, "Put", key=key(0)), STREAM],
         steps.watch("events", key=key(0), start_revision=1),
-        1000,
+        n=1000,
     ),
-    Row("Watch: n watchers resume at n revisions", [KEYS, STREAM], steps.resume_watchers, 1000),
+    Row("Watch: n watchers resume at n revisions", [KEYS, STREAM], steps.resume_watchers, n=1000),
     Row(
         "Watch: n progress requests for n watchers",
         [STREAM, WATCHERS],
         steps.exchange("header", progress_request={}),
-        1000,
+        n=1000,
     ),
     Row(
         "Watch: open and close n streams",
         [],
         in_turn(steps.watch_in_own_streams, steps.cancel_all),
-        1000,
+        n=1000,
     ),
     Row(
         "Watch: a progress notification in each of n streams",
         [],
         in_turn(steps.watch_in_own_streams, steps.receive_from_all),
-        1000,
-        ["--watch-progress-notify-interval=3s"],
+        n=1000,
+        flags=["--watch-progress-notify-interval=3s"],
     ),
 ]
 
@@ -165,7 +166,7 @@ LEASE_ROWS = [
         "LeaseGrant: n leases that expire",
         [],
         in_turn(each("LeaseGrant", TTL=2), steps.wait_for_expiry),
-        500,
+        n=500,
     ),
     Row("LeaseKeepAlive: each of n leases", [LEASES, KEEP_ALIVE], steps.exchange("TTL", ID=number)),
     Row("LeaseLeases: all n leases", [LEASES], times(10, "LeaseLeases")),
@@ -206,67 +207,74 @@ STAFF_PERMISSIONS = each("RoleGrantPermission", name="staff", perm=permission)
 TOKENS = each("Authenticate", name="alice", password="secret")
 
 AUTH_ROWS = [
-    Row("UserAdd: n users", [], USERS, 1000),
-    Row("UserGet: each of n users", [USERS], each("UserGet", name=name), 1000),
-    Row("UserList: all n users", [USERS], times(10, "UserList"), 1000),
+    Row("UserAdd: n users", [], USERS, n=1000),
+    Row("UserGet: each of n users", [USERS], each("UserGet", name=name), n=1000),
+    Row("UserList: all n users", [USERS], times(10, "UserList"), n=1000),
     Row(
         "UserChangePassword: each of n users",
         [USERS],
         each("UserChangePassword", name=name, password="secret"),
-        100,
+        n=100,
     ),
-    Row("UserDelete: each of n users", [USERS], each("UserDelete", name=name), 1000),
+    Row("UserDelete: each of n users", [USERS], each("UserDelete", name=name), n=1000),
     Row(
         "UserDelete: each of n users, beside n tokens",
         [USERS, ALICE, AUTH, TOKENS, steps.log_in("root")],
         each("UserDelete", name=name),
-        300,
+        n=300,
     ),
-    Row("UserGrantRole: n users get a role each", [ROLES, OWN_PERMISSIONS, USERS], OWN_ROLES, 500),
-    Row("UserGrantRole: n users get the same role", [USERS, ALICE, ALLOW_ALL], STAFF, 500),
+    Row(
+        "UserGrantRole: n users get a role each", [ROLES, OWN_PERMISSIONS, USERS], OWN_ROLES, n=500
+    ),
+    Row("UserGrantRole: n users get the same role", [USERS, ALICE, ALLOW_ALL], STAFF, n=500),
     Row(
         "UserGrantRole: one user gets n roles",
         [ROLES, ALICE],
         each("UserGrantRole", user="alice", role=name),
-        200,
+        n=200,
     ),
     Row(
         "UserRevokeRole: n users lose a role each",
         TENANTS,
         each("UserRevokeRole", name=name, role=name),
-        500,
+        n=500,
     ),
-    Row("RoleAdd: n roles, beside n users", [USERS], ROLES, 1000),
-    Row("RoleGet: each of n roles", [ROLES], each("RoleGet", role=name), 1000),
-    Row("RoleList: all n roles", [ROLES], times(10, "RoleList"), 1000),
-    Row("RoleDelete: n roles of a user each", TENANTS, each("RoleDelete", role=name), 500),
+    Row("RoleAdd: n roles, beside n users", [USERS], ROLES, n=1000),
+    Row("RoleGet: each of n roles", [ROLES], each("RoleGet", role=name), n=1000),
+    Row("RoleList: all n roles", [ROLES], times(10, "RoleList"), n=1000),
+    Row("RoleDelete: n roles of a user each", TENANTS, each("RoleDelete", role=name), n=500),
     Row("RoleDelete: a role of n users", [USERS, ALICE, STAFF], once("RoleDelete", role="staff")),
     Row(
         "RoleGrantPermission: n roles of a user each",
         [ROLES, USERS, OWN_ROLES],
         OWN_PERMISSIONS,
-        500,
+        n=500,
     ),
-    Row("RoleGrantPermission: one role gets n permissions", [ALICE], STAFF_PERMISSIONS, 200),
+    Row("RoleGrantPermission: one role gets n permissions", [ALICE], STAFF_PERMISSIONS, n=200),
     Row(
         "RoleRevokePermission: n roles of a user each",
         TENANTS,
         each("RoleRevokePermission", role=name, key=key),
-        500,
+        n=500,
     ),
-    Row("Authenticate: n tokens", [ALICE, AUTH], TOKENS, 100),
-    Row("AuthEnable, AuthDisable: beside n users", [USERS, ROOT_USER], steps.switch_auth, 1000),
-    Row("AuthStatus: n times, beside n users", [USERS], each("AuthStatus"), 1000),
-    Row("Put: n keys, beside n tokens", [ALICE, ALLOW_ALL, AS_ALICE, TOKENS], KEYS, 200),
+    Row("Authenticate: n tokens", [ALICE, AUTH], TOKENS, n=100),
+    Row("AuthEnable, AuthDisable: beside n users", [USERS, ROOT_USER], steps.switch_auth, n=1000),
+    Row("AuthStatus: n times, beside n users", [USERS], each("AuthStatus"), n=1000),
+    Row("Put: n keys, beside n tokens", [ALICE, ALLOW_ALL, AS_ALICE, TOKENS], KEYS, n=200),
     Row(
-        "Put: n keys, by a user with n permissions", [ALICE, STAFF_PERMISSIONS, AS_ALICE], KEYS, 200
+        "Put: n keys, by a user with n permissions",
+        [ALICE, STAFF_PERMISSIONS, AS_ALICE],
+        KEYS,
+        n=200,
     ),
-    Row("Put: n keys of a lease, by a user", [LEASE, ALICE, ALLOW_ALL, AS_ALICE], LEASE_KEYS, 500),
+    Row(
+        "Put: n keys of a lease, by a user", [LEASE, ALICE, ALLOW_ALL, AS_ALICE], LEASE_KEYS, n=500
+    ),
     Row(
         "LeaseKeepAlive: n times, a lease of n keys, by a user",
         [LEASE, LEASE_KEYS, ALICE, ALLOW_ALL, AS_ALICE, KEEP_ALIVE],
         steps.exchange("TTL", ID=1),
-        500,
+        n=500,
     ),
 ]
 
@@ -274,46 +282,48 @@ WAITERS = in_turn(steps.begin_each("Lock", name=LOCK, lease=number), steps.wait_
 CANDIDATES = in_turn(steps.begin_each("Campaign", name=LOCK, lease=number), steps.wait_for_keys)
 
 LOCK_ROWS = [
-    Row("Lock: n locks", [LEASES], each("Lock", name=key, lease=number), 1000),
+    Row("Lock: n locks", [LEASES], each("Lock", name=key, lease=number), n=1000),
     Row(
         "Lock, Unlock: n waiters for one lock",
         [LEASES],
         in_turn(WAITERS, steps.release_each("Unlock", "key")),
-        400,
+        n=400,
     ),
-    Row("Lock: n waiters give up", [LEASES, WAITERS], steps.cancel_all, 100),
+    Row("Lock: n waiters give up", [LEASES, WAITERS], steps.cancel_all, n=100),
     Row(
         "Campaign, Resign: n waiters in one election",
         [LEASES],
         in_turn(CANDIDATES, steps.release_each("Resign", "leader")),
-        400,
+        n=400,
     ),
-    Row("Leader: n times, beside n waiters", [LEASES, CANDIDATES], each("Leader", name=LOCK), 100),
-    Row("Proclaim: n times, beside n waiters", [LEASES, CANDIDATES], steps.proclaim, 100),
+    Row(
+        "Leader: n times, beside n waiters", [LEASES, CANDIDATES], each("Leader", name=LOCK), n=100
+    ),
+    Row("Proclaim: n times, beside n waiters", [LEASES, CANDIDATES], steps.proclaim, n=100),
     Row(
         "Observe: n observers of one election",
         [LEASE, once("Campaign", name=LOCK, lease=1)],
         in_turn(steps.begin_each("Observe", name=LOCK), steps.receive_from_all),
-        200,
+        n=200,
     ),
 ]
 
 MAINTENANCE_ROWS = [
-    Row("Status: n times, beside n keys", [KEYS], each("Status"), 1000),
-    Row("Alarm: n times, beside n keys", [KEYS], each("Alarm"), 1000),
+    Row("Status: n times, beside n keys", [KEYS], each("Status"), n=1000),
+    Row("Alarm: n times, beside n keys", [KEYS], each("Alarm"), n=1000),
     Row("Hash: n keys", [KEYS], times(10, "Hash")),
     Row("HashKV: n keys", [KEYS], times(10, "HashKV")),
     Row("Snapshot: n keys", [KEYS], steps.download("Snapshot")),
     Row("Defragment: n keys", [KEYS], once("Defragment")),
-    Row("MoveLeader: n times, to the leader itself", [], steps.move_leader, 1000),
-    Row("Downgrade: n validations", [], steps.validate_downgrade, 1000),
-    Row("MemberList: n times", [], each("MemberList"), 1000),
+    Row("MoveLeader: n times, to the leader itself", [], steps.move_leader, n=1000),
+    Row("Downgrade: n validations", [], steps.validate_downgrade, n=1000),
+    Row("MemberList: n times", [], each("MemberList"), n=1000),
     Row(
         "MemberAdd, MemberPromote, MemberUpdate, MemberRemove: n learners",
         [],
         steps.change_members,
-        10,
-        ["--strict-reconfig-check=false"],
+        n=10,
+        flags=["--strict-reconfig-check=false"],
     ),
 ]
 

@@ -19,7 +19,8 @@ def b64(text: str) -> str:
 
 def name(i: int) -> str:
     """Different for each i, and in scattered order."""
-    return f"k{i * 2654435761 % 2**32:08x}"
+    hashed = i * 2654435761 % 2**32  # Knuth's multiplicative hash
+    return f"k{hashed:08x}"
 
 
 def key(i: int) -> str:
@@ -87,7 +88,8 @@ def change_members(client: Client, n: int) -> None:
         port = reserved.getsockname()[1]
         for i in range(n):
             # The URL determines the member's ID, so each has another spelling of the port.
-            urls = [f"http://127.0.0.1:{'0' * i}{port}"]
+            zeros = "0" * i
+            urls = [f"http://127.0.0.1:{zeros}{port}"]
             member = client.call("MemberAdd", peerURLs=urls, isLearner=True)["member"]["ID"]
             client.begin("MemberPromote", {"ID": member}).status()
             client.call("MemberUpdate", ID=member, peerURLs=urls)
@@ -95,12 +97,16 @@ def change_members(client: Client, n: int) -> None:
 
 
 def move_leader(client: Client, n: int) -> None:
-    each("MoveLeader", targetID=client.call("Status")["leader"])(client, n)
+    leader = client.call("Status")["leader"]
+    step = each("MoveLeader", targetID=leader)
+    step(client, n)
 
 
 def validate_downgrade(client: Client, n: int) -> None:
     major, minor, _ = client.call("Status")["version"].split(".")
-    each("Downgrade", version=f"{major}.{int(minor) - 1}.0")(client, n)
+    previous = int(minor) - 1
+    step = each("Downgrade", version=f"{major}.{previous}.0")
+    step(client, n)
 
 
 def list_in_pages(order: str) -> Step:
@@ -186,8 +192,10 @@ def watch_history(client: Client, n: int) -> None:
 
 def resume_watchers(client: Client, n: int) -> None:
     """Each watcher starts one revision earlier than the last. None has missed an event."""
-    watch(key=b64("other"), start_revision=lambda i: n - i)(client, n)
-    exchange("header", progress_request={})(client, 1)
+    create_watchers = watch(key=b64("other"), start_revision=lambda i: n - i)
+    request_progress = exchange("header", progress_request={})
+    create_watchers(client, n)
+    request_progress(client, 1)
 
 
 def with_events(cause: Step) -> Step:
@@ -197,7 +205,8 @@ def with_events(cause: Step) -> Step:
         cause(client, n)
         received = 0
         while received < n:
-            received += len(client.calls[0].receive().get("events", []))
+            answer = client.calls[0].receive()
+            received += len(answer.get("events", []))
 
     return step
 
@@ -232,13 +241,18 @@ def begin_each(method: str, **fields: Any) -> Step:
     return step
 
 
+def call_of(client: Client, waiter: Message) -> Call:
+    """The call that created a waiter's key. Call i has the lease i + 1."""
+    return client.calls[int(waiter["lease"]) - 1]
+
+
 def release_each(method: str, field: str) -> Step:
     """Each waiter releases the lock or the leadership as soon as it has it."""
 
     def step(client: Client, n: int) -> None:
         queue = client.call("Range", sort_target="CREATE", sort_order="ASCEND", **ALL)["kvs"]
         for waiter in queue:
-            answer = client.calls[int(waiter["lease"]) - 1].receive()
+            answer = call_of(client, waiter).receive()
             client.call(method, **{field: answer[field]})
 
     return step
@@ -246,5 +260,6 @@ def release_each(method: str, field: str) -> Step:
 
 def proclaim(client: Client, n: int) -> None:
     first = client.call("Leader", name=LOCK)["kv"]
-    leader = client.calls[int(first["lease"]) - 1].receive()["leader"]
-    each("Proclaim", leader=leader, value=key)(client, n)
+    leader = call_of(client, first).receive()["leader"]
+    step = each("Proclaim", leader=leader, value=key)
+    step(client, n)

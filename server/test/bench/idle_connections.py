@@ -1,15 +1,14 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What a connection costs that does nothing: memory of bin/etcd beside a real etcd's.
+"""The memory that an idle connection takes in bin/etcd, and in a real etcd.
 
     server/test/bench/idle_connections.py [--etcd FILE] [--real FILE] [--count N] [KIND...]
 
-Each kind is measured on a server of its own, which has answered one such connection before: what
---count more add to its memory, divided by their number. Each of them is asked once more at the end.
+Each kind gets a new server, which first answers one such connection. The result is the memory that
+--count more connections add, divided by their number. At the end, each connection must still work.
 """
 
 import argparse
-import collections
 import pathlib
 import resource
 import socket
@@ -34,7 +33,7 @@ def dial(port: int, context: Context) -> socket.socket:
 
 
 class Tcp:
-    """Has said nothing yet."""
+    """A connection that has sent nothing yet."""
 
     def __init__(self, port: int, context: Context):
         self.sock = dial(port, context)
@@ -45,7 +44,7 @@ class Tcp:
 
 
 class Http1(Tcp):
-    """Has been answered once, and may ask again."""
+    """A keep-alive connection after its first request."""
 
     def __init__(self, port: int, context: Context):
         super().__init__(port, context)
@@ -60,7 +59,8 @@ class Http2:
         self.ask()
 
     def ask(self) -> None:
-        assert self.conn.call(RANGE, field(1, "k")).result[0] == "0"
+        status, _ = self.conn.call(RANGE, field(1, "k")).result
+        assert status == "0"
 
 
 class Watch(Http2):
@@ -88,7 +88,9 @@ class TlsServer(grpc_test.TlsServer):
 
 def memory(pid: int) -> int:
     status = pathlib.Path(f"/proc/{pid}/status").read_text(encoding="ascii")
-    return int(status.split("RssAnon:")[1].split()[0]) * 1024
+    _, _, rest = status.partition("RssAnon:")
+    kibibytes = int(rest.split()[0])
+    return kibibytes * 1024
 
 
 def measure(program: str, kind: str, authority: grpc_test.Authority, count: int) -> float:
@@ -97,20 +99,25 @@ def measure(program: str, kind: str, authority: grpc_test.Authority, count: int)
     context = ssl.create_default_context(cafile=authority.ca) if tls else None
     if context and name in ("http2", "watch"):
         context.set_alpn_protocols(["h2"])
-    with TlsServer(program, authority.give("server", "server")) if tls else Server(program) as s:
-        before = [KINDS[name](s.port, context)]
+
+    connect = KINDS[name]
+    server = TlsServer(program, authority.give("server", "server")) if tls else Server(program)
+    with server:
+        first = connect(server.port, context)
         time.sleep(1)
-        begin = memory(s.proc.pid)
-        idle = [KINDS[name](s.port, context) for _ in range(count)]
+        before = memory(server.proc.pid)
+
+        idle = [connect(server.port, context) for _ in range(count)]
         time.sleep(1)
-        cost = (memory(s.proc.pid) - begin) / count
-        for c in before + idle:
-            c.ask()
+        cost = (memory(server.proc.pid) - before) / count
+
+        for connection in [first, *idle]:
+            connection.ask()
         return cost
 
 
 def main() -> None:
-    kinds = [name + tls for tls in ("", "+tls") for name in KINDS]
+    kinds = list(KINDS) + [f"{name}+tls" for name in KINDS]
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
@@ -119,17 +126,16 @@ def main() -> None:
     parser.add_argument("--count", type=int, default=10000)
     parser.add_argument("kinds", nargs="*", metavar="KIND", help=" ".join(kinds))
     args = parser.parse_args()
-    hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+
+    _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (min(hard, args.count + 1000), hard))
-    costs: dict[str, dict[str, float]] = collections.defaultdict(dict)
+
     print(f"{args.count} connections, KiB of memory for each\n{'':12} {'etcd':>8} {'bin/etcd':>8}")
     with grpc_test.Authority() as authority:
         for kind in args.kinds or kinds:
-            for program in (args.real, args.etcd):
-                costs[kind][program] = measure(program, kind, authority, args.count) / 1024
-            print(
-                f"{kind:12} {costs[kind][args.real]:8.1f} {costs[kind][args.etcd]:8.1f}", flush=True
-            )
+            real = measure(args.real, kind, authority, args.count) / 1024
+            ours = measure(args.etcd, kind, authority, args.count) / 1024
+            print(f"{kind:12} {real:8.1f} {ours:8.1f}", flush=True)
 
 
 if __name__ == "__main__":

@@ -1,219 +1,209 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Who leads, what members say of themselves and of each other, and alarms."""
+"""Leadership, the status and the metrics of members, and alarms."""
 
 import json
+import math
 import subprocess
 import tempfile
 import threading
-from typing import Any, Dict
+from typing import Any
 
-from clusters.members import BIN, Cluster, Member
+from clusters.members import BIN, Cluster, Member, until_each
 from clusters.watching import Watch
 from testlib import b64, equal, until
 
 
-def check_all_name_one_leader(c: Cluster) -> None:
-    leader = c.leader()
-    until(lambda: len({m.status()["raftTerm"] for m in c.members}) == 1, "terms differ")
-    equal(c.kinds[0], leader.kind)
+def check_all_name_one_leader(cluster: Cluster) -> None:
+    leader = cluster.leader()
+
+    def terms() -> set[str]:
+        return {member.status()["raftTerm"] for member in cluster.members}
+
+    until(lambda: len(terms()) == 1, "terms differ")
+    equal(cluster.kinds[0], leader.kind)
 
 
-def check_members_are_listed_alike(c: Cluster) -> None:
-    want = sorted((m.name, [m.peer], [m.client]) for m in c.members)
-    for m in c.members:
-        listed = m.call("cluster/member/list")["members"]
-        equal(want, sorted((one["name"], one["peerURLs"], one["clientURLs"]) for one in listed))
-
-
-def check_version_of_the_cluster(c: Cluster) -> None:
-    """It is the lowest of its members'."""
-    oldest = min(c.kinds)
-    want = {"ours": "3.6.0"}.get(oldest, oldest + ".0")
-    for m in c.members:
-        until(
-            lambda m=m: json.loads(m.http("/version")[1])["etcdcluster"] == want,
-            "%r has another version" % m,
+def check_members_are_listed_alike(cluster: Cluster) -> None:
+    want = sorted((member.name, [member.peer], [member.client]) for member in cluster.members)
+    for member in cluster.members:
+        listed = member.member_list()
+        equal(
+            want,
+            sorted((entry["name"], entry["peerURLs"], entry["clientURLs"]) for entry in listed),
         )
 
 
-def check_all_are_healthy(c: Cluster) -> None:
-    for m in c.members:
-        until(lambda m=m: m.http("/health")[0] == 200, "%r is not" % m)
+def check_version_of_the_cluster(cluster: Cluster) -> None:
+    """The cluster has the version of its oldest member."""
+
+    def version_at(member: Member) -> str:
+        _, body = member.http("/version")
+        return json.loads(body)["etcdcluster"]
+
+    oldest = min(cluster.kinds)
+    want = "3.6.0" if oldest == "ours" else f"{oldest}.0"
+    until_each(cluster.members, lambda member: version_at(member) == want, "has another version")
 
 
-def check_metrics_know_who_leads(c: Cluster) -> None:
-    def counted(m: Member) -> Dict[str, float]:
-        lines = m.http("/metrics")[1].split("\n")
-        return {
-            name: float(value)
-            for name, _, value in (line.partition(" ") for line in lines)
-            if name in ("etcd_server_has_leader", "etcd_server_is_leader")
-        }
-
-    until(
-        lambda: [counted(m).get("etcd_server_has_leader") for m in c.members] == [1, 1, 1],
-        "not all have one",
-    )
-    until(lambda: sum(counted(m)["etcd_server_is_leader"] for m in c.members) == 1, "not one leads")
+def check_all_are_healthy(cluster: Cluster) -> None:
+    until_each(cluster.members, lambda member: member.http("/health")[0] == 200, "is not healthy")
 
 
-def check_lead_goes_round(c: Cluster) -> None:
-    for m in c.members:
-        c.make_lead(m)
-        for asked in c.members:
-            asked.put("led-by", m.name)
-            equal(m.name, asked.get("led-by"))
+def metric(member: Member, name: str) -> float:
+    """Returns: NaN if the member lacks the metric."""
+    _, body = member.http("/metrics")
+    for line in body.splitlines():
+        found, _, value = line.partition(" ")
+        if found == name:
+            return float(value)
+    return math.nan
 
 
-def check_lead_goes_only_where_it_can(c: Cluster) -> None:
-    follower = c.followers()[0]
-    equal(
-        "etcdserver: not leader",
-        follower.refuses("maintenance/transfer-leadership", targetID=follower.id),
-    )
-    leader = c.leader()
-    equal(
-        "etcdserver: bad leader transferee",
-        leader.refuses("maintenance/transfer-leadership", targetID="5"),
-    )
+def check_metrics_know_who_leads(cluster: Cluster) -> None:
+    def values(name: str) -> list[float]:
+        return [metric(member, name) for member in cluster.members]
+
+    until(lambda: values("etcd_server_has_leader") == [1, 1, 1], "a member has no leader")
+    until(lambda: sum(values("etcd_server_is_leader")) == 1, "not exactly one member leads")
 
 
-def check_nothing_is_lost_while_the_lead_moves(c: Cluster) -> None:
-    acked = {m.name: 0 for m in c.members}
+def check_lead_goes_round(cluster: Cluster) -> None:
+    for member in cluster.members:
+        cluster.make_lead(member)
+        for asked in cluster.members:
+            asked.put("led-by", member.name)
+            equal(member.name, asked.get("led-by"))
+
+
+def check_lead_goes_only_where_it_can(cluster: Cluster) -> None:
+    follower = cluster.followers()[0]
+    refusal = follower.refuses("maintenance/transfer-leadership", targetID=follower.id)
+    equal("etcdserver: not leader", refusal)
+    leader = cluster.leader()
+    refusal = leader.refuses("maintenance/transfer-leadership", targetID="5")
+    equal("etcdserver: bad leader transferee", refusal)
+
+
+def check_nothing_is_lost_while_the_lead_moves(cluster: Cluster) -> None:
+    acked = {member.name: 0 for member in cluster.members}
     ends = threading.Event()
 
-    def write(m: Member) -> None:
+    def write(member: Member) -> None:
         while not ends.is_set():
-            m.put("moving/" + m.name, str(acked[m.name] + 1))
-            acked[m.name] += 1
+            member.put("moving/" + member.name, str(acked[member.name] + 1))
+            acked[member.name] += 1
 
-    threads = [threading.Thread(target=write, args=(m,)) for m in c.members]
-    for t in threads:
-        t.start()
+    def wait_for_writes() -> None:
+        goals = {name: count + 3 for name, count in acked.items()}
+        until(lambda: all(acked[name] >= goal for name, goal in goals.items()), "writes hang")
+
+    threads = [threading.Thread(target=write, args=(member,)) for member in cluster.members]
+    for thread in threads:
+        thread.start()
     try:
-        for m in c.members * 2:
-            c.make_lead(m)
-            goal = {name: n + 3 for name, n in acked.items()}
-            until(
-                lambda goal=goal: all(acked[name] >= n for name, n in goal.items()), "writes hang"
-            )
+        for member in cluster.members * 2:
+            cluster.make_lead(member)
+            wait_for_writes()
     finally:
         ends.set()
-        for t in threads:
-            t.join()
-    for m in c.members:
-        equal(sorted(("moving/" + name, str(n)) for name, n in acked.items()), m.range("moving/"))
+        for thread in threads:
+            thread.join()
+
+    want = sorted((f"moving/{name}", str(count)) for name, count in acked.items())
+    for member in cluster.members:
+        equal(want, member.range("moving/"))
 
 
-def check_watch_goes_on_while_the_lead_moves(c: Cluster) -> None:
-    watches = [Watch(m, "while", {"Grpc-Metadata-hasleader": "true"}) for m in c.members]
-    for m in c.members:
-        c.make_lead(m)
-        m.put("while", m.name)
-    for w in watches:
-        with w:
-            w.sees("a", "b", "c")
+def check_watch_goes_on_while_the_lead_moves(cluster: Cluster) -> None:
+    watches = [
+        Watch(member, "while", {"Grpc-Metadata-hasleader": "true"}) for member in cluster.members
+    ]
+    for member in cluster.members:
+        cluster.make_lead(member)
+        member.put("while", member.name)
+    for watch in watches:
+        with watch:
+            watch.sees("a", "b", "c")
 
 
-def check_a_full_one_stops_all(c: Cluster) -> None:
-    """The alarm of one member counts at all, until it is taken back."""
-    c.ids()
-    for n, m in enumerate(c.members):
-        other = c.members[n - 1]
-        m.call("maintenance/alarm", action="ACTIVATE", memberID=m.id, alarm="NOSPACE")
-        for asked in c.members:
-            equal(
-                "etcdserver: mvcc: database space exceeded",
-                asked.refuses("kv/put", key=b64("full"), value="eA=="),
-            )
+def check_a_full_one_stops_all(cluster: Cluster) -> None:
+    """The alarm of one member applies to all members, until it is deactivated."""
+    cluster.ids()
+    for n, member in enumerate(cluster.members):
+        other = cluster.members[n - 1]
+        member.call("maintenance/alarm", action="ACTIVATE", memberID=member.id, alarm="NOSPACE")
+        for asked in cluster.members:
+            refusal = asked.refuses("kv/put", key=b64("full"), value=b64("x"))
+            equal("etcdserver: mvcc: database space exceeded", refusal)
             equal(None, asked.get("full"))
             listed = asked.call("maintenance/alarm", action="GET").get("alarms")
-            equal([{"memberID": m.id, "alarm": "NOSPACE"}], listed)
-        other.call("maintenance/alarm", action="DEACTIVATE", memberID=m.id, alarm="NOSPACE")
-        for asked in c.members:
-            asked.put("emptied", m.name)
+            equal([{"memberID": member.id, "alarm": "NOSPACE"}], listed)
+        other.call("maintenance/alarm", action="DEACTIVATE", memberID=member.id, alarm="NOSPACE")
+        for asked in cluster.members:
+            asked.put("emptied", member.name)
 
 
-def check_a_corrupt_one_stops_all(c: Cluster) -> None:
-    c.ids()
-    m = c.members[0]
-    other = c.members[1]
-    m.call("maintenance/alarm", action="ACTIVATE", memberID=m.id, alarm="CORRUPT")
-    for asked in c.members:
-        equal(
-            "etcdserver: corrupt cluster", asked.refuses("kv/put", key=b64("corrupt"), value="eA==")
-        )
-    other.call("maintenance/alarm", action="DEACTIVATE", memberID=m.id, alarm="CORRUPT")
-    for asked in c.members:
+def check_a_corrupt_one_stops_all(cluster: Cluster) -> None:
+    cluster.ids()
+    member = cluster.members[0]
+    other = cluster.members[1]
+    member.call("maintenance/alarm", action="ACTIVATE", memberID=member.id, alarm="CORRUPT")
+    for asked in cluster.members:
+        refusal = asked.refuses("kv/put", key=b64("corrupt"), value=b64("x"))
+        equal("etcdserver: corrupt cluster", refusal)
+    other.call("maintenance/alarm", action="DEACTIVATE", memberID=member.id, alarm="CORRUPT")
+    for asked in cluster.members:
         asked.put("mended", "x")
 
 
-def check_defragmentation_of_each(c: Cluster) -> None:
-    for m in c.members:
-        m.put("defragmented", m.name)
-        m.call("maintenance/defragment")
-        for reader in c.members:
-            equal(m.name, reader.get("defragmented"))
-    c.same()
+def check_defragmentation_of_each(cluster: Cluster) -> None:
+    for member in cluster.members:
+        member.put("defragmented", member.name)
+        member.call("maintenance/defragment")
+        for reader in cluster.members:
+            equal(member.name, reader.get("defragmented"))
+    cluster.same()
 
 
-def check_backup_of_each_has_the_same(c: Cluster) -> None:
-    c.members[0].put("saved", "x")
-    c.same()
+def check_backup_of_each_has_the_same(cluster: Cluster) -> None:
+    cluster.members[0].put("saved", "x")
+    cluster.same()
     statuses = set()
     with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
-        for m in c.members:
-            path = "%s/%s.db" % (folder, m.name)
-            subprocess.run(
-                [BIN + "/etcdctl", "--endpoints", m.client, "snapshot", "save", path],
-                check=True,
-                capture_output=True,
-            )
-            status = json.loads(
-                subprocess.run(
-                    [BIN + "/etcdutl", "snapshot", "status", path, "-w", "json"],
-                    check=True,
-                    capture_output=True,
-                    text=True,
-                ).stdout
-            )
+        for member in cluster.members:
+            path = f"{folder}/{member.name}.db"
+            save = [BIN + "/etcdctl", "--endpoints", member.client, "snapshot", "save", path]
+            subprocess.run(save, check=True, capture_output=True)
+
+            inspect = [BIN + "/etcdutl", "snapshot", "status", path, "-w", "json"]
+            ran = subprocess.run(inspect, check=True, capture_output=True, text=True)
+            status = json.loads(ran.stdout)
             statuses.add((status["revision"], status["totalKey"] > 0))
     equal(1, len(statuses), statuses)
 
 
-def check_etcdctl_asks_all(c: Cluster) -> None:
-    """Each of its commands for clusters finds all members by one of them."""
-    one = ["--endpoints", c.members[1].client]
+def check_etcdctl_asks_all(cluster: Cluster) -> None:
+    """With --cluster, etcdctl finds all members through one of them."""
+    etcdctl = [BIN + "/etcdctl", "--endpoints", cluster.members[1].client]
 
     def run(*args: Any) -> "subprocess.CompletedProcess[str]":
-        return subprocess.run(
-            [BIN + "/etcdctl", *one, *args], capture_output=True, text=True, check=False
-        )
+        return subprocess.run([*etcdctl, *args], capture_output=True, text=True, check=False)
 
-    until(
-        lambda: run("endpoint", "health", "--cluster").returncode == 0,
-        "it finds one that is not healthy",
-    )
+    until(lambda: run("endpoint", "health", "--cluster").returncode == 0, "a member is not healthy")
     status = run("endpoint", "status", "--cluster", "-w", "json")
-    equal(
-        sorted(m.client for m in c.members),
-        sorted(one["Endpoint"] for one in json.loads(status.stdout)),
-    )
+    endpoints = [entry["Endpoint"] for entry in json.loads(status.stdout)]
+    equal(sorted(member.client for member in cluster.members), sorted(endpoints))
 
 
-def check_refusal_is_no_refusal_for_ever(c: Cluster) -> None:
-    """A promotion of who is none leaves the members as they are."""
-    c.ids()
-    before = c.members[0].call("cluster/member/list")["members"]
-    for m in c.members:
-        equal(
-            "etcdserver: can only promote a learner member",
-            m.refuses("cluster/member/promote", ID=m.id),
-        )
-        equal("etcdserver: member not found", m.refuses("cluster/member/promote", ID="77"))
-        equal("etcdserver: member not found", m.refuses("cluster/member/remove", ID="77"))
-        equal(
-            "etcdserver: Peer URLs already exists",
-            m.refuses("cluster/member/add", peerURLs=[c.members[0].peer]),
-        )
-    equal(before, c.members[0].call("cluster/member/list")["members"])
+def check_refusal_is_no_refusal_for_ever(cluster: Cluster) -> None:
+    """A refused change of the membership leaves the member list as it is."""
+    cluster.ids()
+    before = cluster.members[0].member_list()
+    for member in cluster.members:
+        refusal = member.refuses("cluster/member/promote", ID=member.id)
+        equal("etcdserver: can only promote a learner member", refusal)
+        equal("etcdserver: member not found", member.refuses("cluster/member/promote", ID="77"))
+        equal("etcdserver: member not found", member.refuses("cluster/member/remove", ID="77"))
+        refusal = member.refuses("cluster/member/add", peerURLs=[cluster.members[0].peer])
+        equal("etcdserver: Peer URLs already exists", refusal)
+    equal(before, cluster.members[0].member_list())

@@ -1,19 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What stands between members, on loopback: it can be cut, in one direction too, and be slow.
+"""Proxies between members on loopback. They can cut a link, also in one direction, or delay it.
 
-Each member tells the others the address of a proxy. Who connects there says in its first request
-who it is, so that the proxy knows between whom the connection is."""
+Each member advertises the address of its proxy. The first request on a connection has the id of
+the sender, so the proxy knows both ends."""
 
+import contextlib
 import re
 import select
 import socket
 import threading
 import time
-from typing import Any, Callable, List, Set, Tuple, Union
+from typing import Any, Callable, Union
 
 from testlib import free_port
 
-Way = Union[str, Any]  # an end of a connection: a member, or the id that it says it has
+Way = Union[str, Any]  # an end of a connection: a member, or the id in its request
+READ_BYTES = 1 << 16
 DIALER = re.compile(rb"\r\nx-server-from: *([0-9a-f]+)", re.I)
 
 
@@ -22,30 +24,31 @@ class Links:
 
     def __init__(self) -> None:
         self.changed = threading.Condition()
-        # Pairs of ids: what the first one sends does not come to the second.
-        self.cut_ways: Set[Tuple[str, str]] = set()
+        # The ids of the sender and the receiver of each direction that is cut.
+        self.cut_ways: set[tuple[str, str]] = set()
         self.delay = 0.0
         self.closed = False
-        self.sockets: List[socket.socket] = []
+        self.sockets: list[socket.socket] = []
 
     def lead_to(self, member: Any) -> str:
-        """Returns: the URL at which others reach it."""
+        """Starts the member's proxy. Returns: its URL."""
         listener = socket.create_server(("127.0.0.1", free_port()), backlog=64)
         self.sockets.append(listener)
         self.run(self.serve, listener, member)
-        return "http://127.0.0.1:%d" % listener.getsockname()[1]
+        _, port = listener.getsockname()
+        return f"http://127.0.0.1:{port}"
 
     def close(self) -> None:
         with self.changed:
             self.closed = True
             self.changed.notify_all()
-        for s in self.sockets:
-            shut(s)
+        for sock in self.sockets:
+            shut(sock)
 
-    # --- what goes wrong ---
+    # --- faults ---
 
     def cut_way(self, sender: Way, receiver: Way) -> None:
-        """What one sends does not come to the other any more; the other way is free."""
+        """Holds back the data in one direction."""
         with self.changed:
             self.cut_ways.add((name_of(sender), name_of(receiver)))
 
@@ -53,13 +56,13 @@ class Links:
         self.cut_way(one, other)
         self.cut_way(other, one)
 
-    def isolate(self, one: Way, others: List[Any]) -> None:
+    def isolate(self, one: Way, others: list[Any]) -> None:
         for other in others:
             if other is not one:
                 self.cut(one, other)
 
     def mend(self) -> None:
-        """All is well again; what was on its way arrives."""
+        """Ends all faults. Data that was held back arrives."""
         with self.changed:
             self.cut_ways.clear()
             self.delay = 0
@@ -73,7 +76,7 @@ class Links:
     def serve(self, listener: socket.socket, member: Any) -> None:
         while not self.closed:
             try:
-                conn = listener.accept()[0]
+                conn, _ = listener.accept()
             except OSError:
                 return
             self.sockets.append(conn)
@@ -85,52 +88,62 @@ class Links:
             self.changed.wait_for(lambda: self.closed or way not in self.cut_ways)
 
     def connect(self, conn: socket.socket, member: Any) -> None:
-        """Reads the head of the first request, and then begins to pass on. A member dials hundreds
-        of times during a cut. The connections that it has given up are dropped, or they would delay
-        the live ones for long."""
-        head = b""
+        """Finds out who has connected, and then forwards in both directions.
+
+        A member dials hundreds of times during a cut. The connections that it has abandoned are
+        dropped, because they would delay the live ones."""
         try:
-            while b"\r\n\r\n" not in head:
-                data = conn.recv(1 << 16)
-                if not data:
-                    raise OSError
-                head += data
+            head = read_head(conn)
             found = DIALER.search(head)
             dialer = found.group(1).decode() if found else ""
             self.await_way(dialer, member)
             if self.closed or is_given_up(conn):
                 raise OSError
-            onward = socket.create_connection(("127.0.0.1", int(member.listens.rsplit(":", 1)[1])))
+
+            _, _, port = member.listens.rpartition(":")
+            onward = socket.create_connection(("127.0.0.1", int(port)))
             self.sockets.append(onward)
-            for s in (conn, onward):
-                s.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            for sock in (conn, onward):
+                sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         except OSError:
             shut(conn)
             return
+
         self.run(self.pump, onward, conn, member, dialer, b"")
         self.pump(conn, onward, dialer, member, head)
 
     def pump(
         self, source: socket.socket, sink: socket.socket, sender: Way, receiver: Way, data: bytes
     ) -> None:
-        """Passes bytes on, as long as there is a way."""
-        try:
-            data = data or source.recv(1 << 16)
+        """Forwards `data`, and then all that the source sends. Waits while the link is cut."""
+        with contextlib.suppress(OSError):
+            data = data or source.recv(READ_BYTES)
             while data:
                 self.await_way(sender, receiver)
                 if self.delay:
                     time.sleep(self.delay)
                 sink.sendall(data)
-                data = source.recv(1 << 16)
-        except OSError:
-            pass
+                data = source.recv(READ_BYTES)
         shut(source)
         shut(sink)
 
 
+def read_head(conn: socket.socket) -> bytes:
+    """Reads at least the headers of the first request. Raises OSError."""
+    head = b""
+    while b"\r\n\r\n" not in head:
+        data = conn.recv(READ_BYTES)
+        if not data:
+            raise OSError
+        head += data
+    return head
+
+
 def name_of(member: Any) -> str:
-    """Its id as it stands in requests."""
-    return member if isinstance(member, str) else "%x" % int(member.id or 0)
+    """The member's id in hexadecimal, as requests have it."""
+    if isinstance(member, str):
+        return member
+    return format(int(member.id or 0), "x")
 
 
 def is_given_up(conn: socket.socket) -> bool:
@@ -139,9 +152,7 @@ def is_given_up(conn: socket.socket) -> bool:
     return bool(poller.poll(0))
 
 
-def shut(s: socket.socket) -> None:
-    try:
-        s.shutdown(socket.SHUT_RDWR)
-    except OSError:
-        pass
-    s.close()
+def shut(sock: socket.socket) -> None:
+    with contextlib.suppress(OSError):
+        sock.shutdown(socket.SHUT_RDWR)
+    sock.close()

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Clusters whose members are ours, or real etcds, or both, and how tests talk to them."""
 
+import base64
 import contextlib
+import functools
 import http.client
 import json
 import os
@@ -11,22 +13,22 @@ import signal
 import subprocess
 import tempfile
 import time
-from typing import Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
+from typing import Any, Callable, Sequence
 
 import releases
 import testlib
 from clusters.links import Links
 from testlib import BIN, OURS, PATIENCE, b64, free_port, until
 
-Headers = Dict[str, str]
+Headers = dict[str, str]
 
-# The programs that a member may be, by what tests call them.
+# The program of each kind of member.
 PROGRAMS = {
     "ours": OURS,
     **{minor: path for minor, path in releases.by_minor().items() if minor in ("3.4", "3.5")},
 }
 
-# An election takes no long time, and none begins since a busy machine was slow for a moment.
+# Elections are quick, but a short stall of a busy machine does not cause one.
 TICKS = ("--heartbeat-interval=50", "--election-timeout=1000", "--bcrypt-cost=4")
 # Logs are cut soon, so that few entries are enough for a snapshot. etcd 3.4 always keeps 5000.
 SHORT_LOGS = {
@@ -34,82 +36,81 @@ SHORT_LOGS = {
     "3.4": ("--snapshot-count=100",),
     "3.5": ("--snapshot-count=100", "--experimental-snapshot-catchup-entries=50"),
 }
-# so many entries, and the log has the first no more
+# A member that misses this many entries needs a snapshot, by the kind of the leader.
 BEHIND = {"ours": 1300, "3.4": 5300, "3.5": 300}
 
 LOAD = os.path.join(testlib.ROOT, "build", "load")
 
-# What members answer while there is no leader, or another one: it is asked again.
+# A request is retried after these errors, which occur while the leader changes.
 PASSING = re.compile(
-    r"request timed out|no leader|leader changed|deadline exceeded|too many requests|proposal dropped"
-    r"|server stopped|unhealthy cluster|transport is closing|connection refused|connection error"
+    r"request timed out|no leader|leader changed|deadline exceeded|too many requests"
+    r"|proposal dropped|server stopped|unhealthy cluster|transport is closing"
+    r"|connection refused|connection error"
 )
-
+# A retry gets one of these errors if the first attempt took effect.
 DONE = re.compile("already exists|not found|not granted|lease is already|not enabled")
+INSTALLED_SNAPSHOT = re.compile(
+    "took up the leader's snapshot|applied snapshot|applied incoming Raft snapshot"
+)
+COMPACTED = "etcdserver: mvcc: required revision has been compacted"
 
 
 class Refused(Exception):
-    """An answer that is an error, and stays one."""
+    """The server answered with an error."""
+
+
+def is_permanent(error: Exception) -> bool:
+    return isinstance(error, Refused) and not PASSING.search(str(error))
 
 
 class Member:
-    """One process of a cluster, or its data between two of them."""
+    """A member's addresses, its data directory and its current process."""
 
     def __init__(self, cluster: "Cluster", name: str, kind: str) -> None:
         self.cluster = cluster
         self.name = name
         self.kind = kind
-        self.dir = os.path.join(cluster.dir, "%s-%d" % (name, free_port()))
-        self.client = "http://127.0.0.1:%d" % free_port()
-        self.peer = self.listens = "%s://127.0.0.1:%d" % (cluster.scheme, free_port())
-        self.flags: List[str] = []
+        self.dir = os.path.join(cluster.dir, f"{name}-{free_port()}")
+        self.client = f"http://127.0.0.1:{free_port()}"
+        self.listens = f"{cluster.scheme}://127.0.0.1:{free_port()}"
+        self.peer = self.listens  # the advertised URL, which may become that of a proxy
+        self.flags: list[str] = []
         self.proc: Any = None
         self.id: Any = None  # known when it has answered
         self.paused = False
 
     def __repr__(self) -> str:
-        return "%s (%s)" % (self.name, self.kind)
+        return f"{self.name} ({self.kind})"
+
+    @property
+    def address(self) -> str:
+        """The host and the port for clients."""
+        return self.client.split("/")[2]
 
     # --- the process ---
 
     def start(
-        self, state: str = "new", others: Sequence["Member"] = (), kind: Optional[str] = None
+        self, state: str = "new", others: Sequence["Member"] = (), kind: str | None = None
     ) -> None:
-        """Starts it; a data directory that is there knows the cluster already."""
+        """`state` and `others` matter only if the member has no data directory yet."""
         self.kind = kind or self.kind
-        everybody = {m.name: m.peer for m in [*others, self]}
+        everybody = {member.name: member.peer for member in [*others, self]}
+        initial_cluster = ",".join(f"{name}={url}" for name, url in sorted(everybody.items()))
+
+        command = [PROGRAMS[self.kind], "--name", self.name, "--data-dir", self.dir]
+        command += ["--logger", "zap"]
+        command += ["--listen-peer-urls", self.listens, "--initial-advertise-peer-urls", self.peer]
+        command += ["--listen-client-urls", self.client, "--advertise-client-urls", self.client]
+        command += ["--initial-cluster", initial_cluster, "--initial-cluster-state", state]
+        command += ["--initial-cluster-token", self.cluster.token]
+        command += self.cluster.flags
+        command += SHORT_LOGS[self.kind]
+        if self.kind == "ours":
+            command += self.cluster.flags_of_ours
+        command += self.flags
+
         with open(self.dir + ".log", "ab") as log:
-            self.proc = subprocess.Popen(
-                [
-                    PROGRAMS[self.kind],
-                    "--name",
-                    self.name,
-                    "--data-dir",
-                    self.dir,
-                    "--logger",
-                    "zap",
-                    "--listen-peer-urls",
-                    self.listens,
-                    "--initial-advertise-peer-urls",
-                    self.peer,
-                    "--listen-client-urls",
-                    self.client,
-                    "--advertise-client-urls",
-                    self.client,
-                    "--initial-cluster",
-                    ",".join("%s=%s" % p for p in sorted(everybody.items())),
-                    "--initial-cluster-state",
-                    state,
-                    "--initial-cluster-token",
-                    self.cluster.token,
-                    *self.cluster.flags,
-                    *SHORT_LOGS[self.kind],
-                    *(self.cluster.flags_of_ours if self.kind == "ours" else ()),
-                    *self.flags,
-                ],
-                stdout=log,
-                stderr=log,
-            )
+            self.proc = subprocess.Popen(command, stdout=log, stderr=log)
 
     def runs(self) -> bool:
         return self.proc is not None and self.proc.poll() is None
@@ -122,13 +123,13 @@ class Member:
         self.paused = False
 
     def stop(self) -> None:
-        """Ends it in good order."""
+        """Shuts the member down cleanly."""
         self.proc.terminate()
         self.proc.wait(PATIENCE)
 
     def pause(self) -> None:
         self.proc.send_signal(signal.SIGSTOP)
-        os.waitid(os.P_PID, self.proc.pid, os.WSTOPPED)  # it may go on for a moment
+        os.waitid(os.P_PID, self.proc.pid, os.WSTOPPED)  # the signal takes a moment
         self.paused = True
 
     def go_on(self) -> None:
@@ -142,40 +143,33 @@ class Member:
             return f.read()
 
     def snapshots(self) -> int:
-        """How often it has taken up a snapshot of a leader."""
-        return len(
-            re.findall(
-                "took up the leader's snapshot|applied snapshot|applied incoming Raft snapshot",
-                self.log(),
-            )
-        )
+        """The number of snapshots that the member has installed."""
+        return len(INSTALLED_SNAPSHOT.findall(self.log()))
 
-    # --- asking it ---
+    # --- requests ---
 
     def http(
         self,
         path: str,
-        body: Optional[str] = None,
+        body: str | None = None,
         timeout: float = PATIENCE,
-        headers: Optional[Headers] = None,
-    ) -> Tuple[int, str]:
-        """One request, by whom the cluster takes us for unless headers say otherwise. Returns:
-        status, body."""
-        c = http.client.HTTPConnection(self.client.split("/")[2], timeout=timeout)
-        with contextlib.closing(c):
-            c.request(
-                "GET" if body is None else "POST",
-                path,
-                body,
-                self.cluster.who if headers is None else headers,
-            )
-            answer = c.getresponse()
+        headers: Headers | None = None,
+    ) -> tuple[int, str]:
+        """Sends one request, by default with the cluster's token. Returns: status and body."""
+        method = "GET" if body is None else "POST"
+        if headers is None:
+            headers = self.cluster.who
+
+        connection = http.client.HTTPConnection(self.address, timeout=timeout)
+        with contextlib.closing(connection):
+            connection.request(method, path, body, headers)
+            answer = connection.getresponse()
             return answer.status, answer.read().decode()
 
     def ask(
-        self, path: str, timeout: float = PATIENCE, headers: Optional[Headers] = None, **body: Any
+        self, path: str, timeout: float = PATIENCE, headers: Headers | None = None, **body: Any
     ) -> Any:
-        """One call of the API. Returns: the answer; what is wrong ends in an exception."""
+        """Calls the API once, and returns the answer. Raises Refused."""
         status, reply = self.http("/v3/" + path, json.dumps(body), timeout, headers)
         answer = json.loads(reply)
         if status != 200:
@@ -183,73 +177,86 @@ class Member:
         return answer
 
     def call(self, path: str, may_be_done: bool = True, **body: Any) -> Any:
-        """The same, asked again as long as it can't be answered since there's no leader. What was
-        lost may have been done: then it need not be done again, unless the request is expected to
-        be refused."""
+        """Like ask(), but retries after transient errors.
+
+        An attempt without an answer may have taken effect. With may_be_done, an error that shows
+        this counts as a success."""
         end = time.monotonic() + PATIENCE
         repeated = False
         while True:
             try:
                 return self.ask(path, **body)
-            except (OSError, http.client.HTTPException, Refused) as e:
-                if isinstance(e, Refused) and not PASSING.search(str(e)):
-                    if repeated and may_be_done and DONE.search(str(e)):
+            except (OSError, http.client.HTTPException, Refused) as error:
+                if is_permanent(error):
+                    if repeated and may_be_done and DONE.search(str(error)):
                         return {}
                     raise
-                repeated = repeated or not isinstance(e, ConnectionRefusedError)
+                if not isinstance(error, ConnectionRefusedError):
+                    repeated = True
                 if time.monotonic() > end:
-                    raise AssertionError(
-                        "%r does not answer: %s\n%s" % (self, e, self.log()[-3000:])
-                    ) from e
+                    log = self.log()[-3000:]
+                    raise AssertionError(f"{self!r} does not answer: {error}\n{log}") from error
             time.sleep(0.02)
 
     def refuses(self, path: str, **body: Any) -> str:
-        """Returns: the error that it answers, and goes on answering."""
+        """Sends a request that must fail. Returns: the error."""
         try:
             answer = self.call(path, may_be_done=False, **body)
         except Refused as e:
             return str(e)
-        raise AssertionError("%r takes %s %s: %s" % (self, path, body, answer))
+        raise AssertionError(f"{self!r} takes {path} {body}: {answer}")
 
     def put(self, key: str, value: str, **more: Any) -> Any:
         return self.call("kv/put", key=b64(key), value=b64(value), **more)
 
-    def get(self, key: str, **more: Any) -> Optional[str]:
+    def get(self, key: str, **more: Any) -> str | None:
         """The value of a key; None: there is none."""
         kvs = self.range(key, **more)
         return kvs[0][1] if kvs else None
 
-    def range(self, key: str, **more: Any) -> List[Tuple[str, str]]:
-        """The keys that begin with it, if it ends with /, and their values."""
+    def range(self, key: str, **more: Any) -> list[tuple[str, str]]:
+        """Keys and their values. A key that ends with / is a prefix."""
         answer = self.call("kv/range", **span(key), **more)
         return [(text(kv["key"]), text(kv.get("value", ""))) for kv in answer.get("kvs", [])]
 
     def delete(self, key: str) -> int:
-        """Returns: how many there were."""
+        """Returns: the number of deleted keys."""
         return int(self.call("kv/deleterange", **span(key)).get("deleted", 0))
 
     def status(self) -> Any:
         return self.call("maintenance/status")
 
+    def member_list(self) -> list[Any]:
+        return self.call("cluster/member/list")["members"]
+
     def leader_id(self) -> str:
-        """Whom it takes for the leader; "0": nobody."""
+        """The id of the leader that this member knows, or "0"."""
         return self.status().get("leader", "0")
 
     def revision(self) -> int:
-        return int(self.call("kv/range", key=b64("\1"))["header"]["revision"])
+        return revision_of(self.call("kv/range", key=b64("\1")))
+
+
+def until_each(members: Sequence[Member], condition: Callable[[Member], Any], failure: str) -> None:
+    """Waits for a condition at one member after the other."""
+    for member in members:
+        until(functools.partial(condition, member), f"{member!r} {failure}")
+
+
+def revision_of(answer: Any) -> int:
+    return int(answer["header"]["revision"])
 
 
 def text(encoded: str) -> str:
-    return testlib.base64.b64decode(encoded).decode()
+    return base64.b64decode(encoded).decode()
 
 
-def span(key: str) -> Dict[str, Any]:
-    """The fields that name a key, or all that begin with a/."""
-    return (
-        {"key": b64(key), "range_end": b64(key[:-1] + "0")}
-        if key.endswith("/")
-        else {"key": b64(key)}
-    )
+def span(key: str) -> dict[str, Any]:
+    """The fields of a request for a key. A key that ends with / is a prefix."""
+    fields = {"key": b64(key)}
+    if key.endswith("/"):
+        fields["range_end"] = b64(key[:-1] + "0")  # "0" follows "/" in ASCII
+    return fields
 
 
 class Cluster:
@@ -259,7 +266,7 @@ class Cluster:
         self,
         kinds: Sequence[str],
         flags: Sequence[str] = (),
-        links: Optional[Links] = None,
+        links: Links | None = None,
         begins: bool = True,
         scheme: str = "http",
     ) -> None:
@@ -267,67 +274,83 @@ class Cluster:
         self.links = links
         self.scheme = scheme
         self.flags = [*TICKS, "--strict-reconfig-check=false", *flags]
-        oldest = min(kinds)  # a number comes before a word
+        oldest = min(kinds)  # versions sort before "ours"
         self.flags_of_ours = ["--max-cluster-version=" + oldest] if oldest != "ours" else []
         self.dir = tempfile.mkdtemp(prefix="raftlab-")
         self.token = os.path.basename(self.dir)
-        self.members = [Member(self, name, kind) for name, kind in zip("abc", kinds)]
-        self.gone: List[Member] = []
-        self.who: Headers = {}
+        self.members = [Member(self, name, kind) for name, kind in zip("abc", kinds, strict=False)]
+        self.gone: list[Member] = []
+        self.who: Headers = {}  # the token for all requests
+
         if links:
-            for m in self.members:
-                m.peer = links.lead_to(m)
-        for m in self.members if begins else ():
-            m.start(others=self.members)
+            for member in self.members:
+                member.peer = links.lead_to(member)
+        if begins:
+            for member in self.members:
+                member.start(others=self.members)
 
     def __enter__(self) -> "Cluster":
         return self
 
     def __exit__(self, *exc: Any) -> None:
-        for m in self.members + self.gone:
-            m.kill()
+        for member in self.members + self.gone:
+            member.kill()
         if self.links:
             self.links.close()
-        logs = [m.log() for m in self.members + self.gone if testlib.SANITIZED and m.proc]
+
+        logs = []
         if any(exc):
-            kept = os.path.join(testlib.ROOT, "build", "clusters", self.token)
-            shutil.copytree(
-                self.dir, kept, ignore=lambda _, names: [n for n in names if not n.endswith(".log")]
-            )
-            print("the logs of the members are in " + kept, flush=True)
+            self.keep_logs()
+        elif testlib.SANITIZED:
+            logs = [member.log() for member in self.members + self.gone if member.proc]
         shutil.rmtree(self.dir, ignore_errors=True)
+
         for log in logs:  # TSan only warns
             report = testlib.SANITIZER.search(log)
-            if report and not any(exc):
+            if report:
                 raise AssertionError(log[report.start() :][:6000])
 
-    def ids(self) -> Dict[Optional[str], Member]:
-        """The members by their ids."""
-        for m in self.members:
-            if not m.id and m.runs():
-                m.id = m.status()["header"]["member_id"]
-        return {m.id: m for m in self.members}
+    def keep_logs(self) -> None:
+        def all_but_logs(_: str, names: list[str]) -> list[str]:
+            return [name for name in names if not name.endswith(".log")]
 
-    def leader(self, among: Optional[List[Member]] = None) -> Member:
-        """Who leads, when all of these say so, or all that run."""
-        asked = among or [m for m in self.members if m.runs() and not m.paused]
-        found: List[Member] = []
+        kept = os.path.join(testlib.ROOT, "build", "clusters", self.token)
+        shutil.copytree(self.dir, kept, ignore=all_but_logs)
+        print("the logs of the members are in " + kept, flush=True)
+
+    def ids(self) -> dict[str | None, Member]:
+        """The members by their ids."""
+        for member in self.members:
+            if not member.id and member.runs():
+                member.id = member.status()["header"]["member_id"]
+        return {member.id: member for member in self.members}
+
+    def leader(self, among: list[Member] | None = None) -> Member:
+        """Waits until these members agree on one of them as the leader. Default: all that run."""
+        asked = among or [member for member in self.members if member.runs() and not member.paused]
+        leader = None
 
         def agreed() -> bool:
+            nonlocal leader
             ids = self.ids()
-            leaders = {m.leader_id() for m in asked}
-            found[:] = [ids[i] for i in leaders if i in ids]
-            return len(leaders) == 1 and found[:1] != [] and found[0] in asked
+            reported = [member.leader_id() for member in asked]
+            if len(set(reported)) != 1:
+                return False
+            leader = ids.get(reported[0])
+            return leader in asked
 
         until(agreed, "they agree on no leader")
-        return found[0]
+        assert leader
+        return leader
 
-    def followers(self) -> List[Member]:
-        leader = self.leader()
-        return [m for m in self.members if m is not leader]
+    def others(self, member: Member) -> list[Member]:
+        return [other for other in self.members if other is not member]
 
-    def make_lead(self, wanted: Member, among: Optional[List[Member]] = None) -> None:
-        """Hands the lead to a member. among: as for leader()."""
+    def followers(self) -> list[Member]:
+        return self.others(self.leader())
+
+    def make_lead(self, wanted: Member, among: list[Member] | None = None) -> None:
+        """Transfers the leadership to a member. among: as for leader()."""
         while True:
             leader = self.leader(among)
             if leader is wanted:
@@ -336,115 +359,96 @@ class Cluster:
                 leader.ask("maintenance/transfer-leadership", targetID=wanted.id)
 
     def all_run(self) -> None:
-        for m in self.members:
-            assert m.runs(), "%r has ended with %s:\n%s" % (m, m.proc.returncode, m.log()[-3000:])
+        for member in self.members:
+            if not member.runs():
+                log = member.log()[-3000:]
+                raise AssertionError(f"{member!r} has ended with {member.proc.returncode}:\n{log}")
 
     def settle(self) -> None:
-        """All are there, have all, and one of the first kind leads."""
+        """Makes a member of the first kind lead, and waits until all members accept writes."""
         self.all_run()
         leader = self.leader()
         if leader.kind != self.kinds[0]:
-            self.make_lead(next(m for m in self.members if m.kind == self.kinds[0]))
-        for m in self.members:
-            m.put("settled", m.name)
+            self.make_lead(next(member for member in self.members if member.kind == self.kinds[0]))
+        for member in self.members:
+            member.put("settled", member.name)
 
-    def hashes(self) -> Set[Tuple[Tuple[int, int], int]]:
-        """What etcdctl endpoint hashkv --cluster says: a set of ((revision, compacted revision),
-        hash)."""
-        ran = subprocess.run(
-            [
-                BIN + "/etcdctl",
-                "--endpoints",
-                self.members[0].client,
-                "endpoint",
-                "hashkv",
-                "--cluster",
-                "-w",
-                "json",
-            ],
-            capture_output=True,
-            text=True,
-            check=False,
-        )
+    def hashes(self) -> set[tuple[tuple[int, int], int]]:
+        """The distinct ((revision, compacted revision), hash) of the members, if all answer."""
+        command = [BIN + "/etcdctl", "--endpoints", self.members[0].client]
+        command += ["endpoint", "hashkv", "--cluster", "-w", "json"]
+        ran = subprocess.run(command, capture_output=True, text=True, check=False)
         self.no_hashes = ran.stderr
         if ran.returncode:
             return set()
-        kv = [one["HashKV"] for one in json.loads(ran.stdout)]
-        if len(kv) < len(self.members):  # one has no answer yet
+        answers = [entry["HashKV"] for entry in json.loads(ran.stdout)]
+        if len(answers) < len(self.members):
             return set()
-        return {
-            ((one["header"]["revision"], one.get("compact_revision", 0)), one["hash"]) for one in kv
-        }
+
+        hashes = set()
+        for answer in answers:
+            revisions = (answer["header"]["revision"], answer.get("compact_revision", 0))
+            hashes.add((revisions, answer["hash"]))
+        return hashes
 
     def same(self) -> None:
-        """All have the same, to the last byte."""
+        """Waits until all members have the same hash."""
         end = time.monotonic() + PATIENCE
-        while len(hashes := self.hashes()) != 1:
+        while True:
+            hashes = self.hashes()
+            if len(hashes) == 1:
+                return
             self.all_run()
-            if len({revisions for revisions, _ in hashes}) == 1 or time.monotonic() > end:
-                raise AssertionError("hashes differ: %s %s" % (hashes, self.no_hashes))
+            at_same_revision = len({revisions for revisions, _ in hashes}) == 1
+            if at_same_revision or time.monotonic() > end:
+                raise AssertionError(f"hashes differ: {hashes} {self.no_hashes}")
 
     def outgrow_log(self) -> None:
-        """Writes until the leader's log does not go back to what there is now."""
+        """Writes until the leader has dropped the entries that its log has now."""
         leader = self.leader()
-        subprocess.run(
-            [
-                LOAD,
-                "json-put",
-                "--clients",
-                "32",
-                "--requests",
-                str(BEHIND[leader.kind]),
-                "--keys",
-                "500",
-                "--value",
-                "100",
-                leader.client.split("/")[2],
-            ],
-            check=True,
-            capture_output=True,
-        )
+        command = [LOAD, "json-put", "--clients", "32", "--requests", str(BEHIND[leader.kind])]
+        command += ["--keys", "500", "--value", "100", leader.address]
+        subprocess.run(command, check=True, capture_output=True)
 
     # --- membership ---
 
-    def change(self, by: Member, what: str, done: Callable[[List[Any]], bool], **body: Any) -> Any:
-        """Asks a member for a change of the members until it is done. etcd drops one without a word
-        that comes a moment after another, or while the lead changes."""
+    def change(self, by: Member, what: str, done: Callable[[list[Any]], bool], **body: Any) -> Any:
+        """Retries a change of the membership until it succeeds, or done(member list) is true.
+
+        etcd silently drops a change that closely follows another one, or meets a new leader."""
         while True:
             by.put("before", what)
             try:
                 return by.ask("cluster/member/" + what, timeout=20, **body)
-            except (OSError, http.client.HTTPException, Refused) as e:
-                if done(by.call("cluster/member/list")["members"]):
+            except (OSError, http.client.HTTPException, Refused) as error:
+                if done(by.member_list()):
                     return None
-                if isinstance(e, Refused) and not PASSING.search(str(e)):
+                if is_permanent(error):
                     raise
 
     def remove(self, member: Member, by: Member) -> None:
-        """Removes one. It may have ended before."""
+        """Removes a member, which need not run."""
         self.ids()
-        self.change(by, "remove", lambda all: all_but(all, member.id), ID=member.id)
+        self.change(by, "remove", lacks_id(member.id), ID=member.id)
         self.members.remove(member)
         self.gone.append(member)
 
-    def add(
-        self, kind: str, by: Member, name: Optional[str] = None, learner: bool = False
-    ) -> Member:
-        """Adds one, and starts it."""
-        m = Member(self, name or "m%d" % free_port(), kind)
+    def add(self, kind: str, by: Member, name: str | None = None, learner: bool = False) -> Member:
+        """Adds a member, and starts it."""
+        member = Member(self, name or f"m{free_port()}", kind)
         if self.links:
-            m.peer = self.links.lead_to(m)
-        self.change(
-            by,
-            "add",
-            lambda all: any(m.peer in one["peerURLs"] for one in all),
-            peerURLs=[m.peer],
-            isLearner=learner,
-        )
-        m.start("existing", self.members)
-        self.members.append(m)
-        return m
+            member.peer = self.links.lead_to(member)
+        self.change(by, "add", has_url(member.peer), peerURLs=[member.peer], isLearner=learner)
+        member.start("existing", self.members)
+        self.members.append(member)
+        return member
 
 
-def all_but(listed: List[Any], member_id: str) -> bool:
-    return all(one["ID"] != member_id for one in listed)
+def lacks_id(member_id: str) -> Callable[[list[Any]], bool]:
+    """A condition for Cluster.change()."""
+    return lambda listed: all(entry["ID"] != member_id for entry in listed)
+
+
+def has_url(peer_url: str) -> Callable[[list[Any]], bool]:
+    """A condition for Cluster.change()."""
+    return lambda listed: any(peer_url in entry["peerURLs"] for entry in listed)

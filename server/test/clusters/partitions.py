@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Members that do not reach each other, by proxies on loopback (links.py)."""
+"""Network partitions between members, made by the proxies of links.py."""
 
 import contextlib
 import time
@@ -8,150 +8,149 @@ from typing import Iterator
 from clusters.failures import error
 from clusters.leases import grant, renew
 from clusters.links import Links
-from clusters.members import Cluster, b64
+from clusters.members import Cluster, b64, until_each
 from clusters.watching import Watch
 from clusters.writing import Writers
 from testlib import equal, until
 
 
 @contextlib.contextmanager
-def faults(c: Cluster) -> Iterator[Links]:
-    """Gives the links, to be cut; afterwards all are mended, and all members there again."""
-    c.ids()
+def faults(cluster: Cluster) -> Iterator[Links]:
+    """Yields the links. Afterwards it mends them, and waits until all members accept writes."""
+    cluster.ids()
     try:
-        yield c.links
+        yield cluster.links
     finally:
-        c.links.mend()
-    for m in c.members:
-        m.put("mended", m.name)
+        cluster.links.mend()
+    for member in cluster.members:
+        member.put("mended", member.name)
 
 
-def check_follower_is_cut_off(c: Cluster) -> None:
-    """It answers nothing that would have to be of now, and has all when it is back."""
-    for isolated in c.followers():
-        key = "cut-off/" + isolated.name  # what is given up may be written when all is mended
-        c.members[0].put(key, "before")
+def check_follower_is_cut_off(cluster: Cluster) -> None:
+    """The follower refuses linearizable reads, and catches up after the partition."""
+    for isolated in cluster.followers():
+        key = "cut-off/" + isolated.name  # a new key, because an abandoned write may arrive late
+        cluster.members[0].put(key, "before")
         equal("before", isolated.get(key))
-        with Writers(c, "off/" + isolated.name), faults(c) as links:
-            links.isolate(isolated, c.members)
-            next(m for m in c.members if m is not isolated).put(key, "after")
+        with Writers(cluster, "off/" + isolated.name), faults(cluster) as links:
+            links.isolate(isolated, cluster.members)
+            cluster.others(isolated)[0].put(key, "after")
             assert error(isolated, "kv/range", key=b64(key))
             equal("before", isolated.get(key, serializable=True))
             links.mend()
             equal("after", isolated.get(key))
 
 
-def check_leader_is_cut_off(c: Cluster) -> None:
-    """Others lead, and it neither takes a write nor says what is no more."""
-    old = c.leader()
+def check_leader_is_cut_off(cluster: Cluster) -> None:
+    """The others elect a leader. The old one accepts no write, and returns no stale value."""
+    old = cluster.leader()
     old.put("led", "before")
-    with faults(c) as links:
-        links.isolate(old, c.members)
-        others = [m for m in c.members if m is not old]
-        assert c.leader(others) in others
+    with faults(cluster) as links:
+        links.isolate(old, cluster.members)
+        others = cluster.others(old)
+        assert cluster.leader(others) in others
         others[0].put("led", "after")
         assert error(old, "kv/range", key=b64("led"))
-        assert error(old, "kv/put", key=b64("lost"), value="eA==")
+        assert error(old, "kv/put", key=b64("lost"), value=b64("x"))
         equal("after", others[1].get("led"))
         links.mend()
         equal("after", old.get("led"))
 
 
-def check_two_do_not_reach_each_other(c: Cluster) -> None:
-    """Whichever they are, the third one is enough."""
-    for n, third in enumerate(c.members):
-        with Writers(c, "third/" + third.name) as w, faults(c) as links:
-            links.cut(c.members[n - 1], c.members[n - 2])
-            w.go_on()
+def check_two_do_not_reach_each_other(cluster: Cluster) -> None:
+    """Writes go on, because each of the two has a majority with the third member."""
+    for n, third in enumerate(cluster.members):
+        with Writers(cluster, "third/" + third.name) as writers, faults(cluster) as links:
+            links.cut(cluster.members[n - 1], cluster.members[n - 2])
+            writers.go_on()
 
 
-def check_nobody_reaches_anybody(c: Cluster) -> None:
-    with faults(c) as links:
-        for m in c.members:
-            links.isolate(m, c.members)
-        for m in c.members:
-            until(lambda m=m: m.leader_id() == "0", "%r has a leader" % m)
+def check_nobody_reaches_anybody(cluster: Cluster) -> None:
+    with faults(cluster) as links:
+        for member in cluster.members:
+            links.isolate(member, cluster.members)
+        until_each(cluster.members, lambda member: member.leader_id() == "0", "has a leader")
         links.mend()
-        c.members[0].put("together", "x")
+        cluster.members[0].put("together", "x")
 
 
-def check_leader_does_not_hear(c: Cluster) -> None:
-    """It sees that, and lets another one lead."""
-    deaf = c.leader()
-    with Writers(c, "deaf") as w, faults(c) as links:
-        for m in c.members:
-            if m is not deaf:
-                links.cut_way(m, deaf)
+def check_leader_does_not_hear(cluster: Cluster) -> None:
+    """A leader that receives nothing steps down."""
+    deaf = cluster.leader()
+    with Writers(cluster, "deaf") as writers, faults(cluster) as links:
+        for member in cluster.others(deaf):
+            links.cut_way(member, deaf)
         until(lambda: deaf.leader_id() != deaf.id, "it goes on leading")
-        w.go_on()
+        writers.go_on()
 
 
-def check_leader_is_not_heard(c: Cluster) -> None:
-    mute = c.leader()
-    with Writers(c, "mute") as w, faults(c) as links:
-        for m in c.members:
-            if m is not mute:
-                links.cut_way(mute, m)
-        assert c.leader([m for m in c.members if m is not mute]) is not mute
-        w.go_on()
+def check_leader_is_not_heard(cluster: Cluster) -> None:
+    mute = cluster.leader()
+    with Writers(cluster, "mute") as writers, faults(cluster) as links:
+        for member in cluster.others(mute):
+            links.cut_way(mute, member)
+        assert cluster.leader(cluster.others(mute)) is not mute
+        writers.go_on()
 
 
-def check_follower_is_heard_but_does_not_hear(c: Cluster) -> None:
-    deaf = c.followers()[0]
-    with Writers(c, "half") as w, faults(c) as links:
-        for m in c.members:
-            if m is not deaf:
-                links.cut_way(m, deaf)
-        w.go_on()
-        time.sleep(2)  # it stands for election again and again
-        w.go_on()
+def check_follower_is_heard_but_does_not_hear(cluster: Cluster) -> None:
+    deaf = cluster.followers()[0]
+    with Writers(cluster, "half") as writers, faults(cluster) as links:
+        for member in cluster.others(deaf):
+            links.cut_way(member, deaf)
+        writers.go_on()
+        time.sleep(2)  # the follower campaigns meanwhile
+        writers.go_on()
 
 
-def check_links_are_slow(c: Cluster) -> None:
-    with Writers(c, "slow") as w, faults(c) as links:
+def check_links_are_slow(cluster: Cluster) -> None:
+    with Writers(cluster, "slow") as writers, faults(cluster) as links:
         links.delay = 0.02
-        w.go_on()
-        c.make_lead(c.followers()[0])
-        w.go_on()
+        writers.go_on()
+        cluster.make_lead(cluster.followers()[0])
+        writers.go_on()
 
 
-def check_links_come_and_go(c: Cluster) -> None:
-    with Writers(c, "flapping") as w, faults(c) as links:
+def check_links_come_and_go(cluster: Cluster) -> None:
+    with Writers(cluster, "flapping") as writers, faults(cluster) as links:
         for n in range(9):
-            links.cut(c.members[n % 3], c.members[n // 3 - 1])
+            links.cut(cluster.members[n % 3], cluster.members[n // 3 - 1])
             time.sleep(0.3)
             links.mend()
-        w.go_on()
+        writers.go_on()
 
 
-def check_lease_is_kept_by_the_others(c: Cluster) -> None:
-    """Who led and is cut off does not end it, however long it hears nothing."""
-    old = c.leader()
+def check_lease_is_kept_by_the_others(cluster: Cluster) -> None:
+    """An isolated leader does not revoke a lease that is renewed at the other members."""
+    old = cluster.leader()
     lease = grant(old, 4)
     old.put("kept", "x", lease=lease)
-    with faults(c) as links:
-        links.isolate(old, c.members)
-        others = [m for m in c.members if m is not old]
-        c.leader(others)
+    with faults(cluster) as links:
+        links.isolate(old, cluster.members)
+        others = cluster.others(old)
+        cluster.leader(others)
+
         late = False
         for n in range(20):
             began = time.monotonic()
             equal("4", renew(others[n % 2], lease))
             time.sleep(0.3)
-            late = late or time.monotonic() - began > 2
+            if time.monotonic() - began > 2:
+                late = True  # the machine is so busy that the lease may have expired
+
         links.mend()
         if not late:
             equal("x", old.get("kept"))
 
 
-def check_watch_at_one_that_is_cut_off(c: Cluster) -> None:
-    """It is told of everything afterwards, in order."""
-    isolated = c.followers()[0]
-    others = [m for m in c.members if m is not isolated]
-    with faults(c) as links, Watch(isolated, "told") as w:
-        links.isolate(isolated, c.members)
+def check_watch_at_one_that_is_cut_off(cluster: Cluster) -> None:
+    """After the partition, the watch receives all events in order."""
+    isolated = cluster.followers()[0]
+    others = cluster.others(isolated)
+    with faults(cluster) as links, Watch(isolated, "told") as watch:
+        links.isolate(isolated, cluster.members)
         for n in range(10):
             others[n % 2].put("told", str(n))
-        equal([], w.events)
+        equal([], watch.events)
         links.mend()
-        w.sees(*map(str, range(10)))
+        watch.sees(*map(str, range(10)))

@@ -1,167 +1,167 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Members that the leader's log does not reach any more get its database: all that the log has
-built."""
+"""A member that is too far behind for the leader's log gets a snapshot of the whole database."""
 
 import contextlib
 import time
-from typing import Any, List
+from typing import Any
 
 from clusters.failures import killed
 from clusters.leases import grant, renew, time_of
-from clusters.members import Cluster, Member, b64, span
+from clusters.members import COMPACTED, Cluster, Member, b64, revision_of, span
 from clusters.membership import answers, promote
 from clusters.users import is_refused, may, token, users
 from clusters.watching import Watch
 from testlib import PATIENCE, equal, until
 
 
-def furthest(c: Cluster) -> Member:
+def furthest(cluster: Cluster) -> Member:
     """A follower of another kind than the leader, if there is one."""
-    leader = c.leader()
-    return max(c.followers(), key=lambda m: m.kind != leader.kind)
+    leader = cluster.leader()
+    followers = cluster.followers()
+    different = [member for member in followers if member.kind != leader.kind]
+    return different[0] if different else followers[0]
 
 
-def forget_snapshots(c: Cluster) -> None:
-    """A leader that has just sent one keeps its log for half a minute, unless it is started
-    again."""
-    leader = c.leader()
+def forget_snapshots(cluster: Cluster) -> None:
+    """Restarts the leader. After sending a snapshot, it would keep its log for half a minute."""
+    leader = cluster.leader()
     leader.kill()
     leader.start()
-    c.make_lead(leader)
+    cluster.make_lead(leader)
 
 
-def check_snapshot_has_all(c: Cluster) -> None:
-    """Keys and their history, leases, members, and what was compacted."""
-    forget_snapshots(c)
-    away = furthest(c)
-    lease = grant(c.members[0], 900)
-    c.members[0].put("sent/old", "x")
+def check_snapshot_has_all(cluster: Cluster) -> None:
+    """A snapshot has the keys with their history, the leases, the members and the compaction."""
+    forget_snapshots(cluster)
+    away = furthest(cluster)
+    lease = grant(cluster.members[0], 900)
+    cluster.members[0].put("sent/old", "x")
     before = away.snapshots()
-    with killed(c, away) as others:
+
+    with killed(cluster, away) as others:
         compacted = others[0].put("sent/old", "y")["header"]["revision"]
         others[0].put("sent/leased", "x", lease=lease)
         others[1].call("kv/compaction", revision=compacted)
-        first = int(others[0].put("sent/history", "1")["header"]["revision"])
+        first = revision_of(others[0].put("sent/history", "1"))
         others[1].put("sent/history", "2")
-        c.outgrow_log()
+        cluster.outgrow_log()
+
     equal([("sent/history", "2"), ("sent/leased", "x"), ("sent/old", "y")], away.range("sent/"))
     assert away.snapshots() > before, "it has caught up by the log"
     equal("1", away.get("sent/history", revision=str(first)))
-    with Watch(away, "sent/history", start_revision=compacted) as w:
-        w.sees("1", "2")
-    equal(
-        "etcdserver: mvcc: required revision has been compacted",
-        away.refuses("kv/range", key="eA==", revision=str(int(compacted) - 1)),
-    )
+    with Watch(away, "sent/history", start_revision=compacted) as watch:
+        watch.sees("1", "2")
+    equal(COMPACTED, away.refuses("kv/range", key=b64("x"), revision=str(int(compacted) - 1)))
     equal([b64("sent/leased")], time_of(away, lease, keys=True)["keys"])
     equal("900", renew(away, lease))
-    equal(
-        {m.id for m in c.members},
-        {one["ID"] for one in away.call("cluster/member/list")["members"]},
-    )
-    c.same()
+    equal({member.id for member in cluster.members}, {entry["ID"] for entry in away.member_list()})
+    cluster.same()
+
     away.kill()
     away.start()
     away.put("sent/again", "x")
-    c.same()
-    c.make_lead(away)  # it knows enough for that
-    for m in c.members:
-        m.put("sent/led", m.name)
+    cluster.same()
+
+    cluster.make_lead(away)
+    for member in cluster.members:
+        member.put("sent/led", member.name)
 
 
-def check_snapshot_has_members_as_they_are(c: Cluster) -> None:
-    """With their names, and who votes by now, though it was added as a learner."""
+def check_snapshot_has_members_as_they_are(cluster: Cluster) -> None:
+    """A snapshot has the names of the members, and shows a promoted learner as a voter."""
 
-    def listed(m: Member) -> List[Any]:
-        return sorted(m.call("cluster/member/list")["members"], key=lambda one: str(one["ID"]))
+    def listed(member: Member) -> list[Any]:
+        return sorted(member.member_list(), key=lambda entry: str(entry["ID"]))
 
-    c.members[0].put("learned", "all")
-    fourth = c.add(c.leader().kind, c.members[0], learner=True)
-    until(
-        lambda: (
-            fourth.runs() and answers(fourth) and fourth.get("learned", serializable=True) == "all"
-        ),
-        "it learns nothing",
-    )
-    c.ids()
-    promote(c, fourth)
+    cluster.members[0].put("learned", "all")
+    fourth = cluster.add(cluster.leader().kind, cluster.members[0], learner=True)
+    until(lambda: fourth.runs() and answers(fourth), "it does not answer")
+    until(lambda: fourth.get("learned", serializable=True) == "all", "it learns nothing")
+    cluster.ids()
+    promote(cluster, fourth)
     fourth.put("learned", "and votes")
-    forget_snapshots(c)  # the fourth may have got one
-    away = furthest(c)
+
+    forget_snapshots(cluster)  # the fourth may have got one
+    away = furthest(cluster)
     before = away.snapshots()
-    with killed(c, away) as others:
-        c.outgrow_log()
+    with killed(cluster, away) as others:
+        cluster.outgrow_log()
+
     for _ in range(2):
         away.put("members", "x")
         until(lambda: listed(away) == listed(others[0]), "it lists others")
         away.kill()
         away.start()
     assert away.snapshots() > before, "it has caught up by the log"
-    c.remove(fourth, c.members[0])
+
+    cluster.remove(fourth, cluster.members[0])
     fourth.proc.wait(PATIENCE)
 
 
-def check_snapshot_has_users_and_alarms(c: Cluster) -> None:
-    forget_snapshots(c)
-    away = furthest(c)
+def check_snapshot_has_users_and_alarms(cluster: Cluster) -> None:
+    forget_snapshots(cluster)
+    away = furthest(cluster)
     before = away.snapshots()
     with contextlib.ExitStack() as stack:
-        with killed(c, away) as others:
-            c.outgrow_log()
-            stack.enter_context(users(c, others))
+        with killed(cluster, away) as others:
+            cluster.outgrow_log()
+            stack.enter_context(users(cluster, others))
             others[0].call(
                 "maintenance/alarm", action="ACTIVATE", memberID=others[1].id, alarm="NOSPACE"
             )
+
         until(lambda: is_refused(away), "it knows nothing of users")
         user = token(away, "user", "uu")
         assert may(away, user, "kv/range", **span("mine/"))
         assert not may(away, user, "kv/range", key=b64("theirs"))
-        c.who = token(away, "root", "rr")  # tokens are in no snapshot
-        equal(
-            "etcdserver: mvcc: database space exceeded",
-            away.refuses("kv/put", key=b64("full"), value="eA=="),
-        )
+
+        cluster.who = token(away, "root", "rr")  # tokens are in no snapshot
+        refusal = away.refuses("kv/put", key=b64("full"), value=b64("x"))
+        equal("etcdserver: mvcc: database space exceeded", refusal)
         away.call("maintenance/alarm", action="DEACTIVATE", memberID=others[1].id, alarm="NOSPACE")
     assert away.snapshots() > before, "it has caught up by the log"
-    c.same()
+    cluster.same()
 
 
-def check_watch_of_one_that_hung(c: Cluster) -> None:
-    """It has missed more than the leader's log, and tells it all. (A real one may tell again what
-    it has told.)"""
-    forget_snapshots(c)
-    hangs = furthest(c)
-    others = [m for m in c.members if m is not hangs]
-    with Watch(hangs, "hung") as w:
+def check_watch_of_one_that_hung(cluster: Cluster) -> None:
+    """A watch receives the events that arrive in a snapshot. A real etcd may repeat some."""
+    forget_snapshots(cluster)
+    hangs = furthest(cluster)
+    others = cluster.others(hangs)
+    with Watch(hangs, "hung") as watch:
         others[0].put("hung", "1")
-        until(lambda: w.values() == ["1"], "no event")
+        until(lambda: watch.values() == ["1"], "no event")
+
         hangs.pause()
         others[0].put("hung", "2")
-        c.leader(others)
-        c.outgrow_log()
+        cluster.leader(others)
+        cluster.outgrow_log()
         hangs.go_on()
+
         others[1].put("hung", "3")
-        until(lambda: "3" in w.values(), "no event")
+        until(lambda: "3" in watch.values(), "no event")
         if hangs.kind == "ours":
-            w.sees("1", "2", "3")
-        equal(["1", "2", "3"], sorted(set(w.values())))
-    others[0].put("hung", "4")  # until this, a real one refuses what it is asked for
+            watch.sees("1", "2", "3")
+        equal(["1", "2", "3"], sorted(set(watch.values())))
+
+    others[0].put("hung", "4")  # a real etcd refuses requests until it has applied an entry
     hangs.put("hung", "5")
-    c.same()
+    cluster.same()
 
 
-def check_snapshot_is_interrupted(c: Cluster) -> None:
-    """Who is killed while it takes one in begins again."""
-    forget_snapshots(c)
-    away = furthest(c)
-    with killed(c, away) as others:
+def check_snapshot_is_interrupted(cluster: Cluster) -> None:
+    """A member that is killed while it receives a snapshot gets another one."""
+    forget_snapshots(cluster)
+    away = furthest(cluster)
+    with killed(cluster, away) as others:
         for n in range(20):
-            others[0].put("interrupted/%d" % n, "x" * 500000)
-        c.outgrow_log()
+            others[0].put(f"interrupted/{n}", "x" * 500000)
+        cluster.outgrow_log()
+
     for seconds in (0.1, 0.3, 0.6, 1):
         time.sleep(seconds)
         away.kill()
         away.start()
     equal(20, len(away.range("interrupted/", keys_only=True)))
-    c.same()
+    cluster.same()
     away.delete("interrupted/")

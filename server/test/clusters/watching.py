@@ -1,47 +1,69 @@
 # SPDX-License-Identifier: Apache-2.0
 """A watch through the JSON gateway, which remembers what it has seen."""
 
+import dataclasses
 import http.client
 import json
+import socket
 import threading
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any
 
 from clusters.members import Headers, Member, span, text
 from testlib import PATIENCE, until
 
 
+@dataclasses.dataclass(frozen=True)
+class Event:
+    kind: str  # PUT or DELETE
+    key: str
+    value: str
+    revision: int
+
+    @classmethod
+    def from_json(cls, event: dict[str, Any]) -> "Event":
+        kv = event["kv"]
+        return cls(
+            kind=event.get("type", "PUT"),
+            key=text(kv["key"]),
+            value=text(kv.get("value", "")),
+            revision=int(kv["mod_revision"]),
+        )
+
+    def is_retry_of(self, other: "Event") -> bool:
+        return (
+            self.key == other.key and self.value == other.value and self.revision > other.revision
+        )
+
+
 class Watch(threading.Thread):
-    """Events of a key, or of all that begin with a/, through one member; a context manager."""
+    """Watches a key, or a prefix that ends with /, at one member. It is a context manager."""
 
     def __init__(
-        self, member: Member, key: str, headers: Optional[Headers] = None, **more: Any
+        self, member: Member, key: str, headers: Headers | None = None, **more: Any
     ) -> None:
         super().__init__(daemon=True)
-        self.events: List[Tuple[str, str, str, int]] = []
-        self.answers: List[Dict[str, Any]] = []
-        self.end: Optional[str] = None
+        self.events: list[Event] = []
+        self.answers: list[dict[str, Any]] = []
+        self.end: str | None = None
+
         member.status()  # it may just be starting
-        self.conn = http.client.HTTPConnection(member.client.split("/")[2], timeout=PATIENCE)
-        self.conn.request(
-            "POST",
-            "/v3/watch",
-            json.dumps({"create_request": {**span(key), **more}}),
-            headers or {},
-        )
+        request = json.dumps({"create_request": {**span(key), **more}})
+        self.conn = http.client.HTTPConnection(member.address, timeout=PATIENCE)
+        self.conn.request("POST", "/v3/watch", request, headers or {})
         self.sock = self.conn.sock
         self.start()
-        until(lambda: self.answers or self.end, "%r answers no watch" % member)
+        until(lambda: self.answers or self.end, f"{member!r} answers no watch")
 
     def __enter__(self) -> "Watch":
         return self
 
     def __exit__(self, *exc: Any) -> None:
-        self.sock.shutdown(2)
+        self.sock.shutdown(socket.SHUT_RDWR)
         self.join()
         self.conn.close()
 
     def run(self) -> None:
-        """Reads until the stream ends. An event is (kind, key, value, revision)."""
+        """Reads until the stream ends."""
         try:
             for line in self.conn.getresponse():
                 answer = json.loads(line)
@@ -49,36 +71,29 @@ class Watch(threading.Thread):
                     self.end = json.dumps(answer["error"])
                     return
                 answer = answer["result"]
-                for e in answer.get("events", []):
-                    kv = e["kv"]
-                    self.events.append(
-                        (
-                            e.get("type", "PUT"),
-                            text(kv["key"]),
-                            text(kv.get("value", "")),
-                            int(kv["mod_revision"]),
-                        )
-                    )
+                for event in answer.get("events", []):
+                    self.events.append(Event.from_json(event))
                 self.answers.append(answer)
         except (OSError, ValueError, http.client.HTTPException, AttributeError) as e:
             self.end = self.end or repr(e)
 
-    def values(self) -> List[str]:
-        """What was written, in order. A write whose answer was lost has been repeated: that counts
-        once."""
+    def values(self) -> list[str]:
+        """The written values, in order. A write that was retried counts once."""
         events = list(self.events)
-        return [
-            value
-            for n, (_, key, value, revision) in enumerate(events)
-            if not any(
-                e[1:3] == (key, value) and e[3] < revision for e in events[max(n - 2, 0) : n]
-            )
-        ]
+        values = []
+        for place, event in enumerate(events):
+            last_two = events[max(place - 2, 0) : place]
+            if not any(event.is_retry_of(earlier) for earlier in last_two):
+                values.append(event.value)
+        return values
+
+    def wait_for_event(self) -> None:
+        until(lambda: self.events, "no event")
 
     def sees(self, *values: str) -> None:
-        """Waits for the last of these: then they have come in this order, and nothing else."""
+        """Waits for these values, and checks that exactly they have arrived, in this order."""
         until(
             lambda: len(self.values()) >= len(values) or self.end,
-            "events are missing: %s" % self.events,
+            f"events are missing: {self.events}",
         )
         assert self.values() == list(values), (list(values), self.events, self.end)

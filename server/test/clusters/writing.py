@@ -2,8 +2,9 @@
 """Clients that write while members fail, and remember what was acknowledged."""
 
 import http.client
+import itertools
 import threading
-from typing import Any, List
+from typing import Any
 
 from clusters.members import Cluster, Refused, b64
 from testlib import until
@@ -16,15 +17,16 @@ PAUSE = 0.05  # seconds
 
 
 class Writers:
-    """Some clients, of which each asks one member until that fails, and then the next one. They
-    write new keys below key/, so that what was given up and comes late changes nothing. A context
-    manager, which ends with a look whether each member has all that was acknowledged."""
+    """Clients that each write at one member until it fails, and then at the next one.
 
-    def __init__(self, c: Cluster, key: str, clients: int = 3) -> None:
-        self.c = c
+    Each write has a new key below key/, so an abandoned write that arrives late does no harm. At
+    the end of the `with` block, each running member must have all acknowledged keys."""
+
+    def __init__(self, cluster: Cluster, key: str, clients: int = 3) -> None:
+        self.cluster = cluster
         self.key = key
         self.ends = threading.Event()
-        self.acked: List[List[str]] = [[] for _ in range(clients)]
+        self.acked: list[list[str]] = [[] for _ in range(clients)]
         self.burst = [BURST] * clients  # the writes that each has left at full speed
         self.threads = [threading.Thread(target=self.write, args=(n,)) for n in range(clients)]
 
@@ -32,11 +34,12 @@ class Writers:
         turn = client
         n = 0
         while not self.ends.is_set():
-            members = self.c.members
+            members = self.cluster.members
+            member = members[turn % len(members)]
             n += 1
-            key = "%s/%d-%d" % (self.key, client, n)
+            key = f"{self.key}/{client}-{n}"
             try:
-                members[turn % len(members)].ask("kv/put", timeout=2, key=b64(key), value="eA==")
+                member.ask("kv/put", timeout=2, key=b64(key), value=b64("x"))
                 self.acked[client].append(key)
                 self.burst[client] -= 1
                 self.ends.wait(PAUSE if self.burst[client] < 0 else 0)
@@ -45,34 +48,32 @@ class Writers:
                 self.ends.wait(PAUSE)
 
     def go_on(self) -> None:
-        """Waits until each has got on."""
+        """Waits until each client has five more acknowledged writes."""
         goals = [len(acked) + 5 for acked in self.acked]
-        until(
-            lambda: all(len(acked) >= goal for acked, goal in zip(self.acked, goals)),
-            "somebody cannot write",
-        )
+
+        def have_progressed() -> bool:
+            return all(len(acked) >= goal for acked, goal in zip(self.acked, goals, strict=True))
+
+        until(have_progressed, "a client cannot write")
         self.burst = [BURST] * len(self.acked)
 
     def __enter__(self) -> "Writers":
-        for t in self.threads:
-            t.start()
+        for thread in self.threads:
+            thread.start()
         self.go_on()
         return self
 
     def __exit__(self, *exc: Any) -> None:
         self.ends.set()
-        for t in self.threads:
-            t.join()
+        for thread in self.threads:
+            thread.join()
         if not exc[0]:
             self.check()
 
     def check(self) -> None:
-        for m in self.c.members:
-            if m.runs() and not m.paused:
-                there = {key for key, _ in m.range(self.key + "/", keys_only=True)}
-                missing = [key for acked in self.acked for key in acked if key not in there]
-                assert not missing, "%r has not %s, of %d" % (
-                    m,
-                    missing[:20],
-                    sum(map(len, self.acked)),
-                )
+        acked = list(itertools.chain.from_iterable(self.acked))
+        for member in self.cluster.members:
+            if member.runs() and not member.paused:
+                there = {key for key, _ in member.range(self.key + "/", keys_only=True)}
+                missing = [key for key in acked if key not in there]
+                assert not missing, f"{member!r} lacks {missing[:20]}, of {len(acked)} keys"

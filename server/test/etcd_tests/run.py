@@ -4,11 +4,12 @@
 
     python3 -B -m server.test.etcd_tests.run [TEST...]
 
-prepare.sh downloads them. Each runs once, in a network of its own. One that fails is run with the
-programs that it was written for, too: it counts if it passes there. exceptions.txt says which are
-left out, and why; known.txt has the names of all, so that those that a newer release brings can be
-told: they are run and named, and fail nothing. With names (patterns such as 'TestCtlV3Lease*') only
-these run, exceptions, too."""
+prepare.sh downloads the tests. Each runs once, in a network namespace of its own. A failure counts
+only if the test passes with the real etcd. exceptions.txt lists the tests that are left out, with
+the reasons. A test that is not in known.txt comes from a newer release: it is run and reported, but
+cannot fail the run.
+
+With patterns such as 'TestCtlV3Lease*', only the matching tests run, including exceptions."""
 
 import argparse
 import os
@@ -30,38 +31,27 @@ BIN = os.path.abspath(os.environ.get("BIN_DIR", "bin"))
 THEIR_BIN = os.path.dirname(UNSTABLE)
 TESTS = os.path.join(os.path.dirname(THEIR_BIN), "tests")  # made by prepare.sh
 FOLDER = os.path.abspath("build/etcd-tests")
-# whose programs: folders in FOLDER, and the tests for them in TESTS
+# Each set of programs has a folder with this name in FOLDER, and a test binary in TESTS.
 OURS = "ours"
 THEIRS = "theirs"
 SECONDS = 600  # ends a test that hangs; the slowest takes a minute
-# The network and the processes of a test end with its first process, and that with us.
-UNSHARE = [
-    "setpriv",
-    "--pdeathsig",
-    "KILL",
-    "unshare",
-    "--net",
-    "--pid",
-    "--fork",
-    "--kill-child",
-    "--mount-proc",
-    "sh",
-    "-c",
-    'ip link set lo up; exec "$@"',
-    "sh",
-]
-# What says nothing about why a test failed: what its servers log, and where Go was.
+# The network and the processes of a test end with its first process, which ends with ours.
+DIE_WITH_PARENT = ["setpriv", "--pdeathsig", "KILL"]
+NAMESPACES = ["unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"]
+WITH_LOOPBACK = ["sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
+UNSHARE = DIE_WITH_PARENT + NAMESPACES + WITH_LOOPBACK
+# Lines that do not explain a failure: the logs of servers, and Go's stack traces.
 NOISE = re.compile(
     r"\s*($|logger\.go|\{\"level|/|---|===|Error Trace|Test:|goroutine |created by |PASS|FAIL)|"
     r".*\(0x|.*\(\.\.\.\)$"
 )
 
 
-stopped = threading.Event()  # by a signal: what runs ends, and no more is begun
+stopped = threading.Event()  # a signal sets it; then running tests end, and no new ones start
 
 
 class Outcome(NamedTuple):
-    """How a test ended: PASS, FAIL, SKIP or SHARED, and the file with all that was said."""
+    """How a test ended: PASS, FAIL, SKIP or SHARED, and the file with its output."""
 
     word: str
     log: str
@@ -69,21 +59,27 @@ class Outcome(NamedTuple):
     def reasons(self) -> list[str]:
         """The last lines about what went wrong."""
         with open(self.log, encoding="utf-8", errors="replace") as file:
-            return [line.strip()[:300] for line in file if not NOISE.match(line)][-12:]
+            lines = [line.strip() for line in file if not NOISE.match(line)]
+        return [line[:300] for line in lines[-12:]]
 
 
 def read_list(name: str) -> dict[str, str]:
-    """What the lines of a list begin with, and the rest of each."""
+    """Reads lines of the form "test: reason". The reason is optional."""
+    reasons = {}
     with open(os.path.join(HERE, name), encoding="utf-8") as file:
-        lines = (line.strip() for line in file if line.strip() and not line.startswith("#"))
-        return {head: reason.strip() for head, _, reason in (line.partition(":") for line in lines)}
+        for line in file:
+            if line.strip() and not line.startswith("#"):
+                test, _, reason = line.strip().partition(":")
+                reasons[test] = reason.strip()
+    return reasons
 
 
 def reason_for(test: str, exceptions: dict[str, str]) -> str:
-    """Why a test is left out; nothing if it is not."""
-    return next(
-        (reason for pattern, reason in exceptions.items() if fnmatchcase(test, pattern)), ""
-    )
+    """Returns: why a test is left out, or ""."""
+    for pattern, reason in exceptions.items():
+        if fnmatchcase(test, pattern):
+            return reason
+    return ""
 
 
 def run(test: str, whose: str) -> Outcome:
@@ -91,15 +87,22 @@ def run(test: str, whose: str) -> Outcome:
     log = f"{FOLDER}/logs/{whose}/{test}.log"
     if stopped.is_set():
         return Outcome("SKIP", log)
+
     os.makedirs(os.path.dirname(log), exist_ok=True)
+    execute(test, whose, log)
+    with open(log, encoding="utf-8", errors="replace") as file:
+        return Outcome(verdict_in(file.read(), test), log)
+
+
+def execute(test: str, whose: str, log: str) -> None:
     with (
         tempfile.TemporaryDirectory(prefix="etcd-test.") as scratch,
         open(log, "w", encoding="utf-8") as out,
     ):
-        # What it reads is at ../fixtures, and what it leaves where it stands must not meet the next
-        # one.
+        # A test reads ../fixtures, and leaves files in its working directory.
         os.makedirs(f"{scratch}/tests/e2e")
         os.symlink(f"{TESTS}/fixtures", f"{scratch}/tests/fixtures")
+
         command = [
             *UNSHARE,
             f"{TESTS}/{whose}.test",
@@ -116,6 +119,7 @@ def run(test: str, whose: str) -> Outcome:
             "TMPDIR": scratch,
             "ETCD_BCRYPT_COST": "4",
         }
+
         with subprocess.Popen(
             command,
             cwd=f"{scratch}/tests/e2e",
@@ -127,21 +131,20 @@ def run(test: str, whose: str) -> Outcome:
             while process.poll() is None and not stopped.wait(0.1):
                 pass
             process.kill()
-    with open(log, encoding="utf-8", errors="replace") as file:
-        output = file.read()
-    verdict = re.search(rf"^--- (PASS|FAIL|SKIP): {test} ", output, re.M)
-    if (
-        verdict
-        and verdict[1] == "PASS"
-        and set(re.findall(rf"--- (\w+): {test}/", output)) == {"SKIP"}
-    ):
-        return Outcome("SKIP", log)  # Go lets a test pass whose subtests were all skipped
-    return Outcome(verdict[1] if verdict else "FAIL", log)
+
+
+def verdict_in(output: str, test: str) -> str:
+    found = re.search(rf"^--- (PASS|FAIL|SKIP): {test} ", output, re.M)
+    if not found:
+        return "FAIL"
+    subtests = set(re.findall(rf"--- (\w+): {test}/", output))
+    if found[1] == "PASS" and subtests == {"SKIP"}:
+        return "SKIP"  # Go lets a test pass whose subtests were all skipped
+    return found[1]
 
 
 def judge(test: str) -> Outcome:
-    """Runs a test with ours. Returns: SHARED instead of FAIL if it does not pass with theirs
-    either."""
+    """Runs a test with our programs. A failure is SHARED if the real etcd does not pass either."""
     ours = run(test, OURS)
     if ours.word == "FAIL" and run(test, THEIRS).word != "PASS":
         return Outcome("SHARED", ours.log)
@@ -149,38 +152,40 @@ def judge(test: str) -> Outcome:
 
 
 def gather_programs() -> None:
-    """Puts ours and theirs in a folder each, with the release before them for tests of mixed
-    clusters."""
+    """Links each set of programs into a folder, with the previous release for mixed clusters."""
     shutil.rmtree(FOLDER, ignore_errors=True)
     real = by_minor()
     for whose, folder in (OURS, BIN), (THEIRS, THEIR_BIN):
         os.makedirs(f"{FOLDER}/{whose}")
         for program in "etcd", "etcdctl", "etcdutl":
             os.symlink(f"{folder}/{program}", f"{FOLDER}/{whose}/{program}")
+
         major, minor = version_of(f"{folder}/etcd").split(".")[:2]
-        if before := real.get(f"{major}.{int(minor) - 1}"):
+        previous_minor = int(minor) - 1
+        previous = real.get(f"{major}.{previous_minor}")
+        if previous:
             for program in "etcd", "etcdctl":
-                os.symlink(
-                    f"{os.path.dirname(before)}/{program}",
-                    f"{FOLDER}/{whose}/{program}-last-release",
-                )
+                target = os.path.join(os.path.dirname(previous), program)
+                os.symlink(target, f"{FOLDER}/{whose}/{program}-last-release")
 
 
 def skip_reason() -> str:
-    """Brings the tests. Returns: why they can't be run here; nothing if they can."""
+    """Prepares the tests. Returns: why they cannot run here, or ""."""
     tried = subprocess.run([*UNSHARE, "true"], capture_output=True, text=True, check=False)
     if tried.returncode:
-        return f"no network of their own is to be had: {tried.stderr.strip()}"
+        return f"cannot create a network namespace: {tried.stderr.strip()}"
+
     prepare = ["sh", f"{HERE}/prepare.sh", version_of(f"{BIN}/etcd")]
-    brought = subprocess.run(prepare, capture_output=True, text=True, check=False)
-    return (
-        " ".join(brought.stderr.split())[-300:] or "prepare.sh failed" if brought.returncode else ""
-    )
+    prepared = subprocess.run(prepare, capture_output=True, text=True, check=False)
+    if prepared.returncode:
+        error = " ".join(prepared.stderr.split())
+        return error[-300:] or "prepare.sh failed"
+    return ""
 
 
 def choose(patterns: list[str]) -> list[str]:
     """The tests to run: those that are named, or all but the exceptions."""
-    # Its status is no news: some releases end with 1 for a goroutine that a library leaves behind.
+    # Ignore the status: some releases exit with 1 because a library leaks a goroutine.
     listed = subprocess.run(
         [f"{TESTS}/{OURS}.test", "-test.list", "^Test"],
         cwd=FOLDER,
@@ -201,6 +206,32 @@ def stop(number: int, frame: Any) -> None:
     stopped.set()
 
 
+def explain(test: str, outcome: Outcome) -> None:
+    for reason in outcome.reasons():
+        print(f"     {reason}")
+    print(f"     see {outcome.log}")
+    print(f"     again: python3 -B -m server.test.etcd_tests.run {test}", flush=True)
+
+
+def run_all(tests: list[str], jobs: int) -> dict[str, list[str]]:
+    """Prints a line for each test. Returns: the known tests, by their outcome."""
+    known = read_list("known.txt")
+    results: dict[str, list[str]] = {"PASS": [], "FAIL": [], "SKIP": [], "SHARED": []}
+    with ThreadPoolExecutor(jobs) as pool:
+        for test, outcome in zip(tests, pool.map(judge, tests), strict=True):
+            if stopped.is_set():
+                sys.exit("stopped")
+            if test not in known:
+                print(f"new  {test}: {outcome.word}", flush=True)
+                continue
+
+            results[outcome.word].append(test)
+            print(f"{outcome.word} {test}", flush=True)
+            if outcome.word == "FAIL":
+                explain(test, outcome)
+    return results
+
+
 def main() -> int:
     """Returns: the exit status."""
     parser = argparse.ArgumentParser(description="etcd's own end-to-end tests with our programs.")
@@ -213,31 +244,17 @@ def main() -> int:
     options = parser.parse_args()
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         signal.signal(number, stop)
+
     if not version_of(f"{BIN}/etcd"):
         sys.exit(f"there is no {BIN}/etcd: run make first")
     reason = skip_reason()
     if reason:
         print(f"skip etcd's own tests: {reason}\n0 passed, 0 failed")
         return 0
+
     gather_programs()
-    tests = choose(options.tests)
-    known = read_list("known.txt")
-    results: dict[str, list[str]] = {"PASS": [], "FAIL": [], "SKIP": [], "SHARED": []}
-    with ThreadPoolExecutor(options.j) as pool:
-        for test, outcome in zip(tests, pool.map(judge, tests)):
-            if stopped.is_set():
-                sys.exit("stopped")
-            if test not in known:
-                print(f"new  {test}: {outcome.word}", flush=True)
-                continue
-            results[outcome.word].append(test)
-            print(f"{outcome.word} {test}", flush=True)
-            if outcome.word == "FAIL":
-                again = f"again: python3 -B -m server.test.etcd_tests.run {test}"
-                print(
-                    "     " + "\n     ".join([*outcome.reasons(), f"see {outcome.log}", again]),
-                    flush=True,
-                )
+    results = run_all(choose(options.tests), options.j)
+
     for word, tests_that in ("SKIP", "skip themselves"), ("SHARED", "fail with etcd, too"):
         if results[word]:
             print(f"skipped, because they {tests_that}: {' '.join(results[word])}")
