@@ -14,6 +14,10 @@ const { loadPyodide } = await import(pathToFileURL(`${folder}/pyodide.mjs`));
 const python = await loadPyodide({ env: { PYTHONHASHSEED: "0" } });
 python.runPython(`
 import contextlib, importlib.util, marshal, sys, zipfile
+
+# These flags in the header say that there is no source to compare with (PEP 552).
+HEADER = importlib.util.MAGIC_NUMBER + bytes([1]) + bytes(11)
+
 for name in ${JSON.stringify(modules)}:
     with contextlib.suppress(ImportError):
         importlib.import_module(name)
@@ -22,9 +26,10 @@ path = next(path for path in sys.path if path.endswith(".zip"))
 with zipfile.ZipFile(path) as old, zipfile.ZipFile("/out.zip", "w") as new:
     for name in old.namelist():
         data = old.read(name)
-        if f"{path}/{name}" in used:  # the header says: there is no source to compare with (PEP 552)
+        if f"{path}/{name}" in used:
             code = compile(data, f"{path}/{name}", "exec", dont_inherit=True)
-            name, data = name + "c", importlib.util.MAGIC_NUMBER + bytes([1] + 11 * [0]) + marshal.dumps(code)
+            name += "c"
+            data = HEADER + marshal.dumps(code)
         new.writestr(zipfile.ZipInfo(name), data, zipfile.ZIP_DEFLATED, 9)
 `);
 writeFileSync(out, python.FS.readFile("/out.zip"));

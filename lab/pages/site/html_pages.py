@@ -23,24 +23,27 @@ PICTURE_TEXT = "Five Raft nodes and their logs. The leader sends a new entry to 
 STAMP = re.compile(rb"raftlab-page-[0-9a-f]{16}")
 
 
-def address(setting: str) -> str:
-    """The address in a setting of make, or "". Raises ValueError unless it is a plain http or https
-    address."""
-    value = os.environ.get(setting, "").strip()
+def is_plain_address(value: str) -> bool:
+    """Whether a text is an http or https address without spaces or a password."""
+    if not value.isprintable() or re.search(r"[\s\\]", value):
+        return False
     try:
         parts = urlsplit(value)
-        is_right = (
-            parts.scheme in ("http", "https")
-            and parts.hostname
-            and parts.port != 0
-            and "@" not in parts.netloc
-        )
+        port = parts.port
     except ValueError:
-        is_right = False
-    if value and not (is_right and value.isprintable() and not re.search(r"[\s\\]", value)):
+        return False
+    if parts.scheme not in ("http", "https") or not parts.hostname:
+        return False
+    return port != 0 and "@" not in parts.netloc
+
+
+def address(setting: str) -> str:
+    """The address in a setting of make, or "". Raises ValueError unless it is a plain address."""
+    value = os.environ.get(setting, "").strip()
+    if value and not is_plain_address(value):
         raise ValueError(
-            f"{setting} must be an address such as https://example.org/raftlab/, without spaces or a "
-            f"password; it is {value!r}"
+            f"{setting} must be an address such as https://example.org/raftlab/, "
+            f"without spaces or a password; it is {value!r}"
         )
     return value
 
@@ -52,7 +55,9 @@ def site_address() -> str:
         raise ValueError(
             f"SITE_URL must be the address of the site's folder, without ? or #; it is {value!r}"
         )
-    return value and value.removesuffix("/index.html").rstrip("/") + "/"
+    if not value:
+        return ""
+    return value.removesuffix("/index.html").rstrip("/") + "/"
 
 
 def check_settings() -> None:
@@ -65,8 +70,9 @@ def tags(page: str) -> bytes:
     """The tags of a page that depend on the settings."""
     folder = site_address()
     picture = folder + PICTURE
+    url = folder + page.removesuffix("index.html") if folder else ""
     found = [
-        ("property", "og:url", folder and folder + page.removesuffix("index.html")),
+        ("property", "og:url", url),
         ("property", "og:image", picture),
         ("property", "og:image:alt", PICTURE_TEXT),
         ("name", "twitter:image", picture),
@@ -86,7 +92,8 @@ def completed(name: str, data: bytes) -> bytes:
     data = data.replace(b"</head>", tags(name) + b"</head>", 1)
     if name == "index.html":  # browsers keep all other files when only the commit changes
         data = page_with_version(data)
-    stamp = f'<template id="raftlab-page-{hashlib.sha256(data).hexdigest()[:16]}"></template>\n'.encode()
+    digest = hashlib.sha256(data).hexdigest()[:16]
+    stamp = f'<template id="raftlab-page-{digest}"></template>\n'.encode()
     before, end, after = data.rpartition(b"</body>")
     return before + stamp + end + after if end else data
 

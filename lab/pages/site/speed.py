@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures the table in Documentation/site.md, on a folder of `make site`: python3 -B -m
-lab.pages.site.speed DIR"""
+"""Measures the table in Documentation/site.md, on a folder of `make site`.
+
+Usage: python3 -B -m lab.pages.site.speed DIR"""
 
 import os
 import subprocess
@@ -12,15 +13,10 @@ from lab.pages.browser.chromium import CHROMIUM, Absent, playwright
 if __name__ == "__main__":
     if len(sys.argv) != 2 or not Path(sys.argv[1], "courses.js").exists():
         sys.exit(__doc__)
+    script = Path(__file__).parent / "test/speed_browser.mjs"
     try:
-        argv = [
-            "node",
-            str(Path(__file__).parent / "test/speed_browser.mjs"),
-            playwright(),
-            CHROMIUM,
-            sys.argv[1],
-        ]
+        argv = ["node", str(script), playwright(), CHROMIUM, sys.argv[1]]
     except Absent as error:
         sys.exit(f"speed: {error}")
-    # a visitor's browser has no flags
+    # A visitor's browser has no flags.
     sys.exit(subprocess.call(argv, env=os.environ | {"V8_FLAGS": ""}))

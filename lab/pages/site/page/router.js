@@ -24,13 +24,22 @@ const OF_COURSE = ["course", "step", "part", "start"];
 const ACTIONS = ["click", "keydown", "change"];
 const MOST_QUOTED = 60; // characters of an unknown address
 
+function shortAddress(address) {
+	return address.length > MOST_QUOTED ? `${address.slice(0, MOST_QUOTED)}…` : address;
+}
+
+// Whether an address belongs to a course. After "play", it may have keys of the playground, too.
+function namesCourse(words) {
+	if (!OF_COURSE.some((key) => words.has(key))) return false;
+	return words.has("play") || !isExplore(words);
+}
+
 export class Site {
 	#explore = new Explore(this);
-	// by course: a promise of its Page. A page stays, so no work is lost while another view is
-	// shown.
+	// By course: a promise of its Page. Pages are kept, so a change of view loses no work.
 	#pages = new Map();
 	#view = null;
-	#turn = 0;
+	#turn = 0; // counts the addresses, so that a slow view can't replace a later one
 	#isLoading = false;
 	#hasActed = false; // whether the user has pressed something since the address changed
 	#isNew = !kept(COURSE);
@@ -61,9 +70,10 @@ export class Site {
 
 	// Notes the user's actions in a window.
 	watch(target) {
-		for (const name of ACTIONS) {
-			target.addEventListener(name, () => (this.#hasActed = true), true);
-		}
+		const noteAction = () => {
+			this.#hasActed = true;
+		};
+		for (const name of ACTIONS) target.addEventListener(name, noteAction, true);
 	}
 
 	// ---- The address
@@ -76,73 +86,73 @@ export class Site {
 	async follow() {
 		const { words } = this;
 		const asked = location.hash;
-		const turn = ++this.#turn;
-		const keys = [...words.keys()].filter((key) => key !== "embed");
-		const isCourse =
-			OF_COURSE.some((key) => words.has(key)) && (words.has("play") || !isExplore(words));
-		const isKnown =
-			!keys.length ||
-			(isCourse
-				? Object.hasOwn(COURSES, words.get("course") ?? this.#course)
-				: isExplore(words));
+		this.#turn++;
+		const turn = this.#turn;
 		if (words.has("rule") || words.has("rules")) {
-			// that gallery is a file of its own
+			// The gallery of rules is a separate page.
 			location.replace(`${RULES_PAGE}${asked}`);
 			return;
 		}
+
+		const isKnown = this.#isKnown(words);
 		this.#isLoading = true;
 		try {
-			const shared =
-				words.has("shared") &&
-				(await import("./sharing/shared_view.js")).sharedView(this, words.get("shared"));
-			const view = await (shared ||
-				(isCourse || (!this.#isNew && !isExplore(words))
-					? this.pageOf(this.#course)
-					: this.#explore.load()));
+			const view = await this.#viewFor(words);
 			if (turn !== this.#turn) return;
 			this.#show(view);
-			this.#isLoading = this.#hasActed = false;
-			if (!view.follow(words) || !(isKnown || shared)) {
-				this.#notify(
-					this.#notice,
-					say("no-address", {
-						address:
-							asked.length > MOST_QUOTED ? `${asked.slice(0, MOST_QUOTED)}…` : asked,
-					}),
-				);
+			this.#isLoading = false;
+			this.#hasActed = false;
+
+			const isFound = view.follow(words);
+			if (!isFound || !isKnown) {
+				this.#notify(this.#notice, say("no-address", { address: shortAddress(asked) }));
 			}
 		} catch (error) {
 			this.#isLoading = false;
-			this.#notify(
-				this.#notice,
-				say("not-loaded", { reason: error.message }),
-				say("load-again"),
-				() => location.reload(),
-			);
+			const text = say("not-loaded", { reason: error.message });
+			this.#notify(this.#notice, text, say("load-again"), () => location.reload());
 		}
+	}
+
+	#isKnown(words) {
+		const isEmpty = [...words.keys()].every((key) => key === "embed");
+		if (isEmpty || words.has("shared")) return true;
+		if (namesCourse(words)) return Object.hasOwn(COURSES, words.get("course") ?? this.#course);
+		return isExplore(words);
+	}
+
+	async #viewFor(words) {
+		if (words.has("shared")) {
+			const { sharedView } = await import("./sharing/shared_view.js");
+			return sharedView(this, words.get("shared"));
+		}
+		const resumesWork = !this.#isNew && !isExplore(words);
+		if (namesCourse(words) || resumesWork) return this.pageOf(this.#course);
+		return this.#explore.load();
 	}
 
 	// Records the address of what a view shows now. The first change after an action of the user is
 	// a new entry of the history. Further changes replace that entry, so that one press of Back
 	// undoes one action.
 	write(view, address, mayPush = true) {
-		const hash = `#${address}${this.words.has("embed") ? "&embed" : ""}`;
+		const hash = this.words.has("embed") ? `#${address}&embed` : `#${address}`;
 		if (view !== this.#view || this.#isLoading || hash === location.hash) return;
 		if (this.#hasActed) this.#notice.remove();
-		history[mayPush && this.#hasActed ? "pushState" : "replaceState"](null, "", hash);
-		this.#hasActed &&= !mayPush;
+		if (mayPush && this.#hasActed) {
+			history.pushState(null, "", hash);
+			this.#hasActed = false;
+		} else {
+			history.replaceState(null, "", hash);
+		}
 		this.#drawAddress();
 	}
 
 	#drawAddress() {
-		document.body.classList.toggle(
-			"bare",
-			this.words.has("lecture") || this.words.has("embed"),
-		);
+		const isBare = this.words.has("lecture") || this.words.has("embed");
+		const skipWord = this.#view === this.#explore ? "skip-to-nodes" : "skip-to-code";
+		document.body.classList.toggle("bare", isBare);
 		this.#explore.drawAddress();
-		this.#skip.textContent = say(
-			this.#view === this.#explore ? "skip-to-nodes" : "skip-to-code",
-		);
+		this.#skip.textContent = say(skipWord);
 		document.title = `RaftLab: ${this.#view.title}`;
 	}
 
@@ -161,11 +171,7 @@ export class Site {
 			if (this.#update.isConnected) main.before(this.#update);
 			view.speak();
 			main.tabIndex = -1;
-			if (before)
-			// the focus was in the view that has gone
-			{
-				main.focus();
-			}
+			if (before) main.focus(); // the focus was in the removed view
 		}
 		this.#drawAddress();
 		if (view.lab && !view.shared) keep(COURSE, view.name);
@@ -197,7 +203,8 @@ export class Site {
 	// Starts the compiler for a page. It needs much memory, so it runs for one course at a time.
 	async #compile(page) {
 		await this.#stored;
-		if (page === this.#compiling || (this.#compiling && page !== this.#view)) return;
+		if (page === this.#compiling) return;
+		if (this.#compiling && page !== this.#view) return;
 		this.#compiling?.lab.leave();
 		this.#compiling = page;
 		page.lab.begin();
@@ -205,14 +212,11 @@ export class Site {
 
 	// Loads the course and its compiler behind the view, because the visitor will soon want them.
 	prepare() {
-		if (!navigator.connection?.saveData)
-		// opening the course tries again
-		{
-			this.pageOf(this.#course).then(
-				(page) => this.#compile(page),
-				() => {},
-			);
-		}
+		if (navigator.connection?.saveData) return;
+		this.pageOf(this.#course).then(
+			(page) => this.#compile(page),
+			() => {}, // opening the course tries again
+		);
 	}
 
 	speak(language) {
@@ -224,11 +228,8 @@ export class Site {
 
 	// Shows a message with a button, below the header.
 	#notify(notice, text, label = say("close"), onclick = () => notice.remove()) {
-		notice.replaceChildren(
-			text,
-			" ",
-			el("button", { class: "text-button quiet", onclick }, label),
-		);
+		const button = el("button", { class: "text-button quiet", onclick }, label);
+		notice.replaceChildren(text, " ", button);
 		document.body.insertBefore(notice, this.#view?.elements.at(-1) ?? null);
 	}
 }

@@ -23,6 +23,23 @@ const LINK = [
 ];
 const DECODER = new TextDecoder();
 
+// The words of the last command that `clang -###` has printed. It quotes each word.
+function lastCommandIn(log) {
+	const line = log.split("\n").findLast((text) => text.startsWith(' "')) ?? "";
+	const quoted = [...line.matchAll(/"((?:[^"\\]|\\.)*)"/g)];
+	return quoted.map(([, word]) => word.replace(/\\(.)/g, "$1"));
+}
+
+// Returns a function that reads these bytes piece by piece. It returns null at their end.
+function byteReader(bytes) {
+	let at = 0;
+	return (length) => {
+		const part = bytes.subarray(at, at + length);
+		at += part.length;
+		return part.length ? part : null;
+	};
+}
+
 export class Compiler {
 	#run;
 	#commands = new Map();
@@ -36,30 +53,23 @@ export class Compiler {
 	// Runs clang or lld. Returns: {ok, log, out}; out is the program's standard output.
 	#call(argv, files, stdin, isLastTry = false) {
 		const printed = [];
-		const print = (bytes) => bytes && printed.push(DECODER.decode(bytes, { stream: false }));
 		const parts = [];
-		let read = 0;
-		const given = (length) => {
-			// null at its end
-			const part = stdin.subarray(read, read + length);
-			read += part.length;
-			return part.length ? part : null;
-		};
 		try {
 			this.#run(argv, files, {
 				synchronously: true,
-				stdin: stdin ? given : null,
-				stdout: (bytes) => bytes && parts.push(bytes),
-				stderr: print,
+				stdin: stdin ? byteReader(stdin) : null,
+				stdout(bytes) {
+					if (bytes) parts.push(bytes);
+				},
+				stderr(bytes) {
+					if (bytes) printed.push(DECODER.decode(bytes));
+				},
 				decodeASCII: false,
 			});
 			return { ok: true, log: printed.join(""), out: concatenated(parts) };
 		} catch (error) {
-			if (error.code === undefined && !isLastTry)
-			// no exit status: the engine has failed, and not the student's code
-			{
-				return this.#call(argv, files, stdin, true);
-			}
+			// Without an exit status, the engine has failed, and not the student's code.
+			if (error.code === undefined && !isLastTry) return this.#call(argv, files, stdin, true);
 			return { ok: false, log: printed.join("") || String(error) };
 		}
 	}
@@ -69,10 +79,7 @@ export class Compiler {
 		const key = argv.join("\0");
 		if (!this.#commands.has(key)) {
 			const { log } = this.#call(["clang", "-###", ...argv], { ...files });
-			const line = log.split("\n").findLast((text) => text.startsWith(' "')) ?? "";
-			const words = [...line.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word]) =>
-				word.replace(/\\(.)/g, "$1"),
-			);
+			const words = lastCommandIn(log);
 			// @yowasp/clang copies a file on every small write. Standard output is not copied, so
 			// use that.
 			const command = words.map((word, i) => (words[i - 1] === "-o" ? "-" : word));

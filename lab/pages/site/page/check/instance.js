@@ -4,8 +4,11 @@
 const ENCODER = new TextEncoder();
 const DECODER = new TextDecoder();
 const ROOT = 3; // the file descriptor of "/"
-const ABSENT = 8;
-const SUCCESS = 0; // of WASI's error numbers: no such file descriptor
+export const WASM_PAGE_BYTES = 65536;
+const WORD_BYTES = 4; // of a pointer or a size
+// WASI's error numbers.
+const SUCCESS = 0;
+const BAD_DESCRIPTOR = 8;
 const FORBIDDEN = {
 	fd_close: "close",
 	fd_read: "read",
@@ -14,8 +17,8 @@ const FORBIDDEN = {
 	poll_oneoff: "sleep",
 };
 
+// Thrown when a test ends. status is the argument of its exit().
 export class Left extends Error {
-	// a test has ended; status: that of its exit()
 	constructor(status) {
 		super("left");
 		this.status = status;
@@ -30,25 +33,23 @@ export class Instance {
 			ENCODER.encode(`${name}=${value}\0`),
 		);
 		const system = { ...this.#system(write), ...more };
-		this.exports = new WebAssembly.Instance(module, {
+		const forbidden = (name) => () =>
+			this.exports.forbidden(this.give(FORBIDDEN[name] ?? name));
+		const imports = {
 			lab: { grow: (bytes) => this.#grow(bytes), ...lab },
 			wasi_snapshot_preview1: new Proxy(system, {
-				get: (known, name) =>
-					known[name] ??
-					(() => this.exports.forbidden(this.give(FORBIDDEN[name] ?? name))),
+				get: (known, name) => known[name] ?? forbidden(name),
 			}),
-		}).exports;
+		};
+		this.exports = new WebAssembly.Instance(module, imports).exports;
 	}
 
 	#system(write) {
 		return {
 			fd_write: (file, vectors, count, written) => {
 				const { buffer } = this.exports.memory;
-				const view = new DataView(buffer);
 				let length = 0;
-				for (let i = 0; i < count; i++) {
-					const at = view.getUint32(vectors + 8 * i, true);
-					const size = view.getUint32(vectors + 8 * i + 4, true);
+				for (const { at, size } of this.ioVectors(vectors, count)) {
 					write(file, new Uint8Array(buffer, at, size));
 					length += size;
 				}
@@ -57,22 +58,24 @@ export class Instance {
 			fd_seek: () => SUCCESS,
 			fd_fdstat_get: () => SUCCESS,
 			// There is a folder "/": without one, the C library would not even try to open a file.
-			fd_prestat_get: (file, at) =>
-				file === ROOT ? this.numbers([at, 0], [at + 4, 1]) : ABSENT,
+			fd_prestat_get: (file, at) => {
+				if (file !== ROOT) return BAD_DESCRIPTOR;
+				return this.numbers([at, 0], [at + WORD_BYTES, "/".length]);
+			},
 			fd_prestat_dir_name: (_file, at) => {
 				this.memory[at] = "/".charCodeAt(0);
 				return SUCCESS;
 			},
-			environ_sizes_get: (count, size) =>
-				this.numbers(
-					[count, this.environment.length],
-					[size, this.environment.reduce((sum, text) => sum + text.length, 0)],
-				),
+			environ_sizes_get: (count, size) => {
+				const bytes = this.environment.reduce((sum, text) => sum + text.length, 0);
+				return this.numbers([count, this.environment.length], [size, bytes]);
+			},
 			environ_get: (pointers, at) => {
 				for (const text of this.environment) {
 					this.numbers([pointers, at]);
 					this.memory.set(text, at);
-					[pointers, at] = [pointers + 4, at + text.length];
+					pointers += WORD_BYTES;
+					at += text.length;
 				}
 				return SUCCESS;
 			},
@@ -83,17 +86,27 @@ export class Instance {
 		};
 	}
 
+	// Returns the old size of the memory, or -1 if it can't grow.
 	#grow(bytes) {
-		if (!bytes)
-		// growing by nothing would take as long as real growth
-		{
-			return this.exports.memory.buffer.byteLength;
-		}
+		const { memory } = this.exports;
+		// Growing by nothing would take as long as real growth.
+		if (!bytes) return memory.buffer.byteLength;
 		try {
-			return this.exports.memory.grow(Math.ceil(bytes / 65536)) * 65536;
+			const oldPages = memory.grow(Math.ceil(bytes / WASM_PAGE_BYTES));
+			return oldPages * WASM_PAGE_BYTES;
 		} catch {
-			// out of memory
 			return -1;
+		}
+	}
+
+	// Reads an array of struct iovec, and yields {at, size} for each buffer.
+	*ioVectors(address, count) {
+		const view = new DataView(this.exports.memory.buffer);
+		for (let i = 0; i < count; i++) {
+			const vector = address + 2 * WORD_BYTES * i;
+			const at = view.getUint32(vector, true);
+			const size = view.getUint32(vector + WORD_BYTES, true);
+			yield { at, size };
 		}
 	}
 
@@ -116,6 +129,7 @@ export class Instance {
 		return address;
 	}
 
+	// Reads a text from the module's memory.
 	take(pointer) {
 		const { memory } = this;
 		return DECODER.decode(memory.subarray(pointer, memory.indexOf(0, pointer)));

@@ -11,15 +11,14 @@ export class Lab {
 	#wanted = null;
 	#hear;
 	#ended = false;
-	// the text of the check that has not ended, its number, and when it began
-	#checked = null;
-	#serial = 0;
-	#began = 0;
+	#checked = null; // the text of the check that has not ended
+	#serial = 0; // the number of that check
+	#began = 0; // when it began
 	#written = null; // the editor's text
-	// from a check's first result to its end: {part, runs} that are left, or {part, failed}, or {}
+	// From a check's first result to its end: {part, runs} that are left, or {part, failed}, or {}.
 	rest = null;
 	#unstaged = null; // the text that the stage waits for
-	// by ticket: {request, resolve} of each ask() that has no answer yet
+	// By ticket: {request, resolve} of each ask() that has no answer yet.
 	#asking = new Map();
 	#tickets = 0;
 
@@ -53,38 +52,45 @@ export class Lab {
 
 	#take(data) {
 		if (data.compiled) modules.set(data.compiled.hash, data.compiled.module);
-		if ((data.serial ?? this.#serial) !== this.#serial)
-		// a check that was given up
-		{
-			return;
-		}
-		const result = data.verdict ?? data.interim;
-		if (result && this.#checked !== null)
-		// the grader's own time leaves out the pauses
-		{
-			result.seconds = (performance.now() - this.#began) / 1000;
-		}
-		if (data.interim || (data.rest && this.rest)) this.rest = data.rest ?? {};
-		if (data.verdict || data.stopped || data.broken) this.rest = this.#checked = null;
-		if (data.ready) this.#began = performance.now();
+		const isOfStoppedCheck = (data.serial ?? this.#serial) !== this.#serial;
+		if (isOfStoppedCheck) return;
+
+		this.#followCheck(data);
 		if (data.total) this.percent = Math.floor((100 * data.loaded) / data.total);
-		this.ready ||= Boolean(data.ready);
-		if (result || data.stopped || data.played || data.broken) this.#wanted = null;
+		if (data.ready) {
+			this.ready = true;
+			this.#began = performance.now();
+		}
 		if (data.staged?.text === this.#unstaged) this.#unstaged = null;
 		this.#asking.get(data.ticket)?.resolve(data.questions);
 		this.#asking.delete(data.ticket);
-		if (data.broken)
-		// after any such error, Python may be damaged
-		{
-			this.#end();
-		}
+		if (data.broken) this.#end(); // after any such error, Python may be damaged
 		this.#hear(data);
+	}
+
+	#followCheck({ verdict, interim, rest, stopped, played, broken }) {
+		const result = verdict ?? interim;
+		if (result && this.#checked !== null) {
+			// The grader's own time leaves out the pauses.
+			result.seconds = (performance.now() - this.#began) / 1000;
+		}
+		if (interim || (rest && this.rest)) this.rest = rest ?? {};
+
+		const hasEnded = verdict || stopped || broken;
+		if (hasEnded) {
+			this.rest = null;
+			this.#checked = null;
+		}
+		if (hasEnded || interim || played) this.#wanted = null;
 	}
 
 	// A course that is checked in parts begins with the part of the step `first`.
 	check(text, lang, first = "") {
-		[this.#checked, this.#began, this.rest] = [text, performance.now(), null];
-		this.#want({ check: text, lang, first, serial: ++this.#serial });
+		this.#checked = text;
+		this.#began = performance.now();
+		this.rest = null;
+		this.#serial++;
+		this.#want({ check: text, lang, first, serial: this.#serial });
 	}
 
 	// Reports an edited text, which may be checked soon.
@@ -94,9 +100,8 @@ export class Lab {
 		this.#worker?.postMessage({ written: text, lang: languageName() });
 	}
 
-	// Asks for the module that runs this text on the stage (nodes.js). It is built when nothing
-	// else is to do.
-	// traced: the module can tell the line of a crash, and takes longer to build.
+	// Asks for the module that runs this text on the stage (nodes.js). The thread builds it when it
+	// is idle. A traced module can tell the line of a crash, and takes longer to build.
 	stage(text, traced = false) {
 		this.#unstaged = text;
 		this.#worker?.postMessage({ stage: text, traced });
@@ -106,7 +111,8 @@ export class Lab {
 	ask(text, id) {
 		if (this.#ended) this.begin();
 		return new Promise((resolve) => {
-			const request = { about: text, id, ticket: ++this.#tickets };
+			this.#tickets++;
+			const request = { about: text, id, ticket: this.#tickets };
 			this.#asking.set(request.ticket, { request, resolve });
 			this.#worker?.postMessage(request);
 		});
@@ -149,11 +155,15 @@ export class Lab {
 	// After a check's first result, the thread is known to answer soon, so it keeps its compiler.
 	stop() {
 		const { rest } = this;
-		this.#wanted = this.#checked = this.rest = null;
+		this.#wanted = null;
+		this.#checked = null;
+		this.rest = null;
 		this.#serial++;
-		if (rest) this.#worker.postMessage({ stop: true });
-		if (rest || !this.#worker) return;
-		this.#end();
-		this.begin();
+		if (rest) {
+			this.#worker.postMessage({ stop: true });
+		} else if (this.#worker) {
+			this.#end();
+			this.begin();
+		}
 	}
 }

@@ -18,7 +18,8 @@ export async function unpacked(url, progress = () => {}, ask = fetch) {
 			},
 		}),
 	);
-	const type = TYPES[String(url).split(".").pop()] ?? "application/octet-stream";
+	const extension = String(url).split(".").pop();
+	const type = TYPES[extension] ?? "application/octet-stream";
 	return new Response(counted.pipeThrough(new DecompressionStream("gzip")), {
 		headers: { "content-type": type },
 	});

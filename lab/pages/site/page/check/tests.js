@@ -9,6 +9,7 @@
 import { concatenated } from "./bytes.js";
 import { Instance, Left } from "./instance.js";
 
+// In the order of runner_kit.h.
 const RESULTS = [
 	"none",
 	"pass",
@@ -21,15 +22,20 @@ const RESULTS = [
 	"memory",
 	"forbidden",
 	"reference",
-]; // runner_kit.h
+];
 const DECODER = new TextDecoder();
 // Limits on a test's output, in bytes: how much is kept, and how much counts as endless.
 const MOST_PRINTED = 1 << 20;
 const ENDLESS = 8 << 20;
 const PLACES = 8192; // in runner.c, too
-// bytes reported from the start and end of the output (runner_run.c)
+// The bytes that are reported from the start and the end of the output (runner_run.c).
 const HEAD = 2048;
 const TAIL = 12288;
+const GUARDED_BYTES = 256; // after the stack
+const STDERR = 2;
+const SEGFAULT = "Segmentation fault";
+// A line of an error's stack, with the name of a function and a byte of the module.
+const WASM_FRAME = /([\w$]+)(?: \(|@)[^\n]*wasm-function\[\d+\]:0x([\da-f]+)/g;
 
 class Test extends Instance {
 	#bottom;
@@ -46,7 +52,8 @@ class Test extends Instance {
 			},
 			forget_output: () => {
 				this.#forgotten += this.#length;
-				[this.#printed, this.#length] = [[], 0];
+				this.#printed = [];
+				this.#length = 0;
 			},
 			flooded: () => this.#lost > 0,
 		});
@@ -56,7 +63,7 @@ class Test extends Instance {
 	}
 
 	#behindStack() {
-		return this.memory.slice(this.#bottom, this.#bottom + 256);
+		return this.memory.slice(this.#bottom, this.#bottom + GUARDED_BYTES);
 	}
 
 	// Linux stops a program that writes beyond the stack or to constants. Here that is detected
@@ -66,7 +73,7 @@ class Test extends Instance {
 	}
 
 	#write(file, bytes) {
-		if (file > 2) this.exports.forbidden(this.give("write"));
+		if (file > STDERR) this.exports.forbidden(this.give("write"));
 		if (this.#lost || this.#length + bytes.length > MOST_PRINTED) {
 			this.#lost += bytes.length;
 			if (this.#lost > ENDLESS) this.exports.endless();
@@ -80,41 +87,48 @@ class Test extends Instance {
 		return this.take(this.exports.names()).split("\n").filter(Boolean);
 	}
 
-	// The name of the Linux signal that corresponds to the engine's error.
-	static #signal(error) {
-		return /divi/i.test(error.message) ? "Floating point exception" : "Segmentation fault";
+	// Tells the runner the name of the Linux signal that corresponds to the engine's error.
+	#reportCrash(error) {
+		const signal = /divi/i.test(error.message) ? "Floating point exception" : SEGFAULT;
+		this.exports.__stack_pointer.value = this.#bottom;
+		try {
+			this.exports.crashed(this.give(signal));
+		} catch {
+			// The call exits, too, or the instance is too damaged to report.
+		}
 	}
 
-	// Returns: the stack where the test was stopped, as [function, byte of the module], innermost
-	// first, or undefined.
+	// Returns the stack where the test was stopped, innermost first: [function, byte of the module]
 	#play(name) {
-		const { __stack_pointer: stack, run, crashed } = this.exports;
 		try {
-			run(this.give(name));
+			this.exports.run(this.give(name));
+			return [];
 		} catch (error) {
-			const places = [
-				...(error.stack ?? "").matchAll(
-					/([\w$]+)(?: \(|@)[^\n]*wasm-function\[\d+\]:0x([\da-f]+)/g,
-				),
-			];
-			if (!(error instanceof Left)) {
-				stack.value = this.#bottom;
-				try {
-					crashed(this.give(Test.#signal(error)));
-				} catch {
-					/* the call exits, too, or the instance is too damaged to report */
-				}
-			}
-			return places.map(([, within, byte]) => [within, parseInt(byte, 16)]);
+			const frames = [...(error.stack ?? "").matchAll(WASM_FRAME)];
+			if (!(error instanceof Left)) this.#reportCrash(error);
+			return frames.map(([, within, byte]) => [within, parseInt(byte, 16)]);
 		}
-		return undefined;
+	}
+
+	// How the test has ended: {result, message}
+	#outcome() {
+		const result = RESULTS[this.exports.result()];
+		if (result === "pass") return { result, message: "" };
+
+		const message = this.take(this.exports.message());
+		if (this.exports.in_reference()) {
+			return { result: "reference", message: `${result}: ${message}` };
+		}
+		if (result === "none") return { result: "crash", message: message || SEGFAULT };
+		return { result, message };
 	}
 
 	#output() {
 		const all = concatenated(this.#printed);
-		return all.length <= HEAD + TAIL
-			? DECODER.decode(all)
-			: `${DECODER.decode(all.subarray(0, HEAD))}\0${DECODER.decode(all.subarray(-TAIL))}`;
+		if (all.length <= HEAD + TAIL) return DECODER.decode(all);
+		const head = DECODER.decode(all.subarray(0, HEAD));
+		const tail = DECODER.decode(all.subarray(-TAIL));
+		return `${head}\0${tail}`;
 	}
 
 	get places() {
@@ -124,13 +138,12 @@ class Test extends Instance {
 	run(name) {
 		const places = this.#play(name);
 		const exports = this.exports;
-		const result = RESULTS[exports.result()];
 		if (this.#damaged) {
 			return {
 				name,
 				result: "crash",
-				places: places ?? [],
-				message: "Segmentation fault",
+				places,
+				message: SEGFAULT,
 				place: "",
 				notes: "",
 				printed: "",
@@ -138,15 +151,12 @@ class Test extends Instance {
 				callers: false,
 			};
 		}
-		const message = result === "pass" ? "" : this.take(exports.message());
-		const wrong = result !== "pass" && exports.in_reference();
+		const { result, message } = this.#outcome();
 		return {
 			name,
-			result: wrong ? "reference" : result === "none" ? "crash" : result,
-			places: places ?? [],
-			message: wrong
-				? `${result}: ${message}`
-				: message || (result === "none" ? "Segmentation fault" : ""),
+			result,
+			places,
+			message,
 			place: exports.line() ? `${this.take(exports.file())}:${exports.line()}` : "",
 			notes: this.take(exports.notes()),
 			printed: this.#output(),
@@ -173,10 +183,8 @@ export class Program {
 	// (lab/labkit/line_trace.h).
 	run(request, environment, inspect = () => {}) {
 		const [name, event] = request.split(" ");
-		const test = new Test(this.#module, {
-			...environment,
-			...(event && { RAFTLAB_LINES: event }),
-		});
+		const tracing = event ? { RAFTLAB_LINES: event } : {};
+		const test = new Test(this.#module, { ...environment, ...tracing });
 		const found = test.run(name);
 		inspect(test.places);
 		return found;

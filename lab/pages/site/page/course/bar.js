@@ -18,6 +18,11 @@ learnWords({
 	],
 });
 
+function runsLeftText(runs) {
+	if (!runs) return "";
+	return say(runs === 1 ? "rest-run" : "rest-runs", { runs });
+}
+
 export class Bar {
 	#page;
 	#label = el("span");
@@ -34,7 +39,7 @@ export class Bar {
 		this.#label,
 		el("kbd", { "aria-hidden": "true" }, "Ctrl ↵"),
 	);
-	// on a phone: to the code
+	// On a phone, this button leads to the code.
 	#lead = el("button", { class: "text-button main lead", onclick: () => this.#page.write() });
 	element = el(
 		"div",
@@ -56,7 +61,8 @@ export class Bar {
 		const { step, next } = progress;
 		const kind = progress.shapeOf(step);
 		const check = () => page.check();
-		if (lab.busy || (lab.rest?.part === step.part && kind === "open")) {
+		const awaitsResult = lab.rest?.part === step.part && kind === "open";
+		if (lab.busy || awaitsResult) {
 			return { word: "stop-check", action: () => page.stop(), isQuiet: true };
 		}
 		if (progress.isFinished) return { word: "to-finish", action: () => page.finish() };
@@ -68,14 +74,11 @@ export class Bar {
 			};
 		}
 		if (kind === "failed") {
-			return {
-				word: "check-again",
-				action: check,
-				lead: progress.isChecked && (workspace.placeOf(step) ? "to-line" : "to-own-code"),
-			};
+			const lead = workspace.placeOf(step) ? "to-line" : "to-own-code";
+			return { word: "check-again", action: check, lead: progress.isChecked ? lead : null };
 		}
 		const isEmpty = workspace.placeOf(step)?.isEmpty ?? workspace.isUntouched;
-		return { word: "check", action: check, isQuiet: isEmpty, lead: isEmpty && "to-code" };
+		return { word: "check", action: check, isQuiet: isEmpty, lead: isEmpty ? "to-code" : null };
 	}
 
 	// Ctrl+Enter presses the button, but never stops a check.
@@ -90,52 +93,51 @@ export class Bar {
 		setText(this.#label, say(word, { title }));
 		this.element.classList.toggle("busy", busy || Boolean(rest));
 		this.#key.lastChild.style.display = rest && word !== "stop-check" ? "revert" : "";
-		this.#key.className = `text-button main-key ${isQuiet ? "quiet" : "main"}`;
+		this.#key.classList.toggle("quiet", Boolean(isQuiet));
+		this.#key.classList.toggle("main", !isQuiet);
 		setText(this.#lead, lead ? say(lead) : "");
 		setText(this.#state, remark || this.#output);
-		setText(
-			this.#runs,
-			rest?.runs ? say(rest.runs === 1 ? "rest-run" : "rest-runs", { runs: rest.runs }) : "",
-		);
+		setText(this.#runs, runsLeftText(rest?.runs));
 		this.#loaded.hidden = ready;
 		this.#loaded.style.width = `${percent}%`;
 	}
 
 	get #output() {
-		const {
-			lab: { busy, ready, percent, rest },
-			progress,
-			course,
-		} = this.#page;
+		const { lab, progress } = this.#page;
+		const { busy, ready, percent, rest } = lab;
 		if (this.#page.isOpeningPlay) {
 			return say(ready ? "opening-play" : "waiting-play", { percent });
 		}
 		if (busy) return say(ready ? "checking" : "waiting", { percent });
 		if (!ready) return percent < 100 ? say("loading", { percent }) : say("starting");
 		if (!progress.verdict) return say("ready");
-		if (rest?.failed || (rest && !rest.part)) {
-			return say(rest.failed ? "rest-failed" : "rest-all", { failed: rest.failed });
-		}
-		if (rest) {
-			const isOwn = course.steps.some(
-				(step) => step.part === rest.part && progress.statusOf(step) === "so-far",
-			);
-			return say(isOwn ? "rest-own" : "rest-part", { part: rest.part.toUpperCase() });
-		}
+		if (rest) return this.#runningText(rest);
 		if (!progress.verdict.verdict) return say("rest-stopped");
+		return this.#scoreText();
+	}
+
+	// Describes a check that goes on after its first result.
+	#runningText({ part, failed }) {
+		if (failed) return say("rest-failed", { failed });
+		if (!part) return say("rest-all");
+
+		const { progress, course } = this.#page;
+		const steps = course.steps.filter((step) => step.part === part);
+		const isOwn = steps.some((step) => progress.statusOf(step) === "so-far");
+		return say(isOwn ? "rest-own" : "rest-part", { part: part.toUpperCase() });
+	}
+
+	// Counts the passed tests, or the passed steps if the verdict lists no tests.
+	#scoreText() {
+		const { progress, course } = this.#page;
 		const tests = Object.values(progress.verdict.tests ?? {}).flat();
 		const seconds = progress.verdict.seconds.toFixed(1);
-		if (tests.length && !progress.isChecked) return say("old-verdict");
-		return tests.length
-			? say("took-tests", {
-					passed: tests.filter(({ result }) => result === "passed").length,
-					all: tests.length,
-					seconds,
-				})
-			: say("took", {
-					passed: progress.having("passed").length,
-					all: course.steps.length,
-					seconds,
-				});
+		if (!tests.length) {
+			const passed = progress.having("passed").length;
+			return say("took", { passed, all: course.steps.length, seconds });
+		}
+		if (!progress.isChecked) return say("old-verdict");
+		const passed = tests.filter(({ result }) => result === "passed").length;
+		return say("took-tests", { passed, all: tests.length, seconds });
 	}
 }

@@ -3,18 +3,34 @@
 // comes next.
 import { keep, kept } from "../../../parts/dom.js";
 
+const FNV_OFFSET = 0x811c9dc5;
+const FNV_PRIME = 0x01000193;
+
 // A short number that changes with the text (FNV-1a).
 function digest(text) {
-	let hash = 0x811c9dc5;
-	for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+	let hash = FNV_OFFSET;
+	for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), FNV_PRIME);
 	return hash;
 }
 
 const OPEN = ["so-far", "not-checked", "not-filled", "not-begun"];
 
 // The shape that tells a status: "passed", "failed" or "open".
-export const shapeOf = (status) =>
-	status === "passed" ? status : OPEN.includes(status) ? "open" : "failed";
+export function shapeOf(status) {
+	if (status === "passed") return status;
+	return OPEN.includes(status) ? "open" : "failed";
+}
+
+// A result of the grader, completed by the steps and tests that only an earlier result has.
+function mergedResult(earlier, result) {
+	const ids = new Set(result.steps.map(({ id }) => id));
+	const others = earlier?.steps.filter(({ id }) => !ids.has(id)) ?? [];
+	return {
+		...result,
+		steps: [...others, ...result.steps],
+		tests: { ...earlier?.tests, ...result.tests },
+	};
+}
 
 export class Progress {
 	#course;
@@ -26,9 +42,9 @@ export class Progress {
 	// digest of all files.
 	#kept = { step: "", steps: {}, whole: 0, isPass: false, begun: [] };
 	checkedStep = null; // the step that was chosen when the latest check began
-	// the grader's latest answer; its field `verdict` is missing until all parts have run
+	// The grader's latest answer. Its field `verdict` is missing until all parts have run.
 	verdict = null;
-	// whether that answer deserves the student's attention, or only updates the signs
+	// Whether that answer deserves the student's attention, or only updates the signs.
 	needsAttention = false;
 	#hasResult = false; // whether the latest check has one
 
@@ -36,23 +52,32 @@ export class Progress {
 	constructor(name, course, workspace) {
 		this.#course = course;
 		this.#workspace = workspace;
-		this.#key = name && `raftlab progress ${new URL(".", location.href).pathname} ${name}`;
-		try {
-			Object.assign(this.#kept, JSON.parse((this.#key && kept(this.#key)) ?? "{}"));
-		} catch {
-			/* the next check finds it out again */
+		if (name) {
+			const folder = new URL(".", location.href).pathname;
+			this.#key = `raftlab progress ${folder} ${name}`;
+			this.#restore();
 		}
 		this.step = this.find(this.#kept.step) ?? course.steps[0];
 	}
 
+	#restore() {
+		try {
+			Object.assign(this.#kept, JSON.parse(kept(this.#key) ?? "{}"));
+		} catch {
+			// The stored progress is damaged. The next check replaces it.
+		}
+	}
+
 	// Only passed steps are stored, because a failure is of no use without its explanation.
 	#keep() {
-		const passed = Object.entries(this.#kept.steps).filter(
-			([, [status]]) => status === "passed",
-		);
-		if (this.#key) {
-			keep(this.#key, JSON.stringify({ ...this.#kept, steps: Object.fromEntries(passed) }));
-		}
+		if (!this.#key) return;
+		const steps = Object.entries(this.#kept.steps);
+		const passed = steps.filter(([, [status]]) => status === "passed");
+		keep(this.#key, JSON.stringify({ ...this.#kept, steps: Object.fromEntries(passed) }));
+	}
+
+	#markBegun(ids) {
+		this.#kept.begun = [...new Set([...this.#kept.begun, ...ids])];
 	}
 
 	find(id) {
@@ -77,7 +102,7 @@ export class Progress {
 		this.#asked = { whole: digest(this.#workspace.text), steps };
 		this.checkedStep = this.step;
 		this.#hasResult = false;
-		this.#kept.begun = [...new Set([...this.#kept.begun, this.step.id])];
+		this.#markBegun([this.step.id]);
 		this.#early.clear();
 	}
 
@@ -99,57 +124,55 @@ export class Progress {
 		const isWhole = "verdict" in result;
 		const isSame = this.#kept.whole === this.#asked.whole;
 		const hadFailed = this.having("failed").length > 0;
-		const earlier = (!isWhole && isSame && this.verdict) || { steps: [], tests: {} };
-		const isNew = ({ id }) => !result.steps.some((step) => step.id === id);
-		// Until their turn, steps that passed with another text count as old, and other results are
-		// dropped.
-		const others = Object.entries(isWhole ? {} : before)
-			.filter(([, [status]]) => isSame || status === "passed")
-			.map(([id, [status, code]]) => [id, [status, isSame ? code : null]]);
-		this.verdict = {
-			...result,
-			steps: [...earlier.steps.filter(isNew), ...result.steps],
-			tests: { ...earlier.tests, ...result.tests },
-		};
+
+		const earlier = isSame && !isWhole ? this.verdict : null;
+		this.verdict = mergedResult(earlier, result);
 		this.#early.clear();
-		Object.assign(this.#kept, {
-			steps: Object.fromEntries([
-				...others,
-				...result.steps.map(({ id, status }) => [id, [status, this.#asked.steps[id]]]),
-			]),
-			whole: this.#asked.whole,
-			isPass: result.verdict === "pass",
-			begun: [...new Set([...this.#kept.begun, ...passed])],
-		});
-		this.needsAttention =
-			!this.#hasResult ||
-			(this.step === this.checkedStep && !hadFailed && this.having("failed").length > 0);
+
+		const steps = isWhole ? {} : this.#stepsCarriedOver(isSame);
+		for (const { id, status } of result.steps) steps[id] = [status, this.#asked.steps[id]];
+		this.#kept.steps = steps;
+		this.#kept.whole = this.#asked.whole;
+		this.#kept.isPass = result.verdict === "pass";
+		this.#markBegun(passed);
+
+		const isFirstFailure = !hadFailed && this.having("failed").length > 0;
+		const hasStayed = this.step === this.checkedStep;
+		this.needsAttention = !this.#hasResult || (isFirstFailure && hasStayed);
 		this.#hasResult = true;
 		this.#keep();
 		return passed.filter((id) => before[id]?.[0] !== "passed");
+	}
+
+	// The statuses that apply until a check reaches their steps. If the text has changed, passed
+	// steps count as old, and other results are dropped.
+	#stepsCarriedOver(isSameText) {
+		if (isSameText) return { ...this.#kept.steps };
+		const steps = {};
+		for (const [id, [status]] of Object.entries(this.#kept.steps)) {
+			if (status === "passed") steps[id] = [status, null];
+		}
+		return steps;
+	}
+
+	#reportedStatus(id) {
+		const early = this.#early.get(id);
+		if (early !== undefined) return early ? "failed" : "passed";
+		return this.#kept.steps[id]?.[0] ?? "not-checked";
 	}
 
 	// A tester runs all parts on one file, so parts fail that the student has not begun. A part is
 	// begun once it has passed, or was chosen during a check.
 	statusOf(step) {
 		const { id } = step;
-		const early = this.#early.get(id);
-		const { steps, tested } = this.#course;
-		const status =
-			early === undefined
-				? (this.#kept.steps[id]?.[0] ?? "not-checked")
-				: early
-					? "failed"
-					: "passed";
-		const isBegun = !tested || id === steps[0].id || this.#kept.begun.includes(id);
-		if (
-			status === "passed" &&
-			(this.#workspace.placeOf(step)?.isEmpty ?? this.#workspace.isUntouched)
-		)
-		// the student has begun anew
-		{
-			return "not-checked";
+		const status = this.#reportedStatus(id);
+		if (status === "passed") {
+			const wasReset = this.#workspace.placeOf(step)?.isEmpty ?? this.#workspace.isUntouched;
+			return wasReset ? "not-checked" : status;
 		}
+
+		const { steps, tested } = this.#course;
+		const isBegun = !tested || id === steps[0].id || this.#kept.begun.includes(id);
 		return shapeOf(status) === "failed" && !isBegun ? "not-begun" : status;
 	}
 
@@ -160,15 +183,16 @@ export class Progress {
 	// The grader's words on a step: {says, failure, story}, each of which may be missing.
 	foundOf({ id }) {
 		const early = this.#early.get(id);
-		return early
-			? { says: [["", early]] }
-			: (this.verdict?.steps.find((step) => step.id === id) ?? {});
+		if (early) return { says: [["", early]] };
+		return this.verdict?.steps.find((step) => step.id === id) ?? {};
 	}
 
 	// Whether a step has been edited since its verdict.
 	isOld(step) {
 		const found = this.#kept.steps[step.id];
-		return Boolean(found) && !this.#early.has(step.id) && found[1] !== this.#digestOf(step);
+		if (!found || this.#early.has(step.id)) return false;
+		const [, checkedDigest] = found;
+		return checkedDigest !== this.#digestOf(step);
 	}
 
 	// Whether the editor has the text that was checked last.
@@ -188,9 +212,7 @@ export class Progress {
 	get next() {
 		const { steps } = this.#course;
 		const at = steps.indexOf(this.step);
-		return (
-			this.having("failed")[0] ??
-			this.having("open", [...steps.slice(at + 1), ...steps.slice(0, at)])[0]
-		);
+		const following = [...steps.slice(at + 1), ...steps.slice(0, at)];
+		return this.having("failed")[0] ?? this.having("open", following)[0];
 	}
 }

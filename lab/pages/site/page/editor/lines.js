@@ -16,7 +16,8 @@ import { say } from "../../../parts/words.js";
 class Times extends GutterMarker {
 	constructor(times, wrong) {
 		super();
-		Object.assign(this, { times, wrong });
+		this.times = times;
+		this.wrong = wrong;
 	}
 
 	eq(other) {
@@ -25,10 +26,16 @@ class Times extends GutterMarker {
 
 	toDOM() {
 		const label = document.createElement("span");
-		label.textContent = `${this.wrong ? "✗ " : ""}${this.times ? `${this.times}×` : ""}`;
-		label.title = [this.wrong && say("wrong"), this.times && say("times", { n: this.times })]
-			.filter(Boolean)
-			.join(" ");
+		const titles = [];
+		if (this.wrong) {
+			label.textContent = "✗ ";
+			titles.push(say("wrong"));
+		}
+		if (this.times) {
+			label.textContent += `${this.times}×`;
+			titles.push(say("times", { n: this.times }));
+		}
+		label.title = titles.join(" ");
 		return label;
 	}
 }
@@ -59,7 +66,8 @@ function marks(effect, none, changed, of = (value) => value) {
 		create: () => none,
 		update(value, { docChanged, changes, effects }) {
 			const put = effects.find((one) => one.is(effect));
-			return put ? put.value : docChanged ? changed(value, changes) : value;
+			if (put) return put.value;
+			return docChanged ? changed(value, changes) : value;
 		},
 		provide: (field) => EditorView.decorations.from(field, of),
 	});
@@ -79,9 +87,8 @@ const ran = marks(
 const unreached = marks(putUnreached, Decoration.none, (lines, changes) => {
 	const touched = [];
 	changes.iterChangedRanges((_from, _to, from, to) => touched.push([from, to]));
-	return lines
-		.map(changes)
-		.update({ filter: (at) => !touched.some(([from, to]) => from <= at && at <= to) });
+	const isUntouched = (at) => !touched.some(([from, to]) => from <= at && at <= to);
+	return lines.map(changes).update({ filter: isUntouched });
 });
 
 export const lineMarks = [
@@ -121,48 +128,36 @@ export function markRan(view, { ran: lines = [], wrong = [], show = 0 } = {}) {
 	const { doc } = view.state;
 	const at = (line) => doc.line(line).from;
 	const known = lines.filter(([line]) => line <= doc.lines);
-	view.dispatch({
-		effects: [
-			putRan.of({
-				lines: Decoration.set(
-					known.map(([line]) =>
-						LINES[wrong.includes(line) ? "wrong" : "ran"].range(at(line)),
-					),
-				),
-				times: RangeSet.of(
-					known.map(([line, times]) =>
-						new Times(times, wrong.includes(line)).range(at(line)),
-					),
-				),
-			}),
-			...(show ? [EditorView.scrollIntoView(at(show), { y: "center" })] : []),
-			...(known.length
-				? [
-						EditorView.announce.of(
-							say("marked", { n: known.length, first: show || known[0][0] }),
-						),
-					]
-				: []),
-		],
-	});
+
+	const backgrounds = [];
+	const counts = [];
+	for (const [line, times] of known) {
+		const isWrong = wrong.includes(line);
+		const background = isWrong ? LINES.wrong : LINES.ran;
+		backgrounds.push(background.range(at(line)));
+		counts.push(new Times(times, isWrong).range(at(line)));
+	}
+
+	const effects = [putRan.of({ lines: Decoration.set(backgrounds), times: RangeSet.of(counts) })];
+	if (show) effects.push(EditorView.scrollIntoView(at(show), { y: "center" }));
+	if (known.length) {
+		const text = say("marked", { n: known.length, first: show || known[0][0] });
+		effects.push(EditorView.announce.of(text));
+	}
+	view.dispatch({ effects });
 }
 
 // Dims these lines, and adds a label after the first line of each group.
 export function markUnreached(view, lines) {
 	const { doc } = view.state;
 	const found = lines.filter((line) => line <= doc.lines).map((line) => doc.line(line));
-	view.dispatch({
-		effects: putUnreached.of(
-			Decoration.set(
-				found.flatMap(({ from, to, number }) => [
-					LINES.unreached.range(from),
-					...(lines.includes(number - 1)
-						? []
-						: [Decoration.widget({ widget: new Word(), side: 1 }).range(to)]),
-				]),
-			),
-		),
-	});
+	const ranges = [];
+	for (const { from, to, number } of found) {
+		ranges.push(LINES.unreached.range(from));
+		const beginsGroup = !lines.includes(number - 1);
+		if (beginsGroup) ranges.push(Decoration.widget({ widget: new Word(), side: 1 }).range(to));
+	}
+	view.dispatch({ effects: putUnreached.of(Decoration.set(ranges)) });
 }
 
 // Handles requests from the playground's frame. writing is an editor; there may be several.

@@ -6,7 +6,7 @@ import { EditorState, EditorView, StateEffect, StateField, Transaction } from ".
 import { blankIn, insidesOf, MARKER, outsideOf } from "./places.js";
 
 const NEAR = 4; // lines between an edit and the blank that it was probably meant for
-// not a command that moves, copies or indents lines
+// The user events of typing, pasting and deleting, but not of moving, copying or indenting lines.
 const BY_HAND = /^(input(\.(type|paste|drop|complete).*)?|delete.*)$/;
 const COMPOSING = 229; // the keyCode of a key that an input method handles
 
@@ -17,15 +17,47 @@ const codeOf = (text) => text.replace(/\/\*[^]*?\*\/|\/\/.*|\s+/g, "");
 export const putLock = StateEffect.define();
 const refusal = StateEffect.define();
 
+const refusalFor = ({ marker }, { isMoved }) => refusal.of({ marker, isMoved });
+
+// The transaction that replaces a refused edit. It changes nothing.
+const refusedEdit = (blank) => ({ effects: refusalFor(blank, { isMoved: false }) });
+
+// The transaction that makes a change, and puts the cursor `behind` characters before its end.
+function allowedEdit(change, behind, effects) {
+	const { from, insert } = change;
+	return {
+		changes: change,
+		effects,
+		selection: { anchor: from + Math.max(0, insert.length - behind) },
+		scrollIntoView: true,
+		userEvent: insert ? "input.type" : "delete",
+	};
+}
+
+// The changes of a transaction: [{from, to, text}]
+function changesOf(transaction) {
+	const changes = [];
+	transaction.changes.iterChanges((from, to, _from, _to, text) => {
+		changes.push({ from, to, text: text.toString() });
+	});
+	return changes;
+}
+
+// How many of the inserted characters follow the cursor, as the closing bracket does in "(|)".
+function lengthBehindCursor(transaction, { from, text }) {
+	const behind = from + text.length - transaction.newSelection.main.head;
+	return Math.max(0, Math.min(behind, text.length));
+}
+
 export class Lock {
 	#markers;
 	#code;
 	#chosen;
 	#field;
 
-	// given is the handout's text. chosen() returns the marker of the chosen step. refused({marker,
-	// isMoved}) is called after an attempt outside the blanks; isMoved means that its text went
-	// into that blank.
+	// given is the handout's text. chosen() returns the marker of the chosen step.
+	// refused({marker, isMoved}) is called after an attempt outside the blanks; isMoved means that
+	// its text went into that blank.
 	constructor(given, markers, { chosen, refused }) {
 		this.#markers = markers;
 		this.#chosen = chosen;
@@ -35,23 +67,24 @@ export class Lock {
 			update: (value, { docChanged, newDoc, effects }) => {
 				const now = docChanged ? this.#read(newDoc) : value;
 				const put = effects.find((one) => one.is(putLock));
-				// by undo, or by another file
+				if (put) return { ...now, choice: put.value };
+				// An undo or another file can damage a locked text. The student must be able to
+				// mend it.
 				const isNewDamage = value.choice && !now.isIntact && now.outside !== value.outside;
-				return { ...now, choice: put ? put.value : isNewDamage ? null : value.choice };
+				return { ...now, choice: isNewDamage ? null : value.choice };
 			},
 		});
 		this.extension = [
 			this.#field,
 			EditorState.transactionFilter.of((transaction) => this.#filter(transaction)),
 			EditorView.domEventObservers({
-				keydown: ({ keyCode }, view) =>
-					keyCode === COMPOSING && this.#beforeComposing(view),
+				keydown: ({ keyCode }, view) => {
+					if (keyCode === COMPOSING) this.#beforeComposing(view);
+				},
 			}),
 			EditorView.updateListener.of(({ transactions }) => {
-				for (const { value } of transactions
-					.flatMap(({ effects }) => effects)
-					.filter((one) => one.is(refusal))) {
-					refused(value);
+				for (const effect of transactions.flatMap(({ effects }) => effects)) {
+					if (effect.is(refusal)) refused(effect.value);
 				}
 			}),
 		];
@@ -60,89 +93,77 @@ export class Lock {
 	#read(doc) {
 		const text = doc.toString();
 		const insides = insidesOf(text, this.#markers);
-		const outside = insides && outsideOf(text, insides);
-		return { insides, outside, isIntact: Boolean(insides) && codeOf(outside) === this.#code };
+		if (!insides) return { insides, outside: null, isIntact: false };
+		const outside = outsideOf(text, insides);
+		return { insides, outside, isIntact: codeOf(outside) === this.#code };
 	}
 
 	// {isLocked, isIntact, canLock}. A text is intact if it has all markers, and the given code
 	// around them.
 	of(state) {
 		const { insides, isIntact, choice } = state.field(this.#field);
-		return {
-			isLocked: Boolean(insides) && (choice ?? isIntact),
-			isIntact,
-			canLock: Boolean(insides),
-		};
+		const canLock = Boolean(insides);
+		return { isLocked: canLock && (choice ?? isIntact), isIntact, canLock };
 	}
 
 	// Undo and redo pass no filter. They only restore texts that the editor has had.
 	#filter(transaction) {
-		const { startState: state, docChanged, newDoc } = transaction;
+		const { startState: state, docChanged } = transaction;
 		if (!docChanged || !this.of(state).isLocked) return transaction;
-		const { insides, outside } = state.field(this.#field);
-		const next = this.#read(newDoc);
-		const changes = [];
-		transaction.changes.iterChanges((from, to, _from, _to, text) =>
-			changes.push({ from, to, text: text.toString() }),
-		);
-		const [{ from, to, text }] = changes;
-		const isWhole = from === 0 && to === state.doc.length;
-		if (
-			next.outside === outside ||
-			(isWhole &&
-				(next.insides ||
-					!["input", "delete"].some((kind) => transaction.isUserEvent(kind))))
-		) {
-			return transaction;
-		} // a whole file replaces the text as one that is opened
-		const touched = insides.filter((blank) => from <= blank.to && blank.from <= to);
-		const insert = text.replace(MARKER, "");
-		const { blank, isNear } = this.#blankFor(state, from, to);
-		const refuse = (isMoved) => refusal.of({ marker: blank.marker, isMoved });
-		// as in "(|)"
-		const behind =
-			insert === text
-				? Math.max(
-						0,
-						Math.min(
-							from + text.length - transaction.newSelection.main.head,
-							text.length,
-						),
-					)
-				: 0;
-		const edit = (change, effects) => ({
-			changes: change,
-			effects,
-			selection: {
-				anchor: change.from + change.insert.length - Math.min(behind, change.insert.length),
-			},
-			scrollIntoView: true,
-			userEvent: change.insert ? "input.type" : "delete",
-		});
-		if (changes.length > 1 || !BY_HAND.test(transaction.annotation(Transaction.userEvent))) {
-			return { effects: refuse(false) };
-		}
-		if (touched.length === 1) {
-			// such as a selection of whole lines: only its part in the blank changes
-			const change = { from: Math.max(from, blank.from), to: Math.min(to, blank.to), insert };
-			const isBeyond =
-				/\S/.test(state.sliceDoc(from, change.from) + state.sliceDoc(change.to, to)) ||
-				insert !== text;
-			return change.from === change.to && !insert
-				? { effects: refuse(false) }
-				: edit(change, isBeyond ? refuse(false) : []);
-		}
-		if (insert.trim() || (insert && isNear)) {
-			return edit(
-				this.#appended(state, blank, insert.trim() ? insert.replace(/^\s+|\n$/g, "") : ""),
-				refuse(true),
-			);
-		}
-		return { effects: refuse(false) };
+		const [change, ...others] = changesOf(transaction);
+		if (this.#isAllowed(transaction, change)) return transaction;
+
+		const blank = this.#blankFor(state, change.from, change.to);
+		const isByHand = BY_HAND.test(transaction.annotation(Transaction.userEvent));
+		if (others.length || !isByHand) return refusedEdit(blank);
+		return this.#redirected(transaction, change, blank);
 	}
 
-	// The blank that an edit was probably meant for: one next to it, or else the chosen one.
-	#blankFor(state, from, to) {
+	// Whether an edit stays within the blanks, or replaces the text as an opened file does.
+	#isAllowed(transaction, { from, to }) {
+		const { startState: state, newDoc } = transaction;
+		const next = this.#read(newDoc);
+		if (next.outside === state.field(this.#field).outside) return true;
+
+		const isWhole = from === 0 && to === state.doc.length;
+		const hasAllBlanks = Boolean(next.insides);
+		const isTyped = transaction.isUserEvent("input") || transaction.isUserEvent("delete");
+		return isWhole && (hasAllBlanks || !isTyped);
+	}
+
+	// The transaction that makes as much of a change as possible within a blank.
+	#redirected(transaction, change, blank) {
+		const state = transaction.startState;
+		const { from, to, text } = change;
+		const insert = text.replace(MARKER, "");
+		const hadMarkers = insert !== text;
+		const behind = hadMarkers ? 0 : lengthBehindCursor(transaction, change);
+
+		// If a selection reaches beyond one blank, only its part in that blank changes.
+		if (this.#touchedBlanks(state, from, to).length === 1) {
+			const inside = { from: Math.max(from, blank.from), to: Math.min(to, blank.to), insert };
+			if (inside.from === inside.to && !insert) return refusedEdit(blank);
+			const spared = state.sliceDoc(from, inside.from) + state.sliceDoc(inside.to, to);
+			const isPartial = hadMarkers || /\S/.test(spared);
+			const effects = isPartial ? refusalFor(blank, { isMoved: false }) : [];
+			return allowedEdit(inside, behind, effects);
+		}
+
+		// Code moves into the blank. White space near a blank opens a new line there.
+		const code = insert.replace(/^\s+|\n$/g, "");
+		const opensLine = insert && this.#nearestBlank(state, from, to);
+		if (!code && !opensLine) return refusedEdit(blank);
+		const moved = this.#appended(state, blank, code);
+		return allowedEdit(moved, behind, refusalFor(blank, { isMoved: true }));
+	}
+
+	#touchedBlanks(state, from, to) {
+		const { insides } = state.field(this.#field);
+		return insides.filter((blank) => from <= blank.to && blank.from <= to);
+	}
+
+	// Returns undefined if no blank is near.
+	#nearestBlank(state, from, to) {
 		const { insides } = state.field(this.#field);
 		const text = state.doc.toString();
 		const line = (at) => state.doc.lineAt(at).number;
@@ -150,18 +171,20 @@ export class Lock {
 			const place = blankIn(text, marker);
 			return Math.max(0, line(place.from) - line(to), line(from) - line(place.to));
 		};
-		const near = insides
-			.filter((one) => distance(one) <= NEAR)
-			.sort((a, b) => distance(a) - distance(b));
-		const touched = insides.filter((one) => from <= one.to && one.from <= to);
-		const chosen = insides.find(({ marker }) => marker === this.#chosen());
-		return {
-			blank:
-				(touched.length === 1 ? touched[0] : touched.length === 0 && near[0]) ||
-				chosen ||
-				insides[0],
-			isNear: near.length > 0,
-		};
+		const near = insides.filter((blank) => distance(blank) <= NEAR);
+		near.sort((a, b) => distance(a) - distance(b));
+		return near[0];
+	}
+
+	// The blank that an edit was probably meant for: one next to it, or else the chosen one.
+	#blankFor(state, from, to) {
+		const touched = this.#touchedBlanks(state, from, to);
+		if (touched.length === 1) return touched[0];
+		const nearest = this.#nearestBlank(state, from, to);
+		if (nearest && !touched.length) return nearest;
+
+		const { insides } = state.field(this.#field);
+		return insides.find(({ marker }) => marker === this.#chosen()) ?? insides[0];
 	}
 
 	// The change that puts a text on a line of its own at the end of a blank. It replaces the
@@ -170,30 +193,26 @@ export class Lock {
 		const { isEmpty, anchor, cursor } = blankIn(state.doc.toString(), marker);
 		const last = state.doc.lineAt(to);
 		if (isEmpty && anchor < cursor) return { from: anchor, to: cursor, insert: text };
-		return last.text.trim()
-			? { from: to, to, insert: `\n${indent}${text}` }
-			: { from: last.from, to, insert: indent + text };
+		if (last.text.trim()) return { from: to, to, insert: `\n${indent}${text}` };
+		return { from: last.from, to, insert: indent + text };
 	}
 
 	// An input method can't follow text that moves, so the cursor moves first.
 	#beforeComposing(view) {
 		const { state } = view;
 		const { from, to } = state.selection.main;
-		if (
-			view.composing ||
-			!this.of(state).isLocked ||
-			state.field(this.#field).insides.some((one) => one.from <= from && to <= one.to)
-		) {
-			return;
-		}
-		const { blank } = this.#blankFor(state, from, to);
+		if (view.composing || !this.of(state).isLocked) return;
+		const { insides } = state.field(this.#field);
+		if (insides.some((blank) => blank.from <= from && to <= blank.to)) return;
+
+		const blank = this.#blankFor(state, from, to);
 		const changes = this.#appended(state, blank, "");
 		view.dispatch({
 			changes,
 			selection: { anchor: changes.from + changes.insert.length },
 			scrollIntoView: true,
 			userEvent: "input.type",
-			effects: refusal.of({ marker: blank.marker, isMoved: true }),
+			effects: refusalFor(blank, { isMoved: true }),
 		});
 	}
 }

@@ -3,12 +3,16 @@
 
 const COMMENT = /\/\*[^]*?\*\/|\/\/.*/g;
 const INDEX = String.raw`\[[^[\]]*\]`;
-// r->raft_log.com
+// A member that is being typed, with the expression before it: r->raft_log.com
 const CHAIN = new RegExp(String.raw`(\w+(?:(?:->|\.)\w+|${INDEX})*)\s*(->|\.)(\w*)$`);
 // A member: the comment above it, its declaration, and the comment after it.
 const MEMBER =
 	/\s*((?:(?:\/\*(?:[^*]|\*(?!\/))*\*\/|\/\/.*)\s*)*)([^;/]+);[ \t]*(\/\*[^]*?\*\/|\/\/.*)?/gy;
 const DECLARATOR = /(\**)\s*(\w+)\s*((?:\[.*\])?)$/;
+// A member without an expression before it. It has the same groups as CHAIN.
+const DESIGNATOR = /()(\.)(\w*)$/;
+// An unfinished initializer: struct raft_message m = {.to = 1, .te
+const INITIALIZER = /(struct \w+)(?: \w+\s*=|\))\s*\{(?:[^{};]*,)?\s*\.\w*$/;
 
 const prose = (comment) =>
 	comment
@@ -16,90 +20,108 @@ const prose = (comment) =>
 		.replace(/\s+/g, " ")
 		.trim();
 
+const structOf = ({ type }) => /struct (\w+)/.exec(type)?.[1];
+const pointerDepth = (stars, array) => (array ? stars.length + 1 : stars.length);
+
+// The text between the braces of a struct's definition, or "".
+function structBody(struct, texts) {
+	const definition = new RegExp(`^(?:typedef )?struct ${struct}\\s*\\{([^]*?)^\\}`, "m");
+	for (const text of texts) {
+		const found = definition.exec(text);
+		if (found) return found[1];
+	}
+	return "";
+}
+
+// The members that a declaration such as "int a, *b" introduces.
+function declaredMembers(declaration, comment) {
+	const functionName = /\(\*(\w+)\)/.exec(declaration)?.[1];
+	if (functionName) return [{ name: functionName, type: "function", depth: 0, comment }];
+
+	const parts = declaration.split(",").map((part) => part.trim());
+	const base = parts[0].replace(DECLARATOR, "").trim();
+	const declarators = parts.map((part) => DECLARATOR.exec(part)).filter(Boolean);
+	return declarators.map(([, stars, name, array]) => ({
+		name,
+		type: `${base} ${stars}${array}`.trim(),
+		depth: pointerDepth(stars, array),
+		comment,
+	}));
+}
+
 // The members of a struct: [{name, type, depth, comment}]. depth counts the pointers and arrays.
 function membersOf(struct, texts) {
-	const body =
-		texts
-			.map((text) =>
-				new RegExp(`^(?:typedef )?struct ${struct}\\s*\\{([^]*?)^\\}`, "m").exec(text),
-			)
-			.find(Boolean)?.[1] ?? "";
-	return [...body.matchAll(MEMBER)].flatMap(([, above, declaration, after = ""]) => {
-		const comment = prose(after || above);
-		const [pointer, name] = /\(\*(\w+)\)/.exec(declaration) ?? [];
-		if (pointer) return [{ name, type: "function", depth: 0, comment }];
-		const parts = declaration.split(",");
-		const base = parts[0].trim().replace(DECLARATOR, "").trim();
-		return parts
-			.map((part) => DECLARATOR.exec(part.trim()))
-			.filter(Boolean)
-			.map(([, stars, word, array]) => ({
-				name: word,
-				type: `${base} ${stars}${array}`.trim(),
-				depth: stars.length + Boolean(array),
-				comment,
-			}));
-	});
+	const members = [];
+	for (const [, above, declaration, after] of structBody(struct, texts).matchAll(MEMBER)) {
+		members.push(...declaredMembers(declaration, prose(after || above)));
+	}
+	return members;
+}
+
+// The type of a variable, from its last declaration in the code, or undefined.
+function variableType(name, code) {
+	const pattern = String.raw`(struct \w+)\s+(?:const\s+)?(\**)\s*${name}\s*(\[[^\]]*\])?\s*[,;=)]`;
+	const declarations = [...code.matchAll(new RegExp(pattern, "g"))];
+	if (!declarations.length) return undefined;
+	const [, type, stars, array] = declarations.at(-1);
+	return { type, depth: pointerDepth(stars, array) };
 }
 
 // The type of an expression such as m->entries.v[0], as {type, depth}, or undefined. code is the
 // text before it.
 function typeOf(chain, code, texts) {
 	const [name, ...path] = chain.match(new RegExp(`${INDEX}|\\w+`, "g"));
-	const found = [
-		...code.matchAll(
-			new RegExp(
-				`(struct \\w+)\\s+(?:const\\s+)?(\\**)\\s*${name}\\s*(\\[[^\\]]*\\])?\\s*[,;=)]`,
-				"g",
-			),
-		),
-	].at(-1);
-	return path.reduce(
-		(outer, step) =>
-			outer &&
-			(step.startsWith("[")
-				? { ...outer, depth: outer.depth - 1 }
-				: membersOf(structOf(outer), texts).find((member) => member.name === step)),
-		found && { type: found[1], depth: found[2].length + Boolean(found[3]) },
-	);
+	let found = variableType(name, code);
+	for (const step of path) {
+		if (!found) return undefined;
+		if (step.startsWith("[")) found = { ...found, depth: found.depth - 1 };
+		else found = membersOf(structOf(found), texts).find((member) => member.name === step);
+	}
+	return found;
 }
 
-const structOf = ({ type }) => /struct (\w+)/.exec(type)?.[1];
+// The type of the struct whose initializer is open at the end of the code, or undefined.
+function initializedType(code) {
+	const found = INITIALIZER.exec(code);
+	return found ? { type: found[1], depth: 0 } : undefined;
+}
 
 // The members that can follow a text, or null: {typed, operator, wanted, members}. typed is the
-// beginning of the member's name. operator stands before it, and wanted is the operator that fits.
+// beginning of the member's name. operator precedes it, and wanted is the operator that fits.
 // texts are the files that define structs.
 export function membersAfter(before, texts) {
 	const line = before.slice(before.lastIndexOf("\n") + 1);
-	const [, chain, operator, typed] = CHAIN.exec(line) ?? /()(\.)(\w*)$/.exec(line) ?? [];
-	if (!operator) return null;
+	const access = CHAIN.exec(line) ?? DESIGNATOR.exec(line);
+	if (!access) return null;
+
+	const [, chain, operator, typed] = access;
 	const code = before.replace(COMMENT, " ");
-	const initialized =
-		!chain && /(struct \w+)(?: \w+\s*=|\))\s*\{(?:[^{};]*,)?\s*\.\w*$/.exec(code); // {.to = 1, .te
-	const outer = initialized
-		? { type: initialized[1], depth: 0 }
-		: chain && typeOf(chain, code, texts);
-	const members = outer ? membersOf(structOf(outer), texts) : [];
-	return members.length
-		? { typed, operator, wanted: outer.depth > 0 ? "->" : ".", members }
-		: null;
+	const outer = chain ? typeOf(chain, code, texts) : initializedType(code);
+	if (!outer) return null;
+
+	const members = membersOf(structOf(outer), texts);
+	if (!members.length) return null;
+	return { typed, operator, wanted: outer.depth > 0 ? "->" : ".", members };
 }
 
 // A source of completions for CodeMirror. It corrects the operator, too. texts() returns the files.
 export const completeMembers = (texts) => (context) => {
 	const { state, pos } = context;
-	const found =
-		context.matchBefore(/(?:->|\.)\w*/) &&
-		!context.tokenBefore(["BlockComment", "LineComment", "String"]) &&
-		membersAfter(state.sliceDoc(0, pos), texts());
+	if (!context.matchBefore(/(?:->|\.)\w*/)) return null;
+	if (context.tokenBefore(["BlockComment", "LineComment", "String"])) return null;
+	const found = membersAfter(state.sliceDoc(0, pos), texts());
 	if (!found) return null;
+
 	const { typed, operator, wanted, members } = found;
-	const apply = (view, { label }, from, to) =>
+	const apply = (view, { label }, from, to) => {
+		const start = from - operator.length;
+		const insert = wanted + label;
 		view.dispatch({
-			changes: { from: from - operator.length, to, insert: wanted + label },
+			changes: { from: start, to, insert },
 			userEvent: "input.complete",
-			selection: { anchor: from - operator.length + wanted.length + label.length },
+			selection: { anchor: start + insert.length },
 		});
+	};
 	return {
 		from: pos - typed.length,
 		validFor: /^\w*$/,

@@ -7,6 +7,12 @@ import { el } from "../../../parts/dom.js";
 const MISTAKE = Decoration.line({ class: "cm-mistake" });
 const depthOf = (line) => /^\t*/.exec(line.text)[0].length;
 
+// Yields the lines from one position to another.
+function* linesBetween(doc, from, to) {
+	const last = doc.lineAt(to).number;
+	for (let number = doc.lineAt(from).number; number <= last; number++) yield doc.line(number);
+}
+
 class Here extends WidgetType {
 	constructor(text) {
 		super();
@@ -30,21 +36,16 @@ class Here extends WidgetType {
 export const putBands = StateEffect.define();
 
 function drawBands(doc, bands) {
-	return Decoration.set(
-		bands.flatMap(({ from, to, kind, here }) => {
-			const first = doc.lineAt(from).number;
-			const band = Decoration.line({ class: `cm-step ${kind}` });
-			return [
-				...Array.from({ length: doc.lineAt(to).number - first + 1 }, (_, i) =>
-					band.range(doc.line(first + i).from),
-				),
-				...(here
-					? [Decoration.widget({ widget: new Here(here.text), side: 1 }).range(here.at)]
-					: []),
-			];
-		}),
-		true,
-	);
+	const ranges = [];
+	for (const { from, to, kind, here } of bands) {
+		const band = Decoration.line({ class: `cm-step ${kind}` });
+		for (const line of linesBetween(doc, from, to)) ranges.push(band.range(line.from));
+		if (here) {
+			const label = Decoration.widget({ widget: new Here(here.text), side: 1 });
+			ranges.push(label.range(here.at));
+		}
+	}
+	return Decoration.set(ranges, true);
 }
 
 const bands = StateField.define({
@@ -63,12 +64,33 @@ export const putRemarks = StateEffect.define();
 
 // An edit removes the note of its line, and turns the other red notes grey.
 function edited(all, { changes, startState }) {
-	return all.flatMap(({ at, text, kind }) => {
+	const remaining = [];
+	for (const { at, text, kind } of all) {
 		const { from, to } = startState.doc.lineAt(at);
-		return changes.touchesRange(from, to)
-			? []
-			: [{ at: changes.mapPos(at), text, kind: kind === "wrong" ? "old" : kind }];
-	});
+		if (changes.touchesRange(from, to)) continue;
+		remaining.push({ at: changes.mapPos(at), text, kind: kind === "wrong" ? "old" : kind });
+	}
+	return remaining;
+}
+
+// Replaces the remarks, unless there are red notes: a fresh verdict is more exact.
+function withRemarks(all, remarks) {
+	if (all.some(({ kind }) => kind === "wrong")) return all;
+	return [...all.filter(({ kind }) => kind !== "remark"), ...remarks];
+}
+
+function drawNotes(doc, all) {
+	const ranges = [];
+	for (const { at, above = 0, text, kind } of all) {
+		const line = doc.lineAt(at);
+		const attributes = { "data-note": text };
+		ranges.push(Decoration.line({ class: `cm-note ${kind}`, attributes }).range(line.from));
+		if (kind !== "wrong") continue;
+		for (let number = line.number - above; number <= line.number; number++) {
+			ranges.push(MISTAKE.range(doc.line(number).from));
+		}
+	}
+	return Decoration.set(ranges, true);
 }
 
 // workspace.css draws a note from an attribute of its line. With a block widget, typing at the end
@@ -78,55 +100,30 @@ const notes = StateField.define({
 	update(value, transaction) {
 		let all = transaction.docChanged ? edited(value, transaction) : value;
 		for (const effect of transaction.effects) {
-			if (effect.is(putNotes)) {
-				all = effect.value;
-			} else if (effect.is(putRemarks) && !all.some(({ kind }) => kind === "wrong"))
-			// a fresh verdict knows better
-			{
-				all = [...all.filter(({ kind }) => kind !== "remark"), ...effect.value];
-			}
+			if (effect.is(putNotes)) all = effect.value;
+			else if (effect.is(putRemarks)) all = withRemarks(all, effect.value);
 		}
 		return all;
 	},
-	provide: (field) =>
-		EditorView.decorations.compute([field], (state) =>
-			Decoration.set(
-				state.field(field).flatMap(({ at, above = 0, text, kind }) => {
-					const line = state.doc.lineAt(at);
-					const marked = kind === "wrong" ? above + 1 : 0;
-					return [
-						Decoration.line({
-							class: `cm-note ${kind}`,
-							attributes: { "data-note": text },
-						}).range(line.from),
-						...Array.from({ length: marked }, (_, i) =>
-							MISTAKE.range(state.doc.line(line.number - i).from),
-						),
-					];
-				}),
-				true,
-			),
-		),
+	provide(field) {
+		const draw = (state) => drawNotes(state.doc, state.field(field));
+		return EditorView.decorations.compute([field], draw);
+	},
 });
 
 // The line of the first red note between two positions, or undefined.
 export function mistakeIn(state, from, to) {
-	const note = state
-		.field(notes)
-		.find(({ at, kind }) => kind === "wrong" && at >= from && at <= to);
-	return note && state.doc.lineAt(note.at);
+	const isMistake = ({ at, kind }) => kind === "wrong" && from <= at && at <= to;
+	const note = state.field(notes).find(isMistake);
+	return note ? state.doc.lineAt(note.at) : undefined;
 }
 
 // A long line wraps at its own indentation.
 const hanging = EditorView.decorations.of(({ viewport, state: { doc } }) => {
 	const found = [];
-	for (let n = doc.lineAt(viewport.from).number; n <= doc.lineAt(viewport.to).number; n++) {
-		const line = doc.line(n);
-		found.push(
-			Decoration.line({ attributes: { style: `--tabs: ${depthOf(line) + 1}` } }).range(
-				line.from,
-			),
-		);
+	for (const line of linesBetween(doc, viewport.from, viewport.to)) {
+		const style = `--tabs: ${depthOf(line) + 1}`;
+		found.push(Decoration.line({ attributes: { style } }).range(line.from));
 	}
 	return Decoration.set(found);
 });
@@ -145,18 +142,18 @@ const COMMENT = /\/\*[^]*?\*\//g;
 const TASK = /^\/\* (?:RaftLab \w+ Step\d+:|Your code here)/;
 const BREAK = /\n\t* \* /g;
 const SPACE = Decoration.replace({ widget: new Space() });
+const TABLE_GAP = /\S {2}|\*\t/;
+const ITEM_OR_LABEL = /^(?:[-\s]|\d+\. |[A-Z]\w+:)/;
+const SHORT_LINE = 55; // characters; such a line was broken on purpose
 
 // The line breaks of a comment that are only due to its width. Those next to a table, a list or a
 // label such as "Returns:" stay.
 function breaksIn(comment) {
-	const isProse = ({ index, 0: gap }) => {
-		const above = comment.slice(0, index).split("\n").at(-1);
-		const [below] = comment.slice(index + gap.length).split("\n");
-		return (
-			above.length > 55 &&
-			!/\S {2}|\*\t/.test(`${above}\n${below}`) &&
-			!/^(?:[-\s]|\d+\. |[A-Z]\w+:)/.test(below)
-		);
+	const isProse = (gap) => {
+		const above = comment.slice(0, gap.index).split("\n").at(-1);
+		const [below] = comment.slice(gap.index + gap[0].length).split("\n");
+		const isTable = TABLE_GAP.test(above) || TABLE_GAP.test(below);
+		return above.length > SHORT_LINE && !isTable && !ITEM_OR_LABEL.test(below);
 	};
 	return [...comment.matchAll(BREAK)].filter((gap) => TASK.test(comment) || isProse(gap));
 }
@@ -165,14 +162,21 @@ function breaksIn(comment) {
 // breaks.
 export function paragraphs(given) {
 	const known = new Map(given.match(COMMENT)?.map((comment) => [comment, breaksIn(comment)]));
-	const join = (doc) =>
-		Decoration.set(
-			[...doc.toString().matchAll(COMMENT)].flatMap(({ 0: comment, index }) =>
-				(known.get(comment) ?? (TASK.test(comment) ? breaksIn(comment) : [])).map((gap) =>
-					SPACE.range(index + gap.index, index + gap.index + gap[0].length),
-				),
-			),
-		);
+	const gapsOf = (comment) => {
+		if (known.has(comment)) return known.get(comment);
+		return TASK.test(comment) ? breaksIn(comment) : [];
+	};
+	const join = (doc) => {
+		const ranges = [];
+		for (const comment of doc.toString().matchAll(COMMENT)) {
+			for (const gap of gapsOf(comment[0])) {
+				const from = comment.index + gap.index;
+				ranges.push(SPACE.range(from, from + gap[0].length));
+			}
+		}
+		return Decoration.set(ranges);
+	};
+
 	return StateField.define({
 		create: ({ doc }) => join(doc),
 		update: (value, { docChanged, newDoc }) => (docChanged ? join(newDoc) : value),
@@ -183,7 +187,7 @@ export function paragraphs(given) {
 	});
 }
 
-// workspace.js shows remarks there
+// Keeps the cursor above the editor's lower edge, where workspace.js shows remarks.
 const ABOVE_REMARK = EditorView.scrollMargins.of(() => ({ bottom: 56 }));
 
 export const stepMarks = [bands, notes, hanging, ABOVE_REMARK, EditorView.lineWrapping];

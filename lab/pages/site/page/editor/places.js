@@ -11,44 +11,66 @@ export const indented = (text) =>
 // The comments that begin and end a blank.
 export const MARKER = /\/\* RaftLab \w+ Step\d+(?::| end)[^]*?\*\//g;
 
-// The part of a blank that a student writes, without the line breaks next to its comments: {from,
-// to, indent}. It is null if one of the comments is lost, damaged or repeated.
+// The position of a blank's comment, or null unless the text has it exactly once.
+function onlyComment(text, words) {
+	const found = [...text.matchAll(new RegExp(`/\\*[\\s*]*RaftLab ${words}`, "g"))];
+	return found.length === 1 ? found[0].index : null;
+}
+
+// The part of a blank that a student writes, without the line breaks next to its comments.
+// Returns: {from, to, indent}, or null if one of the comments is lost, damaged or repeated.
 export function insideOf(text, marker) {
-	const around = (ending) => text.split(new RegExp(`/\\*[\\s*]*RaftLab ${marker}${ending}`));
-	const [before, ...rest] = around(":");
-	const [ahead, ...behind] = around(" end");
-	const after = text.indexOf("*/", before.length) + 2;
-	if (rest.length !== 1 || behind.length !== 1 || after < 2 || after > ahead.length) return null;
-	const body = text.slice(after, ahead.length);
-	const [gap, indent] = /\n([ \t]*)$/.exec(body) ?? ["", "\t"];
-	const to = ahead.length - gap.length;
-	return { from: Math.min(after + (/^[ \t]*\n/.exec(body)?.[0].length ?? 0), to), to, indent };
+	const opening = onlyComment(text, `${marker}:`);
+	const closing = onlyComment(text, `${marker} end`);
+	if (opening === null || closing === null) return null;
+	const openingEnd = text.indexOf("*/", opening);
+	const begin = openingEnd + "*/".length;
+	if (openingEnd < 0 || begin > closing) return null;
+
+	const body = text.slice(begin, closing);
+	const [leading] = /^[ \t]*\n/.exec(body) ?? [""];
+	const [trailing, indent] = /\n([ \t]*)$/.exec(body) ?? ["", "\t"];
+	const to = closing - trailing.length;
+	return { from: Math.min(begin + leading.length, to), to, indent };
 }
 
 // The blanks of a text in its order, as [{marker, from, to, indent}], or null if one of them is
 // damaged.
 export function insidesOf(text, markers) {
-	const all = markers
-		.map((marker) => ({ marker, ...insideOf(text, marker) }))
-		.sort((a, b) => a.from - b.from);
-	return all.every(({ from }, i) => from > (all[i - 1]?.to ?? 0)) ? all : null;
+	const all = [];
+	for (const marker of markers) {
+		const inside = insideOf(text, marker);
+		if (!inside) return null;
+		all.push({ marker, ...inside });
+	}
+	all.sort((a, b) => a.from - b.from);
+	const overlaps = all.some(({ from }, i) => i > 0 && from <= all[i - 1].to);
+	return overlaps ? null : all;
 }
 
 // The text around these blanks.
-export const outsideOf = (text, insides) =>
-	[...insides, {}].map(({ from }, i) => text.slice(insides[i - 1]?.to, from)).join("\0");
+export function outsideOf(text, insides) {
+	const parts = [];
+	let at = 0;
+	for (const { from, to } of insides) {
+		parts.push(text.slice(at, from));
+		at = to;
+	}
+	parts.push(text.slice(at));
+	return parts.join("\0");
+}
 
 // The given text, with the code of all undamaged blanks of another text.
 export function grafted(given, text, markers) {
-	return markers.reduce((result, marker) => {
-		const there = insideOf(result, marker);
-		const mine = insideOf(text, marker);
-		return mine
-			? result.slice(0, there.from) +
-					text.slice(mine.from, mine.to).replace(MARKER, "") +
-					result.slice(there.to)
-			: result;
-	}, given);
+	let result = given;
+	for (const marker of markers) {
+		const source = insideOf(text, marker);
+		if (!source) continue;
+		const code = text.slice(source.from, source.to).replace(MARKER, "");
+		const target = insideOf(result, marker);
+		result = result.slice(0, target.from) + code + result.slice(target.to);
+	}
+	return result;
 }
 
 // The lines from..to belong to the step. The student writes in begin..end, where stub may stand in
@@ -76,8 +98,8 @@ export function blankIn(text, marker) {
 	const last = text.indexOf(`RaftLab ${marker} end`, first);
 	if (first < 0 || last < 0) return null;
 	const to = lineEnd(text, last);
-	const after = text.indexOf("*/", first) + 2;
-	const begin = after + (text[after] === "\n");
+	const after = text.indexOf("*/", first) + "*/".length;
+	const begin = text[after] === "\n" ? after + 1 : after;
 	return place(text, {
 		from: lineStart(text, first),
 		begin,
@@ -93,8 +115,11 @@ const definition = (name) => new RegExp(`^[a-z][\\w *]*\\b${name}\\([^;{]*\\{`, 
 // The place of a function, or null if it is lost.
 export function functionIn(text, name) {
 	const head = definition(name).exec(text);
-	const end = head ? text.indexOf("\n}", head.index) + 1 : 0;
-	if (!end) return null;
+	if (!head) return null;
+	const lastBreak = text.indexOf("\n}", head.index);
+	if (lastBreak < 0) return null;
+
+	const end = lastBreak + 1;
 	const open = head.index + head[0].length;
 	const task = /^\s*\/\* Your code here[^]*?\*\//.exec(text.slice(open, end));
 	const begin = lineEnd(text, open + (task?.[0].length ?? 0)) + 1;
@@ -107,6 +132,21 @@ export function functionIn(text, name) {
 	});
 }
 
+// The ways to find a word's definition, the best first: [pattern, files to search]
+function searchesFor(word, files) {
+	const isStructOrEnum = word.includes(" ");
+	if (isStructOrEnum) return [[new RegExp(`^${word} \\{`, "m"), files]];
+
+	const declaration = `^(?:[a-z][\\w *]*\\b${word}\\(|#define ${word}\\b|typedef .* ${word};)`;
+	const fieldOrConstant = `^\\t(?:X\\()?(?:[a-z][\\w ,*]*[ *])?${word}(?:\\[.*\\])?(?:[;,]| =)`;
+	const headers = files.filter(([file]) => file.endsWith(".h"));
+	return [
+		[definition(word), files],
+		[new RegExp(declaration, "m"), files],
+		[new RegExp(fieldOrConstant, "m"), headers],
+	];
+}
+
 // Finds where a name such as "raft_hup()", "struct raft" or "raft/raft.h" is defined. files is
 // [[name, text], ...].
 // Returns: {file, at}, or null.
@@ -116,27 +156,7 @@ export function definitionOf(name, files) {
 		return files.some(([other]) => other === file) ? { file, at: null } : null;
 	}
 	const word = name.replace("()", "");
-	const headers = files.filter(([file]) => file.endsWith(".h"));
-	const searches = word.includes(" ")
-		? [[new RegExp(`^${word} \\{`, "m"), files]]
-		: [
-				[definition(word), files],
-				[
-					new RegExp(
-						`^(?:[a-z][\\w *]*\\b${word}\\(|#define ${word}\\b|typedef .* ${word};)`,
-						"m",
-					),
-					files,
-				],
-				[
-					new RegExp(
-						`^\\t(?:X\\()?(?:[a-z][\\w ,*]*[ *])?${word}(?:\\[.*\\])?(?:[;,]| =)`,
-						"m",
-					),
-					headers,
-				], // a field or constant
-			];
-	for (const [pattern, some] of searches) {
+	for (const [pattern, some] of searchesFor(word, files)) {
 		for (const [file, text] of some) {
 			const at = text.search(pattern);
 			if (at >= 0) return { file, at };

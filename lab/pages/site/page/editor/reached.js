@@ -23,13 +23,17 @@ export class Reached {
 	note(path, places) {
 		if (!this.#paths.has(path)) this.#paths.set(path, new Set());
 		const been = this.#paths.get(path);
-		places.forEach((is, place) => is && been.add(place));
+		places.forEach((isReached, place) => {
+			if (isReached) been.add(place);
+		});
 	}
 
 	// The program that reached the most places: {path, been}, or undefined if there was none. been
 	// is JSON.
 	get most() {
 		const [first] = [...this.#paths].sort(([, a], [, b]) => b.size - a.size);
-		return first && { path: first[0], been: JSON.stringify([...first[1]]) };
+		if (!first) return undefined;
+		const [path, been] = first;
+		return { path, been: JSON.stringify([...been]) };
 	}
 }

@@ -17,18 +17,17 @@ const REMARK_MS = 10000;
 const belowTop = (text) => text.replace(/^\s*\/\*[^]*?\*\//, "");
 
 export class Workspace {
-	// by name: {element, writing}; a header gets its room on first use
 	#course;
 	#press;
 	#given;
-	#editors = new Map();
-	#visible;
-	#shown; // the visible file, and the student's file that was visible last
+	#editors = new Map(); // by name: {element, writing}; a header gets its editor on first use
+	#visible; // the name of the visible file
+	#shown; // the name of the student's file that was visible last
 	#places = new Map(); // by step, until the next edit
 	#tabs = el("nav", { class: "file-tabs" });
-	#chosen;
-	#damage; // the chosen step, and the damage after the last edit
-	#markers; // of the blanks, if the course has any
+	#chosen; // the chosen step
+	#damage; // the damage after the last edit
+	#markers = null; // of the blanks, if the course has any
 	#remark = el("div", { class: "editor-remark", role: "status" });
 	#remarkTimer = 0;
 	saved = el("span", { class: "kept" });
@@ -47,35 +46,26 @@ export class Workspace {
 		this.#given = joined(course.files);
 		this.names = Object.keys(course.files);
 		[this.#shown] = this.names;
-		const texts = { ...course.files, ...(typeof text === "string" ? this.split(text) : {}) };
-		this.#markers =
-			course.tested || course.steps[0].file ? null : course.steps.map(({ marker }) => marker);
-		const lock =
-			this.#markers &&
-			new Lock(this.#given, this.#markers, {
-				chosen: () => this.#chosen?.marker,
-				refused: (what) => this.#refused(what),
-			});
-		this.lockKey =
-			lock &&
-			el("button", {
-				class: "text-button",
-				"data-name": "lock",
-				onclick: () => this.#toggleLock(),
-			});
+
+		const hasBlanks = !course.tested && !course.steps[0].file;
+		const lock = hasBlanks ? this.#makeLock() : null;
+		const stored = typeof text === "string" ? this.split(text) : {};
+		const edited = (isTyped) => this.#edited(isTyped, changed);
 		for (const name of this.names) {
-			this.#open(name, indented(texts[name]), lock, (isTyped) => {
-				const { damage } = this;
-				const isSame = damage === this.#damage;
-				this.#damage = damage;
-				this.#places.clear();
-				if (this.#remark.querySelector(".until-edit")) this.remark();
-				this.#drawLock();
-				changed(isTyped && isSame); // or else the task must show the damage
-			});
+			this.#open(name, indented(stored[name] ?? course.files[name]), lock, edited);
 		}
 		this.#damage = this.damage;
 		this.show(this.#shown);
+	}
+
+	#edited(isTyped, changed) {
+		const isSameDamage = this.damage === this.#damage;
+		this.#damage = this.damage;
+		this.#places.clear();
+		if (this.#remark.querySelector(".until-edit")) this.remark();
+		this.#drawLock();
+		// Typing redraws only a part of the page, but the task must show new damage.
+		changed(isTyped && isSameDamage);
 	}
 
 	#open(name, text, lock, changed) {
@@ -83,16 +73,8 @@ export class Workspace {
 		const texts = () => this.files.map(([, one]) => one);
 		const given = this.#course.files[name] ?? text;
 		this.#remark.before(element);
-		this.#editors.set(name, {
-			element,
-			writing: new Writing(element, text, {
-				changed,
-				press: this.#press,
-				given,
-				texts,
-				lock,
-			}),
-		});
+		const options = { changed, press: this.#press, given, texts, lock };
+		this.#editors.set(name, { element, writing: new Writing(element, text, options) });
 	}
 
 	#of(name) {
@@ -123,7 +105,7 @@ export class Workspace {
 		const isOwn = this.names.includes(name);
 		if (!this.#editors.has(name)) this.#open(name, this.#course.beside[name]);
 		this.#visible = name;
-		this.#shown = isOwn ? name : this.#shown;
+		if (isOwn) this.#shown = name;
 		for (const [other, { element }] of this.#editors) element.hidden = other !== name;
 		this.speak();
 	}
@@ -131,29 +113,25 @@ export class Workspace {
 	speak() {
 		this.#tabs.ariaLabel = say("files");
 		this.#drawLock();
-		this.#of(this.#visible).label(
-			say(this.#visible === this.#shown ? "editor" : "header", { file: this.#visible }),
-		);
-		redraw(
-			this.#tabs,
-			this.files.map(([name]) =>
-				el(
-					"button",
-					{
-						"aria-current": name === this.#visible && "true",
-						"data-name": name,
-						onclick: () => this.show(name),
-					},
-					name,
-					name === this.#visible &&
-						name !== this.#shown &&
-						el("small", {}, say("read-only")),
-				),
-			),
-		);
-		this.#tabs
-			.querySelector("[aria-current]")
-			.scrollIntoView({ block: "nearest", inline: "nearest" });
+		const word = this.#visible === this.#shown ? "editor" : "header";
+		this.#of(this.#visible).label(say(word, { file: this.#visible }));
+
+		const tabs = this.files.map(([name]) => this.#tab(name));
+		redraw(this.#tabs, tabs);
+		const current = this.#tabs.querySelector("[aria-current]");
+		current.scrollIntoView({ block: "nearest", inline: "nearest" });
+	}
+
+	#tab(name) {
+		const isVisible = name === this.#visible;
+		const props = {
+			"aria-current": isVisible && "true",
+			"data-name": name,
+			onclick: () => this.show(name),
+		};
+		const tab = el("button", props, name);
+		if (isVisible && name !== this.#shown) tab.append(el("small", {}, say("read-only")));
+		return tab;
 	}
 
 	get text() {
@@ -173,15 +151,15 @@ export class Workspace {
 	// The student's files in a joined text: {name: text}.
 	split(text) {
 		const parts = text.split(SECTION);
-		return parts.length === 1
-			? { [this.#shown]: text }
-			: Object.fromEntries(
-					parts
-						.slice(1)
-						.flatMap((name, i, all) =>
-							i % 2 || !this.names.includes(name) ? [] : [[name, all[i + 1]]],
-						),
-				);
+		if (parts.length === 1) return { [this.#shown]: text };
+
+		// After the first part, names and texts alternate.
+		const files = {};
+		for (let i = 1; i < parts.length; i += 2) {
+			const name = parts[i];
+			if (this.names.includes(name)) files[name] = parts[i + 1];
+		}
+		return files;
 	}
 
 	// The joined text with a step as it was handed out, or null if the step is lost.
@@ -189,27 +167,35 @@ export class Workspace {
 		const file = step.file ?? this.names[0];
 		const text = this.textOf(file);
 		const given = this.#course.files[file];
-		const [mine, there] = [text, given].map((one) =>
-			step.file ? functionIn(one, step.id) : insideOf(one, step.marker),
-		);
-		return (
-			mine &&
-			joined({
-				...this.split(this.text),
-				[file]:
-					text.slice(0, mine.from) +
-					given.slice(there.from, there.to) +
-					text.slice(mine.to),
-			})
-		);
+		const find = (one) => (step.file ? functionIn(one, step.id) : insideOf(one, step.marker));
+		const written = find(text);
+		if (!written) return null;
+
+		const { from, to } = find(given);
+		const reset = text.slice(0, written.from) + given.slice(from, to) + text.slice(written.to);
+		return joined({ ...this.split(this.text), [file]: reset });
 	}
 
 	// ---- The lock
 
+	#makeLock() {
+		this.#markers = this.#course.steps.map(({ marker }) => marker);
+		this.lockKey = el("button", {
+			class: "text-button",
+			"data-name": "lock",
+			onclick: () => this.#toggleLock(),
+		});
+		return new Lock(this.#given, this.#markers, {
+			chosen: () => this.#chosen?.marker,
+			refused: (what) => this.#refused(what),
+		});
+	}
+
 	// The word for the state of the text outside the blanks, or null if it is as given.
 	get damage() {
-		const { isIntact = true, canLock } = this.writing.lock ?? {};
-		return isIntact ? null : canLock ? "outside-differs" : "markers-damaged";
+		const { lock } = this.writing;
+		if (!lock || lock.isIntact) return null;
+		return lock.canLock ? "outside-differs" : "markers-damaged";
 	}
 
 	// The given text with the student's blanks.
@@ -225,12 +211,9 @@ export class Workspace {
 
 	#drawLock() {
 		const { lock } = this.writing;
-		if (lock) {
-			Object.assign(this.lockKey, {
-				textContent: say(lock.isLocked ? "unlock" : "lock"),
-				disabled: !lock.canLock,
-			});
-		}
+		if (!lock) return;
+		this.lockKey.textContent = say(lock.isLocked ? "unlock" : "lock");
+		this.lockKey.disabled = !lock.canLock;
 	}
 
 	#refused({ marker, isMoved }) {
@@ -240,29 +223,24 @@ export class Workspace {
 	}
 
 	// Shows a remark over the lower edge of the editor for a while. Its button is valid until the
-	// next edit.
+	// next edit. Without arguments, removes the remark.
 	remark(text, label, action) {
-		const key =
-			label &&
-			el(
-				"button",
-				{
-					class: "text-button quiet until-edit",
-					onclick: () => {
-						action();
-						this.remark();
-					},
-				},
-				label,
-			);
-		this.#remark.replaceChildren(...[text && el("span", {}, text), key].filter(Boolean));
 		clearTimeout(this.#remarkTimer);
-		this.#remarkTimer =
-			text &&
-			setTimeout(
-				() => this.#remark.matches(":hover, :focus-within") || this.remark(),
-				REMARK_MS,
-			);
+		this.#remark.replaceChildren();
+		if (!text) return;
+
+		this.#remark.append(el("span", {}, text));
+		if (label) {
+			const onclick = () => {
+				action();
+				this.remark();
+			};
+			const button = el("button", { class: "text-button quiet until-edit", onclick }, label);
+			this.#remark.append(button);
+		}
+		this.#remarkTimer = setTimeout(() => {
+			if (!this.#remark.matches(":hover, :focus-within")) this.remark();
+		}, REMARK_MS);
 	}
 
 	// ---- Steps
@@ -272,10 +250,9 @@ export class Workspace {
 	placeOf({ id, marker, file: own }) {
 		if (!this.#places.has(id)) {
 			const file = own ?? this.names[0];
-			const place = own
-				? functionIn(this.textOf(file), id)
-				: blankIn(this.textOf(file), marker);
-			this.#places.set(id, place && { ...place, file });
+			const text = this.textOf(file);
+			const place = own ? functionIn(text, id) : blankIn(text, marker);
+			this.#places.set(id, place ? { ...place, file } : null);
 		}
 		return this.#places.get(id);
 	}
@@ -299,6 +276,15 @@ export class Workspace {
 		});
 	}
 
+	stepAtLine(file, line) {
+		return this.#course.steps.find((step) => {
+			const place = this.placeOf(step);
+			if (place?.file !== file) return false;
+			const { first, last } = this.linesOf(place);
+			return first <= line && line <= last;
+		});
+	}
+
 	// Shows the place of a step.
 	enter(step, focus) {
 		const place = this.placeOf(step);
@@ -318,14 +304,13 @@ export class Workspace {
 		this.#chosen = progress.step;
 		const bandOf = (step) => {
 			const place = this.placeOf(step);
-			const isChosen = step === progress.step;
+			if (!place) return null;
 			const kind = progress.isOld(step) ? "open" : progress.shapeOf(step);
-			const here = isChosen &&
-				place?.isEmpty && {
-					at: place.cursor,
-					text: say(place.code ? "write-instead" : "write-here"),
-				};
-			return place && { ...place, kind: isChosen ? `${kind} chosen` : kind, here };
+			if (step !== progress.step) return { ...place, kind };
+
+			const text = say(place.code ? "write-instead" : "write-here");
+			const here = place.isEmpty ? { at: place.cursor, text } : null;
+			return { ...place, kind: `${kind} chosen`, here };
 		};
 		const bands = this.#course.steps.map(bandOf).filter(Boolean);
 		for (const name of this.names) {
@@ -336,22 +321,21 @@ export class Workspace {
 	// Shows notes below their lines. They have the form that Writing takes, and name their file.
 	note(notes, isVerdict) {
 		for (const name of this.names) {
-			this.#of(name).note(
-				notes.filter(({ file = this.names[0] }) => file === name),
-				isVerdict,
-			);
+			const ofFile = notes.filter(({ file = this.names[0] }) => file === name);
+			this.#of(name).note(ofFile, isVerdict);
 		}
 	}
 }
 
+// Joins {name: text} into one text. Workspace.split() reverses this.
 export function joined(files) {
-	const texts = Object.entries(files);
-	return texts.length === 1
-		? texts[0][1]
-		: texts
-				.map(
-					([name, text]) =>
-						`#line 1 "raft/${name}"\n${text}${text.endsWith("\n") ? "" : "\n"}`,
-				)
-				.join("");
+	const texts = Object.values(files);
+	if (texts.length === 1) return texts[0];
+
+	let whole = "";
+	for (const [name, text] of Object.entries(files)) {
+		whole += `#line 1 "raft/${name}"\n${text}`;
+		if (!text.endsWith("\n")) whole += "\n";
+	}
+	return whole;
 }

@@ -34,6 +34,23 @@ const COLOURS = HighlightStyle.define([
 	{ tag: [tags.typeName, tags.standard(tags.typeName)], color: "var(--type)" },
 ]);
 
+// How far below the editor's top select() puts the cursor: in pixels, and as shares of its height.
+const USUAL_MARGIN_PX = 200;
+const USUAL_MARGIN_SHARE = 0.4;
+const LARGEST_MARGIN_SHARE = 0.7;
+
+const isTyped = (edit) => edit.isUserEvent("input") || edit.isUserEvent("delete");
+
+function editorKeys(press, isWritable) {
+	const run = () => {
+		press();
+		return true; // the key is handled
+	};
+	const keys = [{ key: "Mod-Enter", run }];
+	if (isWritable) keys.push({ key: "Tab", run: acceptCompletion }, indentWithTab);
+	return keymap.of(keys);
+}
+
 export class Writing {
 	#view;
 	#lock;
@@ -44,45 +61,37 @@ export class Writing {
 	// calls press(). given is the file as it was handed out. texts() returns all files, for
 	// completion. lock is a Lock, if the file has one.
 	constructor(parent, text, { changed, press, given, texts, lock }) {
-		const keys = keymap.of([
-			{ key: "Mod-Enter", run: () => (press(), true) },
-			...(changed ? [{ key: "Tab", run: acceptCompletion }, indentWithTab] : []),
-		]);
 		const completion = [{ autocomplete: completeMembers(texts) }];
 		this.#lock = lock;
 		const listener = EditorView.updateListener.of(({ docChanged, transactions }) => {
 			if (!docChanged) return;
 			this.#text = null;
-			changed(
-				transactions.some((one) => one.isUserEvent("input") || one.isUserEvent("delete")),
-			);
+			changed(transactions.some(isTyped));
 		});
-		this.#view = new EditorView({
-			parent,
-			state: EditorState.create({
-				doc: text,
-				extensions: [
-					keys,
-					lineMarks,
-					stepMarks,
-					paragraphs(given),
-					basicSetup,
-					cpp(),
-					indentUnit.of("\t"),
-					syntaxHighlighting(COLOURS),
-					EditorState.readOnly.of(!changed),
-					EditorState.languageData.of(() => completion),
-					this.#label.of([]),
-					listener,
-					lock?.extension ?? [],
-				], // the last filter runs first
-			}),
-		});
+
+		const extensions = [
+			editorKeys(press, Boolean(changed)),
+			lineMarks,
+			stepMarks,
+			paragraphs(given),
+			basicSetup,
+			cpp(),
+			indentUnit.of("\t"),
+			syntaxHighlighting(COLOURS),
+			EditorState.readOnly.of(!changed),
+			EditorState.languageData.of(() => completion),
+			this.#label.of([]),
+			listener,
+			lock?.extension ?? [], // the last filter runs first
+		];
+		const state = EditorState.create({ doc: text, extensions });
+		this.#view = new EditorView({ parent, state });
 		if (changed) hearPlayground(this);
 	}
 
 	get text() {
-		return (this.#text ??= this.#view.state.doc.toString());
+		this.#text ??= this.#view.state.doc.toString();
+		return this.#text;
 	}
 
 	// Replaces only the part that differs, so that the notes on other steps stay. One undo takes it
@@ -121,11 +130,8 @@ export class Writing {
 
 	// Sets the editor's name for screen readers.
 	label(text) {
-		this.#view.dispatch({
-			effects: this.#label.reconfigure(
-				EditorView.contentAttributes.of({ "aria-label": text }),
-			),
-		});
+		const attributes = EditorView.contentAttributes.of({ "aria-label": text });
+		this.#view.dispatch({ effects: this.#label.reconfigure(attributes) });
 	}
 
 	// Lines count from 1.
@@ -145,15 +151,11 @@ export class Writing {
 	// Selects anchor..cursor, and scrolls it into the upper half of the editor. It may stand lower
 	// to keep `from` in sight.
 	select({ cursor, anchor = cursor, from = cursor }, focus = true) {
-		const {
-			scrollDOM: { clientHeight },
-			defaultLineHeight,
-		} = this.#view;
-		const above = (this.lineAt(cursor) - this.lineAt(from) + 1) * defaultLineHeight;
-		const yMargin = Math.max(
-			Math.min(200, 0.4 * clientHeight),
-			Math.min(above, 0.7 * clientHeight),
-		);
+		const height = this.#view.scrollDOM.clientHeight;
+		const linesAbove = this.lineAt(cursor) - this.lineAt(from) + 1;
+		const needed = linesAbove * this.#view.defaultLineHeight;
+		const usual = Math.min(USUAL_MARGIN_PX, USUAL_MARGIN_SHARE * height);
+		const yMargin = Math.max(usual, Math.min(needed, LARGEST_MARGIN_SHARE * height));
 		this.#view.dispatch({
 			selection: { anchor, head: cursor },
 			effects: EditorView.scrollIntoView(cursor, { y: "start", yMargin }),
@@ -167,18 +169,16 @@ export class Writing {
 	}
 
 	// Moves the cursor to the marked line of a step's place (places.js), or else to where the
-	// student writes on.
+	// student continues to write.
 	enter(place, focus) {
 		const line = mistakeIn(this.#view.state, place?.from ?? 0, place?.to ?? Infinity);
-		if (line || place) {
-			this.select(line ? { cursor: line.to, from: place?.from } : place, focus);
-		} else if (focus) {
-			this.focus();
-		}
+		if (line) this.select({ cursor: line.to, from: place?.from }, focus);
+		else if (place) this.select(place, focus);
+		else if (focus) this.focus();
 	}
 
-	// Marks the lines that have run (lines.js), if the editor still has the text that ran. Returns:
-	// whether it has.
+	// Marks the lines that have run (lines.js), if the editor still has the text that ran.
+	// Returns: whether it has that text.
 	mark({ text, ...what }) {
 		const isSame = text === this.text;
 		markRan(this.#view, isSame ? what : {});
@@ -204,6 +204,7 @@ export class Writing {
 			text,
 			kind: isWrong ? "wrong" : "remark",
 		}));
-		this.#view.dispatch({ effects: (isVerdict ? putNotes : putRemarks).of(placed) });
+		const effect = isVerdict ? putNotes : putRemarks;
+		this.#view.dispatch({ effects: effect.of(placed) });
 	}
 }

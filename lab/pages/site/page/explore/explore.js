@@ -50,7 +50,10 @@ export class Explore {
 	}
 
 	async load() {
-		this.#html ??= await (await unpacked("playground.html")).text();
+		if (this.#html === null) {
+			const response = await unpacked("playground.html");
+			this.#html = await response.text();
+		}
 		return this;
 	}
 
@@ -75,19 +78,14 @@ export class Explore {
 	speak() {
 		const write = courseLink();
 		const settings = [languageButton(this.#site), coloursButton()];
-		const places = placeLinks();
+		const inMenu = NARROW.matches ? [write, el("hr"), ...settings] : [];
+		const navigation = WIDE.matches
+			? el("nav", { class: "places", "aria-label": say("explore") }, placeLinks())
+			: menuOf("explore", placeLinks(), inMenu, el("hr"), versionLabel());
 		redraw(
 			this.#header,
 			home(),
-			WIDE.matches
-				? el("nav", { class: "places", "aria-label": say("explore") }, places)
-				: menuOf(
-						"explore",
-						places,
-						NARROW.matches && [write, el("hr"), ...settings],
-						el("hr"),
-						versionLabel(),
-					),
+			navigation,
 			this.#tools,
 			versionLabel(),
 			!NARROW.matches && [write, ...settings],
@@ -97,10 +95,10 @@ export class Explore {
 	}
 
 	drawAddress() {
-		this.#header.classList.toggle("of-welcome", !placeOfAddress(this.#site.words));
+		const place = placeOfAddress(this.#site.words);
+		this.#header.classList.toggle("of-welcome", !place);
 		for (const link of this.#header.querySelectorAll("[data-place]")) {
-			link.ariaCurrent =
-				link.dataset.place === placeOfAddress(this.#site.words) ? "page" : null;
+			link.ariaCurrent = link.dataset.place === place ? "page" : null;
 		}
 	}
 

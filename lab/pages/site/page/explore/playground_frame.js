@@ -8,11 +8,16 @@ import { RULES_PAGE } from "../../../parts/site_links.js";
 import { watchTheme } from "../../../parts/theme.js";
 import { say } from "../../../parts/words.js";
 
-// the parts of an address that the playground does not see
+// The parts of an address that the playground does not see.
 const OF_SITE = /^(course|play|missions|welcome|embed)(=|$)/;
 
 let shown = null; // there is one frame at a time
 watchTheme(() => shown?.match());
+
+function playgroundAddressParts() {
+	const parts = location.hash.slice(1).split("&");
+	return parts.filter((part) => part && !OF_SITE.test(part));
+}
 
 // A frame that shows a page of ours.
 export function frameOf(html, title) {
@@ -32,18 +37,14 @@ export class PlaygroundFrame {
 		shown = this;
 		this.#tools = tools;
 		this.element = frameOf(html, say("nodes-frame"));
-		this.element.outerSite = this.#outer = {
+		this.#outer = {
 			url: location.href.split("#")[0],
 			text,
 			share,
 			write,
 			switchColours,
 			isWelcome: false,
-			parts: () =>
-				location.hash
-					.slice(1)
-					.split("&")
-					.filter((part) => part && !OF_SITE.test(part)),
+			parts: playgroundAddressParts,
 			showTools: (elements) => tools.replaceChildren(...elements),
 			watch: (target) => site.watch(target),
 			speak: (language) => site.speak(language),
@@ -55,6 +56,7 @@ export class PlaygroundFrame {
 				this.#takeKeys();
 			},
 		};
+		this.element.outerSite = this.#outer;
 	}
 
 	// Shows what the page's address names.
@@ -64,17 +66,12 @@ export class PlaygroundFrame {
 		this.#takeKeys();
 	}
 
-	// The playground has keys of its own. It does not take them from a student who types, or from
-	// an outer page.
+	// Gives the playground the focus, so that its shortcuts work.
 	#takeKeys() {
-		if (
-			this.#inner &&
-			!this.#outer.isWelcome &&
-			(parent === window || document.hasFocus()) &&
-			!document.activeElement.isContentEditable
-		) {
-			this.focus();
-		}
+		if (!this.#inner || this.#outer.isWelcome) return;
+		const outerPageHasFocus = parent !== window && !document.hasFocus();
+		const isTyping = document.activeElement.isContentEditable;
+		if (!outerPageHasFocus && !isTyping) this.focus();
 	}
 
 	focus() {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The header of a course: the course, the way through its steps, and the menu File.
+// The header of a course: the choice of the course, the row of its steps, and the menu File.
 import { COURSES } from "../courses.js";
 import { askVersions, download, editKeys, openFile } from "../saving/files.js";
 import { redraw } from "../redraw.js";
@@ -29,7 +29,7 @@ export class Header {
 		for (const width of [NARROW, WIDE]) width.addEventListener("change", () => this.speak());
 	}
 
-	// Draws all but the way.
+	// Draws everything except the row of steps.
 	speak() {
 		const page = this.#page;
 		const course = this.#course();
@@ -37,11 +37,11 @@ export class Header {
 		const key = (word, onclick, more = {}) =>
 			textButton(word, onclick, { "data-name": word, ...more });
 		const share = key("share", () => openShare(page));
-		const play =
-			page.nodes &&
-			!page.shared &&
-			key("playground", () => page.play(), { title: say("playground-title") });
+		const canPlay = page.nodes && !page.shared;
+		const title = say("playground-title");
+		const play = canPlay ? key("playground", () => page.play(), { title }) : null;
 		const settings = [languageButton(page.site), coloursButton()];
+
 		const file = menuOf(
 			"file",
 			inMenu && share,
@@ -55,6 +55,7 @@ export class Header {
 			el("hr"),
 			versionLabel(),
 		);
+
 		this.#way.ariaLabel = say("steps");
 		redraw(
 			this.element,
@@ -69,65 +70,60 @@ export class Header {
 		);
 	}
 
+	// The list to choose a course from, or null if the site has only one.
 	#course() {
-		const choice = el(
-			"select",
-			{
-				"aria-label": say("course"),
-				onchange: () => {
-					location.hash = `course=${choice.value}`;
-				},
-			},
-			...Object.entries(COURSES).map(([value, { name }]) =>
-				el("option", { value }, inLanguage(name)),
-			),
+		const courses = Object.entries(COURSES);
+		if (courses.length < 2) return null;
+
+		const options = courses.map(([value, { name }]) =>
+			el("option", { value }, inLanguage(name)),
 		);
+		const onchange = () => {
+			location.hash = `course=${choice.value}`;
+		};
+		const choice = el("select", { "aria-label": say("course"), onchange }, options);
 		choice.value = this.#page.name;
-		return choice.length > 1 && el("span", { class: "course" }, choice, icon("down"));
+		return el("span", { class: "course" }, choice, icon("down"));
 	}
 
-	// Draws the way. A course with few steps shows each step; the others show their parts.
+	// Draws the row of steps. A course with few steps shows each step; the others show their parts.
 	draw() {
 		const { parts, steps } = this.#page.course;
-		const of = (part) => steps.filter((step) => step.part === part.id);
+		const items = parts.map((part) => {
+			const own = steps.filter((step) => step.part === part.id);
+			return part.label ? this.#part(part, own) : this.#group(part, own);
+		});
 		this.#way.classList.toggle("of-parts", Boolean(parts[0].label));
-		redraw(
-			this.#way,
-			parts.map((part) =>
-				part.label
-					? this.#part(part, of(part))
-					: el(
-							"div",
-							{},
-							el("span", { class: "group" }, inLanguage(part.name)),
-							of(part).map((step, i) => this.#step(step, i + 1)),
-						),
-			),
-		);
-		this.#way
-			.querySelector("[aria-current]")
-			?.scrollIntoView({ block: "nearest", inline: "nearest" });
+		redraw(this.#way, items);
+
+		const current = this.#way.querySelector("[aria-current]");
+		current?.scrollIntoView({ block: "nearest", inline: "nearest" });
+	}
+
+	#group(part, steps) {
+		const name = el("span", { class: "group" }, inLanguage(part.name));
+		const buttons = steps.map((step, i) => this.#step(step, i + 1));
+		return el("div", {}, name, buttons);
 	}
 
 	#key({ id, name, isCurrent, step }, ...children) {
-		return el(
-			"button",
-			{
-				title: name,
-				"aria-label": name,
-				"aria-current": isCurrent && this.#page.view !== "finish" && "step",
-				"data-name": id,
-				onclick: () => this.#page.choose(step.id),
-			},
-			...children,
-		);
+		const isShown = isCurrent && this.#page.view !== "finish";
+		const props = {
+			title: name,
+			"aria-label": name,
+			"aria-current": isShown && "step",
+			"data-name": id,
+			onclick: () => this.#page.choose(step.id),
+		};
+		return el("button", props, ...children);
 	}
 
 	#step(step, number) {
 		const { progress } = this.#page;
 		const title = inLanguage(step.title);
 		const isOld = progress.isOld(step) && progress.shapeOf(step) !== "open";
-		const name = `${title}: ${say(isOld ? "edited-since" : progress.statusOf(step))}`;
+		const status = say(isOld ? "edited-since" : progress.statusOf(step));
+		const name = `${title}: ${status}`;
 		return this.#key(
 			{ id: step.id, name, isCurrent: step === progress.step, step },
 			sign(progress.shapeOf(step), { isOld, number }),
@@ -143,13 +139,14 @@ export class Header {
 		const kind = progress.shapeOf(step);
 		const title = inLanguage(part.name);
 		const name = `${part.label} ${title}: ${say(progress.statusOf(step))}`;
+		const isOld = steps.some((one) => progress.isOld(one));
+		const passed = progress.having("passed", steps);
 		return this.#key(
 			{ id: part.id, name, isCurrent: steps.includes(progress.step), step },
-			kind !== "open" && sign(kind, { isOld: steps.some((one) => progress.isOld(one)) }),
+			kind !== "open" && sign(kind, { isOld }),
 			el("b", {}, part.label),
 			el("span", { class: "name" }, title),
-			steps.length > 1 &&
-				el("small", {}, `${progress.having("passed", steps).length}/${steps.length}`),
+			steps.length > 1 && el("small", {}, `${passed.length}/${steps.length}`),
 		);
 	}
 }

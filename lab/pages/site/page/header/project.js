@@ -8,18 +8,13 @@ learnWords({ project: ["Project", "项目主页"] });
 // Returns null if the teacher has set no address.
 export function projectLink() {
 	const href = document.querySelector("meta[name=project]")?.content;
-	return href
-		? el(
-				"a",
-				{
-					class: "text-button",
-					href,
-					target: "_blank",
-					rel: "noopener",
-					"data-name": "project",
-				},
-				say("project"),
-				icon("open"),
-			)
-		: null;
+	if (!href) return null;
+	const props = {
+		class: "text-button",
+		href,
+		target: "_blank",
+		rel: "noopener",
+		"data-name": "project",
+	};
+	return el("a", props, say("project"), icon("open"));
 }

@@ -8,9 +8,9 @@ import { toggleTheme } from "../../../parts/theme.js";
 import { brand, textButton } from "../../../parts/widgets.js";
 import { languageName, say } from "../../../parts/words.js";
 
-// a narrower header has no room for the links to the other views
+// A narrower header has no room for the links to the other views.
 export const WIDE = matchMedia("(min-width: 1200px)");
-// there, the header has most of its buttons in a menu
+// A narrow header has most of its buttons in a menu.
 export const NARROW = matchMedia("(max-width: 1023px)");
 
 export function switchColours() {
@@ -40,31 +40,18 @@ export function coloursButton() {
 
 // Returns a button, and the menu that it opens.
 export function menuOf(word, ...items) {
-	const menu = el(
-		"div",
-		{
-			class: `file-menu ${word}`,
-			id: `${word}-menu`,
-			popover: true,
-			onclick: ({ target }) => {
-				if (target.closest("button, a") && menu.isConnected) menu.hidePopover();
-			},
-		},
-		...items.flat(),
-	);
-	const button = el(
-		"button",
-		{
-			class: "text-button",
-			popovertarget: menu.id,
-			"data-name": word,
-			onclick: () => {
-				// the menu opens below it
-				menu.style.setProperty("--at", `${button.getBoundingClientRect().left}px`);
-			},
-		},
-		say(word),
-		icon("down"),
-	);
+	const id = `${word}-menu`;
+	const menu = el("div", { class: `file-menu ${word}`, id, popover: true }, ...items.flat());
+	menu.addEventListener("click", ({ target }) => {
+		if (target.closest("button, a") && menu.isConnected) menu.hidePopover();
+	});
+
+	const props = { class: "text-button", popovertarget: id, "data-name": word };
+	const button = el("button", props, say(word), icon("down"));
+	button.addEventListener("click", () => {
+		// The menu opens below the button.
+		const { left } = button.getBoundingClientRect();
+		menu.style.setProperty("--at", `${left}px`);
+	});
 	return [button, menu];
 }

@@ -3,10 +3,10 @@
 //
 //	nodes.js          asks for a module after each edit, and decides which run is shown
 //	worker.js         compiles raft.c to that module when typing pauses
-//	nodes_worker.js   runs the module in its own thread, so that no mistake in raft.c can freeze the page
+//	nodes_worker.js   runs the module in its own thread, so that raft.c can't freeze the page
 //	nodes_runs.js     chooses the run: one without faults, or one that shows a mistake
 //	nodes_player.js   plays the recorded run on the playground's stage
-//	nodes_summary.js     chooses the headline
+//	nodes_summary.js  chooses the headline
 import { NodesPlayer } from "./nodes_player.js";
 
 const isWrong = ({ status }) => status !== "passed" && status !== "not-filled";
@@ -21,16 +21,13 @@ class Thread {
 	// take(playback) gets the answer.
 	ask(request, take) {
 		const answer = (playback) => {
-			if (playback.error)
-			// a thread that has failed is not used again
-			{
-				this.cancel();
-			}
+			if (playback.error) this.cancel(); // a thread that has failed is not used again
 			this.request = null;
 			take(playback);
 		};
 		this.cancel();
-		[this.request, this.#take] = [request, take];
+		this.request = request;
+		this.#take = take;
 		this.#worker ??= new Worker("nodes_worker.js", { type: "module" });
 		this.#worker.onerror = (event) => answer({ error: event.message ?? "nodes_worker.js" });
 		this.#worker.onmessage = ({ data }) => answer(data);
@@ -43,9 +40,11 @@ class Thread {
 
 	cancel() {
 		if (!this.request) return;
-		this.#worker.onerror = this.#worker.onmessage = null;
+		this.#worker.onerror = null;
+		this.#worker.onmessage = null;
 		this.#worker.terminate();
-		this.#worker = this.request = null;
+		this.#worker = null;
+		this.request = null;
 	}
 }
 
@@ -106,13 +105,12 @@ export class Nodes {
 			this.#player.know({ wrong: this.#wrongStep() });
 		}
 		if (!staged) return;
-		if (staged.text === this.#text)
-		// an error in an older text may be mended by now
-		{
-			this.#player.know({
-				stale: staged.module || staged.error ? null : { line: staged.line },
-				error: staged.error,
-			});
+
+		// An error in an older text may be mended by now.
+		if (staged.text === this.#text) {
+			const isCompileError = !staged.module && !staged.error;
+			const stale = isCompileError ? { line: staged.line } : null;
+			this.#player.know({ stale, error: staged.error });
 		}
 		if (staged.module) {
 			this.#built = staged;
@@ -167,7 +165,8 @@ export class Nodes {
 
 	// The first step that the last check has found wrong, unless the text has changed since.
 	#wrongStep() {
-		const wrong = this.#checked?.text === this.#text && this.#checked.steps.find(isWrong);
+		if (this.#checked?.text !== this.#text) return null;
+		const wrong = this.#checked.steps.find(isWrong);
 		return wrong ? this.#course.steps.find(({ id }) => id === wrong.id) : null;
 	}
 
@@ -177,7 +176,8 @@ export class Nodes {
 		if (line && (isCurrent || !step || this.#built.text === this.#text)) return line;
 		const lines = this.#text.split("\n");
 		const begin = lines.findIndex((text) => text.includes(`RaftLab ${step}:`));
-		return lines.findIndex((text, i) => i >= begin && text.includes("*/")) + 2;
+		const commentEnd = lines.findIndex((text, i) => i >= begin && text.includes("*/"));
+		return commentEnd + 2; // the next line, counted from 1
 	}
 
 	// Asks a thread for a playback of the last text that compiled, and calls take(playback, text)
@@ -186,61 +186,51 @@ export class Nodes {
 		const { text, module, empty, traced } = this.#built;
 		thread.ask({ ...request, module, empty }, (playback) => {
 			this.#player.know({ error: playback.error });
-			if (playback.fault && !traced && text === this.#text) this.#lab.stage(text, true); // to find the line
+			const needsLine = playback.fault && !traced;
+			if (needsLine && text === this.#text) this.#lab.stage(text, true);
 			if (!playback.error) take(playback, text);
 		});
 	}
 
 	#begin() {
 		const { traced } = this.#built;
-		const shared =
-			!this.#passed && this.#shared?.text === this.#built.text ? this.#shared.run : null;
+		const isOfLink = !this.#passed && this.#shared?.text === this.#built.text;
+		const shared = isOfLink ? this.#shared.run : null;
 		this.#ask(this.#beginning, { run: shared?.text }, (playback, text) => {
 			const isCurrent = text === this.#text;
+			const hasBetterPlayback = this.#passed || this.#shownText === this.#text;
+			if (!isCurrent && hasBetterPlayback) return;
+
+			// An edit that changes nothing does not restart the nodes.
 			const shown = JSON.stringify(playback);
-			if (!isCurrent && (this.#passed || this.#shownText === this.#text))
-			// a better playback will follow
-			{
-				return;
-			}
 			if (shown !== this.#shown) {
-				// an edit that changes nothing does not restart the nodes
 				this.#continuing.cancel();
-				this.#player.begin(
-					playback,
-					shared ? { isStill: true, at: shared.time } : (this.#passed ?? {}),
-				);
+				if (shared) this.#player.begin(playback, { isStill: true, at: shared.time });
+				else this.#player.begin(playback, this.#passed ?? {});
 			}
 			this.#shown = shown;
 			this.#shownText = text;
 			this.#passed = null;
 			this.#player.know({ isBehind: !isCurrent });
-			if (!playback.fault || traced)
-			// otherwise, the same run follows with the line of the fault
-			{
-				this.element.dispatchEvent(
-					new CustomEvent("nodes:run", { bubbles: true, detail: text }),
-				);
-			}
+
+			if (playback.fault && !traced) return; // the same run follows, with the fault's line
+			const event = new CustomEvent("nodes:run", { bubbles: true, detail: text });
+			this.element.dispatchEvent(event);
 		});
 	}
 
 	// Continues a run with the student's action, and with earlier ones that have no playback yet.
 	#act(run, line) {
-		const { request } = this.#continuing;
-		const lines = [...(request?.lines ?? []), line];
-		this.#ask(
-			this.#continuing,
-			{ run: lines.length > 1 ? request.run : run, lines },
-			(playback) => this.#player.goOn(playback),
-		);
+		const pending = this.#continuing.request;
+		const request = pending?.lines.length
+			? { run: pending.run, lines: [...pending.lines, line] }
+			: { run, lines: [line] };
+		this.#ask(this.#continuing, request, (playback) => this.#player.goOn(playback));
 	}
 
 	#extend(run) {
-		if (!this.#continuing.request) {
-			this.#ask(this.#continuing, { run, lines: [] }, (playback) =>
-				this.#player.extend(playback),
-			);
-		}
+		if (this.#continuing.request) return;
+		const request = { run, lines: [] };
+		this.#ask(this.#continuing, request, (playback) => this.#player.extend(playback));
 	}
 }

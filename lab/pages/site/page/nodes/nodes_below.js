@@ -15,43 +15,37 @@ const ABILITIES = {
 	keep: ["r1", "r2", "r3", "r4"],
 };
 
-const mark = (isDone) =>
-	shape(
+function mark(isDone) {
+	const label = say(isDone ? "nodes-done" : "nodes-open");
+	return shape(
 		"svg",
-		{
-			viewBox: "0 0 24 24",
-			role: "img",
-			"aria-label": say(isDone ? "nodes-done" : "nodes-open"),
-		},
+		{ viewBox: "0 0 24 24", role: "img", "aria-label": label },
 		shape("circle", { cx: 12, cy: 12, r: 10 }),
 		shape("path", { d: "m7 12.5 3.5 3.5 6.5-7.5" }),
 	);
+}
 
 // passed has the ids of the passed steps, and fresh is the one that has just passed. A click calls
 // choose(id).
 export function abilities(passed, fresh, choose) {
-	return el(
-		"ol",
-		{ class: "nodes-can" },
-		...Object.entries(ABILITIES).map(([name, ids]) => {
-			const open = ids.find((id) => !passed.includes(id));
-			return el(
-				"li",
-				{ class: open ? "" : ids.includes(fresh) ? "is-done is-new" : "is-done" },
-				el(
-					"button",
-					{ type: "button", onclick: () => choose(open ?? ids[0]) },
-					mark(!open),
-					say(`nodes-can-${name}`),
-				),
-			);
-		}),
-	);
+	const items = Object.entries(ABILITIES).map(([name, ids]) => {
+		const open = ids.find((id) => !passed.includes(id));
+		const onclick = () => choose(open ?? ids[0]);
+		const button = el(
+			"button",
+			{ type: "button", onclick },
+			mark(!open),
+			say(`nodes-can-${name}`),
+		);
+		const doneClass = ids.includes(fresh) ? "is-done is-new" : "is-done";
+		return el("li", { class: open ? "" : doneClass }, button);
+	});
+	return el("ol", { class: "nodes-can" }, items);
 }
 
 // An event in a beginner's words, or "" if it has changed little.
 function eventLabel(run, e) {
-	const { k, s } = run.events[e];
+	const { k: kind, s: state } = run.events[e];
 	const place = run.place[e];
 	const id = run.ids[place];
 	const old = run.previous[e];
@@ -60,45 +54,44 @@ function eventLabel(run, e) {
 		const [term, label] = run.cellsAt(place, e, index, index).get(index) ?? [now.term];
 		return label || say("nodes-first-entry", term);
 	};
-	if (["crash", "restart", "cut", "heal"].includes(k)) return say(`nodes-did-${k}`, id);
+	const hasVoted = now.vote && (now.vote !== old.vote || now.term !== old.term);
+
+	if (["crash", "restart", "cut", "heal"].includes(kind)) return say(`nodes-did-${kind}`, id);
 	if (now.role === "L" && old.role !== "L") return say("nodes-did-win", id, now.term);
 	if (now.role === "C" && now.term !== old.term) return say("nodes-did-ask", id, now.term);
-	if (now.vote && (now.vote !== old.vote || now.term !== old.term)) {
-		return say("nodes-did-vote", id, now.vote, now.term);
-	}
+	if (hasVoted) return say("nodes-did-vote", id, now.vote, now.term);
 	if (now.commit > old.commit) return say("nodes-did-commit", id, entry(now.commit));
-	if (s?.log) return say("nodes-did-store", id, entry(now.last));
-	return old.role === "L" && now.role !== "L" ? say("nodes-did-yield", id) : "";
+	if (state?.log) return say("nodes-did-store", id, entry(now.last));
+	if (old.role === "L" && now.role !== "L") return say("nodes-did-yield", id);
+	return "";
 }
 
-// The last events that led to a failure, and the failure. The nodes that broke the promise come
-// first if there is too much to show. A click calls seek(time).
-export function explanation(run, seek) {
+// The last events that led to a failure: [{event, text}]. If there are enough, only events of the
+// network and of the nodes that broke the promise count.
+function eventsBeforeFailure(run) {
 	const { failure } = run;
-	const isNear = (e) =>
-		failure.places.includes(run.place[e]) || ["cut", "heal"].includes(run.events[e].k);
+	const isRelevant = ({ event }) => {
+		const isOfNetwork = ["cut", "heal"].includes(run.events[event].k);
+		return isOfNetwork || failure.places.includes(run.place[event]);
+	};
 	const all = run.explanation.en
 		.filter(({ event }) => event < failure.event)
-		.map(({ event }) => [event, eventLabel(run, event)])
-		.filter(([, text]) => text);
-	const near = all.filter(([event]) => isNear(event));
-	const events = (near.length < EVENTS_BEFORE ? all : near).filter(
-		([, text], i, lines) => text !== lines[i - 1]?.[1],
-	);
-	return el(
-		"ol",
-		{ class: "nodes-explanation" },
-		...[...events.slice(-EVENTS_BEFORE), [failure.event, brokeText(run)]].map(([event, text]) =>
-			el(
-				"li",
-				{},
-				el(
-					"button",
-					{ type: "button", onclick: () => seek(run.times[event]) },
-					el("time", {}, (run.times[event] / run.tick).toFixed(1)),
-					el("span", {}, text),
-				),
-			),
-		),
-	);
+		.map(({ event }) => ({ event, text: eventLabel(run, event) }))
+		.filter(({ text }) => text);
+	const relevant = all.filter(isRelevant);
+	const chosen = relevant.length < EVENTS_BEFORE ? all : relevant;
+	const withoutRepeats = chosen.filter(({ text }, i) => text !== chosen[i - 1]?.text);
+	return withoutRepeats.slice(-EVENTS_BEFORE);
+}
+
+// The list of those events, and the failure. A click calls seek(time).
+export function explanation(run, seek) {
+	const events = eventsBeforeFailure(run);
+	events.push({ event: run.failure.event, text: brokeText(run) });
+	const items = events.map(({ event, text }) => {
+		const time = run.times[event];
+		const label = [el("time", {}, (time / run.tick).toFixed(1)), el("span", {}, text)];
+		return el("li", {}, el("button", { type: "button", onclick: () => seek(time) }, label));
+	});
+	return el("ol", { class: "nodes-explanation" }, items);
 }

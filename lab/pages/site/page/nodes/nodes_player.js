@@ -17,8 +17,13 @@ import { cueOf, headlineOf, noteOf } from "./nodes_summary.js";
 
 const LEAST = 250; // pixels that the ring needs; a smaller stage is scaled down
 const AHEAD = 15000; // thousandths of a tick before its end at which a playback is extended
-// thousandths of a tick, some ten minutes; each extension runs the whole playback again
+// Thousandths of a tick: some ten minutes. Each extension runs the whole playback again.
 const LONGEST = 600000;
+
+function labelButton(button, word) {
+	button.ariaLabel = say(word);
+	button.title = say(word);
+}
 
 export class NodesPlayer extends ClusterPlayer {
 	#steps;
@@ -30,8 +35,8 @@ export class NodesPlayer extends ClusterPlayer {
 	#known = { passed: [], wrong: null, stale: null, error: "", isNew: true, isBehind: false };
 	#celebrates = false; // whether confetti falls at the moment of #cheer
 
-	// steps are those of the course. on: { choose(id), show({ step, line }), act(run, line),
-	// extend(run), drop() }
+	// steps are those of the course.
+	// on: { choose(id), show({ step, line }), act(run, line), extend(run), drop() }
 	constructor(steps, on) {
 		super(null);
 		this.#steps = steps;
@@ -39,9 +44,10 @@ export class NodesPlayer extends ClusterPlayer {
 		this.cluster.broken = true; // a playback is all there is: this thread has no engine
 		this.element = el("div", { class: "nodes" });
 		this.sizes = new ResizeObserver(() => this.#resized());
-		new IntersectionObserver((seen) => this.hold("away", !seen.at(-1).isIntersecting)).observe(
-			this.element,
-		);
+		const visibility = new IntersectionObserver((seen) => {
+			this.hold("away", !seen.at(-1).isIntersecting);
+		});
+		visibility.observe(this.element);
 		watchTheme(() => this.#resized());
 		this.playing = false; // sleeping nodes are shown until a playback begins
 		this.#load(firstRecording(textOfRun()), 0);
@@ -50,24 +56,13 @@ export class NodesPlayer extends ClusterPlayer {
 
 	// Makes all elements, in the page's language.
 	build() {
-		const button = (name, onclick, ...children) =>
-			el(
-				"button",
-				{
-					type: "button",
-					class: `nodes-${name}`,
-					onclick: () => {
-						onclick();
-						this.frames.wake();
-					},
-				},
-				...children,
-			);
-		const named = (one, word) => Object.assign(one, { ariaLabel: say(word), title: say(word) });
 		this.headline = new Headline();
 		this.headline.element.className = "nodes-headline";
-		this.link = button("link", () => this.#on.show(this.summary.place), say("nodes-show"));
+		this.headline.spoken.className = "nodes-spoken";
+		const showPlace = () => this.#on.show(this.summary.place);
+		this.link = this.#button("link", showPlace, say("nodes-show"));
 		this.headline.element.append(this.link);
+
 		this.stage = new Stage(say("nodes-stage"), (place) =>
 			this.#switchNode(this.scene.nodes[place]),
 		);
@@ -76,44 +71,15 @@ export class NodesPlayer extends ClusterPlayer {
 		this.viewport = el("div", { class: "nodes-viewport" }, this.stage.element);
 		this.note = el("p", { class: "nodes-note" });
 		this.below = el("div", { class: "nodes-below" });
-		this.keys = {
-			back: named(
-				button("key", () => this.#stepTo(-1), icon("back")),
-				"nodes-back",
-			),
-			play: button("key", () => this.#switchPlaying()),
-			next: named(
-				button("key", () => this.#stepTo(1), icon("next")),
-				"nodes-next",
-			),
-			write: button(
-				"action",
-				() => this.#act(writeLine(this.scene)),
-				icon("pen"),
-				say("nodes-write"),
-			),
-			stop: button(
-				"action",
-				() => this.#switchNode(this.scene.leader),
-				icon("power"),
-				say("nodes-stop"),
-			),
-			again: button("action", () => this.#again(), say("nodes-again")),
-		};
+		this.keys = this.#makeControls();
 		this.toolbar = el("div", { class: "nodes-toolbar" }, ...Object.values(this.keys));
-		this.headline.spoken.className = "nodes-spoken";
+
+		const parts = [this.headline.element, this.viewport, this.note, this.below, this.toolbar];
 		this.element.replaceChildren(
-			el(
-				"div",
-				{ class: "nodes-parts" },
-				this.headline.element,
-				this.viewport,
-				this.note,
-				this.below,
-				this.toolbar,
-			),
+			el("div", { class: "nodes-parts" }, parts),
 			this.headline.spoken,
 		);
+
 		this.sizes.disconnect();
 		this.sizes.observe(this.viewport);
 		this.sizes.observe(this.logs.scroll);
@@ -121,9 +87,34 @@ export class NodesPlayer extends ClusterPlayer {
 		this.putWords();
 	}
 
+	#button(kind, action, ...children) {
+		const onclick = () => {
+			action();
+			this.frames.wake();
+		};
+		return el("button", { type: "button", class: `nodes-${kind}`, onclick }, ...children);
+	}
+
+	#makeControls() {
+		const write = () => this.#act(writeLine(this.scene));
+		const stopLeader = () => this.#switchNode(this.scene.leader);
+		const keys = {
+			back: this.#button("key", () => this.#stepTo(-1), icon("back")),
+			play: this.#button("key", () => this.#switchPlaying()),
+			next: this.#button("key", () => this.#stepTo(1), icon("next")),
+			write: this.#button("action", write, icon("pen"), say("nodes-write")),
+			stop: this.#button("action", stopLeader, icon("power"), say("nodes-stop")),
+			again: this.#button("action", () => this.#again(), say("nodes-again")),
+		};
+		labelButton(keys.back, "nodes-back");
+		labelButton(keys.next, "nodes-next");
+		return keys;
+	}
+
 	#resized() {
 		const { clientWidth: width, clientHeight: height } = this.viewport;
-		const scale = Math.min(1, Math.min(width, height) / LEAST) || 1;
+		const side = Math.min(width, height); // 0 while the stage is hidden
+		const scale = side > 0 ? Math.min(1, side / LEAST) : 1;
 		const colours = readColours();
 		Object.assign(this.stage.element.style, {
 			width: `${width / scale}px`,
@@ -154,14 +145,12 @@ export class NodesPlayer extends ClusterPlayer {
 
 	#load(recording, end) {
 		recording.maySleep = true;
-		Object.assign(this.cluster, { recording, now: end });
-		// new words at once
-		Object.assign(this, {
-			halt: end,
-			shown: "",
-			worded: -Infinity,
-			time: Math.min(this.time, end),
-		});
+		this.cluster.recording = recording;
+		this.cluster.now = end;
+		this.halt = end;
+		this.shown = "";
+		this.worded = -Infinity; // the next frame updates the texts
+		this.time = Math.min(this.time, end);
 		this.scene = new Scene(recording, this.time);
 		this.frames.wake();
 	}
@@ -175,7 +164,8 @@ export class NodesPlayer extends ClusterPlayer {
 	) {
 		const recording = new Recording(playback.update, playback.text);
 		const { from, still, cheer } = cueOf(playback, recording.run, passed);
-		this.#playback = this.#first = playback;
+		this.#playback = playback;
+		this.#first = playback;
 		this.#cheer = cheer;
 		this.#celebrates = celebrates && !isStill;
 		this.#resumes = false;
@@ -215,14 +205,16 @@ export class NodesPlayer extends ClusterPlayer {
 	}
 
 	get #canGrow() {
-		const playback = this.#playback;
-		return (
-			this.#isAwake &&
-			!playback.fault &&
-			!playback.update.failure &&
-			!this.#known.error &&
-			this.halt < LONGEST
-		);
+		if (!this.#isAwake || this.#known.error) return false;
+		return !this.#endsBadly && this.halt < LONGEST;
+	}
+
+	get #endsBadly() {
+		return Boolean(this.#playback?.fault || this.#playback?.update.failure);
+	}
+
+	get #isOver() {
+		return this.time >= this.halt && !this.#canGrow;
 	}
 
 	// ---- what the student can do
@@ -239,12 +231,13 @@ export class NodesPlayer extends ClusterPlayer {
 	}
 
 	#switchNode({ id, isUp, isAsleep }) {
-		if (this.#playback && !isAsleep) this.#act(`${isUp ? "crash" : "restart"} ${id}`);
+		if (!this.#playback || isAsleep) return;
+		this.#act(isUp ? `crash ${id}` : `restart ${id}`);
 	}
 
 	#switchPlaying() {
 		this.#resumes = false;
-		if (this.time >= this.halt && !this.#canGrow) this.#again();
+		if (this.#isOver) this.#again();
 		else this.playing = !this.playing;
 	}
 
@@ -253,7 +246,8 @@ export class NodesPlayer extends ClusterPlayer {
 		const { times, quiet } = this.recording.run;
 		const isAhead = (time, e) => !quiet[e] && (time - this.time) * way > 0;
 		this.playing = false;
-		this.seek(way > 0 ? (times.find(isAhead) ?? this.halt) : (times.findLast(isAhead) ?? 0));
+		if (way > 0) this.seek(times.find(isAhead) ?? this.halt);
+		else this.seek(times.findLast(isAhead) ?? 0);
 	}
 
 	// ---- each frame
@@ -285,18 +279,14 @@ export class NodesPlayer extends ClusterPlayer {
 		const { scene } = this;
 		const playback = this.#playback;
 		const known = this.#known;
-		const summary = (this.summary = headlineOf(scene, playback, {
-			...known,
-			steps: this.#steps,
-			cheer: this.#cheer,
-		}));
+		const facts = { ...known, steps: this.#steps, cheer: this.#cheer };
+		const summary = headlineOf(scene, playback, facts);
+		this.summary = summary;
 		this.headline.show(summary);
-		if (summary.isOutcome)
-		// a screen reader gets the outcome of a run, and not each event
-		{
-			this.headline.speak(`${summary.title}. ${summary.reason}`);
-		}
+		// A screen reader gets the outcome of a run, and not each event.
+		if (summary.isOutcome) this.headline.speak(`${summary.title}. ${summary.reason}`);
 		this.link.hidden = !summary.place;
+
 		if (this.stage.hinted !== summary.node) this.frames.wake();
 		this.stage.hinted = summary.node;
 		this.stage.nameButtons();
@@ -310,12 +300,12 @@ export class NodesPlayer extends ClusterPlayer {
 	#putControls() {
 		const { scene, keys } = this;
 		const playback = this.#playback;
-		const isOver = this.time >= this.halt && !this.#canGrow;
+		const isOver = this.#isOver;
 		const word = this.playing ? "nodes-pause" : "nodes-play";
-		const canAct =
-			Boolean(scene.leader) && !(isOver && (playback.fault ?? playback.update.failure));
+		const hasFailed = isOver && this.#endsBadly;
+		const canAct = Boolean(scene.leader) && !hasFailed;
 		refill(keys.play, word, () => [icon(this.playing ? "pause" : "play")]);
-		keys.play.ariaLabel = keys.play.title = say(word);
+		labelButton(keys.play, word);
 		this.toolbar.classList.toggle("is-asleep", !this.#isAwake);
 		this.#offer(keys.stop, canAct);
 		this.#offer(keys.write, canAct && !playback.empty.includes("Replication Step1"));
@@ -323,21 +313,20 @@ export class NodesPlayer extends ClusterPlayer {
 	}
 
 	// Shows or hides a button. The focus stays among the controls.
-	#offer(button, is) {
-		if (!is && button === document.activeElement) this.keys.play.focus();
-		button.hidden = !is;
+	#offer(button, isShown) {
+		if (!isShown && button === document.activeElement) this.keys.play.focus();
+		button.hidden = !isShown;
 	}
 
 	#putNote(note) {
 		this.note.hidden = !note;
 		if (!note) return;
-		const link = () =>
-			el(
-				"button",
-				{ type: "button", class: "nodes-link", onclick: () => this.#on.show(note.place) },
-				say("nodes-show"),
-			);
-		refill(this.note, JSON.stringify(note), () => [note.text, " ", note.place ? link() : ""]);
+		refill(this.note, JSON.stringify(note), () => {
+			if (!note.place) return [note.text, " "];
+			const onclick = () => this.#on.show(note.place);
+			const props = { type: "button", class: "nodes-link", onclick };
+			return [note.text, " ", el("button", props, say("nodes-show"))];
+		});
 	}
 
 	// Below the ring is the explanation of a failure, or the logs once they can have entries, or
@@ -349,15 +338,13 @@ export class NodesPlayer extends ClusterPlayer {
 		const put = (word, key, make) =>
 			refill(this.below, `${word} ${key}`, () => [el("h3", {}, say(word)), make()]);
 		if (hasExplanation) {
-			put("explanation", JSON.stringify(run.explanation.en), () =>
-				explanation(run, (time) => this.seek(time)),
-			);
+			const key = JSON.stringify(run.explanation.en);
+			put("explanation", key, () => explanation(run, (time) => this.seek(time)));
 		} else if (run.ops.length) {
 			put("nodes-logs", "", () => this.logs.element);
 		} else {
-			put(passed.length ? "nodes-can" : "nodes-will", [passed, fresh], () =>
-				abilities(passed, fresh, this.#on.choose),
-			);
+			const word = passed.length ? "nodes-can" : "nodes-will";
+			put(word, [passed, fresh], () => abilities(passed, fresh, this.#on.choose));
 		}
 	}
 }

@@ -9,8 +9,8 @@
 //	empty        the names of the empty steps
 //	fault        how raft.c crashed or hung: { kind, action, words, step, line }, or null
 //	blamed       the names of the steps that broke a promise of Raft
-//	missing      the first thing that should have happened and did not: { time, key, steps }, or null
-//	settled      the moment by which the run has shown its outcome; an extended playback goes on after it
+//	missing      the first event that is overdue: { time, key, steps }, or null
+//	settled      the moment by which the run has shown its outcome; an extension goes on after it
 //	trial        the name of the harder run, or ""
 import { Cluster } from "../../../stage/cluster.js";
 import { whatIsMissing } from "../../../stage/missing.js";
@@ -21,13 +21,22 @@ const SLICE = 250; // in thousandths of a tick
 const ELECTION_TIMEOUT_TICKS = 30; // ticks within which a leader should be elected
 const TAIL_TICKS = 30; // ticks for which a playback goes on after its last action
 const SEEDS = [1, 2, 3, 4, 5, 6]; // of each trial
+const NODE_IDS = [1, 2, 3, 4, 5];
+const TICKS_BEFORE_WRITES = [4, 9]; // in the usual run
+// The steps that can keep all nodes from winning, the most likely first.
+const NO_WINNER_CAUSES = ["Election Step5", "Election Step3", "Election Step4", "Election Step6"];
 
 export const textOfRun = (seed = 132) =>
 	`set voters 5\nset election-tick 6\nset heartbeat-tick 2\nset seed ${seed}\nlive\n`;
 
 // The line that writes the next value through the leader.
-export const writeLine = ({ leader, run, event }) =>
-	`put ${leader.id} a=${1 + run.ops.filter((op) => op.call <= event).length}`;
+export function writeLine({ leader, run, event }) {
+	const earlier = run.ops.filter((op) => op.call <= event);
+	return `put ${leader.id} a=${earlier.length + 1}`;
+}
+
+// Whether a node tried to campaign in this event. raft_hup() then writes to raft's logger.
+export const isCampaignTick = ({ k: kind, l: logged }) => kind === "tick" && logged?.length > 0;
 
 // The event that is overdue at this moment: { key, steps, node }, or null. empty has the empty
 // steps.
@@ -39,12 +48,15 @@ export function missingAt(scene, empty) {
 		return { key: "nodes-no-writes", steps: ["Replication Step1"], node };
 	}
 	if (key !== "missing-hup") return { key, steps, node };
-	// raft_hup() writes to raft's log
-	const hasTried = scene.run.events.some(({ k, l }) => k === "tick" && l?.length);
-	return hasTried
-		? { key: "nodes-wants", steps: steps.slice(1), node }
-		: { key, steps: steps.slice(0, 1), node };
+
+	const [timeoutStep, ...campaignSteps] = steps;
+	const hasTried = scene.run.events.some(isCampaignTick);
+	if (hasTried) return { key: "nodes-wants", steps: campaignSteps, node };
+	return { key, steps: [timeoutStep], node };
 }
+
+// The fields of the engine's error that the page needs.
+const plainFault = ({ kind, action, words, step, line }) => ({ kind, action, words, step, line });
 
 // One run, which is being recorded.
 class Recorder {
@@ -56,7 +68,9 @@ class Recorder {
 		this.cluster = new Cluster(engine, {
 			begun() {},
 			grown() {},
-			fault: (fault) => (this.fault = fault),
+			fault: (fault) => {
+				this.fault = fault;
+			},
 		});
 		this.cluster.begin(text);
 	}
@@ -80,7 +94,8 @@ class Recorder {
 
 	// Keeps the first thing that is missing.
 	#note(scene) {
-		const found = !this.missing && missingAt(scene, this.empty);
+		if (this.missing) return;
+		const found = missingAt(scene, this.empty);
 		if (found) this.missing = { time: scene.time, key: found.key, steps: found.steps };
 	}
 
@@ -95,22 +110,15 @@ class Recorder {
 
 	// Waits for a leader other than `old`. Returns: that node, or undefined.
 	elect(old) {
-		return this.wait(ELECTION_TIMEOUT_TICKS, ({ leader }) => leader && leader.id !== old?.id)
-			? this.scene.leader
-			: undefined;
+		const hasNewLeader = ({ leader }) => leader && leader.id !== old?.id;
+		const isElected = this.wait(ELECTION_TIMEOUT_TICKS, hasNewLeader);
+		return isElected ? this.scene.leader : undefined;
 	}
 
 	playback(trial = "") {
-		const {
-			cluster: {
-				engine,
-				recording: { raw },
-				now,
-			},
-			empty,
-			fault,
-			missing,
-		} = this;
+		const { empty, fault, missing } = this;
+		const { engine, recording, now } = this.cluster;
+		const { raw } = recording;
 		return {
 			text: engine.text(),
 			empty,
@@ -118,20 +126,20 @@ class Recorder {
 			trial,
 			settled: now,
 			update: { ...raw, now, changed: [], ops: [...raw.ops.entries()] },
-			fault: fault && {
-				kind: fault.kind,
-				action: fault.action,
-				words: fault.words,
-				step: fault.step,
-				line: fault.line,
-			},
+			fault: fault ? plainFault(fault) : null,
 			blamed: raw.failure ? engine.blame() : [],
 		};
 	}
 }
 
-const links = (word, some, others) =>
-	some.flatMap((a) => others.flatMap((b) => [`${word} ${a}->${b}`, `${word} ${b}->${a}`]));
+// The lines that cut or heal all links between two groups of nodes.
+function links(action, some, others) {
+	const lines = [];
+	for (const a of some) {
+		for (const b of others) lines.push(`${action} ${a}->${b}`, `${action} ${b}->${a}`);
+	}
+	return lines;
+}
 
 // The harder runs. Their names are keys of nodes_words.js.
 const TRIALS = {
@@ -144,8 +152,9 @@ const TRIALS = {
 	split(recorder) {
 		const old = recorder.elect();
 		if (!old) return;
-		const few = [old.id, (old.id % 5) + 1];
-		const many = [1, 2, 3, 4, 5].filter((id) => !few.includes(id));
+		const neighbour = (old.id % NODE_IDS.length) + 1;
+		const few = [old.id, neighbour];
+		const many = NODE_IDS.filter((id) => !few.includes(id));
 		recorder.wait(3);
 		recorder.act(...links("cut", few, many));
 		recorder.write();
@@ -159,20 +168,19 @@ const TRIALS = {
 };
 
 function runWithoutFaults(recorder, mayWrite) {
-	if (!recorder.elect()) {
-		if (!recorder.cluster.broken) {
-			recorder.missing ??= {
-				time: (ELECTION_TIMEOUT_TICKS * TICK) / 2,
-				key: "nodes-no-winner",
-				steps: [5, 3, 4, 6].map((n) => `Election Step${n}`),
-			};
-		}
-		recorder.wait(TAIL_TICKS);
-		return;
+	const leader = recorder.elect();
+	if (!leader && !recorder.cluster.broken) {
+		recorder.missing ??= {
+			time: (ELECTION_TIMEOUT_TICKS * TICK) / 2,
+			key: "nodes-no-winner",
+			steps: NO_WINNER_CAUSES,
+		};
 	}
-	for (const ticks of mayWrite ? [4, 9] : []) {
-		recorder.wait(ticks);
-		recorder.write();
+	if (leader && mayWrite) {
+		for (const ticks of TICKS_BEFORE_WRITES) {
+			recorder.wait(ticks);
+			recorder.write();
+		}
 	}
 	recorder.wait(TAIL_TICKS);
 }
@@ -187,12 +195,12 @@ export function firstPlayback(engine, empty) {
 		for (const seed of SEEDS) {
 			const trial = new Recorder(engine, empty, textOfRun(seed));
 			play(trial);
-			const other = trial.cluster.broken && trial.playback(name);
-			if (other && (other.fault || other.blamed.some((step) => !empty.includes(step))))
-			// an empty step is no mistake
-			{
-				return { ...other, missing: null };
-			}
+			if (!trial.cluster.broken) continue;
+
+			// An empty step is no mistake.
+			const other = trial.playback(name);
+			const blamesWrittenStep = other.blamed.some((step) => !empty.includes(step));
+			if (other.fault || blamesWrittenStep) return { ...other, missing: null };
 		}
 	}
 	return playback;

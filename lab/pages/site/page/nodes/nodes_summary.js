@@ -3,7 +3,7 @@
 import { inLanguage, say } from "../../../parts/words.js";
 import { describeSameTerm, summarize } from "../../../stage/summary.js";
 import { promiseOf } from "../../../viewer/describe.js";
-import { missingAt } from "./nodes_runs.js";
+import { isCampaignTick, missingAt } from "./nodes_runs.js";
 import "./nodes_words.js";
 
 const BEFORE = 1500; // thousandths of a tick that are played before the interesting moment
@@ -13,17 +13,31 @@ const FINISHED = { student: false }; // keeps summarize() from looking for missi
 
 // ---- the moments at which the steps show
 
-const eventWhere = (run, is) =>
-	run.events.findIndex(
-		(_, e) => run.previous[e] && is(run.after[e], run.previous[e], run.events[e]),
-	);
-const sending = (run, type, since = 0) =>
-	run.messages.find((m) => m.type === type && m.from !== m.to && m.sentEvent >= since)?.sentEvent;
-const timeout = (run) =>
-	eventWhere(
-		run,
-		(now, before, { k, l }) => k === "tick" && l?.length && before.e + 1 >= before.et,
-	);
+// The first event for which matches(node's state after it, state before it, event) holds, or -1.
+function eventWhere(run, matches) {
+	return run.events.findIndex((event, e) => {
+		const before = run.previous[e];
+		return before && matches(run.after[e], before, event);
+	});
+}
+
+// The first event that sends a message of this type to another node, or undefined.
+function sending(run, type, since = 0) {
+	const isWanted = (m) => m.type === type && m.from !== m.to && m.sentEvent >= since;
+	return run.messages.find(isWanted)?.sentEvent;
+}
+
+function sendingAfterWrite(run, type) {
+	const [write] = run.ops;
+	return write ? sending(run, type, write.call) : undefined;
+}
+
+function timeout(run) {
+	return eventWhere(run, (_after, before, event) => {
+		const { e: elapsed, et: limit } = before;
+		return isCampaignTick(event) && elapsed + 1 >= limit;
+	});
+}
 
 // By step: the first event of a run that the step makes possible, or nothing.
 const EFFECTS = {
@@ -34,8 +48,8 @@ const EFFECTS = {
 	e5: (run) => sending(run, "MsgVoteResp"),
 	e6: (run) => eventWhere(run, ({ role }) => role === "L"),
 	r1: (run) => run.ops[0]?.call,
-	r2: (run) => run.ops[0] && sending(run, "MsgApp", run.ops[0].call),
-	r3: (run) => run.ops[0] && sending(run, "MsgAppResp", run.ops[0].call),
+	r2: (run) => sendingAfterWrite(run, "MsgApp"),
+	r3: (run) => sendingAfterWrite(run, "MsgAppResp"),
 	r4: (run) => run.ops[0]?.ret,
 };
 
@@ -71,42 +85,48 @@ export function cueOf({ update, fault, missing, empty }, run, passed) {
 // Names the step that is to blame. An empty step is no mistake, so it is not red.
 function blaming(title, step, playback, { cause, ...more } = {}) {
 	const isEmpty = playback.empty.includes(step);
-	const reason = [cause, step && say(isEmpty ? "nodes-empty" : "nodes-look", step)]
-		.filter(Boolean)
-		.join(" ");
+	const sentences = [];
+	if (cause) sentences.push(cause);
+	if (step) sentences.push(say(isEmpty ? "nodes-empty" : "nodes-look", step));
 	return {
 		tone: isEmpty ? "none" : "bad",
 		title,
-		reason,
-		place: step && { step },
+		reason: sentences.join(" "),
+		place: step ? { step } : undefined,
 		isOutcome: true,
 		...more,
 	};
+}
+
+function failureTitle(failure) {
+	if (failure.property === "panic") return say("nodes-panic");
+	return `${say("broken")}: ${promiseOf(failure).name}`;
 }
 
 function describeFailure(scene, playback) {
 	const { failure, explanation } = scene.run;
 	const step =
 		playback.blamed.find((name) => !playback.empty.includes(name)) ?? playback.blamed[0];
-	const two = describeSameTerm(scene);
-	const title =
-		two?.title ??
-		(failure.property === "panic"
-			? say("nodes-panic")
-			: `${say("broken")}: ${promiseOf(failure).name}`);
+	const twoLeaders = describeSameTerm(scene);
+	const title = twoLeaders?.title ?? failureTitle(failure);
 	return blaming(title, step, playback, {
-		cause: two?.reason,
+		cause: twoLeaders?.reason,
 		hasExplanation: explanation.en.length > 0,
 	});
 }
 
+// The id of the node that an action of the simulator runs on, or undefined.
+function actingNode(action) {
+	const found = /^(?:tick|put|restart|campaign) (\d)/.exec(action) ?? /->(\d)/.exec(action);
+	return found ? Number(found[1]) : undefined;
+}
+
 function describeFault({ run }, playback, { wrong }) {
 	const { kind, action, words, line, step = wrong?.marker } = playback.fault;
-	const id = Number(/^(?:tick|put|restart|campaign) (\d)|->(\d)/.exec(action)?.slice(1).join(""));
 	const more = {
 		tone: "bad",
-		place: (step || line) && { step, line },
-		node: run.placeOf.get(id),
+		place: step || line ? { step, line } : undefined,
+		node: run.placeOf.get(actingNode(action)),
 	};
 	if (!["loop", "memory"].includes(kind)) return blaming(inLanguage(words), step, playback, more);
 	return blaming(say(`nodes-${kind}`), step, playback, {
@@ -126,88 +146,84 @@ function describeCheer({ run }, { id, event, node }) {
 	};
 }
 
-// Describes a run in which something is missing. The title says what is missing at this moment, or
-// else what happens. Several steps can have the same effect. A check knows more than a run does, so
-// its verdicts decide between them.
-function describeMissing(scene, playback, { wrong, passed, steps }) {
-	const { missing } = playback;
-	const now =
-		missing.key === "nodes-no-winner" && !scene.leader && scene.canElect
-			? missing
-			: missingAt(scene, playback.empty);
-	const { key, node, steps: causes } = now ?? missing;
+// Whether the passed step still has the headline.
+function isCheering({ time, nodes, run }, cheer) {
+	if (time < cheer.time || time >= cheer.time + CHEER) return false;
+	const { role } = nodes[run.placeOf.get(cheer.node)].view;
+	return (ROLES[cheer.id] ?? "FCL").includes(role);
+}
+
+// Chooses among steps that can have the same effect. A check knows more than a run does, so its
+// verdicts decide between them.
+function likeliestCause(causes, empty, { wrong, passed, steps }) {
+	if (wrong && causes.includes(wrong.marker)) return wrong.marker;
+	const emptyCause = causes.find((name) => empty.includes(name));
+	if (emptyCause) return emptyCause;
+	if (wrong) return wrong.marker;
+
 	const isPassed = (name) => passed.includes(steps.find(({ marker }) => marker === name).id);
-	const step =
-		causes.find((name) => name === wrong?.marker) ??
-		causes.find((name) => playback.empty.includes(name)) ??
-		wrong?.marker ??
-		causes.find((name) => !isPassed(name)) ??
-		causes[0];
-	// see LENT in in_page.py
-	const lent = key === "nodes-no-writes" &&
-		playback.empty.includes(step) && { reason: say("nodes-lent", step) };
+	return causes.find((name) => !isPassed(name)) ?? causes[0];
+}
+
+// Describes a run in which something is missing. The title says what is missing at this moment, or
+// else what happens.
+function describeMissing(scene, playback, known) {
+	const { missing, empty } = playback;
+	const hasNoWinner = missing.key === "nodes-no-winner" && !scene.leader && scene.canElect;
+	const now = hasNoWinner ? missing : missingAt(scene, empty);
+	const { key, node, steps: causes } = now ?? missing;
+	const step = likeliestCause(causes, empty, known);
+
 	const title = now ? say(key, node?.id) : summarize(scene, FINISHED).title;
-	return blaming(title, step, playback, {
-		node: now && key !== "missing-clock" ? node?.place : undefined,
+	const isOfOneNode = now && key !== "missing-clock";
+	const headline = blaming(title, step, playback, {
+		node: isOfOneNode ? node?.place : undefined,
 		isOutcome: Boolean(now),
-		...lent,
 	});
+	const isLent = key === "nodes-no-writes" && empty.includes(step); // see LENT in in_page.py
+	if (isLent) headline.reason = say("nodes-lent", step);
+	return headline;
 }
 
 // Describes a run in which nothing is missing so far. Some reasons predict what Raft will do. This
 // raft.c may not do it, so they give way to plain facts.
 function describeUsual(scene, playback) {
-	const summary = summarize(scene, FINISHED);
-	const fact = scene.candidates.length
-		? ""
-		: scene.leader
-			? scene.waiting() && "nodes-uncommitted"
-			: "nodes-timers";
-	return {
-		...summary,
-		...(playback.missing && fact && { reason: say(fact) }),
-		isOutcome: scene.time >= playback.settled,
-	};
+	const headline = { ...summarize(scene, FINISHED), isOutcome: scene.time >= playback.settled };
+	if (!playback.missing || scene.candidates.length) return headline;
+	if (!scene.leader) headline.reason = say("nodes-timers");
+	else if (scene.waiting()) headline.reason = say("nodes-uncommitted");
+	return headline;
 }
 
-// { tone, title, reason }, and if they apply:
+// Describes nodes that don't run the editor's text yet.
+function describeWaiting(playback, { stale, error }) {
+	const title = say(stale || error ? "nodes-held" : "nodes-waiting");
+	if (playback) return { tone: "none", title, reason: say("nodes-before") };
+	return { tone: "none", title, reason: error ? "" : say("nodes-waiting-why") };
+}
+
+// The headline at a moment. It has { tone, title, reason }, and these fields if they apply:
 //
-//	place      where a click leads: { step, line }
-//	node       the place of the node to point at
-//	isOutcome  whether a screen reader should say it
-//	hasExplanation  whether the run's explanation explains it
+//	place           where a click leads: { step, line }
+//	node            the place of the node to point at
+//	isOutcome       whether a screen reader should say it
+//	hasExplanation  whether the run lists the events that led to it
 export function headlineOf(scene, playback, known) {
-	const { time } = scene;
-	const {
-		cheer,
-		steps: [{ marker: first }],
-	} = known;
-	const isOver = time >= playback?.update.now;
-	if (playback ? known.isBehind : !known.isNew) {
-		return {
-			tone: "none",
-			title: say(known.stale || known.error ? "nodes-held" : "nodes-waiting"),
-			reason: playback ? say("nodes-before") : known.error ? "" : say("nodes-waiting-why"),
-		};
-	}
-	if (!playback || playback.empty.includes(first)) {
+	const { cheer, steps } = known;
+	const isWaiting = playback ? known.isBehind : !known.isNew;
+	if (isWaiting) return describeWaiting(playback, known);
+	if (!playback || playback.empty.includes(steps[0].marker)) {
 		return { tone: "none", title: say("nodes-asleep"), reason: say("nodes-asleep-why") };
 	}
+
+	const isOver = scene.time >= playback.update.now;
 	if (isOver && playback.update.failure) return describeFailure(scene, playback);
 	if (isOver && playback.fault) return describeFault(scene, playback, known);
-	if (
-		cheer &&
-		time >= cheer.time &&
-		time < cheer.time + CHEER &&
-		(ROLES[cheer.id] ?? "FCL").includes(
-			scene.nodes[scene.run.placeOf.get(cheer.node)].view.role,
-		)
-	) {
-		return describeCheer(scene, cheer);
-	}
-	if (playback.missing && (time >= playback.missing.time || missingAt(scene, playback.empty))) {
-		return describeMissing(scene, playback, known);
-	}
+	if (cheer && isCheering(scene, cheer)) return describeCheer(scene, cheer);
+
+	const { missing, empty } = playback;
+	const isOverdue = missing && (scene.time >= missing.time || missingAt(scene, empty));
+	if (isOverdue) return describeMissing(scene, playback, known);
 	return describeUsual(scene, playback);
 }
 
@@ -216,19 +232,15 @@ export function noteOf(playback, { stale, error, wrong, isBehind }, summary) {
 	if (error) return { text: say("nodes-error", error) };
 	if (stale) {
 		const { line } = stale;
-		return {
-			text: line ? say("nodes-stale-line", line) : say("nodes-stale"),
-			place: line && { line, isCurrent: true },
-		};
+		if (!line) return { text: say("nodes-stale") };
+		return { text: say("nodes-stale-line", line), place: { line, isCurrent: true } };
 	}
-	if (isBehind) return null;
-	if (playback?.trial && !summary.hasExplanation) return { text: say(`nodes-${playback.trial}`) };
-	const shows =
-		playback &&
-		(playback.fault ||
-			playback.update.failure ||
-			playback.missing?.steps.includes(wrong?.marker));
-	return wrong && playback && !shows
-		? { text: say("nodes-hidden", wrong.marker), place: { step: wrong.marker } }
-		: null;
+	if (isBehind || !playback) return null;
+
+	const { trial, fault, update, missing } = playback;
+	if (trial && !summary.hasExplanation) return { text: say(`nodes-${trial}`) };
+	if (!wrong) return null;
+	const showsMistake = fault || update.failure || missing?.steps.includes(wrong.marker);
+	if (showsMistake) return null;
+	return { text: say("nodes-hidden", wrong.marker), place: { step: wrong.marker } };
 }

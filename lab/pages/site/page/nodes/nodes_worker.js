@@ -6,15 +6,17 @@
 import { Engine } from "../../../stage/engine.js";
 import { continuedPlayback, firstPlayback } from "./nodes_runs.js";
 
-addEventListener("message", async ({ data: { module, empty, run, lines } }) => {
+function playbackFor(engine, { empty, run, lines }) {
+	if (lines) return continuedPlayback(engine, empty, run, lines);
+	const first = firstPlayback(engine, empty);
+	if (run === undefined || run === first.text) return first;
+	return continuedPlayback(engine, empty, run, []);
+}
+
+addEventListener("message", async ({ data: request }) => {
 	try {
-		const engine = await Engine.load(module);
-		const first = !lines && firstPlayback(engine, empty);
-		postMessage(
-			first && (run ?? first.text) === first.text
-				? first
-				: continuedPlayback(engine, empty, run, lines ?? []),
-		);
+		const engine = await Engine.load(request.module);
+		postMessage(playbackFor(engine, request));
 	} catch (error) {
 		postMessage({ error: String(error?.message ?? error) });
 	}

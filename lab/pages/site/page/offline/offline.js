@@ -7,12 +7,24 @@ const CLAIM_MS = 10000; // after a forced reload, an older service worker may no
 // Resolves when a new worker controls the page, or has failed. Returns: whether it has failed.
 function hasFailed(worker) {
 	return new Promise((resolve) => {
-		const check = () =>
-			["activated", "redundant"].includes(worker.state) &&
-			resolve(worker.state === "redundant");
+		const check = () => {
+			if (worker.state === "activated") resolve(false);
+			if (worker.state === "redundant") resolve(true);
+		};
 		worker.addEventListener("statechange", check);
 		check();
 	});
+}
+
+// Whether the host answers, but with something other than the service worker's script.
+async function hostRefusesWorker() {
+	try {
+		const answer = await fetch("sw.js", { cache: "no-store", redirect: "manual" });
+		const isScript = /javascript/.test(answer.headers.get("content-type"));
+		return !answer.ok || !isScript;
+	} catch {
+		return false;
+	}
 }
 
 // Looks for a newer version. Returns: "" if all is well or the host is out of reach; "incomplete"
@@ -22,20 +34,13 @@ async function update(registration) {
 	try {
 		await registration.update();
 	} catch {
-		const answer = await fetch("sw.js", { cache: "no-store", redirect: "manual" }).catch(
-			() => null,
-		);
-		return answer && !(answer.ok && /javascript/.test(answer.headers.get("content-type")))
-			? "refused"
-			: "";
+		return (await hostRefusesWorker()) ? "refused" : "";
 	}
-	const { installing } = registration;
-	return installing &&
-		(await hasFailed(installing)) &&
-		!registration.installing &&
-		navigator.onLine
-		? "incomplete"
-		: "";
+	if (!registration.installing) return "";
+
+	const isFailure = await hasFailed(registration.installing);
+	const isReplaced = Boolean(registration.installing); // by an even newer worker
+	return isFailure && !isReplaced && navigator.onLine ? "incomplete" : "";
 }
 
 // Resolves when the service worker controls the page, or when there will be none. The compiler's
@@ -50,36 +55,38 @@ export async function withServiceWorker(updated, failed = () => {}) {
 		workers.addEventListener("controllerchange", () => {
 			resolve();
 			if (controller) updated();
-			({ controller } = workers);
+			controller = workers.controller;
 		}),
 	);
+
 	try {
-		const registration = await workers
-			.getRegistration()
-			.then((found) =>
-				controller && found?.scope === new URL(".", location.href).href
-					? found
-					: workers.register("sw.js"),
-			);
+		const found = await workers.getRegistration();
+		const isRunning = controller && found?.scope === new URL(".", location.href).href;
+		const registration = isRunning ? found : await workers.register("sw.js");
 		const { installing, waiting, active } = registration;
-		if (active) update(registration).then((reason) => reason && failed(reason));
-		if (workers.controller && active) return;
-		active?.postMessage("claim");
-		await Promise.race([
-			controlled,
-			active
-				? new Promise((resolve) => setTimeout(resolve, CLAIM_MS))
-				: hasFailed(installing ?? waiting),
-		]);
+		if (!active) {
+			await Promise.race([controlled, hasFailed(installing ?? waiting)]);
+			return;
+		}
+
+		update(registration).then((reason) => {
+			if (reason) failed(reason);
+		});
+		if (workers.controller) return;
+		active.postMessage("claim");
+		const timeout = new Promise((resolve) => setTimeout(resolve, CLAIM_MS));
+		await Promise.race([controlled, timeout]);
 	} catch {
-		/* a private window, or no https: continue without it */
+		// In a private window, or without https, the page works without a service worker.
 	}
 }
 
 // Stores the files that were not needed yet, so that every course works offline.
 export async function keepAll() {
 	if (!navigator.serviceWorker?.controller) return;
-	for (const name of await (await fetch("missing.json")).json()) {
-		await (await fetch(name)).body.pipeTo(new WritableStream());
+	const missing = await fetch("missing.json");
+	for (const name of await missing.json()) {
+		const response = await fetch(name);
+		await response.body.pipeTo(new WritableStream());
 	}
 }

@@ -20,19 +20,18 @@ learnWords({
 export function watchUpdates(offer, updated) {
 	const reload = () => location.reload();
 	const logIn = () => location.assign(`?login${location.hash}`);
-	if (location.search === "?login")
-	// that address passes by the service worker, so it does not work offline
-	{
+	if (location.search === "?login") {
+		// That address bypasses the service worker, so it does not work offline.
 		history.replaceState(history.state, "", location.pathname + location.hash);
 	}
-	return withServiceWorker(
-		() => {
-			offer(say("newer"), say("reload"), reload);
-			updated();
-		},
-		(reason) =>
-			reason === "refused"
-				? offer(say("update-refused"), say("update-login"), logIn)
-				: offer(say("update-incomplete"), say("update-again"), reload),
-	);
+
+	const arrived = () => {
+		offer(say("newer"), say("reload"), reload);
+		updated();
+	};
+	const failed = (reason) => {
+		if (reason === "refused") offer(say("update-refused"), say("update-login"), logIn);
+		else offer(say("update-incomplete"), say("update-again"), reload);
+	};
+	return withServiceWorker(arrived, failed);
 }

@@ -45,29 +45,29 @@ export class Autosave {
 		const { isKept: wasKept, isLasting: wasLasting } = this;
 		this.#unkept = null;
 		if (text === null || !this.#saves) return;
-		this.isKept = await this.#saves.keep(text, this.#passed()).then(
-			() => true,
-			() => false,
-		);
-		if (this.isKept !== wasKept) this.#changed();
-		if (this.isKept && wasLasting === null) {
-			this.isLasting = false;
-			this.#changed();
-			isLasting().then(
-				(is) => {
-					// a browser may ask the student first
-					this.isLasting = is;
-					this.#changed();
-				},
-				() => {},
-			);
+
+		try {
+			await this.#saves.keep(text, this.#passed());
+			this.isKept = true;
+		} catch {
+			this.isKept = false;
 		}
+		if (this.isKept !== wasKept) this.#changed();
+		if (this.isKept && wasLasting === null) this.#askToPersist();
+	}
+
+	// The answer can take long, because a browser may ask the student first.
+	async #askToPersist() {
+		this.isLasting = false;
+		this.#changed();
+		this.isLasting = await isLasting().catch(() => false);
+		this.#changed();
 	}
 
 	// Stores a version. A full storage is ignored here: the current text is safe, or the student
 	// has been warned.
 	version(text, reason) {
-		this.#checked = reason === "checked" ? text : this.#checked;
+		if (reason === "checked") this.#checked = text;
 		this.#saves?.version(text, reason, this.#passed()).catch(() => {});
 	}
 
@@ -77,6 +77,7 @@ export class Autosave {
 	}
 
 	async versions() {
-		return (await this.#saves?.versions().catch(() => [])) ?? [];
+		if (!this.#saves) return [];
+		return this.#saves.versions().catch(() => []);
 	}
 }

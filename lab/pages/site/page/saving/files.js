@@ -8,9 +8,8 @@ export { askVersions } from "./versions.js";
 
 // Whether a text has the sign of a course's file (lab/grader/course.py).
 function has({ pattern, enough, unless }, text) {
-	const found = new Set(
-		[...text.matchAll(new RegExp(pattern, "gm"))].map((match) => match.at(-1)),
-	);
+	const matches = [...text.matchAll(new RegExp(pattern, "gm"))];
+	const found = new Set(matches.map((match) => match.at(-1)));
 	return found.size >= enough && !new RegExp(unless).test(text);
 }
 
@@ -25,12 +24,8 @@ export function openFile(page) {
 		const text = await file.text();
 		const { sign, first } = COURSES[page.name];
 		if (!has(sign, text)) {
-			page.notify(
-				say(first ? "no-lab-file" : "other-file", {
-					name: file.name,
-					file: page.workspace.shown,
-				}),
-			);
+			const word = first ? "no-lab-file" : "other-file";
+			page.notify(say(word, { name: file.name, file: page.workspace.shown }));
 			return;
 		}
 		page.notify();
@@ -49,11 +44,8 @@ function replaceWithRemark(page, text) {
 
 // Gives the chosen step the text of the handout.
 export function resetStep(page) {
-	const {
-		workspace,
-		progress: { step },
-	} = page;
-	const text = workspace.without(step);
+	const { workspace, progress } = page;
+	const text = workspace.without(progress.step);
 	if (text !== null && text !== workspace.text) {
 		replaceWithRemark(page, text);
 		return;
@@ -62,20 +54,19 @@ export function resetStep(page) {
 	workspace.remark(say(text === null ? "step-lost" : "nothing-to-reset"));
 }
 
-// Gives the text outside the blanks its form of the handout.
+// Restores the handout's text outside the blanks.
 export function restoreGiven(page) {
 	replaceWithRemark(page, page.workspace.mended);
 }
 
 // The buttons that the menu File has for the text of this course.
 export function editKeys(page) {
-	return [
-		!page.course.tested &&
-			el(
-				"button",
-				{ class: "text-button", "data-name": "reset-step", onclick: () => resetStep(page) },
-				say("reset-step"),
-			),
-		page.workspace.lockKey,
-	].filter(Boolean);
+	const buttons = [];
+	if (!page.course.tested) {
+		const onclick = () => resetStep(page);
+		const props = { class: "text-button", "data-name": "reset-step", onclick };
+		buttons.push(el("button", props, say("reset-step")));
+	}
+	if (page.workspace.lockKey) buttons.push(page.workspace.lockKey);
+	return buttons;
 }

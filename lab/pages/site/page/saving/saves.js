@@ -2,10 +2,10 @@
 // Stores a student's code for a course in the browser: the current text, and earlier versions.
 import { COURSES } from "../courses.js";
 
-// several folders may share an origin
-const NAME = `raftlab ${new URL(".", location.href).pathname}`;
-const MOST = 200;
-const OFTEN = 5 * 60 * 1000; // versions; milliseconds between automatic versions
+const FOLDER = new URL(".", location.href);
+const NAME = `raftlab ${FOLDER.pathname}`; // several folders may share an origin
+const MOST_VERSIONS = 200;
+const VERSION_INTERVAL_MS = 5 * 60 * 1000; // between automatic versions
 
 function done(request) {
 	return new Promise((resolve, reject) => {
@@ -22,29 +22,25 @@ function written(transaction) {
 	});
 }
 
-// Adds a version, unless it equals the latest one. Two tabs may do so within a millisecond. passed
-// is the number of steps that have passed, if it is known.
+// Adds a version, unless it equals the latest one. passed is the number of steps that have passed,
+// if it is known.
 async function add(versions, text, reason, passed) {
 	const all = await done(versions.getAll());
 	const latest = all.at(-1);
 	if (latest?.text === text) return;
-	await done(
-		versions.put({
-			time: Math.max(Date.now(), (latest?.time ?? 0) + 1),
-			text,
-			why: reason,
-			passed,
-		}),
-	);
-	for (const { time } of all.slice(0, Math.max(0, all.length + 1 - MOST))) {
-		await done(versions.delete(time));
-	}
+
+	// The time is the key, and two tabs may add a version within one millisecond.
+	const time = Math.max(Date.now(), (latest?.time ?? 0) + 1);
+	await done(versions.put({ time, text, why: reason, passed }));
+
+	const excess = Math.max(0, all.length + 1 - MOST_VERSIONS);
+	for (const oldest of all.slice(0, excess)) await done(versions.delete(oldest.time));
 }
 
 // The compiler takes most of the room, and can be fetched again (sw.js).
 async function freeSpace() {
 	for (const name of await caches.keys()) {
-		if (name.startsWith(`raftlab ${new URL(".", location.href).href} `)) {
+		if (name.startsWith(`raftlab ${FOLDER.href} `)) {
 			await caches.delete(name);
 		}
 	}
@@ -52,7 +48,7 @@ async function freeSpace() {
 
 export class Saves {
 	#base;
-	#last = 0;
+	#last = 0; // when this tab added its latest version
 	#channel;
 	#own; // the text that this tab has read or written last
 
@@ -77,17 +73,20 @@ export class Saves {
 		const once = async () => {
 			const transaction = this.#base.transaction(["now", "versions"], "readwrite");
 			const stored = written(transaction);
-			const [end, work] = await Promise.allSettled([
-				stored,
-				apply(...["now", "versions"].map((name) => transaction.objectStore(name))),
-			]);
-			if (end.reason ?? work.reason) throw end.reason ?? work.reason;
+			const now = transaction.objectStore("now");
+			const versions = transaction.objectStore("versions");
+			const [end, work] = await Promise.allSettled([stored, apply(now, versions)]);
+			const error = end.reason ?? work.reason;
+			if (error) throw error;
 		};
-		await once().catch(async (error) => {
+
+		try {
+			await once();
+		} catch (error) {
 			if (error?.name !== "QuotaExceededError") throw error;
 			await freeSpace();
 			await once();
-		});
+		}
 	}
 
 	async now() {
@@ -100,16 +99,16 @@ export class Saves {
 	async keep(text, passed) {
 		await this.#change(async (now, versions) => {
 			const other = await done(now.get("raft.c"));
-			if (other !== undefined && other !== this.#own && other !== text) {
-				await add(versions, other, "other-tab-wrote");
-			}
+			const isOfOtherTab = other !== undefined && other !== this.#own;
+			if (isOfOtherTab && other !== text) await add(versions, other, "other-tab-wrote");
 			await done(now.put(text, "raft.c"));
 		});
 		this.#own = text;
 		this.#channel.postMessage(text);
-		if (Date.now() - this.#last > OFTEN) {
+		if (Date.now() - this.#last > VERSION_INTERVAL_MS) {
+			// This may fail, because the text itself is safe.
 			await this.version(text, "edited", passed).catch(() => {});
-		} // the text itself is safe
+		}
 	}
 
 	// Keeps a version; reason: "checked", "edited" or "replaced".
@@ -121,26 +120,24 @@ export class Saves {
 	// Records how many steps a check has passed, in the versions with that text.
 	async judged(text, passed) {
 		await this.#change(async (_, versions) => {
-			for (const version of (await done(versions.getAll())).filter(
-				(one) => one.text === text,
-			)) {
-				await done(versions.put({ ...version, passed }));
+			for (const version of await done(versions.getAll())) {
+				if (version.text === text) await done(versions.put({ ...version, passed }));
 			}
 		});
 	}
 
 	// The latest first.
 	async versions() {
-		return (
-			await done(this.#base.transaction("versions").objectStore("versions").getAll())
-		).reverse();
+		const versions = this.#base.transaction("versions").objectStore("versions");
+		const all = await done(versions.getAll());
+		return all.reverse();
 	}
 }
 
 // Whether the browser promises to keep what is stored. Safari deletes it after seven days without a
 // visit, unless it has promised that; others delete it when the disk is full.
 export async function isLasting() {
-	return (
-		(await navigator.storage?.persisted?.()) || (await navigator.storage?.persist?.()) || false
-	);
+	const { storage } = navigator;
+	if (await storage?.persisted?.()) return true;
+	return Boolean(await storage?.persist?.());
 }

@@ -21,24 +21,24 @@ export class LinkError extends Error {}
 
 // zlib's first byte is not 0, so the number loses no byte.
 function toDigits(bytes) {
+	const hex = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 	const digits = [];
-	for (
-		let n = BigInt(
-			`0x${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`,
-		);
-		n;
-		n /= BASE
-	) {
-		digits.push(DIGITS[n % BASE]);
+	for (let number = BigInt(`0x${hex}`); number > 0n; number /= BASE) {
+		digits.push(DIGITS[number % BASE]);
 	}
 	return digits.reverse().join("");
 }
 
 function fromDigits(digits) {
-	const hex = [...digits]
-		.reduce((n, digit) => n * BASE + BigInt(DIGITS.indexOf(digit)), 0n)
-		.toString(16);
-	return Uint8Array.from(hex.match(/../g), (pair) => parseInt(pair, 16));
+	let number = 0n;
+	for (const digit of digits) number = number * BASE + BigInt(DIGITS.indexOf(digit));
+	const pairs = number.toString(16).match(/../g);
+	return Uint8Array.from(pairs, (pair) => parseInt(pair, 16));
+}
+
+async function deflatedBlob(blob) {
+	const stream = blob.stream().pipeThrough(new CompressionStream("deflate"));
+	return new Uint8Array(await new Response(stream).arrayBuffer());
 }
 
 // Whether a link may contain this run. The reader's browser plays it to its end without being
@@ -50,21 +50,28 @@ export function isShortRun({ text, time }) {
 
 // run is {text, time} or null. Throws a LinkError if the link would be too long.
 export async function packShared({ course, step, code, run }) {
-	const json = new Blob([
-		JSON.stringify([course, step, code, ...(run ? [run.text, Math.floor(run.time)] : [])]),
-	]);
-	const bytes = new Uint8Array(
-		await new Response(
-			json.stream().pipeThrough(new CompressionStream("deflate")),
-		).arrayBuffer(),
-	);
-	const packed =
-		json.size <= MOST_BYTES && bytes.length < LONGEST_LINK && FORMAT + toDigits(bytes);
-	if (!packed || packed.length > LONGEST_LINK) throw new LinkError("share-too-long");
+	const fields = [course, step, code];
+	if (run) fields.push(run.text, Math.floor(run.time));
+	const json = new Blob([JSON.stringify(fields)]);
+	if (json.size > MOST_BYTES) throw new LinkError("share-too-long");
+
+	// Each byte needs more than one digit, and toDigits() is slow for many bytes.
+	const bytes = await deflatedBlob(json);
+	if (bytes.length >= LONGEST_LINK) throw new LinkError("share-too-long");
+
+	const packed = FORMAT + toDigits(bytes);
+	if (packed.length > LONGEST_LINK) throw new LinkError("share-too-long");
 	return packed;
 }
 
 const isText = (value) => typeof value === "string";
+
+function isWellFormed({ course, step, code, run }) {
+	if (!isText(course) || !isText(step)) return false;
+	if (!isText(code) && !Object.values(code).every(isText)) return false;
+	if (!run) return true;
+	return Number.isInteger(run.time) && isShortRun(run);
+}
 
 // Returns what packShared() was given, or throws a LinkError. Line breaks in the link and
 // punctuation after it are ignored.
@@ -74,19 +81,13 @@ export async function unpackShared(text) {
 	if (!packed.startsWith(FORMAT)) {
 		throw new LinkError(/^[2-9]/.test(packed) ? "shared-newer" : "shared-damaged");
 	}
+
 	try {
-		const [course, step, code, runText, time] = JSON.parse(
-			new TextDecoder().decode(
-				await inflated(fromDigits(packed.slice(1)), "deflate", MOST_BYTES),
-			),
-		);
+		const bytes = await inflated(fromDigits(packed.slice(1)), "deflate", MOST_BYTES);
+		const [course, step, code, runText, time] = JSON.parse(new TextDecoder().decode(bytes));
 		const run = runText === undefined ? null : { text: runText, time };
-		if (
-			[course, step, ...(isText(code) ? [] : Object.values(code))].every(isText) &&
-			(!run || (Number.isInteger(time) && isShortRun(run)))
-		) {
-			return { course, step, code, run };
-		}
+		const shared = { course, step, code, run };
+		if (isWellFormed(shared)) return shared;
 	} catch (error) {
 		if (error instanceof RangeError) throw new LinkError("shared-too-large");
 	}
@@ -99,22 +100,28 @@ function spanOf(files, { id, marker, file: own }) {
 	const text = files[file];
 	const place = own ? functionIn(text, id) : blankIn(text, marker);
 	if (!place) return null;
-	return own
-		? { file, from: place.from, to: place.to }
-		: { file, from: place.begin, to: Math.max(place.begin, text.lastIndexOf("/*", place.to)) };
+	if (own) return { file, from: place.from, to: place.to };
+	const closingComment = text.lastIndexOf("/*", place.to);
+	return { file, from: place.begin, to: Math.max(place.begin, closingComment) };
 }
 
 // The given files with a link's code in them. Throws a LinkError if the code is not for this
 // course.
 export function filesWith(course, code) {
 	const files = { ...course.files };
-	const steps = course.tested ? [] : course.steps.filter(({ id }) => Object.hasOwn(code, id));
-	if (course.tested && isText(code)) return { ...files, [Object.keys(files)[0]]: code };
-	const spans = steps.map((step) => ({ ...spanOf(files, step), text: code[step.id] }));
-	if (isText(code) || spans.length !== Object.keys(code).length) {
-		throw new LinkError("shared-other-steps");
+	if (isText(code)) {
+		if (!course.tested) throw new LinkError("shared-other-steps");
+		const [name] = Object.keys(files);
+		return { ...files, [name]: code };
 	}
-	for (const { file, from, to, text } of spans.sort((a, b) => b.from - a.from)) {
+
+	const steps = course.tested ? [] : course.steps.filter(({ id }) => Object.hasOwn(code, id));
+	if (steps.length !== Object.keys(code).length) throw new LinkError("shared-other-steps");
+
+	// The last span is replaced first, so that the positions of the others stay valid.
+	const spans = steps.map((step) => ({ ...spanOf(files, step), text: code[step.id] }));
+	spans.sort((a, b) => b.from - a.from);
+	for (const { file, from, to, text } of spans) {
 		files[file] = files[file].slice(0, from) + text + files[file].slice(to);
 	}
 	return files;
@@ -136,7 +143,9 @@ export function codeOf(course, files) {
 		return some[span.file].slice(span.from, span.to);
 	};
 	for (const step of course.steps) {
-		if (textOf(files, step) !== textOf(course.files, step)) code[step.id] = textOf(files, step);
+		const written = textOf(files, step);
+		if (written !== textOf(course.files, step)) code[step.id] = written;
 	}
-	return { code, isAll: withoutComments(filesWith(course, code)) === withoutComments(files) };
+	const isAll = withoutComments(filesWith(course, code)) === withoutComments(files);
+	return { code, isAll };
 }

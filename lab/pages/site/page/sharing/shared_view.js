@@ -58,12 +58,10 @@ class SharedView {
 		const [header, ...rest] = page.elements;
 		this.#page = page;
 		this.#step = step;
-		Object.assign(this, {
-			name: page.name,
-			lab: page.lab,
-			nodes: page.nodes,
-			elements: [header, this.#bar, ...rest],
-		});
+		this.name = page.name;
+		this.lab = page.lab;
+		this.nodes = page.nodes;
+		this.elements = [header, this.#bar, ...rest];
 	}
 
 	get title() {
@@ -93,7 +91,8 @@ class SharedView {
 		const hasWork = !own.workspace.isUntouched;
 		if (hasWork) {
 			own.autosave.version(old, "replaced");
-			if (!(await own.autosave.versions()).some(({ text }) => text === old)) {
+			const versions = await own.autosave.versions();
+			if (!versions.some(({ text }) => text === old)) {
 				this.#page.notify(say("shared-not-copied"));
 				return;
 			}
@@ -141,12 +140,8 @@ export async function sharedView(site, packed) {
 	try {
 		const { course: name, step, code, run } = await unpackShared(packed);
 		if (!Object.hasOwn(COURSES, name)) throw new LinkError("shared-other-steps");
-		const page = new SharedPage(
-			site,
-			name,
-			await (await fetch(COURSES[name].texts)).json(),
-			code,
-		);
+		const response = await fetch(COURSES[name].texts);
+		const page = new SharedPage(site, name, await response.json(), code);
 		await page.begin();
 		if (run) page.nodes?.replay(run);
 		return new SharedView(page, step);

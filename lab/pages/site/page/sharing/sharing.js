@@ -16,7 +16,7 @@ import { closeButton, textButton } from "../../../parts/widgets.js";
 import { say } from "../../../parts/words.js";
 
 const LOCAL = /^(localhost|127\.[\d.]+|\[::1\])$/;
-// in_page.py lends its solution to the five nodes, but not to the playground
+// in_page.py lends the solution of this step to the five nodes, but not to the playground.
 const LENT = "Replication Step1";
 
 // Returns {link, about, remarks}. Without a link, about gives the reason. played is the
@@ -26,31 +26,27 @@ export async function sharedLink(page, played) {
 	const { workspace, course, nodes } = page;
 	const wanted = played?.run ?? nodes?.run;
 	const run = wanted && isShortRun(wanted) ? wanted : null;
+	const files = {};
+	for (const name of workspace.names) files[name] = played?.text ?? workspace.textOf(name);
+
 	try {
-		const { code, isAll } = codeOf(
-			course,
-			Object.fromEntries(
-				workspace.names.map((name) => [name, played?.text ?? workspace.textOf(name)]),
-			),
-		);
-		const packed = await packShared({
-			course: page.name,
-			step: page.progress.step.id,
-			code,
-			run,
-		});
-		const remarks = [
-			nodes &&
-				!run &&
-				(wanted ? say("share-long-run", LONGEST_RUN / 1000) : say("share-no-run")),
-			!isAll && say("share-outside"),
-			played?.empty.includes(LENT) && say("share-lent"),
-			LOCAL.test(location.hostname) && say("share-local"),
-		];
+		const { code, isAll } = codeOf(course, files);
+		const step = page.progress.step.id;
+		const packed = await packShared({ course: page.name, step, code, run });
+
+		const remarks = [];
+		if (nodes && !run) {
+			remarks.push(wanted ? say("share-long-run", LONGEST_RUN / 1000) : say("share-no-run"));
+		}
+		if (!isAll) remarks.push(say("share-outside"));
+		if (played?.empty.includes(LENT)) remarks.push(say("share-lent"));
+		if (LOCAL.test(location.hostname)) remarks.push(say("share-local"));
+
+		const contents = say(run ? "share-with-run" : "share-code");
 		return {
 			link: `${location.origin}${location.pathname}#shared=${packed}`,
-			remarks: remarks.filter(Boolean),
-			about: `${say(run ? "share-with-run" : "share-code")} ${say("share-readable")}`,
+			remarks,
+			about: `${contents} ${say("share-readable")}`,
 		};
 	} catch (error) {
 		if (!(error instanceof LinkError)) throw error;
@@ -62,15 +58,39 @@ export async function sharedLink(page, played) {
 	}
 }
 
+// Returns whether the link is in the clipboard. The fallback of copyText() does not work behind a
+// modal dialog, so the dialog's own field is tried first.
+async function copyLinkField(field) {
+	field.select();
+	if (document.execCommand("copy")) return true;
+	return copyText(field.value);
+}
+
+// The buttons of the dialog. If there is no link, saving the files is the main action.
+function shareFooter(page, field) {
+	const main = { class: "text-button main", autofocus: true };
+	const status = el("span", { role: "status" });
+	const save = () => page.workspace.names.forEach((name) => download(page, name));
+	if (!field.value) return el("footer", {}, textButton("download", save, main), status);
+
+	const copy = async () => {
+		const isCopied = await copyLinkField(field);
+		status.textContent = say(isCopied ? "copied" : "not-copied");
+	};
+	const copyButton = textButton("share-copy", copy, main);
+	const saveButton = textButton("download", save, { class: "text-button quiet" });
+	return el("footer", {}, copyButton, saveButton, status);
+}
+
 export async function openShare(page) {
 	const playgroundsButton = document.querySelector(".frame-tools #share");
 	if (playgroundsButton) {
-		// the run in view is the playground's
+		// The playground is in view, so the link gets its run.
 		playgroundsButton.click();
 		return;
 	}
+
 	const { link, about, remarks } = await sharedLink(page);
-	const status = el("span", { role: "status" });
 	const dialog = el("dialog", {
 		class: "share",
 		"aria-labelledby": "share-title",
@@ -83,41 +103,16 @@ export async function openShare(page) {
 		"aria-label": say("share-link"),
 		onfocus: () => field.select(),
 	});
-	const copy = async () => {
-		// copyText() can't fall back on an element outside of this modal dialog
-		field.select();
-		status.textContent = say(
-			document.execCommand("copy") || (await copyText(link)) ? "copied" : "not-copied",
-		);
-	};
-	const save = () => page.workspace.names.forEach((name) => download(page, name));
-	dialog.append(
-		el(
-			"div",
-			{},
-			el(
-				"header",
-				{},
-				el("h2", { id: "share-title" }, say("share-title")),
-				closeButton(() => dialog.close()),
-			),
-			el("p", { id: "share-about" }, about),
-			link ? field : null,
-			remarks.map((text) => el("p", { class: "remark" }, text)),
-			el(
-				"footer",
-				{},
-				link
-					? textButton("share-copy", copy, { class: "text-button main", autofocus: true })
-					: null,
-				textButton("download", save, {
-					class: `text-button ${link ? "quiet" : "main"}`,
-					autofocus: !link,
-				}),
-				status,
-			),
-		),
-	);
+	const title = el("h2", { id: "share-title" }, say("share-title"));
+	const close = closeButton(() => dialog.close());
+	const content = [
+		el("header", {}, title, close),
+		el("p", { id: "share-about" }, about),
+		link ? field : null,
+		...remarks.map((text) => el("p", { class: "remark" }, text)),
+		shareFooter(page, field),
+	];
+	dialog.append(el("div", {}, content));
 	document.body.append(dialog);
 	dialog.showModal();
 }

@@ -4,13 +4,14 @@
 // that has run, and the values after it.
 import { Decoration, EditorView, StateEffect, StateField } from "./editor.js";
 import { redraw } from "../redraw.js";
+import { describeChanges, drawValues } from "./stepper_values.js";
 import "./stepper_words.js";
 import { el, icon, iconButton } from "../../../parts/dom.js";
 import { hasModifier } from "../../../parts/widgets.js";
 import { say } from "../../../parts/words.js";
 
-const OUTBOX = "outbox";
-const MOST_MESSAGES = 6; // of an outbox that is not wrong
+const SCROLL_MARGIN_PX = 48; // around the current line
+// How many steps each key moves.
 const KEYS = {
 	ArrowLeft: -1,
 	ArrowUp: -1,
@@ -19,18 +20,6 @@ const KEYS = {
 	Home: -Infinity,
 	End: Infinity,
 };
-const isVariable = (name) => /^[&~]/.test(name);
-const labelOf = (name) => name.replace(/^[&~]/, "");
-const shown = (value) => (value === "?" ? say("stepper-unset") : value);
-
-// For each of these messages: whether the others lack it. A message that is sent twice needs two of
-// them.
-function missingIn(others, messages) {
-	const left = [...others];
-	return messages.map(
-		(message) => !left.includes(message) || !left.splice(left.indexOf(message), 1),
-	);
-}
 
 // The editor's mark on the current line: {line, text}, or null. An edit removes it.
 const putMark = StateEffect.define();
@@ -39,22 +28,39 @@ const mark = StateField.define({
 	update(value, { docChanged, effects, newDoc }) {
 		const put = effects.find((one) => one.is(putMark));
 		const { line, text } = put?.value ?? {};
-		return line
-			? Decoration.set(
-					Decoration.line({
-						class: "cm-stepped",
-						attributes: { "data-changes": text },
-					}).range(newDoc.line(line).from),
-				)
-			: put || docChanged
-				? Decoration.none
-				: value;
+		if (!line) return put || docChanged ? Decoration.none : value;
+
+		const attributes = { "data-changes": text };
+		const stepped = Decoration.line({ class: "cm-stepped", attributes });
+		return Decoration.set(stepped.range(newDoc.line(line).from));
 	},
 	provide: (field) => EditorView.decorations.from(field),
 });
 
 const steppers = new WeakMap(); // by page: the one that is open
 document.head.append(el("link", { rel: "stylesheet", href: "stepper.css" }));
+
+// Gives an editor the mark, unless it has it, and redraws the open stepper after each edit.
+function addStepperMark(view, page) {
+	if (view.state.field(mark, false)) return;
+	const listener = EditorView.updateListener.of(({ docChanged }) => {
+		if (docChanged) queueMicrotask(() => steppers.get(page)?.draw());
+	});
+	view.dispatch({ effects: StateEffect.appendConfig.of([mark, listener]) });
+}
+
+// The word that describes a step of a trace.
+function captionWord({ steps, ended, cut }, at) {
+	const { line, branch } = steps[at];
+	if (at === steps.length - 1) {
+		if (ended) return cut ? "ends-cut" : "ends";
+		if (cut) return "goes-on";
+		return line ? "stops" : "stops-given";
+	}
+	if (at === 0) return "begins";
+	if (!line) return "given";
+	return branch ?? "line";
+}
 
 class Stepper {
 	#page;
@@ -87,22 +93,14 @@ class Stepper {
 		this.#step = step;
 		this.trace = trace;
 		this.#slider.max = trace.steps.length - 1;
-		page.show({ line: page.workspace.linesOf(page.workspace.placeOf(step)).begin });
-		this.#view = EditorView.findFromDOM(
-			page.workspace.element.querySelector(".editor-pane:not([hidden]) .cm-editor"),
-		);
-		if (!this.#view.state.field(mark, false)) {
-			this.#view.dispatch({
-				effects: StateEffect.appendConfig.of([
-					mark,
-					EditorView.updateListener.of(
-						({ docChanged }) =>
-							docChanged && queueMicrotask(() => steppers.get(page)?.draw()),
-					),
-				]),
-			});
-		}
-		page.workspace.element.parentElement.append(this.element);
+
+		const { workspace } = page;
+		const { begin } = workspace.linesOf(workspace.placeOf(step));
+		page.show({ line: begin });
+		const editor = workspace.element.querySelector(".editor-pane:not([hidden]) .cm-editor");
+		this.#view = EditorView.findFromDOM(editor);
+		addStepperMark(this.#view, page);
+		workspace.element.parentElement.append(this.element);
 	}
 
 	close() {
@@ -114,7 +112,8 @@ class Stepper {
 	}
 
 	#press(event) {
-		if (hasModifier(event) || !(event.key in KEYS || event.key === "Escape")) return;
+		const isOwnKey = event.key in KEYS || event.key === "Escape";
+		if (!isOwnKey || hasModifier(event)) return;
 		event.preventDefault();
 		if (event.key === "Escape") this.close();
 		else this.go(this.#at + KEYS[event.key]);
@@ -126,11 +125,9 @@ class Stepper {
 		this.draw();
 		this.#body.querySelector(".lit")?.scrollIntoView({ block: "nearest" });
 		if (line && this.#page.progress.isChecked) {
-			this.#view.dispatch({
-				effects: EditorView.scrollIntoView(this.#view.state.doc.line(line).from, {
-					yMargin: 48,
-				}),
-			});
+			const { from } = this.#view.state.doc.line(line);
+			const effects = EditorView.scrollIntoView(from, { yMargin: SCROLL_MARGIN_PX });
+			this.#view.dispatch({ effects });
 		}
 	}
 
@@ -140,28 +137,41 @@ class Stepper {
 		const now = steps[at];
 		const before = steps[Math.max(0, at - 1)].values;
 		const isStale = !this.#page.progress.isChecked;
-		const changes = this.#changes(now, before);
-		const button = (name, by) =>
-			iconButton(name, say(`stepper-${name}`), () => this.go(at + by), {
-				"data-name": name,
-				"aria-disabled": String(by < 0 ? at === 0 : at === steps.length - 1),
-			});
-		const variables = names.filter((name) => isVariable(name) && name in now.values);
-		const table = (head, some) =>
-			some.length > 0 &&
-			el(
-				"dl",
-				{ "aria-label": say(head) },
-				some.map((name) => this.#row(name, now, before)),
-			);
+		const changes = describeChanges(names, now, before);
+		const caption = say(`stepper-${captionWord(this.trace, at)}`, { line: now.line });
+
 		this.element.classList.toggle("stale", isStale);
-		this.element.ariaLabel = this.#title.textContent = say("step-through");
+		this.#drawTop();
+		this.#drawControls(caption);
+		if (isStale) this.#caption.replaceChildren(say("stepper-stale"));
+		else this.#caption.replaceChildren(caption, el("span", { class: "unseen" }, changes));
+
+		const heading = el("p", { class: "stepper-event" }, event);
+		redraw(this.#body, heading, drawValues(names, now, before));
+		this.#finding.textContent = this.#findingText ?? "";
+
+		const marked = isStale ? null : { line: now.line, text: changes };
+		this.#view.dispatch({ effects: putMark.of(marked) });
+	}
+
+	#drawTop() {
+		this.element.ariaLabel = say("step-through");
+		this.#title.textContent = say("step-through");
 		redraw(
 			this.#top,
 			this.#title,
-			el("small", {}, say("n-of", { n: at + 1, all: steps.length })),
+			el("small", {}, say("n-of", { n: this.#at + 1, all: this.trace.steps.length })),
 			iconButton("close", say("close"), () => this.close(), { "data-name": "close" }),
 		);
+	}
+
+	#drawControls(caption) {
+		const at = this.#at;
+		const button = (name, by) => {
+			const limit = by < 0 ? 0 : this.trace.steps.length - 1;
+			const props = { "data-name": name, "aria-disabled": String(at === limit) };
+			return iconButton(name, say(`stepper-${name}`), () => this.go(at + by), props);
+		};
 		redraw(
 			this.#buttons,
 			button("first", -Infinity),
@@ -169,150 +179,18 @@ class Stepper {
 			button("next", 1),
 			button("last", Infinity),
 		);
-		Object.assign(this.#slider, {
-			value: at,
-			ariaLabel: say("stepper-slider"),
-			ariaValueText: this.#captionText,
-		});
-		this.#caption.replaceChildren(
-			...(isStale
-				? [say("stepper-stale")]
-				: [this.#captionText, el("span", { class: "unseen" }, changes)]),
-		);
-		redraw(
-			this.#body,
-			el("p", { class: "stepper-event" }, event),
-			el(
-				"div",
-				{ class: "stepper-card" },
-				table(
-					"stepper-value",
-					names.filter((name) => !isVariable(name) && name !== OUTBOX),
-				),
-				this.#outbox(now, before),
-				table("stepper-variables", variables),
-			),
-		);
-		this.#finding.textContent = this.#findingText;
-		this.#view.dispatch({
-			effects: putMark.of(isStale ? null : { line: now.line, text: changes }),
-		});
-	}
-
-	get #captionText() {
-		const { steps, ended, cut } = this.trace;
-		const { line, branch } = steps[this.#at];
-		const ending = ended
-			? `ends${cut ? "-cut" : ""}`
-			: cut
-				? "goes-on"
-				: line
-					? "stops"
-					: "stops-given";
-		const key =
-			this.#at === steps.length - 1
-				? ending
-				: this.#at === 0
-					? "begins"
-					: !line
-						? "given"
-						: (branch ?? "line");
-		return say(`stepper-${key}`, { line });
-	}
-
-	// The effect of a step in one line: "vote: 2 → 3".
-	#changes({ values, branch, wrong }, before) {
-		const sent = values[OUTBOX].length - before[OUTBOX].length;
-		const changed = this.trace.names
-			.filter((name) => name !== OUTBOX && name in values && values[name] !== before[name])
-			// lists are too long
-			.filter(
-				(name) =>
-					wrong.includes(name) ||
-					(!values[name].includes(": ") && !before[name]?.includes(": ")),
-			);
-		return [
-			branch !== null && say(`stepper-is-${branch}`),
-			sent > 0 && say("stepper-sent", { n: sent }),
-			...changed.map(
-				(name) =>
-					`${labelOf(name)}: ${name in before ? `${shown(before[name])} → ` : ""}${shown(values[name])}`,
-			),
-		]
-			.filter(Boolean)
-			.join("; ");
-	}
-
-	#row(name, { values, expected, wrong }, before) {
-		const value = values[name];
-		const isChanged = value !== before[name];
-		const isRight = value === expected[name];
-		const hasExpected = name in expected && (isChanged || wrong.includes(name));
-		return el(
-			"div",
-			{ class: isChanged && "lit", "data-value": labelOf(name) },
-			el("dt", {}, labelOf(name)),
-			el(
-				"dd",
-				{},
-				isChanged && name in before && [el("del", {}, shown(before[name])), " → "],
-				el("b", {}, shown(value)),
-			),
-			hasExpected &&
-				(isRight
-					? el(
-							"dd",
-							{ class: "right" },
-							el("span", { class: "unseen" }, say("stepper-as-expected")),
-						)
-					: el(
-							"dd",
-							{ class: wrong.includes(name) && "wrong" },
-							say("stepper-expected-value", { value: shown(expected[name]) }),
-						)),
-		);
-	}
-
-	// The messages that this call has sent so far. If they are wrong in the end, the expected ones
-	// follow.
-	#outbox({ values, expected, wrong }, before) {
-		const sent = values[OUTBOX];
-		const isWrong = wrong.includes(OUTBOX);
-		const wanted = expected[OUTBOX] ?? [];
-		const some = isWrong ? sent : sent.slice(0, MOST_MESSAGES);
-		const areNew = missingIn(before[OUTBOX], sent);
-		const areExtra = missingIn(wanted, sent);
-		const areMissing = missingIn(sent, wanted);
-		const list = (messages, kindOf) =>
-			el(
-				"ul",
-				{},
-				messages.length
-					? messages.map((text, i) => el("li", { class: kindOf(i) }, text))
-					: el("li", { class: "none" }, say("stepper-empty")),
-			);
-		return el(
-			"div",
-			{ class: "stepper-outbox" },
-			el("h3", {}, say("stepper-outbox")),
-			list(some, (i) => `${areNew[i] ? "lit" : ""} ${isWrong && areExtra[i] ? "wrong" : ""}`),
-			("more" in values || some.length < sent.length) && "…",
-			isWrong && [
-				el("h3", {}, say("stepper-expected")),
-				list(wanted, (i) => (areMissing[i] ? "" : "right")),
-			],
-		);
+		this.#slider.value = at;
+		this.#slider.ariaLabel = say("stepper-slider");
+		this.#slider.ariaValueText = caption;
 	}
 
 	// The grader's sentence appears at the line that it names, and at the last step.
 	get #findingText() {
 		const { steps, step, note, text, ended } = this.trace;
-		const { failure } = this.#page.progress.foundOf(this.#step);
-		const words =
-			step && this.#at === step
-				? note
-				: this.#at === steps.length - 1 && (text || (ended ? "" : failure?.seen));
-		return words || "";
+		if (step && this.#at === step) return note;
+		if (this.#at < steps.length - 1) return "";
+		if (text || ended) return text;
+		return this.#page.progress.foundOf(this.#step).failure?.seen;
 	}
 }
 
@@ -323,21 +201,14 @@ export function stepperButton(page, step) {
 	const open = steppers.get(page);
 	if (open && open.trace !== trace) open.close();
 	steppers.get(page)?.draw();
-	return (
-		Boolean(trace) &&
-		el(
-			"button",
-			{
-				class: "text-button quiet step-through",
-				"data-name": "step-through",
-				onclick: () => {
-					if (!steppers.has(page)) steppers.set(page, new Stepper(page, step, trace));
-					steppers.get(page).go(0);
-					steppers.get(page).element.focus();
-				},
-			},
-			icon("next"),
-			say("step-through"),
-		)
-	);
+	if (!trace) return false;
+
+	const onclick = () => {
+		if (!steppers.has(page)) steppers.set(page, new Stepper(page, step, trace));
+		const stepper = steppers.get(page);
+		stepper.go(0);
+		stepper.element.focus();
+	};
+	const props = { class: "text-button quiet step-through", "data-name": "step-through", onclick };
+	return el("button", props, icon("next"), say("step-through"));
 }

@@ -8,40 +8,39 @@ import { inLanguage, say } from "../../../parts/words.js";
 const way = (title, text, onclick) =>
 	el("button", { "data-name": title, onclick }, el("b", {}, title), el("span", {}, text));
 
-export function drawFinish(page) {
+function waysOn(page) {
 	const { course, workspace, nodes } = page;
+	const ways = [];
+	if (nodes) {
+		const openMission = () => page.play(`mission=${course.mission}`);
+		const openQuestions = () => location.assign("#ask");
+		ways.push(way(say("on-missions"), say("on-missions-text"), openMission));
+		ways.push(way(say("on-questions"), say("on-questions-text"), openQuestions));
+	}
+
 	const names = Object.keys(COURSES);
 	const following = names[names.indexOf(page.name) + 1];
-	const all = course.steps.length;
+	if (following) {
+		const name = inLanguage(COURSES[following].name);
+		const openCourse = () => {
+			location.hash = `course=${following}`;
+		};
+		ways.push(way(say("on-course"), say("on-course-text", { name }), openCourse));
+	}
+
 	const kind = course.tested ? "file" : "server";
+	const save = () => workspace.names.forEach((name) => download(page, name));
+	ways.push(way(say(`on-${kind}`), page.say(`on-${kind}-text`), save));
+	return ways;
+}
+
+export function drawFinish(page) {
+	const { course, nodes } = page;
+	const score = el("p", { class: "where" }, say("all-pass", { all: course.steps.length }));
+	const title = el("h1", { tabindex: -1 }, say(course.tested ? "done-code" : "done"));
 	return [
-		el(
-			"div",
-			{},
-			el("p", { class: "where" }, say("all-pass", { all })),
-			el("h1", { tabindex: -1 }, say(course.tested ? "done-code" : "done")),
-		),
+		el("div", {}, score, title),
 		nodes && el("p", { class: "task" }, say("done-nodes")),
-		el(
-			"nav",
-			{ class: "ways-on", "aria-label": say("ways-on") },
-			nodes &&
-				way(say("on-missions"), say("on-missions-text"), () =>
-					page.play(`mission=${course.mission}`),
-				),
-			nodes &&
-				way(say("on-questions"), say("on-questions-text"), () => location.assign("#ask")),
-			following &&
-				way(
-					say("on-course"),
-					say("on-course-text", { name: inLanguage(COURSES[following].name) }),
-					() => {
-						location.hash = `course=${following}`;
-					},
-				),
-			way(say(`on-${kind}`), page.say(`on-${kind}-text`), () =>
-				workspace.names.forEach((name) => download(page, name)),
-			),
-		),
+		el("nav", { class: "ways-on", "aria-label": say("ways-on") }, waysOn(page)),
 	];
 }

@@ -4,47 +4,45 @@ import { definitionOf } from "../editor/places.js";
 import { el } from "../../../parts/dom.js";
 
 const NAME = /(\w+->|(?:struct|enum) \w+|[\w/]+\.[ch]\b|\w+\(\)|[A-Za-z]\w*_\w+)/;
+const WITHOUT_LINKS = "a, button, pre, samp, summary, h1, .tests";
+
+// The text nodes of an element that may get links.
+function linkableTexts(element) {
+	const walker = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
+	const texts = [];
+	while (walker.nextNode()) {
+		const text = walker.currentNode;
+		if (!text.parentElement.closest(WITHOUT_LINKS)) texts.push(text);
+	}
+	return texts;
+}
 
 // Only the first mention of a name becomes a link. files() returns [[name, text], ...].
 // go({file, at}) is called when a link is followed.
 export function linkNames(element, files, go) {
-	const walker = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
-	const texts = [];
 	const now = files();
 	const seen = new Set();
-	const isLink = (name) =>
-		!name.endsWith("->") && !seen.has(name) && seen.add(name) && definitionOf(name, now);
-	while (walker.nextNode()) {
-		if (
-			!walker.currentNode.parentElement.closest("a, button, pre, samp, summary, h1, .tests")
-		) {
-			texts.push(walker.currentNode);
-		}
+
+	function drawName(name, isCode) {
+		// The span prevents a line break within the arrow.
+		if (name.endsWith("->")) return el("span", { class: "arrow" }, name);
+		if (seen.has(name)) return name;
+		seen.add(name);
+		if (!definitionOf(name, now)) return name;
+
+		const onclick = (event) => {
+			event.preventDefault();
+			const place = definitionOf(name, files()); // the student may have written since
+			if (place) go(place);
+		};
+		const label = isCode ? name : el("code", {}, name);
+		return el("a", { class: "to-name", href: location.hash, onclick }, label);
 	}
-	const link = (name, isCode) =>
-		el(
-			"a",
-			{
-				class: "to-name",
-				href: location.hash,
-				onclick: (event) => {
-					const place = definitionOf(name, files()); // the student may have written since
-					event.preventDefault();
-					if (place) go(place);
-				},
-			},
-			isCode ? name : el("code", {}, name),
-		);
-	// no line ends in "-"
-	const unlinked = (name) => (name.endsWith("->") ? el("span", { class: "arrow" }, name) : name);
-	for (const text of texts) {
+
+	for (const text of linkableTexts(element)) {
 		const isCode = Boolean(text.parentElement.closest("code"));
-		text.replaceWith(
-			...text.data
-				.split(NAME)
-				.map((part, i) =>
-					i % 2 === 0 ? part : isLink(part) ? link(part, isCode) : unlinked(part),
-				),
-		);
+		const parts = text.data.split(NAME); // every second part is a name
+		for (let i = 1; i < parts.length; i += 2) parts[i] = drawName(parts[i], isCode);
+		text.replaceWith(...parts);
 	}
 }

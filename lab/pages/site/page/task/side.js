@@ -4,22 +4,32 @@ import { resetStep, restoreGiven } from "../saving/files.js";
 import { drawFinish } from "./finish.js";
 import { linkNames } from "./names.js";
 import { OwnQuestion } from "./own_question.js";
-import { redraw } from "../redraw.js";
+import { quietButton, redraw } from "../redraw.js";
 import { sign } from "./signs.js";
 import { drawTests, drawVerdict } from "./verdict.js";
 import { el, icon } from "../../../parts/dom.js";
 import { hasModifier } from "../../../parts/widgets.js";
 import { inLanguage, say } from "../../../parts/words.js";
 
-// elsewhere, an open fold would hide the hints
-const TALL_LANE_PX = matchMedia("(min-width: 1151px) and (min-height: 860px)");
+// In a smaller window, an open fold would hide the hints.
+const TALL_WINDOW = matchMedia("(min-width: 1151px) and (min-height: 860px)");
 const WIDE_SCREEN = 1200; // pixels that the lab and the paper need side by side
+const PAPER_SHARE = 0.42; // of the screen's width
+
+const countLabel = (n, all) => el("small", {}, say("n-of", { n, all }));
+
+// The key of the text that tells where in its course a step is.
+function whereWord(course, step) {
+	if (course.tested) return "where-part";
+	return step.file ? "where-function" : "where-step";
+}
 
 // An element with trusted HTML, which courses.py has generated from the lab's texts.
 function html(kind, text) {
+	if (!text) return null;
 	const element = el("div", { class: `prose ${kind}` });
 	element.innerHTML = text;
-	return text && element;
+	return element;
 }
 
 // Opens a link in a window on the right of the screen, so that the task and the code stay in sight.
@@ -28,13 +38,12 @@ function html(kind, text) {
 function openBeside(event) {
 	const link = event.target.closest("a[target=_blank]");
 	const { availLeft = 0, availTop = 0, availWidth, availHeight } = screen;
-	const width = Math.round(0.42 * availWidth);
 	if (!link || availWidth < WIDE_SCREEN || hasModifier(event) || event.shiftKey) return;
-	const beside = window.open(
-		"",
-		"_blank",
-		`popup,left=${availLeft + availWidth - width},top=${availTop},width=${width},height=${availHeight}`,
-	);
+
+	const width = Math.round(PAPER_SHARE * availWidth);
+	const left = availLeft + availWidth - width;
+	const features = `popup,left=${left},top=${availTop},width=${width},height=${availHeight}`;
+	const beside = window.open("", "_blank", features);
 	if (!beside) return;
 	event.preventDefault();
 	beside.opener = null; // with "noopener", open() would not tell whether there is a window
@@ -42,11 +51,10 @@ function openBeside(event) {
 }
 
 export class Side {
-	// by step: the number of hints that are visible
 	#page;
 	#question;
 	#shown = "";
-	#hints = new Map();
+	#hints = new Map(); // by step: the number of hints that are visible
 	#folds = new Map(); // the folds that the student has opened or closed
 	element = el("article", { class: "side", tabindex: -1, onclick: openBeside });
 
@@ -70,7 +78,8 @@ export class Side {
 	}
 
 	focus() {
-		(this.element.querySelector("[data-name=go]") ?? this.element).focus();
+		const target = this.element.querySelector("[data-name=go]") ?? this.element;
+		target.focus();
 	}
 
 	// A fold stays as the student left it. isOpen applies until then.
@@ -78,7 +87,8 @@ export class Side {
 		const key = `${this.#page.progress.step.id} ${name}`;
 		const toggle = (event) => {
 			event.preventDefault();
-			this.#folds.set(key, fold.toggleAttribute("open"));
+			fold.open = !fold.open;
+			this.#folds.set(key, fold.open);
 			fold.scrollIntoView({ block: "nearest" });
 		};
 		const fold = el(
@@ -91,108 +101,90 @@ export class Side {
 	}
 
 	#step(step) {
-		const page = this.#page;
-		const { course, progress } = page;
-		const { intro, task, folds } = inLanguage(step.text);
+		const { course, progress } = this.#page;
 		const part = course.parts.find(({ id }) => id === step.part);
 		const steps = course.steps.filter((one) => one.part === part.id);
-		const place = {
+		const isFirst = step === course.steps[0];
+		const isBeginning = isFirst && progress.shapeOf(step) === "open";
+		const folds = [
+			...this.#helpFolds(step),
+			this.#howToBegin(isBeginning),
+			this.#list(part, steps),
+			this.#tests(part, steps),
+			this.#wholeReport(),
+		];
+		return [
+			isBeginning && !course.begin && el("p", { class: "welcome" }, say("lab-welcome")),
+			...this.#task(step, this.#heading(step, part, steps)),
+			el("div", { class: "folds" }, folds),
+			this.#links(step),
+			isFirst && el("p", { class: "key-help" }, say("editor-keys")),
+		];
+	}
+
+	#heading(step, part, steps) {
+		const where = say(whereWord(this.#page.course, step), {
 			part: part.label ?? inLanguage(part.name),
 			n: steps.indexOf(step) + 1,
 			all: steps.length,
-		};
-		const isNew = progress.shapeOf(step) === "open";
-		const isFirst = step === course.steps[0];
-		const heading = el(
-			"div",
-			{ class: "heading" },
-			el(
-				"p",
-				{ class: "where" },
-				say(
-					course.tested ? "where-part" : step.file ? "where-function" : "where-step",
-					place,
-				),
-			),
-			el("h1", {}, inLanguage(step.title)),
-		);
-		const verdict = drawVerdict(page, step, (...all) => this.#fold(...all));
-		const isWrong = progress.shapeOf(step) === "failed";
+		});
+		const title = el("h1", {}, inLanguage(step.title));
+		return el("div", { class: "heading" }, el("p", { class: "where" }, where), title);
+	}
+
+	// A wrong step fits its verdict and its task into the window, above the hints. Its introduction
+	// moves into a fold.
+	#task(step, heading) {
+		const text = inLanguage(step.text);
+		const task = html("task", text.task);
+		const verdict = drawVerdict(this.#page, step, (...all) => this.#fold(...all));
+		if (this.#page.progress.shapeOf(step) === "failed") {
+			return [el("div", { class: "wrong-step" }, heading, this.#outside(), verdict, task)];
+		}
+		const question = this.#question.draw(step);
+		return [heading, verdict, question, this.#outside(), html("intro", text.intro), task];
+	}
+
+	// The further reading and the hints. For a wrong step, the hints come first.
+	#helpFolds(step) {
+		const { intro, folds } = inLanguage(step.text);
+		const kind = this.#page.progress.shapeOf(step);
+		const opensFirst = kind === "open" && TALL_WINDOW.matches;
 		const reading = folds.map(([name, text], i) =>
-			this.#fold(`fold${i}`, name, html("", text), i === 0 && isNew && TALL_LANE_PX.matches),
+			this.#fold(`fold${i}`, name, html("", text), i === 0 && opensFirst),
 		);
-		return [
-			isFirst && isNew && !course.begin && el("p", { class: "welcome" }, say("lab-welcome")),
-			// A wrong step fits its verdict and its task into the window, above the hints. Its
-			// introduction moves down.
-			...(isWrong
-				? [
-						el(
-							"div",
-							{ class: "wrong-step" },
-							heading,
-							this.#outside(),
-							verdict,
-							html("task", task),
-						),
-					]
-				: [
-						heading,
-						verdict,
-						this.#question.draw(step),
-						this.#outside(),
-						html("intro", intro),
-						html("task", task),
-					]),
-			el(
-				"div",
-				{ class: "folds" },
-				isWrong
-					? [
-							this.#hint(step),
-							intro && this.#fold("intro", say("background"), html("", intro)),
-							...reading,
-						].filter(Boolean)
-					: [...reading, this.#hint(step)],
-				course.begin &&
-					this.#fold(
-						"begin",
-						say("how-to-begin"),
-						[
-							html("", inLanguage(course.begin)),
-							course.tested && el("p", {}, say("in-this-page")),
-						],
-						isFirst && isNew && page.workspace.isUntouched && !progress.verdict,
-					),
-				steps.length > 1 && part.label && this.#list(part, steps),
-				this.#tests(part, steps),
-				progress.verdict?.text &&
-					this.#fold(
-						"whole",
-						say("whole"),
-						el("pre", { class: "whole", tabindex: 0 }, progress.verdict.text),
-					),
-			),
-			el(
-				"p",
-				{ class: "links" },
-				el(
-					"a",
-					{ href: step.address, target: "_blank", rel: "noopener" },
-					inLanguage(step.source),
-					icon("open"),
-				),
-				page.workspace.placeOf(step) &&
-					el("button", { "data-name": "go", onclick: () => page.write() }, say("go")),
-				page.workspace.placeOf(step) &&
-					el(
-						"button",
-						{ "data-name": "reset", onclick: () => resetStep(page) },
-						say("reset-step"),
-					),
-			),
-			isFirst && el("p", { class: "key-help" }, say("editor-keys")),
-		];
+		if (kind !== "failed") return [...reading, this.#hint(step)];
+
+		if (intro) reading.unshift(this.#fold("intro", say("background"), html("", intro)));
+		return [this.#hint(step), ...reading];
+	}
+
+	#howToBegin(isBeginning) {
+		const { course, progress, workspace } = this.#page;
+		if (!course.begin) return null;
+		const content = [html("", inLanguage(course.begin))];
+		if (course.tested) content.push(el("p", {}, say("in-this-page")));
+		const isOpen = isBeginning && workspace.isUntouched && !progress.verdict;
+		return this.#fold("begin", say("how-to-begin"), content, isOpen);
+	}
+
+	#wholeReport() {
+		const text = this.#page.progress.verdict?.text;
+		if (!text) return null;
+		return this.#fold("whole", say("whole"), el("pre", { class: "whole", tabindex: 0 }, text));
+	}
+
+	#links(step) {
+		const page = this.#page;
+		const props = { href: step.address, target: "_blank", rel: "noopener" };
+		const links = [el("a", props, inLanguage(step.source), icon("open"))];
+		if (page.workspace.placeOf(step)) {
+			const write = () => page.write();
+			const reset = () => resetStep(page);
+			links.push(el("button", { "data-name": "go", onclick: write }, say("go")));
+			links.push(el("button", { "data-name": "reset", onclick: reset }, say("reset-step")));
+		}
+		return el("p", { class: "links" }, links);
 	}
 
 	// The remarks on the code outside the steps. For a file with blanks, the page has its own: the
@@ -201,105 +193,76 @@ export class Side {
 		const page = this.#page;
 		const { damage, lockKey } = page.workspace;
 		if (damage) {
-			return el(
-				"p",
-				{ class: "outside" },
-				say(damage),
-				el(
-					"button",
-					{
-						class: "text-button quiet",
-						"data-name": "restore-given",
-						onclick: () => restoreGiven(page),
-					},
-					say("restore-given"),
-				),
-			);
+			const restore = () => restoreGiven(page);
+			const button = quietButton("restore-given", say("restore-given"), restore);
+			return el("p", { class: "outside" }, say(damage), button);
 		}
-		const text = !lockKey && page.progress.verdict?.outside.join("\n").trim();
-		return text && el("p", { class: "outside" }, text);
+		if (lockKey) return null;
+		const text = page.progress.verdict?.outside.join("\n").trim();
+		return text ? el("p", { class: "outside" }, text) : null;
 	}
 
 	// Each hint says more than the last, so the student asks for them one by one.
 	#hint({ id, hints }) {
 		const all = inLanguage(hints);
-		const n = this.#hints.get(id) ?? 1;
-		const more = el(
-			"button",
-			{
-				class: "text-button quiet",
-				"data-name": "more-hints",
-				onclick: () => {
-					this.#hints.set(id, n + 1);
-					this.draw();
-					const last = [...this.element.querySelectorAll(".hint")].at(-1);
-					last.tabIndex = -1;
-					last.focus();
-				},
-			},
-			say("next-hint"),
-		);
-		const summary =
-			all.length === 1
-				? say("hints")
-				: [say("one-hint"), el("small", {}, say("n-of", { n, all: all.length }))];
-		return (
-			all.length > 0 &&
-			this.#fold("hints", summary, [
-				...all.slice(0, n).map((text) => html("hint", text)),
-				n < all.length && more,
-			])
-		);
+		if (!all.length) return null;
+
+		const count = this.#hints.get(id) ?? 1;
+		const content = all.slice(0, count).map((text) => html("hint", text));
+		if (count < all.length) {
+			const showNext = () => this.#showHints(id, count + 1);
+			content.push(quietButton("more-hints", say("next-hint"), showNext));
+		}
+		if (all.length === 1) return this.#fold("hints", say("hints"), content);
+		return this.#fold("hints", [say("one-hint"), countLabel(count, all.length)], content);
+	}
+
+	#showHints(id, count) {
+		this.#hints.set(id, count);
+		this.draw();
+		const last = [...this.element.querySelectorAll(".hint")].at(-1);
+		last.tabIndex = -1;
+		last.focus();
 	}
 
 	// The functions of a part, by name.
 	#list(part, steps) {
-		const page = this.#page;
-		const { progress } = page;
-		const count = { n: progress.having("passed", steps).length, all: steps.length };
-		return this.#fold(
-			"list",
-			[say("all-functions", { part: part.label }), el("small", {}, say("n-of", count))],
-			el(
-				"div",
-				{ class: "function-list" },
-				steps.map((step) =>
-					el(
-						"button",
-						{
-							"aria-current": step === progress.step && "step",
-							"aria-label": `${step.id}: ${say(progress.statusOf(step))}`,
-							title: inLanguage(step.title),
-							"data-name": step.id,
-							onclick: () => page.choose(step.id),
-						},
-						sign(progress.shapeOf(step), { isOld: progress.isOld(step) }),
-						`${step.id}()`,
-					),
-				),
-			),
-			true,
-		);
+		if (!part.label || steps.length < 2) return null;
+		const passed = this.#page.progress.having("passed", steps);
+		const summary = [
+			say("all-functions", { part: part.label }),
+			countLabel(passed.length, steps.length),
+		];
+		const buttons = steps.map((step) => this.#functionButton(step));
+		return this.#fold("list", summary, el("div", { class: "function-list" }, buttons), true);
+	}
+
+	#functionButton(step) {
+		const { progress } = this.#page;
+		const props = {
+			"aria-current": step === progress.step && "step",
+			"aria-label": `${step.id}: ${say(progress.statusOf(step))}`,
+			title: inLanguage(step.title),
+			"data-name": step.id,
+			onclick: () => this.#page.choose(step.id),
+		};
+		const mark = sign(progress.shapeOf(step), { isOld: progress.isOld(step) });
+		return el("button", props, mark, `${step.id}()`);
 	}
 
 	#tests(part, steps) {
 		const { progress, course } = this.#page;
 		const tests = progress.verdict?.tests?.[part.id] ?? [];
-		const count = {
-			n: tests.filter(({ result }) => result === "passed").length,
-			all: tests.length,
-		};
-		const isBegun =
-			progress.having("failed", steps).length > 0 ||
-			progress.having("open", steps).length === 0;
-		return (
-			tests.length > 0 &&
-			this.#fold(
-				"tests",
-				[say("all-tests", { part: part.label }), el("small", {}, say("n-of", count))],
-				drawTests(tests, isBegun, !progress.isChecked),
-				course.tested,
-			)
-		);
+		if (!tests.length) return null;
+
+		const passed = tests.filter(({ result }) => result === "passed");
+		const summary = [
+			say("all-tests", { part: part.label }),
+			countLabel(passed.length, tests.length),
+		];
+		const hasFailed = progress.having("failed", steps).length > 0;
+		const isAllWritten = progress.having("open", steps).length === 0;
+		const list = drawTests(tests, hasFailed || isAllWritten, !progress.isChecked);
+		return this.#fold("tests", summary, list, course.tested);
 	}
 }

@@ -13,13 +13,7 @@ export function sign(kind, { isOld = false, number = "" } = {}) {
 	if (kind === "open") {
 		return el("span", { class: "sign open", "aria-hidden": "true" }, String(number));
 	}
-	return shape(
-		"svg",
-		{
-			class: `sign ${kind}${isOld ? " old" : ""}`,
-			viewBox: "0 0 24 24",
-			"aria-hidden": "true",
-		},
-		...PATHS[kind].map((d) => shape("path", { d })),
-	);
+	const classes = isOld ? `sign ${kind} old` : `sign ${kind}`;
+	const paths = PATHS[kind].map((d) => shape("path", { d }));
+	return shape("svg", { class: classes, viewBox: "0 0 24 24", "aria-hidden": "true" }, ...paths);
 }

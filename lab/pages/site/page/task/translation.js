@@ -9,18 +9,16 @@ function withWords(verdict, result) {
 	const same = (step) =>
 		result.steps.find(({ id, status }) => id === step.id && status === step.status) ?? step;
 	const sameTest = (part, test) => {
-		// a test that has not run again has only its title
 		const found = result.tests?.[part]?.find(({ name }) => name === test.name);
-		return found?.result === test.result
-			? found
-			: { ...test, title: found?.title ?? test.title };
+		if (found?.result === test.result) return found;
+		// A test that has not run again gets only its title.
+		return { ...test, title: found?.title ?? test.title };
 	};
-	const tests = Object.fromEntries(
-		Object.entries(verdict.tests ?? {}).map(([part, all]) => [
-			part,
-			all.map((test) => sameTest(part, test)),
-		]),
-	);
+
+	const tests = {};
+	for (const [part, all] of Object.entries(verdict.tests ?? {})) {
+		tests[part] = all.map((test) => sameTest(part, test));
+	}
 	const { text, outside } = "verdict" in result ? result : verdict;
 	return { ...verdict, text, outside, steps: verdict.steps.map(same), tests };
 }
@@ -50,26 +48,36 @@ export class Translation {
 	// Puts the verdict into the page's language as far as its words are known, and asks for those
 	// that are missing. Returns whether the verdict has changed.
 	update() {
-		const { progress, lab, course } = this.#page;
-		const { step, verdict: before } = progress;
+		const { progress } = this.#page;
 		const judged = this.#judged;
 		if (!judged) return false;
+
+		const before = progress.verdict;
 		const isOther = languageName() !== judged.language;
-		const isLarge = Boolean(course.parts[0].label);
 		progress.verdict = isOther ? judged.other : judged.verdict;
-		const isWanted =
-			isOther &&
-			!judged.tried.has(step.part) &&
-			(!isLarge || progress.foundOf(step).says?.length || progress.foundOf(step).story);
-		if (isWanted && lab.rest && !this.#part)
-		// the check has not ended, so it begins again
-		{
-			this.#page.check();
-		} else if (isWanted && !lab.busy && !lab.rest) {
-			judged.tried.add((this.#part = step.part));
-			lab.check(judged.text, languageName(), step.id);
-		}
+		if (isOther && this.#lacksWords(progress.step)) this.#requestWords(progress.step);
 		return progress.verdict !== before;
+	}
+
+	#lacksWords(step) {
+		const { progress, course } = this.#page;
+		if (this.#judged.tried.has(step.part)) return false;
+		const isLarge = Boolean(course.parts[0].label);
+		if (!isLarge) return true;
+		const found = progress.foundOf(step);
+		return Boolean(found.says?.length || found.story);
+	}
+
+	#requestWords(step) {
+		const { lab } = this.#page;
+		if (lab.rest && !this.#part) {
+			// The student's check has not ended, so it begins again.
+			this.#page.check();
+		} else if (!lab.busy && !lab.rest) {
+			this.#part = step.part;
+			this.#judged.tried.add(step.part);
+			lab.check(this.#judged.text, languageName(), step.id);
+		}
 	}
 
 	// Returns whether a message of worker.js belongs to a request for words.
@@ -77,10 +85,13 @@ export class Translation {
 		const { lab, course } = this.#page;
 		const judged = this.#judged;
 		const result = interim ?? verdict;
-		if (!this.#part || !(known || rest || result)) return false;
+		const isOfCheck = known || rest || result;
+		if (!this.#part || !isOfCheck) return false;
+
+		const hasLeftPart = rest?.part && rest.part !== this.#part;
 		if (result?.steps) judged.other = withWords(judged.other, result);
 		if (verdict) course.parts.forEach(({ id }) => judged.tried.add(id));
-		else if (lab.rest && rest?.part && rest.part !== this.#part) lab.stop();
+		else if (lab.rest && hasLeftPart) lab.stop();
 		return true;
 	}
 }

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// Loads clang, Python and a course's files into the grader's thread (worker.js).
+//
+// Meanwhile, the thread sends {loaded, total}, and {compiled} for each large module. A later thread
+// has " again" after its name. It receives those modules in its first message, {modules}, and so it
+// starts sooner.
+import { Grader } from "./grader.js";
+import { unpacked } from "./packed.js";
+
+const plainFetch = globalThis.fetch.bind(globalThis);
+
+// Resolves to the modules of earlier threads, by the hashes of their files.
+async function receiveModules() {
+	const message = await new Promise((resolve) => {
+		addEventListener("message", resolve, { once: true });
+		addEventListener("messageerror", resolve, { once: true });
+	});
+	return message.data?.modules ?? new Map();
+}
+
+// Returns a function that counts loaded bytes, and reports each new percent to the page.
+function progressReporter(packed, objects) {
+	let total = 0;
+	for (const [name, size] of Object.entries(packed)) {
+		if (/^(clang|python)\//.test(name) || objects.includes(name)) total += size;
+	}
+
+	let loaded = 0;
+	const percent = () => Math.floor((100 * loaded) / total);
+	return (more) => {
+		const before = percent();
+		loaded += more;
+		if (percent() !== before) postMessage({ loaded, total });
+	};
+}
+
+// clang and Python fetch their files. The site stores those files packed, so they are unpacked
+// here. The file of a known module is not fetched: the response has only its hash.
+function unpackFiles({ packed, large }, modules, progress) {
+	const folder = new URL(".", location.href).href;
+	globalThis.fetch = async (address, options) => {
+		const url = new URL(address.url ?? address, location.href);
+		const name = url.href.replace(folder, "");
+		if (!(name in packed)) return plainFetch(address, options);
+
+		const hash = large[`${name}.packed`] ?? "";
+		if (modules.has(hash)) {
+			progress(packed[name]);
+			return new Response("", { headers: { hash } });
+		}
+		const response = await unpacked(name, progress, plainFetch);
+		response.headers.set("hash", hash);
+		return response;
+	};
+}
+
+// A module carries its machine code with it, including the code that the engine has optimised.
+function reuseModules(modules) {
+	const { compileStreaming } = WebAssembly;
+	WebAssembly.compileStreaming = async (source) => {
+		const response = await source;
+		const hash = response.headers.get("hash");
+		const module = modules.get(hash) ?? (await compileStreaming(response));
+		try {
+			if (hash) postMessage({ compiled: { hash, module } });
+		} catch {
+			// This browser can't send a module.
+		}
+		return module;
+	};
+	WebAssembly.instantiateStreaming = async (source, imports) => {
+		const module = await WebAssembly.compileStreaming(source);
+		return { module, instance: await WebAssembly.instantiate(module, imports) };
+	};
+}
+
+async function fetchBytes(name) {
+	const response = await fetch(name);
+	return new Uint8Array(await response.arrayBuffer());
+}
+
+// Resolves to the Grader for a course of courses.js.
+export async function startGrader(course, isAgain) {
+	const modules = isAgain ? await receiveModules() : new Map();
+	reuseModules(modules);
+
+	const objects = [...course.tests, ...course.playground];
+	const response = await plainFetch("files.json");
+	const files = await response.json();
+	unpackFiles(files, modules, progressReporter(files.packed, objects));
+
+	const [{ runLLVM }, { loadPyodide }] = await Promise.all([
+		import("./clang/clang.js"),
+		import("./python/pyodide.js"),
+	]);
+	const [python, trees, linked] = await Promise.all([
+		loadPyodide({ indexURL: new URL("python/", location.href).href }),
+		Promise.all(course.trees.map(fetchBytes)),
+		Promise.all(objects.map(fetchBytes)),
+		runLLVM(null, {}, { fetchProgress() {} }),
+	]);
+	for (const tree of trees) python.unpackArchive(tree, "zip", { extractDir: "/tree" });
+
+	const objectsByName = Object.fromEntries(objects.map((name, i) => [name, linked[i]]));
+	const report = (known, wrong) => postMessage({ known, wrong });
+	return new Grader(python, runLLVM, course, objectsByName, report);
+}
