@@ -3,7 +3,7 @@
 // with that view.
 //
 //	no address                          a student's work; on a first visit, #welcome
-//	#course=NAME&step=ID, #start        a course (page.js). Only a course loads the editor and the compiler.
+//	#course=NAME&step=ID, #start        a course (page.js), with the editor and the compiler
 //	#shared=...                         somebody's shared code (shared_view.js)
 //	#welcome, #play, #tour=8, #ask, ... the playground on the finished raft.c (explore.js)
 //	#rules, #rule=NAME                  the gallery of rules (lab/pages/rules/)

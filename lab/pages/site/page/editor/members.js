@@ -60,8 +60,8 @@ function membersOf(struct, texts) {
 
 // The type of a variable, from its last declaration in the code, or undefined.
 function variableType(name, code) {
-	const pattern = String.raw`(struct \w+)\s+(?:const\s+)?(\**)\s*${name}\s*(\[[^\]]*\])?\s*[,;=)]`;
-	const declarations = [...code.matchAll(new RegExp(pattern, "g"))];
+	const source = String.raw`(struct \w+)\s+(?:const\s+)?(\**)\s*${name}\s*(\[[^\]]*\])?\s*[,;=)]`;
+	const declarations = [...code.matchAll(new RegExp(source, "g"))];
 	if (!declarations.length) return undefined;
 	const [, type, stars, array] = declarations.at(-1);
 	return { type, depth: pointerDepth(stars, array) };

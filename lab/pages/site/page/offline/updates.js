@@ -5,11 +5,15 @@ import { learnWords, say } from "../../../parts/words.js";
 
 learnWords({
 	"update-incomplete": [
-		"You are using an older version of this page. The newer one could not be loaded, because files on the server are missing or changed. If this message stays, tell the person who published the page.",
-		"你正在使用此页面的旧版本。新版本无法加载，因为服务器上的文件缺失或被改动。如果此消息一直出现，请告诉发布此页面的人。",
+		"You are using an older version of this page. The newer one could not be loaded, " +
+			"because files on the server are missing or changed. If this message stays, " +
+			"tell the person who published the page.",
+		"你正在使用此页面的旧版本。新版本无法加载，因为服务器上的文件缺失或被改动。" +
+			"如果此消息一直出现，请告诉发布此页面的人。",
 	],
 	"update-refused": [
-		"This page may be out of date: its server refuses to send a newer version. Perhaps you must log in again.",
+		"This page may be out of date: its server refuses to send a newer version. " +
+			"Perhaps you must log in again.",
 		"此页面可能已过时：服务器拒绝发送新版本。你可能需要重新登录。",
 	],
 	"update-again": ["Try again", "重试"],

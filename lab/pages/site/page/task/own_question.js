@@ -127,7 +127,7 @@ export class OwnQuestion {
 			disabled: Boolean(chosen),
 			onclick: () => this.#change(card, { chosen: n }, ".reason"),
 		};
-		const letter = sign(kind, { number: "abcd"[n] });
-		return el("button", props, letter, el("span", {}, worded(option.text)));
+		const mark = sign(kind, { number: "abcd"[n] });
+		return el("button", props, mark, el("span", {}, worded(option.text)));
 	}
 }
