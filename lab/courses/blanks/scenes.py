@@ -4,6 +4,7 @@
 
 An ending's condition must say exactly what its text says. n[1] is node 1 at the end of the run."""
 
+from lab.grader.steps import TABLE, Step, read_steps
 from lab.questions.own_question import Ending, Scene
 
 FILE = "lab/courses/blanks/scenes.h"
@@ -302,15 +303,27 @@ APPEND = Scene(
     ],
 )
 
-SCENES = {
-    "e1": SILENCE,
-    "e2": SILENCE,
-    "e3": ELECTION,
-    "e4": ELECTION,
-    "e5": ELECTION,
-    "e6": ELECTION,
-    "r1": BATCH,
-    "r2": PROPOSAL,
-    "r3": APPEND,
-    "r4": PROPOSAL,
+BY_NAME = {
+    "silence": SILENCE,
+    "election": ELECTION,
+    "batch": BATCH,
+    "proposal": PROPOSAL,
+    "append": APPEND,
 }
+
+
+def scenes_of(steps: list[Step]) -> dict[str, Scene]:
+    """The scene of each step that names one, by id. Raises ValueError for an unknown name."""
+    scenes = {}
+    for step in steps:
+        if step.scene in BY_NAME:
+            scenes[step.id] = BY_NAME[step.scene]
+        elif step.scene:
+            known = ", ".join(BY_NAME)
+            raise ValueError(
+                f"{TABLE}: {step.id}: there is no scene {step.scene}; use one of {known}"
+            )
+    return scenes
+
+
+SCENES = scenes_of(read_steps())

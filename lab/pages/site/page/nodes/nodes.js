@@ -7,6 +7,7 @@
 //	nodes_runs.js     chooses the run: one without faults, or one that shows a mistake
 //	nodes_player.js   plays the recorded run on the playground's stage
 //	nodes_summary.js  chooses the headline
+//	nodes_steps.js    finds the effect of a passed step in the run
 import { NodesPlayer } from "./nodes_player.js";
 
 const isWrong = ({ status }) => status !== "passed" && status !== "not-filled";
@@ -160,7 +161,9 @@ export class Nodes {
 
 	// Plays the first write. Confetti falls when it is committed.
 	celebrate() {
-		this.passed(this.#course.steps.at(-1).id, true);
+		const { steps } = this.#course;
+		const step = steps.find(({ effect }) => effect === "commit") ?? steps.at(-1);
+		this.passed(step.id, true);
 	}
 
 	// The first step that the last check has found wrong, unless the text has changed since.

@@ -4,16 +4,9 @@
 import { el, shape } from "../../../parts/dom.js";
 import { say } from "../../../parts/words.js";
 import { brokeText } from "../../../viewer/describe.js";
+import { abilitiesOf } from "./nodes_steps.js";
 
 const EVENTS_BEFORE = 4; // events that are told before a failure
-// The key of an ability's text, and the steps that it needs.
-const ABILITIES = {
-	time: ["e1"],
-	notice: ["e2"],
-	vote: ["e3", "e4", "e5"],
-	elect: ["e6"],
-	keep: ["r1", "r2", "r3", "r4"],
-};
 
 function mark(isDone) {
 	const label = say(isDone ? "nodes-done" : "nodes-open");
@@ -27,16 +20,11 @@ function mark(isDone) {
 
 // passed has the ids of the passed steps, and fresh is the one that has just passed. A click calls
 // choose(id).
-export function abilities(passed, fresh, choose) {
-	const items = Object.entries(ABILITIES).map(([name, ids]) => {
+export function abilities(steps, passed, fresh, choose) {
+	const items = abilitiesOf(steps).map(({ text, ids }) => {
 		const open = ids.find((id) => !passed.includes(id));
 		const onclick = () => choose(open ?? ids[0]);
-		const button = el(
-			"button",
-			{ type: "button", onclick },
-			mark(!open),
-			say(`nodes-can-${name}`),
-		);
+		const button = el("button", { type: "button", onclick }, mark(!open), text);
 		const doneClass = ids.includes(fresh) ? "is-done is-new" : "is-done";
 		return el("li", { class: open ? "" : doneClass }, button);
 	});

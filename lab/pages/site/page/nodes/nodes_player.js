@@ -31,7 +31,7 @@ export class NodesPlayer extends ClusterPlayer {
 	#playback = null;
 	#first = null; // the playback before the student's actions
 	#resumes = false; // whether time runs when the next playback of this run arrives
-	#cheer = null; // what a step that has just passed makes possible: { id, moment, node }
+	#cheer = null; // the effect of a step that has just passed (nodes_steps.js)
 	#known = { passed: [], wrong: null, stale: null, error: "", isNew: true, isBehind: false };
 	#celebrates = false; // whether confetti falls at the moment of #cheer
 
@@ -163,7 +163,7 @@ export class NodesPlayer extends ClusterPlayer {
 		{ passed = null, celebrates = false, isStill = stillness.matches, at = null } = {},
 	) {
 		const recording = new Recording(playback.update, playback.text);
-		const { from, still, cheer } = cueOf(playback, recording.run, passed);
+		const { from, still, cheer } = cueOf(playback, recording.run, passed, this.#steps);
 		this.#playback = playback;
 		this.#first = playback;
 		this.#cheer = cheer;
@@ -334,7 +334,7 @@ export class NodesPlayer extends ClusterPlayer {
 	#putBelow({ hasExplanation }) {
 		const { run } = this.recording;
 		const { passed } = this.#known;
-		const fresh = this.#cheer?.id;
+		const fresh = this.#cheer?.step.id;
 		const put = (word, key, make) =>
 			refill(this.below, `${word} ${key}`, () => [el("h3", {}, say(word)), make()]);
 		if (hasExplanation) {
@@ -344,7 +344,9 @@ export class NodesPlayer extends ClusterPlayer {
 			put("nodes-logs", "", () => this.logs.element);
 		} else {
 			const word = passed.length ? "nodes-can" : "nodes-will";
-			put(word, [passed, fresh], () => abilities(passed, fresh, this.#on.choose));
+			put(word, [passed, fresh], () =>
+				abilities(this.#steps, passed, fresh, this.#on.choose),
+			);
 		}
 	}
 }

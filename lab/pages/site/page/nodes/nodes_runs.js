@@ -15,6 +15,7 @@
 import { Cluster } from "../../../stage/cluster.js";
 import { whatIsMissing } from "../../../stage/missing.js";
 import { Scene } from "../../../stage/scene.js";
+import { isCampaignTick } from "./nodes_steps.js";
 
 const TICK = 1000;
 const SLICE = 250; // in thousandths of a tick
@@ -34,9 +35,6 @@ export function writeLine({ leader, run, event }) {
 	const earlier = run.ops.filter((op) => op.call <= event);
 	return `put ${leader.id} a=${earlier.length + 1}`;
 }
-
-// Whether a node tried to campaign in this event. raft_hup() then writes to raft's logger.
-export const isCampaignTick = ({ k: kind, l: logged }) => kind === "tick" && logged?.length > 0;
 
 // The event that is overdue at this moment: { key, steps, node }, or null. empty has the empty
 // steps.

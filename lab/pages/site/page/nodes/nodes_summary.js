@@ -3,7 +3,8 @@
 import { inLanguage, say } from "../../../parts/words.js";
 import { describeSameTerm, summarize } from "../../../stage/summary.js";
 import { promiseOf } from "../../../viewer/describe.js";
-import { isCampaignTick, missingAt } from "./nodes_runs.js";
+import { missingAt } from "./nodes_runs.js";
+import { describeEffect, effectOf, startOf } from "./nodes_steps.js";
 import "./nodes_words.js";
 
 const BEFORE = 1500; // thousandths of a tick that are played before the interesting moment
@@ -11,70 +12,20 @@ const CHEER = 6000; // thousandths of a tick for which a passed step has the hea
 const LAST = 3000; // thousandths of a tick that are played before a failure
 const FINISHED = { student: false }; // keeps summarize() from looking for missing steps
 
-// ---- the moments at which the steps show
-
-// The first event for which matches(node's state after it, state before it, event) holds, or -1.
-function eventWhere(run, matches) {
-	return run.events.findIndex((event, e) => {
-		const before = run.previous[e];
-		return before && matches(run.after[e], before, event);
-	});
-}
-
-// The first event that sends a message of this type to another node, or undefined.
-function sending(run, type, since = 0) {
-	const isWanted = (m) => m.type === type && m.from !== m.to && m.sentEvent >= since;
-	return run.messages.find(isWanted)?.sentEvent;
-}
-
-function sendingAfterWrite(run, type) {
-	const [write] = run.ops;
-	return write ? sending(run, type, write.call) : undefined;
-}
-
-function timeout(run) {
-	return eventWhere(run, (_after, before, event) => {
-		const { e: elapsed, et: limit } = before;
-		return isCampaignTick(event) && elapsed + 1 >= limit;
-	});
-}
-
-// By step: the first event of a run that the step makes possible, or nothing.
-const EFFECTS = {
-	e1: (run) => eventWhere(run, ({ e }) => e > 0),
-	e2: timeout,
-	e3: timeout,
-	e4: (run) => sending(run, "MsgVote"),
-	e5: (run) => sending(run, "MsgVoteResp"),
-	e6: (run) => eventWhere(run, ({ role }) => role === "L"),
-	r1: (run) => run.ops[0]?.call,
-	r2: (run) => sendingAfterWrite(run, "MsgApp"),
-	r3: (run) => sendingAfterWrite(run, "MsgAppResp"),
-	r4: (run) => run.ops[0]?.ret,
-};
-
-// By step: the roles in which the headline about that node is still true.
-const ROLES = { e2: "FC", e3: "FC", e4: "C", e6: "L", r2: "L" };
-
-function effectOf(run, id) {
-	const event = EFFECTS[id]?.(run);
-	return event >= 0
-		? { id, event, time: run.times[event], node: run.ids[run.place[event]] }
-		: null;
-}
-
 // Where a playback begins (from), the one moment to show with reduced motion (still), and the
-// effect of the step that has just passed (cheer).
-export function cueOf({ update, fault, missing, empty }, run, passed) {
+// effect of the step that has just passed (cheer). passed is the id of one of the steps, or null.
+export function cueOf({ update, fault, missing, empty }, run, passed, steps = []) {
 	if (update.failure || fault) {
 		return { from: Math.max(0, update.now - LAST), still: update.now, cheer: null };
 	}
-	const cheer = effectOf(run, passed);
-	const isReplication = !passed || passed.startsWith("r");
-	const isWaking = passed === "e1" || empty.includes("Election Step2");
-	const first = isWaking ? null : (isReplication && effectOf(run, "r1")) || effectOf(run, "e2");
+	const step = steps.find(({ id }) => id === passed);
+	const cheer = step ? effectOf(run, step) : null;
+	const onlyTimersRun = steps.some(
+		({ effect, marker }) => effect === "timeout" && empty.includes(marker),
+	);
+	const start = onlyTimersRun ? 0 : startOf(run, step);
 	return {
-		from: Math.max(0, (first?.time ?? 0) - BEFORE),
+		from: Math.max(0, start - BEFORE),
 		still: cheer?.time ?? missing?.time ?? update.now,
 		cheer,
 	};
@@ -135,22 +86,15 @@ function describeFault({ run }, playback, { wrong }) {
 	});
 }
 
-// Until a follower has answered once, the leader sends it nothing between heartbeats.
-function describeCheer({ run }, { id, event, node }) {
-	const reason = id === "r2" && event !== run.ops[0].call ? "nodes-repeats" : `nodes-${id}-why`;
-	return {
-		tone: "passed",
-		title: say(`nodes-${id}`, node),
-		reason: say(reason),
-		isOutcome: true,
-	};
+function describeCheer({ run }, cheer) {
+	return { tone: "passed", ...describeEffect(run, cheer), isOutcome: true };
 }
 
 // Whether the passed step still has the headline.
 function isCheering({ time, nodes, run }, cheer) {
 	if (time < cheer.time || time >= cheer.time + CHEER) return false;
 	const { role } = nodes[run.placeOf.get(cheer.node)].view;
-	return (ROLES[cheer.id] ?? "FCL").includes(role);
+	return cheer.roles.includes(role);
 }
 
 // Chooses among steps that can have the same effect. A check knows more than a run does, so its
@@ -161,8 +105,8 @@ function likeliestCause(causes, empty, { wrong, passed, steps }) {
 	if (emptyCause) return emptyCause;
 	if (wrong) return wrong.marker;
 
-	const isPassed = (name) => passed.includes(steps.find(({ marker }) => marker === name).id);
-	return causes.find((name) => !isPassed(name)) ?? causes[0];
+	const open = steps.filter(({ id }) => !passed.includes(id)).map(({ marker }) => marker);
+	return causes.find((name) => open.includes(name)) ?? causes[0];
 }
 
 // Describes a run in which something is missing. The title says what is missing at this moment, or
