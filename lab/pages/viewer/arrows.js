@@ -6,7 +6,8 @@ import { drawMarker, lossPath, shapePath, strikePath } from "../parts/shapes.js"
 import { halfIn, isLow } from "./lanes.js";
 
 const MOST_MARKED = 400; // with more in view, only lines are drawn
-const FEW = 160;
+const FEW = 160; // with fewer in view, the markers are larger
+const ARROW_DASHES = { copy: [6, 4], onWay: [1.5, 4], plain: [] };
 
 export function messageHidden(app, m) {
 	return (
@@ -20,9 +21,8 @@ export function messageHidden(app, m) {
 export function arrowOf(app, i) {
 	const { axis, view, run } = app;
 	const m = run.messages[i];
-	return m.from === m.to
-		? null
-		: lineBetween(app, m, view.x(axis.begin[i]), view.x(axis.finish[i]));
+	if (m.from === m.to) return null;
+	return lineBetween(app, m, view.x(axis.begin[i]), view.x(axis.finish[i]));
 }
 
 // The line of a message that is sent at x1 and is due at x2.
@@ -35,96 +35,98 @@ export function lineBetween({ view, lanes }, m, x1, x2) {
 	switch (m.delivery) {
 		case LOST:
 			return [x1, y1, x2, lanes.y[m.to] - way * lanes.lane * 0.45]; // between two lanes
-		case CUT:
-			return [
-				x1,
-				y1,
-				x1 + Math.min(12, view.scale * 0.4),
-				y1 + way * Math.min(Math.abs(far) * 0.45, 30),
-			];
-		case ON_WAY:
-			return [x1, y1, Math.min(x1 + 60, Math.max(x2, x1 + 2)), y1 + far * 0.4];
+		case CUT: {
+			const width = Math.min(12, view.scale * 0.4);
+			const height = Math.min(Math.abs(far) * 0.45, 30);
+			return [x1, y1, x1 + width, y1 + way * height];
+		}
+		case ON_WAY: {
+			const end = Math.min(x1 + 60, Math.max(x2, x1 + 2));
+			return [x1, y1, end, y1 + far * 0.4];
+		}
 		default:
 			return [x1, y1, x2, y2];
 	}
 }
 
-// pixels, so that all signs look equally large
+// The pixels that are added to each sign's radius, so that all signs look equally large.
 const LOSS_LARGER = { [LOST]: 0, [CUT]: 1, [DOWN]: 0.5 };
-const lossOf = (c, delivery, [x1, y1, x2, y2], r) =>
-	lossPath(c, delivery, x2, y2, r + LOSS_LARGER[delivery], x2 - x1, y2 - y1);
-const dashOf = (m) => (m.copy ? [6, 4] : m.delivery === ON_WAY ? [1.5, 4] : []);
-const pointsOf = ([x1, y1, x2, y2]) => [
-	[x1, y1],
-	[x2, y2],
-];
 
-// Draws many messages: all lines of one colour at once, then the markers.
+function lossOf(c, delivery, [x1, y1, x2, y2], radius) {
+	lossPath(c, delivery, x2, y2, radius + LOSS_LARGER[delivery], x2 - x1, y2 - y1);
+}
+
+function arrowKind(m) {
+	if (m.copy) return "copy";
+	return m.delivery === ON_WAY ? "onWay" : "plain";
+}
+
+const dashOf = (m) => ARROW_DASHES[arrowKind(m)];
+const pointsOf = (line) => [line.slice(0, 2), line.slice(2)];
+
+function arrowEndRadius(lanes, count) {
+	if (isLow(lanes)) return 2;
+	return count < FEW ? 5 : 3.2;
+}
+
+// Draws many messages: all lines of one style at once, then the markers.
 export function drawArrows(pen, app, seen) {
-	const { run, colours } = app;
-	const alike = new Map();
-	const marks = seen.length < MOST_MARKED;
+	const { run, lanes, colours } = app;
+	const byStyle = new Map();
 	const ends = [];
 	for (const i of seen) {
 		const m = run.messages[i];
 		const line = arrowOf(app, i);
 		if (!line) continue;
-		const key = m.group * 4 + (m.copy ? 1 : m.delivery === ON_WAY ? 2 : 0);
-		if (!alike.has(key)) alike.set(key, { m, lines: [] });
-		alike.get(key).lines.push(line);
+		const key = `${m.group} ${arrowKind(m)}`;
+		if (!byStyle.has(key)) byStyle.set(key, { m, lines: [] });
+		byStyle.get(key).lines.push(line);
 		if (m.delivery === ARRIVED) ends.push({ m, x: line[2], y: line[3] });
 	}
-	for (const { m, lines } of alike.values()) {
-		const style = marks
-			? { dash: dashOf(m), width: isLow(app.lanes) ? 1 : 1.4, alpha: 0.85 }
-			: { alpha: 0.55 };
-		pen.path((c) => lines.forEach((line) => linePath(c, pointsOf(line))), {
-			...style,
-			stroke: colours.kinds[m.group],
-		});
+
+	const isDetailed = seen.length < MOST_MARKED;
+	const width = isLow(lanes) ? 1 : 1.4;
+	for (const { m, lines } of byStyle.values()) {
+		const style = isDetailed ? { dash: dashOf(m), width, alpha: 0.85 } : { alpha: 0.55 };
+		const trace = (c) => lines.forEach((line) => linePath(c, pointsOf(line)));
+		pen.path(trace, { ...style, stroke: colours.kinds[m.group] });
 	}
-	if (marks) drawEnds(pen, ends, isLow(app.lanes) ? 2 : seen.length < FEW ? 5 : 3.2);
+	if (isDetailed) drawEnds(pen, ends, arrowEndRadius(lanes, seen.length));
 }
 
-function drawEnds(pen, ends, r) {
-	GROUPS.forEach(({ shape }, group) => {
-		const own = ends.filter(({ m }) => m.group === group);
+// A request's marker is filled, an answer's is hollow, and a refusal's is struck through.
+function drawEnds(pen, ends, radius) {
+	for (const [group, { shape }] of GROUPS.entries()) {
 		const style = { stroke: pen.colours.kinds[group], width: 1.4 };
-		for (const [answer, fill] of [
-			[false, style.stroke],
-			[true, pen.colours.panel],
-		]) {
-			pen.path(
-				(c) =>
-					own.forEach(
-						({ m, x, y }) => m.answer === answer && shapePath(c, shape, x, y, r),
-					),
-				{ ...style, fill },
-			);
-		}
-		pen.path(
-			(c) => own.forEach(({ m, x, y }) => m.x.reject && strikePath(c, x, y, r * 1.6)),
-			style,
-		);
-	});
+		const drawShapes = (points, fill) => {
+			const trace = (c) => points.forEach(({ x, y }) => shapePath(c, shape, x, y, radius));
+			pen.path(trace, { ...style, fill });
+		};
+
+		const own = ends.filter(({ m }) => m.group === group);
+		const requests = own.filter(({ m }) => !m.answer);
+		const answers = own.filter(({ m }) => m.answer);
+		const refusals = own.filter(({ m }) => m.x.reject);
+		drawShapes(requests, style.stroke);
+		drawShapes(answers, pen.colours.panel);
+		pen.path((c) => refusals.forEach(({ x, y }) => strikePath(c, x, y, radius * 1.6)), style);
+	}
 }
 
-// The ends of messages that don't arrive. They lie above the bands, where they are easily
-// overlooked.
+// Draws the ends of messages that don't arrive. Call it after drawBands(), which would hide them.
 export function drawLosses(pen, app, seen) {
 	if (seen.length >= MOST_MARKED) return;
-	pen.path(
-		(c) => {
-			for (const i of seen) {
-				const { delivery } = app.run.messages[i];
-				const line = delivery !== ARRIVED && delivery !== ON_WAY && arrowOf(app, i);
-				if (line) {
-					lossOf(c, delivery, line, seen.length < FEW && !isLow(app.lanes) ? 4.5 : 3);
-				}
-			}
-		},
-		{ stroke: app.colours.bad, width: 2 },
-	);
+
+	const radius = seen.length < FEW && !isLow(app.lanes) ? 4.5 : 3;
+	const trace = (c) => {
+		for (const i of seen) {
+			const { delivery } = app.run.messages[i];
+			if (delivery === ARRIVED || delivery === ON_WAY) continue;
+			const line = arrowOf(app, i);
+			if (line) lossOf(c, delivery, line, radius);
+		}
+	};
+	pen.path(trace, { stroke: app.colours.bad, width: 2 });
 }
 
 // Draws one message along a line, with its end. The sizes are for its line, its marker, and its

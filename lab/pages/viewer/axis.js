@@ -5,24 +5,22 @@
 import { ON_WAY } from "../parts/kinds.js";
 import { lastAtMost } from "../parts/sorted.js";
 
-const QUIET = 0.3;
-const BLOCK = 64;
+const QUIET = 0.3; // the room of a tick that changes nothing; other events take 1
+const BLOCK = 64; // messages
 const ON_WAY_LENGTH = 2; // of a message that is still on its way when the run ends
 
 export class Axis {
 	// goesOn: the run has not ended, so a message on its way reaches as far as it is due.
 	constructor(run, mode, goesOn = false) {
-		Object.assign(this, {
-			run,
-			mode,
-			goesOn,
-			at: [],
-			filled: 0.5,
-			begin: [],
-			finish: [],
-			bends: new Map(),
-		});
-		// the span of each BLOCK messages, to find the visible ones without a full scan
+		this.run = run;
+		this.mode = mode;
+		this.goesOn = goesOn;
+		this.at = []; // the position of each event
+		this.filled = 0.5; // in mode "event", the room that the events take so far
+		this.begin = []; // where each message is sent
+		this.finish = []; // where each message ends
+		this.bends = new Map(); // for a delayed message: { at, share } when it was delayed
+		// The span of each block of messages, to find the visible ones without a full scan.
 		this.blocks = [];
 		this.grow([]);
 	}
@@ -38,6 +36,7 @@ export class Axis {
 			this.filled += step;
 		}
 		this.end = byTime ? Math.max(1, run.end / run.tick) : this.filled + 0.5;
+
 		for (let i = this.begin.length; i < run.messages.length; i++) this.place(i);
 		for (const i of changed) {
 			const finish = this.finish[i];
@@ -49,20 +48,26 @@ export class Axis {
 		}
 	}
 
+	positionOf(time, e) {
+		return this.mode === "time" ? time / this.run.tick : this.at[e];
+	}
+
+	finishOf(m, begin) {
+		if (m.delivery !== ON_WAY) return this.positionOf(m.arrived ?? m.sent, m.end) ?? begin;
+		if (this.goesOn) return Math.max(m.due / this.run.tick, begin);
+		return Math.min(this.end, begin + ON_WAY_LENGTH);
+	}
+
+	// Sets the positions of message i.
 	place(i) {
-		const { run } = this;
-		const m = run.messages[i];
-		const position = (time, e) => (this.mode === "time" ? time / run.tick : this.at[e]);
-		const begin = (this.begin[i] = position(m.sent, m.sentEvent) ?? 0);
-		const expected = this.goesOn
-			? Math.max(m.due / run.tick, begin)
-			: Math.min(this.end, begin + ON_WAY_LENGTH);
-		this.finish[i] =
-			m.delivery === ON_WAY ? expected : (position(m.arrived ?? m.sent, m.end) ?? begin);
-		const block = (this.blocks[Math.floor(i / BLOCK)] ??= {
-			begin: Infinity,
-			finish: -Infinity,
-		});
+		const m = this.run.messages[i];
+		const begin = this.positionOf(m.sent, m.sentEvent) ?? 0;
+		this.begin[i] = begin;
+		this.finish[i] = this.finishOf(m, begin);
+
+		const k = Math.floor(i / BLOCK);
+		this.blocks[k] ??= { begin: Infinity, finish: -Infinity };
+		const block = this.blocks[k];
 		block.begin = Math.min(block.begin, begin);
 		block.finish = Math.max(block.finish, this.finish[i]);
 	}
@@ -93,9 +98,9 @@ export class Axis {
 	// Returns the nearest event.
 	nearest(position) {
 		const i = Math.max(0, lastAtMost(this.at, position));
-		return i + 1 < this.run.count && this.at[i + 1] - position < position - this.at[i]
-			? i + 1
-			: i;
+		if (i + 1 >= this.run.count) return i;
+		const isNextCloser = this.at[i + 1] - position < position - this.at[i];
+		return isNextCloser ? i + 1 : i;
 	}
 
 	// Returns the position of event e, or the end of the run if e is after the last event.

@@ -7,10 +7,17 @@ import { halfIn } from "./lanes.js";
 
 const RANK = { "-": 0, F: 1, P: 2, C: 3, L: 4 };
 
-// Finds the lanes that are cut off from the largest group of nodes that can talk both ways.
+// Returns a function isCut(from, to) for these cut links.
+function cutLookup(links) {
+	const keys = new Set(links.map(([from, to]) => `${from} ${to}`));
+	return (from, to) => keys.has(`${from} ${to}`);
+}
+
+// Divides the nodes into groups that are connected in both directions. Returns each node's group,
+// each group's members, the largest group, and whether exactly the links between groups are cut.
 function groupsOf(run, links) {
 	const n = run.ids.length;
-	const cut = new Set(links.map(([a, b]) => a * 16 + b));
+	const isCut = cutLookup(links);
 	const group = new Array(n).fill(-1);
 	let groups = 0;
 	for (let start = 0; start < n; start++) {
@@ -20,7 +27,7 @@ function groupsOf(run, links) {
 		while (open.length) {
 			const a = open.pop();
 			for (let b = 0; b < n; b++) {
-				if (group[b] < 0 && !cut.has(a * 16 + b) && !cut.has(b * 16 + a)) {
+				if (group[b] < 0 && !isCut(a, b) && !isCut(b, a)) {
 					group[b] = groups;
 					open.push(b);
 				}
@@ -28,63 +35,65 @@ function groupsOf(run, links) {
 		}
 		groups++;
 	}
+
 	const members = Array.from({ length: groups }, (_, g) =>
 		run.ids.filter((_, i) => group[i] === g),
 	);
-	const largest = members.reduce((best, m, g) => (m.length > members[best].length ? g : best), 0);
-	const across = links.length;
-	const full = members.reduce((sum, m) => sum + m.length * (n - m.length), 0);
-	return { group, members, largest, clean: groups > 1 && across === full };
+	const sizes = members.map((ids) => ids.length);
+	const largest = sizes.indexOf(Math.max(...sizes));
+	const linksBetween = sizes.reduce((sum, size) => sum + size * (n - size), 0);
+	return { group, members, largest, isPartition: groups > 1 && links.length === linksBetween };
 }
 
+// Names the groups of a partition, or else the cut links.
 function cutText(run, links) {
-	const { members, clean } = groupsOf(run, links);
-	if (clean) return members.map((m) => m.join(" ")).join("  |  ");
-	const cut = new Set(links.map(([a, b]) => `${a} ${b}`));
-	const isBoth = ([a, b]) => cut.has(`${b} ${a}`);
-	return links
-		.filter((link) => !isBoth(link) || link[0] < link[1])
-		.map((link) => link.map((place) => run.ids[place]).join(isBoth(link) ? "–" : "→"))
-		.join("  ");
+	const { members, isPartition } = groupsOf(run, links);
+	if (isPartition) return members.map((ids) => ids.join(" ")).join("  |  ");
+
+	const isCut = cutLookup(links);
+	const texts = [];
+	for (const [from, to] of links) {
+		if (!isCut(to, from)) texts.push(`${run.ids[from]}→${run.ids[to]}`);
+		else if (from < to) texts.push(`${run.ids[from]}–${run.ids[to]}`);
+	}
+	return texts.join("  ");
+}
+
+// Hatches the lanes that are cut off from the largest group.
+function hatchCutLanes(pen, { run, lanes, colours }, cut, from, width) {
+	cut.groups ??= groupsOf(run, cut.links);
+	for (const [place, group] of cut.groups.group.entries()) {
+		if (group === cut.groups.largest) continue;
+		const top = lanes.y[place] - lanes.lane / 2 + 3;
+		pen.hatch(from, top, width, lanes.lane - 6, 9, colours["cut-ground"]);
+	}
+}
+
+function drawCutCaption(pen, { run, lanes, colours }, cut, from, width) {
+	cut.text ??= cutText(run, cut.links);
+	const text = `${say("cut")}:  ${cut.text}`;
+	const style = { fill: colours.cut, baseline: "alphabetic" };
+	pen.inside(
+		(c) => c.rect(from, lanes.cutTop, width, lanes.cutHeight),
+		() => pen.text(text, Math.max(0, from) + 7, lanes.cutTop + 12, style),
+	);
 }
 
 function drawCuts(pen, app, x) {
 	const { run, lanes, colours } = app;
 	const right = app.view.width;
 	const { cutTop: top, cutHeight: height } = lanes;
-	const fill = colours.cut;
 	for (const cut of run.cuts) {
 		const from = Math.max(-1, x(cut.from));
 		const to = Math.min(right + 1, x(cut.to));
-		const width = to - from;
 		if (to < 0 || from > right) continue;
+
+		const width = to - from;
 		pen.box(from, top, width, lanes.bottom - top, { fill: colours["cut-ground"] });
-		const { group, largest } = (cut.groups ??= groupsOf(run, cut.links));
-		group.forEach((g, i) => {
-			if (g !== largest && width > 3) {
-				pen.hatch(
-					from,
-					lanes.y[i] - lanes.lane / 2 + 3,
-					width,
-					lanes.lane - 6,
-					9,
-					colours["cut-ground"],
-				);
-			}
-		});
-		pen.box(from, top + height - 4, width, 2, { fill });
-		pen.box(from, top + 3, 1.5, height - 5, { fill });
-		const text = width > 40 && `${say("cut")}:  ${(cut.text ??= cutText(run, cut.links))}`;
-		if (text) {
-			pen.inside(
-				(c) => c.rect(from, top, width, height),
-				() =>
-					pen.text(text, Math.max(0, from) + 7, top + 12, {
-						fill,
-						baseline: "alphabetic",
-					}),
-			);
-		}
+		if (width > 3) hatchCutLanes(pen, app, cut, from, width);
+		pen.box(from, top + height - 4, width, 2, { fill: colours.cut });
+		pen.box(from, top + 3, 1.5, height - 5, { fill: colours.cut });
+		if (width > 40) drawCutCaption(pen, app, cut, from, width);
 	}
 }
 
@@ -109,11 +118,13 @@ export function drawGround(pen, app, x) {
 	});
 }
 
+// Calls see(band, left edge, right edge) for each visible band of a node.
 function eachBand(app, place, x, see) {
 	const bands = app.run.bands[place];
 	const right = app.view.width;
-	let k = Math.max(0, lastAtMost(bands, app.axis.nearest(app.view.left) - 1, "from"));
-	for (; k < bands.length; k++) {
+	const leftEvent = app.axis.nearest(app.view.left) - 1;
+	const first = Math.max(0, lastAtMost(bands, leftEvent, "from"));
+	for (let k = first; k < bands.length; k++) {
 		const from = x(bands[k].from);
 		const to = x(bands[k].to);
 		if (from > right) break;
@@ -121,6 +132,7 @@ function eachBand(app, place, x, see) {
 	}
 }
 
+// Writes the longest label that fits the band.
 function bandText(pen, { role, term }, from, to, y) {
 	const at = Math.max(from, 0) + 5;
 	const texts = [
@@ -150,14 +162,9 @@ export function drawBands(pen, app, x) {
 				column = Math.floor(from);
 				best = band.role;
 			}
-			drawBand(
-				pen,
-				band.role,
-				from,
-				lanes.y[i],
-				Math.max(1, to - from - (to - from > 6 ? 1 : 0)),
-				halfIn(lanes, band.role),
-			);
+			const gap = to - from > 6 ? 1 : 0;
+			const width = Math.max(1, to - from - gap);
+			drawBand(pen, band.role, from, lanes.y[i], width, halfIn(lanes, band.role));
 		});
 	});
 }
@@ -166,18 +173,13 @@ export function drawBands(pen, app, x) {
 export function drawTerms(pen, app, x) {
 	const { run, lanes, cursor } = app;
 	const at = x(cursor);
-	run.ids.forEach((_, i) =>
+	const ringRadius = run.failure?.event === cursor ? 14 : 6;
+	for (const i of run.ids.keys()) {
 		eachBand(app, i, x, (band, from, to) => {
 			if (to - from <= 14 || app.hidden.has(`role:${band.role}`)) return;
 			// A band that begins at the cursor has its text beside the cursor's ring.
-			const hidden = i === run.place[cursor] && Math.abs(at - Math.max(from, 0)) < 14;
-			bandText(
-				pen,
-				band,
-				hidden ? at + (run.failure?.event === cursor ? 14 : 6) : from,
-				to,
-				lanes.y[i],
-			);
-		}),
-	);
+			const isAtCursor = i === run.place[cursor] && Math.abs(at - Math.max(from, 0)) < 14;
+			bandText(pen, band, isAtCursor ? at + ringRadius : from, to, lanes.y[i]);
+		});
+	}
 }

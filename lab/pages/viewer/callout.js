@@ -5,19 +5,19 @@ import { say, inLanguage } from "../parts/words.js";
 import { brokeText } from "./describe.js";
 
 const WIDTH_OF_BOX = 262; // as in parts.css
+const CALLOUT_LEAST_TOP = 32; // pixels; the box stays below the time axis
 
 export class Callout {
 	constructor(app) {
 		this.app = app;
 		const { failure } = app.run;
-		this.element = el(
-			"div",
-			{ class: "callout", hidden: true, "aria-hidden": "true" },
-			failure && [
+		this.element = el("div", { class: "callout", hidden: true, "aria-hidden": "true" });
+		if (failure) {
+			this.element.append(
 				el("p", { class: "promise" }, inLanguage(failure.text)),
 				el("p", {}, el("b", {}, `${say("happened")}: `), brokeText(app.run)),
-			],
-		);
+			);
+		}
 	}
 
 	place() {
@@ -27,18 +27,21 @@ export class Callout {
 			element.hidden = true;
 			return;
 		}
+
 		const x = view.x(app.axis.of(run.failure.event));
 		const end = view.x(app.axis.end);
-		element.hidden =
-			app.cursor !== run.failure.event || x < 0 || x > view.width - WIDTH_OF_BOX - 20;
+		const fits = x >= 0 && x <= view.width - WIDTH_OF_BOX - 20;
+		element.hidden = app.cursor !== run.failure.event || !fits;
 		if (element.hidden) return;
+
 		const y = lanes.y[run.failure.places[0] ?? 0];
 		const height = element.offsetHeight;
 		// If the end of the run is near, the box goes after it, where it hides nothing.
 		const left = end + WIDTH_OF_BOX + 14 < view.width ? end + 8 : x + 22;
+		const top = Math.max(CALLOUT_LEAST_TOP, Math.min(y - 20, lanes.height - height - 8));
+		const tail = Math.min(height - 18, Math.max(6, y - top - 6));
 		element.style.left = `${lanes.gutter + left}px`;
-		const top = Math.min(Math.max(32, y - 20), Math.max(32, lanes.height - height - 8));
 		element.style.top = `${top}px`;
-		element.style.setProperty("--tail", `${Math.min(height - 18, Math.max(6, y - top - 6))}px`);
+		element.style.setProperty("--tail", `${tail}px`);
 	}
 }

@@ -11,9 +11,12 @@ import { say } from "../parts/words.js";
 
 // With more messages than that in view, they are counted instead (density.js).
 const MOST_ARROWS = 1000;
-// the words above a marked event
+const GRID_LEAST_PX = 96; // between two lines of the grid
+const SIGN_GAP_PX = 78; // no time is written this close to a sign
+// A sign is the label above a marked event.
 const SIGN_FONT = { weight: 600, align: "center", baseline: "alphabetic" };
 
+// Rounds up to 1, 2 or 5 times a power of ten.
 function niceStep(least) {
 	const power = 10 ** Math.floor(Math.log10(least));
 	return [1, 2, 5, 10].find((k) => k * power >= least) * power;
@@ -28,13 +31,16 @@ export function timeText(run, time, step = 0.01) {
 const signWidth = (pen, word) => pen.widthOf(say(word), SIGN_FONT) + 14;
 
 function drawSign(pen, word, middle, fill) {
-	pen.box(middle - signWidth(pen, word) / 2, 4, signWidth(pen, word), 18, { fill, corner: 4 });
+	const width = signWidth(pen, word);
+	pen.box(middle - width / 2, 4, width, 18, { fill, corner: 4 });
 	pen.text(say(word), middle, 17, { ...SIGN_FONT, fill: pen.colours.panel });
 }
 
 export class Diagram {
 	constructor(app, canvas, frame) {
-		Object.assign(this, { app, canvas, frame });
+		this.app = app;
+		this.canvas = canvas;
+		this.frame = frame;
 	}
 
 	// Called when the frame's size or the set of hidden items has changed.
@@ -43,11 +49,8 @@ export class Diagram {
 		const width = frame.clientWidth;
 		const height = frame.clientHeight;
 		app.lanes = new Lanes(app, width, height);
-		app.view.resize(
-			Math.max(50, width - app.lanes.gutter),
-			app.axis.at[app.cursor] ?? 0,
-			whole,
-		);
+		const viewWidth = Math.max(50, width - app.lanes.gutter);
+		app.view.resize(viewWidth, app.axis.at[app.cursor] ?? 0, whole);
 		this.canvas.style.height = `${app.lanes.height}px`;
 	}
 
@@ -55,12 +58,10 @@ export class Diagram {
 	// nodes at fault.
 	revealEvent(e) {
 		const { failure, place } = this.app.run;
-		for (const one of [
-			place[e],
-			...(failure?.event === e ? [...failure.places].reverse() : []),
-		]) {
-			this.revealLane(one);
-		}
+		this.revealLane(place[e]);
+		if (failure?.event !== e) return;
+		// The first node is revealed last, so it is visible even if the others don't fit.
+		for (const faulty of [...failure.places].reverse()) this.revealLane(faulty);
 	}
 
 	revealLane(place) {
@@ -105,35 +106,30 @@ export class Diagram {
 	drawGrid(pen) {
 		const { app } = this;
 		const { view, lanes, colours, axis, run } = app;
-		const step = niceStep(96 / view.scale);
+		const step = niceStep(GRID_LEAST_PX / view.scale);
 		const marked = [run.failure, run.left]
 			.filter(Boolean)
 			.map(({ event }) => view.x(axis.of(event)));
+		const style = { fill: colours.soft, align: "center", baseline: "alphabetic" };
+		const first = Math.max(0, Math.ceil(view.left / step));
+		const end = Math.min(view.right, axis.end);
+
 		let last = "";
-		for (
-			let k = Math.max(0, Math.ceil(view.left / step));
-			k * step <= Math.min(view.right, axis.end);
-			k++
-		) {
+		for (let k = first; k * step <= end; k++) {
 			const x = Math.round(view.x(k * step));
 			pen.box(x, AXIS_HEIGHT, 1, lanes.bottom - AXIS_HEIGHT, { fill: colours.grid });
-			const time =
-				axis.mode === "time"
-					? k * step * run.tick
-					: (run.times[axis.nearest(k * step)] ?? 0);
-			const text = timeText(run, time, axis.mode === "time" ? step : 0.1);
-			if (text !== last && marked.every((at) => Math.abs(x - at) > 78))
-			// leave room for the mark labels
-			{
-				pen.text(text, x, 17, {
-					fill: colours.soft,
-					align: "center",
-					baseline: "alphabetic",
-				});
-			}
+			const text = this.gridLabel(k * step, step);
+			const isClear = marked.every((at) => Math.abs(x - at) > SIGN_GAP_PX);
+			if (text !== last && isClear) pen.text(text, x, 17, style);
 			last = text;
 		}
 		pen.box(0, AXIS_HEIGHT - 1, view.width, 1, { fill: colours.rule });
+	}
+
+	gridLabel(position, step) {
+		const { axis, run } = this.app;
+		if (axis.mode === "time") return timeText(run, position * run.tick, step);
+		return timeText(run, run.times[axis.nearest(position)] ?? 0, 0.1);
 	}
 
 	drawMessages(pen) {
@@ -142,11 +138,13 @@ export class Diagram {
 		const inView = [];
 		axis.eachMessage(view.left, view.right, (i) => inView.push(i));
 		app.crowded = inView.length > MOST_ARROWS;
-		app.seen = app.crowded
-			? []
-			: inView.filter((i) => !messageHidden(app, app.run.messages[i]));
-		if (app.crowded) app.density.draw(pen, app);
-		else drawArrows(pen, app, app.seen);
+		if (app.crowded) {
+			app.seen = [];
+			app.density.draw(pen, app);
+		} else {
+			app.seen = inView.filter((i) => !messageHidden(app, app.run.messages[i]));
+			drawArrows(pen, app, app.seen);
+		}
 	}
 
 	// Draws the messages of the event at the cursor, and the message under the mouse.
@@ -163,11 +161,9 @@ export class Diagram {
 	drawFailureLine(pen, x) {
 		const { run, lanes, colours } = this.app;
 		if (!run.failure) return;
-		pen.box(x(run.failure.event) - 9, AXIS_HEIGHT, 18, lanes.bottom, {
-			fill: colours.bad,
-			alpha: 0.12,
-		});
-		pen.box(x(run.failure.event) - 1, AXIS_HEIGHT, 2, lanes.bottom, { fill: colours.bad });
+		const at = x(run.failure.event);
+		pen.box(at - 9, AXIS_HEIGHT, 18, lanes.bottom, { fill: colours.bad, alpha: 0.12 });
+		pen.box(at - 1, AXIS_HEIGHT, 2, lanes.bottom, { fill: colours.bad });
 	}
 
 	// Marks the first difference from the reference. Its label goes beside the failure's label, if
@@ -180,15 +176,14 @@ export class Diagram {
 		for (let y = AXIS_HEIGHT; y < lanes.bottom; y += 8) {
 			pen.box(at - 1, y, 2, 5, { fill: colours.accent });
 		}
+
 		const width = signWidth(pen, "left-path");
 		const distance = (width + signWidth(pen, "it-broke-here")) / 2;
 		const middle = Math.max(width / 2, Math.min(at, broke - distance - 4));
-		if (
-			at >= 0 &&
-			at <= view.width &&
-			middle + distance <= broke + 1 &&
-			Math.abs(at - middle) <= width
-		) {
+		const isVisible = at >= 0 && at <= view.width;
+		const fitsBeforeFailure = middle + distance <= broke + 1;
+		const isNearLine = Math.abs(at - middle) <= width;
+		if (isVisible && fitsBeforeFailure && isNearLine) {
 			drawSign(pen, "left-path", middle, colours.accent);
 		}
 	}
@@ -202,12 +197,8 @@ export class Diagram {
 			pen.circle(at, lanes.y[place], HALF.L + 5, { stroke: colours.bad, width: 2.5 });
 		}
 		if (at >= -width && at <= view.width + width) {
-			drawSign(
-				pen,
-				"it-broke-here",
-				Math.min(Math.max(at, width / 2), view.width - width / 2),
-				colours.bad,
-			);
+			const middle = Math.min(Math.max(at, width / 2), view.width - width / 2);
+			drawSign(pen, "it-broke-here", middle, colours.bad);
 		}
 	}
 
@@ -217,14 +208,12 @@ export class Diagram {
 		const fill = colours.accent;
 		if (!run.count) return;
 		pen.box(at - 0.75, AXIS_HEIGHT - 8, 1.5, lanes.bottom, { fill });
-		pen.line(
-			[
-				[at - 6, AXIS_HEIGHT - 9],
-				[at + 6, AXIS_HEIGHT - 9],
-				[at, AXIS_HEIGHT - 1],
-			],
-			{ fill },
-		);
+		const triangle = [
+			[at - 6, AXIS_HEIGHT - 9],
+			[at + 6, AXIS_HEIGHT - 9],
+			[at, AXIS_HEIGHT - 1],
+		];
+		pen.line(triangle, { fill });
 		pen.circle(at, lanes.y[run.place[cursor]], 6, {
 			fill: colours.panel,
 			stroke: fill,
@@ -237,13 +226,16 @@ export class Diagram {
 		const { narrow, gutter } = lanes;
 		const r = Math.min(narrow ? 12 : 14, Math.floor(lanes.lane / 2) - 2);
 		const x = narrow ? gutter / 2 : gutter - 26;
-		const label = (word, y, right = gutter - 10) =>
-			narrow || pen.text(say(word), right, y, { fill: colours.soft, align: "right" });
+		const label = (word, y, right = gutter - 10) => {
+			if (!narrow) pen.text(say(word), right, y, { fill: colours.soft, align: "right" });
+		};
+
 		label("time-in-ticks", 13);
 		if (lanes.cutHeight) label("network", lanes.cutTop + 9);
 		if (lanes.clientRows) {
 			label("clients", lanes.clientTop + (lanes.clientRows * lanes.clientRow) / 2 - 1);
 		}
+
 		run.ids.forEach((id, i) => {
 			const { role } = run.viewAt(i, cursor);
 			const y = lanes.y[i];

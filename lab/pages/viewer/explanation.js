@@ -7,6 +7,8 @@ import { say, inLanguage, languageName } from "../parts/words.js";
 import { brokeText, promiseOf } from "./describe.js";
 import { timeText } from "./diagram.js";
 
+const cardSign = (sign) => el("span", { class: "sign", "aria-hidden": "true" }, sign);
+
 // A button that goes to an event, as the key does.
 function jumpButton(app, event, id, word, key) {
 	const where = say("where", event, timeText(app.run, app.run.times[event] ?? 0));
@@ -30,28 +32,16 @@ function failureCard(app) {
 	const { run } = app;
 	const { failure } = run;
 	if (!failure) {
-		return el(
-			"section",
-			{ class: "card good" },
-			el(
-				"h2",
-				{},
-				el("span", { class: "sign", "aria-hidden": "true" }, "✓"),
-				say("no-failure"),
-			),
-		);
+		const heading = el("h2", {}, cardSign("✓"), say("no-failure"));
+		return el("section", { class: "card good" }, heading);
 	}
+
 	const { name, rest } = promiseOf(failure);
+	const jump = jumpButton(app, failure.event, "jump", "jump-failure", "f");
 	return el(
 		"section",
 		{ class: "card bad", "aria-labelledby": "broken" },
-		el(
-			"p",
-			{ class: "kicker" },
-			el("span", { class: "sign", "aria-hidden": "true" }, "✗"),
-			say("broken"),
-			jumpButton(app, failure.event, "jump", "jump-failure", "f"),
-		),
+		el("p", { class: "kicker" }, cardSign("✗"), say("broken"), jump),
 		el("h2", { id: "broken" }, name),
 		el(
 			"dl",
@@ -69,16 +59,16 @@ function leftCard(app) {
 	const { run } = app;
 	const { left } = run;
 	if (!left) return null;
+
+	const title = el("span", { id: "left-path" }, say("left-path"));
+	const jump = jumpButton(app, left.event, "jump-left", "jump-left", "p");
+	const steps = left.steps.map(({ name, line }) =>
+		el("p", {}, app.source.link(line, name) ?? name),
+	);
 	return el(
 		"section",
 		{ class: "card left-path", "aria-labelledby": "left-path" },
-		el(
-			"p",
-			{ class: "kicker" },
-			el("span", { class: "sign", "aria-hidden": "true" }, "↯"),
-			el("span", { id: "left-path" }, say("left-path")),
-			jumpButton(app, left.event, "jump-left", "jump-left", "p"),
-		),
+		el("p", { class: "kicker" }, cardSign("↯"), title, jump),
 		el(
 			"dl",
 			{},
@@ -87,111 +77,80 @@ function leftCard(app) {
 			el("dt", {}, say("yours")),
 			el("dd", { class: "violation" }, inLanguage(left.yours)),
 			el("dt", {}, say("mistake-in")),
-			el(
-				"dd",
-				{},
-				...left.steps.map(({ name, line }) =>
-					el("p", {}, app.source.link(line, name) ?? name),
-				),
-			),
+			el("dd", {}, steps),
 		),
+	);
+}
+
+function explanationItem(app, line, number) {
+	const { run } = app;
+	const time = run.times[line.event] ?? 0;
+	const title = say("tick-at", timeText(run, time));
+	const button = el(
+		"button",
+		{ type: "button", onclick: () => app.go(line.event, { near: true }), "data-line": number },
+		el("span", { class: "at-time", title }, timeText(run, time, 0.1)),
+		el("span", { class: "sentence" }, line.text),
+	);
+	return el("li", {}, button);
+}
+
+function explanationTitle(app) {
+	if (app.unexplained) return say("explanation-leaders");
+	return say(app.run.failure ? "explanation" : "explanation-good");
+}
+
+function replayCommand({ run, toast }) {
+	return el(
+		"div",
+		{ class: "command" },
+		el("code", { tabindex: "0" }, run.command),
+		copyButton(() => run.command, toast, { id: "copy-command" }),
 	);
 }
 
 export class Explanation {
 	constructor(app) {
 		this.app = app;
-		const { run } = app;
-		const lines = run.explanation[languageName()];
-		const about = inLanguage(run.about);
-		this.items = lines.map((line, i) =>
-			el(
-				"li",
-				{},
-				el(
-					"button",
-					{
-						type: "button",
-						onclick: () => app.go(line.event, { near: true }),
-						"data-line": i,
-					},
-					el(
-						"span",
-						{
-							class: "at-time",
-							title: say("tick-at", timeText(run, run.times[line.event] ?? 0)),
-						},
-						timeText(run, run.times[line.event] ?? 0, 0.1),
-					),
-					el("span", { class: "sentence" }, line.text),
-				),
-			),
-		);
-		this.lines = lines;
+		this.lines = app.run.explanation[languageName()];
+		this.items = this.lines.map((line, i) => explanationItem(app, line, i));
 		this.element = el(
 			"div",
 			{ class: "explanation-column" },
 			failureCard(app),
 			leftCard(app),
-			el(
-				"div",
-				{ class: "chapters" },
-				about &&
-					el(
-						"section",
-						{ class: "about" },
-						el("h2", {}, say("about")),
-						el("p", {}, about),
-					),
-				lines.length > 0 &&
-					el(
-						"section",
-						{ class: "explanation" },
-						el(
-							"h2",
-							{},
-							say(
-								app.unexplained
-									? "explanation-leaders"
-									: run.failure
-										? "explanation"
-										: "explanation-good",
-							),
-						),
-						el("ol", {}, ...this.items),
-					),
-				run.command &&
-					el(
-						"section",
-						{ class: "replay" },
-						el("h2", {}, say("replay")),
-						el(
-							"div",
-							{ class: "command" },
-							el("code", { tabindex: "0" }, run.command),
-							copyButton(() => run.command, app.toast, { id: "copy-command" }),
-						),
-					),
-			),
+			this.chapters(),
 		);
+	}
+
+	chapters() {
+		const { app, items } = this;
+		const chapters = el("div", { class: "chapters" });
+		const add = (name, title, content) => {
+			chapters.append(el("section", { class: name }, el("h2", {}, title), content));
+		};
+
+		const about = inLanguage(app.run.about);
+		if (about) add("about", say("about"), el("p", {}, about));
+		if (items.length) add("explanation", explanationTitle(app), el("ol", {}, items));
+		if (app.run.command) add("replay", say("replay"), replayCommand(app));
+		return chapters;
 	}
 
 	// Marks the explanation's last line at or before the cursor. When that line changes, it is
 	// scrolled into view.
 	update() {
 		const now = this.lines.findLastIndex((line) => line.event <= this.app.cursor);
+		const hasFailed = Boolean(this.app.run.failure);
 		this.items.forEach((item, i) => {
 			item.classList.toggle("now", i === now);
 			item.classList.toggle("exactly", this.lines[i].event === this.app.cursor);
-			item.classList.toggle(
-				"last",
-				i === this.items.length - 1 && Boolean(this.app.run.failure),
-			);
+			item.classList.toggle("last", hasFailed && i === this.items.length - 1);
 			item.firstChild.toggleAttribute("aria-current", i === now);
 		});
-		if (this.current !== undefined && this.current !== now && now >= 0) {
-			this.reveal(this.items[now]);
-		}
+
+		const hasMoved = this.current !== undefined && this.current !== now;
+		if (hasMoved && now >= 0) this.reveal(this.items[now]);
 		this.current = now;
 	}
 

@@ -13,9 +13,9 @@ export function readHash() {
 	return found;
 }
 
-function hashOf(app) {
+function hashOf({ cursor, view, axis }) {
 	const short = (value) => String(Number(value.toPrecision(6)));
-	return `#e=${app.cursor}&z=${short(app.view.scale)}&p=${short(app.view.left)}&a=${app.axis.mode}`;
+	return `#e=${cursor}&z=${short(view.scale)}&p=${short(view.left)}&a=${axis.mode}`;
 }
 
 export function writeHash(app) {

@@ -66,25 +66,25 @@ const READING = [
 
 export class Help {
 	constructor() {
+		const header = el(
+			"header",
+			{},
+			el("h2", { id: "help-title" }, say("help")),
+			closeButton(() => this.element.close(), `${say("close")} (Esc)`),
+		);
+		const reading = READING.map((text) => el("li", {}, inLanguage(text)));
+		const body = el(
+			"div",
+			{ class: "help-body", tabindex: "0", "data-own-keys": true },
+			el("ul", { class: "reading" }, reading),
+			keyList(KEYS),
+		);
+
 		this.element = el(
 			"dialog",
 			{ class: "help", "aria-labelledby": "help-title" },
-			el(
-				"header",
-				{},
-				el("h2", { id: "help-title" }, say("help")),
-				closeButton(() => this.element.close(), `${say("close")} (Esc)`),
-			),
-			el(
-				"div",
-				{ class: "help-body", tabindex: "0", "data-own-keys": true },
-				el(
-					"ul",
-					{ class: "reading" },
-					...READING.map((text) => el("li", {}, inLanguage(text))),
-				),
-				keyList(KEYS),
-			),
+			header,
+			body,
 		);
 		this.element.addEventListener("click", (event) => {
 			if (event.target === this.element) this.element.close();

@@ -22,14 +22,17 @@ export class Lanes {
 		this.width = width;
 		this.narrow = width < 640;
 		this.gutter = this.narrow ? 34 : 92;
+
 		let y = AXIS_HEIGHT;
 		this.cutTop = y;
-		if (run.cuts.length) y += CUT_HEIGHT;
 		this.cutHeight = run.cuts.length ? CUT_HEIGHT : 0;
+		y += this.cutHeight;
+
 		this.clientTop = y + 2;
 		this.clientRow = CLIENT_ROW;
 		this.clientRows = app.hidden.has("mark:client") ? 0 : app.clients.rows;
 		if (this.clientRows) y += this.clientRows * CLIENT_ROW + GAP;
+
 		const n = Math.max(1, run.ids.length);
 		const least = this.narrow || n > 6 ? LANE_LEAST_MANY : LANE_LEAST;
 		this.top = y;
@@ -50,39 +53,51 @@ export class Lanes {
 // There are at most `most` rows.
 export class Clients {
 	constructor(run, axis, most = run.ids.length > 5 ? 2 : 3) {
-		const ends = [];
 		this.begin = Float64Array.from(run.ops, (op) => axis.of(op.call));
 		this.finish = Float64Array.from(run.ops, (op, i) =>
 			op.ret < 0 ? this.begin[i] : axis.of(op.ret),
 		);
-		this.squeezed = new Set(); // the operations for which no row is left
-		this.row = run.ops.map((_, i) => {
-			let row = ends.findIndex((end) => end < this.begin[i] - 0.2);
-			if (row < 0) row = ends.length < most ? ends.length : -1;
-			if (row < 0) {
-				this.squeezed.add(i);
-				return most - 1;
-			}
-			ends[row] = Math.max(ends[row] ?? 0, this.finish[i]) + 0.6;
-			return row;
-		});
-		this.rows = ends.length;
-		// The start of the next operation in each row.
-		const next = new Array(this.rows).fill(Infinity);
-		this.next = new Float64Array(run.ops.length);
-		for (let i = run.ops.length - 1; i >= 0; i--) {
-			this.next[i] = next[this.row[i]];
-			next[this.row[i]] = this.begin[i];
+		this.longest = 0;
+		for (const i of run.ops.keys()) {
+			this.longest = Math.max(this.longest, this.finish[i] - this.begin[i]);
 		}
-		this.longest = run.ops.reduce(
-			(most, _, i) => Math.max(most, this.finish[i] - this.begin[i]),
-			0,
-		);
+		this.assignRows(most);
+		this.findNext();
 	}
 
+	assignRows(most) {
+		const ends = []; // where each row becomes free
+		this.row = []; // of each operation
+		this.squeezed = new Set(); // the operations for which no row is left
+		for (const [i, begin] of this.begin.entries()) {
+			const free = ends.findIndex((end) => end < begin - 0.2);
+			const row = free < 0 ? ends.length : free;
+			if (row < most) {
+				this.row.push(row);
+				ends[row] = Math.max(ends[row] ?? 0, this.finish[i]) + 0.6;
+			} else {
+				this.row.push(most - 1);
+				this.squeezed.add(i);
+			}
+		}
+		this.rows = ends.length;
+	}
+
+	// Finds for each operation where the next operation in its row begins.
+	findNext() {
+		const nextInRow = new Array(this.rows).fill(Infinity);
+		this.next = new Float64Array(this.row.length);
+		for (let i = this.row.length - 1; i >= 0; i--) {
+			this.next[i] = nextInRow[this.row[i]];
+			nextInRow[this.row[i]] = this.begin[i];
+		}
+	}
+
+	// Calls see(number) for each operation that may be visible between low and high.
 	each(low, high, see) {
-		const stop = lastAtMost(this.begin, high) + 1;
-		for (let i = Math.max(0, lastAtMost(this.begin, low - this.longest - 2)); i < stop; i++) {
+		const first = Math.max(0, lastAtMost(this.begin, low - this.longest - 2));
+		const last = lastAtMost(this.begin, high);
+		for (let i = first; i <= last; i++) {
 			see(i);
 		}
 	}

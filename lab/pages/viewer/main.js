@@ -20,7 +20,8 @@ function complain(root, reason) {
 const root = el("div", { class: "page" });
 document.body.append(root);
 try {
-	const app = new App(new Run(JSON.parse(document.getElementById("run").textContent)), root);
+	const json = JSON.parse(document.getElementById("run").textContent);
+	const app = new App(new Run(json), root);
 	app.build();
 	app.begin();
 } catch (error) {

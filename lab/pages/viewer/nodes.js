@@ -8,16 +8,22 @@ import { TERM_COLOURS } from "../parts/kinds.js";
 
 const CELL = 40; // pixels, as in parts.css
 const BESIDE = 76; // pixels for the labels in front of the cells, and padding
+const FACTS_WIDTH_GUESS = 480; // pixels, until the table has been laid out
+const FEWEST_CELLS = 6;
+const MOST_CELLS = 60;
 const FACTS = ["term", "vote", "lead", "commit", "applied"];
 
-function member(view, id) {
+function isConfMember(view, id) {
 	return ["v", "o", "l", "ln"].some((part) => view.conf[part].includes(id));
 }
 
-function clock(view, id) {
-	if (view.role === "-" || !member(view, id) || view.role === "L" || !view.et) {
+// The table cell with a node's election timer.
+function timerCell(view, id) {
+	const canCampaign = view.role !== "-" && view.role !== "L" && isConfMember(view, id);
+	if (!canCampaign || !view.et) {
 		return el("td", { class: "clock" }, el("span", { class: "none" }, "–"));
 	}
+
 	const bar = el("span", { class: "fill" });
 	const share = Math.min(1, view.e / view.et);
 	bar.style.width = `${Math.round(share * 100)}%`;
@@ -30,35 +36,28 @@ function clock(view, id) {
 }
 
 function stateOf(view, index) {
-	const words = [
-		say(
-			index <= view.applied
-				? "key-applied"
-				: index <= view.commit
-					? "key-committed"
-					: "key-uncommitted",
-		),
-	];
+	const words = [];
+	if (index <= view.applied) words.push(say("key-applied"));
+	else if (index <= view.commit) words.push(say("key-committed"));
+	else words.push(say("key-uncommitted"));
+
 	if (index > view.stable) words.push(say("key-unstable"));
 	return words.join(", ");
 }
 
 function cellOf(view, index, cell, fresh) {
 	const [term, label] = cell;
-	const names = [
-		"cell",
-		`term-${((term % TERM_COLOURS) + TERM_COLOURS) % TERM_COLOURS}`,
-		index <= view.commit && "committed",
-		index <= view.applied && "applied",
-		index > view.stable && "unstable",
-		fresh && "fresh",
-	];
+	const colour = ((term % TERM_COLOURS) + TERM_COLOURS) % TERM_COLOURS; // never negative
+	const classes = ["cell", `term-${colour}`];
+	if (index <= view.commit) classes.push("committed");
+	if (index <= view.applied) classes.push("applied");
+	if (index > view.stable) classes.push("unstable");
+	if (fresh) classes.push("fresh");
+
+	const title = say("cell", index, term, stateOf(view, index), label || say("cell-empty"));
 	return el(
 		"span",
-		{
-			class: names.filter(Boolean).join(" "),
-			title: say("cell", index, term, stateOf(view, index), label || say("cell-empty")),
-		},
+		{ class: classes.join(" "), title },
 		el("span", { class: "cell-term" }, String(term)),
 		el("span", { class: "cell-label" }, label || "·"),
 	);
@@ -115,117 +114,115 @@ export class Nodes {
 		const facts = [...this.head.children]
 			.slice(0, -1)
 			.reduce((sum, column) => sum + column.offsetWidth, 0);
-		const before = (this.head.firstChild ? facts : 480) + BESIDE;
-		const capacity = Math.max(6, Math.floor((this.scroll.clientWidth - before) / CELL));
-		return { high: last, low: Math.max(first, last - Math.min(60, capacity) + 1) };
+		const before = (this.head.firstChild ? facts : FACTS_WIDTH_GUESS) + BESIDE;
+		const fitting = Math.floor((this.scroll.clientWidth - before) / CELL);
+		const count = Math.min(MOST_CELLS, Math.max(FEWEST_CELLS, fitting));
+		return { high: last, low: Math.max(first, last - count + 1) };
 	}
 
 	update() {
-		const { app } = this;
-		const { run, cursor } = app;
-		const views = run.ids.map((_, i) => run.viewAt(i, cursor));
+		const { run, cursor } = this.app;
+		const views = run.ids.map((_, place) => run.viewAt(place, cursor));
 		if (!views.length) return;
-		const { low, high } = this.window(views);
-		const change = run.events[cursor]?.s?.log;
-		const indexes = Array.from({ length: Math.max(0, high - low + 1) }, (_, k) => low + k);
-		const columns = ["node", ...FACTS, "clock"].map((name) =>
+
+		const range = this.window(views);
+		this.head.replaceChildren(...this.headings(range));
+		this.body.replaceChildren(...views.map((view, place) => this.row(place, view, range)));
+	}
+
+	headings({ low, high }) {
+		const facts = ["node", ...FACTS, "clock"].map((name) =>
 			el("th", { scope: "col", class: `col-${name}` }, say(`col-${name}`)),
 		);
-		this.head.replaceChildren(
-			...columns,
-			el(
-				"th",
-				{ scope: "col", class: "log" },
-				el(
-					"span",
-					{ class: "cells" },
-					el("span", { class: "cell-before" }, say("col-log")),
-					...indexes.map((i) => el("span", { class: "index" }, String(i))),
-				),
-			),
-		);
-		this.body.replaceChildren(
-			...run.ids.map((id, place) => {
-				const fresh = place === run.place[cursor] && change ? change.from : Infinity;
-				return this.row(id, place, views[place], low, indexes, fresh);
-			}),
+
+		const indexes = el("span", { class: "cells" });
+		indexes.append(el("span", { class: "cell-before" }, say("col-log")));
+		for (let index = low; index <= high; index++) {
+			indexes.append(el("span", { class: "index" }, String(index)));
+		}
+		return [...facts, el("th", { scope: "col", class: "log" }, indexes)];
+	}
+
+	// Whether the event at the cursor happens at this node.
+	hasEvent(place) {
+		return place === this.app.run.place[this.app.cursor];
+	}
+
+	row(place, view, range) {
+		const { run, chosen } = this.app;
+		let classes = "";
+		if (this.hasEvent(place)) classes += "here ";
+		if (place === chosen) classes += "chosen ";
+		if (view.role === "-") classes += "is-down";
+
+		return el(
+			"tr",
+			{ class: classes },
+			el("th", { scope: "row", title: confText(view.conf) }, this.nameButton(place, view)),
+			FACTS.map((name) => this.fact(place, view, name)),
+			timerCell(view, run.ids[place]),
+			el("td", { class: "log" }, this.log(place, view, range)),
 		);
 	}
 
-	row(id, place, view, low, indexes, fresh) {
+	nameButton(place, view) {
 		const { app } = this;
-		const { run, cursor } = app;
-		const down = view.role === "-";
-		const old = place === run.place[cursor] ? run.previous[cursor] : view;
-		const cells = run.cellsAt(place, cursor, low, indexes[indexes.length - 1] ?? 0);
-		const hasEarlier = view.first < low;
-		const before = el(
-			"span",
-			{ class: "cell-before", title: hasEarlier && say("earlier") },
-			hasEarlier && "…",
-		);
-		const compact = indexes.filter((i) => i < view.first);
-		const log = el(
-			"span",
-			{ class: "cells" },
-			before,
-			...compact.map((i, k) =>
-				el(
-					"span",
-					{ class: "cell compacted", title: say("compacted-title", view.first - 1) },
-					k === compact.length - 1 ? String(i) : "",
-				),
-			),
-			...indexes
-				.filter((i) => i >= view.first)
-				.map((i) =>
-					cells.has(i)
-						? cellOf(view, i, cells.get(i), i >= fresh)
-						: el("span", { class: "cell none" }),
-				),
-		);
-		const facts = FACTS.map((name) => {
-			const value = name === "vote" || name === "lead" ? view[name] || "–" : view[name];
-			return el(
-				"td",
-				{
-					"data-label": say(`col-${name}`),
-					class: `fact ${name}${!down && view[name] !== old[name] && run.events[cursor].k !== "start" ? " changed" : ""}`,
-				},
-				String(value),
-			);
-		});
-		return el(
-			"tr",
-			{
-				class: `${place === run.place[cursor] ? "here " : ""}${place === app.chosen ? "chosen " : ""}${down ? "is-down" : ""}`,
-			},
-			el(
-				"th",
-				{ scope: "row", title: confText(view.conf) },
-				el(
-					"button",
-					{
-						type: "button",
-						class: "node-name",
-						"aria-pressed": String(place === app.chosen),
-						onclick: () => app.choose(place),
-					},
-					el("span", { class: `badge role-${down ? "down" : view.role}` }, String(id)),
-					el(
-						"span",
-						{ class: "role-name" },
-						say(`role-${view.role}`),
-						view.learner && el("small", {}, say("learner")),
-						!member(view, id) && el("small", {}, say("outside")),
-						view.conf.o.length > 0 &&
-							el("small", { class: "conf" }, confText(view.conf)),
-					),
-				),
-			),
-			...facts,
-			clock(view, id),
-			el("td", { class: "log" }, log),
-		);
+		const id = app.run.ids[place];
+		const role = view.role === "-" ? "down" : view.role;
+		const badge = el("span", { class: `badge role-${role}` }, String(id));
+
+		const name = el("span", { class: "role-name" }, say(`role-${view.role}`));
+		if (view.learner) name.append(el("small", {}, say("learner")));
+		if (!isConfMember(view, id)) name.append(el("small", {}, say("outside")));
+		if (view.conf.o.length) name.append(el("small", { class: "conf" }, confText(view.conf)));
+
+		const props = {
+			type: "button",
+			class: "node-name",
+			"aria-pressed": String(place === app.chosen),
+			onclick: () => app.choose(place),
+		};
+		return el("button", props, badge, name);
+	}
+
+	fact(place, view, name) {
+		const { run, cursor } = this.app;
+		const isNodeId = name === "vote" || name === "lead";
+		const text = isNodeId && !view[name] ? "–" : String(view[name]);
+		const cell = el("td", { "data-label": say(`col-${name}`), class: `fact ${name}` }, text);
+
+		const hasChanged = this.hasEvent(place) && view[name] !== run.previous[cursor][name];
+		if (hasChanged && view.role !== "-" && run.events[cursor].k !== "start") {
+			cell.classList.add("changed");
+		}
+		return cell;
+	}
+
+	log(place, view, { low, high }) {
+		const { run, cursor } = this.app;
+		const cells = run.cellsAt(place, cursor, low, high);
+		const change = run.events[cursor]?.s?.log;
+		const firstFresh = this.hasEvent(place) && change ? change.from : Infinity;
+		const lastCompacted = Math.min(high, view.first - 1);
+
+		const before = el("span", { class: "cell-before" });
+		if (view.first < low) {
+			before.title = say("earlier");
+			before.append("…");
+		}
+
+		const log = el("span", { class: "cells" }, before);
+		for (let index = low; index <= high; index++) {
+			if (index < view.first) {
+				const title = say("compacted-title", view.first - 1);
+				const label = index === lastCompacted ? String(index) : "";
+				log.append(el("span", { class: "cell compacted", title }, label));
+			} else if (cells.has(index)) {
+				log.append(cellOf(view, index, cells.get(index), index >= firstFresh));
+			} else {
+				log.append(el("span", { class: "cell none" }));
+			}
+		}
+		return log;
 	}
 }

@@ -6,7 +6,10 @@ import { eventText, changeTexts, messageText, shortText, brokeText } from "./des
 import { timeText } from "./diagram.js";
 import { GROUPS } from "../parts/kinds.js";
 
-const AROUND = 7;
+const AROUND = 7; // events that are listed on each side of the cursor
+const FARTHEST_NEARBY = 3000; // the search for them ends after this many events
+
+const lineSign = (sign) => el("span", { "aria-hidden": "true" }, `${sign} `);
 
 export class Now {
 	constructor(app) {
@@ -22,171 +25,126 @@ export class Now {
 	}
 
 	update() {
-		const { app } = this;
-		const { run, cursor } = app;
+		const { run, cursor } = this.app;
 		if (!run.count) {
 			this.box.replaceChildren(el("p", {}, say("nothing")));
 			return;
 		}
-		const event = run.events[cursor];
-		const changes = changeTexts(run, cursor);
-		const handler = app.source.handlerOf(cursor);
-		const broke = run.failure?.event === cursor;
-		const left = run.left?.event === cursor;
+
+		const when = say("where", cursor, timeText(run, run.times[cursor]));
 		this.box.replaceChildren(
-			el(
-				"p",
-				{ class: "kicker" },
-				say("now"),
-				el(
-					"span",
-					{ class: "when" },
-					say("where", cursor, timeText(run, run.times[cursor])),
-				),
-			),
+			el("p", { class: "kicker" }, say("now"), el("span", { class: "when" }, when)),
 			el("h2", {}, eventText(run, cursor)),
-			...(broke
-				? [
-						el(
-							"p",
-							{ class: "broke" },
-							el("span", { "aria-hidden": "true" }, "✗ "),
-							brokeText(run),
-						),
-					]
-				: []),
-			...(left
-				? [
-						el(
-							"p",
-							{ class: "left-here" },
-							el("span", { "aria-hidden": "true" }, "↯ "),
-							`${say("left-path")}: `,
-							...run.left.steps.map(
-								({ name, line }) => app.source.link(line, name) ?? name,
-							),
-						),
-					]
-				: []),
-			...(changes.length
-				? [
-						el(
-							"ul",
-							{ class: "changes", "aria-label": say("changes") },
-							...changes.map((text) => el("li", {}, text)),
-						),
-					]
-				: []),
-			...this.logLines(event),
-			...this.sends(),
-			...(handler
-				? [
-						el(
-							"p",
-							{ class: "handler" },
-							`${say("handled-in")} `,
-							app.source.link(handler[1], handler[0]),
-						),
-					]
-				: []),
 		);
-		this.updateList();
+		this.addFailure();
+		this.addFirstDifference();
+		this.addChanges();
+		this.addLogLines();
+		this.addSentMessages();
+		this.addHandler();
+
+		const events = [...this.nearby(-1).reverse(), cursor, ...this.nearby(1)];
+		this.list.replaceChildren(...events.map((e) => this.eventItem(e)));
 	}
 
-	logLines(event) {
-		const { app } = this;
-		const lines = Array.isArray(event.l) ? event.l : [];
-		if (!lines.length) return [];
-		const place = (line) =>
-			`${(app.run.source?.path ?? "raft.c").split("/").pop().slice(0, 30)}:${line}`;
-		return [
-			el(
-				"ul",
-				{ class: "log-lines", "aria-label": say("log-lines") },
-				...lines.map(([line, text, note]) =>
-					el(
-						"li",
-						{ class: note ? "note" : "" },
-						note ? el("span", { class: "tag" }, say("note")) : null,
-						el("span", { class: "words", dir: "auto" }, String(text)),
-						line > 0 ? app.source.link(line, place(line)) : null,
-					),
-				),
-			),
-		];
+	addFailure() {
+		const { run, cursor } = this.app;
+		if (run.failure?.event !== cursor) return;
+		this.box.append(el("p", { class: "broke" }, lineSign("✗"), brokeText(run)));
 	}
 
-	sends() {
-		const { app } = this;
-		const sent = app.run.sentBy.get(app.cursor) ?? [];
-		if (!sent.length) return [];
-		return [
-			el("h3", {}, say("sends")),
-			el(
-				"ul",
-				{ class: "sends" },
-				...sent.map((i) => {
-					const m = app.run.messages[i];
-					const go = () => app.go(m.end >= 0 ? m.end : m.sentEvent);
-					return el(
-						"li",
-						{},
-						el(
-							"button",
-							{ type: "button", onclick: go },
-							el("span", {
-								class: `dot kind-${GROUPS[m.group].id}`,
-								"aria-hidden": "true",
-							}),
-							messageText(app.run, m),
-						),
-					);
-				}),
-			),
-		];
+	addFirstDifference() {
+		const { run, cursor, source } = this.app;
+		if (run.left?.event !== cursor) return;
+
+		const title = `${say("left-path")}: `;
+		const steps = run.left.steps.map(({ name, line }) => source.link(line, name) ?? name);
+		this.box.append(el("p", { class: "left-here" }, lineSign("↯"), title, steps));
 	}
 
-	// Quiet ticks are left out, except the one at the cursor.
-	updateList() {
+	addChanges() {
+		const { run, cursor } = this.app;
+		const items = changeTexts(run, cursor).map((text) => el("li", {}, text));
+		if (!items.length) return;
+		this.box.append(el("ul", { class: "changes", "aria-label": say("changes") }, items));
+	}
+
+	addLogLines() {
+		const { run, cursor } = this.app;
+		const lines = run.events[cursor].l;
+		if (!Array.isArray(lines) || !lines.length) return;
+
+		const items = lines.map((line) => this.logItem(line));
+		this.box.append(el("ul", { class: "log-lines", "aria-label": say("log-lines") }, items));
+	}
+
+	logItem([line, text, isNote]) {
+		const { run, source } = this.app;
+		const item = el("li", { class: isNote ? "note" : "" });
+		if (isNote) item.append(el("span", { class: "tag" }, say("note")));
+		item.append(el("span", { class: "words", dir: "auto" }, String(text)));
+		if (line > 0) {
+			const path = run.source?.path ?? "raft.c";
+			const file = path.split("/").pop().slice(0, 30);
+			item.append(source.link(line, `${file}:${line}`));
+		}
+		return item;
+	}
+
+	addSentMessages() {
+		const { run, cursor } = this.app;
+		const sent = run.sentBy.get(cursor) ?? [];
+		if (!sent.length) return;
+
+		const items = sent.map((i) => this.messageItem(run.messages[i]));
+		this.box.append(el("h3", {}, say("sends")), el("ul", { class: "sends" }, items));
+	}
+
+	messageItem(m) {
 		const { app } = this;
-		const { run, cursor } = app;
-		const walk = (way) => {
-			const found = [];
-			for (
-				let e = cursor + way;
-				e >= 0 && e < run.count && found.length < AROUND && Math.abs(e - cursor) < 3000;
-				e += way
-			) {
-				if (!run.quiet[e]) found.push(e);
-			}
-			return found;
-		};
-		const events = [...walk(-1).reverse(), cursor, ...walk(1)];
-		this.list.replaceChildren(
-			...events.map((e) =>
-				el(
-					"li",
-					{ class: e === cursor ? "now" : "" },
-					el(
-						"button",
-						{
-							type: "button",
-							onclick: () => app.go(e),
-							"aria-current": e === cursor ? "true" : null,
-							tabindex: e === cursor ? "0" : "-1",
-						},
-						el("span", { class: "at-time" }, timeText(run, run.times[e])),
-						el(
-							"span",
-							{
-								class: `who role-${run.after[e].role === "-" ? "down" : run.after[e].role}`,
-							},
-							String(run.ids[run.place[e]]),
-						),
-						el("span", { class: "sentence" }, shortText(run, e)),
-					),
-				),
-			),
+		const onclick = () => app.go(m.end >= 0 ? m.end : m.sentEvent);
+		const dot = el("span", { class: `dot kind-${GROUPS[m.group].id}`, "aria-hidden": "true" });
+		const button = el("button", { type: "button", onclick }, dot, messageText(app.run, m));
+		return el("li", {}, button);
+	}
+
+	addHandler() {
+		const { source, cursor } = this.app;
+		const handler = source.handlerOf(cursor);
+		if (!handler) return;
+
+		const link = source.link(handler.line, handler.name);
+		this.box.append(el("p", { class: "handler" }, `${say("handled-in")} `, link));
+	}
+
+	// The events after the cursor (way is 1) or before it (-1), without quiet ticks.
+	nearby(way) {
+		const { run, cursor } = this.app;
+		const found = [];
+		for (let distance = 1; distance < FARTHEST_NEARBY && found.length < AROUND; distance++) {
+			const e = cursor + way * distance;
+			if (e < 0 || e >= run.count) break;
+			if (!run.quiet[e]) found.push(e);
+		}
+		return found;
+	}
+
+	eventItem(e) {
+		const { run, cursor } = this.app;
+		const isCurrent = e === cursor;
+		const role = run.after[e].role === "-" ? "down" : run.after[e].role;
+		const button = el(
+			"button",
+			{
+				type: "button",
+				onclick: () => this.app.go(e),
+				"aria-current": isCurrent ? "true" : null,
+				tabindex: isCurrent ? "0" : "-1",
+			},
+			el("span", { class: "at-time" }, timeText(run, run.times[e])),
+			el("span", { class: `who role-${role}` }, String(run.ids[run.place[e]])),
+			el("span", { class: "sentence" }, shortText(run, e)),
 		);
+		return el("li", { class: isCurrent ? "now" : "" }, button);
 	}
 }

@@ -10,7 +10,7 @@ import { say } from "../parts/words.js";
 
 const STEPS = 10000;
 const STRIP_HEIGHT = 34;
-// of a lane, by role; later roles lie on top
+// The thickness of each role's band, as a share of its lane. Later roles are drawn on top.
 const THICKNESS = { F: 0.3, "-": 0.12, P: 0.85, C: 0.85, L: 1 };
 
 export class Overview {
@@ -42,27 +42,25 @@ export class Overview {
 		const pen = new Pen(picture, this.width, STRIP_HEIGHT, colours);
 		const x = (e) => this.x(axis.of(e));
 		const lane = (STRIP_HEIGHT - 8) / Math.max(1, run.ids.length);
+
 		pen.box(0, 0, this.width, STRIP_HEIGHT, { fill: colours.sunken });
 		for (const { from, to } of run.cuts) {
-			pen.box(x(from), 0, Math.max(1, x(to) - x(from)), STRIP_HEIGHT, {
-				fill: colours["cut-ground"],
-			});
+			const width = Math.max(1, x(to) - x(from));
+			pen.box(x(from), 0, width, STRIP_HEIGHT, { fill: colours["cut-ground"] });
 		}
+
 		for (const [role, share] of Object.entries(THICKNESS)) {
 			const fill = colours[role === "-" ? "faint" : `role-${role}`];
 			const thick = share * Math.max(1.5, lane - 1);
-			run.bands.forEach((bands, place) => {
+			const leastWidth = role === "F" ? 0.5 : 1;
+			for (const [place, bands] of run.bands.entries()) {
+				const top = 4 + lane * (place + 0.5) - thick / 2;
 				for (const { from, to } of bands.filter((band) => band.role === role)) {
-					pen.box(
-						x(from),
-						4 + lane * (place + 0.5) - thick / 2,
-						Math.max(role === "F" ? 0.5 : 1, x(to) - x(from)),
-						thick,
-						{ fill },
-					);
+					pen.box(x(from), top, Math.max(leastWidth, x(to) - x(from)), thick, { fill });
 				}
-			});
+			}
 		}
+
 		if (run.failure) {
 			pen.box(x(run.failure.event) - 1.5, 0, 3, STRIP_HEIGHT, { fill: colours.bad });
 		}
@@ -84,6 +82,8 @@ export class Overview {
 		this.made ??= this.picture();
 		const pen = new Pen(this.canvas, this.width, STRIP_HEIGHT, colours);
 		pen.c.drawImage(this.made, 0, 0, this.width, STRIP_HEIGHT);
+
+		// Frame the visible range, and dim the rest.
 		const from = Math.max(0, this.x(Math.max(0, view.left)));
 		const to = Math.min(this.width, this.x(Math.min(axis.end, view.right)));
 		pen.box(0, 0, from, STRIP_HEIGHT, veil);
@@ -95,13 +95,11 @@ export class Overview {
 	}
 
 	update() {
-		const { app } = this;
-		this.range.value = String(
-			Math.round(((app.axis.at[app.cursor] ?? 0) / app.axis.end) * STEPS),
-		);
-		this.range.setAttribute(
-			"aria-valuetext",
-			app.run.count ? eventText(app.run, app.cursor) : say("nothing"),
-		);
+		const { run, axis, cursor } = this.app;
+		const share = (axis.at[cursor] ?? 0) / axis.end;
+		this.range.value = String(Math.round(share * STEPS));
+
+		const text = run.count ? eventText(run, cursor) : say("nothing");
+		this.range.setAttribute("aria-valuetext", text);
 	}
 }

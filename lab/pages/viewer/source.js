@@ -5,104 +5,120 @@ import { el } from "../parts/dom.js";
 import { closeButton, copyButton } from "../parts/widgets.js";
 import { say } from "../parts/words.js";
 
+const MOST_SIGNATURE_LINES = 8;
+
+// The functions of raft.c that handle each message and each event.
 const BY_MESSAGE = {
-	MsgApp: ["raft_handle_append_entries"],
-	MsgAppResp: ["step_leader_app_resp"],
-	MsgHeartbeat: ["raft_handle_heartbeat"],
-	MsgHeartbeatResp: ["step_leader_heartbeat_resp"],
-	MsgVote: ["step_vote"],
-	MsgPreVote: ["step_vote"],
-	MsgVoteResp: ["step_candidate_vote_resp"],
-	MsgPreVoteResp: ["step_candidate_vote_resp"],
-	MsgSnap: ["raft_handle_snapshot"],
-	MsgSnapStatus: ["step_leader_snap_status"],
-	MsgReadIndex: ["step_leader_read_index"],
-	MsgReadIndexResp: ["raft_step_follower"],
-	MsgProp: ["step_leader_prop"],
-	MsgTimeoutNow: ["raft_step_follower"],
-	MsgTransferLeader: ["step_leader_transfer_leader"],
-	MsgUnreachable: ["step_leader_unreachable"],
+	MsgApp: "raft_handle_append_entries",
+	MsgAppResp: "step_leader_app_resp",
+	MsgHeartbeat: "raft_handle_heartbeat",
+	MsgHeartbeatResp: "step_leader_heartbeat_resp",
+	MsgVote: "step_vote",
+	MsgPreVote: "step_vote",
+	MsgVoteResp: "step_candidate_vote_resp",
+	MsgPreVoteResp: "step_candidate_vote_resp",
+	MsgSnap: "raft_handle_snapshot",
+	MsgSnapStatus: "step_leader_snap_status",
+	MsgReadIndex: "step_leader_read_index",
+	MsgReadIndexResp: "raft_step_follower",
+	MsgProp: "step_leader_prop",
+	MsgTimeoutNow: "raft_step_follower",
+	MsgTransferLeader: "step_leader_transfer_leader",
+	MsgUnreachable: "step_leader_unreachable",
 };
 const BY_EVENT = {
-	start: ["raft_new"],
-	restart: ["raft_new"],
-	campaign: ["raft_hup"],
-	beat: ["raft_bcast_heartbeat"],
-	put: ["step_leader_prop"],
-	get: ["step_leader_read_index"],
-	change: ["step_leader_prop"],
-	leave: ["step_leader_prop"],
-	transfer: ["step_leader_transfer_leader"],
-	forget: ["step_follower_forget_leader"],
-	apply: ["raft_applied_to"],
-	report: ["step_leader_snap_status"],
-	unreachable: ["step_leader_unreachable"],
+	start: "raft_new",
+	restart: "raft_new",
+	campaign: "raft_hup",
+	beat: "raft_bcast_heartbeat",
+	put: "step_leader_prop",
+	get: "step_leader_read_index",
+	change: "step_leader_prop",
+	leave: "step_leader_prop",
+	transfer: "step_leader_transfer_leader",
+	forget: "step_follower_forget_leader",
+	apply: "raft_applied_to",
+	report: "step_leader_snap_status",
+	unreachable: "step_leader_unreachable",
 };
 
 // A node that is not the leader handles messages for the leader in other functions.
-function actual(name, role) {
+function handlerInRole(name, role) {
 	if (!name.startsWith("step_leader_") || role === "L") return name;
-	return role === "F"
-		? name === "step_leader_prop"
-			? "step_follower_prop"
-			: "raft_step_follower"
-		: "raft_step_candidate";
+	if (role !== "F") return "raft_step_candidate";
+	return name === "step_leader_prop" ? "step_follower_prop" : "raft_step_follower";
+}
+
+// The names of the functions that may handle event e, the most specific first.
+function handlerNames(run, e) {
+	const kind = run.events[e].k;
+	const { role } = run.previous[e];
+	if (kind === "tick") return [role === "L" ? "raft_tick_heartbeat" : "raft_tick_election"];
+
+	const m = run.messageOf(e);
+	const isDelivery = kind === "deliver" || kind === "copy";
+	const names = [];
+	if (isDelivery && m && role !== "-") {
+		if (Object.hasOwn(BY_MESSAGE, m.type)) names.push(BY_MESSAGE[m.type]);
+		names.push("raft_step");
+	} else if (Object.hasOwn(BY_EVENT, kind)) {
+		names.push(BY_EVENT[kind]);
+	}
+	return names.map((name) => handlerInRole(name, role));
 }
 
 // Returns the line of a function's definition (from 1), or 0. In a definition, the name is in a
 // line that is not indented, and "{" comes before any ";".
 function lineOf(lines, name) {
-	for (let i = 0; i < lines.length; i++) {
-		const at = lines[i].indexOf(`${name}(`);
-		if (at < 0 || /^[\s/#*]/.test(lines[i]) || (at > 0 && /\w/.test(lines[i][at - 1]))) {
-			continue;
-		}
-		const body = lines
-			.slice(i, i + 8)
-			.join("\n")
-			.slice(at)
-			.search(/[{;]/);
-		if (
-			body >= 0 &&
-			lines
-				.slice(i, i + 8)
-				.join("\n")
-				.slice(at)[body] === "{"
-		) {
-			return i + 1;
-		}
+	for (const [i, line] of lines.entries()) {
+		const at = line.indexOf(`${name}(`);
+		if (at < 0) continue;
+		const isTopLevelCode = !/^[\s/#*]/.test(line);
+		const endsLongerName = at > 0 && /\w/.test(line[at - 1]);
+		if (!isTopLevelCode || endsLongerName) continue;
+
+		const signature = lines.slice(i, i + MOST_SIGNATURE_LINES).join("\n");
+		if (/^[^;]*\{/.test(signature.slice(at))) return i + 1;
 	}
 	return 0;
 }
 
-const WORD =
-	/(\/\*.*?(?:\*\/|$)|\/\/.*$)|("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')|\b(if|else|for|while|do|switch|case|default|break|continue|return|goto|static|const|struct|enum|union|void|bool|int|unsigned|long|char|sizeof|true|false|NULL)\b|^(#\w+)/g;
+const C_KEYWORDS =
+	"if|else|for|while|do|switch|case|default|break|continue|return|goto|static|const|struct|" +
+	"enum|union|void|bool|int|unsigned|long|char|sizeof|true|false|NULL";
+const C_TOKENS = [
+	/(?<comment>\/\*.*?(?:\*\/|$)|\/\/.*$)/,
+	/(?<string>"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')/,
+	new RegExp(`\\b(?:${C_KEYWORDS})\\b`),
+	/^#\w+/,
+];
+const C_TOKEN = new RegExp(C_TOKENS.map((token) => token.source).join("|"), "g");
 
-// Highlights the comments, strings and keywords of one line. comment: the line begins inside a
-// comment.
-function paint(text, comment) {
+function tokenTag({ comment, string }) {
+	if (comment) return "i";
+	return string ? "s" : "b";
+}
+
+// Highlights the comments, strings and keywords of one line. Returns { parts, open }; open is true
+// if the line ends inside a comment.
+function paint(text, beginsInComment) {
 	const parts = [];
 	let at = 0;
-	if (comment) {
+	if (beginsInComment) {
 		const end = text.indexOf("*/");
 		at = end < 0 ? text.length : end + 2;
 		parts.push(el("i", {}, text.slice(0, at)));
 		if (end < 0) return { parts, open: true };
 	}
+
 	let open = false;
-	WORD.lastIndex = at;
-	for (let found = WORD.exec(text); found; found = WORD.exec(text)) {
+	C_TOKEN.lastIndex = at;
+	for (let found = C_TOKEN.exec(text); found; found = C_TOKEN.exec(text)) {
+		const [token] = found;
 		parts.push(text.slice(at, found.index));
-		parts.push(
-			found[1]
-				? el("i", {}, found[0])
-				: found[2]
-					? el("s", {}, found[0])
-					: el("b", {}, found[0]),
-		);
-		open = Boolean(found[1]?.startsWith("/*") && !found[1].endsWith("*/"));
-		at = found.index + found[0].length;
-		if (!found[0]) break;
+		parts.push(el(tokenTag(found.groups), {}, token));
+		open = token.startsWith("/*") && !token.endsWith("*/");
+		at = found.index + token.length;
 	}
 	parts.push(text.slice(at));
 	return { parts, open };
@@ -141,28 +157,19 @@ export class Source {
 		return this.known.get(name);
 	}
 
-	// [name, line] of the function that handles an event, or null.
+	// Returns { name, line } of the function that handles an event, or null.
 	handlerOf(e) {
 		const { run } = this.app;
 		const event = run.events[e];
-		const m = run.messageOf(e);
 		if (!event) return null;
-		const tick = run.previous[e].role === "L" ? "raft_tick_heartbeat" : "raft_tick_election";
-		let names = BY_EVENT[event.k] ?? [];
-		if (event.k === "tick") {
-			names = [tick];
-		} else if (
-			(event.k === "deliver" || event.k === "copy") &&
-			m &&
-			run.previous[e].role !== "-"
-		) {
-			names = [...(Object.hasOwn(BY_MESSAGE, m.type) ? BY_MESSAGE[m.type] : []), "raft_step"];
-		}
+
 		// If the writer of the run knew the function, its name is the event's text.
-		const name = [event.x, ...names.map((wanted) => actual(wanted, run.previous[e].role))].find(
-			(wanted) => wanted && this.functionLine(wanted),
-		);
-		return name ? [name, this.functionLine(name)] : null;
+		const names = [event.x, ...handlerNames(run, e)].filter(Boolean);
+		for (const name of names) {
+			const line = this.functionLine(name);
+			if (line) return { name, line };
+		}
+		return null;
 	}
 
 	// Returns a button that opens the drawer at a line, or plain text if the source has no such
@@ -172,17 +179,11 @@ export class Source {
 		if (!source || line < 1 || line > this.lines.length) {
 			return line > 0 ? el("code", {}, text) : null;
 		}
-		return el(
-			"button",
-			{
-				type: "button",
-				class: "source-link",
-				onclick: (event) => this.open(line, event.currentTarget),
-			},
-			text,
-		);
+		const onclick = (event) => this.open(line, event.currentTarget);
+		return el("button", { type: "button", class: "source-link", onclick }, text);
 	}
 
+	// from is the element that gets the focus back when the drawer closes.
 	open(line, from) {
 		if (!this.code.firstChild) this.fill();
 		this.from = from;
@@ -197,21 +198,18 @@ export class Source {
 	}
 
 	fill() {
-		let comment = false;
-		this.code.append(
-			...this.lines.map((text, i) => {
-				const { parts, open } = paint(text, comment);
-				comment = open;
-				return el(
-					"div",
-					{ class: "line" },
-					el("span", { class: "number" }, String(i + 1)),
-					el("span", { class: "text" }, ...parts),
-				);
-			}),
-		);
+		let isInComment = false;
+		for (const [i, text] of this.lines.entries()) {
+			const { parts, open } = paint(text, isInComment);
+			isInComment = open;
+
+			const number = el("span", { class: "number" }, String(i + 1));
+			const code = el("span", { class: "text" }, parts);
+			this.code.append(el("div", { class: "line" }, number, code));
+		}
 	}
 
+	// Returns whether the drawer was open.
 	close() {
 		if (this.element.hidden) return false;
 		this.element.hidden = true;

@@ -17,18 +17,25 @@ class Viewer {
 
 	async open(name, hash = "") {
 		await this.page.goto("about:blank"); // else only the hash changes, some time later
-		await this.page.goto(`${pathToFileURL(join(folder, `${name}.html`))}${hash}`);
+		const url = pathToFileURL(join(folder, `${name}.html`));
+		await this.page.goto(url + hash);
 		await this.settle();
 	}
 
 	// Waits two frames, so that all changes are drawn.
 	settle() {
-		return this.page.evaluate(
-			() =>
-				new Promise((done) =>
-					requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done, 0))),
-				),
-		);
+		return this.page.evaluate(async () => {
+			await new Promise(requestAnimationFrame);
+			await new Promise(requestAnimationFrame);
+			await new Promise((done) => setTimeout(done, 0));
+		});
+	}
+
+	async setHash(hash) {
+		await this.page.evaluate((wanted) => {
+			location.hash = wanted;
+		}, hash);
+		await this.settle();
 	}
 
 	async press(...keys) {
@@ -57,8 +64,12 @@ class Viewer {
 		const starts = run.events.filter((event) => event.k === "start").length - 1;
 		const at = (e) => Math.max(0, e - starts);
 		run.started = run.events.splice(0, Math.max(0, starts));
-		for (const m of run.messages) Object.assign(m, { se: at(m.se), ae: at(m.ae) });
-		for (const one of [run.open, ...run.story.en, ...run.story.zh]) if (one) one.e = at(one.e);
+		for (const m of run.messages) {
+			m.se = at(m.se);
+			m.ae = at(m.ae);
+		}
+		for (const line of [...run.story.en, ...run.story.zh]) line.e = at(line.e);
+		if (run.open) run.open.e = at(run.open.e);
 		if (run.left) run.left.event = at(run.left.event);
 		if (run.failure) run.failure.event = at(run.failure.event);
 		return run;
@@ -73,11 +84,24 @@ class Viewer {
 		return this.page.waitForFunction(() => !document.documentElement.dataset.address);
 	}
 
-	async scale() {
+	async inAddress(name) {
 		await this.addressed();
-		return Number(
-			new URLSearchParams((await this.page.evaluate(() => location.hash)).slice(1)).get("z"),
-		);
+		const hash = await this.page.evaluate(() => location.hash);
+		return new URLSearchParams(hash.slice(1)).get(name);
+	}
+
+	async scale() {
+		return Number(await this.inAddress("z"));
+	}
+
+	// The position at the left edge of the diagram.
+	async left() {
+		return Number(await this.inAddress("p"));
+	}
+
+	// How far the lanes are scrolled, in pixels.
+	scrolled() {
+		return this.page.evaluate(() => document.querySelector(".frame").scrollTop);
 	}
 
 	overflow() {
@@ -103,13 +127,11 @@ test("a failed run opens where it broke, and says why", async (v) => {
 	equal(await v.cursor(), run.failure.event, "after the jump");
 });
 
-test("where the path was left is marked, with the step whose fault it is", async (v) => {
+test("the first difference is marked, with the step that causes it", async (v) => {
 	await v.open("astray");
 	const { left } = await v.run();
-	truth(
-		(await v.text(".card.left-path")).includes("node 2 says yes"),
-		"what the code does is missing",
-	);
+	const card = await v.text(".card.left-path");
+	truth(card.includes("node 2 says yes"), "what the code does is missing");
 	await v.click("#jump-left");
 	equal(await v.cursor(), left.event, "after the jump");
 	await v.press("End", "p");
@@ -117,32 +139,28 @@ test("where the path was left is marked, with the step whose fault it is", async
 	await v.click(".left-here .source-link");
 	equal(await v.text(".source-place"), "raft/raft.c:17", "the step's place");
 	await v.open("failed");
-	equal(
-		await v.page.locator(".card.left-path, .left-here").count(),
-		0,
-		"marks where nothing is known",
-	);
+	const marks = v.page.locator(".card.left-path, .left-here");
+	equal(await marks.count(), 0, "marks where nothing is known");
 });
 
-test("what happens is counted from 1, and all nodes are there before", async (v) => {
+test("events are counted from 1, after all nodes have started", async (v) => {
 	await v.open("good", "#e=0");
 	const { events, nodes } = await v.run();
 	const count = String(events.length - 1);
-	truth(
-		(await v.text(".facts")).replace(/,/g, "").includes(`${count} events`),
-		"another count above",
-	);
+	const facts = await v.text(".facts");
+	truth(facts.replace(/,/g, "").includes(`${count} events`), "another count above");
 	equal((await v.text("#counter span")).split(" / "), ["0", count], "the counter");
 	equal(await v.page.locator("tbody small").count(), 0, "nodes that are no members");
 	equal(await v.page.locator("tbody tr").count(), nodes.length, "nodes");
 });
 
-test("the tick with which a timeout runs out is the last one of it", async (v) => {
+test("the tick that reaches a timeout is shown as its last tick", async (v) => {
 	await v.open("election");
 	const { events } = await v.run();
 	const last = events.findIndex((e) => e.k === "tick" && e.s?.role === "C");
 	await v.open("election", `#e=${last}`);
-	truth(/ticks: (\d+) of \1$/.test(await v.text(".now-box h2")), await v.text(".now-box h2"));
+	const heading = await v.text(".now-box h2");
+	truth(/ticks: (\d+) of \1$/.test(heading), heading);
 });
 
 test("a good run says so, and what to look at", async (v) => {
@@ -169,13 +187,11 @@ test("a run can say where its page opens", async (v) => {
 	await v.addressed();
 	await v.page.reload();
 	await v.settle();
-	truth(
-		(await v.cursor()) > open.e && (await v.text("#axis")) === "by event",
-		"the address does not count more",
-	);
+	truth((await v.cursor()) > open.e, "the address does not override the run's event");
+	equal(await v.text("#axis"), "by event", "the axis after a reload");
 });
 
-test("a vote is shown though who gave it does not remember it", async (v) => {
+test("a vote is shown even if the voter forgets it", async (v) => {
 	await v.open("forgetful");
 	const before = await v.pixels();
 	await v.click('[data-key="mark:vote"]');
@@ -197,17 +213,19 @@ test("arrow keys step from event to event", async (v) => {
 	equal(await v.cursor(), events.length - 1, "behind the end");
 });
 
-test("with Shift only what is important", async (v) => {
+test("with Shift, arrow keys stop only at important events", async (v) => {
 	await v.open("failed");
 	const { events } = await v.run();
-	const important = (e) =>
-		e.k !== "start" &&
-		(e.s?.role ||
-			e.s?.commit ||
-			e.l?.some((l) => l[2]) ||
-			["campaign", "crash", "restart", "compact"].includes(e.k));
+	const important = (event) => {
+		if (event.k === "start") return false;
+		if (event.s?.role || event.s?.commit) return true;
+		if (event.l?.some(([, , isNote]) => isNote)) return true;
+		return ["campaign", "crash", "restart", "compact"].includes(event.k);
+	};
+
 	await v.press("Home");
-	for (let last = -1, steps = 0; steps < 8; steps++) {
+	let last = -1;
+	for (let steps = 0; steps < 8; steps++) {
 		await v.press("Shift+ArrowRight");
 		const now = await v.cursor();
 		truth(now > last && important(events[now]), `event ${now} is of no importance`);
@@ -218,23 +236,21 @@ test("with Shift only what is important", async (v) => {
 	}
 });
 
-test("n goes from trouble to trouble, f to the failure", async (v) => {
+test("n goes from fault to fault, f to the failure", async (v) => {
 	await v.open("failed5");
 	const { events, messages, failure } = await v.run();
 	await v.press("Home", "n");
 	const first = await v.cursor();
 	const e = events[first];
-	truth(
-		["crash", "drop", "cut"].includes(e.k) || messages[e.m]?.d === "down",
-		`event ${first} is no trouble`,
-	);
+	const isFault = ["crash", "drop", "cut"].includes(e.k) || messages[e.m]?.d === "down";
+	truth(isFault, `event ${first} is not a fault`);
 	await v.press("n", "n", "N");
 	truth((await v.cursor()) > first, "n does not go on");
 	await v.press("f");
 	equal(await v.cursor(), failure.event, "f");
 });
 
-test("a chosen node has the steps for itself", async (v) => {
+test("arrow keys stop only at the events of a chosen node", async (v) => {
 	await v.open("failed");
 	const { events } = await v.run();
 	await v.press("Home", "ArrowDown", "ArrowDown");
@@ -245,12 +261,9 @@ test("a chosen node has the steps for itself", async (v) => {
 	}
 	await v.press("Escape");
 	equal(await v.page.locator("#counter .only").count(), 0, "choices after Escape");
-	await v.click("tbody tr:nth-child(3) .node-name");
-	equal(
-		await v.page.getAttribute("tbody tr:nth-child(3) .node-name", "aria-pressed"),
-		"true",
-		"the pressed name",
-	);
+	const name = "tbody tr:nth-child(3) .node-name";
+	await v.click(name);
+	equal(await v.page.getAttribute(name, "aria-pressed"), "true", "the pressed name");
 });
 
 test("plus and minus zoom, 0 shows all", async (v) => {
@@ -304,13 +317,12 @@ test("the parts are reached in order by Tab, and the focus is seen", async (v) =
 		order.push(id);
 		truth(outline !== "none", `the focus can't be seen at ${id}`);
 	}
-	const places = ["language", "jump", "copy-command", "first", "diagram", "slider"].map((id) =>
-		order.indexOf(id),
-	);
-	truth(
-		places.every((p, i) => p >= 0 && (!i || p > places[i - 1])),
-		`the order is ${order}`,
-	);
+
+	let previous = -1;
+	for (const id of ["language", "jump", "copy-command", "first", "diagram", "slider"]) {
+		truth(order.indexOf(id) > previous, `the order is ${order}`);
+		previous = order.indexOf(id);
+	}
 });
 
 // ---- mouse
@@ -329,20 +341,19 @@ test("the slider moves the cursor, and says where it is", async (v) => {
 	equal(await v.cursor(), middle + 1, "a step by key on the slider");
 });
 
-test("the whole run, seen above the slider, stands where it stands in the slider", async (v) => {
+test("the diagram of the whole run lines up with the slider", async (v) => {
 	await v.open("good", "#a=time");
 	await v.press("0");
 	const { events, tick } = await v.run();
 	const scale = await v.scale();
-	const left = await v.page.evaluate(() =>
-		Number(new URLSearchParams(location.hash.slice(1)).get("p")),
-	);
+	const left = await v.left();
 	const canvas = await v.page.locator("#diagram").boundingBox();
 	const strip = await v.page.locator(".overview canvas").boundingBox();
 	for (const e of [20, 70, 140]) {
 		await v.page.mouse.click(strip.x + (events[e].t / tick - left) * scale, strip.y + 15);
 		await v.settle();
-		const off = (Math.abs(events[await v.cursor()].t - events[e].t) / tick) * scale;
+		const clicked = events[await v.cursor()];
+		const off = (Math.abs(clicked.t - events[e].t) / tick) * scale;
 		truth(off < 4, `at event ${e} it is ${off} pixels off`);
 	}
 	equal(canvas.x + canvas.width, strip.x + strip.width, "the right edges");
@@ -353,10 +364,8 @@ test("a line of the explanation goes to its event; j and k from line to line", a
 	const { story: explanation } = await v.run();
 	await v.click(".chapters li:nth-child(2) button");
 	equal(await v.cursor(), explanation.en[1].e, "the second line's event");
-	truth(
-		(await v.page.getAttribute(".chapters li:nth-child(2)", "class")).includes("now"),
-		"the line is not marked",
-	);
+	const classes = await v.page.getAttribute(".chapters li:nth-child(2)", "class");
+	truth(classes.includes("now"), "the line is not marked");
 	await v.press("j");
 	equal(await v.cursor(), explanation.en[2].e, "j");
 	await v.press("k", "k");
@@ -367,14 +376,10 @@ test("the line of a long explanation at the cursor is in sight", async (v) => {
 	await v.open("forgetful");
 	for (const key of ["End", "Home", "End"]) {
 		await v.press(key, "k", "j");
-		const [line, column] = [
-			await v.page.locator(".chapters li.now").boundingBox(),
-			await v.page.locator(".explanation-column").boundingBox(),
-		];
-		truth(
-			line.y >= column.y && line.y + line.height <= column.y + column.height,
-			`after ${key} it is not`,
-		);
+		const line = await v.page.locator(".chapters li.now").boundingBox();
+		const column = await v.page.locator(".explanation-column").boundingBox();
+		const isInside = line.y >= column.y && line.y + line.height <= column.y + column.height;
+		truth(isInside, `after ${key} it is not`);
 	}
 });
 
@@ -393,7 +398,7 @@ test("the legend hides and shows", async (v) => {
 	truth((await v.pixels()) === before, "not all is shown again");
 });
 
-test("pointing at a message tells of it, a click goes there, dragging pans", async (v) => {
+test("pointing at a message describes it, a click goes there, dragging pans", async (v) => {
 	await v.open("failed");
 	const box = await v.page.locator("#diagram").boundingBox();
 	let found = "";
@@ -404,13 +409,14 @@ test("pointing at a message tells of it, a click goes there, dragging pans", asy
 	}
 	await v.settle();
 	truth(/^Msg\w+ \d→\d/.test(found), "there is no message");
+
 	const kind = found.split(" ")[0];
 	const { events, messages } = await v.run();
 	const at = await v.cursor();
-	truth(
-		messages[events[at].m]?.y === kind || messages.some((m) => m.se === at && m.y === kind),
-		`event ${at} is not about ${found}`,
-	);
+	const receivesIt = messages[events[at].m]?.y === kind;
+	const sendsIt = messages.some((m) => m.se === at && m.y === kind);
+	truth(receivesIt || sendsIt, `event ${at} is not about ${found}`);
+
 	const before = await v.pixels();
 	await v.page.mouse.move(box.x + 500, box.y + 200);
 	await v.page.mouse.down();
@@ -426,11 +432,7 @@ test("the events may be spaced by time", async (v) => {
 	const before = await v.pixels();
 	await v.press("x");
 	truth((await v.pixels()) !== before, "nothing changes");
-	await v.addressed();
-	truth(
-		(await v.page.evaluate(() => location.hash)).includes("a=time"),
-		"the address does not say so",
-	);
+	equal(await v.inAddress("a"), "time", "the axis in the address");
 	await v.press("x");
 	equal(await v.cursor(), (await v.run()).failure.event, "the cursor");
 });
@@ -444,9 +446,10 @@ test("the nodes are shown as they were", async (v) => {
 	for (const e of [0, 10, 60, events.length - 1]) {
 		await v.open("failed", `#e=${e}`);
 		const want = {};
-		[...started, ...events.slice(0, e + 1)]
-			.filter((event) => event.n === 2)
-			.forEach((event) => Object.assign(want, event.s));
+		for (const event of [...started, ...events.slice(0, e + 1)]) {
+			if (event.n === 2) Object.assign(want, event.s);
+		}
+
 		const facts = await row(2).locator(".fact").allTextContents();
 		equal(
 			facts,
@@ -464,14 +467,16 @@ test("the nodes are shown as they were", async (v) => {
 	equal(await row(2).locator(".role-name").textContent(), "leader", "another leader");
 });
 
-test("the source opens at the line that spoke, or the function that acted", async (v) => {
+test("the source opens at the line that logged, or at the event's handler", async (v) => {
 	await v.open("failed");
 	const { events, source } = await v.run();
-	const vote = events.findLastIndex((e) => e.l?.some((l) => l[1].includes("cast MsgVote")));
-	const line = events[vote].l.find((l) => l[1].includes("cast MsgVote"))[0];
+	const isVoteLine = ([, text]) => text.includes("cast MsgVote");
+	const vote = events.findLastIndex((event) => event.l?.some(isVoteLine));
+	const [line] = events[vote].l.find(isVoteLine);
 	await v.open("failed", `#e=${vote}`);
 	truth((await v.text(".log-lines")).includes("cast MsgVote"), "raft's words are missing");
 	equal(await v.page.locator(".log-lines .note").count(), 1, "notes");
+
 	const link = v.page.locator(".log-lines .source-link").last(); // the note's link
 	await link.click();
 	await v.settle();
@@ -480,11 +485,9 @@ test("the source opens at the line that spoke, or the function that acted", asyn
 	equal(await v.text(".line.at .text"), source.text.split("\n")[line - 1], "the line");
 	await v.press("Escape");
 	truth(!(await v.page.locator(".drawer").isVisible()), "the source stays");
-	equal(
-		await v.page.evaluate(() => document.activeElement.className),
-		"source-link",
-		"where the focus is",
-	);
+	const focused = await v.page.evaluate(() => document.activeElement.className);
+	equal(focused, "source-link", "where the focus is");
+
 	await v.page.locator(".handler .source-link").click();
 	truth((await v.text(".line.at .text")).includes("step_vote("), "another function");
 	await v.press("Escape");
@@ -506,29 +509,27 @@ test("the address leads to a moment", async (v) => {
 	await v.page.reload();
 	await v.settle();
 	equal(await v.cursor(), 26, "after the page was loaded again");
-	await v.page.evaluate(() => (location.hash = "#e=3"));
-	await v.settle();
+	await v.setHash("#e=3");
 	equal(await v.cursor(), 3, "after the address was changed");
 	await v.open("failed", "#e=-5&z=1e300&p=x&a=no");
 	await v.open("failed", "#e=99999999&z=0&p=-1e300");
 	truth((await v.cursor()) >= 0, "a strange address");
 });
 
-test("all is there in Chinese", async (v) => {
+test("everything is translated into Chinese", async (v) => {
 	await v.open("failed");
 	await v.click("#language");
 	equal(await v.page.getAttribute("html", "lang"), "zh-CN", "the language");
 	truth(/至多选出一个/.test(await v.text(".card .promise")), "the promise");
-	equal(await v.text(".card .violation"), (await v.run()).story.zh.at(-1).t, "what happened");
-	equal(await v.text(".chapters li .sentence"), (await v.run()).story.zh[0].t, "the explanation");
+	const { story } = await v.run();
+	equal(await v.text(".card .violation"), story.zh.at(-1).t, "what happened");
+	equal(await v.text(".chapters li .sentence"), story.zh[0].t, "the explanation");
+
 	const cells = await v.page
 		.locator("h2, h3, th, .card dt, .legend-item, .legend-name, .now h2")
 		.allTextContents();
-	const english = cells.filter((text) =>
-		/[a-z]{4,}/i.test(
-			text.replace(/Msg\w+|RAFT_NOTE|raft|follower|candidate|leader|learner/gi, ""),
-		),
-	);
+	const untranslated = /Msg\w+|RAFT_NOTE|raft|follower|candidate|leader|learner/gi;
+	const english = cells.filter((text) => /[a-z]{4,}/i.test(text.replace(untranslated, "")));
 	equal(english, [], "what is still English");
 	equal(await v.page.evaluate(() => document.activeElement.id), "language", "where the focus is");
 	await v.press("l");
@@ -536,7 +537,7 @@ test("all is there in Chinese", async (v) => {
 });
 
 test(
-	"who reads Chinese gets it at once",
+	"a Chinese browser gets Chinese at once",
 	async (v) => {
 		await v.open("good");
 		equal(await v.page.title(), (await v.run()).title.zh, "the title");
@@ -571,13 +572,13 @@ for (const name of ["failed", "failed5", "good", "nine", "one", "empty", "hostil
 		`on a phone: ${name}`,
 		async (v) => {
 			await v.open(name);
-			truth((await v.overflow()) <= 0, `it is ${await v.overflow()} pixels too wide`);
+			const overflow = await v.overflow();
+			truth(overflow <= 0, `it is ${overflow} pixels too wide`);
 			const small = await v.page.evaluate(() =>
 				[...document.querySelectorAll(".bar button, .tools button, .legend button, .jump")]
-					.filter(
-						(b) => b.checkVisibility() && (b.offsetHeight < 40 || b.offsetWidth < 40),
-					)
-					.map((b) => b.id || b.textContent),
+					.filter((button) => button.checkVisibility())
+					.filter((button) => button.offsetHeight < 40 || button.offsetWidth < 40)
+					.map((button) => button.id || button.textContent),
 			);
 			equal(small, [], "what is too small for a finger");
 		},
@@ -613,20 +614,15 @@ test(
 		const { events, nodes } = await v.run();
 		const last = events.findLastIndex((e) => e.n === nodes.at(-1));
 		await v.open("nine", `#e=${last}`);
-		truth(
-			await v.page.evaluate(() => document.querySelector(".frame").scrollTop > 0),
-			"it is not",
-		);
+		truth((await v.scrolled()) > 0, "it is not");
 	},
 	{ viewport: { width: 1366, height: 768 } },
 );
 
 for (const [width, height] of [
 	[1280, 720],
-	[767, 619],
-])
-// the second is the frame in the lab's page, at the first size
-{
+	[767, 619], // the frame in the lab's page, at the first size
+]) {
 	test(
 		`all lanes of a failed run are in sight at ${width} by ${height}, even below a long title`,
 		async (v) => {
@@ -637,11 +633,7 @@ for (const [width, height] of [
 			await v.settle();
 			const { y, height: all } = await v.page.locator("#diagram").boundingBox();
 			truth(y + all <= height, `the lanes end at ${y + all}`);
-			equal(
-				await v.page.evaluate(() => document.querySelector(".frame").scrollTop),
-				0,
-				"pixels scrolled",
-			);
+			equal(await v.scrolled(), 0, "pixels scrolled");
 			equal(await v.page.locator(".callout:visible").count(), 1, "boxes where it broke");
 		},
 		{ viewport: { width, height } },
@@ -649,14 +641,12 @@ for (const [width, height] of [
 }
 
 test(
-	"on a low screen the picture is as high as that",
+	"the picture fills the height of a low screen",
 	async (v) => {
 		await v.open("failed");
 		const stage = await v.page.locator(".stage").boundingBox();
-		truth(
-			stage.y + stage.height <= 640 && stage.height > 450,
-			`it goes from ${stage.y} to ${stage.y + stage.height}`,
-		);
+		const bottom = stage.y + stage.height;
+		truth(bottom <= 640 && stage.height > 450, `it goes from ${stage.y} to ${bottom}`);
 	},
 	{ viewport: { width: 1366, height: 640 } },
 );
@@ -670,25 +660,22 @@ for (const [width, height] of [
 		`a phone of ${width} by ${height} shows why, and where`,
 		async (v) => {
 			await v.open("failed");
-			const bottom = async (selector) =>
-				(({ y, height: h }) => y + h)(await v.page.locator(selector).boundingBox());
-			truth(
-				(await bottom(width > height ? ".callout" : ".card.bad")) <= height,
-				"what broke is not in sight",
-			);
-			truth(
-				(await v.page.evaluate(() => document.querySelector(".bar").offsetHeight)) < 80,
-				"the buttons take too much room",
-			);
-			const lanes = (await v.page.locator("#diagram").boundingBox()).y + 100;
-			truth(lanes < height, `the picture begins at ${lanes - 100}`);
+			const selector = width > height ? ".callout" : ".card.bad";
+			const reason = await v.page.locator(selector).boundingBox();
+			truth(reason.y + reason.height <= height, "what broke is not in sight");
+
+			const barHeight = await v.page.$eval(".bar", (bar) => bar.offsetHeight);
+			truth(barHeight < 80, "the buttons take too much room");
+
+			const diagram = await v.page.locator("#diagram").boundingBox();
+			truth(diagram.y + 100 < height, `the picture begins at ${diagram.y}`);
 		},
 		{ viewport: { width, height }, touch: true },
 	);
 }
 
 test(
-	"who turns the phone keeps the moment in view",
+	"the cursor stays in view when the phone is turned",
 	async (v) => {
 		await v.open("failed5", "#a=time");
 		const run = await v.run();
@@ -701,12 +688,8 @@ test(
 			await v.page.setViewportSize({ width, height });
 			await v.settle();
 			const scale = await v.scale();
-			const x =
-				(at -
-					(await v.page.evaluate(() =>
-						Number(new URLSearchParams(location.hash.slice(1)).get("p")),
-					))) *
-				scale;
+			const left = await v.left();
+			const x = (at - left) * scale;
 			equal(await v.cursor(), run.failure.event, "the cursor");
 			truth(x > 10 && x < width - 60, `at a width of ${width} it stands at ${x}`);
 		}
@@ -727,6 +710,7 @@ test(
 				type,
 				touchPoints: xs.map((x, id) => ({ x, y, id })),
 			});
+
 		const scale = await v.scale();
 		const before = await v.pixels();
 		await touch("touchStart", 200);
@@ -735,10 +719,12 @@ test(
 		await v.settle();
 		truth((await v.pixels()) !== before, "a finger does not pan");
 		equal(await v.scale(), scale, "the scale");
+
 		await touch("touchStart", 150, 220);
 		for (let d = 0; d < 70; d += 7) await touch("touchMove", 150 - d, 220 + d);
 		await touch("touchEnd");
 		truth((await v.scale()) > scale * 1.3, "two fingers don't zoom");
+
 		const at = await v.cursor();
 		await page.touchscreen.tap(120, y);
 		await v.settle();
@@ -769,8 +755,7 @@ test("texts of a run stay texts", async (v) => {
 	const run = await v.run();
 	equal(await v.text("h1"), run.title.en, "the title");
 	for (const e of [4, 5, 6, 7]) {
-		await v.page.evaluate((event) => (location.hash = `#e=${event}`), e);
-		await v.settle();
+		await v.setHash(`#e=${e}`);
 	}
 	await v.press("s", "Escape", "End", "?", "Escape", "l");
 	equal(
@@ -838,47 +823,48 @@ for (const name of ["nine", "one"]) {
 	});
 }
 
+// Runs in the page. Counts the shapes that are drawn, which are the same on any machine.
+function countShapes() {
+	window.drawn = 0;
+	for (const name of ["moveTo", "rect", "fillRect", "fillText"]) {
+		const draw = CanvasRenderingContext2D.prototype[name];
+		CanvasRenderingContext2D.prototype[name] = function (...args) {
+			window.drawn++;
+			return draw.apply(this, args);
+		};
+	}
+}
+
+// Runs in the page. Drags the diagram to the left and back, and returns the shapes per frame.
+async function shapesWhileDragging() {
+	const frames = 8;
+	const canvas = document.getElementById("diagram");
+	const box = canvas.getBoundingClientRect();
+	canvas.setPointerCapture = () => {};
+	const fire = (type, x) => {
+		const pointer = { pointerId: 1, clientX: x, clientY: box.top + 150, isPrimary: true };
+		canvas.dispatchEvent(new PointerEvent(type, pointer));
+	};
+
+	window.drawn = 0;
+	let x = box.left + 600;
+	fire("pointerdown", x);
+	for (let i = 0; i < frames; i++) {
+		x += i < frames / 2 ? -45 : 45;
+		fire("pointermove", x);
+		await new Promise(requestAnimationFrame);
+	}
+	fire("pointerup", x);
+	return Math.round(window.drawn / frames);
+}
+
 test("50,000 events", async (v) => {
-	await v.page.addInitScript(() => {
-		// counts the work of drawing, which is the same on any machine
-		window.drawn = 0;
-		for (const name of ["moveTo", "rect", "fillRect", "fillText"]) {
-			const draw = CanvasRenderingContext2D.prototype[name];
-			CanvasRenderingContext2D.prototype[name] = function (...args) {
-				window.drawn++;
-				return draw.apply(this, args);
-			};
-		}
-	});
+	await v.page.addInitScript(countShapes);
 	await v.open("big");
 	const shapes = [];
-	const FRAMES = 8;
 	for (const scale of [0.02, 0.3, 1.5, 20]) {
-		await v.page.evaluate((hash) => (location.hash = hash), `#e=20000&z=${scale}&p=18000`);
-		await v.settle();
-		await v.page.evaluate(() => (window.drawn = 0));
-		await v.page.evaluate(async (frames) => {
-			const canvas = document.getElementById("diagram");
-			const box = canvas.getBoundingClientRect();
-			canvas.setPointerCapture = () => {};
-			const fire = (type, x) =>
-				canvas.dispatchEvent(
-					new PointerEvent(type, {
-						pointerId: 1,
-						clientX: x,
-						clientY: box.top + 150,
-						isPrimary: true,
-					}),
-				);
-			let x = box.left + 600;
-			fire("pointerdown", x);
-			for (let i = 0; i < frames; i++) {
-				fire("pointermove", (x -= i < frames / 2 ? 45 : -45));
-				await new Promise(requestAnimationFrame);
-			}
-			fire("pointerup", x);
-		}, FRAMES);
-		shapes.push(Math.round((await v.page.evaluate(() => window.drawn)) / FRAMES));
+		await v.setHash(`#e=20000&z=${scale}&p=18000`);
+		shapes.push(await v.page.evaluate(shapesWhileDragging));
 	}
 	truth(
 		shapes.every((count) => count > 0 && count < 5000),

@@ -32,8 +32,10 @@ export class View {
 		this.clamp();
 	}
 
+	// The scale at which the whole run fits.
 	get least() {
-		return Math.min(this.most, Math.max(40, this.width - BEFORE - this.behind) / this.end);
+		const room = Math.max(40, this.width - BEFORE - this.behind);
+		return Math.min(this.most, room / this.end);
 	}
 
 	get whole() {
