@@ -7,66 +7,75 @@ import { TERM_COLOURS } from "../parts/kinds.js";
 import { entryLines, entryText } from "./entry.js";
 import { nameOf } from "./live_words.js";
 
-const ENTRY_WIDTH = 5.8; // at least
+const ENTRY_WIDTH = 5.8; // the least width of a cell, in units of the font size
+const FEWEST_ENTRIES = 4;
 
 // The names without their common prefix: "infra0" becomes 0.
 function shortNames(members) {
 	const names = members.map(nameOf);
-	let same = 0;
-	while (
-		names.length > 1 &&
-		names.every((n) => n.length > same + 1 && n[same] === names[0][same])
-	) {
-		same++;
-	}
-	return names.map((n) => n.slice(same, same + 2));
+	const isCommon = (at) =>
+		names.every((name) => name.length > at + 1 && name[at] === names[0][at]);
+
+	let prefix = 0;
+	while (names.length > 1 && isCommon(prefix)) prefix++;
+	return names.map((name) => name.slice(prefix, prefix + 2));
 }
 
+// log has [first index, term] for each term.
 function termAt(log, index) {
-	let term = 0;
-	for (const [first, its] of log) if (first <= index) term = its;
-	return term;
+	const found = log.findLast(([first]) => first <= index);
+	return found ? found[1] : 0;
 }
 
 function roleText({ state, member }) {
 	if (!state && member.view !== "away") return say("unknown");
-	return !state || state.role === "-"
-		? say("gone")
-		: `${say(`role-${state.role}`)}${member.learner ? ` (${say("learner")})` : ""}`;
+	if (!state || state.role === "-") return say("gone");
+	const role = say(`role-${state.role}`);
+	return member.learner ? `${role} (${say("learner")})` : role;
+}
+
+function memberBadge(role, shortName) {
+	const name = role === "-" ? "down" : role;
+	return el("span", { class: `badge role-${name}` }, shortName);
+}
+
+// Describes a member for screen readers.
+function memberSentence({ member, state }, entries) {
+	const name = nameOf(member);
+	const role = roleText({ member, state });
+	if (!state || state.role === "-") return `${name}: ${role}`;
+
+	const { term, last, commit, applied, log } = state;
+	const sentence = say("member-says", name, role, term, last, commit, applied ?? "?");
+	const entry = log ? entries.at(last, termAt(log, last)) : null;
+	if (!entry) return sentence;
+	return `${sentence} ${say("last-entry", entryText(entry))}`;
+}
+
+function entryStateText(index, { applied, commit }) {
+	if (index <= applied) return say("key-applied");
+	return say(index <= commit ? "key-committed" : "key-uncommitted");
 }
 
 function cell(index, state, entries) {
+	const firstKnown = Math.max(state.first, state.log[0]?.[0] ?? Infinity);
+	if (index > state.last) return el("span", { class: "cell none" });
+	if (index < firstKnown) return el("span", { class: "cell compacted" });
+
 	const term = termAt(state.log, index);
-	const committed = index <= state.commit;
-	const applied = index <= state.applied;
+	const classes = ["cell", `term-${term % TERM_COLOURS}`];
+	if (index <= state.commit) classes.push("committed");
+	if (index <= state.applied) classes.push("applied");
+
 	const entry = entries.at(index, term);
-	const title = say(
-		"cell",
-		index,
-		term,
-		say(applied ? "key-applied" : committed ? "key-committed" : "key-uncommitted"),
-		entry ? entryText(entry) : "",
-	);
+	const content = entry ? entryText(entry) : "";
+	const title = say("cell", index, term, entryStateText(index, state), content);
 	return el(
 		"span",
-		{
-			class: `cell term-${term % TERM_COLOURS}${committed ? " committed" : ""}${applied ? " applied" : ""}`,
-			title: title.replace(/[:：]\s*$/, ""),
-		},
+		{ class: classes.join(" "), title: title.replace(/[:：]\s*$/, "") },
 		el("span", { class: "its-term" }, String(term)),
-		el("span", { class: "entry" }, ...(entry ? entryLines(entry) : [])),
+		el("span", { class: "entry" }, entry ? entryLines(entry) : []),
 	);
-}
-
-function cells(state, low, high, entries) {
-	return Array.from({ length: high - low + 1 }, (_, k) => {
-		const index = low + k;
-		const begins = Math.max(state.first, state.log[0]?.[0] ?? Infinity);
-		if (index > state.last) return el("span", { class: "cell none" });
-		return index < begins
-			? el("span", { class: "cell compacted" })
-			: cell(index, state, entries);
-	});
 }
 
 export class Board {
@@ -93,12 +102,9 @@ export class Board {
 
 	// Returns how many entries fit.
 	capacity(unit) {
-		return Math.max(
-			4,
-			Math.floor(
-				(this.logs.clientWidth - (this.narrow ? 3.9 : 0.8) * unit) / (ENTRY_WIDTH * unit),
-			),
-		);
+		const margin = this.narrow ? 3.9 : 0.8;
+		const room = this.logs.clientWidth - margin * unit;
+		return Math.max(FEWEST_ENTRIES, Math.floor(room / (ENTRY_WIDTH * unit)));
 	}
 
 	update(all, entries, unit) {
@@ -110,79 +116,53 @@ export class Board {
 			this.logs.replaceChildren(...rows.map((r) => r.log));
 		}
 		this.logs.classList.toggle("many", all.length > 6);
-		const short = shortNames(all.map(({ member }) => member));
+
 		const high = Math.max(1, ...all.map(({ state }) => state?.last ?? 0));
 		const low = Math.max(1, high - this.capacity(unit) + 1);
-		refill(this.indexes, `${low} ${high}`, () =>
-			Array.from({ length: high - low + 1 }, (_, k) => el("span", {}, String(low + k))),
-		);
+		const indexes = Array.from({ length: high - low + 1 }, (_, k) => low + k);
+		refill(this.indexes, `${low} ${high}`, () => indexes.map((i) => el("span", {}, String(i))));
+
+		const short = shortNames(all.map(({ member }) => member));
 		all.forEach((one, i) => {
 			this.updateWho(rows[i], one, entries, short[i]);
-			this.updateLog(rows[i], one, entries, short[i], low, high);
+			this.updateLog(rows[i], one, entries, short[i], indexes);
 		});
 	}
 
 	updateWho(row, { member, state }, entries, short) {
 		const role = state?.role ?? "-";
 		const text = roleText({ member, state });
-		refill(row.who, [short, member.name, text, state?.term, member.view].join(), () => [
-			el("span", { class: `badge role-${role === "-" ? "down" : role}` }, short),
-			el(
-				"span",
-				{ class: "what" },
-				el("span", { class: "role" }, text),
-				state &&
-					role !== "-" &&
-					el("span", { class: "term" }, `${say("term")} ${state.term}`),
-				member.view === "none" && el("small", {}, say("inferred")),
-			),
-		]);
+		const key = [short, member.name, text, state?.term, member.view].join();
+		refill(row.who, key, () => {
+			const what = el("span", { class: "what" }, el("span", { class: "role" }, text));
+			if (role !== "-") {
+				what.append(el("span", { class: "term" }, `${say("term")} ${state.term}`));
+			}
+			if (member.view === "none") what.append(el("small", {}, say("inferred")));
+			return [memberBadge(role, short), what];
+		});
 		row.lane.classList.toggle("is-down", role === "-");
-		const last = state?.log && entries.at(state.last, termAt(state.log, state.last));
-		const words =
-			state && role !== "-"
-				? say(
-						"member-says",
-						nameOf(member),
-						text,
-						state.term,
-						state.last,
-						state.commit,
-						state.applied ?? "?",
-					) + (last ? ` ${say("last-entry", entryText(last))}` : "")
-				: `${nameOf(member)}: ${text}`;
-		setText(row.words, words);
+		setText(row.words, memberSentence({ member, state }, entries));
 	}
 
-	updateLog(row, { state }, entries, short, low, high) {
+	updateLog(row, { state }, entries, short, indexes) {
 		if (!state?.log) {
 			refill(row.log, "", () => []);
 			return;
 		}
 		const { role, last, commit, applied, first, log } = state;
 		row.log.classList.toggle("is-down", role === "-");
-		const known = Array.from({ length: high - low + 1 }, (_, k) =>
-			entries.at(low + k, termAt(log, low + k)) ? 1 : 0,
-		);
-		refill(
-			row.log,
-			[
-				role,
-				last,
-				commit,
-				applied,
-				first,
-				log.join(),
-				low,
-				high,
-				short,
-				known.join(""),
-			].join(),
-			() => [
-				el("span", { class: `badge role-${role === "-" ? "down" : role}` }, short),
-				el("span", { class: "cells" }, cells(state, low, high, entries)),
+
+		const known = indexes.map((i) => (entries.at(i, termAt(log, i)) ? "1" : "0")).join("");
+		const range = [indexes[0], indexes.at(-1)];
+		const key = [role, last, commit, applied, first, log, range, short, known].join();
+		refill(row.log, key, () => {
+			const cells = indexes.map((index) => cell(index, state, entries));
+			return [
+				memberBadge(role, short),
+				el("span", { class: "cells" }, cells),
 				el("span", { class: "numbers" }, say("committed-to", commit)),
-			],
-		);
+			];
+		});
 	}
 }

@@ -12,7 +12,10 @@ export class Entries {
 
 	take(line) {
 		this.lines.set(`${line.term} ${line.entry}`, line);
-		if (this.lines.size > MOST_ENTRIES) this.lines.delete(this.lines.keys().next().value);
+		if (this.lines.size > MOST_ENTRIES) {
+			const [oldest] = this.lines.keys();
+			this.lines.delete(oldest);
+		}
 	}
 
 	at(index, term) {
@@ -29,13 +32,10 @@ function part(kind, text) {
 function partsOf({ does, key, value }) {
 	if (does === "put") return [part("name", key), part("value", value)];
 	if (does === "delete") return [part("name", key), { kind: "word", text: say("deleted") }];
-	if (does === "delete-from")
-	// a range, usually all keys with this prefix
-	{
-		return [
-			part("name", typeof key === "string" ? `${key}…` : key),
-			{ kind: "word", text: say("deleted") },
-		];
+	if (does === "delete-from") {
+		// The request deletes a range, usually all keys with this prefix.
+		const prefix = typeof key === "string" ? `${key}…` : key;
+		return [part("name", prefix), { kind: "word", text: say("deleted") }];
 	}
 	return [{ kind: "word", text: say(`does-${does}`) }];
 }

@@ -46,10 +46,12 @@ export class Feed {
 			});
 			if (answer.status === 401 || answer.status === 403) return (await answer.text()).trim();
 			if (!answer.ok) return "";
+
 			this.on.begin();
 			const reader = answer.body.getReader();
 			const decoder = new TextDecoder();
-			for (let rest = ""; ;) {
+			let rest = ""; // the beginning of an unfinished line
+			for (;;) {
 				const { done, value } = await reader.read();
 				if (done) return "";
 				clearTimeout(silence);
@@ -78,16 +80,23 @@ export class Feed {
 		}
 	}
 
-	// Returns the reason if signing in fails.
+	// Returns the reason if signing in fails, or else "".
 	async signIn(name, password) {
-		const answer = await fetch(`${this.at}/v3/auth/authenticate`, {
-			method: "POST",
-			body: JSON.stringify({ name, password }),
-		}).catch((error) => ({ ok: false, json: () => ({ message: error.message }) }));
-		const body = await Promise.resolve(answer.json()).catch(() => ({
-			message: String(answer.status),
-		}));
-		this.token = answer.ok ? body.token : "";
-		return answer.ok ? "" : body.message;
+		const request = { method: "POST", body: JSON.stringify({ name, password }) };
+		let answer;
+		try {
+			answer = await fetch(`${this.at}/v3/auth/authenticate`, request);
+		} catch (error) {
+			this.token = "";
+			return error.message;
+		}
+
+		const body = await answer.json().catch(() => ({ message: String(answer.status) }));
+		if (!answer.ok) {
+			this.token = "";
+			return body.message;
+		}
+		this.token = body.token;
+		return "";
 	}
 }

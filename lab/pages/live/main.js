@@ -16,23 +16,24 @@ import { eventLine, clusterAt, summarize } from "./summary.js";
 const MOST_EVENTS = 40; // lines that are kept
 const STEP_MS = 1000; // how far an arrow key moves
 
+function eventLogItem({ tone, parts, x }) {
+	const time = new Date(performance.timeOrigin + x).toTimeString().slice(0, 8);
+	const copies = parts.map((part) => (part instanceof Node ? part.cloneNode(true) : part));
+	return el("li", { "data-tone": tone }, el("time", {}, time), el("span", {}, ...copies));
+}
+
+// Whether the focused element needs a key itself.
+function controlTakesKey({ target, key }) {
+	return target.closest?.(key === " " ? "input, button, dialog" : "input, dialog");
+}
+
 // Times are those of performance.now(). The events from before the page was opened have negative
 // times.
 class Page extends Player {
 	constructor() {
 		super(-Infinity);
 		this.eventLog = [];
-		this.playback = new Playback((change) => {
-			const line = eventLine(this.playback, change);
-			if (line) {
-				this.eventLog.splice(placeAt(this.eventLog, change.x) + 1, 0, {
-					...line,
-					change,
-					x: change.x,
-				});
-			}
-			this.eventLog.splice(0, this.eventLog.length - MOST_EVENTS);
-		});
+		this.playback = new Playback((change) => this.logChange(change));
 		this.feed = new Feed({
 			begin: () => {
 				this.lost = false;
@@ -47,18 +48,35 @@ class Page extends Player {
 		});
 	}
 
+	logChange(change) {
+		const line = eventLine(this.playback, change);
+		if (!line) return;
+
+		const at = placeAt(this.eventLog, change.x) + 1;
+		this.eventLog.splice(at, 0, { ...line, change, x: change.x });
+		if (this.eventLog.length > MOST_EVENTS) this.eventLog.shift();
+	}
+
 	// The member that the page asked has stopped answering, so the events that it forwarded stop
 	// too.
 	ended(url) {
-		const asked = this.playback
-			.list()
-			.find((m) => (url ? m.urls.includes(url) : m.id === this.first));
+		const members = this.playback.list();
+		const asked = members.find((m) => (url ? m.urls.includes(url) : m.id === this.first));
 		this.lost = true;
 		if (asked) this.playback.lose(asked, performance.now());
-		this.feed.others = this.playback.list().flatMap((m) => m.urls);
+		this.feed.others = members.flatMap((m) => m.urls);
 	}
 
 	build() {
+		document.title = say("live");
+		speak();
+		this.makeParts();
+		this.arrangeParts();
+		this.recolour();
+		this.putWords();
+	}
+
+	makeParts() {
 		this.title = el("h2");
 		this.text = el("p", { class: "reason" });
 		this.headline = el(
@@ -74,6 +92,7 @@ class Page extends Player {
 			"aria-label": say("event-log"),
 			tabindex: "0",
 		});
+
 		const buttons = timeButtons(
 			(way) => this.step(way),
 			() => this.play(!this.playing),
@@ -81,39 +100,25 @@ class Page extends Player {
 		this.playButton = buttons.querySelector("#play");
 		showPlaying(this.playButton, this.playing);
 		this.heldText = el("span", { class: "held" });
+		this.controls = el("div", { class: "controls" }, buttons, this.heldText);
 		this.key = el("div", { class: "key", "aria-hidden": "true" });
-		document.title = say("live");
-		speak();
-		document.body.replaceChildren(
-			el(
-				"div",
-				{ class: "page" },
-				pageHeader(
-					"live-name",
-					el(
-						"div",
-						{ class: "tools" },
-						pageTools(() => this.changeLanguage()),
-					),
-				),
-				this.headline,
-				el(
-					"main",
-					{},
-					el("div", { class: "stage" }, this.board.lanes, this.canvas),
-					el("div", { class: "log-side" }, this.board.indexes, this.board.logs),
-				),
-				el("div", { class: "controls" }, buttons, this.heldText),
-				el(
-					"footer",
-					{},
-					this.lines,
-					el("div", { class: "foot" }, this.key, el("p", { class: "keys" }, say("keys"))),
-				),
-			),
+	}
+
+	arrangeParts() {
+		const tools = pageTools(() => this.changeLanguage());
+		const stage = el("div", { class: "stage" }, this.board.lanes, this.canvas);
+		const logs = el("div", { class: "log-side" }, this.board.indexes, this.board.logs);
+		const keys = el("p", { class: "keys" }, say("keys"));
+		const page = el(
+			"div",
+			{ class: "page" },
+			pageHeader("live-name", el("div", { class: "tools" }, tools)),
+			this.headline,
+			el("main", {}, stage, logs),
+			this.controls,
+			el("footer", {}, this.lines, el("div", { class: "foot" }, this.key, keys)),
 		);
-		this.recolour();
-		this.putWords();
+		document.body.replaceChildren(page);
 	}
 
 	recolour() {
@@ -134,9 +139,9 @@ class Page extends Player {
 	}
 
 	// Playing continues at the present, not where it was paused.
-	play(is) {
-		this.playing = is;
-		showPlaying(this.playButton, is);
+	play(isPlaying) {
+		this.playing = isPlaying;
+		showPlaying(this.playButton, isPlaying);
 		this.frames.wake();
 	}
 
@@ -156,14 +161,8 @@ class Page extends Player {
 
 	// A paused page needs frames, too: it takes events, and shows for how long it has been paused.
 	draw() {
-		drawPicture(
-			this.canvas,
-			[...this.board.lanes.children],
-			this.unit,
-			this.playback,
-			this.colours,
-			this.time,
-		);
+		const rows = [...this.board.lanes.children];
+		drawPicture(this.canvas, rows, this.unit, this.playback, this.colours, this.time);
 		return this.stands || stillness.matches ? WORDS_EVERY_MS : 0;
 	}
 
@@ -173,29 +172,37 @@ class Page extends Player {
 		this.board.narrow = getComputedStyle(this.board.indexes).display === "none";
 		const { all, gone } = clusterAt(this.playback, time);
 		this.board.update(all, this.playback.entries, this.unit);
-		const { tone, title, text } =
-			this.lost && !this.playback.list().some((m) => !m.gone)
-				? this.describeLost()
-				: summarize(this.playback, time);
+
+		const isCutOff = this.lost && this.playback.list().every((member) => member.gone);
+		const summary = isCutOff ? this.describeLost() : summarize(this.playback, time);
+		const { tone, title, text } = summary;
 		this.say(this.title, title);
 		this.say(this.text, text);
 		this.headline.dataset.tone = tone;
-		const more = this.playback.countMore(time);
-		this.heldText.textContent = [
-			!this.playing && say("held", Math.round((this.now - time) / 1000)),
-			more && say("more", more),
-			this.playback.missed && say("missed", this.playback.missed),
-		]
-			.filter(Boolean)
-			.join(" · ");
-		this.putEventLog(time, tone === "good" && all.length > 2 && !gone.length);
+
+		this.heldText.textContent = this.remarks().join(" · ");
+		const mayTry = tone === "good" && all.length > 2 && !gone.length;
+		this.putEventLog(time, mayTry);
+	}
+
+	// The reasons why the picture is old or incomplete.
+	remarks() {
+		const { playback, time } = this;
+		const remarks = [];
+		if (!this.playing) remarks.push(say("held", Math.round((this.now - time) / 1000)));
+		const more = playback.countMore(time);
+		if (more) remarks.push(say("more", more));
+		if (playback.missed) remarks.push(say("missed", playback.missed));
+		return remarks;
 	}
 
 	describeLost() {
-		const links = this.playback
-			.list()
-			.flatMap((m) => m.urls.map((url) => [el("a", { href: `${url}/lab` }, nameOf(m)), " "]))
-			.flat();
+		const links = [];
+		for (const member of this.playback.list()) {
+			for (const url of member.urls) {
+				links.push(el("a", { href: `${url}/lab` }, nameOf(member)), " ");
+			}
+		}
 		return { tone: "bad", title: sayWith("lost"), text: [...sayWith("lost-why"), ...links] };
 	}
 
@@ -209,33 +216,26 @@ class Page extends Player {
 	putEventLog(time, mayTry) {
 		const shown = this.eventLog.filter((line) => line.x <= time).reverse();
 		const key = `${shown.length} ${shown[0]?.x} ${languageName()} ${mayTry}`;
-		const item = ({ tone, parts, x }) =>
-			el(
-				"li",
-				{ "data-tone": tone },
-				el("time", {}, new Date(performance.timeOrigin + x).toTimeString().slice(0, 8)),
-				el("span", {}, ...parts.map((p) => p.cloneNode?.(true) ?? p)),
-			);
-		refill(this.lines, key, () =>
-			shown.length || !mayTry ? shown.map(item) : [el("li", {}, say("try"))],
-		);
+		refill(this.lines, key, () => {
+			if (!shown.length && mayTry) return [el("li", {}, say("try"))];
+			return shown.map(eventLogItem);
+		});
 	}
 
 	start() {
 		watchTheme(() => this.recolour());
 		this.build();
-		watchKeys(
-			{
-				" ": () => this.play(!this.playing),
-				ArrowLeft: () => this.step(-1),
-				ArrowRight: () => this.step(1),
-				End: () => this.play(true),
-				t: toggleTheme,
-				l: () => this.changeLanguage(),
-			},
-			({ target, key }) =>
-				target.closest?.(key === " " ? "input, button, dialog" : "input, dialog"),
-		);
+
+		const actions = {
+			" ": () => this.play(!this.playing),
+			ArrowLeft: () => this.step(-1),
+			ArrowRight: () => this.step(1),
+			End: () => this.play(true),
+			t: toggleTheme,
+			l: () => this.changeLanguage(),
+		};
+		watchKeys(actions, controlTakesKey);
+
 		this.feed.run();
 		this.frames.wake();
 	}

@@ -10,13 +10,13 @@ export const blanks = JSON.parse(document.getElementById("blanks").textContent);
 
 // Measures the current period without a leader.
 function leaderless(playback, x) {
-	const ends = playback
-		.list()
-		.flatMap((m) =>
-			m.bands.filter(({ role }) => role === "L").map(({ to }) => (to === Infinity ? x : to)),
-		);
-	const begins = Math.min(...playback.list().map((m) => m.states[0]?.x ?? x));
-	return x - Math.max(begins, ...ends.filter((end) => end <= x));
+	const members = playback.list();
+	let since = Math.min(...members.map((member) => member.states[0]?.x ?? x));
+	for (const { role, to } of members.flatMap((member) => member.bands)) {
+		const end = to === Infinity ? x : to;
+		if (role === "L" && end <= x) since = Math.max(since, end);
+	}
+	return x - since;
 }
 
 function recentMessages(playback, x) {
@@ -27,76 +27,89 @@ function recentMessages(playback, x) {
 	};
 }
 
-function diagnoseElection(playback, now, x) {
+// A diagnosis is { word, member, steps }: the key of a sentence, the member that the sentence
+// names, and the steps to look at. Returns one, or null.
+function diagnoseElection(playback, cluster, x) {
 	const { sent, heard } = recentMessages(playback, x);
-	// names the same member for a while
-	const who = (messages) =>
-		named(playback.list().find((m) => messages.some(({ from }) => from === m.id)));
-	const asked = sent("MsgPreVote", "MsgVote");
-	const won = heard("MsgVoteResp").filter((m) => !m.line.reject);
-	if (!asked.length) return ["missing-clock", [], ["Election Step1", "Election Step2"]];
-	if (!sent("MsgPreVoteResp", "MsgVoteResp").length && heard("MsgPreVote", "MsgVote").length) {
-		return ["missing-grant", [who(asked)], ["Election Step5"]];
+	const members = playback.list();
+	// Takes the first sender in the list, so that the sentence does not change with each message.
+	const senderOf = (messages) => members.find(({ id }) => messages.some((m) => m.from === id));
+
+	const requests = sent("MsgPreVote", "MsgVote");
+	if (!requests.length) {
+		return { word: "missing-clock", steps: ["Election Step1", "Election Step2"] };
 	}
-	if (!sent("MsgVote").length && heard("MsgPreVoteResp").length) {
-		return ["missing-request", [who(asked)], ["Election Step4"]];
+
+	const answers = sent("MsgPreVoteResp", "MsgVoteResp");
+	if (!answers.length && heard("MsgPreVote", "MsgVote").length) {
+		return { word: "missing-grant", member: senderOf(requests), steps: ["Election Step5"] };
 	}
-	if (
-		sent("MsgVote").length &&
-		!playback
-			.list()
-			.some((m) => m.bands.some((band) => band.role === "C" && band.from > x - WINDOW_MS))
-	) {
-		return ["missing-candidate", [who(sent("MsgVote"))], ["Election Step3"]];
+
+	const voteRequests = sent("MsgVote");
+	if (!voteRequests.length && heard("MsgPreVoteResp").length) {
+		return { word: "missing-request", member: senderOf(requests), steps: ["Election Step4"] };
 	}
-	if (won.length && now.needed <= 1 + new Set(won.map((m) => m.from)).size) {
-		return ["missing-win", [named(playback.member(won.at(-1).to))], ["Election Step6"]];
+
+	const bands = members.flatMap((member) => member.bands);
+	const hasCandidate = bands.some(({ role, from }) => role === "C" && from > x - WINDOW_MS);
+	if (voteRequests.length && !hasCandidate) {
+		const member = senderOf(voteRequests);
+		return { word: "missing-candidate", member, steps: ["Election Step3"] };
+	}
+
+	const granted = heard("MsgVoteResp").filter((m) => !m.line.reject);
+	const votes = 1 + new Set(granted.map((m) => m.from)).size;
+	if (granted.length && votes >= cluster.needed) {
+		const member = playback.member(granted.at(-1).to);
+		return { word: "missing-win", member, steps: ["Election Step6"] };
 	}
 	return null;
 }
 
-function diagnoseCommit(playback, now, x) {
+function diagnoseCommit(playback, leader, x) {
 	const { sent, heard } = recentMessages(playback, x);
-	const leader = now.leader.member;
-	const who = [named(leader)];
-	const entries = sent("MsgApp").filter((m) => m.from === leader.id && m.line.entries);
-	if (
-		heard("MsgAppResp").some(
-			(m) => m.to === leader.id && !m.line.reject && m.line.index > now.leader.state.commit,
-		)
-	) {
-		return ["missing-commit", who, ["Replication Step4"]];
+	const { member, state } = leader;
+
+	const accepted = heard("MsgAppResp").filter((m) => m.to === member.id && !m.line.reject);
+	if (accepted.some((m) => m.line.index > state.commit)) {
+		return { word: "missing-commit", member, steps: ["Replication Step4"] };
 	}
-	if (!entries.length) return ["missing-send", who, ["Replication Step2"]];
-	return ["missing-follow", who, ["Replication Step3"]];
+
+	const sendsEntries = sent("MsgApp").some((m) => m.from === member.id && m.line.entries);
+	if (!sendsEntries) return { word: "missing-send", member, steps: ["Replication Step2"] };
+	return { word: "missing-follow", member, steps: ["Replication Step3"] };
 }
 
 // Measures the period in which the leader has had an uncommitted entry.
 function stuck({ member }, x) {
 	const { commit, last } = member.at(x);
 	if (last <= commit) return 0;
-	const since = member.states.find(
-		(s) => s.x <= x && s.role === "L" && s.commit === commit && s.last > commit,
-	);
+
+	const isStuck = (state) => state.role === "L" && state.commit === commit && state.last > commit;
+	const since = member.states.find((state) => state.x <= x && isStuck(state));
 	return since ? x - since.x : 0;
 }
 
-// Returns parts of a text, or null.
-export function whatIsMissing(playback, now, x) {
+// Returns a diagnosis if the cluster has made no progress for too long, or else null.
+function diagnoseCluster(playback, cluster, x) {
 	const timeoutMs = 3000 + 3 * playback.settings.election;
-	if (!blanks.student || now.votersThere < now.needed) return null;
-	const found = now.leader
-		? stuck(now.leader, x) > timeoutMs && diagnoseCommit(playback, now, x)
-		: leaderless(playback, x) > timeoutMs && diagnoseElection(playback, now, x);
-	if (!found) return null;
-	const [key, who, steps] = found;
+	const { leader } = cluster;
+	if (leader) return stuck(leader, x) > timeoutMs ? diagnoseCommit(playback, leader, x) : null;
+	return leaderless(playback, x) > timeoutMs ? diagnoseElection(playback, cluster, x) : null;
+}
+
+// Returns parts of a text, or null.
+export function whatIsMissing(playback, cluster, x) {
+	if (!blanks.student || cluster.votersThere < cluster.needed) return null;
+	const diagnosis = diagnoseCluster(playback, cluster, x);
+	if (!diagnosis) return null;
+
+	const { word, member, steps } = diagnosis;
+	const symptom = member ? sayWith(word, named(member)) : sayWith(word);
+	const advice = sayWith(steps.length > 1 ? "missing-steps" : "missing-step", ...steps);
+	const parts = [...symptom, " ", ...advice, " "];
+
 	const empty = steps.filter((step) => blanks.empty.includes(step));
-	return [
-		...sayWith(key, ...who),
-		" ",
-		...sayWith(steps.length > 1 ? "missing-steps" : "missing-step", ...steps),
-		" ",
-		...(empty.length ? [...sayWith("missing-empty", empty.join(", ")), " "] : []),
-		...sayWith("missing-tool"),
-	];
+	if (empty.length) parts.push(...sayWith("missing-empty", empty.join(", ")), " ");
+	return [...parts, ...sayWith("missing-tool")];
 }

@@ -29,12 +29,13 @@ const MILLISECONDS = { nearest: (time) => time }; // an axis on which each event
 export function markerKey(colours) {
 	const item = (word, message, style) =>
 		el("span", {}, markerSign(colours, message, 22, 6.5, style), say(word));
-	return [
-		...GROUPS.flatMap(({ id }, group) =>
-			IN_KEY.includes(id) ? [item(`kind-${id}`, { group })] : [],
-		),
-		item("answer", { group: 0, answer: true }, { stroke: colours.soft }),
-	];
+
+	const items = [];
+	for (const [group, { id }] of GROUPS.entries()) {
+		if (IN_KEY.includes(id)) items.push(item(`kind-${id}`, { group }));
+	}
+	items.push(item("answer", { group: 0, answer: true }, { stroke: colours.soft }));
+	return items;
 }
 
 // Returns the playback up to `now` in the form of the viewer's Run, as far as the lanes need it.
@@ -55,16 +56,20 @@ function runUntil(playback, members, now) {
 
 // rows are the elements beside the canvas, one for each member. unit is the page's font size.
 export function drawPicture(canvas, rows, unit, playback, colours, now) {
-	const box = canvas.getBoundingClientRect();
-	const boxes = rows.map((row) => row.getBoundingClientRect());
 	const members = playback.list();
-	const high = Math.min(...boxes.map(({ height }) => height));
-	if (!members.length || members.length !== rows.length) return; // the rows follow within a frame or two
-	const zoom = Math.max(0.8, Math.min(high / 70, unit / 10));
+	// After a change of members, the rows follow within a frame or two.
+	if (!members.length || members.length !== rows.length) return;
+
+	const box = canvas.getBoundingClientRect();
+	const rowBoxes = rows.map((row) => row.getBoundingClientRect());
+	const rowHeight = Math.min(...rowBoxes.map((row) => row.height));
+	const zoom = Math.max(0.8, Math.min(rowHeight / 70, unit / 10));
 	const height = box.height / zoom;
 	const width = box.width / zoom - 10;
 	const spanMs = Math.max(4500, Math.min(14000, box.width * 9));
 	const pen = new Pen(canvas, width + 10, height, colours, zoom * (devicePixelRatio || 1));
+
+	// The viewer's drawing functions need these parts of its App.
 	const view = Object.assign(new View(), { width, scale: width / spanMs, left: now - spanMs });
 	const app = {
 		view,
@@ -75,10 +80,11 @@ export function drawPicture(canvas, rows, unit, playback, colours, now) {
 		chosen: -1,
 		cursor: now,
 		lanes: {
-			lane: high / zoom,
-			y: boxes.map(({ top, height: its }) => (top - box.top + its / 2) / zoom),
+			lane: rowHeight / zoom,
+			y: rowBoxes.map((row) => (row.top - box.top + row.height / 2) / zoom),
 		},
 	};
+
 	const x = (time) => view.x(Math.min(time, now));
 	pen.inside(
 		(c) => c.rect(0, 0, width, height),
@@ -113,62 +119,49 @@ function drawSlowMotion(pen, stretches, x, height) {
 // covered. Returns null for a routine message whose receipt was not recorded.
 function flightOf(playback, { x, end, to, type }, now) {
 	const share = (until) => Math.min(1, (now - x) / Math.max(1, until - x));
-	const assumed = x + (isSlow(type) ? 500 : 1);
 	if (end <= now + LONGEST_FLIGHT_MS) return { delivery: ARRIVED, end, share: share(end) };
-	if (playback.member(to).at(Math.min(now, x + 600))?.role === "-") {
-		return {
-			delivery: share(assumed) < 1 ? ARRIVED : DOWN,
-			end: assumed,
-			share: share(assumed),
-		};
+
+	const assumedEnd = x + (isSlow(type) ? 500 : 1);
+	const covered = share(assumedEnd);
+	const receiver = playback.member(to).at(Math.min(now, x + 600));
+	if (receiver?.role === "-") {
+		return { delivery: covered < 1 ? ARRIVED : DOWN, end: assumedEnd, share: covered };
 	}
 	if (!isSlow(type)) return null;
-	return now - x > LOST_AFTER_MS
-		? { delivery: LOST, end: assumed, share: 1 }
-		: { delivery: ARRIVED, end: assumed, share: share(assumed) * 0.55 };
+	if (now - x > LOST_AFTER_MS) return { delivery: LOST, end: assumedEnd, share: 1 };
+	return { delivery: ARRIVED, end: assumedEnd, share: covered * 0.55 };
+}
+
+function liveArrowStyle(type) {
+	if (isSlow(type)) return STYLES.slow;
+	return GROUPS[groupOf(type)].id === "beat" ? STYLES.beat : STYLES.routine;
 }
 
 // Draws either the messages of elections and snapshots (slow), or the routine ones.
 function drawMessages(pen, app, playback, slow) {
-	const {
-		view,
-		run: { ids },
-		cursor: now,
-	} = app;
-	const { messages } = playback;
+	const { view, run, cursor: now } = app;
+	const first = Math.max(0, placeAt(playback.messages, view.left - LONGEST_FLIGHT_MS));
 	const lastDrawn = new Map();
-	for (const message of messages.slice(
-		Math.max(0, placeAt(messages, view.left - LONGEST_FLIGHT_MS)),
-	)) {
+	for (const message of playback.messages.slice(first)) {
 		const { x, type, line } = message;
-		const from = ids.indexOf(message.from);
-		const to = ids.indexOf(message.to);
+		if (x > now || isSlow(type) !== slow) continue;
+
+		const from = run.ids.indexOf(message.from);
+		const to = run.ids.indexOf(message.to);
+		if (from < 0 || to < 0 || from === to) continue;
+
+		const flight = flightOf(playback, message, now);
+		if (!flight) continue;
+
 		const key = `${from} ${to} ${type}`;
-		const flight =
-			x <= now &&
-			isSlow(type) === slow &&
-			from >= 0 &&
-			to >= 0 &&
-			from !== to &&
-			flightOf(playback, message, now);
-		if (!flight || (!slow && Math.abs(x - lastDrawn.get(key)) * view.scale < NEAREST_PX)) {
-			continue;
-		}
+		const previous = lastDrawn.get(key) ?? -Infinity;
+		if (!slow && Math.abs(x - previous) * view.scale < NEAREST_PX) continue;
 		lastDrawn.set(key, x);
-		const m = {
-			from,
-			to,
-			delivery: flight.delivery,
-			group: groupOf(type),
-			answer: isAnswer(type),
-			x: line,
-		};
-		const [x1, y1, x2, y2] = lineBetween(app, m, view.x(x), view.x(flight.end));
-		drawArrow(
-			pen,
-			m,
-			[x1, y1, x1 + (x2 - x1) * flight.share, y1 + (y2 - y1) * flight.share],
-			slow ? STYLES.slow : GROUPS[m.group].id === "beat" ? STYLES.beat : STYLES.routine,
-		);
+
+		const { delivery, end, share } = flight;
+		const m = { from, to, delivery, group: groupOf(type), answer: isAnswer(type), x: line };
+		const [x1, y1, x2, y2] = lineBetween(app, m, view.x(x), view.x(end));
+		const covered = [x1, y1, x1 + (x2 - x1) * share, y1 + (y2 - y1) * share];
+		drawArrow(pen, m, covered, liveArrowStyle(type));
 	}
 }

@@ -22,15 +22,17 @@ const SLOW = new Set([
 	"MsgSnap",
 ]);
 
+// Times are in milliseconds.
 const DELAY = 350; // gives the lines of all members time to arrive before they are shown
-const FLIGHT = 650;
-const CATCH_UP = 3; // times as fast
-const MOST_LATE = 9000;
+const FLIGHT = 650; // how long a message flies in slow motion
+const CATCH_UP = 3; // a member that is late plays this many times as fast
+const MOST_LATE = 9000; // a member that is later than this gets no more slow motion
+const CLOCK_JITTER = 5;
 const ONE_CLOCK = 150; // clocks that differ by less count as equal
 const SETTLED = 5000; // after this time, the difference between the clocks is known
 const DRIFT = 0.02; // per line: how fast a member's clock may drift from ours
 const KEPT = 150000; // milliseconds of the past that are kept
-const MOST_WAITING = 2000;
+const MOST_WAITING = 2000; // events in a member's queue
 const SILENCE = 1600; // a running member reports twice a second
 const REORDER_MS = 300; // how long to wait if a message seems to arrive before it was sent
 
@@ -41,15 +43,13 @@ export const placeAt = (items, x) => lastAtMost(items, x, "x");
 
 class Member {
 	constructor(id) {
-		Object.assign(this, {
-			id,
-			name: "",
-			urls: [],
-			view: "live",
-			learner: false,
-			listed: false,
-			gone: false,
-		});
+		this.id = id;
+		this.name = "";
+		this.urls = [];
+		this.view = "live"; // "away" if it is unreachable, "none" if it reports no events
+		this.learner = false;
+		this.listed = false; // it is in the latest list of members
+		this.gone = false;
 		this.clock = Infinity; // the offset from the member's time to ours
 		this.read = 0; // the time of the last accepted line
 		this.heard = 0; // when that line arrived
@@ -67,8 +67,8 @@ class Member {
 }
 
 export class Playback {
-	// Calls onChange({ x, member, before, state }) when a member's state changes, and onChange({ x,
-	// member, snapshot }) when it receives a snapshot.
+	// Calls onChange({ x, member, before, state }) when a member's state changes, and
+	// onChange({ x, member, snapshot }) when it receives a snapshot.
 	constructor(onChange) {
 		this.onChange = onChange;
 		this.members = new Map();
@@ -90,11 +90,14 @@ export class Playback {
 
 	// Returns the cluster's members, sorted by name.
 	list() {
-		return [...this.members.values()]
-			.filter((m) => m.listed)
-			.sort((a, b) =>
-				(a.name || a.id).localeCompare(b.name || b.id, "en", { numeric: true }),
-			);
+		const label = (member) => member.name || member.id;
+		const listed = [...this.members.values()].filter((member) => member.listed);
+		return listed.sort((a, b) => label(a).localeCompare(label(b), "en", { numeric: true }));
+	}
+
+	// The offset from the cluster's time to ours, or 0 while it is unknown.
+	get offset() {
+		return Number.isFinite(this.clock) ? this.clock : 0;
 	}
 
 	// A new stream begins. It sends past events first.
@@ -128,31 +131,26 @@ export class Playback {
 		m.heard = now;
 		m.gone = false;
 		m.clock = Math.min(m.clock + DRIFT, now - at);
+
 		const before = this.clock;
-		this.clock = Math.min(
-			...[...this.members.values()].map((other) => (other.gone ? Infinity : other.clock)),
-		);
-		if (before - this.clock > 5)
-		// these lines are old, and the delay of new lines is not known yet
-		{
+		const present = [...this.members.values()].filter((other) => !other.gone);
+		this.clock = Math.min(...present.map((other) => other.clock));
+		if (before - this.clock > CLOCK_JITTER) {
+			// These lines are old, and the delay of new lines is not known yet.
 			this.begins = now + REORDER_MS;
 		}
+
 		m.queue.push({ line, at });
-		if (m.queue.length > MOST_WAITING)
-		// the page is hidden, so it draws no frames
-		{
-			this.advance(now);
-		}
+		// A hidden page draws no frames, so nothing else would empty the queue.
+		if (m.queue.length > MOST_WAITING) this.advance(now);
 	}
 
 	// Marks a member that is unreachable or silent.
 	lose(member, now) {
 		if (member.gone) return;
 		member.gone = true;
-		const heard = member.read
-			? member.read / 1000 + this.settings.heartbeat
-			: now - (Number.isFinite(this.clock) ? this.clock : 0);
-		member.queue.push({ line: { gone: true }, at: heard });
+		const at = member.read ? member.read / 1000 + this.settings.heartbeat : now - this.offset;
+		member.queue.push({ line: { gone: true }, at });
 	}
 
 	// Assigns a moment to each waiting event. Each member's events stay in order, and no message is
@@ -161,19 +159,24 @@ export class Playback {
 		if (now < this.begins) return;
 		this.settled = now > this.begins + SETTLED;
 		for (const m of this.list()) {
-			if (m.view === "live" && m.heard && now - m.heard > SILENCE) this.lose(m, now);
+			const isSilent = m.view === "live" && m.heard && now - m.heard > SILENCE;
+			if (isSilent) this.lose(m, now);
 		}
-		for (let next; (next = this.next(now));) this.place(next, next.queue.shift());
+		for (let member = this.next(now); member; member = this.next(now)) {
+			this.place(member, member.queue.shift());
+		}
 		this.forget(now - KEPT);
 	}
 
+	// Returns the member with the earliest event that is due, or null.
 	next(now) {
 		let best = null;
 		let first = now - DELAY / 2;
 		for (const m of this.members.values()) {
 			const event = m.queue[0];
-			const at = event && this.natural(m, event) - DELAY;
-			if (event && at <= first && !this.isEarly(event, now - at)) {
+			if (!event) continue;
+			const at = this.natural(m, event) - DELAY;
+			if (at <= first && !this.isEarly(event, now - at)) {
 				best = m;
 				first = at;
 			}
@@ -185,39 +188,32 @@ export class Playback {
 	// equal, because some lines take longer to arrive than others.
 	alignedTime(member, event) {
 		const ahead = member.clock - this.clock;
-		return event.at + (this.settled && Number.isFinite(ahead) && ahead > ONE_CLOCK ? ahead : 0);
+		const hasOwnClock = this.settled && Number.isFinite(ahead) && ahead > ONE_CLOCK;
+		return hasOwnClock ? event.at + ahead : event.at;
 	}
 
 	// Returns the moment at which an event is shown if nothing delays it.
 	natural(member, event) {
-		return (
-			this.alignedTime(member, event) + (Number.isFinite(this.clock) ? this.clock : 0) + DELAY
-		);
+		return this.alignedTime(member, event) + this.offset + DELAY;
 	}
 
+	// Whether the receipt of a message should wait for the sender's report.
 	isEarly({ line }, waited) {
-		return (
-			isSlow(line.heard) &&
-			waited < REORDER_MS &&
-			this.member(line.from).view === "live" &&
-			!this.member(line.from).gone &&
-			!this.open.get(this.key(line))?.length
-		);
+		if (!isSlow(line.heard) || waited >= REORDER_MS) return false;
+		const sender = this.member(line.from);
+		if (sender.view !== "live" || sender.gone) return false;
+		return !this.open.get(this.key(line))?.length;
 	}
 
 	// A key that is the same at a message's sender and receiver. (The snapshot that is sent may be
 	// newer than the one that was requested.)
 	key({ sent, heard, id, from, to, term, index = 0 }) {
 		const type = sent ?? heard;
-		return [
-			sent ? id : from,
-			sent ? to : id,
-			type,
-			term,
-			type === "MsgSnap" ? 0 : index,
-		].join();
+		const link = sent ? [id, to] : [from, id];
+		return [...link, type, term, type === "MsgSnap" ? 0 : index].join();
 	}
 
+	// Assigns a moment to an event, and records the event.
 	place(member, event) {
 		const { line } = event;
 		const alignedTime = this.alignedTime(member, event);
@@ -225,18 +221,18 @@ export class Playback {
 		const { last } = member;
 		const late = last.x - natural;
 		const slow = isSlow(line.heard) && late < MOST_LATE;
-		const sent = line.heard && this.takeSent(line, alignedTime);
-		let x = Math.max(
-			natural,
-			last.x +
-				(late > 0 && late < MOST_LATE ? Math.max(0, natural - last.natural) / CATCH_UP : 0),
-		);
+		const sent = line.heard ? this.takeSent(line, alignedTime) : null;
+
+		const isCatchingUp = late > 0 && late < MOST_LATE;
+		const gap = isCatchingUp ? Math.max(0, natural - last.natural) / CATCH_UP : 0;
+		let x = Math.max(natural, last.x + gap);
 		if (sent) {
 			x = Math.max(x, sent.x + (slow ? FLIGHT : 0));
 		} else if (slow && this.member(line.from).view === "none") {
 			x = Math.max(x, this.member(line.from).last.x + FLIGHT);
 		}
 		member.last = { x, natural };
+
 		if (line.gone) this.push(member, { term: 0, ...member.states.at(-1), x, role: "-" });
 		else if (line.sent) this.send(line, x, alignedTime);
 		else if (line.heard) this.hear(member, line, x, sent);
@@ -246,9 +242,13 @@ export class Playback {
 	// Finds the sent message that was just received: the last one that matches. Earlier matches
 	// were lost or not recorded.
 	takeSent(line, alignedTime) {
-		const like = this.open.get(this.key(line)) ?? [];
-		const place = like.findLastIndex((m) => m.alignedTime <= alignedTime + 5);
-		return place < 0 ? null : like.splice(0, place + 1).at(-1);
+		const matches = this.open.get(this.key(line)) ?? [];
+		const at = matches.findLastIndex((m) => m.alignedTime <= alignedTime + CLOCK_JITTER);
+		if (at < 0) return null;
+
+		const message = matches[at];
+		matches.splice(0, at + 1);
+		return message;
 	}
 
 	send(line, x, alignedTime) {
@@ -265,9 +265,10 @@ export class Playback {
 		this.messages.push(message);
 		if (!this.open.has(key)) this.open.set(key, []);
 		this.open.get(key).push(message);
+
 		const to = this.member(line.to);
 		if (to.view === "none" && !to.gone) {
-			// this member does not report the messages that it receives
+			// This member does not report the messages that it receives.
 			message.end = x + (isSlow(line.sent) ? FLIGHT : 0);
 			to.last = { x: message.end, natural: x };
 		}
@@ -279,9 +280,8 @@ export class Playback {
 		const slow = isSlow(line.heard);
 		if (sent) {
 			sent.end = x;
-		} else
-		// the sender has no page, or had too many events to report
-		{
+		} else {
+			// The sender has no page, or had too many events to report.
 			this.messages.push({
 				x: slow ? x - FLIGHT : x,
 				end: x,
@@ -301,10 +301,12 @@ export class Playback {
 		else this.slow.push({ x: from, end: to });
 	}
 
-	// --- what members are -----------------------------------------------------------------------
+	// --- the states of members ------------------------------------------------------------------
 
 	putState(member, line, x) {
 		this.push(member, { ...line, x, role: ROLE_OF[line.state] ?? "F" });
+
+		// A leader and its followers know about each other. Use that for members without a page.
 		const shared = {
 			x,
 			vote: "0",
@@ -326,6 +328,7 @@ export class Playback {
 				});
 			}
 		}
+
 		const leader = this.members.get(line.lead);
 		if (leader && leader !== member && leader.view === "none") {
 			this.push(leader, {
@@ -350,10 +353,12 @@ export class Playback {
 			last: 0,
 			commit: 0,
 		};
-		const now = heard.startsWith("MsgPreVote") ? known.term : Math.max(term, known.term);
-		const role = INFERRED[heard] ?? (now > known.term || known.role === "-" ? "F" : known.role);
-		if (role !== known.role || now !== known.term) {
-			this.push(member, { ...known, x, role, term: now, inferred: true });
+		// The term in a pre-vote is not the sender's own.
+		const ownTerm = heard.startsWith("MsgPreVote") ? known.term : Math.max(term, known.term);
+		const becomesFollower = ownTerm > known.term || known.role === "-";
+		const role = INFERRED[heard] ?? (becomesFollower ? "F" : known.role);
+		if (role !== known.role || ownTerm !== known.term) {
+			this.push(member, { ...known, x, role, term: ownTerm, inferred: true });
 		}
 	}
 
@@ -365,10 +370,13 @@ export class Playback {
 			if (before) member.bands.at(-1).to = state.x;
 			member.bands.push({ from: state.x, to: Infinity, role: state.role, term: state.term });
 		}
-		if (before && before.vote !== state.vote && before.role !== "-" && state.role !== "-") {
+		if (!before) return;
+
+		const staysUp = before.role !== "-" && state.role !== "-";
+		if (staysUp && before.vote !== state.vote) {
 			member.votes.push({ x: state.x, to: state.vote });
 		}
-		if (before) this.onChange({ x: state.x, member, before, state });
+		this.onChange({ x: state.x, member, before, state });
 	}
 
 	// Returns the number of messages in the second before x that members only counted.
@@ -382,6 +390,7 @@ export class Playback {
 		return more;
 	}
 
+	// Drops everything before x.
 	forget(x) {
 		const cut = (items, key = "x") => items.splice(0, Math.max(0, lastAtMost(items, x, key)));
 		for (const m of this.members.values()) {

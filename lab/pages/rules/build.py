@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Builds the gallery of rules as one file: python3 -B -m lab.pages.rules.build OUT.html (`make
-site` includes it).
+"""Builds the gallery of rules as one file. `make site` includes it.
+
+    python3 -B -m lab.pages.rules.build OUT.html
 
 Each rule's schedule is played twice: by Raft with the rule's mistake, and by the right Raft. The
 page gets only the two recordings, so it needs no compiler and contains no solution."""
@@ -29,9 +30,8 @@ class Recorders:
     """Links record.c to versions of Raft, in a scratch folder."""
 
     def __init__(self, scratch: Path) -> None:
-        # even if the tree's raft.c has empty blanks
         self.scratch = scratch
-        self.source = Reference.load().solved()
+        self.source = Reference.load().solved()  # even if the tree's raft.c has empty blanks
         simulator.build()
         self.main = self._compile("record.c", (HERE / "record.c").read_text(encoding="utf-8"))
         self.right = {RAFT_C: self._compile("raft.c", self.source)}
@@ -43,47 +43,49 @@ class Recorders:
     def link(self, mistake: str = "") -> Path:
         """The recorder with this mistake, or without any."""
         program = self.scratch / (mistake or "right")
-        own = Mistake(mistake, self.source).compile(program.with_suffix(".c")) if mistake else {}
-        native.cc(
-            "-fno-lto",
-            "-Wl,-S,--wrap=sim_fail",
-            "-o",
-            program,
-            self.main,
-            *(simulator.library() | self.right | own).values(),
-            *(native.BUILT / name for name in simulator.ARCHIVES),
-        )
+        objects = simulator.library() | self.right
+        if mistake:
+            objects |= Mistake(mistake, self.source).compile(program.with_suffix(".c"))
+
+        archives = [native.BUILT / name for name in simulator.ARCHIVES]
+        flags = ["-fno-lto", "-Wl,-S,--wrap=sim_fail"]
+        native.cc(*flags, "-o", program, self.main, *objects.values(), *archives)
         return program
 
 
 def for_page(event: Json, tick: int) -> Json:
-    """An event without raft's log lines, and with its step in place of its time
-    (page/timing.js)."""
+    """An event for page/timing.js: without raft's log lines, and with a step in place of a time."""
     step, later = divmod(event["t"], STEP_TICKS * tick)
     kept = {key: event[key] for key in ("n", "k", "m", "p", "s") if key in event}
-    return kept | {"step": step} | ({"unseen": True} if step and later else {})
+    kept["step"] = step
+    if step and later:
+        kept["unseen"] = True
+    return kept
 
 
 def record(rule: Rule, switch: str, program: Path) -> Json:
-    """Plays a rule's run for the page. Raises ValueError unless the run does what the page says
-    about it."""
+    """Plays a rule's run. Raises ValueError unless the run does what the page says about it."""
     where = f"lab/pages/rules/runs/{rule.name}.sim, with the rule {switch}"
     done = native.run(program, stdin=rule.schedule(), seconds=10)
     if done.returncode:
         raise ValueError(f"{where}: {done.stdout.strip()}")
+
+    # The recorder prints the broken promises, and then the run as JSON.
     lines = done.stdout.splitlines()
     begin = next(n for n, line in enumerate(lines) if line.startswith("{"))
     broken = set(lines[:begin])
     run = json.loads("".join(lines[begin:]))
+
     found = list(harms(run))
     harm = next((one for one in found if one["kind"] == rule.head["harm"]), None)
     if switch == "on" and (broken or found):
         raise ValueError(f"{where}: the run must end well, but has {sorted(broken)} and {found}")
     if switch == "off" and not (rule.promise in broken and harm):
         raise ValueError(
-            f"{where}: the run must break {rule.promise} and end with the harm {rule.head['harm']}, "
-            f"but has {sorted(broken)} and {found}"
+            f"{where}: the run must break {rule.promise} and end with the harm "
+            f"{rule.head['harm']}, but has {sorted(broken)} and {found}"
         )
+
     return {
         "events": [for_page(event, run["tick"]) for event in run["events"]],
         "messages": run["messages"],
@@ -93,7 +95,8 @@ def record(rule: Rule, switch: str, program: Path) -> Json:
     }
 
 
-def described(rule: Rule, group: str) -> Json:
+def described(rule: Rule) -> Json:
+    group = next(group for group, names in GROUPS.items() if rule.name in names)
     head = rule.head
     return {
         "name": rule.name,
@@ -106,53 +109,62 @@ def described(rule: Rule, group: str) -> Json:
     }
 
 
+def digest_of(rules: list[Rule]) -> str:
+    """A digest of all sources of the recordings."""
+    source = Reference.load().solved()
+    digest = hashlib.sha256(source.encode())
+    for rule in rules:
+        digest.update(Mistake(rule.head["mistake"], source).text.encode())
+    for component in ("libraft", "libsim"):
+        for name in components.sources(component):
+            digest.update((native.TOP / name).read_bytes())
+    for path in sorted([*HERE.glob("*.py"), *HERE.glob("*.c"), *HERE.glob("runs/*.sim")]):
+        digest.update(path.read_bytes())
+    return digest.hexdigest()
+
+
+def record_all(rules: list[Rule], scratch: Path) -> list[Json]:
+    recorders = Recorders(scratch)
+    mistakes = [rule.head["mistake"] for rule in rules]
+    with ThreadPoolExecutor(native.jobs()) as pool:
+        right, *wrong = pool.map(recorders.link, ["", *mistakes])
+
+    made = []
+    for rule, program in zip(rules, wrong, strict=True):
+        description = described(rule)
+        description["off"] = record(rule, "off", program)
+        description["on"] = record(rule, "on", right)
+        made.append(description)
+    return made
+
+
 def recorded() -> list[Json]:
     """All rules with their recordings. They are made again only if a source has changed."""
-    rules = [(Rule(name), group) for group, names in GROUPS.items() for name in names]
-    source = Reference.load().solved()
-    wrong_texts = [Mistake(rule.head["mistake"], source).text for rule, _ in rules]
-    digest = hashlib.sha256("".join([source, *wrong_texts]).encode())
-    sources = [
-        native.TOP / name for part in ("libraft", "libsim") for name in components.sources(part)
-    ]
-    for path in (
-        *sources,
-        *sorted([*HERE.glob("*.py"), *HERE.glob("*.c"), *HERE.glob("runs/*.sim")]),
-    ):
-        digest.update(path.read_bytes())
-    if CACHE.exists() and (old := json.loads(CACHE.read_bytes()))["digest"] == digest.hexdigest():
-        return list(old["rules"])
-    with (
-        tempfile.TemporaryDirectory(prefix="raftlab-rules.") as scratch,
-        ThreadPoolExecutor(native.jobs()) as pool,
-    ):
-        right, *wrong = pool.map(
-            Recorders(Path(scratch)).link, ["", *(rule.head["mistake"] for rule, _ in rules)]
-        )
-        made = [
-            described(rule, group)
-            | {"off": record(rule, "off", program), "on": record(rule, "on", right)}
-            for (rule, group), program in zip(rules, wrong)
-        ]
-    write_whole(CACHE, json.dumps({"digest": digest.hexdigest(), "rules": made}).encode())
+    rules: list[Rule] = []
+    for names in GROUPS.values():
+        rules += [Rule(name) for name in names]
+
+    digest = digest_of(rules)
+    if CACHE.exists():
+        cached = json.loads(CACHE.read_bytes())
+        if cached["digest"] == digest:
+            return list(cached["rules"])
+
+    with tempfile.TemporaryDirectory(prefix="raftlab-rules.") as scratch:
+        made = record_all(rules, Path(scratch))
+    write_whole(CACHE, json.dumps({"digest": digest, "rules": made}).encode())
     return made
 
 
 def page() -> bytes:
     """The whole page. Raises ValueError with the reason if it can't be made."""
     folder = str(HERE / "page")
+    styles = (*bundle.SHARED_STYLES, "logs.css", "rules.css")
     try:
-        style = "\n".join(
-            bundle.read(name, folder) for name in (*bundle.SHARED_STYLES, "logs.css", "rules.css")
-        )
-        return str(
-            bundle.fill(
-                bundle.read("page.html", folder),
-                style,
-                bundle.script(folder),
-                RULES=in_script(recorded()),
-            )
-        ).encode()
+        style = "\n".join(bundle.read(name, folder) for name in styles)
+        template = bundle.read("page.html", folder)
+        html = bundle.fill(template, style, bundle.script(folder), RULES=in_script(recorded()))
+        return html.encode()
     except (native.NotBuilt, bundle.Broken) as error:
         raise ValueError(f"the gallery of rules: {error}") from None
 

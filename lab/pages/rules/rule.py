@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads a rule of the gallery from runs/. Its file is a schedule, which `build/sim --replay` plays,
-too.
+"""Reads a rule of the gallery from runs/. Its file is also a schedule for `build/sim --replay`.
 
 Blank lines separate paragraphs. The first has the options, `expect` with the promise that the
 mistake breaks, and:
@@ -11,10 +10,9 @@ mistake breaks, and:
     # title en: ...                  and `title zh`, `rule en`, `rule zh`
 
 Each other paragraph is a step: a caption and its actions. The caption is `# en:` and `# zh:`, or
-differs with the
-switch: `# off en:`, `# on en:` and so on. The first step is the situation, whose actions are not
-shown. The last step is the result, and has no actions. The last actions of a step may end with `#
-unseen`: they take no time."""
+differs with the switch: `# off en:`, `# on en:` and so on. The first step is the situation, whose
+actions are not shown. The last step is the result, and has no actions. The last actions of a step
+may end with `# unseen`: they take no time."""
 
 import re
 from pathlib import Path
@@ -26,7 +24,7 @@ GROUPS = {
     "replicate": ("stale-term", "consistency-check", "truncate-on-conflict"),
     "answer": ("majority-to-commit", "figure-8", "read-quorum"),
 }
-# the actions of step n happen at n times this, and its unseen actions a tick later
+# The actions of step n happen at tick n * STEP_TICKS, and its unseen actions a tick later.
 STEP_TICKS = 100
 
 
@@ -51,20 +49,23 @@ class Rule:
 
     def __init__(self, name: str) -> None:
         text = (RUNS / f"{name}.sim").read_text(encoding="utf-8")
+        head, *steps = text.strip().split("\n\n")
         self.name = name
-        self.head, *self.steps = (
-            Fields(name, paragraph) for paragraph in text.strip().split("\n\n")
-        )
+        self.head = Fields(name, head)
+        self.steps = [Fields(name, step) for step in steps]
         self.promise = self.head.lines[-1].removeprefix("expect ")
 
     def schedule(self) -> str:
         """The schedule, with times that tell the step of each event."""
-        timed = [
-            f"{n * STEP_TICKS + line.endswith('# unseen')} {line}" if n else line
-            for n, step in enumerate(self.steps)
-            for line in step.lines
-        ]
-        return "\n".join([*self.head.lines, *timed, ""])
+        situation, *later_steps = self.steps
+        lines = self.head.lines + situation.lines
+        for number, step in enumerate(later_steps, start=1):
+            for action in step.lines:
+                tick = number * STEP_TICKS
+                if action.endswith("# unseen"):
+                    tick += 1
+                lines.append(f"{tick} {action}")
+        return "\n".join(lines) + "\n"
 
     def captions(self, switch: str) -> list[list[str]]:
         return [step.texts("" if "en" in step else switch) for step in self.steps]

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the gallery of rules in a browser (rules_test.py): node rules_browser.mjs PLAYWRIGHT
-// CHROMIUM FOLDER
+// Tests the gallery of rules in a browser, for rules_test.py.
+//
+//	node rules_browser.mjs PLAYWRIGHT CHROMIUM FOLDER
 import { pathToFileURL } from "node:url";
 import { equal, PHONE, POOR, runTests, test, truth } from "../browser/harness.mjs";
 
@@ -9,35 +10,39 @@ const open = (page, address) => page.goto(`${pathToFileURL(folder)}/${address}`)
 const shows = (page, text) => page.locator("#caption h3", { hasText: text }).waitFor();
 const hash = (page) => page.evaluate(() => location.hash);
 
-// Goes through every step of every run. Returns: the steps that need scrolling, or lack the marks
-// of their result.
+// Runs in the page, and goes through every step of every run. Returns: the steps that need
+// scrolling, or lack their caption or the marks of their result.
 const WALK = async (mayBeTall) => {
+	async function show(rule, state, step) {
+		const changed = new Promise((done) => addEventListener("hashchange", done, { once: true }));
+		location.hash = `rule=${rule.name}&switch=${state}&step=${step}`;
+		await changed;
+		await new Promise(requestAnimationFrame);
+	}
+
+	function fits() {
+		const { scrollWidth, scrollHeight } = document.documentElement;
+		return scrollWidth <= innerWidth && (mayBeTall || scrollHeight <= innerHeight);
+	}
+
+	function isRight(rule, state, step) {
+		const { captions } = rule[state];
+		const { textContent, dataset } = document.getElementById("caption");
+		if (!captions[step - 1].some((text) => textContent.includes(text))) return false;
+
+		const isMarked = Boolean(document.querySelector(".harmed, .ops .bad"));
+		if (step < captions.length) return dataset.tone === "" && !isMarked;
+		if (state === "on") return dataset.tone === "good" && !isMarked;
+		// Two leaders are marked only on the stage.
+		return dataset.tone === "bad" && (isMarked || rule.off.harm.kind === "two-leaders");
+	}
+
 	const wrong = [];
-	const root = document.documentElement;
-	const frame = () => new Promise(requestAnimationFrame);
 	for (const rule of JSON.parse(document.getElementById("rules").textContent)) {
 		for (const state of ["off", "on"]) {
-			for (let step = 1, last = rule[state].captions.length; step <= last; step++) {
-				const followed = new Promise((done) =>
-					addEventListener("hashchange", done, { once: true }),
-				);
-				location.hash = `rule=${rule.name}&switch=${state}&step=${step}`;
-				await followed;
-				await frame();
-				const { textContent, dataset } = document.getElementById("caption");
-				const hasFailed = step === last && state === "off";
-				const isMarked =
-					Boolean(document.querySelector(".harmed, .ops .bad")) ||
-					(rule.off.harm.kind === "two-leaders" && hasFailed);
-				if (
-					root.scrollWidth > innerWidth ||
-					(!mayBeTall && root.scrollHeight > innerHeight) ||
-					isMarked !== hasFailed ||
-					dataset.tone !== (step < last ? "" : hasFailed ? "bad" : "good") ||
-					!rule[state].captions[step - 1].some((text) => textContent.includes(text))
-				) {
-					wrong.push(location.hash);
-				}
+			for (let step = 1; step <= rule[state].captions.length; step++) {
+				await show(rule, state, step);
+				if (!fits() || !isRight(rule, state, step)) wrong.push(location.hash);
 			}
 		}
 	}
@@ -104,10 +109,8 @@ test(
 	"wrong addresses",
 	async (page) => {
 		await open(page, "rules.html#rule=<img src=x>&lang=%&theme=pink");
-		truth(
-			(await page.isVisible(".unknown")) && (await page.isVisible("#card-one-vote")),
-			"an unknown rule gets a message and the gallery",
-		);
+		truth(await page.isVisible(".unknown"), "an unknown rule gets a message");
+		truth(await page.isVisible("#card-one-vote"), "an unknown rule gets the gallery");
 		for (const [step, text] of [
 			["99", "Two leaders"],
 			["-3", "Step 1"],
@@ -125,11 +128,8 @@ test("an embedded rule leaves the history alone", async (page) => {
 	const frame = page.frames()[1];
 	const length = await page.evaluate(() => history.length);
 	await frame.click("#switch");
-	equal(
-		[await hash(frame), await page.evaluate(() => history.length)],
-		["#rule=figure-8&switch=on", length],
-		"address and history",
-	);
+	equal(await hash(frame), "#rule=figure-8&switch=on", "the address");
+	equal(await page.evaluate(() => history.length), length, "the length of the history");
 });
 
 await runTests(module, chromiumPath, (page) => page);

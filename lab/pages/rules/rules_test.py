@@ -37,17 +37,17 @@ class Recordings(unittest.TestCase):
         for rule in recorded():
             off = rule["off"]
             on = rule["on"]
-            first = next(
-                n for n, caption in enumerate(off["captions"]) if caption != on["captions"][n]
-            )
-            self.assertEqual(roles_after(off, first - 1), roles_after(on, first - 1), rule["name"])
+            step = 0
+            while off["captions"][step] == on["captions"][step]:
+                step += 1
+            self.assertEqual(roles_after(off, step - 1), roles_after(on, step - 1), rule["name"])
 
     def test_each_step_between_situation_and_result_has_events(self):
         for rule in recorded():
             for run in (rule["off"], rule["on"]):
-                self.assertEqual(
-                    {event["step"] for event in run["events"]}, set(range(len(run["captions"]) - 1))
-                )
+                with_events = {event["step"] for event in run["events"]}
+                result_step = len(run["captions"]) - 1
+                self.assertEqual(with_events, set(range(result_step)))
 
     def test_the_build_refuses_a_run_that_proves_nothing(self):
         with tempfile.TemporaryDirectory() as scratch:
@@ -55,19 +55,23 @@ class Recordings(unittest.TestCase):
             recorders = Recorders(Path(scratch))
             right = recorders.link()
             wrong = recorders.link(rule.head["mistake"])
-            self.assertRaisesRegex(
-                ValueError, "must break leader-completeness", record, rule, "off", right
-            )
-            self.assertRaisesRegex(ValueError, "must end well", record, rule, "on", wrong)
+            with self.assertRaisesRegex(ValueError, "must break leader-completeness"):
+                record(rule, "off", right)
+            with self.assertRaisesRegex(ValueError, "must end well"):
+                record(rule, "on", wrong)
+
             rule.promise = "election-safety"
-            self.assertRaisesRegex(
-                ValueError, "must break election-safety", record, rule, "off", wrong
-            )
+            with self.assertRaisesRegex(ValueError, "must break election-safety"):
+                record(rule, "off", wrong)
+
             rule = Rule("figure-8")
             rule.head["harm"] = "stale"
-            self.assertRaisesRegex(ValueError, "the harm stale", record, rule, "off", wrong)
+            with self.assertRaisesRegex(ValueError, "the harm stale"):
+                record(rule, "off", wrong)
+
             rule.steps[1].lines.append("explode 1")
-            self.assertRaisesRegex(ValueError, "figure-8.sim", record, rule, "off", wrong)
+            with self.assertRaisesRegex(ValueError, "figure-8.sim"):
+                record(rule, "off", wrong)
 
 
 class Page(unittest.TestCase):
@@ -75,9 +79,9 @@ class Page(unittest.TestCase):
         made = page()
         self.assertLess(len(made), 600000)
         self.assertLess(len(gzip.compress(made)), 150000)
-        lines = [
-            line.strip() for text in Reference.load().texts.values() for line in text.splitlines()
-        ]
+
+        solutions = "\n".join(Reference.load().texts.values())
+        lines = [line.strip() for line in solutions.splitlines()]
         self.assertEqual([line for line in lines if len(line) > 12 and line.encode() in made], [])
 
     def test_in_a_browser(self):
@@ -85,18 +89,15 @@ class Page(unittest.TestCase):
             module = playwright()
         except Absent as error:
             self.skipTest(str(error))
+
+        blog = '<iframe src="rules.html#rule=figure-8" width="640" height="480">'
+        again = "python3 -B -m lab.pages.rules.rules_test Page"
         with tempfile.TemporaryDirectory() as folder:
             Path(folder, "rules.html").write_bytes(page())
-            Path(folder, "blog.html").write_text(
-                '<iframe src="rules.html#rule=figure-8" width="640" height="480">', encoding="utf-8"
-            )
-            passed, failed = in_browser(
-                str(HERE / "rules_browser.mjs"),
-                module,
-                folder,
-                "python3 -B -m lab.pages.rules.rules_test Page",
-            )
-        self.assertEqual((bool(passed), failed), (True, 0))
+            Path(folder, "blog.html").write_text(blog, encoding="utf-8")
+            passed, failed = in_browser(str(HERE / "rules_browser.mjs"), module, folder, again)
+        self.assertGreater(passed, 0)
+        self.assertEqual(failed, 0)
 
 
 if __name__ == "__main__":

@@ -7,129 +7,121 @@ import { lastAtMost } from "../../parts/sorted.js";
 import { say } from "../../parts/words.js";
 
 const tableRow = (...cells) => el("div", { class: "log-row", role: "row" }, ...cells);
-const rowHead = ({ id, view, isUp }) =>
-	el(
-		"span",
-		{ class: "log-node", role: "rowheader" },
-		el("b", { class: `role-${isUp ? view.role : "down"}` }, String(id)),
-	);
+
+function rowHead({ id, view, isUp }) {
+	const role = isUp ? view.role : "down";
+	const badge = el("b", { class: `role-${role}` }, String(id));
+	return el("span", { class: "log-node", role: "rowheader" }, badge);
+}
+
+// Returns { node, yes, no }: the ids of the nodes that have granted and refused their votes.
+function ballotTally({ run, event }, node) {
+	const tally = { node, yes: [node.id], no: [] };
+	for (const m of run.messages) {
+		const hasArrived = m.end >= 0 && m.end <= event;
+		if (m.type !== "MsgVoteResp" || m.to !== node.place || !hasArrived) continue;
+		if (m.x.reject) tally.no.push(run.ids[m.from]);
+		else tally.yes.push(run.ids[m.from]);
+	}
+	return tally;
+}
+
+function ballotCell(kind, id, isDouble = false) {
+	const sign = kind === "yes" ? "✓" : "✗";
+	const label = say(`ballot-${kind}`, id);
+	const classes = isDouble ? `ballot ${kind} double` : `ballot ${kind}`;
+	return el("span", { class: classes, role: "cell", "aria-label": label }, `${sign} ${id}`);
+}
 
 // Each candidate and leader with its votes. A vote that two of them count is marked.
-export function ballotsOf({ run, event, nodes }) {
-	const rivals = nodes
-		.filter(({ view }) => "CL".includes(view.role))
-		.map((node) => {
-			const answers = run.messages.filter(
-				(m) =>
-					m.type === "MsgVoteResp" && m.to === node.place && m.end >= 0 && m.end <= event,
-			);
-			const ids = (reject) =>
-				answers.filter(({ x }) => Boolean(x.reject) === reject).map((m) => run.ids[m.from]);
-			return { node, yes: [node.id, ...ids(false)], no: ids(true) };
-		});
-	const isDouble = (id) => rivals.filter(({ yes }) => yes.includes(id)).length > 1;
-	const ballot = (kind, id, more = "") =>
-		el(
-			"span",
-			{
-				class: `ballot ${kind}${more}`,
-				role: "cell",
-				"aria-label": say(`ballot-${kind}`, id),
-			},
-			`${kind === "yes" ? "✓" : "✗"} ${id}`,
-		);
-	return [
-		el("h3", {}, say("ballots")),
-		rivals.length
-			? el(
-					"div",
-					{ class: "ballots", role: "table", "aria-label": say("ballots") },
-					rivals.map(({ node, yes, no }) =>
-						tableRow(
-							rowHead(node),
-							yes.map((id) => ballot("yes", id, isDouble(id) ? " double" : "")),
-							no.map((id) => ballot("no", id)),
-							el(
-								"span",
-								{ class: "tally", role: "cell" },
-								el("b", {}, say(`role-${node.view.role}`)),
-								say("ballots-count", yes.length, nodes.length),
-							),
-						),
-					),
-				)
-			: el("p", { class: "remark" }, say("ballots-none")),
-	];
+export function ballotsOf(scene) {
+	const heading = el("h3", {}, say("ballots"));
+	const rivals = scene.nodes.filter(({ view }) => view.role === "C" || view.role === "L");
+	if (!rivals.length) return [heading, el("p", { class: "remark" }, say("ballots-none"))];
+
+	const tallies = rivals.map((node) => ballotTally(scene, node));
+	const isDouble = (id) => tallies.filter(({ yes }) => yes.includes(id)).length > 1;
+	const table = el("div", { class: "ballots", role: "table", "aria-label": say("ballots") });
+	for (const { node, yes, no } of tallies) {
+		const granted = yes.map((id) => ballotCell("yes", id, isDouble(id)));
+		const refused = no.map((id) => ballotCell("no", id));
+		const role = el("b", {}, say(`role-${node.view.role}`));
+		const count = say("ballots-count", yes.length, scene.nodes.length);
+		const result = el("span", { class: "tally", role: "cell" }, role, count);
+		table.append(tableRow(rowHead(node), granted, refused, result));
+	}
+	return [heading, table];
 }
 
 const opText = ({ key, value }) => `${key}=${value}`;
 
-// A node's entries. A write that has left the log during this step is named at its place.
-function entryCells(scene, { id, place, view, isUp }, indexes) {
-	const { run, event, harm, step, recording } = scene;
-	const cellsAt = (e) => run.cellsAt(place, e, indexes[0], indexes.at(-1));
-	const now = cellsAt(event);
-	const before = cellsAt(lastAtMost(run.times, step.from));
-	const lost = harm?.kind === "lost" && opText(run.ops[harm.op]);
-	return indexes.map((index) => {
-		const [term, label] = now.get(index) ?? [];
-		const old = before.get(index)?.[1];
-		const lacks =
-			lost &&
-			isUp &&
-			label !== lost &&
-			recording.entries.committed[index]?.label === lost &&
-			(harm.nodes.includes(id) ||
-				run.events.some((_, e) => cellsAt(e).get(index)?.[1] === lost));
-		const gone = lacks ? lost : old !== label && old;
-		const isCommitted = index <= view.commit || scene.isCommitted(index, term);
-		const names = [
-			"entry",
-			term ? `term-${term % TERM_COLOURS}` : "none",
-			term && isCommitted && "committed",
-			(lacks || (harm?.indexes?.includes(index) && harm.nodes[0] === id)) && "harmed",
-		];
-		const title =
-			term &&
-			say(
-				"cell",
-				index,
-				term,
-				say(isCommitted ? "key-committed" : "key-uncommitted"),
-				label || say("cell-empty"),
-			);
-		return el(
-			"span",
-			{ class: names.filter(Boolean).join(" "), role: "cell", title },
-			term
-				? [
-						el("small", {}, `${say("T")}${term}`),
-						label || !gone ? el("b", {}, label || "·") : "",
-					]
-				: null,
-			gone ? el("del", {}, `✗${gone}`) : null,
-		);
-	});
+// Returns { term, label } of a node's entry after event e. Both are undefined if there is none.
+function entryAfterEvent(run, node, index, e) {
+	const [term, label] = run.cellsAt(node.place, e, index, index).get(index) ?? [];
+	return { term, label };
 }
 
-function opItem({ harm, event }, op, number) {
+// Returns the label of the run's lost write, if a node should have it at this index. Otherwise "".
+function lostWriteAt({ run, event, harm, recording }, node, index) {
+	if (harm?.kind !== "lost" || !node.isUp) return "";
+	const lost = opText(run.ops[harm.op]);
+	if (recording.entries.committed[index]?.label !== lost) return "";
+
+	const hasItAfter = (e) => entryAfterEvent(run, node, index, e).label === lost;
+	if (hasItAfter(event)) return "";
+	const everHadIt = run.events.some((_, e) => hasItAfter(e));
+	return everHadIt || harm.nodes.includes(node.id) ? lost : "";
+}
+
+// One entry of a node. A write that has left the log during this step is named at its place.
+function evidenceCell(scene, node, index) {
+	const { run, event, harm, step } = scene;
+	const { term, label } = entryAfterEvent(run, node, index, event);
+	const before = entryAfterEvent(run, node, index, lastAtMost(run.times, step.from));
+	const replaced = before.label === label ? "" : before.label;
+	const lost = lostWriteAt(scene, node, index);
+	const gone = lost || replaced;
+
+	const cell = el("span", { class: "entry", role: "cell" });
+	if (term) {
+		const isCommitted = index <= node.view.commit || scene.isCommitted(index, term);
+		const state = say(isCommitted ? "key-committed" : "key-uncommitted");
+		cell.title = say("cell", index, term, state, label || say("cell-empty"));
+		cell.classList.add(`term-${term % TERM_COLOURS}`);
+		if (isCommitted) cell.classList.add("committed");
+
+		cell.append(el("small", {}, `${say("T")}${term}`));
+		if (label || !gone) cell.append(el("b", {}, label || "·"));
+	} else {
+		cell.classList.add("none");
+	}
+
+	const hasDiverged = harm?.indexes?.includes(index) && harm.nodes[0] === node.id;
+	if (lost || hasDiverged) cell.classList.add("harmed");
+	if (gone) cell.append(el("del", {}, `✗${gone}`));
+	return cell;
+}
+
+// Returns { tone, text } for the state of a client's request.
+function evidenceOfOp({ harm, event }, op, number) {
+	if (harm?.op === number) return { tone: "bad", text: say(`op-${harm.kind}`, opText(op)) };
+
 	const isPut = op.kind === "put";
 	const isAnswered = op.ret >= 0 && op.ret <= event;
-	const isHarmed = harm?.op === number;
-	const state = isHarmed
-		? say(`op-${harm.kind}`, opText(op))
-		: !isAnswered
-			? say(isPut ? "op-waits" : "op-unanswered")
-			: isPut
-				? say("op-confirmed")
-				: opText(op);
-	return el(
-		"li",
-		{ class: isHarmed ? "bad" : isAnswered ? "good" : "" },
-		say(`op-${op.kind}`, op.node, opText(op)),
-		" ",
-		el("b", {}, state),
-	);
+	if (!isAnswered) return { tone: "", text: say(isPut ? "op-waits" : "op-unanswered") };
+	return { tone: "good", text: isPut ? say("op-confirmed") : opText(op) };
+}
+
+function opItem(scene, op, number) {
+	const { tone, text } = evidenceOfOp(scene, op, number);
+	const request = say(`op-${op.kind}`, op.node, opText(op));
+	return el("li", { class: tone }, request, " ", el("b", {}, text));
+}
+
+function evidenceIndexRow(indexes) {
+	const header = (classes, text) => el("span", { class: classes, role: "columnheader" }, text);
+	const numbers = indexes.map((index) => header("log-index", String(index)));
+	return tableRow(header("log-node log-index", say("logs-index")), numbers);
 }
 
 // The logs, as wide as they will become, and the clients' requests.
@@ -138,31 +130,19 @@ export function logsOf(scene) {
 	const { first } = run.viewAt(0, 0);
 	const last = Math.max(...run.after.map((view) => view.last));
 	const indexes = Array.from({ length: last - first + 1 }, (_, i) => first + i);
-	return [
-		el(
-			"div",
-			{ class: "roomy", role: "table", "aria-label": say("logs") },
-			tableRow(
-				el(
-					"span",
-					{ class: "log-node log-index", role: "columnheader" },
-					say("logs-index"),
-				),
-				indexes.map((index) =>
-					el("span", { class: "log-index", role: "columnheader" }, String(index)),
-				),
-			),
-			nodes.map((node) => {
-				const row = tableRow(rowHead(node), entryCells(scene, node, indexes));
-				row.classList.toggle("is-down", !node.isUp);
-				return row;
-			}),
-		),
-		el("p", { class: "remark" }, say("logs-key")),
-		el(
-			"ul",
-			{ class: "ops", "aria-label": say("clients") },
-			run.ops.map((op, number) => op.call <= event && opItem(scene, op, number)),
-		),
-	];
+
+	const table = el("div", { class: "roomy", role: "table", "aria-label": say("logs") });
+	table.append(evidenceIndexRow(indexes));
+	for (const node of nodes) {
+		const cells = indexes.map((index) => evidenceCell(scene, node, index));
+		const row = tableRow(rowHead(node), cells);
+		row.classList.toggle("is-down", !node.isUp);
+		table.append(row);
+	}
+
+	const requests = el("ul", { class: "ops", "aria-label": say("clients") });
+	for (const [number, op] of run.ops.entries()) {
+		if (op.call <= event) requests.append(opItem(scene, op, number));
+	}
+	return [table, el("p", { class: "remark" }, say("logs-key")), requests];
 }

@@ -17,15 +17,17 @@ import { RulePlayer } from "./rule_player.js";
 import "./rules_words.js";
 
 const RULES = JSON.parse(document.getElementById("rules").textContent);
-// taller on a phone
+const RULE_GROUP_NAMES = [...new Set(RULES.map(({ group }) => group))];
+// The style of a frame that embeds a rule. It is taller on a phone.
 const FRAME_STYLE = "max-width: 100%; height: clamp(480px, (600px - 100vw) * 99, 760px); border: 0";
 const isEmbedded = window.top !== window;
 const page = el("div", { class: isEmbedded ? "page embedded" : "page" });
 const toast = new Toast(2500);
-const player = new RulePlayer((step) =>
-	history.replaceState(null, "", addressWith({ step: step + 1 })),
-);
-let shown = {}; // { rule, isOn }
+const player = new RulePlayer((step) => {
+	const address = addressWith({ step: step === undefined ? "" : step + 1 });
+	history.replaceState(null, "", address);
+});
+let shown = {}; // { rule, isOn, theme }
 
 const asked = () => new URLSearchParams(location.hash.slice(1));
 
@@ -38,14 +40,16 @@ function addressWith(changes) {
 		...Object.fromEntries(asked()),
 		...changes,
 	});
-	return `#${new URLSearchParams(pairs.filter(([, value]) => value))}`;
+	const kept = pairs.filter(([, value]) => value);
+	return `#${new URLSearchParams(kept)}`;
 }
 
 const addressOf = (rule) => addressWith({ rule: rule?.name, switch: "", step: "" });
 
 // An embedded page leaves the Back button to the page around it.
 function go(address) {
-	history[isEmbedded ? "replaceState" : "pushState"](null, "", address);
+	if (isEmbedded) history.replaceState(null, "", address);
+	else history.pushState(null, "", address);
 	follow();
 }
 
@@ -61,45 +65,34 @@ function linkTo(rule, props, ...children) {
 const flip = () => go(addressWith({ switch: shown.isOn ? "" : "on", step: "" }));
 const source = ({ section, figure }) =>
 	el("span", { class: "source" }, say(figure ? "rule-figure" : "rule-section", section, figure));
-const inGroups = (make) =>
-	[...new Set(RULES.map(({ group }) => group))].map((name) =>
-		make(
-			say(`group-${name}`),
-			RULES.filter(({ group }) => group === name),
-		),
-	);
+const rulesInGroup = (name) => RULES.filter(({ group }) => group === name);
+const ruleGroupHeading = (name) => el("h2", {}, say(`group-${name}`));
+
+function switchGalleryLanguage() {
+	const lang = languageName() === "en" ? "zh" : "en";
+	history.replaceState(null, "", addressWith({ lang }));
+	follow();
+	keepLanguage();
+}
 
 function topBar() {
-	const otherLanguage = () => {
-		history.replaceState(
-			null,
-			"",
-			addressWith({ lang: languageName() === "en" ? "zh" : "en" }),
-		);
-		follow();
-		keepLanguage();
-	};
-	const [language, colours] = pageTools(otherLanguage);
+	const [language, colours] = pageTools(switchGalleryLanguage);
 	colours.addEventListener("click", keepColours);
-	return el(
+	const tools = el("div", { class: "tools" }, courseLink("./"), language, colours);
+	const bar = el(
 		"header",
 		{ class: "top" },
 		el("a", { class: "brand", href: "./#welcome", "aria-label": "RaftLab" }, brand()),
 		el("div", { class: "places" }, siteLinks("./", "place-rules")),
-		shown.rule && linkTo(null, { class: "text-button", id: "all" }, say("rules-all")),
-		el(
-			"div",
-			{ class: "tools" },
-			shown.rule &&
-				textButton("rules-embed-short", copyFrame, {
-					id: "embed",
-					title: say("rules-embed"),
-				}),
-			courseLink("./"),
-			language,
-			colours,
-		),
 	);
+
+	if (shown.rule) {
+		bar.append(linkTo(null, { class: "text-button", id: "all" }, say("rules-all")));
+		const props = { id: "embed", title: say("rules-embed") };
+		tools.prepend(textButton("rules-embed-short", copyFrame, props));
+	}
+	bar.append(tools);
+	return bar;
 }
 
 async function copyFrame() {
@@ -112,52 +105,49 @@ async function copyFrame() {
 		loading: "lazy",
 		style: FRAME_STYLE,
 	});
-	toast.show(say((await copyText(frame.outerHTML)) ? "copied" : "not-copied"));
+	const isCopied = await copyText(frame.outerHTML);
+	toast.show(say(isCopied ? "copied" : "not-copied"));
+}
+
+function galleryCard(rule) {
+	return linkTo(
+		rule,
+		{ class: "card", id: `card-${rule.name}` },
+		el("h3", {}, inLanguage(rule.title)),
+		el("i", { class: "lever", title: say("rule-remove") }),
+		el("p", {}, inLanguage(rule.rule), " ", source(rule)),
+		el("small", {}, say("harm-without"), el("b", {}, say(`harm-${rule.off.harm.kind}`))),
+	);
 }
 
 function galleryView() {
-	const card = (rule) =>
-		linkTo(
-			rule,
-			{ class: "card", id: `card-${rule.name}` },
-			el("h3", {}, inLanguage(rule.title)),
-			el("i", { class: "lever", title: say("rule-remove") }),
-			el("p", {}, inLanguage(rule.rule), " ", source(rule)),
-			el("small", {}, say("harm-without"), el("b", {}, say(`harm-${rule.off.harm.kind}`))),
-		);
+	const unknown = el("p", { class: "unknown", role: "alert" }, say("rules-unknown"));
+	const groups = RULE_GROUP_NAMES.map((name) =>
+		el("section", {}, ruleGroupHeading(name), rulesInGroup(name).map(galleryCard)),
+	);
+	const toLab = el("a", { href: "./", target: isEmbedded ? "_blank" : null }, say("rules-write"));
 	return el(
 		"main",
 		{ class: "gallery" },
 		el("h1", { tabindex: "-1" }, say("rules")),
 		el("p", { class: "intro" }, say("rules-intro")),
-		asked().has("rule") && el("p", { class: "unknown", role: "alert" }, say("rules-unknown")),
-		el(
-			"div",
-			{ class: "groups" },
-			inGroups((name, rules) => el("section", {}, el("h2", {}, name), rules.map(card))),
-		),
-		el(
-			"p",
-			{ class: "remark" },
-			say("rules-paper"),
-			" ",
-			el("a", { href: "./", target: isEmbedded && "_blank" }, say("rules-write")),
-		),
+		asked().has("rule") ? unknown : null,
+		el("div", { class: "groups" }, groups),
+		el("p", { class: "remark" }, say("rules-paper"), " ", toLab),
 	);
 }
 
 function ruleList() {
-	const item = (rule) =>
-		linkTo(
-			rule,
-			{ id: `to-${rule.name}`, "aria-current": rule === shown.rule && "page" },
-			inLanguage(rule.title),
-		);
-	return el(
-		"nav",
-		{ "aria-label": say("rules-all") },
-		inGroups((name, rules) => [el("h2", {}, name), ...rules.map(item)]).flat(),
-	);
+	const nav = el("nav", { "aria-label": say("rules-all") });
+	for (const name of RULE_GROUP_NAMES) {
+		nav.append(ruleGroupHeading(name));
+		for (const rule of rulesInGroup(name)) {
+			const link = linkTo(rule, { id: `to-${rule.name}` }, inLanguage(rule.title));
+			if (rule === shown.rule) link.setAttribute("aria-current", "page");
+			nav.append(link);
+		}
+	}
+	return nav;
 }
 
 // The filled button leads from the failure to the rule, and from there to the next rule.
@@ -171,30 +161,26 @@ function onward({ rule, isOn }) {
 	return textButton(next ? "rule-next" : "rules-all", () => go(addressOf(next)), props);
 }
 
+function ruleSwitch(title, isOn) {
+	const props = {
+		type: "button",
+		role: "switch",
+		id: "switch",
+		"aria-checked": String(isOn),
+		"aria-label": title,
+		onclick: flip,
+	};
+	return el("button", props, el("i", { class: "lever" }), say(isOn ? "rule-on" : "rule-off"));
+}
+
 function ruleView({ rule, isOn }) {
 	const title = inLanguage(rule.title);
+	const heading = el("h1", { tabindex: "-1" }, title);
+	const statement = el("p", {}, inLanguage(rule.rule), " ", source(rule));
 	return el(
 		"main",
 		{ class: isOn ? "rule" : "rule is-off" },
-		el(
-			"header",
-			{},
-			el("h1", { tabindex: "-1" }, title),
-			el("p", {}, inLanguage(rule.rule), " ", source(rule)),
-			el(
-				"button",
-				{
-					type: "button",
-					role: "switch",
-					id: "switch",
-					"aria-checked": String(isOn),
-					"aria-label": title,
-					onclick: flip,
-				},
-				el("i", { class: "lever" }),
-				say(isOn ? "rule-on" : "rule-off"),
-			),
-		),
+		el("header", {}, heading, statement, ruleSwitch(title, isOn)),
 		player.stage.element,
 		player.evidence,
 		player.caption,
@@ -206,19 +192,38 @@ function ruleView({ rule, isOn }) {
 function start(before, step) {
 	const { on, off } = shown.rule;
 	const isFlipped = before.rule === shown.rule && before.isOn !== shown.isOn;
-	const first = isFlipped
-		? Math.min(
-				player.step,
-				on.captions.findIndex(([english], i) => english !== off.captions[i][0]),
-			)
-		: 0;
+	const firstChanged = on.captions.findIndex(([english], i) => english !== off.captions[i][0]);
+	const first = isFlipped ? Math.min(player.step, firstChanged) : 0;
+
 	player.load(shown.rule, shown.isOn);
 	if (step) player.rest(step - 1);
 	else if (stillness.matches) player.rest(first);
 	else player.play(first);
 }
 
-// Shows what the address asks for.
+function renderRulesPage() {
+	if (shown.rule) {
+		document.title = `${inLanguage(shown.rule.title)} – ${say("rules")}`;
+		page.replaceChildren(ruleView(shown));
+	} else {
+		document.title = say("rules");
+		page.replaceChildren(galleryView());
+	}
+
+	if (isEmbedded) return;
+	page.prepend(topBar());
+	if (shown.rule) page.append(ruleList());
+}
+
+// Gives the focus back to the element with this id. In the gallery, the card of the rule that the
+// user has left gets it.
+function refocusRulesPage(id, previousRule) {
+	const card = document.getElementById(`card-${previousRule?.name}`);
+	const target = card ?? document.getElementById(id) ?? page.querySelector("h1");
+	target.focus();
+}
+
+// Shows what the address asks for. event is given if the browser has changed the address.
 function follow(event) {
 	const address = asked();
 	const before = shown;
@@ -226,50 +231,38 @@ function follow(event) {
 	shown = {
 		rule: RULES.find(({ name }) => name === address.get("rule")),
 		isOn: address.get("switch") === "on",
+		theme: address.get("theme"),
 	};
+
 	speak(address.get("lang") ?? undefined);
-	if (
-		address.get("theme") !== before.theme &&
-		address.get("theme") === (themeIsDark() ? "light" : "dark")
-	) {
-		toggleTheme();
-	}
-	shown.theme = address.get("theme");
-	if (shown.rule && (event || before.rule !== shown.rule || before.isOn !== shown.isOn)) {
-		start(before, parseInt(address.get("step"), 10));
-	}
-	document.title = [shown.rule && inLanguage(shown.rule.title), say("rules")]
-		.filter(Boolean)
-		.join(" – ");
-	page.replaceChildren(
-		...[
-			!isEmbedded && topBar(),
-			shown.rule ? ruleView(shown) : galleryView(),
-			shown.rule && !isEmbedded && ruleList(),
-		].filter(Boolean),
-	);
+	const otherTheme = themeIsDark() ? "light" : "dark";
+	if (shown.theme !== before.theme && shown.theme === otherTheme) toggleTheme();
+
+	const isOtherRun = before.rule !== shown.rule || before.isOn !== shown.isOn;
+	if (shown.rule && (event || isOtherRun)) start(before, parseInt(address.get("step"), 10));
+
+	renderRulesPage();
 	player.frames.wake();
-	if ("rule" in before && document.hasFocus()) {
-		(
-			document.getElementById(shown.rule ? focused : `card-${before.rule?.name}`) ??
-			document.getElementById(focused) ??
-			page.querySelector("h1")
-		).focus();
-	}
+	const isFirstView = !("rule" in before);
+	if (!isFirstView && document.hasFocus()) refocusRulesPage(focused, before.rule);
 }
 
-watchKeys(
-	{
-		ArrowLeft: () => player.choose(player.step - 1),
-		ArrowRight: () => player.choose(player.step + 1),
-		" ": () => player.toggle(),
-		Home: () => player.replay(),
-		End: () => player.choose(Infinity),
-		s: flip,
-		t: toggleTheme,
-	},
-	({ key, target }) => (!shown.rule && key !== "t") || (key === " " && target.matches("button")),
-);
+function rulesPageIgnores({ key, target }) {
+	if (!shown.rule) return key !== "t";
+	return key === " " && target.matches("button");
+}
+
+const RULES_PAGE_KEYS = {
+	ArrowLeft: () => player.choose(player.step - 1),
+	ArrowRight: () => player.choose(player.step + 1),
+	" ": () => player.toggle(),
+	Home: () => player.replay(),
+	End: () => player.choose(Infinity),
+	s: flip,
+	t: toggleTheme,
+};
+
+watchKeys(RULES_PAGE_KEYS, rulesPageIgnores);
 addEventListener("popstate", follow);
 restoreSettings();
 document.body.append(page, toast.element);

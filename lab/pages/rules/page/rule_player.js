@@ -26,30 +26,36 @@ export class RulePlayer extends Player {
 	// on by itself.
 	constructor(stepped) {
 		super();
-		Object.assign(this, {
-			stepped,
-			stage: new Picture(""),
-			colours: readColours(),
-			evidence: el("div", { class: "evidence" }),
-		});
+		this.stepped = stepped;
+		this.stage = new Picture("");
+		this.colours = readColours();
+		this.evidence = el("div", { class: "evidence" });
 		this.caption = el("section", { class: "caption", id: "caption", "aria-live": "polite" });
 		this.stage.element.role = "img";
-		new ResizeObserver(() => {
+
+		const onResize = () => {
 			this.stage.resized();
 			this.frames.wake();
-		}).observe(this.stage.element);
+		};
+		new ResizeObserver(onResize).observe(this.stage.element);
+
 		watchTheme(() => {
 			this.colours = readColours();
 			this.frames.wake();
 		});
-		new IntersectionObserver((seen) => this.hold("away", !seen.at(-1).isIntersecting), {
-			threshold: 0.5,
-		}).observe(this.stage.element);
+
+		const holdIfAway = (seen) => this.hold("away", !seen.at(-1).isIntersecting);
+		new IntersectionObserver(holdIfAway, { threshold: 0.5 }).observe(this.stage.element);
 	}
 
 	load(rule, isOn) {
-		const run = isOn ? rule.on : rule.off;
-		Object.assign(this, { rule, run, isOn }, timed(run));
+		this.rule = rule;
+		this.isOn = isOn;
+		this.run = isOn ? rule.on : rule.off;
+
+		const { steps, recording } = timed(this.run);
+		this.steps = steps;
+		this.recording = recording;
 	}
 
 	// The controls for the loaded run, in the page's language.
@@ -86,26 +92,24 @@ export class RulePlayer extends Player {
 	// Plays from the beginning of one step to the end of another. With reduced motion, each step is
 	// a still picture.
 	play(first, last = this.steps.length - 1) {
-		Object.assign(this, {
-			time: this.steps[first].from,
-			halt: this.steps[last].to,
-			playing: true,
-			last: undefined,
-		});
+		this.time = this.steps[first].from;
+		this.halt = this.steps[last].to;
+		this.playing = true;
+		this.last = undefined; // the time since the last frame does not count
 		this.frames.wake();
 	}
 
 	// Shows the end of a step, and stays there.
 	rest(step) {
-		Object.assign(this, {
-			time: this.steps[Math.max(0, Math.min(this.steps.length - 1, step))].to,
-			playing: false,
-		});
+		const nearest = Math.max(0, Math.min(this.steps.length - 1, step));
+		this.time = this.steps[nearest].to;
+		this.playing = false;
 		this.frames.wake();
 	}
 
 	choose(step) {
-		if (step === this.step + 1 && step < this.steps.length && !stillness.matches) {
+		const isNext = step === this.step + 1 && step < this.steps.length;
+		if (isNext && !stillness.matches) {
 			this.play(step, step);
 		} else {
 			this.rest(step);
@@ -125,7 +129,8 @@ export class RulePlayer extends Player {
 		} else if (this.isAtResult) {
 			this.replay();
 		} else {
-			Object.assign(this, { playing: true, halt: this.steps.at(-1).to });
+			this.playing = true;
+			this.halt = this.steps.at(-1).to;
 			this.frames.wake();
 			this.stepped();
 		}
@@ -139,53 +144,53 @@ export class RulePlayer extends Player {
 
 	frame(real) {
 		this.worded = -Infinity; // the words change with the picture
-		return this.steps && this.stage.element.isConnected ? super.frame(real) : Infinity;
+		if (!this.steps || !this.stage.element.isConnected) return Infinity;
+		return super.frame(real);
 	}
 
 	draw() {
 		const step = this.steps[this.step];
 		const rests = stillness.matches || (!this.playing && this.time === step.to);
-		this.scene = new RuleScene(
-			this.recording,
-			rests ? step.to : this.time,
-			step,
-			rests,
-			this.isAtResult ? this.run.harm : null,
-		);
+		const time = rests ? step.to : this.time;
+		const harm = this.isAtResult ? this.run.harm : null;
+		this.scene = new RuleScene(this.recording, time, step, rests, harm);
+
 		if (this.stage.width) this.stage.draw(this.scene, this.colours, false, this.stands);
 		return this.stands && !this.stage.moves ? Infinity : 0;
 	}
 
+	#captionParts() {
+		const { rule, run, step } = this;
+		const text = el("p", {}, inLanguage(run.captions[step]));
+		if (!this.isAtResult) {
+			return [el("h3", {}, say("rule-step", step + 1, this.steps.length)), text];
+		}
+		if (!run.harm) return [el("h3", {}, say("harm-none")), text];
+
+		text.append(" ", el("span", { class: "promise" }, say("breaks", say(rule.promise))));
+		return [el("h3", {}, say(`harm-${run.harm.kind}`)), text];
+	}
+
+	get #tone() {
+		if (!this.isAtResult) return "";
+		return this.run.harm ? "bad" : "good";
+	}
+
 	putWords() {
-		const { rule, run, step, scene, isAtResult } = this;
+		const { rule, run, step, scene } = this;
 		const key = [rule.name, this.isOn, step, languageName()].join();
 		refill(this.evidence, `${key} ${scene.event}`, () =>
 			run.ops.length ? logsOf(scene) : ballotsOf(scene),
 		);
-		refill(this.caption, key, () => [
-			el(
-				"h3",
-				{},
-				isAtResult
-					? say(`harm-${run.harm?.kind ?? "none"}`)
-					: say("rule-step", step + 1, this.steps.length),
-			),
-			el(
-				"p",
-				{},
-				inLanguage(run.captions[step]),
-				isAtResult &&
-					run.harm && [
-						" ",
-						el("span", { class: "promise" }, say("breaks", say(rule.promise))),
-					],
-			),
-		]);
-		const tone = !isAtResult ? "" : run.harm ? "bad" : "good";
-		this.caption.dataset.tone = document.body.dataset.result = tone;
+		refill(this.caption, key, () => this.#captionParts());
+
+		this.caption.dataset.tone = this.#tone;
+		document.body.dataset.result = this.#tone;
 		this.evidence.dataset.nodes = scene.nodes.length;
 		this.stage.element.ariaLabel = scene.nodes.map((node) => scene.describe(node)).join(". ");
-		this.dots.forEach((dot, i) => (dot.ariaCurrent = i === step ? "step" : null));
+		for (const [i, dot] of this.dots.entries()) {
+			dot.ariaCurrent = i === step ? "step" : null;
+		}
 		showPlaying(this.playButton, this.playing);
 	}
 }

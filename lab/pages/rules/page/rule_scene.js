@@ -5,17 +5,20 @@ import { say } from "../../parts/words.js";
 import { Scene } from "../../stage/scene.js";
 
 const TIMEOUT_SEEN = 800; // a node's timer runs down for so long before it becomes a candidate
+const RESTING_LOSS_AGE = 0.45; // a still picture shows a lost message at this point of its fading
 
 export class RuleScene extends Scene {
-	// step is { from, to }. rests: time stands at the step's end. harm is the run's harm, once it
-	// is to be seen.
+	// step is { from, to }. rests: time is stopped at the step's end. harm is the run's harm in the
+	// last step, and otherwise null.
 	constructor(recording, time, step, rests, harm) {
 		super(recording, time);
-		Object.assign(this, { step, rests, harm });
+		this.step = step;
+		this.rests = rests;
+		this.harm = harm;
 	}
 
-	// A step that stands still shows all its messages at once: on each link, the first has come
-	// furthest.
+	// A still picture shows all messages of its step at once. On each link, the message that
+	// arrives first is furthest ahead.
 	flying() {
 		if (!this.rests) return super.flying();
 		const { from, to } = this.step;
@@ -26,10 +29,8 @@ export class RuleScene extends Scene {
 			const link = all
 				.filter(({ m }) => m.from === one.m.from && m.to === one.m.to)
 				.sort((a, b) => b.m.arrived - a.m.arrived);
-			return {
-				...one,
-				share: link.length > 1 ? 0.2 + (0.6 * link.indexOf(one)) / (link.length - 1) : 0.5,
-			};
+			if (link.length === 1) return { ...one, share: 0.5 };
+			return { ...one, share: 0.2 + (0.6 * link.indexOf(one)) / (link.length - 1) };
 		});
 	}
 
@@ -37,7 +38,7 @@ export class RuleScene extends Scene {
 		if (!this.rests) return super.lost(ago);
 		const { from, to } = this.step;
 		return this.run.messages
-			.map((m, number) => ({ m, number, age: 0.45 }))
+			.map((m, number) => ({ m, number, age: RESTING_LOSS_AGE }))
 			.filter(({ m }) => m.delivery !== ARRIVED && m.arrived > from && m.arrived <= to);
 	}
 
@@ -48,44 +49,46 @@ export class RuleScene extends Scene {
 	wordOf(m) {
 		const { type, x } = m;
 		if (type.startsWith("MsgHeartbeat")) return say(m.answer ? "says-yes" : "says-leading");
-		if (
-			type === "MsgApp" &&
-			!this.run.cellsAt(m.from, m.sentEvent, x.last, x.last).get(x.last)?.[1]
-		) {
-			return say(
-				!x.n ? "says-commit" : x.n === 1 ? "says-entry" : "says-entries",
-				x.index + 1,
-				x.last,
-			);
+		if (type === "MsgApp" && !this.#endsWithWrite(m)) {
+			const range = [x.index + 1, x.last];
+			if (!x.n) return say("says-commit", ...range);
+			return say(x.n === 1 ? "says-entry" : "says-entries", ...range);
 		}
 		if (type === "MsgAppResp" && x.reject) return say("says-mismatch");
-		const isLate =
-			!m.copy &&
-			this.run.messages.some(
-				(other) => other.copy && other.sentEvent === m.sentEvent && other.to === m.to,
-			);
-		return isLate ? say("says-copy", super.wordOf(m)) : super.wordOf(m);
+		if (this.#isOvertakenByCopy(m)) return say("says-copy", super.wordOf(m));
+		return super.wordOf(m);
+	}
+
+	// Whether the last entry of a MsgApp is a client's write.
+	#endsWithWrite({ from, sentEvent, x }) {
+		const [, label] = this.run.cellsAt(from, sentEvent, x.last, x.last).get(x.last) ?? [];
+		return Boolean(label);
+	}
+
+	#isOvertakenByCopy(m) {
+		if (m.copy) return false;
+		const copies = this.run.messages.filter((other) => other.copy);
+		return copies.some((copy) => copy.sentEvent === m.sentEvent && copy.to === m.to);
 	}
 
 	clockLeft({ id }) {
-		const next = this.run.events.find(
-			({ k, n, t }) => k === "campaign" && n === id && t > this.time && t <= this.step.to,
-		);
+		const campaigns = this.run.events.filter(({ k, n }) => k === "campaign" && n === id);
+		const next = campaigns.find(({ t }) => t > this.time && t <= this.step.to);
 		return next ? Math.min(1, (next.t - this.time) / TIMEOUT_SEEN) : 1;
 	}
 
 	// The last write in the node's own applied log. Without a rule, it may differ from the
 	// cluster's. A follower that has entries to apply shows none.
 	valueOf({ place, view, isUp }) {
-		const cells =
-			isUp && (view.role === "L" || view.applied === view.last)
-				? [...this.run.cellsAt(place, this.event, view.first, view.applied)]
-				: [];
-		const [, [term, label]] = cells.sort(([a], [b]) => b - a).find(([, cell]) => cell[1]) ?? [
-			0,
-			[],
-		];
-		return label ? { term, label } : undefined;
+		const isCurrent = view.role === "L" || view.applied === view.last;
+		if (!isUp || !isCurrent) return undefined;
+
+		const cells = this.run.cellsAt(place, this.event, view.first, view.applied);
+		for (let index = view.applied; index >= view.first; index--) {
+			const [term, label] = cells.get(index) ?? [];
+			if (label) return { term, label };
+		}
+		return undefined;
 	}
 
 	isTroubled(place) {
@@ -97,28 +100,21 @@ export class RuleScene extends Scene {
 	caption(node) {
 		const { view, place } = node;
 		const last = this.run.place.lastIndexOf(place, this.event);
-		const disk = this.run.previous[last];
-		if (
-			this.run.events[last]?.k === "restart" &&
-			(view.term !== disk.term || view.vote !== disk.vote)
-		) {
-			return {
-				text: say(view.term === disk.term ? "forgot-vote" : "forgot-term", disk.term),
-				tone: "bad",
-			};
+		if (this.run.events[last]?.k === "restart") {
+			const { term, vote } = this.run.previous[last];
+			if (view.term !== term) return { text: say("forgot-term", term), tone: "bad" };
+			if (view.vote !== vote) return { text: say("forgot-vote", term), tone: "bad" };
 		}
-		if (view.role !== "F" || !view.vote || view.lead) return super.caption(node);
-		const votes = new Set(
-			this.run.votes
-				.filter(
-					(one) =>
-						one.place === place && one.term === view.term && one.event <= this.event,
-				)
-				.map(({ vote }) => vote),
-		);
+
+		const awaitsResult = view.role === "F" && view.vote && !view.lead;
+		if (!awaitsResult) return super.caption(node);
+
+		const own = this.run.votes.filter((one) => one.place === place && one.event <= this.event);
+		const inTerm = own.filter(({ term }) => term === view.term);
+		const candidates = [...new Set(inTerm.map(({ vote }) => vote))];
 		return {
-			text: say("voted-for", [...votes].join(say("and"))),
-			tone: votes.size > 1 ? "bad" : "",
+			text: say("voted-for", candidates.join(say("and"))),
+			tone: candidates.length > 1 ? "bad" : "",
 		};
 	}
 
