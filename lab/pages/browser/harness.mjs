@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shared code of the tests in a real browser. It prints a line for each test: "ok NAME" or "FAILED
-// NAME<tab>why". If TESTS is set in the environment, only tests whose names match it run.
+// Shared code of the tests in a real browser. It prints a line for each test: "ok NAME" or
+// "FAILED NAME<tab>why". If TESTS is set in the environment, only tests whose names match it run.
 import { pathToFileURL } from "node:url";
 
 const DESKTOP = { width: 1440, height: 900 };
@@ -23,42 +23,47 @@ export function truth(value, what) {
 	if (!value) throw new Error(what);
 }
 
-// Finds texts whose contrast with their background is below WCAG AA.
+// Runs in the page. Finds texts whose contrast with their background is below WCAG AA.
 export const POOR = () => {
+	const LEAST_CONTRAST = 4.5;
 	const parse = (colour) => colour.match(/[\d.]+/g).map(Number);
-	const light = ([r, g, b]) =>
-		[r, g, b]
-			.map((x) => x / 255)
-			.map((x) => (x <= 0.03928 ? x / 12.92 : ((x + 0.055) / 1.055) ** 2.4))
-			.reduce((sum, x, i) => sum + x * [0.2126, 0.7152, 0.0722][i], 0);
-	const ground = (e) => {
-		for (let at = e; at; at = at.parentElement) {
-			const colour = parse(getComputedStyle(at).backgroundColor);
-			if (colour.length === 3 || colour[3] === 1) return colour;
+
+	function linear(byte) {
+		const share = byte / 255;
+		return share <= 0.03928 ? share / 12.92 : ((share + 0.055) / 1.055) ** 2.4;
+	}
+
+	function luminance([red, green, blue]) {
+		return 0.2126 * linear(red) + 0.7152 * linear(green) + 0.0722 * linear(blue);
+	}
+
+	function backgroundOf(element) {
+		for (let at = element; at; at = at.parentElement) {
+			const [red, green, blue, alpha = 1] = parse(getComputedStyle(at).backgroundColor);
+			if (alpha === 1) return [red, green, blue];
 		}
 		return [255, 255, 255];
-	};
+	}
+
+	function contrastOf(element) {
+		const text = luminance(parse(getComputedStyle(element).color));
+		const background = luminance(backgroundOf(element));
+		return (Math.max(text, background) + 0.05) / (Math.min(text, background) + 0.05);
+	}
+
 	const poor = [];
-	for (const e of document.querySelectorAll("body *")) {
-		const text = [...e.childNodes]
-			.filter((n) => n.nodeType === 3)
-			.map((n) => n.data.trim())
+	for (const element of document.querySelectorAll("body *")) {
+		const text = [...element.childNodes]
+			.filter((node) => node.nodeType === Node.TEXT_NODE)
+			.map((node) => node.data.trim())
 			.join("");
-		if (
-			!text ||
-			!e.checkVisibility() ||
-			e.closest("script, style, .cell.unstable, .unseen") ||
-			!e.offsetWidth
-		) {
-			continue;
-		}
-		const [a, b] = [light(parse(getComputedStyle(e).color)), light(ground(e))].sort(
-			(x, y) => y - x,
-		);
-		if ((a + 0.05) / (b + 0.05) < 4.5) {
-			poor.push(
-				`${e.className || e.tagName} "${text.slice(0, 20)}" ${((a + 0.05) / (b + 0.05)).toFixed(2)}`,
-			);
+		if (!text || !element.checkVisibility() || !element.offsetWidth) continue;
+		if (element.closest("script, style, .cell.unstable, .unseen")) continue;
+
+		const contrast = contrastOf(element);
+		if (contrast < LEAST_CONTRAST) {
+			const name = element.className || element.tagName;
+			poor.push(`${name} "${text.slice(0, 20)}" ${contrast.toFixed(2)}`);
 		}
 	}
 	return poor;
@@ -67,12 +72,8 @@ export const POOR = () => {
 // ---- the run of the tests
 
 // V8's inlining of WebAssembly pays only in long runs. Without it, a page's compiler starts sooner.
-const FLAGS = [
-	"--no-sandbox",
-	"--disable-gpu",
-	"--disable-quic",
-	`--js-flags=${process.env.V8_FLAGS ?? "--no-wasm-inlining"}`,
-];
+const V8_FLAGS = process.env.V8_FLAGS ?? "--no-wasm-inlining";
+const FLAGS = ["--no-sandbox", "--disable-gpu", "--disable-quic", `--js-flags=${V8_FLAGS}`];
 
 // Starts Chromium. module is the path of Playwright's module.
 export async function launch(module, executablePath) {
@@ -85,9 +86,16 @@ export async function launch(module, executablePath) {
 const FEW_FRAMES = () => {
 	const ask = requestAnimationFrame;
 	const waiting = [];
-	window.requestAnimationFrame = (draw) =>
-		waiting.push(draw) > 1 ||
-		setTimeout(() => waiting.splice(0).forEach((one) => ask(one)), 50);
+	const askForAll = () => {
+		for (const draw of waiting.splice(0)) ask(draw);
+	};
+
+	let timer;
+	window.requestAnimationFrame = (draw) => {
+		if (!waiting.length) timer = setTimeout(askForAll, 50);
+		waiting.push(draw);
+		return timer; // callers expect a handle that is not 0
+	};
 };
 
 async function perform(browser, driver, { name, body, options }) {
@@ -101,19 +109,23 @@ async function perform(browser, driver, { name, body, options }) {
 		reducedMotion: options.reducedMotion ?? "no-preference",
 	});
 	await context.addInitScript(FEW_FRAMES);
+
 	const page = await context.newPage();
 	page.setDefaultTimeout(120000); // a busy machine may take long to open a page
 	page.on("console", (message) => wrong.push(`the console says: ${message.text()}`));
 	page.on("pageerror", (error) => wrong.push(`an error: ${error.message}`));
 	page.on("request", (request) => {
-		if (!/^(file|blob):/.test(request.url()) || request.resourceType() !== "document") {
+		const isLocal = /^(file|blob):/.test(request.url());
+		if (!isLocal || request.resourceType() !== "document") {
 			wrong.push(`it asks for ${request.url()}`);
 		}
 	});
+
 	try {
 		await body(driver(page));
 		equal(wrong, [], "what went wrong besides");
-		console.log(`ok ${name} (${((Date.now() - begin) / 1000).toFixed(1)} s)`);
+		const seconds = (Date.now() - begin) / 1000;
+		console.log(`ok ${name} (${seconds.toFixed(1)} s)`);
 	} catch (error) {
 		console.log(`FAILED ${name}\t${error.message}`);
 	}
@@ -124,11 +136,10 @@ async function perform(browser, driver, { name, body, options }) {
 export async function runTests(module, chromiumPath, driver) {
 	const browser = await launch(module, chromiumPath);
 	const only = new RegExp(process.env.TESTS ?? "");
-	const wanted = tests.filter((t) => only.test(t.name));
-	await Promise.all(
-		[1, 2].map(async () => {
-			while (wanted.length) await perform(browser, driver, wanted.shift());
-		}),
-	);
+	const wanted = tests.filter(({ name }) => only.test(name));
+	const work = async () => {
+		while (wanted.length) await perform(browser, driver, wanted.shift());
+	};
+	await Promise.all([work(), work()]);
 	await browser.close();
 }

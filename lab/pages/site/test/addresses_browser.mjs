@@ -6,13 +6,15 @@
 import { deepStrictEqual as equal, ok } from "node:assert";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
-import { ARGUMENTS, browser, newContext, run, until } from "./testing_browser.mjs";
+import { ARGUMENTS, browser, contentType, newContext, run, until } from "./testing_browser.mjs";
 
 const [site, policy, ...words] = ARGUMENTS;
-const TYPES = { html: "text/html", js: "text/javascript", css: "text/css" };
+const OUTER_PAGE = '<iframe src="lab/#tour=3" width="1000" height="700"></iframe>';
 const MOST_BYTES = 1.5e6;
 let sent = 0;
 let wantsCompiler = false;
+
+const readSiteFile = (name) => readFile(`${site}/${name}`).catch(() => "");
 
 const server = createServer(async ({ url }, answer) => {
 	const name = url.replace(/^\/lab\/|\?.*/g, "") || "index.html";
@@ -20,17 +22,14 @@ const server = createServer(async ({ url }, answer) => {
 		wantsCompiler = true;
 		return;
 	}
-	const bytes =
-		url === "/outer.html"
-			? '<iframe src="lab/#tour=3" width="1000" height="700"></iframe>'
-			: await readFile(`${site}/${name}`).catch(() => "");
+
+	const bytes = url === "/outer.html" ? OUTER_PAGE : await readSiteFile(name);
 	sent += bytes.length;
-	answer
-		.writeHead(bytes ? 200 : 404, {
-			"content-type": TYPES[name.split(".").pop()] ?? "application/octet-stream",
-			"content-security-policy": policy,
-		})
-		.end(bytes);
+	answer.writeHead(bytes ? 200 : 404, {
+		"content-type": contentType(name),
+		"content-security-policy": policy,
+	});
+	answer.end(bytes);
 });
 await new Promise((done) => server.listen(0, "127.0.0.1", done));
 const address = `http://127.0.0.1:${server.address().port}/lab/`;
@@ -39,7 +38,7 @@ const inner = (page) => page.frameLocator("main iframe");
 const runs = (page) => inner(page).locator(".page:not([inert])").waitFor();
 const at = (page, hash) =>
 	page.waitForFunction((wanted) => new RegExp(`^${wanted}$`).test(location.hash), hash);
-const go = (page, hash) => page.evaluate((wanted) => (location.hash = wanted), hash);
+const go = (page, hash) => page.evaluate((wanted) => location.assign(wanted), hash);
 const link = (page, name) => page.getByRole("link", { name, exact: true }).click();
 const picture = (page, number) =>
 	inner(page).locator(`#tour [aria-current]:has-text("${number}")`).waitFor();
@@ -87,7 +86,10 @@ const TESTS = {
 		equal(await page.evaluate(() => document.activeElement.textContent), "Skip to the code");
 		await page.keyboard.press("Enter");
 		await page.keyboard.type("mine");
-		await page.evaluate(() => (window.isSame = true));
+		await page.evaluate(() => {
+			window.isSame = true;
+		});
+
 		await page.click("[data-name=e5]");
 		await page.getByLabel("Course", { exact: true }).selectOption({ index: 1 });
 		await at(page, "#course=\\w+&step=(?!e5).*");
@@ -106,28 +108,22 @@ const TESTS = {
 		await runs(page);
 		const first = new URL(page.url()).hash;
 		const root = inner(page).locator("html");
-		equal(
-			[
-				await page.locator(".brand").count(),
-				await inner(page).locator(".brand, .top:visible").count(),
-				await page.inputValue("#quiz-topic"),
-			],
-			[1, 0, "votes"],
-		);
+		equal(await page.locator(".brand").count(), 1);
+		equal(await inner(page).locator(".brand, .top:visible").count(), 0);
+		equal(await page.inputValue("#quiz-topic"), "votes");
+
 		await page.keyboard.press("n");
 		await at(page, `(?!${first}$).*`);
 		await back(page, first);
-		await inner(page)
-			.locator(`[data-question="${first.slice(5)}"]`)
-			.waitFor();
+		const question = first.slice("#ask=".length);
+		await inner(page).locator(`[data-question="${question}"]`).waitFor();
+
 		await page.keyboard.press("t");
 		await page.locator("html[data-theme=dark]").waitFor();
 		await page.click("[data-name=language]");
 		await page.click("header > .icon-button");
-		equal(
-			[await root.getAttribute("lang"), await root.getAttribute("data-theme")],
-			["zh-CN", "light"],
-		);
+		equal(await root.getAttribute("lang"), "zh-CN");
+		equal(await root.getAttribute("data-theme"), "light");
 	},
 	"#play leads to missions, whose runs can be shared": async (page) => {
 		await inner(page).locator("[data-mission=figure-8]").click();
@@ -145,14 +141,10 @@ const TESTS = {
 		await runs(page);
 		for (let i = 0; i < 3; i++) await page.keyboard.press("]");
 		await inner(page).locator(".headline", { hasText: "(a)" }).waitFor();
-		equal(
-			[
-				await inner(page).locator("html").getAttribute("data-address"),
-				new URL(page.url()).hash,
-				await page.isVisible(".top"),
-			],
-			[null, "#lecture&show=figure-8", false],
-		);
+		equal(await inner(page).locator("html").getAttribute("data-address"), null);
+		equal(new URL(page.url()).hash, "#lecture&show=figure-8");
+		equal(await page.isVisible(".top"), false);
+
 		await page.keyboard.press("L");
 		await page.locator(".top").waitFor();
 	},
@@ -178,23 +170,22 @@ const TESTS = {
 	},
 };
 
-await run(
-	TESTS,
-	async (body, name) => {
-		const context = await newContext({
-			serviceWorkers: "allow",
-			...(name.includes("first visit") && { reducedMotion: "no-preference" }),
-		});
-		const page = await context.newPage();
-		const errors = [];
-		[sent, wantsCompiler] = [0, false];
-		page.on("pageerror", ({ message }) => errors.push(message));
-		await page.goto(address + (/^#\S+/.exec(name)?.[0] ?? ""));
-		await body(page).finally(() => context.close());
-		equal(errors, []);
-	},
-	words,
-);
+async function inNewProfile(body, name) {
+	const reducedMotion = name.includes("first visit") ? "no-preference" : "reduce";
+	const context = await newContext({ serviceWorkers: "allow", reducedMotion });
+	const page = await context.newPage();
+	const errors = [];
+	page.on("pageerror", ({ message }) => errors.push(message));
+	sent = 0;
+	wantsCompiler = false;
+
+	const hash = name.startsWith("#") ? name.split(" ")[0] : "";
+	await page.goto(address + hash);
+	await body(page).finally(() => context.close());
+	equal(errors, []);
+}
+
+await run(TESTS, inNewProfile, words);
 await browser.close();
 server.closeAllConnections();
 server.close();

@@ -24,7 +24,7 @@ from lab.pages.browser.chromium import BUILT, CHROMIUM, Absent, locked, playwrig
 
 
 class Quiet(http.server.SimpleHTTPRequestHandler):
-    """Serves a folder as any server does."""
+    """Serves a folder without logging the requests."""
 
     def log_message(self, *_args: object) -> None:
         pass
@@ -51,16 +51,15 @@ def served(folder: str) -> Iterator[str]:
 @locked("site")
 def make(*goals: str) -> None:
     """Makes the site or parts of it. Raises Absent without its tools."""
-    if missing := subprocess.check_output(
+    missing = subprocess.check_output(
         ["./build.sh", "--missing", "site"], cwd=TOP, text=True
-    ).split():
+    ).split()
+    if missing:
         raise Absent(f"there is no {missing[0]} (./build.sh --deps site)")
-    subprocess.run(
-        ["make", "-s", "-C", TOP, *goals],
-        check=True,
-        stdout=subprocess.DEVNULL,
-        env={k: v for k, v in os.environ.items() if not k.startswith("MAKE")},
-    )
+
+    env = {name: value for name, value in os.environ.items() if not name.startswith("MAKE")}
+    command = ["make", "-s", "-C", TOP, *goals]
+    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, env=env)
 
 
 def built_site() -> str:
@@ -79,8 +78,7 @@ def as_file(scratch: Path, value: object) -> str:
 
 
 def holds(name: str, wrong: str) -> bool:
-    """Whether nothing is wrong. Otherwise, prints the failure and the command that runs the test
-    again."""
+    """Whether nothing is wrong. Otherwise, prints the failure and how to run the test again."""
     if wrong:
         tell(name, [wrong], command_of(os.path.abspath(sys.argv[0])))
     return not wrong
@@ -89,15 +87,20 @@ def holds(name: str, wrong: str) -> bool:
 def results_of(
     script: str, *arguments: str, other: Callable[[Any], list[bool]] = lambda _: [False]
 ) -> Iterator[bool]:
-    """Runs a script of this folder, and yields its results. other() judges the lines that are not
-    {name, wrong}."""
+    """Runs a script of this folder, and yields its results.
+
+    other() judges the lines that are not {name, wrong}."""
     argv = ["node", str(Path(__file__).with_name(script)), *arguments]
     with subprocess.Popen(
         argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True
     ) as node:
         assert node.stdout
-        for found in map(json.loads, node.stdout):
-            yield from [holds(found["name"], found["wrong"])] if "wrong" in found else other(found)
+        for line in node.stdout:
+            found = json.loads(line)
+            if "wrong" in found:
+                yield holds(found["name"], found["wrong"])
+            else:
+                yield from other(found)
     yield holds(script, f"node ended with {node.returncode}" if node.returncode else "")
 
 
@@ -107,13 +110,15 @@ def in_chromium(script: str, *arguments: str, **options: Any) -> Iterator[bool]:
 
 
 def main(subject: str, tests: Callable[[Path], Iterator[bool]]) -> int:
-    """Runs tests with a scratch folder, and prints "N passed, M failed". Returns the exit
-    status."""
+    """Runs tests with a scratch folder, and prints their totals. Returns the exit status."""
     results: list[bool] = []
     try:
         with tempfile.TemporaryDirectory() as scratch:
             results += tests(Path(scratch))
     except Absent as error:
         print(f"skip: {subject}: {error}")
-    print(f"{sum(results)} passed, {len(results) - sum(results)} failed")
-    return not all(results)
+
+    passed = results.count(True)
+    failed = len(results) - passed
+    print(f"{passed} passed, {failed} failed")
+    return 1 if failed else 0

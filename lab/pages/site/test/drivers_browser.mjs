@@ -8,7 +8,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
-// milliseconds; generous, because the machine may be busy
+// The timeout in milliseconds. It is generous, because the machine may be busy.
 const LONG = Number(process.env.LONG ?? 300000);
 const DURING_LOAD = 20000; // milliseconds for a command while the page is replaced
 const SESSION = { pageLoadStrategy: "none", timeouts: { script: LONG } };
@@ -48,9 +48,11 @@ const preferences = (port, proxy) => ({
 
 // Asks until the answer is true, and returns it.
 export async function until(ask, what) {
-	for (const end = Date.now() + LONG; Date.now() < end; await sleep(200)) {
+	const end = Date.now() + LONG;
+	while (Date.now() < end) {
 		const answer = await ask();
 		if (answer) return answer;
+		await sleep(200);
 	}
 	throw new Error(`waited in vain for ${what}`);
 }
@@ -63,24 +65,36 @@ async function freePort() {
 	return port;
 }
 
+// Returns a socket, or null if nothing listens on the port yet.
+async function tryToConnect(port) {
+	const socket = connect(port, "127.0.0.1");
+	try {
+		await once(socket, "connect");
+		return socket;
+	} catch {
+		return null;
+	}
+}
+
 // Starts a program, and waits until it listens. Returns: {socket, end}; end() ends the program and
 // its children.
 async function start([program, ...argv], port, home) {
 	const env = { PATH: process.env.PATH, HOME: home, TMPDIR: home, LANG: "C.UTF-8", ...THRIFTY };
 	const child = spawn(program, argv, { env, detached: true, stdio: "ignore" });
 	const ended = once(child, "exit");
-	const isOver = () => (child.exitCode ?? child.signalCode) !== null;
-	const kill = () => isOver() || process.kill(-child.pid);
-	process.on("exit", kill);
+	const isOver = () => child.exitCode !== null || child.signalCode !== null;
+	const end = () => {
+		if (!isOver()) process.kill(-child.pid);
+		return ended;
+	};
+	process.on("exit", end);
+
 	const socket = await until(() => {
 		if (isOver()) throw new Error(`${program} has ended`);
-		const one = connect(port, "127.0.0.1");
-		return once(one, "connect").then(
-			() => one,
-			() => null,
-		);
+		return tryToConnect(port);
 	}, program);
-	return { socket: socket.on("error", () => {}), end: () => kill() && ended };
+	socket.on("error", () => {});
+	return { socket, end };
 }
 
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
@@ -92,28 +106,37 @@ export async function nginx(folder, scratch) {
 	const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
 		.map((name) => `${name}_temp_path ${name};`)
 		.join(" ");
-	writeFileSync(
-		`${home}/nginx.conf`,
-		`daemon off; master_process off; pid pid; events {}
-		http { include /etc/nginx/mime.types; default_type application/octet-stream; access_log off; ${paths}
-			server { listen 127.0.0.1:${port}; location /lab/ { alias "${folder}/"; } } }`,
-	);
-	const { socket, end } = await start(
-		["nginx", "-p", home, "-e", "errors", "-c", "nginx.conf"],
-		port,
-		home,
-	);
+	const config = `
+		daemon off;
+		master_process off;
+		pid pid;
+		events {}
+		http {
+			include /etc/nginx/mime.types;
+			default_type application/octet-stream;
+			access_log off;
+			${paths}
+			server {
+				listen 127.0.0.1:${port};
+				location /lab/ { alias "${folder}/"; }
+			}
+		}`;
+	writeFileSync(`${home}/nginx.conf`, config);
+
+	const command = ["nginx", "-p", home, "-e", "errors", "-c", "nginx.conf"];
+	const { socket, end } = await start(command, port, home);
 	socket.destroy();
 	return { address: `http://127.0.0.1:${port}/lab/`, end };
 }
 
-// Marionette's messages are a length in bytes, a colon, and JSON. Each answer is [1, number, error,
-// result].
+// Marionette's messages are a length in bytes, a colon, and JSON. Each answer is
+// [1, number, error, result].
 async function* messagesOf(socket) {
 	let rest = Buffer.alloc(0);
 	for await (const part of socket) {
 		rest = Buffer.concat([rest, part]);
-		for (let at; (at = rest.indexOf(":") + 1) > 0;) {
+		while (rest.includes(":")) {
+			const at = rest.indexOf(":") + 1;
 			const end = at + parseInt(rest.subarray(0, at), 10);
 			if (rest.length < end) break;
 			yield JSON.parse(rest.subarray(at, end));
@@ -123,47 +146,37 @@ async function* messagesOf(socket) {
 }
 
 async function firefox(home, port) {
-	writeFileSync(
-		`${home}/user.js`,
-		Object.entries(preferences(port, await freePort()))
-			.map(([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});\n`)
-			.join(""),
+	const settings = preferences(port, await freePort());
+	const lines = Object.entries(settings).map(
+		([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});\n`,
 	);
-	const { socket, end } = await start(
-		["firefox-esr", "--headless", "--marionette", "--no-remote", "--profile", home],
-		port,
-		home,
-	);
+	writeFileSync(`${home}/user.js`, lines.join(""));
+
+	const command = ["firefox-esr", "--headless", "--marionette", "--no-remote", "--profile", home];
+	const { socket, end } = await start(command, port, home);
 	const messages = messagesOf(socket);
 	const send = async (name, values) => {
 		const text = JSON.stringify([0, 1, `WebDriver:${name}`, values]);
 		socket.write(`${Buffer.byteLength(text)}:${text}`);
-		const [, , error, result] = (await messages.next()).value ?? [
-			1,
-			1,
-			{ message: "Firefox has ended" },
-		];
+
+		const answer = await messages.next();
+		if (answer.done) throw new Error("Firefox has ended");
+		const [, , error, result] = answer.value;
 		if (error) throw new Error(error.message);
 		return result?.value;
 	};
+
 	await messages.next(); // a greeting
 	await send("NewSession", SESSION);
 	return { send, end };
 }
 
 async function webkit(home, port) {
-	const { socket, end } = await start(
-		[
-			"xvfb-run",
-			"-a",
-			"-s",
-			`-screen 0 ${SIZE.width}x${SIZE.height}x24`,
-			"WebKitWebDriver",
-			`--port=${port}`,
-		],
-		port,
-		home,
-	);
+	const screen = `-screen 0 ${SIZE.width}x${SIZE.height}x24`;
+	const command = ["xvfb-run", "-a", "-s", screen, "WebKitWebDriver", `--port=${port}`];
+	const { socket, end } = await start(command, port, home);
+	socket.destroy();
+
 	const ask = async (method, path, values, milliseconds = LONG) => {
 		const body = method === "POST" ? JSON.stringify(values) : null;
 		const response = await fetch(`http://127.0.0.1:${port}/${path}`, {
@@ -175,54 +188,71 @@ async function webkit(home, port) {
 		if (!response.ok) throw new Error(`${value.error}: ${value.message}`);
 		return value;
 	};
-	socket.destroy();
+
 	const { sessionId } = await ask("POST", "session", { capabilities: { alwaysMatch: SESSION } });
 	return {
-		send: (name, ...more) =>
-			ask(
-				name === "TakeScreenshot" ? "GET" : "POST",
-				`session/${sessionId}/${PATHS[name]}`,
-				...more,
-			),
-		end: () => ask("DELETE", `session/${sessionId}`, null, DURING_LOAD).then(end, end),
+		send(name, values, milliseconds) {
+			const method = name === "TakeScreenshot" ? "GET" : "POST";
+			return ask(method, `session/${sessionId}/${PATHS[name]}`, values, milliseconds);
+		},
+		async end() {
+			await ask("DELETE", `session/${sessionId}`, null, DURING_LOAD).catch(() => {});
+			await end();
+		},
 	};
+}
+
+const ENGINES = { Firefox: firefox, WebKit: webkit };
+
+// Runs in the page. Scrolls to the element that Browser.click() describes, and returns its middle
+// as [x, y], or null if there is none.
+function middleOf(selector, text) {
+	const nameOf = (element) => element.ariaLabel ?? element.textContent;
+	const visible = [...document.querySelectorAll(selector)].filter((one) => one.checkVisibility());
+	const found = visible.find((one) => nameOf(one).startsWith(text));
+	if (!found) return null;
+
+	found.scrollIntoView({ block: "nearest" });
+	const box = found.getBoundingClientRect();
+	return [box.x + box.width / 2, box.y + box.height / 2].map(Math.round);
 }
 
 // A window of a browser. Its mouse and keys are those of a user.
 export class Browser {
 	#send;
 
-	static async open(engine, scratch) {
-		const browser = new Browser();
-		const { send, end } = await { Firefox: firefox, WebKit: webkit }[engine](
-			mkdtempSync(`${scratch}/${engine}.`),
-			await freePort(),
-		);
-		[browser.#send, browser.end] = [send, end];
-		await send("SetWindowRect", SIZE);
-		return browser;
+	constructor({ send, end }) {
+		this.#send = send;
+		this.end = end;
 	}
 
-	// Loads a page anew. Marionette's own reload would bypass the service worker. WebKit's driver
-	// can miss the end of a load, and then never answers. So only the page's own state counts here.
-	// The page rewrites the part after "#".
+	static async open(engine, scratch) {
+		const home = mkdtempSync(`${scratch}/${engine}.`);
+		const driver = await ENGINES[engine](home, await freePort());
+		await driver.send("SetWindowRect", SIZE);
+		return new Browser(driver);
+	}
+
+	// Loads a page anew. Marionette's own reload would bypass the service worker.
 	async go(address) {
-		for (const url of ["about:blank", address]) {
-			const script =
-				'return location.href.startsWith(arguments[0]) && document.readyState === "complete"';
-			await this.#send("Navigate", { url }, DURING_LOAD).catch(
-				(error) => error.name === "TimeoutError" || Promise.reject(error),
-			);
-			await until(
-				() =>
-					this.#send(
-						"ExecuteScript",
-						{ script, args: [url.split("#")[0]] },
-						DURING_LOAD,
-					).catch(() => false),
-				url,
-			);
+		await this.#navigate("about:blank");
+		await this.#navigate(address);
+	}
+
+	// WebKit's driver can miss the end of a load, and then never answers. So only the page's own
+	// state counts here.
+	async #navigate(url) {
+		try {
+			await this.#send("Navigate", { url }, DURING_LOAD);
+		} catch (error) {
+			if (error.name !== "TimeoutError") throw error;
 		}
+
+		const script =
+			'return location.href.startsWith(arguments[0]) && document.readyState === "complete"';
+		const args = [url.split("#")[0]]; // the page rewrites the part after "#"
+		const isLoaded = () => this.#send("ExecuteScript", { script, args }, DURING_LOAD);
+		await until(() => isLoaded().catch(() => false), url);
 	}
 
 	// Calls a function in the page.
@@ -240,20 +270,7 @@ export class Browser {
 	// Clicks the first visible element that has this selector, and whose name begins with this
 	// text.
 	async click(selector, text = "") {
-		const [x, y] = await this.until(
-			(wanted, name) => {
-				const found = [...document.querySelectorAll(wanted)].find(
-					(one) =>
-						one.checkVisibility() &&
-						(one.ariaLabel ?? one.textContent).startsWith(name),
-				);
-				found?.scrollIntoView({ block: "nearest" });
-				const box = found?.getBoundingClientRect();
-				return box && [box.x + box.width / 2, box.y + box.height / 2].map(Math.round);
-			},
-			selector,
-			text,
-		);
+		const [x, y] = await this.until(middleOf, selector, text);
 		const actions = [
 			{ type: "pointerMove", x, y },
 			{ type: "pointerDown", button: 0 },
@@ -266,9 +283,12 @@ export class Browser {
 
 	// Presses these keys one after the other. A key may be an array of keys that are held together.
 	async type(keys) {
-		const actions = [...keys].flatMap((key) =>
-			["keyDown", "keyUp"].flatMap((type) => [key].flat().map((value) => ({ type, value }))),
-		);
+		const actions = [];
+		for (const key of keys) {
+			const held = Array.isArray(key) ? key : [key];
+			for (const value of held) actions.push({ type: "keyDown", value });
+			for (const value of held) actions.push({ type: "keyUp", value });
+		}
 		await this.#send("PerformActions", { actions: [{ type: "key", id: "keys", actions }] });
 	}
 

@@ -13,17 +13,11 @@ const END = "/* RaftLab Election Step1 end */";
 const LINE = "r->election_elapsed++;";
 let page;
 
-const [key, inMenu, inEditor, text, put] = [
-	site.press,
-	site.inMenu,
-	site.inEditor,
-	site.textOf,
-	site.put,
-].map(
-	(action) =>
-		(...values) =>
-			action(page, ...values),
-);
+const key = (name) => site.press(page, name);
+const inMenu = (name) => site.inMenu(page, name);
+const inEditor = (action, value) => site.inEditor(page, action, value);
+const text = () => site.textOf(page);
+const put = (whole) => site.put(page, whole);
 const press = async (...keys) => {
 	for (const one of keys) await page.keyboard.press(one);
 };
@@ -32,32 +26,54 @@ const remark = () => page.textContent(".editor-remark");
 // Puts the cursor after these words.
 const after = (some) =>
 	inEditor((view, wanted) => {
-		view.dispatch({
-			selection: { anchor: view.state.doc.toString().indexOf(wanted) + wanted.length },
-			scrollIntoView: true,
-		});
+		const anchor = view.state.doc.toString().indexOf(wanted) + wanted.length;
+		view.dispatch({ selection: { anchor }, scrollIntoView: true });
 		view.focus();
 	}, some);
 
-const transfer = (kind, content) =>
-	inEditor(
-		(view, [type, data]) => {
-			const transferred = new DataTransfer();
-			const { left, top } = view.coordsAtPos(view.state.selection.main.head);
-			transferred.setData("text/plain", data);
-			view.contentDOM.dispatchEvent(
-				type === "paste"
-					? new ClipboardEvent(type, { clipboardData: transferred, bubbles: true })
-					: new DragEvent(type, {
-							dataTransfer: transferred,
-							clientX: left,
-							clientY: top + 4,
-							bubbles: true,
-						}),
-			);
-		},
-		[kind, content],
-	);
+function paste(content) {
+	return inEditor((view, data) => {
+		const clipboardData = new DataTransfer();
+		clipboardData.setData("text/plain", data);
+		const event = new ClipboardEvent("paste", { clipboardData, bubbles: true });
+		view.contentDOM.dispatchEvent(event);
+	}, content);
+}
+
+// Drops a text at the cursor.
+function drop(content) {
+	return inEditor((view, data) => {
+		const dataTransfer = new DataTransfer();
+		dataTransfer.setData("text/plain", data);
+		const { left, top } = view.coordsAtPos(view.state.selection.main.head);
+		const details = { dataTransfer, clientX: left, clientY: top + 4, bubbles: true };
+		view.contentDOM.dispatchEvent(new DragEvent("drop", details));
+	}, content);
+}
+
+// Runs in the page. Stores versions as an earlier release did.
+function storeOldVersions(versions) {
+	return new Promise((resolve) => {
+		indexedDB.open("raftlab /", 1).onsuccess = ({ target }) => {
+			const transaction = target.result.transaction("versions", "readwrite");
+			for (const version of versions) transaction.objectStore("versions").put(version);
+			transaction.oncomplete = resolve;
+		};
+	});
+}
+
+// The names of the members that the editor offers after this code, joined by commas.
+function membersOffered(code) {
+	const inPage = async ({ before, texts }) => {
+		const { membersAfter } = await import("./members.js");
+		const answer = await fetch(texts);
+		const { beside } = await answer.json();
+		const members = membersAfter(before, Object.values(beside))?.members ?? [];
+		return members.map((member) => member.name).join();
+	};
+	const head = "void f(struct raft *r, const struct raft_message *m, struct raft_entry *es)";
+	return page.evaluate(inPage, { before: `${head}\n{\n\t${code}`, texts: COURSES[FIRST].texts });
+}
 
 async function open(course = FIRST) {
 	await page.goto("about:blank");
@@ -96,11 +112,7 @@ const TESTS = {
 			}
 			await ime.send("Input.insertText", { text: "你" });
 		};
-		for (const enter of [
-			() => transfer("paste", `你${END}`),
-			() => transfer("drop", "你"),
-			compose,
-		]) {
+		for (const enter of [() => paste(`你${END}`), () => drop("你"), compose]) {
 			await put(given);
 			await after("#include");
 			await enter();
@@ -113,7 +125,7 @@ const TESTS = {
 		await put(before);
 		for (const [place, ...keys] of [
 			["by one. */\n", "Backspace"],
-			[`${LINE}`, "Delete"],
+			[LINE, "Delete"],
 			[LINE, "Alt+ArrowUp"],
 			[END, "Backspace"],
 			[END, "Control+/"],
@@ -130,12 +142,13 @@ const TESTS = {
 			await press(...keys);
 			equal((await text()) === before, true, `${keys} after ${place}`);
 		}
+
+		// Delete the whole line, with its line break.
 		await key("Go to the blank");
-		// the whole line, with its line break
 		await press("Home", "Home", "Shift+ArrowDown", "Delete");
 		equal(await text(), given.replace(`\t\n\t${END}`, `\n\t${END}`));
 		await press("Control+z", "Control+a");
-		await transfer("paste", SOLVED);
+		await paste(SOLVED);
 		equal(await text(), SOLVED);
 	},
 	"the menu unlocks the text, and the given text can be restored": async (given) => {
@@ -167,15 +180,11 @@ const TESTS = {
 		await put(SOLVED);
 		await page.locator(".way").getByRole("button").nth(3).click();
 		await key("Reset this step");
-		equal(
-			await text(),
-			SOLVED.replace(
-				/raft_become_candidate\(r\);\n\t\tvote_msg = MSG_VOTE;\n\t\tterm = r->term;/,
-				"return;",
-			),
-		);
+		const solution = "raft_become_candidate(r);\n\t\tvote_msg = MSG_VOTE;\n\t\tterm = r->term;";
+		equal(await text(), SOLVED.replace(solution, "return;"));
 		await key("Undo");
 		equal(await text(), SOLVED);
+
 		const given = await open(SECOND);
 		await key("Show in the editor");
 		await page.keyboard.type("mine();");
@@ -186,20 +195,10 @@ const TESTS = {
 	},
 	"a version of an earlier release has a preview, and comes back": async (given) => {
 		const old = filled(given, "<b>old</b>");
-		await page.evaluate(
-			(versions) =>
-				new Promise((resolve) => {
-					indexedDB.open("raftlab /", 1).onsuccess = ({ target }) => {
-						const transaction = target.result.transaction("versions", "readwrite");
-						versions.forEach((one) => transaction.objectStore("versions").put(one));
-						transaction.oncomplete = resolve;
-					};
-				}),
-			[
-				{ time: 1, text: old, why: "checked" },
-				{ time: 2, text: SOLVED, why: "checked", passed: 10 },
-			],
-		);
+		await page.evaluate(storeOldVersions, [
+			{ time: 1, text: old, why: "checked" },
+			{ time: 2, text: SOLVED, why: "checked", passed: 10 },
+		]);
 		await inMenu("Earlier versions");
 		await page.getByRole("radio", { name: "10 of 10 steps passed" }).waitFor();
 		equal(await page.locator(".preview h3").count(), 10);
@@ -217,15 +216,9 @@ const TESTS = {
 			"/* This comment of a student is long enough to be taken for prose, and\n\t * has two lines. */";
 		await put(filled(given, mine));
 		await after(mine);
-		await page
-			.locator(".cm-line", {
-				hasText: "Increase the election timer, election_elapsed, by one.",
-			})
-			.waitFor();
-		equal(
-			await page.locator(".cm-line", { hasText: "has two lines" }).textContent(),
-			"\t * has two lines. */",
-		);
+		const line = (hasText) => page.locator(".cm-line", { hasText });
+		await line("Increase the election timer, election_elapsed, by one.").waitFor();
+		equal(await line("has two lines").textContent(), "\t * has two lines. */");
 	},
 	"members are completed, with their comments": async (given) => {
 		await key("Show in the editor");
@@ -234,22 +227,7 @@ const TESTS = {
 		await page.waitForTimeout(200); // CodeMirror ignores keys right after the list has opened
 		await press("Tab");
 		equal(await text(), filled(given, "r->raft_log.committed"));
-		const names = (code) =>
-			page.evaluate(
-				async ([before, name]) => {
-					const { beside } = await (await fetch(name)).json();
-					const { membersAfter } = await import("./members.js");
-					return (
-						membersAfter(before, Object.values(beside))
-							?.members.map((one) => one.name)
-							.join() ?? ""
-					);
-				},
-				[
-					`void f(struct raft *r, const struct raft_message *m, struct raft_entry *es)\n{\n\t${code}`,
-					COURSES[FIRST].texts,
-				],
-			);
+
 		for (const [code, wanted] of [
 			[
 				"r->",
@@ -263,21 +241,22 @@ const TESTS = {
 			["x = 1.", /^$/],
 			["unknown->", /^$/],
 		]) {
-			match(await names(code), wanted, code);
+			match(await membersOffered(code), wanted, code);
 		}
 	},
 };
 
-await site.run(
-	TESTS,
-	async (body) => {
-		const context = await site.newContext();
-		await site.withoutCompiler(context);
-		page = await context.newPage();
-		await open()
-			.then(body)
-			.finally(() => context.close());
-	},
-	words,
-);
+async function inNewProfile(body) {
+	const context = await site.newContext();
+	await site.withoutCompiler(context);
+	page = await context.newPage();
+	try {
+		const given = await open();
+		await body(given);
+	} finally {
+		await context.close();
+	}
+}
+
+await site.run(TESTS, inNewProfile, words);
 await site.browser.close();

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Tests the editor of the lab's page in a browser: the lock, resetting a step, earlier versions and
-completion.
+"""Tests the page's editor in a browser: the lock, resetting a step, versions and completion.
 
-    [SITE=dir] editor_test.py [WORDS]    WORDS select tests by name; SITE is a site that is already built
+    [SITE=dir] editor_test.py [WORDS]
 
+WORDS select tests by name. SITE is a site that is already built.
 The last line is "N passed, M failed"."""
 
 import sys

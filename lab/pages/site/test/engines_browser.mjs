@@ -1,39 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
-// A student's way from the link to the crown, for engines_test.py. It prints a line of JSON for
-// each test: {name, wrong}.
+// Follows a student from the first visit to ten passed steps, for engines_test.py. It prints a line
+// of JSON for each test: {name, wrong}.
 //
 //	node engines_browser.mjs FOLDER SCRATCH TEXTS.json ENGINE...
-import { deepEqual, equal, match } from "node:assert/strict";
+import { equal, match } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { Browser, nginx } from "./drivers_browser.mjs";
 
 const [, , folder, scratch, listed, ...engines] = process.argv;
 const TEXTS = JSON.parse(readFileSync(listed, "utf8"));
-const { COURSES } = await import(
-	`data:text/javascript,${encodeURIComponent(readFileSync(`${folder}/courses.js`, "utf8"))}`
-);
+const coursesModule = readFileSync(`${folder}/courses.js`, "utf8");
+const { COURSES } = await import(`data:text/javascript,${encodeURIComponent(coursesModule)}`);
+
+// WebDriver's codes for keys.
 const CONTROL = "\uE009";
-const ENTER = "\uE007"; // WebDriver's codes
+const ENTER = "\uE007";
 
 const textOf = (page, selector) =>
 	page.run((wanted) => document.querySelector(wanted)?.textContent, selector);
 const count = (page, selector) =>
 	page.run((wanted) => document.querySelectorAll(wanted).length, selector);
-const reads = (page, selector, pattern) =>
-	page.until(
-		(wanted, source) =>
-			new RegExp(source).test(document.querySelector(wanted)?.textContent ?? ""),
-		selector,
-		pattern.source,
-	);
 
-// Waits until the page can check, and gives later calls its editor.
+function textsOf(page, selector) {
+	const inPage = (wanted) => [...document.querySelectorAll(wanted)].map((one) => one.textContent);
+	return page.run(inPage, selector);
+}
+
+// Waits until an element's text matches a pattern.
+function reads(page, selector, pattern) {
+	const matches = (wanted, source) => {
+		const text = document.querySelector(wanted)?.textContent ?? "";
+		return new RegExp(source).test(text);
+	};
+	return page.until(matches, selector, pattern.source);
+}
+
+// Runs in the page.
+function frameShows(frame, selector) {
+	const inner = document.querySelector(frame)?.contentDocument;
+	return Boolean(inner?.querySelector(`.page:not([inert]) ${selector}`));
+}
+
+// Runs in the page.
+function clickInFrame(selector) {
+	document.querySelector("iframe").contentDocument.querySelector(selector).click();
+}
+
+// Waits until the page can check, and sets window.editor for later calls.
 async function ready(page) {
-	await page.until(
-		() =>
-			document.querySelector(".state")?.textContent === "Ready" ||
-			document.querySelector(".notice pre"),
-	);
+	await page.until(() => {
+		const isReady = document.querySelector(".state")?.textContent === "Ready";
+		const hasFailed = Boolean(document.querySelector(".notice pre"));
+		return isReady || hasFailed;
+	});
 	equal(await textOf(page, ".notice"), "");
 	await page.run(async () => {
 		const { EditorView } = await import(new URL("editor.js", location.href));
@@ -41,70 +60,50 @@ async function ready(page) {
 	});
 }
 
-const put = (page, text) =>
-	page.run(
-		(insert) =>
-			window.editor.dispatch({
-				changes: { from: 0, to: window.editor.state.doc.length, insert },
-			}),
-		text,
-	);
+function put(page, text) {
+	return page.run((insert) => {
+		const { editor } = window;
+		editor.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert } });
+	}, text);
+}
 
 async function check(page, press = () => page.click(".main-key")) {
 	await page.run(() => {
 		const bar = document.querySelector(".next-bar");
 		window.wasBusy = false;
-		new MutationObserver(() => (window.wasBusy ||= bar.matches(".busy"))).observe(bar, {
-			attributes: true,
+		const observer = new MutationObserver(() => {
+			if (bar.matches(".busy")) window.wasBusy = true;
 		});
+		observer.observe(bar, { attributes: true });
 	});
 	await press();
 	await page.until(() => window.wasBusy && !document.querySelector(".next-bar.busy"));
 	equal(await textOf(page, ".notice"), "");
 }
 
-// A wrong answer: the nodes and the verdict both tell what is wrong.
-const wrong =
-	(name, headline, title, more = async () => {}) =>
-	async (page) => {
-		await put(page, TEXTS[name]);
-		await reads(page, ".nodes-headline", headline);
-		await check(page);
-		deepEqual(
-			[await textOf(page, ".side h1"), await count(page, ".way .sign.failed")],
-			[title, 1],
-		);
-		await more(page);
-	};
+// Enters a wrong answer. The nodes and the verdict must both say what is wrong.
+async function tryWrong(page, name, headline, title) {
+	await put(page, TEXTS[name]);
+	await reads(page, ".nodes-headline", headline);
+	await check(page);
+	equal(await textOf(page, ".side h1"), title);
+	equal(await count(page, ".way .sign.failed"), 1);
+}
 
 // Each test continues in the page that the previous one left.
 const TESTS = {
 	"a first visit offers the tour, and Back follows it": async (page, server) => {
-		const shows = (selector) =>
-			page.until(
-				(wanted) =>
-					Boolean(
-						document
-							.querySelector("iframe")
-							?.contentDocument?.querySelector(`.page:not([inert]) ${wanted}`),
-					),
-				selector,
-			);
 		await page.go(server.address);
 		for (const [button, hash] of [
 			["#tour-take", "#tour=1"],
 			["#tour-next", "#tour=2"],
 		]) {
-			await shows(button);
-			await page.run(
-				(wanted) =>
-					document.querySelector("iframe").contentDocument.querySelector(wanted).click(),
-				button,
-			);
+			await page.until(frameShows, "iframe", button);
+			await page.run(clickInFrame, button);
 			await page.until((wanted) => location.hash === wanted, hash);
 		}
 		await page.run(() => history.back());
-		await shows("#tour-back:disabled");
+		await page.until(frameShows, "iframe", "#tour-back:disabled");
 	},
 	"the link opens, and the nodes sleep": async (page, server) => {
 		await page.go(`${server.address}#start`);
@@ -118,32 +117,19 @@ const TESTS = {
 		await check(page, () => page.type([[CONTROL, ENTER]]));
 		match(await textOf(page, ".state"), /^1 of 10 steps passed/);
 	},
-	"a wrong step is blamed": wrong(
-		"e3-vote-before-reset",
-		/Look at Election Step3/,
-		"Become a candidate",
-	),
-	"a null pointer is found": wrong(
-		"e5-null",
-		/follows a null pointer/,
-		"Grant a vote",
-		async (page) => {
-			await reads(page, ".nodes-headline", /Look at Election Step5/);
-			match(
-				await page.run(() =>
-					[...document.querySelectorAll(".cm-mistake")]
-						.map((line) => line.textContent)
-						.join(),
-				),
-				/raft_send\(r, NULL\);/,
-			);
-		},
-	),
-	"an endless loop is stopped": wrong(
-		"e6-prints-for-ever",
-		/does not come to an end/,
-		"Win the election",
-	),
+	"a wrong step is blamed": async (page) => {
+		const headline = /Look at Election Step3/;
+		await tryWrong(page, "e3-vote-before-reset", headline, "Become a candidate");
+	},
+	"a null pointer is found": async (page) => {
+		await tryWrong(page, "e5-null", /follows a null pointer/, "Grant a vote");
+		await reads(page, ".nodes-headline", /Look at Election Step5/);
+		const marked = await textsOf(page, ".cm-mistake");
+		match(marked.join(), /raft_send\(r, NULL\);/);
+	},
+	"an endless loop is stopped": async (page) => {
+		await tryWrong(page, "e6-prints-for-ever", /does not come to an end/, "Win the election");
+	},
 	"ten of ten": async (page) => {
 		await put(page, TEXTS.r4);
 		await check(page);
@@ -151,68 +137,61 @@ const TESTS = {
 		await page.until(() => document.querySelector(".nodes-ring button[aria-label*=leader]"));
 	},
 	"the work is there after a reload without a server": async (page, server) => {
-		await page.until(async () => (await (await fetch("missing.json")).json()).length === 0);
+		await page.until(async () => {
+			const answer = await fetch("missing.json");
+			const missing = await answer.json();
+			return missing.length === 0;
+		});
 		await server.end();
 		await page.go(server.address);
 		await ready(page);
-		deepEqual(
-			[
-				await page.run(() => window.editor.state.doc.toString()),
-				await count(page, ".way .sign.passed"),
-			],
-			[TEXTS.r4, 10],
-		);
+		equal(await page.run(() => window.editor.state.doc.toString()), TEXTS.r4);
+		equal(await count(page, ".way .sign.passed"), 10);
 	},
 	"Play opens the playground": async (page) => {
 		await page.click("[data-name=playground]");
-		await page.until(() =>
-			Boolean(
-				document
-					.querySelector(".frame iframe")
-					?.contentDocument?.querySelector(".page:not([inert])"),
-			),
-		);
+		await page.until(frameShows, ".frame iframe", "");
 	},
-	...Object.fromEntries(
-		Object.keys(COURSES)
-			.slice(1)
-			.map((course) => [
-				`${course} gives a verdict`,
-				async (page) => {
-					await page.run((name) => (location.hash = `course=${name}`), course);
-					await page.until(
-						(name) => location.hash.startsWith(`#course=${name}&`),
-						course,
-					);
-					await ready(page);
-					await check(page);
-					match(await textOf(page, ".state"), /^\d+ of \d+ tests passed/);
-				},
-			]),
-	),
 };
 
-const shown = (page) =>
-	page.run(() =>
-		[...document.querySelectorAll(".notice, .state, .nodes-headline, .nodes-note")]
-			.map((one) => one.textContent)
-			.join(" | "),
-	);
+for (const course of Object.keys(COURSES).slice(1)) {
+	TESTS[`${course} gives a verdict`] = async (page) => {
+		await page.run((name) => {
+			location.hash = `course=${name}`;
+		}, course);
+		await page.until((name) => location.hash.startsWith(`#course=${name}&`), course);
+		await ready(page);
+		await check(page);
+		match(await textOf(page, ".state"), /^\d+ of \d+ tests passed/);
+	};
+}
+
+async function shown(page) {
+	const texts = await textsOf(page, ".notice, .state, .nodes-headline, .nodes-note");
+	return texts.join(" | ");
+}
+
+// Runs a test. Returns its failure, or "".
+async function failureOf(test, page, server) {
+	try {
+		await test(page, server);
+		return "";
+	} catch (error) {
+		const state = await shown(page).catch(String);
+		return `${error.message}\nthe page shows: ${state}`;
+	}
+}
 
 // The first failure ends the walk, because the next test would wait in vain.
 async function walk(engine) {
 	const server = await nginx(folder, scratch);
 	const page = await Browser.open(engine, scratch);
 	for (const [name, test] of Object.entries(TESTS)) {
-		const failure = await test(page, server).then(
-			() => "",
-			async (error) => `${error.message}\nthe page shows: ${await shown(page).catch(String)}`,
-		);
+		const failure = await failureOf(test, page, server);
 		console.log(JSON.stringify({ name: `${engine}: ${name}`, wrong: failure }));
 		if (process.env.PICTURES) {
-			await page.picture(
-				`${process.env.PICTURES}/${engine}-${name.replace(/\W+/g, "-")}.png`,
-			);
+			const file = name.replace(/\W+/g, "-");
+			await page.picture(`${process.env.PICTURES}/${engine}-${file}.png`);
 		}
 		if (failure) break;
 	}

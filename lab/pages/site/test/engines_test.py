@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Walks from the link to the crown in Firefox and in WebKit, with the lab's page on nginx.
+"""Follows a student through the lab in Firefox and in WebKit, with the lab's page on nginx.
 
     [SITE=dir] [PICTURES=dir] engines_test.py [Firefox] [WebKit]
 
@@ -26,14 +26,15 @@ def present(engine):
 
 
 def tests(scratch):
-    engines = list(filter(present, sys.argv[1:] or NEEDS))
+    wanted = sys.argv[1:] or list(NEEDS)
+    engines = [engine for engine in wanted if present(engine)]
     if engines:
         listed = as_file(scratch, texts())
         yield from results_of("engines_browser.mjs", built_site(), str(scratch), listed, *engines)
 
 
 if __name__ == "__main__":
-    if not NEEDS.keys() >= set(sys.argv[1:]):
-        sys.exit(f"engines_test.py: the engines are {' and '.join(NEEDS)}")
+    if any(engine not in NEEDS for engine in sys.argv[1:]):
+        sys.exit("engines_test.py: the engines are " + " and ".join(NEEDS))
     os.environ["PATH"] += ":/usr/sbin"  # for nginx
     sys.exit(main("the page in other engines", tests))

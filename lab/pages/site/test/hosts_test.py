@@ -3,8 +3,9 @@
 """Tests the lab's page in two tabs, and on realistic hosts: with a strict policy, long caching, a
 slow line, a login, redirects, changed files, or a missing file.
 
-    [SITE=dir] hosts_test.py [WORDS]    WORDS select tests by name; SITE is a site that is already built
+    [SITE=dir] hosts_test.py [WORDS]
 
+WORDS select tests by name. SITE is a site that is already built.
 The last line is "N passed, M failed"."""
 
 import pathlib
@@ -18,7 +19,8 @@ from lab.pages.site.test.browser_testing import built_site, in_chromium, main
 def policy() -> str:
     """The policy that Documentation/site.md gives."""
     text = pathlib.Path(TOP, "Documentation", "site.md").read_text(encoding="utf-8")
-    return " ".join(re.search(r"Content-Security-Policy: (.*?)```", text, re.S).group(1).split())
+    wrapped = re.search(r"Content-Security-Policy: (.*?)```", text, re.S)[1]
+    return " ".join(wrapped.split())
 
 
 def tests(_scratch):

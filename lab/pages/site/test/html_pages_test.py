@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the settings of `make site`, and the tags that they give. The last line is "N passed, M
-failed"."""
+"""Tests the settings of `make site`, and the tags that they give.
+
+The last line is "N passed, M failed"."""
 
 import os
 import sys
@@ -27,15 +28,13 @@ class Settings(unittest.TestCase):
             "https://example.org/lab/",
             "https://example.org/lab/index.html",
         ):
-            self.assertIn(
-                '"og:image" content="https://example.org/lab/preview.png"', page(site=site)
-            )
-            self.assertIn(
-                '"og:url" content="https://example.org/lab/other.html"', page("other.html", site)
-            )
-        self.assertIn(
-            'content="http://a.org/?b&amp;&quot;&gt;&lt;c"', page(project='http://a.org/?b&"><c')
-        )
+            index = page(site=site)
+            self.assertIn('"og:image" content="https://example.org/lab/preview.png"', index)
+            other = page("other.html", site)
+            self.assertIn('"og:url" content="https://example.org/lab/other.html"', other)
+
+        escaped = page(project='http://a.org/?b&"><c')
+        self.assertIn('content="http://a.org/?b&amp;&quot;&gt;&lt;c"', escaped)
 
     def test_wrong_addresses_are_refused(self):
         for value in (

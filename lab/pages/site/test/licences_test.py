@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The site's LICENSES.txt has the texts that packages only name. The last line is "N passed, M
-failed"."""
+"""The site's LICENSES.txt has the texts that packages only name.
+
+The last line is "N passed, M failed"."""
 
 import json
 import pathlib
@@ -12,11 +13,10 @@ import unittest
 from lab.base import testing
 from lab.pages.site.licences import licences
 
+MISSING = subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).split()
 
-@unittest.skipIf(
-    subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).strip(),
-    "./build.sh --deps site",
-)
+
+@unittest.skipIf(MISSING, "./build.sh --deps site")
 class Licences(unittest.TestCase):
     def test_each_text_is_there(self):
         with tempfile.TemporaryDirectory() as packages:

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Links with a student's code, for sharing_test.py. It prints a line of JSON for each test: {name,
-// wrong}.
+// Tests links with a student's code, for sharing_test.py. It prints a line of JSON for each test:
+// {name, wrong}.
 //
-//	node sharing_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ SOLUTIONS.json [WORDS of a name]
+//	node sharing_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ SOLUTIONS.json [WORDS]
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -28,25 +28,46 @@ const [FIRST] = Object.keys(COURSES);
 const COURSE = await fetched(COURSES[FIRST].texts);
 const TWO_LEADERS = {
 	...JSON.parse(readFileSync(solutions)),
-	e3: "\tr->vote = r->id;\n\tr->step = raft_step_candidate;\n\traft_reset(r, r->term + 1);\n\tr->tick = raft_tick_election;\n\tr->state = RAFT_STATE_CANDIDATE;\n",
+	e3:
+		"\tr->vote = r->id;\n" +
+		"\tr->step = raft_step_candidate;\n" +
+		"\traft_reset(r, r->term + 1);\n" +
+		"\tr->tick = raft_tick_election;\n" +
+		"\tr->state = RAFT_STATE_CANDIDATE;\n",
 };
 const MARKUP = "</script><img src=x onerror=window.hacked=1>";
+// Code for a blank. It adds an endless loop whose steps the page can't count.
+const ENDLESS_CONSTRUCTOR =
+	"}\n" +
+	'__attribute__((no_sanitize("coverage"), constructor)) ' +
+	"static void spin(void) { for (;;) {} }\n" +
+	"void rest(struct raft *r) {\n";
 
-const linkTo = async (code, more = {}) =>
-	`${address}#shared=${await packShared({ course: FIRST, step: "e3", code, ...more })}`;
-const shot = (page, name) =>
-	process.env.SHOTS && page.screenshot({ path: `${process.env.SHOTS}/${name}.png` });
-const refusal = (text) =>
-	unpackShared(text).then(
-		() => "",
-		(error) => error.message,
-	);
+async function linkTo(code, step = "e3") {
+	const packed = await packShared({ course: FIRST, step, code });
+	return `${address}#shared=${packed}`;
+}
+
+async function shot(page, name) {
+	if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/${name}.png` });
+}
+
+// The reason why a link is refused, or "".
+async function refusal(text) {
+	try {
+		await unpackShared(text);
+		return "";
+	} catch (error) {
+		return error.message;
+	}
+}
 
 // A link with any content.
 function forged(json) {
 	const digits = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+	const hex = deflateSync(json).toString("hex");
 	let text = "";
-	for (let n = BigInt(`0x${deflateSync(json).toString("hex")}`); n; n /= 62n) {
+	for (let n = BigInt(`0x${hex}`); n > 0n; n /= 62n) {
 		text = digits[n % 62n] + text;
 	}
 	return `1${text}`;
@@ -57,19 +78,26 @@ let reader = null; // the open page; its compiler serves the next test, too
 // Opens the site in a new browser profile, and closes the last one.
 async function open(link, hasCompiler = true) {
 	await reader?.context().close();
-	reader = await (await newContext()).newPage();
-	if (!hasCompiler) await withoutCompiler(reader.context());
-	await reader.addInitScript(() =>
-		addEventListener("nodes:run", ({ detail }) => (window.ran = detail)),
-	);
+	const context = await newContext();
+	reader = await context.newPage();
+	if (!hasCompiler) await withoutCompiler(context);
+	await reader.addInitScript(() => {
+		addEventListener("nodes:run", ({ detail }) => {
+			window.ran = detail;
+		});
+	});
 	await reader.goto(link);
 	return reader;
 }
 
-const hasRun = (page) =>
-	until(() =>
-		page.evaluate(() => window.ran).then(async (text) => text && text === (await textOf(page))),
-	);
+// Waits until the nodes have run the editor's text.
+function hasRun(page) {
+	return until(async () => {
+		const ran = await page.evaluate(() => window.ran);
+		if (!ran) return false;
+		return ran === (await textOf(page));
+	});
+}
 
 // Replaces the editor's whole text by the given file with this code in it.
 const put = (page, code) => putText(page, Object.values(filesWith(COURSE, code))[0]);
@@ -83,7 +111,9 @@ async function type(page, text) {
 const storage = (page) =>
 	page.evaluate(async () => {
 		const done = (request) =>
-			new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+			new Promise((resolve) => {
+				request.onsuccess = () => resolve(request.result);
+			});
 		const found = [Object.entries(localStorage).sort()];
 		for (const { name } of await indexedDB.databases()) {
 			const base = await done(indexedDB.open(name));
@@ -100,7 +130,8 @@ async function share(page) {
 	const link = await page.getByRole("textbox", { name: "Link" }).inputValue();
 	await shot(page, "dialog");
 	await page.keyboard.press("Escape");
-	return { link, ...(await unpackShared(link.split("=")[1])) };
+	const content = await unpackShared(link.split("=")[1]);
+	return { link, ...content };
 }
 
 const TESTS = {
@@ -121,14 +152,12 @@ const TESTS = {
 			};
 			const packed = await packShared(shared);
 			assert.match(packed, /^1[0-9A-Za-z]+$/);
-			assert.deepEqual(
-				await unpackShared(`${packed.slice(0, 20)}\r\n> ${packed.slice(20)}).`),
-				{ ...shared, code },
-			);
-			assert.equal(
-				codeOf(course, { ...files, [file]: `int helper;\n${files[file]}` }).isAll,
-				Boolean(course.tested),
-			);
+
+			const quotedInMail = `${packed.slice(0, 20)}\r\n> ${packed.slice(20)}).`;
+			assert.deepEqual(await unpackShared(quotedInMail), { ...shared, code });
+
+			const withHelper = { ...files, [file]: `int helper;\n${files[file]}` };
+			assert.equal(codeOf(course, withHelper).isAll, Boolean(course.tested));
 		}
 	},
 	"format: a link of format 1 keeps its meaning": async () => {
@@ -142,12 +171,11 @@ const TESTS = {
 	"format: damaged, cut and huge links are refused": async () => {
 		const packed = await packShared({ course: FIRST, step: "e1", code: TWO_LEADERS });
 		for (let at = 1; at < packed.length; at += 17) {
-			for (const text of [
-				packed.slice(0, at),
-				packed.slice(0, at) + (packed[at] === "a" ? "b" : "a") + packed.slice(at + 1),
-			]) {
-				assert.equal(await refusal(text), "shared-damaged");
-			}
+			const cut = packed.slice(0, at);
+			const otherDigit = packed[at] === "a" ? "b" : "a";
+			const changed = cut + otherDigit + packed.slice(at + 1);
+			assert.equal(await refusal(cut), "shared-damaged");
+			assert.equal(await refusal(changed), "shared-damaged");
 		}
 		for (const json of [
 			"null",
@@ -160,20 +188,18 @@ const TESTS = {
 		]) {
 			assert.equal(await refusal(forged(json)), "shared-damaged", json);
 		}
-		assert.deepEqual(
-			await Promise.all(
-				["", `2${packed}`, forged(" ".repeat(1e7)), "1".repeat(1e6)].map(refusal),
-			),
-			["shared-damaged", "shared-newer", "shared-too-large", "shared-too-large"],
-		);
-		await assert.rejects(
-			packShared({ code: randomBytes(9000).toString("hex") }),
-			/share-too-long/,
-		);
+		assert.equal(await refusal(""), "shared-damaged");
+		assert.equal(await refusal(`2${packed}`), "shared-newer");
+		assert.equal(await refusal(forged(" ".repeat(1e7))), "shared-too-large");
+		assert.equal(await refusal("1".repeat(1e6)), "shared-too-large");
+
+		const noise = randomBytes(9000).toString("hex");
+		await assert.rejects(packShared({ code: noise }), /share-too-long/);
 		assert.throws(() => filesWith(COURSE, { e99: "" }), /shared-other-steps/);
 	},
 	"page: a cut link gets a message, and a way to the reader's work": async () => {
-		const page = await open((await linkTo(TWO_LEADERS)).slice(0, -9), false);
+		const link = await linkTo(TWO_LEADERS);
+		const page = await open(link.slice(0, -9), false);
 		await page.getByText("The link is damaged or cut off").waitFor();
 		await shot(page, "cut");
 		await page.getByRole("link", { name: "Back to my work" }).click();
@@ -185,9 +211,10 @@ const TESTS = {
 		await page.locator(".kept", { hasText: "Saved" }).waitFor();
 		const own = await textOf(page);
 		const before = await storage(page);
+
+		// Open the link in a new tab, and in the tab of the reader's work.
 		const other = await page.context().newPage();
 		for (const tab of [other, page]) {
-			// a new tab, and the tab of the reader's work
 			await tab.goto(await linkTo({ e3: `/* ${MARKUP} */\n` }));
 			await tab.getByText("Somebody’s shared code.").waitFor();
 			await type(tab, "int edited;");
@@ -197,20 +224,21 @@ const TESTS = {
 			assert.match(tab.url(), /#shared=/);
 		}
 		const shared = await textOf(page);
-		assert.ok(shared.includes(MARKUP) && !shared.includes("int mine;"));
+		assert.ok(shared.includes(MARKUP));
+		assert.ok(!shared.includes("int mine;"));
+
 		await page.getByRole("link", { name: "Back to my work" }).click();
 		await page.locator(".shared-bar").waitFor({ state: "detached" });
 		assert.equal(await textOf(page), own);
 		await page.close();
+
 		await press(other, "Copy into my work");
 		await other.getByText("The shared code is now your work.").waitFor();
 		await other.reload();
 		await other.waitForSelector(".cm-content");
 		assert.equal(await textOf(other), shared);
-		assert.ok(
-			(await storage(other)).includes(JSON.stringify(own)),
-			"the old text is a version",
-		);
+		const stored = await storage(other);
+		assert.ok(stored.includes(JSON.stringify(own)), "the old text is a version");
 	},
 	"compiler: another browser shows the same code, step, run and moment": async () => {
 		const page = await open(`${address}#course=${FIRST}&step=e3`);
@@ -233,61 +261,59 @@ const TESTS = {
 		await open(sent.link);
 		await hasRun(reader);
 		await reader.locator(".nodes-headline", { hasText: "Two leaders" }).waitFor();
-		assert.deepEqual([await seen(reader), (await share(reader)).link], [picture, sent.link]);
+		assert.deepEqual(await seen(reader), picture);
+		const sentAgain = await share(reader);
+		assert.equal(sentAgain.link, sent.link);
+
 		const before = await storage(reader);
 		await reader.keyboard.press("Control+Enter");
 		await reader.locator(".state", { hasText: "of 10 steps passed" }).waitFor();
 		assert.equal(await storage(reader), before);
 		await shot(reader, "reader");
-		await reader.evaluate(() => (window.ran = null));
+
+		await reader.evaluate(() => {
+			window.ran = null;
+		});
 		await reader.goto(played);
 		await hasRun(reader);
 		const wanted = await unpackShared(played.split("=")[1]);
 		const got = await share(reader);
 		const head = (one) => one.run.text.replace(/[\d.]+ stop\n$/, "");
-		assert.deepEqual(
-			[got.code, got.run.time, head(got)],
-			[sent.code, wanted.run.time, head(wanted)],
-		);
+		assert.deepEqual(got.code, sent.code);
+		assert.equal(got.run.time, wanted.run.time);
+		assert.equal(head(got), head(wanted));
 	},
 	"compiler: hostile code gets no solution, makes no markup, and does not freeze the page":
 		async () => {
 			const page = reader ?? (await open("about:blank"));
-			await page.goto(
-				await linkTo({ e1: '#include "lab/reference.sealed"\n' }, { step: "e1" }),
-			);
+			await page.goto(await linkTo({ e1: '#include "lab/reference.sealed"\n' }, "e1"));
 			await page.locator(".cm-line", { hasText: "reference.sealed" }).waitFor();
 			const check = async (wanted) => {
 				await page.getByRole("button", { name: /^Check/ }).click();
 				await page.locator(".side", { hasText: wanted }).waitFor();
 			};
 			await check("reference.sealed");
-			assert.ok(!(await page.content()).includes("H4sI"), "the sealed text begins so");
+			const html = await page.content();
+			assert.ok(!html.includes("H4sI"), "the page shows the beginning of the sealed text");
+
 			await put(page, { e1: `printf("${MARKUP}\\n");\n` });
 			await check(MARKUP);
-			assert.deepEqual(
-				await page.evaluate(() => [
-					window.hacked,
-					document.querySelectorAll("img[src], iframe").length,
-				]),
-				[undefined, 0],
-			);
+			assert.equal(await page.evaluate(() => window.hacked), undefined);
+			assert.equal(await page.locator("img[src], iframe").count(), 0);
+
 			await hasRun(page);
 			await page.evaluate(() => {
 				const { postMessage } = Worker.prototype;
 				Worker.prototype.postMessage = function (message) {
-					window.isAsked ||= Boolean(message.module); // by nodes.js
+					if (message.module) window.isAsked = true; // by nodes.js
 					postMessage.call(this, message);
 				};
 			});
-			await put(page, {
-				e1: '}\n__attribute__((no_sanitize("coverage"), constructor)) static void spin(void) { for (;;) {} }\nvoid rest(struct raft *r) {\n',
-			});
+			await put(page, { e1: ENDLESS_CONSTRUCTOR });
 			const threads = () =>
 				page.workers().filter((worker) => worker.url().endsWith("nodes_worker.js"));
-			await until(
-				async () => (await page.evaluate(() => window.isAsked)) && threads().length,
-			);
+			await until(() => page.evaluate(() => window.isAsked));
+			await until(() => threads().length > 0);
 			const before = threads();
 			await page.getByRole("link", { name: "Back to my work" }).click();
 			await until(() => before.some((worker) => !threads().includes(worker)));

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints what a new visitor waits for, as a table, for speed.py: node speed_browser.mjs PLAYWRIGHT
-// CHROMIUM SITE
+// Prints a table of how long a new visitor waits, for speed.py.
+//
+//	node speed_browser.mjs PLAYWRIGHT CHROMIUM SITE
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import {
 	ARGUMENTS,
 	browser,
 	choose,
+	contentType,
 	coursesAt,
 	inTree,
 	newContext,
@@ -15,51 +17,63 @@ import {
 	until,
 } from "./testing_browser.mjs";
 
-const TYPES = { html: "text/html", js: "text/javascript", css: "text/css" };
 const IDLE = 0.1; // processor seconds in a second
+const IDLE_SECONDS = 3;
+
 let sent = 0;
 const server = createServer(async ({ url }, answer) => {
 	const name = url.replace(/^\/|\?.*/g, "") || "index.html";
 	const bytes = await readFile(`${ARGUMENTS[0]}/${name}`).catch(() => "");
 	sent += bytes.length;
-	answer
-		.writeHead(bytes ? 200 : 404, {
-			"content-type": TYPES[name.split(".").pop()] ?? "application/octet-stream",
-			"cache-control": "max-age=600",
-		})
-		.end(bytes);
+	answer.writeHead(bytes ? 200 : 404, {
+		"content-type": contentType(name),
+		"cache-control": "max-age=600",
+	});
+	answer.end(bytes);
 });
 await new Promise((done) => server.listen(0, "127.0.0.1", done));
 const address = `http://127.0.0.1:${server.address().port}/`;
+
 const COURSES = await coursesAt(address);
 const [FIRST, ...OTHERS] = Object.keys(COURSES);
-const page = await (await newContext({ serviceWorkers: "allow" })).newPage();
+const context = await newContext({ serviceWorkers: "allow" });
+const page = await context.newPage();
 const system = await browser.newBrowserCDPSession();
-const processor = async () =>
-	(await system.send("SystemInfo.getProcessInfo")).processInfo.reduce(
-		(sum, { cpuTime }) => sum + cpuTime,
-		0,
-	);
+
+async function processorSeconds() {
+	const { processInfo } = await system.send("SystemInfo.getProcessInfo");
+	return processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0);
+}
+
 const shows = (selector) =>
 	until(() => page.evaluate((wanted) => Boolean(document.querySelector(wanted)), selector));
 
-// Waits until the page has done what it does in advance, as it has while a student reads.
-const idle = () =>
-	until(async () => {
-		const before = await processor();
-		await page.waitForTimeout(3000);
-		return (await processor()) - before < 3 * IDLE;
+// Waits until the page has finished its background work, as it does while a student reads.
+function idle() {
+	return until(async () => {
+		const before = await processorSeconds();
+		await page.waitForTimeout(IDLE_SECONDS * 1000);
+		const after = await processorSeconds();
+		return after - before < IDLE_SECONDS * IDLE;
 	});
+}
 
+async function usage() {
+	return {
+		megabytes: sent / 1e6,
+		processor: await processorSeconds(),
+		seconds: performance.now() / 1000,
+	};
+}
+
+// Measures an action, and prints its row of the table.
 async function row(name, action) {
-	const before = [sent, await processor(), performance.now()];
+	const before = await usage();
 	await action();
-	const [bytes, seconds, milliseconds] = [sent, await processor(), performance.now()].map(
-		(value, i) => value - before[i],
-	);
-	console.log(
-		`| ${name} | ${[bytes / 1e6, milliseconds / 1000, seconds].map((value) => value.toFixed(1)).join(" | ")} |`,
-	);
+	const after = await usage();
+
+	const used = (what) => (after[what] - before[what]).toFixed(1);
+	console.log(`| ${name} | ${used("megabytes")} | ${used("seconds")} | ${used("processor")} |`);
 }
 
 async function check(text) {
@@ -73,24 +87,26 @@ await row("a running cluster, at the first visit", async () => {
 	await page.goto(address);
 	await page.frameLocator("main iframe").locator(".page:not([inert])").waitFor();
 });
-await row(`the compiler, in \`${FIRST}\``, () =>
-	page.goto(`${address}#start`).then(() => ready(page)),
-);
+await row(`the compiler, in \`${FIRST}\``, async () => {
+	await page.goto(`${address}#start`);
+	await ready(page);
+});
+
 await idle();
-await row("the red card, after a wrong edit and *Check*", () =>
-	check(inTree("raft/raft.c").replace("r->election_elapsed++;", "r->election_elapsed += 2;")),
-);
+const solved = inTree("raft/raft.c");
+const wrong = solved.replace("r->election_elapsed++;", "r->election_elapsed += 2;");
+await row("the red card, after a wrong edit and *Check*", () => check(wrong));
+
 for (const course of OTHERS) {
 	await idle();
-	await row(`the compiler, after a change to \`${course}\``, () =>
-		choose(page, course).then(() => ready(page)),
-	);
+	await row(`the compiler, after a change to \`${course}\``, async () => {
+		await choose(page, course);
+		await ready(page);
+	});
+
 	await idle();
-	const text = inTree(
-		COURSES[course].python.includes("tested")
-			? `lab/courses/${course}/${course}.c`
-			: "raft/raft.c",
-	);
+	const hasTester = COURSES[course].python.includes("tested");
+	const text = hasTester ? inTree(`lab/courses/${course}/${course}.c`) : solved;
 	await row("the first result there, after pasting the solution and *Check*", () => check(text));
 	await put(page, `${text}\n`); // stops the check
 }

@@ -40,31 +40,27 @@ const TESTS = {
 		await keyboard.press("ArrowRight");
 		deepEqual(await row("vote"), ["2 → 3", "as expected"]);
 		await page.getByRole("button", { name: "Step forward" }).click();
-		deepEqual(
-			[await row("vote"), await row("term")],
-			[
-				["3 → nobody", "expected 3"],
-				["3 → 4", "as expected"],
-			],
-		);
+		deepEqual(await row("vote"), ["3 → nobody", "expected 3"]);
+		deepEqual(await row("term"), ["3 → 4", "as expected"]);
 		match(await page.textContent(".cm-stepped"), /raft_reset/);
 		match(await page.textContent(".stepper-finding"), /changed the vote from 3 to nobody/);
+
 		await keyboard.press("ArrowLeft");
 		match(await page.textContent(".cm-stepped"), /r->vote = r->id/);
 		await page.getByRole("slider", { name: "Step of the call" }).fill("0");
 		deepEqual(await row("vote"), ["2", "expected 3"]);
 	},
 	"a branch, a message, a crash and a loop": async () => {
-		for (const [id, keys, selector, wanted] of [
-			["r4", ["ArrowRight", "ArrowRight"], ".stepper-caption", /condition is false/],
-			["e5", ["End"], ".stepper li.wrong", /term 4 yes/],
-			["r3", ["End"], ".stepper-caption", /stops in line/],
-			["e2", ["End"], ".stepper-finding", /does not end/],
-		]) {
+		const textAfter = async (id, keys, selector) => {
 			await open(id);
 			for (const key of keys) await keyboard.press(key);
-			match(await page.textContent(selector), wanted);
-		}
+			return page.textContent(selector);
+		};
+		const twoSteps = ["ArrowRight", "ArrowRight"];
+		match(await textAfter("r4", twoSteps, ".stepper-caption"), /condition is false/);
+		match(await textAfter("e5", ["End"], ".stepper li.wrong"), /term 4 yes/);
+		match(await textAfter("r3", ["End"], ".stepper-caption"), /stops in line/);
+		match(await textAfter("e2", ["End"], ".stepper-finding"), /does not end/);
 	},
 	"an edit makes it stale, and Escape closes it": async () => {
 		await page.click(".cm-stepped");
@@ -79,10 +75,8 @@ const TESTS = {
 		await check(empty.replace("Election Step1 end */\n", "$&\tr->election_elapsed++;\n"));
 		await page.locator(".next-bar:not(.busy)").waitFor();
 		await choose("e1");
-		match(
-			await page.getAttribute(".cm-note.wrong", "data-note"),
-			/^move line \d+ up into the blank/,
-		);
+		const note = await page.getAttribute(".cm-note.wrong", "data-note");
+		match(note, /^move line \d+ up into the blank/);
 	},
 };
 

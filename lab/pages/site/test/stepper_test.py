@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""The stepper in a browser, on a raft.c with a mistake in each step. The site has only that
-course."""
+"""Tests the stepper in a browser, on a raft.c with a mistake in each step.
+
+The test builds a site that has only the first course."""
 
 import sys
 from collections.abc import Iterator

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The common part of the scripts that test the site in Chromium. browser_testing.py starts each of
-// them so:
+// The common part of the scripts that test the site in Chromium. browser_testing.py starts them:
 //
 //	node SCRIPT PLAYWRIGHT CHROMIUM ARGUMENT...
 import { equal, ok } from "node:assert/strict";
@@ -10,20 +9,27 @@ import { launch } from "../../browser/harness.mjs";
 
 export const ARGUMENTS = process.argv.slice(4);
 export const browser = await launch(process.argv[2], process.argv[3]);
-// milliseconds of each wait; generous, because the machine may be busy
+// The timeout of each wait, in milliseconds. It is generous, because the machine may be busy.
 const LONG = Number(process.env.LONG ?? 300000);
+const MOST_STACK_CHARACTERS = 3000;
+const TYPES = { html: "text/html", js: "text/javascript", css: "text/css" };
+
+export function contentType(name) {
+	const extension = name.split(".").pop();
+	return TYPES[extension] ?? "application/octet-stream";
+}
 
 export const inTree = (path) =>
 	readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 
 // The site's own description of its courses: those that the grader judges come first, then those
 // with testers.
-export const coursesAt = async (address) =>
-	(
-		await import(
-			`data:text/javascript,${encodeURIComponent(await (await fetch(`${address}courses.js`)).text())}`
-		)
-	).COURSES;
+export async function coursesAt(address) {
+	const answer = await fetch(`${address}courses.js`);
+	const source = await answer.text();
+	const { COURSES } = await import(`data:text/javascript,${encodeURIComponent(source)}`);
+	return COURSES;
+}
 
 // A browser profile that has not seen the site. Animations and the service worker take much
 // processor time, so a test has them only if its options ask for them.
@@ -67,17 +73,21 @@ export async function inNewTab(page, inspect) {
 // Asks until the answer is true. Playwright's waitForFunction() asks with each frame, and does not
 // await the answer.
 export async function until(ask) {
-	for (const end = Date.now() + LONG; !(await ask()); await sleep(200)) {
+	const end = Date.now() + LONG;
+	while (!(await ask())) {
 		ok(Date.now() < end, `Timeout: waited in vain for ${ask}`);
+		await sleep(200);
 	}
 }
 
 export const press = (page, name) =>
 	page.getByRole("button", { name, exact: true }).first().click();
-export const inMenu = (page, name) =>
-	press(page, "File").then(() =>
-		page.locator(".file-menu").getByRole("button", { name, exact: true }).click(),
-	);
+
+export async function inMenu(page, name) {
+	await press(page, "File");
+	await page.locator(".file-menu").getByRole("button", { name, exact: true }).click();
+}
+
 export const ready = (page) =>
 	page.locator(".state", { hasText: /^Ready$/ }).waitFor({ state: "attached" });
 
@@ -107,60 +117,61 @@ export async function openFile(page, text, name = "raft.c") {
 
 // Calls action(view, value) in the page, with the visible editor.
 export async function inEditor(page, action, value) {
-	const view = await page.evaluateHandle(async () =>
-		(await import("./editor.js")).EditorView.findFromDOM(
-			document.querySelector(".editor-pane:not([hidden]) .cm-editor"),
-		),
-	);
+	const view = await page.evaluateHandle(async () => {
+		const { EditorView } = await import("./editor.js");
+		const element = document.querySelector(".editor-pane:not([hidden]) .cm-editor");
+		return EditorView.findFromDOM(element);
+	});
 	return view.evaluate(action, value);
 }
 
 export const textOf = (page) => inEditor(page, (view) => view.state.doc.toString());
-export const put = (page, text) =>
-	inEditor(
-		page,
-		(view, insert) =>
-			view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } }),
-		text,
-	);
+
+export function put(page, text) {
+	const replaceAll = (view, insert) => {
+		view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } });
+	};
+	return inEditor(page, replaceAll, text);
+}
+
+// Runs in the page. Whether this is the saved text of any course.
+async function isStored(text) {
+	const done = (request) =>
+		new Promise((resolve) => {
+			request.onsuccess = () => resolve(request.result);
+		});
+
+	for (const { name } of await indexedDB.databases()) {
+		const database = await done(indexedDB.open(name));
+		const store = database.transaction("now").objectStore("now");
+		const stored = await done(store.get("raft.c"));
+		if (stored === text) return true;
+	}
+	return false;
+}
 
 // Waits until the browser has stored the editor's text (saves.js).
 export async function saved(page) {
 	const text = await textOf(page);
-	await until(() =>
-		page.evaluate(async (wanted) => {
-			const done = (request) =>
-				new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
-			const texts = [];
-			for (const { name } of await indexedDB.databases()) {
-				texts.push(
-					await done(
-						(await done(indexedDB.open(name)))
-							.transaction("now")
-							.objectStore("now")
-							.get("raft.c"),
-					),
-				);
-			}
-			return texts.includes(wanted);
-		}, text),
-	);
+	await until(() => page.evaluate(isStored, text));
 }
 
 // Runs those of the tests, {name: body}, that have one of the words in their names, and prints
 // {name, wrong} for each. call(body, name) runs one. A timeout or a crash ends the script, because
 // the next tests would wait in vain, too.
 export async function run(tests, call = (body) => body(), words = []) {
-	for (const [name, body] of Object.entries(tests).filter(
-		([one]) => !words.length || words.some((word) => one.includes(word)),
-	)) {
-		const wrong = await Promise.resolve()
-			.then(() => call(body, name))
-			.then(
-				() => "",
-				(error) => error.stack.slice(0, 3000),
-			);
+	for (const [name, body] of Object.entries(tests)) {
+		const isSelected = !words.length || words.some((word) => name.includes(word));
+		if (!isSelected) continue;
+
+		let wrong = "";
+		try {
+			await call(body, name);
+		} catch (error) {
+			wrong = error.stack.slice(0, MOST_STACK_CHARACTERS);
+		}
 		console.log(JSON.stringify({ name, wrong }));
+
 		if (/Timeout|(Page|Target) crashed|has been closed/.test(wrong)) {
 			await browser.close();
 			process.exit(1);

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The site has all that its scripts import, and all that a course's grader imports in Python. The
-last line is "N passed, M failed"."""
+"""The site has all that its scripts import, and all that a course's grader imports in Python.
+
+The last line is "N passed, M failed"."""
 
 import io
 import pathlib
@@ -28,13 +29,15 @@ class Tree(unittest.TestCase):
             with tempfile.TemporaryDirectory() as folder, self.subTest(course):
                 for packed in (common, courses.texts_and_tree(course)[1]):
                     zipfile.ZipFile(io.BytesIO(packed)).extractall(folder)
-                # grader.js
-                pathlib.Path(folder, "raftlab_host.py").write_text(
-                    "GIVEN = None\n", encoding="utf-8"
-                )
-                page = "from lab.pages import bundle; bundle.page()" if needs["playground"] else ""
+                # In the page, grader.js provides this module.
+                host = pathlib.Path(folder, "raftlab_host.py")
+                host.write_text("GIVEN = None\n", encoding="utf-8")
+
+                program = f"import {needs['python']}\n"
+                if needs["playground"]:
+                    program += "from lab.pages import bundle; bundle.page()"
                 done = subprocess.run(
-                    [sys.executable, "-B", "-c", f"import {needs['python']}\n{page}"],
+                    [sys.executable, "-B", "-c", program],
                     cwd=folder,
                     capture_output=True,
                     text=True,
@@ -43,27 +46,23 @@ class Tree(unittest.TestCase):
                 self.assertEqual((0, ""), (done.returncode, done.stderr))
 
     def test_python_has_what_the_page_calls(self):
-        called = set(
-            re.findall(
-                r"#lab\.(\w+)\(",
-                pathlib.Path(build.PAGE, "check/grader.js").read_text(encoding="utf-8"),
-            )
-        )
-        defined = re.findall(
-            r"^def (\w+)", pathlib.Path(build.HERE, "in_page.py").read_text(encoding="utf-8"), re.M
-        )
+        script = pathlib.Path(build.PAGE, "check/grader.js").read_text(encoding="utf-8")
+        python = pathlib.Path(build.HERE, "in_page.py").read_text(encoding="utf-8")
+        called = set(re.findall(r"#lab\.(\w+)\(", script))
+        defined = re.findall(r"^def (\w+)", python, re.M)
         self.assertIn("check", called)
         self.assertEqual(set(), called - set(defined))
 
     def test_the_page_finds_what_it_imports(self):
         shipped = build.page_files()
-        # by build.files()
+        wanted = set()
+        for name, text in shipped.items():
+            folder = posixpath.dirname(name)
+            for other in build.IMPORTED.findall(text.decode()):
+                wanted.add(posixpath.normpath(posixpath.join(folder, other)))
+
+        # build.files() adds these.
         made = {"editor.js", "clang/clang.js", "python/pyodide.js", "viewer/event_words.js"}
-        wanted = {
-            posixpath.normpath(posixpath.join(posixpath.dirname(name), other))
-            for name, text in shipped.items()
-            for other in build.IMPORTED.findall(text.decode())
-        }
         self.assertEqual(made, wanted - set(shipped))
         self.assertLessEqual({"stage/engine.js", "stage/logs.css", "parts/words.js"}, wanted)
 

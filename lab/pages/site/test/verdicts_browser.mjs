@@ -7,39 +7,52 @@ import { readFileSync } from "node:fs";
 import { ARGUMENTS, browser, newContext } from "./testing_browser.mjs";
 
 const [address, texts] = ARGUMENTS;
-const page = await (await newContext()).newPage();
 const SILENCE_MS = 600000; // without a message from the grader
-await page.goto(`${address}LICENSES.txt`); // any page of the site that does nothing
 
-const judge = await page.evaluateHandle(async (silence) => {
+// Runs in the page. Returns a function that checks a text, and resolves to the verdict.
+async function makeJudge(silenceMs) {
 	const { Lab } = await import("./lab.js");
 	let lab;
-	let of;
-	let hear;
+	let current; // the running check: { course, part, resolve, reject }
 	let timer;
-	return ({ course, text, part }) =>
-		new Promise((resolve, reject) => {
-			hear = (message) => {
-				const hasPart = message.interim?.tests[part]?.every((test) => "seed" in test);
-				clearTimeout(timer);
-				timer = setTimeout(
-					() => reject(new Error(`the grader of ${course} does not answer`)),
-					silence,
-				);
-				if (message.verdict || message.broken || hasPart) {
-					resolve(message.verdict ?? message.interim ?? message);
-				}
-			};
-			if (course !== of) {
-				lab?.leave();
-				lab = new Lab((of = course), (message) => hear(message));
-				lab.begin();
-			}
-			lab.check(text, "en", part);
-			hear({});
+
+	function restartTimer() {
+		const { course, reject } = current;
+		const giveUp = () => reject(new Error(`the grader of ${course} does not answer`));
+		clearTimeout(timer);
+		timer = setTimeout(giveUp, silenceMs);
+	}
+
+	function receive(message) {
+		restartTimer();
+		const { verdict, interim, broken } = message;
+		const hasPartEnded = interim?.tests[current.part]?.every((test) => "seed" in test);
+		if (verdict || broken || hasPartEnded) current.resolve(verdict ?? interim ?? message);
+	}
+
+	return function judge({ course, text, part }) {
+		const isOtherCourse = course !== current?.course;
+		const verdict = new Promise((resolve, reject) => {
+			current = { course, part, resolve, reject };
 		});
-}, SILENCE_MS);
-for (const text of JSON.parse(readFileSync(texts, "utf8"))) {
-	console.log(JSON.stringify(await judge.evaluate((call, one) => call(one), text)));
+		if (isOtherCourse) {
+			lab?.leave();
+			lab = new Lab(course, receive);
+			lab.begin();
+		}
+		lab.check(text, "en", part);
+		restartTimer();
+		return verdict;
+	};
+}
+
+const context = await newContext();
+const page = await context.newPage();
+await page.goto(`${address}LICENSES.txt`); // any page of the site that does nothing
+
+const judge = await page.evaluateHandle(makeJudge, SILENCE_MS);
+for (const trial of JSON.parse(readFileSync(texts, "utf8"))) {
+	const verdict = await judge.evaluate((call, one) => call(one), trial);
+	console.log(JSON.stringify(verdict));
 }
 await browser.close();

@@ -9,15 +9,16 @@ from unittest import mock
 
 sys.modules["raftlab_host"] = mock.Mock()  # page/check/grader.js
 
-from lab.base import testing
-from lab.grader import courses
-from lab.grader import verdict as v
-from lab.grader.tester import Row
-from lab.pages.site.tested import in_page
+from lab.base import testing  # noqa: E402 (the host comes first)
+from lab.grader import courses  # noqa: E402
+from lab.grader import verdict as v  # noqa: E402
+from lab.grader.tester import Row  # noqa: E402
+from lab.pages.site.tested import in_page  # noqa: E402
 
 COURSE = courses.make(next(iter(courses.WITH_TESTERS)))
 TABLE = COURSE.table
 PART = COURSE.table[1]
+RUNS = 4  # of a test that passes
 
 
 def rows(*results):
@@ -62,56 +63,60 @@ class InParts(unittest.TestCase):
     def setUp(self):
         self.runs = []
         self.wrong = None
-        listed = "".join(
-            f"{part.marker}\t{name}{part.marker}\ttitle\n"
-            for part in TABLE
-            for name in ("long", "short")
+        listed = ""
+        for part in TABLE:
+            for name in ("long", "short"):
+                listed += f"{part.marker}\t{name}{part.marker}\ttitle\n"
+
+        patch = mock.patch.multiple(
+            in_page,
+            link=mock.Mock(),
+            run=lambda *_, **__: mock.Mock(stdout=listed),
+            COURSE=COURSE,
+            explanation=lambda row, _lang: row.test,
+            RUNS=RUNS,
+            SOURCE=in_page.SOURCE.name,
+            host=mock.Mock(advance_tester=self.advance),
         )
-        for name, value in {
-            "link": mock.Mock(),
-            "run": lambda *_, **__: mock.Mock(stdout=listed),
-            "COURSE": COURSE,
-            "explanation": lambda row, _lang: row.test,
-            "RUNS": 4,
-            "SOURCE": in_page.SOURCE.name,
-            "host": mock.Mock(advance_tester=self.advance),
-        }.items():
-            patch = mock.patch.object(in_page, name, value)
-            patch.start()
-            self.addCleanup(patch.stop)
+        testing.enter(self, patch)
         self.check = in_page.Check("", "en")
 
     def advance(self, name, _lang, is_brief):
-        done = {"isLong": is_brief and name.startswith("long")}
-        self.runs += [] if done["isLong"] else [name]
-        if name == self.wrong or self.runs.count(name) == 4:
-            done = {"output": f"{name}\t{'failed' if name == self.wrong else 'passed'}\t1\t\t\n"}
+        is_long = is_brief and name.startswith("long")
+        if not is_long:
+            self.runs.append(name)
+
+        if name == self.wrong:
+            done = {"output": f"{name}\tfailed\t1\t\t\n"}
+        elif self.runs.count(name) == RUNS:
+            done = {"output": f"{name}\tpassed\t1\t\t\n"}
+        else:
+            done = {"isLong": is_long}
         return mock.Mock(to_py=lambda: done)
 
     def results(self, first):
         for update in self.check.results(first):
             if "rest" not in update:
                 (found,) = update.values()
-                yield (
-                    found.get("verdict"),
-                    [(step["id"], step["status"]) for step in found["steps"]],
-                )
+                statuses = [(step["id"], step["status"]) for step in found["steps"]]
+                yield found.get("verdict"), statuses
 
     def test_a_failure_in_the_chosen_part_comes_first_and_before_long_runs(self):
         self.wrong = "short" + PART.marker
         results = self.results(PART.id)
-        self.assertEqual(((None, [(PART.id, v.FAILED)]), [self.wrong]), (next(results), self.runs))
-        self.assertEqual(
-            ("fail", [(part.id, v.FAILED if part == PART else v.PASSED) for part in TABLE]),
-            list(results)[-1],
-        )
+        self.assertEqual((None, [(PART.id, v.FAILED)]), next(results))
+        self.assertEqual([self.wrong], self.runs)
+
+        statuses = [(part.id, v.FAILED if part == PART else v.PASSED) for part in TABLE]
+        self.assertEqual(("fail", statuses), list(results)[-1])
 
     def test_a_part_passes_only_after_all_runs_and_no_run_is_repeated(self):
         with mock.patch.object(in_page.in_parts, "FIRST_RESULT_SECONDS", -1):
             self.assertEqual((None, [(PART.id, "so-far")]), next(self.results(PART.id)))
             self.assertEqual(["short" + PART.marker], self.runs)
-            self.assertEqual("pass", list(self.results(TABLE[0].id))[-1][0])
-        self.assertEqual(4 * 2 * len(TABLE), len(self.runs))
+            verdict, _ = list(self.results(TABLE[0].id))[-1]
+            self.assertEqual("pass", verdict)
+        self.assertEqual(RUNS * 2 * len(TABLE), len(self.runs))
 
 
 if __name__ == "__main__":

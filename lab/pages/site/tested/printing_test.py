@@ -31,58 +31,51 @@ FLAGS = [
     "-fsanitize-coverage-type=3",
     "-Xclang",
     "-fsanitize-coverage-trace-pc",
-    *(f"-Wl,--wrap={name}" for name in "malloc free calloc realloc abort".split()),
+    "-Wl,--wrap=malloc,--wrap=free,--wrap=calloc,--wrap=realloc,--wrap=abort",
 ]
 RUN = """import { readFileSync } from "node:fs";
 import { Tester } from "./check/tester.js";
 const tester = new Tester(readFileSync("test.wasm"), new Uint8Array());
-const run = (...more) => tester.run(["TestInitialElection3A", "--seed", "1", ...more], { RAFTLAB_LANG: "en" }).output;
+const test = ["TestInitialElection3A", "--seed", "1"];
+const run = (...more) => tester.run([...test, ...more], { RAFTLAB_LANG: "en" }).output;
 console.log(JSON.stringify([run("--table"), run()]));"""
+MISSING = subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).split()
 
 
-@unittest.skipIf(
-    subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).strip(),
-    "./build.sh --deps site",
-)
+def solution_with(code):
+    """The course's solution, with this code at the beginning of raft_make()."""
+    solution = (native.TOP / COURSE.folder / COURSE.files[0]).read_text(encoding="utf-8")
+    function = solution.index("struct raft *raft_make(")
+    body = solution.index("{", function) + 1
+    return "#include <stdio.h>\n" + solution[:body] + code + solution[body:]
+
+
+@unittest.skipIf(MISSING, "./build.sh --deps site")
 class Printing(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         make(*OBJECTS)
 
     def run_with(self, code):
-        """(the result, the report) of the solution with this code at the beginning of
-        raft_make()."""
-        solution = (native.TOP / COURSE.folder / COURSE.files[0]).read_text(encoding="utf-8")
-        at = solution.index("{", solution.index("struct raft *raft_make(")) + 1
+        """Runs a test on solution_with(code). Returns its result and its report."""
         with tempfile.TemporaryDirectory() as scratch:
-            folder = pathlib.Path(
-                shutil.copytree(native.TOP / "lab/pages/site/page", scratch, dirs_exist_ok=True)
-            )
+            folder = pathlib.Path(scratch)
+            shutil.copytree(native.TOP / "lab/pages/site/page", folder, dirs_exist_ok=True)
             (folder / "package.json").write_text('{"type": "module"}', encoding="utf-8")
-            (folder / "a.c").write_text(
-                f"#include <stdio.h>\n{solution[:at]}{code}{solution[at:]}", encoding="utf-8"
-            )
-            first, last = (f"{edge}.c" for edge in tester.EDGES)
-            native.checked(
-                "clang",
-                *FLAGS,
-                f"-I{COURSE.folder}",
-                "-o",
-                folder / "test.wasm",
-                *OBJECTS,
-                first,
-                folder / "a.c",
-                last,
-            )
-            row, report = json.loads(
-                subprocess.check_output(["node", "--input-type=module", "-e", RUN], cwd=folder)
-            )
+            (folder / "a.c").write_text(solution_with(code), encoding="utf-8")
+
+            first, last = tester.EDGES
+            inputs = [*OBJECTS, f"{first}.c", folder / "a.c", f"{last}.c"]
+            program = folder / "test.wasm"
+            native.checked("clang", *FLAGS, f"-I{COURSE.folder}", "-o", program, *inputs)
+            output = subprocess.check_output(["node", "--input-type=module", "-e", RUN], cwd=folder)
+
+        row, report = json.loads(output)
         return row.split("\t")[1], report
 
     def test_each_server_has_its_own_static_variables(self):
-        self.assertEqual(
-            "passed", self.run_with("static int made, left = 1; if (made++ || !left--) abort();")[0]
-        )
+        result, _ = self.run_with("static int made, left = 1; if (made++ || !left--) abort();")
+        self.assertEqual("passed", result)
 
     def test_many_lines_are_no_mistake(self):
         result, report = self.run_with('for (int i = 1; i <= 20000; i++) printf("line %d\\n", i);')
