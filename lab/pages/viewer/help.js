@@ -39,27 +39,38 @@ const KEYS = [
 
 const READING = [
 	[
-		"Each lane is a node. Its band shows the role: grey and flat for a follower, hollow orange for a pre-candidate, filled orange for a candidate, tall and blue for the leader, hatched if the node is down. The text is the term.",
+		"Each lane is a node. Its band shows the role: grey and flat for a follower, hollow " +
+			"orange for a pre-candidate, filled orange for a candidate, tall and blue for the " +
+			"leader, hatched if the node is down. The text is the term.",
 		"每一行是一个节点，色带表示角色：灰而扁为跟随者，空心橙为预候选人，实心橙为候选人，高而蓝为领导者，斜线为宕机。文字是任期。",
 	],
 	[
-		"Each line is a message, from sending to arrival. The colour and shape of its marker show its kind. A hollow marker is an answer, and a struck-through marker is a refusal.",
+		"Each line is a message, from sending to arrival. The colour and shape of its " +
+			"marker show its kind. A hollow marker is an answer, and a struck-through marker is " +
+			"a refusal.",
 		"每条线是一条消息，从发送到到达。标记的颜色与形状表示种类；空心为答复，带斜线为拒绝。",
 	],
 	[
-		"A line that ends in a cross was lost on its way. Two bars at its start mean that the link was cut. A struck-through ring means that the receiver was down. A dashed line is a second copy, and a dotted line is still on its way.",
+		"A line that ends in a cross was lost on its way. Two bars at its start mean that " +
+			"the link was cut. A struck-through ring means that the receiver was down. A dashed " +
+			"line is a second copy, and a dotted line is still on its way.",
 		"以叉结束的线表示消息在途中丢失。起点处的双杠表示链路断开。带斜线的圆圈表示接收者宕机。虚线是重复的副本，点线表示仍在途中。",
 	],
 	[
-		'Below a band, a check mark with a number is a vote for that node. A small triangle with a number is the node’s commit index. Flags above a band are your RAFT_NOTE(r, "…") in raft.c.',
+		"Below a band, a check mark with a number is a vote for that node. A small triangle " +
+			"with a number is the node’s commit index. Flags above a band are your " +
+			'RAFT_NOTE(r, "…") in raft.c.',
 		'色带下方，勾加数字表示投票给该节点；小三角加数字是节点的提交索引。色带上方的小旗是你在 raft.c 中写的 RAFT_NOTE(r, "…")。',
 	],
 	[
-		"When you zoom out, bars count the messages. Bars above a lane count those that reach the node, by kind. Bars below it count lost messages.",
+		"When you zoom out, bars count the messages. Bars above a lane count those that " +
+			"reach the node, by kind. Bars below it count lost messages.",
 		"缩小后改为计数：行上方的柱是到达该节点的消息（按种类），下方是丢失的消息。",
 	],
 	[
-		"In the logs, each cell is an entry. Its number and colour show its term. A dashed frame means not committed, a solid frame committed, and a bar below applied. A dotted, pale entry is not on disk yet. A hatched entry is only in the snapshot.",
+		"In the logs, each cell is an entry. Its number and colour show its term. A dashed " +
+			"frame means not committed, a solid frame committed, and a bar below applied. A " +
+			"dotted, pale entry is not on disk yet. A hatched entry is only in the snapshot.",
 		"日志中每格是一个日志条目及其任期，颜色随任期变化。虚线框：未提交；实线框：已提交；下方有粗线：已应用；浅色点线框：尚未落盘；斜线：只在快照中。",
 	],
 ];

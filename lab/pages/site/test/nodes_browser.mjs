@@ -244,10 +244,9 @@ const TESTS = {
 		equal(await count(/leader/), 2);
 		match(await headline(), /Node \d counted its own vote, and gave it to node \d, too\./);
 		const lines = await page.locator(".nodes-explanation span").allTextContents();
-		match(
-			lines.join(". "),
-			/Node (\d) votes for node (\d) in term 2\. Node \2 votes for node \1 in term 2\. Node \d becomes the leader/,
-		);
+		const votes =
+			/Node (\d) votes for node (\d) in term 2\. Node \2 votes for node \1 in term 2\./;
+		match(lines.join(". "), new RegExp(`${votes.source} Node \\d becomes the leader`));
 		const technical = lines.filter((line) => line.includes("Msg"));
 		deepEqual(technical, []);
 	},
