@@ -40,7 +40,7 @@ function speaksAboutEditor(playback, known) {
 function falseIn(playback, testCase, passed, since = 0) {
 	const { name, steps, empty } = testCase;
 	const recording = new Recording(playback.update, playback.text);
-	const { from, cheer } = cueOf(playback, recording.run, passed);
+	const { from, cheer } = cueOf(playback, recording.run, passed, steps);
 	const known = { steps, cheer, passed: filledSteps(testCase), wrong: null };
 
 	let begin = since;

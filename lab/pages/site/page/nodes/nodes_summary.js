@@ -14,7 +14,7 @@ const FINISHED = { student: false }; // keeps summarize() from looking for missi
 
 // Where a playback begins (from), the one moment to show with reduced motion (still), and the
 // effect of the step that has just passed (cheer). passed is the id of one of the steps, or null.
-export function cueOf({ update, fault, missing, empty }, run, passed, steps = []) {
+export function cueOf({ update, fault, missing, empty }, run, passed, steps) {
 	if (update.failure || fault) {
 		return { from: Math.max(0, update.now - LAST), still: update.now, cheer: null };
 	}
