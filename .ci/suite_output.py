@@ -37,7 +37,7 @@ class Output:
         self.counts: Counts | None = None  # of the last such line
         self.failures: list[str] = []  # the first line of each
         self.skip_reasons: list[str] = []
-        self.running = ""  # the test that has begun last
+        self.running = ""  # the test that has begun, and has no result yet
         self.tail: deque[str] = deque(maxlen=TAIL_LINES)
         self.in_failure = False  # the last line belongs to the report of a failure
 
@@ -45,6 +45,8 @@ class Output:
         self.tail.append(line)
         if line.startswith((" ", "\t")):
             return
+        if line.startswith(("ok   ", "skip ")) or line == f"FAIL {self.running}":
+            self.running = ""
         self.in_failure = bool(FAILURE.match(line))
         if self.in_failure:
             self.failures.append(line)

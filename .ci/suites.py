@@ -59,6 +59,12 @@ class Suite:
     def log(self) -> Path:
         return LOGS / (re.sub(r"[^\w.]+", "-", self.name) + ".log")
 
+    @property
+    def entry(self) -> str:
+        """The suite's line in PASSED. With GATE=1, a suite of the same name runs fewer tests."""
+        gate = os.environ.get("GATE", "")
+        return f"{self.name}\tGATE={gate}"
+
 
 class Process:
     """A suite's command, in a process group of its own."""
@@ -142,6 +148,7 @@ class Run:
             reader.start()
             process.wait(self.timeout_seconds, self.interrupted)
             is_complete = process.has_exited()
+            running = output.running  # before the signal, which may end that test
             status = process.end()
             reader.join(GRACE_SECONDS)  # a process that has left the group may hold the pipe open
         seconds = time.monotonic() - start
@@ -152,8 +159,8 @@ class Run:
             problem = "it was interrupted"
         else:
             problem = f"it did not end within {self.timeout_seconds:g} s (TEST_TIMEOUT)"
-        if output.running and not is_complete:
-            problem += f", while it ran {output.running}"
+        if running and not is_complete:
+            problem += f", while it ran {running}"
         with self.lock:
             self.cpu_seconds[suite.name] = process.cpu_seconds
             self.record(suite, output, problem, seconds)
@@ -176,7 +183,7 @@ class Run:
             self.failed.append(NEXT_LINE.join([heading, *failures]))
         else:
             with open(PASSED, "a", encoding="utf-8") as file:
-                print(suite.name, file=file)
+                print(suite.entry, file=file)
 
         verdict = "FAILED" if counts.failed else "ok"
         print(f"{verdict:6} {suite.name}: {counts}, {seconds:.0f} s", flush=True)
@@ -257,6 +264,11 @@ def refuse(reason: str) -> int:
 
 def build_and_run(options: argparse.Namespace) -> int:
     """Returns: the exit status."""
+    try:
+        timeout_seconds = float(os.environ.get("TEST_TIMEOUT") or options.timeout)
+    except ValueError:
+        return refuse("TEST_TIMEOUT must be a number of seconds")
+
     suites = listed_suites()
     for word in options.words:
         if not any(word in suite.name for suite in suites):
@@ -266,21 +278,24 @@ def build_and_run(options: argparse.Namespace) -> int:
 
     passed_before = []
     if options.resumes and PASSED.exists():
-        passed_before = PASSED.read_text(encoding="utf-8").splitlines()
+        entries = PASSED.read_text(encoding="utf-8").splitlines()
+        passed_before = [suite for suite in suites if suite.entry in entries and suite.log.exists()]
     else:
         PASSED.unlink(missing_ok=True)
-    remaining = [suite for suite in suites if suite.name not in passed_before]
+    remaining = [suite for suite in suites if suite not in passed_before]
     if not build(options.make, remaining):
         return refuse("the build")
 
     LOGS.mkdir(parents=True, exist_ok=True)
-    run = Run(float(os.environ.get("TEST_TIMEOUT") or options.timeout), options.downloads)
-    for suite in suites:
-        if suite.name in passed_before:
-            run.recall(suite)
+    run = Run(timeout_seconds, options.downloads)
+    for suite in passed_before:
+        run.recall(suite)
     run_all(run, remaining, options.jobs)
+    if not run.total.passed and not run.total.failed:
+        run.total.failed = 1
+        run.failed.append("no test has run")
     run.print_summary()
-    if run.total.failed or not run.total.passed or run.interrupted.is_set():
+    if run.total.failed or run.interrupted.is_set():
         return 1
     PASSED.unlink(missing_ok=True)
     return 0

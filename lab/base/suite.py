@@ -107,27 +107,31 @@ class Result(unittest.TestResult):
 
     def __init__(self) -> None:
         super().__init__()
+        self.out = sys.stdout  # a test may redirect sys.stdout while a subtest fails
         self.passed = 0
         self.failed_names: set[str] = set()
         self.started = 0.0
         # .ci/suites.py sets this, so that it can name a test that hangs.
         self.announces = os.environ.pop("ANNOUNCE_TESTS", "") == "1"
 
+    def show(self, text: str) -> None:
+        print(text, file=self.out, flush=True)
+
     def startTest(self, test: unittest.TestCase) -> None:
         super().startTest(test)
         self.started = time.monotonic()
         if self.announces:
-            print(f"run  {name_of(test)}", flush=True)
+            self.show(f"run  {name_of(test)}")
 
     def addSuccess(self, test: unittest.TestCase) -> None:
         self.passed += 1
         seconds = time.monotonic() - self.started
-        print(f"ok   {name_of(test)} ({seconds:.1f} s)", flush=True)
+        self.show(f"ok   {name_of(test)} ({seconds:.1f} s)")
 
     def addSkip(self, test: unittest.TestCase, reason: str) -> None:
         super().addSkip(test, reason)
         whole = getattr(test, "test_case", test)  # of a subtest
-        print(f"skip {name_of(whole)}: {reason}", flush=True)
+        self.show(f"skip {name_of(whole)}: {reason}")
 
     def addError(self, test: unittest.TestCase, err: Any) -> None:
         super().addError(test, err)
@@ -139,6 +143,12 @@ class Result(unittest.TestResult):
     def addFailure(self, test: unittest.TestCase, err: Any) -> None:
         self.addError(test, err)
 
+    def addExpectedFailure(self, test: unittest.TestCase, err: Any) -> None:
+        self.addSkip(test, "it is expected to fail")
+
+    def addUnexpectedSuccess(self, test: unittest.TestCase) -> None:
+        self.fail(name_of(test), "it passes: remove @expectedFailure")
+
     def addSubTest(self, test: unittest.TestCase, subtest: unittest.TestCase, err: Any) -> None:
         if err:
             self.addError(subtest, err)
@@ -146,15 +156,15 @@ class Result(unittest.TestResult):
     def fail(self, name: str, report: str, parameters: str = "") -> None:
         self.failed_names.add(name)
         details = f"{shortened(report)}\nagain: {command_for(name)}"
-        print(f"FAIL {name}{parameters}")
-        print(textwrap.indent(details, INDENT, lambda _: True), flush=True)
+        self.show(f"FAIL {name}{parameters}")
+        self.show(textwrap.indent(details, INDENT, lambda _: True))
 
     def finish(self) -> int:
         """Prints the last line. Returns: the exit status."""
         counts = f"{self.passed} passed, {len(self.failed_names)} failed"
         if self.skipped:
             counts += f", {len(self.skipped)} skipped"
-        print(counts, flush=True)
+        self.show(counts)
         return 1 if self.failed_names else 0
 
 
