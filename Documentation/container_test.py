@@ -1,118 +1,95 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""No test builds the Containerfile: it takes an engine and a network. What it, devcontainer.json
-and README.md take from each other and from build.sh is there."""
+"""Checks that the Containerfile, devcontainer.json, README.md and build.sh agree with each other.
+No test builds the container, because that needs a container engine and a network."""
 
 import json
 import os
-import pathlib
 import re
 import subprocess
-import sys
 import tempfile
+import unittest
+from pathlib import Path
 
-from transcript import Tally, runs_twice  # beside this file
+from lab.base import suite
+from lab.base.suite import TOP
 
-TOP = pathlib.Path(__file__).resolve().parent.parent
+ENTER = ".devcontainer/enter.sh"
+PACKAGES = {"make", "gcc", "python3", "protobuf-compiler", "clang", "gdb", "git", "socat"}
 
 
-def read(name: str) -> str:
+def read(name):
     return (TOP / name).read_text(encoding="utf-8")
 
 
-def packages(containerfile: str) -> set[str]:
-    """Those that build.sh installs there."""
-    groups = re.findall(r"build\.sh --deps ([\w -]+?) &&", containerfile)
-    done = subprocess.run(
-        ["sh", "build.sh", "--list", *" ".join(groups).split()],
-        cwd=TOP,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        check=False,
-    )
-    return set(done.stdout.split()) if groups and done.returncode == 0 else set()
+def find_all(pattern, name):
+    return re.findall(pattern, read(name), re.M)
 
 
-def forwarded(addresses: str) -> set[str]:
-    """The arguments with which enter.sh starts socat for port 2379, if `hostname -i` prints these
-    addresses."""
-    with tempfile.TemporaryDirectory() as folder:
-        for name, script in (
-            ("hostname", f"echo {addresses}"),
-            ("socat", 'echo "$@"'),
-            ("stat", "echo 0:0"),
-        ):
-            pathlib.Path(folder, name).write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
-            pathlib.Path(folder, name).chmod(0o755)
-        output = subprocess.check_output(
-            ["sh", TOP / ".devcontainer/enter.sh", "true"],
-            cwd=folder,
-            text=True,
-            env={"PATH": f"{folder}:{os.environ['PATH']}"},
-        )
-    return {
-        line.partition(",fork")[0]
-        for line in output.splitlines()
-        if line.endswith(":127.0.0.1:2379")
-    }
+def listeners_for(addresses):
+    """Where enter.sh tells socat to listen for port 2379, if the container has these addresses."""
+    mocks = {"hostname": f"echo {addresses}", "socat": 'echo "$@"', "stat": "echo 0:0"}
+    with tempfile.TemporaryDirectory(prefix="raftlab container.") as folder:
+        for name, script in mocks.items():
+            program = Path(folder, name)
+            program.write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
+            program.chmod(0o755)
+        env = {"PATH": f"{folder}:{os.environ['PATH']}"}
+        command = ["sh", TOP / ENTER, "true"]
+        output = subprocess.check_output(command, cwd=folder, env=env, text=True)
+
+    calls = [line for line in output.splitlines() if line.endswith(":127.0.0.1:2379")]
+    return {call.partition(",fork")[0] for call in calls}
 
 
-def main() -> int:
-    if runs_twice():
-        print("nothing here is compiled with sanitizers\n0 passed, 0 failed")
-        return 0
-    tally = Tally("python3 Documentation/container_test.py")
-    containerfile = read("Containerfile")
-    enter = read(".devcontainer/enter.sh")
-    missing = {
-        "make",
-        "gcc",
-        "python3",
-        "protobuf-compiler",
-        "clang",
-        "gdb",
-        "git",
-        "socat",
-    } - packages(containerfile)
-    tally.check(not missing, "the container gets what it is for", *sorted(missing))
-    for name in re.findall(r"^COPY (\S+)", containerfile, re.M):
-        tally.check((TOP / name).is_file(), f"{name} is there to be copied")
+class Container(unittest.TestCase):
+    def test_it_installs_the_packages_of_the_lab(self):
+        arguments = find_all(r"build\.sh --deps ([\w -]+?) &&", "Containerfile")
+        groups = " ".join(arguments).split()
+        self.assertTrue(groups)
+        listed = subprocess.check_output(["sh", "build.sh", "--list", *groups], cwd=TOP, text=True)
+        self.assertEqual(set(), PACKAGES - set(listed.split()))
 
-    editor = json.loads(read(".devcontainer/devcontainer.json"))
-    tally.check(
-        (TOP / ".devcontainer" / editor["build"]["dockerfile"]).resolve() == TOP / "Containerfile",
-        "editors build the Containerfile",
-    )
-    tally.check(
-        f"useradd --create-home --shell /bin/bash {editor['remoteUser']}\n" in containerfile,
-        "editors work as a user that it has",
-    )
+    def test_the_files_that_it_copies_exist(self):
+        for name in find_all(r"^COPY (\S+)", "Containerfile"):
+            self.assertTrue((TOP / name).is_file(), name)
 
-    folder = re.findall(r"^WORKDIR (\S+)", containerfile, re.M)[-1]
-    ports = re.findall(r"\d+", re.findall(r"for port in (.*);", enter)[0])
-    # not every course has it there
-    for command in re.findall(r"^ +docker run .*", read("README.md"), re.M):
-        first, last = re.findall(r":(\d+)-(\d+) ", command)[0]
-        tally.check(
-            f':{folder}"' in command,
-            "README.md has the tree mounted where the container looks",
-            command,
-        )
-        tally.check(
-            all(first <= port <= last for port in ports),
-            "README.md publishes the servers' ports",
-            command,
-        )
-    listening = forwarded("2001:db8::2 192.0.2.2 127.0.0.1")
-    tally.check(
-        listening == {"TCP6-LISTEN:2379,bind=[2001:db8::2]", "TCP4-LISTEN:2379,bind=192.0.2.2"},
-        "a published port answers on each address of the container",
-        *listening,
-    )
-    print(f"{tally.passed} passed, {tally.failed} failed")
-    return int(tally.failed != 0)
+    def test_a_published_port_listens_on_each_address(self):
+        expected = {"TCP6-LISTEN:2379,bind=[2001:db8::2]", "TCP4-LISTEN:2379,bind=192.0.2.2"}
+        self.assertEqual(expected, listeners_for("2001:db8::2 192.0.2.2 127.0.0.1"))
+
+
+class Editors(unittest.TestCase):
+    def setUp(self):
+        self.settings = json.loads(read(".devcontainer/devcontainer.json"))
+
+    def test_they_build_the_containerfile(self):
+        path = TOP / ".devcontainer" / self.settings["build"]["dockerfile"]
+        self.assertEqual(TOP / "Containerfile", path.resolve())
+
+    def test_their_user_exists(self):
+        user = self.settings["remoteUser"]
+        self.assertIn(f"useradd --create-home --shell /bin/bash {user}\n", read("Containerfile"))
+
+
+class Readme(unittest.TestCase):
+    def setUp(self):
+        self.commands = find_all(r"^ +docker run .*", "README.md")
+        if not self.commands:
+            self.skipTest("this README.md has no `docker run`")
+
+    def test_it_mounts_the_tree_at_the_working_directory(self):
+        folder = find_all(r"^WORKDIR (\S+)", "Containerfile")[-1]
+        for command in self.commands:
+            self.assertIn(f':{folder}"', command)
+
+    def test_it_publishes_the_ports_of_the_servers(self):
+        port_list = find_all(r"for port in (.*);", ENTER)[0]
+        for command in self.commands:
+            first, last = re.findall(r":(\d+)-(\d+) ", command)[0]
+            published = range(int(first), int(last) + 1)
+            for port in re.findall(r"\d+", port_list):
+                self.assertIn(int(port), published, command)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    suite.main()

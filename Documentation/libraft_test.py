@@ -1,164 +1,184 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: libraft.a libraft.so
-"""Builds raft/example/server_main.c as libraft.md says, and kills its processes. The last line is
-"N passed, M failed"."""
+"""Builds raft/example/server_main.c as libraft.md says, and kills its processes."""
 
 import os
-import pathlib
 import re
 import socket
 import subprocess
-import sys
 import tempfile
 import time
+import unittest
+from pathlib import Path
 
-TOP = pathlib.Path(__file__).resolve().parent.parent
-IDS = (1, 2, 3)
+from lab.base import suite
+from lab.base.suite import TOP
+
+NODES = (1, 2, 3)
 HANG_SECONDS = 300
+WRITES_FOR_SNAPSHOT = 120
+RECORD_HEADER_BYTES = 8
+# Part of a header, a record with a wrong checksum, and zeros: one for each node.
+TORN_RECORDS = (b"\0\0\1", b"\0\0\0\2sum.ab", bytes(40))
 
 
 class Cluster:
     """Three processes, and the values that their counter may have."""
 
-    def __init__(self, home):
+    def __init__(self, program, home):
+        self.program = program
         self.home = home
         self.processes = {}
-        self.least = self.most = 0
+        self.least = 0
+        self.most = 0
         # A socket that is bound keeps other tests away from the port, also while its node is down.
-        self.reserved = [socket.socket() for _ in IDS]
+        self.reserved = [socket.socket() for _ in NODES]
         for reserved in self.reserved:
             reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             reserved.bind(("127.0.0.1", 0))
         self.ports = [reserved.getsockname()[1] for reserved in self.reserved]
 
-    def start(self, *ids):
-        for id_ in ids:
-            with open(self.home / f"output{id_}", "wb") as output:
-                self.processes[id_] = subprocess.Popen(
-                    [
-                        self.home / "server",
-                        str(id_),
-                        self.home / f"node{id_}",
-                        *map(str, self.ports),
-                    ],
-                    stderr=output,
-                )
+    def start(self, *nodes):
+        for node in nodes:
+            command = [self.program, str(node), self.home / f"node{node}", *map(str, self.ports)]
+            with open(self.home / f"output{node}", "wb") as output:
+                self.processes[node] = subprocess.Popen(command, stderr=output)
 
-    def kill(self, *ids):
-        for id_ in ids:
-            self.processes[id_].kill()
-        for id_ in ids:
-            self.processes.pop(id_).wait()
+    def kill(self, *nodes):
+        for node in nodes:
+            self.processes[node].kill()
+        for node in nodes:
+            self.processes.pop(node).wait()
 
-    def output(self, id_):
-        return (self.home / f"output{id_}").read_text(encoding="utf-8")
+    def close(self):
+        self.kill(*self.processes)
+        for reserved in self.reserved:
+            reserved.close()
 
-    def ask(self, id_, command):
-        """The answer of a node, when it listens."""
+    def log_path(self, node):
+        return self.home / f"node{node}/log"
+
+    def output(self, node):
+        return (self.home / f"output{node}").read_text(encoding="utf-8")
+
+    def last_leader(self):
+        leaders = {}
+        for node in NODES:
+            for term in re.findall(r"became leader at term (\d+)", self.output(node)):
+                leaders[int(term)] = node
+        return leaders[max(leaders)]
+
+    def ask(self, node, command):
+        """Waits until the node listens. Returns: its answer."""
+        address = ("127.0.0.1", self.ports[node - 1])
         while True:
-            assert self.processes[id_].poll() is None, self.output(id_)
+            assert self.processes[node].poll() is None, self.output(node)
             try:
-                with socket.create_connection(
-                    ("127.0.0.1", self.ports[id_ - 1]), HANG_SECONDS
-                ) as client:
+                with socket.create_connection(address, HANG_SECONDS) as client:
                     client.sendall(command.encode() + b"\n")
                     return client.makefile().read().strip()
             except ConnectionRefusedError:
                 time.sleep(0.02)
 
-    def do(self, id_, command):
+    def do(self, node, command):
         """Repeats a command until it succeeds, and checks the value."""
         deadline = time.monotonic() + HANG_SECONDS
-        while not (answer := self.ask(id_, command)).isdigit():
-            assert answer in ("unknown", "no leader") and time.monotonic() < deadline, answer
-            self.most += command == "inc" and answer == "unknown"
+        while True:
+            answer = self.ask(node, command)
+            if answer.isdigit():
+                break
+            assert answer in ("unknown", "no leader"), answer
+            assert time.monotonic() < deadline, answer
+            if command == "inc" and answer == "unknown":
+                self.most += 1
             time.sleep(0.05)
-        self.least += command == "inc"
-        self.most += command == "inc"
-        assert self.least <= int(answer) <= self.most, (
-            f"{answer} is not from {self.least} to {self.most}"
-        )
-        self.least = int(answer)
+
+        if command == "inc":
+            self.least += 1
+            self.most += 1
+        value = int(answer)
+        assert self.least <= value <= self.most, f"{value} is not from {self.least} to {self.most}"
+        self.least = value
+
+    def increment_on_each_node(self):
+        for node in NODES:
+            self.do(node, "inc")
+
+    def write_until_snapshot(self, nodes):
+        for turn in range(WRITES_FOR_SNAPSHOT):
+            self.do(nodes[turn % len(nodes)], "inc")
+        for node in nodes:
+            self.do(node, "get")
 
 
-def each_node_writes_and_reads(cluster):
-    cluster.start(*IDS)
-    for id_ in IDS:
-        cluster.do(id_, "inc")
-        cluster.do(id_ % 3 + 1, "get")
-    assert cluster.ask(1, "put") == "send inc or get"
+class Server(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        scratch = tempfile.TemporaryDirectory(prefix="raftlab example.")
+        cls.addClassCleanup(scratch.cleanup)
+        cls.home = Path(scratch.name)
 
+        page = (TOP / "Documentation/libraft.md").read_text(encoding="utf-8")
+        commands = re.findall(r"^    (make install-libraft .*|cc .*server_main\.c.*)", page, re.M)
+        env = os.environ | {"HOME": scratch.name}
+        subprocess.check_output(["sh", "-ec", "\n".join(commands)], cwd=TOP, env=env)
 
-def the_leader_is_killed_and_returns_by_a_snapshot(cluster):
-    _, leader = max(
-        (int(term), id_)
-        for id_ in IDS
-        for term in re.findall(r"became leader at term (\d+)", cluster.output(id_))
-    )
-    cluster.kill(leader)
-    others = [id_ for id_ in IDS if id_ != leader]
-    for i in range(120):
-        cluster.do(others[i % 2], "inc")
-    for id_ in others:
-        cluster.do(id_, "get")
-    cluster.start(leader)
-    cluster.do(leader, "inc")
-    assert "restored snapshot" in cluster.output(leader)
+    def start_cluster(self):
+        folder = Path(tempfile.mkdtemp(dir=self.home))
+        cluster = Cluster(self.home / "server", folder)
+        self.addCleanup(cluster.close)
+        cluster.start(*NODES)
+        return cluster
 
+    def test_each_node_writes_and_reads(self):
+        cluster = self.start_cluster()
+        for writer, reader in ((1, 2), (2, 3), (3, 1)):
+            cluster.do(writer, "inc")
+            cluster.do(reader, "get")
+        self.assertEqual("send inc or get", cluster.ask(1, "put"))
 
-def all_are_killed_in_the_middle_of_a_record(cluster):
-    cluster.kill(*IDS)
-    for id_, torn in zip(IDS, (b"\0\0\1", b"\0\0\0\2sum.ab", bytes(40))):
-        with open(cluster.home / f"node{id_}/log", "ab") as log:
-            log.write(torn)
-    for _ in range(2):  # the second start reads the records that follow the torn one
-        cluster.start(*IDS)
-        for id_ in IDS:
-            cluster.do(id_, "inc")
-        cluster.kill(*IDS)
+    def test_a_killed_leader_catches_up_from_a_snapshot(self):
+        cluster = self.start_cluster()
+        cluster.increment_on_each_node()
+        leader = cluster.last_leader()
+        cluster.kill(leader)
+        cluster.write_until_snapshot([node for node in NODES if node != leader])
 
+        cluster.start(leader)
+        cluster.do(leader, "inc")
+        self.assertIn("restored snapshot", cluster.output(leader))
 
-def a_damaged_log_is_refused(cluster):
-    with open(cluster.home / "node1/log", "r+b") as log:
-        first = log.read()
-        log.seek(8)
-        log.write(b"\xff" + first[9:] + first)
-    cluster.start(1)
-    assert cluster.processes[1].wait(
-        HANG_SECONDS
-    ) == 1 and "the log is damaged at byte 0" in cluster.output(1)
+        # The snapshot that the node has received is durable.
+        cluster.kill(*NODES)
+        cluster.start(*NODES)
+        cluster.increment_on_each_node()
 
+    def test_all_are_killed_in_the_middle_of_a_record(self):
+        cluster = self.start_cluster()
+        cluster.write_until_snapshot(NODES)
+        cluster.kill(*NODES)
+        for node, torn in zip(NODES, TORN_RECORDS, strict=True):
+            with open(cluster.log_path(node), "ab") as log:
+                log.write(torn)
 
-def main():
-    steps = [
-        each_node_writes_and_reads,
-        the_leader_is_killed_and_returns_by_a_snapshot,
-        all_are_killed_in_the_middle_of_a_record,
-        a_damaged_log_is_refused,
-    ]
-    page = (TOP / "Documentation/libraft.md").read_text(encoding="utf-8")
-    commands = re.findall(r"^    (make install-libraft .*|cc .*server_main\.c.*)", page, re.M)
-    with tempfile.TemporaryDirectory(prefix="raftlab-example.") as home:
-        subprocess.run(
-            ["sh", "-ec", "\n".join(commands)],
-            cwd=TOP,
-            env=os.environ | {"HOME": home},
-            check=True,
-            stdout=subprocess.DEVNULL,
-        )
-        cluster = Cluster(pathlib.Path(home))
-        try:
-            for passed, step in enumerate(steps):
-                step(cluster)
-        except (AssertionError, OSError) as error:
-            print(f"FAIL {step.__name__}: {error!r}\n{passed} passed, 1 failed")
-            return 1
-        finally:
-            cluster.kill(*cluster.processes)
-    print(f"{len(steps)} passed, 0 failed")
-    return 0
+        for _ in range(2):  # the second start reads the records that follow the torn one
+            cluster.start(*NODES)
+            cluster.increment_on_each_node()
+            cluster.kill(*NODES)
+
+    def test_a_damaged_log_is_refused(self):
+        cluster = self.start_cluster()
+        cluster.increment_on_each_node()
+        cluster.kill(*NODES)
+        intact = cluster.log_path(1).read_bytes()
+        damaged = bytearray(intact)
+        damaged[RECORD_HEADER_BYTES] = 0xFF
+        cluster.log_path(1).write_bytes(damaged + intact)
+
+        cluster.start(1)
+        self.assertEqual(1, cluster.processes[1].wait(HANG_SECONDS))
+        self.assertIn("the log is damaged at byte 0", cluster.output(1))
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    suite.main()

@@ -1,103 +1,101 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Checks term.md: the playground understands each link, make accepts each command's settings, and
-the Chinese page has the same links and commands. It builds nothing. The last line is "N passed, M
-failed"."""
+the Chinese page has the same links and commands. It builds nothing."""
 
-import pathlib
 import re
 import shlex
-import sys
 import tempfile
+import unittest
+from pathlib import Path
 
-from transcript import Tally, blocks  # beside this file
+from Documentation.transcript import blocks
+from lab.base import suite
+from lab.base.suite import TOP
+from lab.handout import read_course
+from lab.hunts import choice
+from lab.questions import compute
+from lab.questions.sheets import command
+from lab.runs.missions.catalogue import ORDER
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
-sys.path.insert(0, str(ROOT))
-
-from lab.handout import read_course  # noqa: E402
-from lab.hunts import choice  # noqa: E402
-from lab.questions import compute  # noqa: E402
-from lab.questions.sheets import command  # noqa: E402
-from lab.runs.missions.catalogue import ORDER  # noqa: E402
+PLAYGROUND = "lab/pages/playground/page"
 
 
-def found(pattern, path):
-    return re.findall(pattern, (ROOT / path).read_text(encoding="utf-8"), re.M)
+def find_all(pattern, path):
+    return re.findall(pattern, (TOP / path).read_text(encoding="utf-8"), re.M)
 
 
 def links(page):
-    return found(r"`#([^`]+)`", f"Documentation/{page}")
+    return find_all(r"`#([^`]+)`", f"Documentation/{page}")
 
 
 def commands(page):
-    return [line for block in blocks(page) for line in block.text]
-
-
-def check_links(tally):
-    page = "lab/pages/playground/page"
-    keys = found(r'words\.(?:get|has)\("(\w+)"\)', f"{page}/address.js")
-    values = {
-        "mission": ORDER,
-        "ask": compute.TOPICS,
-        "nodes": ("3", "5"),
-        "show": found(r'name: "([\w-]+)", key:', f"{page}/demos.js"),
-    }
-    for link in links("term.md"):
-        parts = (part.partition("=") for part in link.split("&"))
-        tally.check(
-            all(key in keys and value in values.get(key, [""]) for key, _, value in parts),
-            f"the playground understands #{link}",
-        )
+    lines = []
+    for block in blocks(page):
+        lines += block.text
+    return lines
 
 
 def parse(target, settings):
     """Passes the settings to the target's own parser. Raises ValueError."""
     given = dict(setting.split("=", 1) for setting in settings)
-    help_line = "".join(found(rf"^### {target}: (.*)", "lab/lab.mk"))
-    if not help_line or set(given) - set(re.findall(r"(\w+)=", help_line)):
+    help_line = "".join(find_all(rf"^### {target}: (.*)", "lab/lab.mk"))
+    known = set(re.findall(r"(\w+)=", help_line))
+    if not help_line or not known.issuperset(given):
         raise ValueError(f"make help says: {help_line}")
+
     if target == "questions":
         command.parse(settings, command.Source(compute.TOPICS, compute.KINDS, compute.make))
     elif target == "hunts":
-        choice.chosen(*(given.get(name, "") for name in ("LEVEL", "TOPICS", "FEATURES")))
+        choice.chosen(given.get("LEVEL", ""), given.get("TOPICS", ""), given.get("FEATURES", ""))
     else:
         read_course(given.get("COURSE", ""), given.get("LABS", ""))
 
 
-def check_commands(tally, names):
-    for line in commands("term.md"):
-        words = shlex.split(
-            line.replace("$SECRET", "20270131").replace("names.txt", shlex.quote(str(names)))
-        )
-        problems = [
-            f"{word} is missing"
-            for word in words
-            if word.startswith("lab/") and not (ROOT / word).exists()
-        ]
-        try:
-            if words[0] == "make":
-                parse(words[1], words[2:])
-        except ValueError as error:
-            problems.append(str(error))
-        tally.check(not problems, line, *problems)
+class Term(unittest.TestCase):
+    def test_both_languages_have_the_same_links(self):
+        self.assertTrue(links("term.md"))
+        self.assertEqual(links("term.md"), links("term.zh.md"))
 
+    def test_both_languages_have_the_same_commands(self):
+        self.assertTrue(commands("term.md"))
+        self.assertEqual(commands("term.md"), commands("term.zh.md"))
 
-def main():
-    tally = Tally("python3 Documentation/term_test.py")
-    for read in (links, commands):
-        tally.check(
-            read("term.md") == read("term.zh.md") != [],
-            f"both languages have the same {read.__name__}",
-        )
-    check_links(tally)
-    with tempfile.TemporaryDirectory(prefix="raftlab-term.") as scratch:
-        names = pathlib.Path(scratch, "names.txt")
+    def test_the_playground_understands_each_link(self):
+        keys = find_all(r'words\.(?:get|has)\("(\w+)"\)', f"{PLAYGROUND}/address.js")
+        values = {
+            "mission": ORDER,
+            "ask": compute.TOPICS,
+            "nodes": ("3", "5"),
+            "show": find_all(r'name: "([\w-]+)",\s+key:', f"{PLAYGROUND}/demos.js"),
+        }
+        for link in links("term.md"):
+            with self.subTest(link):
+                for part in link.split("&"):
+                    key, _, value = part.partition("=")
+                    self.assertIn(key, keys)
+                    self.assertIn(value, values.get(key, [""]))
+
+    def test_the_paths_in_commands_exist(self):
+        for line in commands("term.md"):
+            for word in shlex.split(line):
+                if word.startswith("lab/"):
+                    self.assertTrue((TOP / word).exists(), f"{word} is missing: {line}")
+
+    def test_make_accepts_the_settings_of_each_command(self):
+        scratch = tempfile.TemporaryDirectory(prefix="raftlab term.")
+        self.addCleanup(scratch.cleanup)
+        names = Path(scratch.name, "names.txt")
         names.write_text("Ada Lovelace\nAlan Turing\n", encoding="utf-8")
-        check_commands(tally, names)
-    print(f"{tally.passed} passed, {tally.failed} failed")
-    return tally.failed != 0
+
+        for line in commands("term.md"):
+            filled = line.replace("$SECRET", "20270131")
+            filled = filled.replace("names.txt", shlex.quote(str(names)))
+            program, *arguments = shlex.split(filled)
+            if program == "make":
+                target, *settings = arguments
+                with self.subTest(line):
+                    parse(target, settings)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    suite.main()

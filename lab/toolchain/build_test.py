@@ -1,23 +1,20 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: datadriven raft_test
 """The build on other people's machines: their flags, their compilers' warnings, and systems on
-which the lab can't work. The last line is "N passed, M failed"."""
+which the lab can't work."""
 
 import os
 import pathlib
 import re
 import signal
 import subprocess
-import sys
 import tempfile
 import unittest
 
-TOP = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(TOP))
+from lab.base import suite
+from lab.base.suite import TOP
 
-from lab.base import testing  # noqa: E402 (the path comes first)
-
+# The tests don't inherit these variables.
 OUTER = (
     "MAKEFLAGS",
     "MFLAGS",
@@ -32,15 +29,37 @@ OUTER = (
 )
 
 
+def unoptimised_sources(plan):
+    """The files that the commands of `make -n` compile with -O0. The last -O counts."""
+    sources = []
+    for line in plan.splitlines():
+        words = line.split()
+        levels = [word for word in words if word.startswith("-O")]
+        if "-c" in words and levels and levels[-1] == "-O0":
+            sources.append(words[-1])
+    return sources
+
+
+def ignore_sigchld():
+    signal.signal(signal.SIGCHLD, signal.SIG_IGN)
+
+
 class Case(unittest.TestCase):
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory(prefix="raftlab-build.")
+        # A target of make can't have a space in its name. A relative path below build/ has none.
+        has_space = " " in tempfile.gettempdir()
+        parent = TOP / "build" if has_space else None
+        scratch = tempfile.TemporaryDirectory(prefix="raftlab-build.", dir=parent)
         self.addCleanup(scratch.cleanup)
         self.folder = pathlib.Path(scratch.name)
-        self.object = f"{self.folder}/obj/raft/ids.o"
+        self.build = self.folder.relative_to(TOP) if has_space else self.folder
+        self.object = f"{self.build}/obj/raft/ids.o"
 
-    def says(self, status, *command, before=None, **env):
-        env = {k: v for k, v in os.environ.items() if k not in OUTER} | {"LC_ALL": "C.UTF-8"} | env
+    def output_of(self, status, *command, before=None, **variables):
+        """Runs a command that must exit with this status."""
+        env = {name: value for name, value in os.environ.items() if name not in OUTER}
+        env["LC_ALL"] = "C.UTF-8"
+        env.update(variables)
         done = subprocess.run(
             command,
             cwd=TOP,
@@ -56,7 +75,7 @@ class Case(unittest.TestCase):
         return done.stdout
 
     def make(self, *arguments, status=0, **env):
-        return self.says(status, "make", "V=1", f"BUILD={self.folder}", *arguments, **env)
+        return self.output_of(status, "make", "V=1", f"BUILD={self.build}", *arguments, **env)
 
 
 class Flags(Case):
@@ -77,32 +96,25 @@ class Flags(Case):
         self.make("-n", self.object)
         self.make("-q", self.object, *settings)  # a dry run has changed nothing
 
-    def test_they_follow_ours(self):
+    def test_the_users_flags_follow_ours(self):
         flags = {"CPPFLAGS": "-DMINE", "CFLAGS": "-O3", "LDFLAGS": "-Wl,-z,now"}
-        goal = ("-n", f"{self.folder}/libraft.so")
-        for output in (self.make(*goal, **flags), self.make(*goal, *map("=".join, flags.items()))):
+        goal = ("-n", f"{self.build}/libraft.so")
+        settings = [f"{name}={value}" for name, value in flags.items()]
+        from_environment = self.make(*goal, **flags)
+        from_command_line = self.make(*goal, *settings)
+        for output in (from_environment, from_command_line):
             self.assertRegex(output, r"-I\. .*-DMINE .*-O2 .*-O3 .* raft/ids\.c")
             self.assertRegex(output, r"-O3 -Wl,-z,now -shared")
 
     def test_only_bin_etcd_is_made_for_gdb(self):
-        def plan(goal, *settings):
-            return self.make("-n", f"{self.folder}/{goal}", *settings)
+        def unoptimised(goal, *settings):
+            return unoptimised_sources(self.make("-n", f"{self.build}/{goal}", *settings))
 
-        def unoptimised(output):
-            lines = [
-                line.split() for line in output.splitlines() if " -c " in line and " -O" in line
-            ]
-            return [
-                line[-1]
-                for line in lines
-                if [word for word in line if word.startswith("-O")][-1] == "-O0"
-            ]
-
-        self.assertIn("raft/raft.c", unoptimised(plan("bin/etcd")))
+        self.assertIn("raft/raft.c", unoptimised("bin/etcd"))
         for goal in ("optimised/etcd", "libraft.a", "libraft.so"):
-            self.assertEqual([], unoptimised(plan(goal)), goal)
+            self.assertEqual([], unoptimised(goal), goal)
         for setting in ("OPT=-O2", "CFLAGS=-O2"):
-            self.assertEqual([], unoptimised(plan("bin/etcd", setting)), setting)
+            self.assertEqual([], unoptimised("bin/etcd", setting), setting)
 
     def test_a_warning_stops_only_ci(self):
         warns = "CPPFLAGS=-DTWICE=1 -DTWICE=2"
@@ -115,37 +127,33 @@ class Help(Case):
         output = self.make("-s", "help")
         self.assertEqual([], [line for line in output.splitlines() if len(line) > 100])
         self.assertIn("\n  ./raftLab_test.sh  ", output)
+        is_teachers_tree = not (TOP / "lab/HANDOUT").exists()
         for word in ("./raftLab_test.sh start", "\n  handout "):
-            self.assertEqual(not (TOP / "lab/HANDOUT").exists(), word in output, word)
+            self.assertEqual(is_teachers_tree, word in output, word)
 
     def test_a_handout_lists_only_what_works_there(self):
         output = self.make("-s", "help", "HANDOUT=lab/HANDOUT")
         listed = set(re.findall(r"^  (\S+)", output, re.M))
         self.assertLessEqual({"./raftLab_test.sh", "demo", "cluster", "sim", "clean"}, listed)
         makefiles = "".join(path.read_text(encoding="utf-8") for path in TOP.glob("lab/**/*.mk"))
-        refused = {
-            "handout",
-            "deb",
-            "test-all",
-            *re.findall(r'"([\w-]+): this is a handout', makefiles),
-        }
+        refused = {"handout", "deb", "test-all"}
+        refused.update(re.findall(r'"([\w-]+): this is a handout', makefiles))
         self.assertEqual(set(), refused & listed)
         self.assertNotRegex(output, r"COURSE=|\.sh start")
 
 
 class Systems(Case):
     def expect_refusal(self, program, script, words):
-        """With this program in the PATH, each way in prints one sentence."""
+        """With this program in the PATH, each command refuses with one sentence."""
         (self.folder / program).write_text("#!/bin/sh\n" + script, encoding="utf-8")
         (self.folder / program).chmod(0o755)
         path = f"{self.folder}:{os.environ['PATH']}"
         for command in (["./raftLab_test.sh"], ["./build.sh"], ["make", "test"], ["make"]):
-            self.assertRegex(
-                self.says(2, *command, PATH=path), rf"\A.*RaftLab needs {words}.*container.*\n\Z"
-            )
-        self.assertRegex(
-            self.says(2, "./raftLab_test.sh", PATH=path, LC_ALL="zh_CN.UTF-8"), "需要.*容器"
-        )
+            output = self.output_of(2, *command, PATH=path)
+            self.assertRegex(output, rf"\A.*RaftLab needs {words}.*container.*\n\Z")
+
+        chinese = self.output_of(2, "./raftLab_test.sh", PATH=path, LC_ALL="zh_CN.UTF-8")
+        self.assertRegex(chinese, "需要.*容器")
         self.make("-n", "install-libraft", PATH=path)
 
     def test_a_mac(self):
@@ -155,33 +163,26 @@ class Systems(Case):
         self.expect_refusal("cc", "sed 1d", r"glibc 2\.34.*musl")
 
     def test_an_old_glibc(self):
-        self.expect_refusal(
-            "cc", "sed 's/__GLIBC__/2/; s/__GLIBC_MINOR__/31/'", r"glibc 2\.34.* 2\.31"
-        )
+        preprocessor = "sed 's/__GLIBC__/2/; s/__GLIBC_MINOR__/31/'"
+        self.expect_refusal("cc", preprocessor, r"glibc 2\.34.* 2\.31")
 
     def test_an_old_python(self):
         self.expect_refusal("python3", "echo Python 3.9.2", r"Python 3\.10.* 3\.9\.2")
 
 
 class IgnoredSigchld(Case):
-    """A program inherits this from its parent, and then wait() tells nothing about its children."""
-
-    def ignoring(self, status, *command):
-        return self.says(
-            status, *command, before=lambda: signal.signal(signal.SIGCHLD, signal.SIG_IGN)
-        )
+    """A program can inherit an ignored SIGCHLD. Then wait() reports no exit status."""
 
     def test_unit_tests_end(self):
-        self.assertIn("1 passed, 0 failed", self.ignoring(0, "build/raft_test", "=find_conflict"))
+        output = self.output_of(0, "build/raft_test", "=find_conflict", before=ignore_sigchld)
+        self.assertIn("1 passed, 0 failed", output)
 
     def test_a_wrong_script_fails(self):
-        (self.folder / "wrong.txt").write_text(
-            "add-nodes 1\n----\nsomething else\n", encoding="utf-8"
-        )
-        self.assertIn(
-            "0 passed, 1 failed", self.ignoring(1, "build/datadriven", self.folder / "wrong.txt")
-        )
+        script = self.folder / "wrong.txt"
+        script.write_text("add-nodes 1\n----\nsomething else\n", encoding="utf-8")
+        output = self.output_of(1, "build/datadriven", script, before=ignore_sigchld)
+        self.assertIn("0 passed, 1 failed", output)
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()
