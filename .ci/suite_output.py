@@ -12,6 +12,7 @@ FAILURE = re.compile(
 SKIP = re.compile(r"skip\w*(?:.*?:)? (?P<reason>.*)", re.I)
 COUNTS = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
 TAIL_LINES = 25
+TRACEBACK_LINES = 150
 
 
 @dataclass
@@ -56,6 +57,10 @@ class Output:
             self.skip_reasons.append(skip["reason"])
         elif counts := COUNTS.match(line):
             self.counts = Counts(*map(int, counts.groups("0")))
+
+    def extend_tail(self) -> None:
+        """Makes room for the traceback of SIGINT, which would push out the suite's last lines."""
+        self.tail = deque(self.tail, maxlen=TAIL_LINES + TRACEBACK_LINES)
 
     def totals(self) -> Counts:
         """A failure or a skip that the suite has printed counts, whatever its last line says."""

@@ -149,6 +149,8 @@ class Run:
             process.wait(self.timeout_seconds, self.interrupted)
             is_complete = process.has_exited()
             running = output.running  # before the signal, which may end that test
+            if not is_complete:
+                output.extend_tail()
             status = process.end()
             reader.join(GRACE_SECONDS)  # a process that has left the group may hold the pipe open
         seconds = time.monotonic() - start

@@ -131,7 +131,7 @@ class Results(Case):
         output = self.fails([("a", "echo '0 passed, 0 failed'"), ("b", PASS)])
         self.assertIn("it ran no test", output)
 
-    def test_a_run_of_only_skips_says_why_it_fails(self):
+    def test_a_run_of_only_skips_fails_with_a_reason(self):
         output = self.fails([("a", "echo '0 passed, 0 failed, 1 skipped'")])
         self.assertIn("no test has run", output)
         self.assert_last_line("0 passed, 1 failed, 1 skipped", output)
