@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """Tests of .ci/suites.py, which runs all suites, and of the modules that it uses."""
 
 import os
