@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests that a new handout replaces only an unchanged one. The last line is "N passed, M
-failed"."""
+"""Tests that a new handout replaces only an unchanged one.
+The last line is "N passed, M failed"."""
 
 import os
 import shutil
@@ -14,19 +14,24 @@ from lab import handout
 from lab.base import testing
 from lab.grader import courses
 
-GIT = "git -c user.name=T -c user.email=t@example.org -c commit.gpgSign=false -c core.hooksPath=/dev/null"
+GIT = (
+    "git -c user.name=T -c user.email=t@example.org "
+    "-c commit.gpgSign=false -c core.hooksPath=/dev/null"
+)
 
 
 class Replacing(unittest.TestCase):
     def setUp(self):
         self.top = Path(testing.enter(self, tempfile.TemporaryDirectory()))
-        self.new, self.out = self.top / "new", self.top / "out"
+        self.new = self.top / "new"
+        self.out = self.top / "out"
         (self.new / "lab").mkdir(parents=True)
         (self.new / handout.HANDOUT).write_text("a handout")
         (self.new / ".gitignore").write_text("build/\n*.tar.gz\n")
         handout.commit(str(self.new), courses.ALL[courses.FIRST])
 
     def after(self, command):
+        """Runs a command in a new handout, and checks whether the handout may be replaced."""
         shutil.rmtree(self.out, ignore_errors=True)
         shutil.copytree(self.new, self.out)
         env = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}

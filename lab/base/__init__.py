@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What all commands of the lab share: messages, text layout, git, the descriptions of courses."""
+"""Code that all commands of the lab share: messages, text layout, git, descriptions of courses."""

@@ -24,7 +24,8 @@ def git(
 ) -> subprocess.CompletedProcess[bytes]:
     """Runs git in a folder, without the variables that a hook may have set for another repository.
     If git is not installed, the status is 127."""
-    env = {k: v for k, v in os.environ.items() if not k.startswith("GIT_")} | dict(env or {})
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
+    env = inherited | dict(env or {})
     try:
         return subprocess.run(
             ["git", *args], cwd=folder, env=env, input=stdin, capture_output=True, check=False
@@ -41,16 +42,18 @@ def says(*args: str, folder: str = TOP) -> str:
 
 class Repository:
     """The repository of a folder, for commands that must succeed. The user's hooks and line endings
-    don't apply. work_tree and index: other ones than the repository's own."""
+    don't apply. work_tree and index, if given, replace the repository's own."""
 
     def __init__(
         self, folder: Path, work_tree: Path | None = None, index: Path | None = None
     ) -> None:
         self.folder = work_tree or folder
-        self.env = {"GIT_LITERAL_PATHSPECS": "1"} | {
-            f"GIT_{role}_{field}": value
-            for role in ("AUTHOR", "COMMITTER")
-            for field, value in (("NAME", "RaftLab"), ("EMAIL", AUTHOR))
+        self.env = {
+            "GIT_LITERAL_PATHSPECS": "1",
+            "GIT_AUTHOR_NAME": "RaftLab",
+            "GIT_AUTHOR_EMAIL": AUTHOR,
+            "GIT_COMMITTER_NAME": "RaftLab",
+            "GIT_COMMITTER_EMAIL": AUTHOR,
         }
         if work_tree:
             self.env |= {
@@ -61,17 +64,13 @@ class Repository:
 
     def run(self, *args: str, stdin: str = "") -> str:
         """The output of git, without its last newline. Raises ValueError with git's message."""
-        done = git(
-            *(word for setting in SETTINGS for word in ("-c", setting)),
-            *args,
-            folder=str(self.folder),
-            env=self.env,
-            stdin=os.fsencode(stdin),
-        )
+        options = []
+        for setting in SETTINGS:
+            options += ["-c", setting]
+        done = git(*options, *args, folder=str(self.folder), env=self.env, stdin=os.fsencode(stdin))
         if done.returncode:
-            raise ValueError(
-                f"git {args[0]} failed: {os.fsdecode(done.stdout + done.stderr).strip()}"
-            )
+            message = os.fsdecode(done.stdout + done.stderr).strip()
+            raise ValueError(f"git {args[0]} failed: {message}")
         return os.fsdecode(done.stdout).removesuffix("\n")
 
     def names(self, command: str, *args: str) -> list[str]:

@@ -16,6 +16,5 @@ def version() -> str:
 
 def page_with_version(page: bytes) -> bytes:
     """Adds the tag that versionLabel() in lab/pages/parts/widgets.js reads."""
-    return page.replace(
-        b"</head>", f'<meta name="generator" content="RaftLab {version()}">\n</head>'.encode(), 1
-    )
+    tag = f'<meta name="generator" content="RaftLab {version()}">\n'
+    return page.replace(b"</head>", tag.encode() + b"</head>", 1)

@@ -6,14 +6,15 @@ import re
 from collections.abc import Iterable, Sequence
 
 from lab.grader import ctokens, rules
-from lab.grader.blanks import Source
+from lab.grader.blanks import Blank, Source
 from lab.grader.build import Build
 from lab.grader.verdict import NOT_JUDGED
 
 # A preprocessed blank: (line of the file, text)
 Lines = list[tuple[int, str]]
 
-PLACE = re.compile(r'# (\d+) "(.*?)"(?: \d)*')
+PLACE = re.compile(r'# (\d+) "(.*?)"(?: \d)*')  # a line marker of the preprocessor
+PREFIX = "blank-"  # of the file name under which the preprocessor sees a blank
 
 
 def expand(
@@ -21,32 +22,33 @@ def expand(
 ) -> dict[str, Lines]:
     """{id: preprocessed lines} of these blanks, as far as the preprocessor got. given: the Source
     that was handed out, whose macros apply in the blanks."""
-    text = [given.emptied(), "\n"]
+    text = given.emptied() + "\n"
     for id_ in ids:
-        blank = source.blanks[id_]
-        names = rules.macros(blank.macros + blank.body)
-        text += [
-            *(f'#pragma push_macro("{name}")\n' for name in names),
-            blank.macros,
-            f'#line {blank.first} "blank-{id_}"\n',
-            blank.body,
-            '\n\n#line 1 "between"\n',
-            *(f'#pragma pop_macro("{name}")\n' for name in names),
-        ]
+        text += _isolated(source.blanks[id_], PREFIX + id_)
+
     found: dict[str, Lines] = {}
-    file = ""
+    current: Lines | None = None  # None between the blanks
     number = 0
-    for line in build.preprocess("".join(text), scratch).split("\n"):
-        place = PLACE.fullmatch(line)
-        if place:
-            file = place[2]
+    for line in build.preprocess(text, scratch).split("\n"):
+        if place := PLACE.fullmatch(line):
             number = int(place[1])
-            if file.startswith("blank-"):
-                found.setdefault(file[6:], [])
-        elif file.startswith("blank-"):
-            found[file[6:]].append((number, line))
+            file = place[2]
+            current = None
+            if file.startswith(PREFIX):
+                current = found.setdefault(file.removeprefix(PREFIX), [])
+        elif current is not None:
+            current.append((number, line))
             number += 1
     return found
+
+
+def _isolated(blank: Blank, file: str) -> str:
+    """A blank's text under a file name of its own. Its macros do not reach the next blank."""
+    names = rules.macros(blank.macros + blank.body)
+    save = "".join(f'#pragma push_macro("{name}")\n' for name in names)
+    restore = "".join(f'#pragma pop_macro("{name}")\n' for name in names)
+    body = f'#line {blank.first} "{file}"\n{blank.body}\n\n#line 1 "between"\n'
+    return save + blank.macros + body + restore
 
 
 def check(lines: Lines) -> rules.Breach | None:
@@ -55,7 +57,7 @@ def check(lines: Lines) -> rules.Breach | None:
     starts: list[tuple[int, int]] = []
     for number, line in lines:
         if line.startswith("#pragma "):
-            if not rules.PRAGMA.match(line[8:]):
+            if not rules.PRAGMA.match(line.removeprefix("#pragma ")):
                 return rules.Breach(NOT_JUDGED, number, "rule-directive", {"name": line[1:]})
             continue
         starts.append((len(text), number))
@@ -69,6 +71,8 @@ def check(lines: Lines) -> rules.Breach | None:
 
 def code(lines: Iterable[tuple[int, str]]) -> list[str]:
     """The tokens of a preprocessed blank."""
-    return [
-        word for _, line in lines if not line.startswith("#pragma ") for word in ctokens.code(line)
-    ]
+    tokens = []
+    for _, line in lines:
+        if not line.startswith("#pragma "):
+            tokens += ctokens.code(line)
+    return tokens

@@ -9,43 +9,49 @@ from dataclasses import replace
 
 from lab.grader import ctokens
 from lab.grader.blanks import Blank
+from lab.grader.cfile import DEPTH
 
 HEADER = '#include "lab/labkit/line_trace.h"\n'
 TYPES = {
     "bool": "BOOL",
     "enum raft_message_type": "MESSAGE_TYPE",
     "struct raft_message": "MESSAGE",
-    **dict.fromkeys(("int", "long", "long long", "int32_t", "int64_t"), "SIGNED"),
-    **dict.fromkeys(
-        (
-            "raft_id",
-            "raft_term",
-            "raft_index",
-            "size_t",
-            "uint32_t",
-            "uint64_t",
-            "unsigned",
-            "unsigned int",
-            "unsigned long",
-            "unsigned long long",
-        ),
-        "UNSIGNED",
-    ),
+    "int": "SIGNED",
+    "long": "SIGNED",
+    "long long": "SIGNED",
+    "int32_t": "SIGNED",
+    "int64_t": "SIGNED",
+    "raft_id": "UNSIGNED",
+    "raft_term": "UNSIGNED",
+    "raft_index": "UNSIGNED",
+    "size_t": "UNSIGNED",
+    "uint32_t": "UNSIGNED",
+    "uint64_t": "UNSIGNED",
+    "unsigned": "UNSIGNED",
+    "unsigned int": "UNSIGNED",
+    "unsigned long": "UNSIGNED",
+    "unsigned long long": "UNSIGNED",
 }
-DECLARATION = re.compile(rf"(?:(?:const|static) )*({'|'.join(TYPES)}) (\w+) [=;,]")
-OWN = "~"  # begins the name of a variable that the blank declares; "&" begins that of a given one
+ANY_TYPE = "|".join(TYPES)
+DECLARATION = re.compile(rf"(?:(?:const|static) )*({ANY_TYPE}) (\w+) [=;,]")
+LOOKAHEAD = 8  # tokens that are enough to recognise a DECLARATION
+OWN = "~"  # begins the name of a variable that the blank declares
+GIVEN = "&"  # begins the name of a variable of the given code
 CLOSE = "\n\n;} lab_is_complete = true;\n"
 
 Variables = Sequence[tuple[str, str]]  # (type, expression)
 
 
 def _variable(number: int, type_: str, name: str, sign: str) -> str:
-    return f'lab_lines_variable({number}, "{sign}{name}", &({name}), sizeof({name}), LAB_LINES_{TYPES[type_]})'
+    kind = f"LAB_LINES_{TYPES[type_]}"
+    return f'lab_lines_variable({number}, "{sign}{name}", &({name}), sizeof({name}), {kind})'
 
 
 def _open(given: Variables) -> str:
     """The code before a blank's text. The cleanup also runs after return, break and goto."""
-    added = "".join(_variable(number, *one, "&") + "; " for number, one in enumerate(given))
+    added = ""
+    for number, (type_, name) in enumerate(given):
+        added += _variable(number, type_, name, GIVEN) + "; "
     return (
         "bool lab_is_complete __attribute__((cleanup(lab_lines_leave))) = lab_lines_enter();\n"
         f"{added}lab_lines_start({len(given)}); {{\n"
@@ -74,7 +80,8 @@ class _Statements:
     lines."""
 
     def __init__(self, blank: Blank, variables: int) -> None:
-        self.blank, self.variables = blank, variables  # how many are in scope
+        self.blank = blank
+        self.variables = variables  # how many are in scope
         self.tokens = ctokens.directives(blank.text)[1]
         self.at = 0
         self.added: list[tuple[int, str]] = []  # (place in the text, code)
@@ -83,12 +90,14 @@ class _Statements:
         while self.at < len(self.tokens):
             self.statement()
         text = self.blank.text
-        for place, code in reversed(sorted(self.added, key=lambda one: one[0])):
+        self.added.sort(key=lambda insertion: insertion[0])
+        for place, code in reversed(self.added):
             text = text[:place] + code + text[place:]
         return f"{text}\n\n;lab_lines_at(0, {self.variables});"
 
     def word(self, ahead: int = 0) -> str:
-        return str(self.tokens[self.at + ahead].text) if self.at + ahead < len(self.tokens) else ""
+        at = self.at + ahead
+        return str(self.tokens[at].text) if at < len(self.tokens) else ""
 
     def before(self, code: str) -> None:
         self.added.append((self.tokens[self.at].start, code))
@@ -97,22 +106,30 @@ class _Statements:
         """Adds code behind the token that was read last."""
         self.added.append((self.tokens[self.at - 1].end, code))
 
-    def mark(self) -> str:
-        line = self.blank.ends - self.blank.text.count("\n", self.tokens[self.at].start)
+    def line(self) -> int:
+        """The line of the current token in the file."""
+        return self.blank.ends - self.blank.text.count("\n", self.tokens[self.at].start)
+
+    def mark(self, line: int) -> str:
+        """The call that reports a line."""
         return f"lab_lines_at({line}, {self.variables})"
 
     def skip_to(self, end: str) -> None:
         """Moves to the next such token outside brackets."""
         depth = 0
         while depth or self.tokens[self.at].text != end:
-            depth += (self.word() in ("(", "[", "{")) - (self.word() in (")", "]", "}"))
+            depth += DEPTH.get(self.word(), 0)
             self.at += 1
 
     def declared(self) -> str:
         """If a declaration of a simple variable begins here: the call that adds this variable."""
-        found = DECLARATION.match(" ".join(self.word(ahead) for ahead in range(8)))
-        self.variables += bool(found)
-        return _variable(self.variables - 1, found[1], found[2], OWN) if found else ""
+        found = DECLARATION.match(" ".join(self.word(ahead) for ahead in range(LOOKAHEAD)))
+        if not found:
+            return ""
+        type_, name = found.groups()
+        call = _variable(self.variables, type_, name, OWN)
+        self.variables += 1
+        return call
 
     def body(self) -> None:
         """The statement that belongs to an if or a loop. It gets braces, because it becomes two
@@ -125,14 +142,16 @@ class _Statements:
         """Reads from the token before a condition to the token behind it. first is an expression to
         run before."""
         self.at += 1
-        self.after(f"{first}, lab_lines_branch((" + "1" * (self.word() == end))
+        self.after(f"{first}, lab_lines_branch((")
+        if self.word() == end:
+            self.after("1")  # the empty condition of for (;;) is true
         self.skip_to(end)
         self.before("))")
         self.at += 1
 
     def statement(self) -> None:
         word = self.word()
-        mark = self.mark()
+        mark = self.mark(self.line())
         outer = self.variables
         if word == "{":
             self.at += 1
@@ -150,12 +169,12 @@ class _Statements:
         elif word == "do":
             self.at += 1
             self.body()
-            mark = self.mark()
+            mark = self.mark(self.line())
             self.at += 1
             self.condition(")", mark)
             self.at += 1
         elif word == "for":
-            self.for_loop(mark)
+            self.for_loop()
             self.variables = outer
         elif word == "case" or self.word(1) == ":":
             self.skip_to(":")
@@ -165,13 +184,18 @@ class _Statements:
         else:
             self.simple(mark)
 
-    def for_loop(self, mark: str) -> None:
-        self.before(mark + ";")
+    def for_loop(self) -> None:
+        line = self.line()
+        self.before(self.mark(line) + ";")
         self.at += 2
         variable = self.declared()
         self.skip_to(";")
         self.condition(";", variable or "(void)0")
-        self.after(f"{mark.rpartition(',')[0]}, {self.variables})" + "," * (self.word() != ")"))
+
+        # The loop's third expression reports the line again.
+        self.after(self.mark(line))
+        if self.word() != ")":
+            self.after(",")
         self.skip_to(")")
         self.at += 1
         self.body()
@@ -190,4 +214,5 @@ class _Statements:
         variable = self.declared()
         self.skip_to(";")
         self.at += 1
-        self.after(variable + ";" * bool(variable))
+        if variable:
+            self.after(variable + ";")

@@ -13,7 +13,11 @@ from lab.grader import line_trace
 from lab.grader.explain import step_lines
 from lab.grader.prepared import Lab
 
-CANDIDATE = "r->step = raft_step_candidate;\nr->tick = raft_tick_election;\nr->state = RAFT_STATE_CANDIDATE;\n"
+CANDIDATE = """\
+r->step = raft_step_candidate;
+r->tick = raft_tick_election;
+r->state = RAFT_STATE_CANDIDATE;
+"""
 RESET = "raft_reset(r, r->term + 1);\n"
 VOTE = "r->vote = r->id;\n"
 # Each kind of statement, without braces. Only the last assignment is wrong.
@@ -52,12 +56,11 @@ class Lines(unittest.TestCase):
     def expect(self, cases, lang="en"):
         """cases: {id: (code, the sentence)}. In a sentence, {0} is the place of the blank's first
         line."""
-        for id_, (found, first) in traced(
-            {id_: code for id_, (code, _) in cases.items()}, lang
-        ).items():
-            wanted = cases[id_][1].format(
-                *(f"raft/raft.c:{first + n}" for n in range(20)), second=first + 1
-            )
+        results = traced({id_: code for id_, (code, _) in cases.items()}, lang)
+        for id_, (_, sentence) in cases.items():
+            found, first = results[id_]
+            places = [f"raft/raft.c:{line}" for line in range(first, first + 20)]
+            wanted = sentence.format(*places, second=first + 1)
             self.assertEqual(found.trace["text"] or found.failures[0].seen, wanted)
 
     def test_changed(self):
@@ -100,14 +103,9 @@ class Lines(unittest.TestCase):
         )
 
     def test_two_lines_share_a_value(self):
-        self.expect(
-            {
-                "e3": (
-                    "r->term++;\n" + RESET + CANDIDATE + VOTE,
-                    "{0} changed the term from 3 to 4, and then line {second} changed it to 5",
-                )
-            }
-        )
+        code = "r->term++;\n" + RESET + CANDIDATE + VOTE
+        sentence = "{0} changed the term from 3 to 4, and then line {second} changed it to 5"
+        self.expect({"e3": (code, sentence)})
 
     @unittest.skipUnless(shutil.which("clang"), "needs clang")
     def test_clang_in_chinese(self):
@@ -127,8 +125,10 @@ class Lines(unittest.TestCase):
         found = traced(
             {"e1": "for (;;)\n;", "r3": "r->lead = 1;\n*(volatile int *)0 = 1;\nr->lead = 2;"}
         )
-        (loop, first), (crash, line) = found["e1"], found["r3"]
+        crash, line = found["r3"]
         self.assertEqual([step["line"] for step in crash.trace["steps"]][-2:], [line, line + 1])
+
+        loop, first = found["e1"]
         self.assertLess(len(loop.trace["steps"]), 250)
         lines = " ".join(step_lines(Lab().table[0], loop, "en", columns=500))
         self.assertIn(f"the loop from raft/raft.c:{first} to line {first + 1} does not end", lines)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of the commands that a student sees after the last step. The last line is "N passed, M
-failed"."""
+"""Tests of the commands that a student sees after the last step.
+The last line is "N passed, M failed"."""
 
 import os
 import shlex
@@ -15,14 +15,18 @@ from lab.grader import courses, next_commands
 from lab.grader.steps import TOP, read_steps
 
 
-def found(command):
-    """A command that sees whether a shell finds the programs of this one; ./build.sh makes those in
-    bin/."""
-    parts = [part for part in command.split(" && ") if "bin/" not in part]
-    return " && ".join(
-        part if part.startswith("cd ") else f"command -v -- {shlex.quote(shlex.split(part)[0])}"
-        for part in parts
-    )
+def lookup_of(command):
+    """A shell command that only looks up the programs of this command."""
+    parts = []
+    for part in command.split(" && "):
+        if "bin/" in part:
+            continue  # ./build.sh makes these programs
+        if part.startswith("cd "):
+            parts.append(part)
+        else:
+            program = shlex.split(part)[0]
+            parts.append(f"command -v -- {shlex.quote(program)}")
+    return " && ".join(parts)
 
 
 class Commands(unittest.TestCase):
@@ -54,7 +58,7 @@ class Commands(unittest.TestCase):
             for folder in (TOP, f"{TOP}/raft", f"{TOP}/lab/grader", elsewhere):
                 for command in self.commands(folder):
                     output = subprocess.run(
-                        ["sh", "-c", found(command)],
+                        ["sh", "-c", lookup_of(command)],
                         cwd=folder,
                         check=False,
                         capture_output=True,

@@ -32,13 +32,17 @@ def note_names(table: Iterable[Step]) -> list[str]:
 
 
 def notes(verdict: Verdict) -> dict[str, str]:
-    """Students write them, so control characters are spelled out."""
-    return (
-        {name: visible(text) for name, text in verdict.notes.items()}
-        if isinstance(verdict, Noted)
-        else {}
-    )
+    """The notes of a verdict. Students write them, so control characters are spelled out."""
+    if not isinstance(verdict, Noted):
+        return {}
+    return {name: visible(text) for name, text in verdict.notes.items()}
 
 
 def note_lines(verdict: Verdict, lang: str) -> list[str]:
-    return [f"{LABELS[name][lang == 'zh']}: {text or '-'}" for name, text in notes(verdict).items()]
+    lines = []
+    for name, text in notes(verdict).items():
+        english, chinese = LABELS[name]
+        label = chinese if lang == "zh" else english
+        shown = text or "-"
+        lines.append(f"{label}: {shown}")
+    return lines

@@ -7,15 +7,37 @@ import unicodedata
 from lab.base.words import say
 from lab.grader import ctokens
 from lab.grader.blanks import Blank, Source
+from lab.grader.cfile import QUIET
 
 # Characters that an input method or a word processor writes instead of C's. Unicode maps the
 # full-width ones.
-MEANT = dict(
-    zip(
-        "“”„‟‘’–—−×÷≤≥≠→←、。【】《》〈〉·",
-        ['"'] * 4 + ["'"] * 2 + ["-"] * 3 + "* / <= >= != -> = , . [ ] << >> < > .".split(),
-    )
-)
+MEANT = {
+    "“": '"',
+    "”": '"',
+    "„": '"',
+    "‟": '"',
+    "‘": "'",
+    "’": "'",
+    "–": "-",
+    "—": "-",
+    "−": "-",
+    "×": "*",
+    "÷": "/",
+    "≤": "<=",
+    "≥": ">=",
+    "≠": "!=",
+    "→": "->",
+    "←": "=",
+    "、": ",",
+    "。": ".",
+    "【": "[",
+    "】": "]",
+    "《": "<<",
+    "》": ">>",
+    "〈": "<",
+    "〉": ">",
+    "·": ".",
+}
 MOST = 4  # lines that are named
 
 
@@ -27,7 +49,8 @@ def meant(char: str) -> str | None:
     plain = MEANT.get(char) or unicodedata.normalize("NFKC", char)
     if plain.isascii():
         return plain
-    return None if char.isalnum() or unicodedata.category(char)[0] == "M" else ""
+    is_combining = unicodedata.category(char).startswith("M")
+    return None if char.isalnum() or is_combining else ""
 
 
 def foreign(text: str) -> dict[int, list[str]]:
@@ -37,35 +60,39 @@ def foreign(text: str) -> dict[int, list[str]]:
         if token.kind in ("comment", "unclosed", "string", "char", "quote"):
             continue
         for at, char in enumerate(token.text, token.start):
-            if meant(char) is not None:
-                chars = found.setdefault(text.count("\n", 0, at), [])
-                chars += [char] if char not in chars else []
+            if meant(char) is None:
+                continue
+            line = text.count("\n", 0, at)
+            chars = found.setdefault(line, [])
+            if char not in chars:
+                chars.append(char)
     return found
 
 
 def _shown(char: str) -> str:
     """A character in quotes, or its code and name if it is invisible."""
-    seen = unicodedata.category(char)[0] not in "ZC"
-    return f"'{char}'" if seen else f"U+{ord(char):04X} ({unicodedata.name(char, '?').lower()})"
+    is_space_or_control = unicodedata.category(char).startswith(("Z", "C"))
+    if not is_space_or_control:
+        return f"'{char}'"
+    name = unicodedata.name(char, "?").lower()
+    return f"U+{ord(char):04X} ({name})"
+
+
+def _shown_replacement(text: str, lang: str) -> str:
+    return say(lang, "blank-character") if text.isspace() else f"'{text}'"
 
 
 def characters(text: str, first: int, lang: str) -> list[str]:
     """A message for each line that has such characters. first: the number of the text's first
     line."""
-    told = []
+    messages = []
     for line, chars in list(foreign(text).items())[:MOST]:
-        plain = [c for c in map(meant, chars) if c]
-        instead = " ".join(say(lang, "blank-character") if c.isspace() else f"'{c}'" for c in plain)
-        told.append(
-            say(
-                lang,
-                "foreign-write" if len(plain) == len(chars) else "foreign",
-                line=first + line,
-                chars=" ".join(map(_shown, chars)),
-                instead=instead,
-            )
-        )
-    return told
+        replacements = [plain for plain in map(meant, chars) if plain]
+        key = "foreign-write" if len(replacements) == len(chars) else "foreign"
+        shown = " ".join(map(_shown, chars))
+        instead = " ".join(_shown_replacement(plain, lang) for plain in replacements)
+        messages.append(say(lang, key, line=first + line, chars=shown, instead=instead))
+    return messages
 
 
 def early_return(text: str) -> tuple[int, bool]:
@@ -75,30 +102,39 @@ def early_return(text: str) -> tuple[int, bool]:
     before = ";"
     found = -1
     for token in ctokens.tokens(text):
-        if token.kind in ("space", "newline", "comment", "unclosed"):
+        if token.kind in QUIET:
             continue
         if found >= 0 and before == ";":
             return found, True
-        if token.text == "return" and depth == 0 and before in (";", "}") and found < 0:
+
+        begins_outer_statement = depth == 0 and before in (";", "}")
+        if token.text == "return" and begins_outer_statement and found < 0:
             found = token.start
-        depth += (token.text in ("{", "(")) - (token.text in ("}", ")"))
+        elif token.text in ("{", "("):
+            depth += 1
+        elif token.text in ("}", ")"):
+            depth -= 1
         before = token.text
     return found, False
 
 
 def returns(blank: Blank, first: int, lang: str) -> str:
     """A one-line message about such a `return` in a blank; "" if there is none."""
-    at, more = (-1, False) if "#" in blank.text else early_return(blank.text)
-    whole = blank.ends == blank.function_last  # no code follows the blank
-    if at < 0 or whole and not more:
+    if "#" in blank.text:
+        return ""  # the preprocessor may remove the return
+    at, has_more = early_return(blank.text)
+    if at < 0:
         return ""
-    text = say(
-        lang,
-        "return-more" if more else "return-last",
-        line=first + blank.text.count("\n", 0, at),
-        function=blank.function,
-    )
-    return text + (say(lang, "return-stub") if ctokens.code(blank.stub)[:1] == ["return"] else "")
+    ends_function = blank.ends == blank.function_last
+    if ends_function and not has_more:
+        return ""
+
+    key = "return-more" if has_more else "return-last"
+    line = first + blank.text.count("\n", 0, at)
+    text = say(lang, key, line=line, function=blank.function)
+    if ctokens.code(blank.stub)[:1] == ["return"]:
+        text += say(lang, "return-stub")
+    return text
 
 
 def notices(source: Source, id_: str, lang: str) -> str:
@@ -106,9 +142,10 @@ def notices(source: Source, id_: str, lang: str) -> str:
     blank = source.blanks.get(id_)
     if not blank:
         return ""
-    # where the opening comment ends
-    first = blank.first - (0 if blank.text.split("\n", 1)[0].strip() else 1)
-    return "\n".join(
-        characters(blank.text, first, lang)
-        or [line for line in [returns(blank, first, lang)] if line]
-    )
+
+    # The text begins in the line in which the opening comment ends.
+    after_comment = blank.text.partition("\n")[0]
+    first = blank.first if after_comment.strip() else blank.first - 1
+    if messages := characters(blank.text, first, lang):
+        return "\n".join(messages)
+    return returns(blank, first, lang)

@@ -17,10 +17,10 @@ def told(lang="en", **texts):
 
 class Characters(unittest.TestCase):
     def test_what_is_meant(self):
-        for char, plain in zip(
-            "；，（）｛｝＝＜＞！＆｜＋－＊／％［］：？．“”‘’、。—−≤≠→\u3000\u00a0\u2003ｘ０",
-            [*";,(){}=<>!&|+-*/%[]:?.", *'""', *"''", *",.--", "<=", "!=", "->", *"   x0"],
-        ):
+        typed = "；，（）｛｝＝＜＞！＆｜＋－＊／％［］：？．“”‘’、。—−\u3000\u00a0\u2003ｘ０"
+        meant = """;,(){}=<>!&|+-*/%[]:?.""'',.--   x0"""
+        pairs = dict(zip(typed, meant, strict=True)) | {"≤": "<=", "≠": "!=", "→": "->"}
+        for char, plain in pairs.items():
             self.assertEqual(plain, notice.meant(char), f"U+{ord(char):04X}")
         for char in "任期é":
             self.assertIsNone(notice.meant(char))
@@ -29,7 +29,8 @@ class Characters(unittest.TestCase):
     def test_line_and_character(self):
         (output,) = told(e1="\n\tx++;\n\tx = x（1）；\n")
         self.assertEqual(
-            "line 8: C does not know '（' '）' '；'; write '(' ')' ';' (is a Chinese input method on?)",
+            "line 8: C does not know '（' '）' '；'; write '(' ')' ';' "
+            "(is a Chinese input method on?)",
             output,
         )
         self.assertIn("第 8 行", told("zh", e1="\n\tx++;\n\tx++；\n")[0])

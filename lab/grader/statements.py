@@ -4,10 +4,11 @@
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
+from itertools import pairwise
 
 from lab.grader import ctokens, rules
 from lab.grader.blanks import Blank
-from lab.grader.cfile import QUIET
+from lab.grader.cfile import DEPTH, QUIET
 
 SWITCH = "lab_left_out"  # a C variable: the number of the statement that does not run
 WHOLE = 0  # the number that leaves out the whole blank
@@ -35,19 +36,25 @@ def statements(blank: Blank) -> list[Statement]:
     for at in _beginnings(tokens):
         own = _up_to_semicolon(tokens[at:])
         if ACTS.match(" ".join(token.text for token in own)):
-            code = "".join(
-                " " * (before.end < token.start) + token.text
-                for before, token in zip([own[0], *own], own)
-            )
-            found.append(
-                Statement(own[0].start, blank.ends - blank.text.count("\n", own[0].start), code)
-            )
+            start = own[0].start
+            line = blank.ends - blank.text.count("\n", start)
+            found.append(Statement(start, line, _on_one_line(own)))
     return found
+
+
+def _on_one_line(tokens: list[ctokens.Token]) -> str:
+    """Joins tokens, with one space for each gap between them."""
+    code = tokens[0].text
+    for before, token in pairwise(tokens):
+        if before.end < token.start:
+            code += " "
+        code += token.text
+    return code
 
 
 def _beginnings(tokens: list[ctokens.Token]) -> Iterator[int]:
     """The places at which a statement may begin."""
-    # for each open parenthesis: whether it follows a word, as in "if (", and is no cast
+    # For each open parenthesis: whether it follows a word, as in "if (", and so is not a cast.
     heads: list[bool] = []
     may_begin = True
     for at, token in enumerate(tokens):
@@ -67,10 +74,9 @@ def _up_to_semicolon(tokens: list[ctokens.Token]) -> list[ctokens.Token]:
     depth = 0
     for at, token in enumerate(tokens):
         is_called = at > 1 and tokens[0].kind == "word" and tokens[1].text == "("
-        # a macro such as tracker_for_each(), before its body
         if is_called and depth == 0 and token.text != ";":
-            return []
-        depth += (token.text in ("(", "[", "{")) - (token.text in (")", "]", "}"))
+            return []  # a macro such as tracker_for_each(), before its body
+        depth += DEPTH.get(token.text, 0)
         if depth < 0:
             return []
         if depth == 0 and token.text == ";":
@@ -83,5 +89,6 @@ def with_switches(blank: Blank, some: list[Statement]) -> str:
     text."""
     text = blank.text
     for number, statement in reversed(list(enumerate(some, 1))):
-        text = f"{text[: statement.start]}if ({SWITCH} == {number}) {{}} else {text[statement.start :]}"
+        switch = f"if ({SWITCH} == {number}) {{}} else "
+        text = text[: statement.start] + switch + text[statement.start :]
     return f"\nif ({SWITCH} == {WHOLE}) {{ {blank.stub} }} else {{\n{text}\n\n;}}\n"

@@ -10,9 +10,8 @@ from lab.grader.statements import statements
 
 
 def found(code):
-    return statements(
-        Source(testing.TEXT.replace("\tx++;\n", code + "\n"), testing.TABLE).blanks["e1"]
-    )
+    text = testing.TEXT.replace("\tx++;\n", code + "\n")
+    return statements(Source(text, testing.TABLE).blanks["e1"])
 
 
 class Statements(unittest.TestCase):
@@ -24,8 +23,10 @@ class Statements(unittest.TestCase):
 
     def test_bodies_are_statements(self):
         code = (
-            "if (raft_a(r)) raft_b(r); else (void)raft_c(r);\nfor (r->i = 0; r->i < 2; r->i++) ++r->d;\n"
-            "tracker_for_each(t, p) { p->e = (struct s){1}; }\ntracker_for_each(t, p) p->f = (int)g;"
+            "if (raft_a(r)) raft_b(r); else (void)raft_c(r);\n"
+            "for (r->i = 0; r->i < 2; r->i++) ++r->d;\n"
+            "tracker_for_each(t, p) { p->e = (struct s){1}; }\n"
+            "tracker_for_each(t, p) p->f = (int)g;"
         )
         self.assertEqual(
             [
@@ -39,10 +40,8 @@ class Statements(unittest.TestCase):
         )
 
     def test_local_variables_keep_their_values(self):
-        self.assertEqual(
-            [],
-            found("raft_term t = raft_f(r); t = 1; m.to = 2; int a[] = {r->id}; t = (int)r->term;"),
-        )
+        code = "raft_term t = raft_f(r); t = 1; m.to = 2; int a[] = {r->id}; t = (int)r->term;"
+        self.assertEqual([], found(code))
 
     def test_macros_hide_statements(self):
         self.assertEqual([], found("#if 0\nr->a = 1;\n#endif\nr->b = 1;"))

@@ -28,6 +28,7 @@ RESULTS = {
     "missing": "fail",
     "forbidden": "forbidden",
 }
+TOP_COMMENT = re.compile(r"\A\ufeff?\s*/\*.*?\*/", re.S)
 
 
 @dataclass(frozen=True)
@@ -57,11 +58,9 @@ class Part(Step):
 def is_untouched(text: str, empty: str) -> bool:
     """Whether a text equals the file `empty`. The comment at the top does not count: it differs
     between releases."""
-    mine, given = (
-        re.sub(r"\A\ufeff?\s*/\*.*?\*/", "", one, flags=re.S).split()
-        for one in (text, read_source(empty))
-    )
-    return mine == given
+    mine = TOP_COMMENT.sub("", text)
+    given = TOP_COMMENT.sub("", read_source(empty))
+    return mine.split() == given.split()
 
 
 class Tested(Course):
@@ -113,59 +112,54 @@ class Tested(Course):
         started = time.monotonic()
         found = v.Verdict(file, self.table, course=self.name)
         with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
+            folder = pathlib.Path(scratch)
             for name, text in files.items():
-                (pathlib.Path(scratch) / name).write_bytes(encode(text))
-            test = pathlib.Path(scratch) / "test"
-            try:
-                tester.link(pathlib.Path(scratch) / self.files[0], test, self.tester)
-                found.steps = {
-                    part.id: judge_in_time(part, test, lang, seconds) for part in self.table
-                }
-            except tester.Early as error:
-                found.steps = v.all_alike(
-                    self.table, v.TAMPERED, reason=say(lang, "tested-early", name=str(error))
-                )
-            except native.NotBuilt as error:
-                found.steps = v.all_alike(
-                    self.table,
-                    v.COMPILE_ERROR,
-                    diagnostics=str(error).replace(scratch + os.sep, ""),
-                )
+                (folder / name).write_bytes(encode(text))
+            found.steps = self._judge_folder(folder, lang, seconds)
         found.seconds = time.monotonic() - started
         return found
+
+    def _judge_folder(
+        self, folder: pathlib.Path, lang: str, seconds: float
+    ) -> dict[str, v.StepVerdict]:
+        program = folder / "test"
+        try:
+            tester.link(folder / self.files[0], program, self.tester)
+            return {part.id: judge_in_time(part, program, lang, seconds) for part in self.table}
+        except tester.Early as error:
+            reason = say(lang, "tested-early", name=str(error))
+            return v.all_alike(self.table, v.TAMPERED, reason=reason)
+        except native.NotBuilt as error:
+            diagnostics = str(error).replace(f"{folder}{os.sep}", "")
+            return v.all_alike(self.table, v.COMPILE_ERROR, diagnostics=diagnostics)
 
 
 def judge_in_time(part: Part, program: pathlib.Path, lang: str, seconds: float) -> v.StepVerdict:
     """Runs the tests of a part."""
     try:
-        return judge_part(
-            part,
-            tester.table(program, part.marker, lang=lang, seconds=seconds, to_the_end=False),
-            lang,
-        )
+        rows = tester.table(program, part.marker, lang=lang, seconds=seconds, to_the_end=False)
     except tester.TooLong:
-        return v.StepVerdict(
-            part.id, v.NOT_JUDGED, reason=say(lang, "part-too-long", limit=f"{seconds:g}")
-        )
+        reason = say(lang, "part-too-long", limit=f"{seconds:g}")
+        return v.StepVerdict(part.id, v.NOT_JUDGED, reason=reason)
+    return judge_part(part, rows, lang)
 
 
-def judge_part(part: Part, rows: "list", lang: str) -> v.StepVerdict:  # type: ignore[type-arg]
+def judge_part(part: Part, rows: list[tester.Row], lang: str) -> v.StepVerdict:
     """The verdict on a part, given the rows of all tests."""
     mine = [row for row in rows if part.has(row.test)]
     bad = [row for row in mine if row.result != "passed"]
     if not bad:
         return v.StepVerdict(part.id, v.PASSED, tests=len(mine))
+
     failures = [
         v.Failure(row.test, RESULTS.get(row.result, "fail"), seen=row.message) for row in bad
     ]
     if all(row.result == "missing" for row in bad):
         return v.StepVerdict(part.id, v.EMPTY, failures, len(mine), reason=bad[0].message)
+
+    # The report begins with the first test that ran and failed.
     first = next(row for row in bad if row.result != "missing")
+    failures.sort(key=lambda failure: failure.test != first.test)
     key = "tested-rule" if first.rule else "tested-again"
-    return v.StepVerdict(
-        part.id,
-        v.FAILED,
-        sorted(failures, key=lambda f: f.test != first.test),
-        len(mine),
-        proof=say(lang, key, rule=first.rule, test=first.test, seed=first.seed),
-    )
+    proof = say(lang, key, rule=first.rule, test=first.test, seed=first.seed)
+    return v.StepVerdict(part.id, v.FAILED, failures, len(mine), proof=proof)

@@ -21,7 +21,7 @@ from lab.grader.steps import TOP
 
 
 def both(path: str) -> str:
-    """The text of a raft.c with blanks; "" if there is none."""
+    """A raft.c with both texts in each blank; "" if that is not possible."""
     try:
         reference = Reference.load(path)
         source = Source(read_source(path), reference.source.table, reference.source)
@@ -29,18 +29,14 @@ def both(path: str) -> str:
         return ""
     if not is_sound(source):
         return ""
-    names = list(dict.fromkeys(rules.ALWAYS + tuple(rules.headers(source.text))))
-    return "".join(
-        [
-            *(f"#include <{name}.h>\n" for name in names),
-            dual(source, source, reference, list(source.blanks)),
-            *places(source),
-        ]
-    )
+
+    headers = dict.fromkeys([*rules.ALWAYS, *rules.headers(source.text)])
+    includes = "".join(f"#include <{name}.h>\n" for name in headers)
+    return includes + dual(source, source, reference, list(source.blanks)) + places(source)
 
 
 def functions(name: str) -> str:
-    """The same of a file with functions that students write."""
+    """As both(), for a file in which students write whole functions."""
     course = courses.make(courses.of_tree())
     try:
         reference = course.reference()
@@ -49,41 +45,40 @@ def functions(name: str) -> str:
         return ""
     if not is_sound(source):
         return ""
-    blanks = sorted(
-        (blank for blank in source.blanks.values() if blank.file == name),
-        key=lambda blank: blank.start,
-    )
-    text = both_texts(
-        source.parsed[name].text, blanks, source.table, source, reference, list(source.blanks)
-    )
-    return "".join([text, ids_of(source.table), *places(source)]) if name == RAFT_C else text
+
+    blanks = [blank for blank in source.blanks.values() if blank.file == name]
+    blanks.sort(key=lambda blank: blank.start)
+    original = source.parsed[name].text
+    text = both_texts(original, blanks, source.table, source, reference, list(source.blanks))
+    if name == RAFT_C:
+        text += ids_of(source.table) + places(source)
+    return text
 
 
 def is_sound(source: Source) -> bool:
-    """Whether all of its blanks can stand beside the reference's."""
+    """Whether all blanks are intact, so that the reference can be added to them."""
     return not source.problems and not any(rules.check(blank) for blank in source.blanks.values())
 
 
-def places(source: Source) -> list[str]:
+def places(source: Source) -> str:
     """The facts about the blanks that blame.c needs, in the order of the table."""
     blanks = [source.blanks[step.id] for step in source.table]
-    return [
-        "const char *const lab_blank_names[] = {",
-        *(f'"{blank.name}", ' for blank in blanks),
-        "0};\n",
-        "const char *const lab_blank_files[] = {",
-        *(f'"{blank.file}", ' for blank in blanks),
-        "0};\n",
-        "const int lab_blank_lines[] = {",
-        *(f"{blank.begins}, " for blank in blanks),
-        "0};\n",
-    ]
+    names = "".join(f'"{blank.name}", ' for blank in blanks)
+    files = "".join(f'"{blank.file}", ' for blank in blanks)
+    lines = "".join(f"{blank.begins}, " for blank in blanks)
+    return (
+        f"const char *const lab_blank_names[] = {{{names}0}};\n"
+        f"const char *const lab_blank_files[] = {{{files}0}};\n"
+        f"const int lab_blank_lines[] = {{{lines}0}};\n"
+    )
 
 
 def main() -> int:
     name = sys.argv[1] if len(sys.argv) > 1 else RAFT_C
-    whole = courses.of_tree() != courses.FIRST
-    text = functions(name) if whole else both(os.path.join(TOP, name))
+    if courses.of_tree() == courses.FIRST:
+        text = both(os.path.join(TOP, name))
+    else:
+        text = functions(name)
     sys.stdout.buffer.write(encode(text))
     return 0 if text else 1
 

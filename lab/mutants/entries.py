@@ -20,6 +20,7 @@ heading is a comment."""
 import pathlib
 import re
 from dataclasses import dataclass
+from itertools import pairwise
 
 FIELD = re.compile(r"([A-Za-z][a-z]*(?: [a-z]+)*): *(.*)")
 
@@ -30,7 +31,7 @@ class BadEntry(Exception):
 
 @dataclass(frozen=True)
 class Entry:
-    """One of many in a file."""
+    """A named text with its fields."""
 
     name: str
     path: pathlib.Path
@@ -50,7 +51,7 @@ def read_entries(path: pathlib.Path) -> list[Entry]:
     about = ""
     lines = read_lines(path)
     headings = [at for at, line in enumerate(lines) if line.startswith("=== ")]
-    for at, end in zip(headings, headings[1:] + [len(lines)]):
+    for at, end in pairwise([*headings, len(lines)]):
         words = lines[at].split()[1:]
         if len(words) == 2 and words[0] == "in":
             about = words[1]
@@ -64,7 +65,7 @@ def read_entries(path: pathlib.Path) -> list[Entry]:
 
 
 def read_lines(path: pathlib.Path) -> list[str]:
-    """Lines with their ends, whatever these are."""
+    """The lines of a file, with their line ends unchanged."""
     with path.open(encoding="utf-8", newline="\n") as file:
         return list(file)
 
@@ -80,10 +81,13 @@ def read_entry(
         if begins:
             fields[begins[1].lower()] = begins[2]
         elif fields and text.startswith((" ", "\t")):
-            fields[list(fields)[-1]] += " " + text.strip()
+            last_field = list(fields)[-1]
+            fields[last_field] += " " + text.strip()
         else:
             raise BadEntry(f"{path}:{at}: this is not a field; put an empty line before the text")
-    return Entry(name, path, line, about, fields, "".join(lines[blank + 1 :]))
+
+    body = "".join(lines[blank + 1 :])
+    return Entry(name=name, path=path, line=line, about=about, fields=fields, text=body)
 
 
 def read_folder(folder: pathlib.Path) -> list[Entry]:
@@ -101,10 +105,12 @@ def write_field(entry: Entry, key: str, value: str) -> None:
     """Adds a one-line field to the file, after the entry's other fields."""
     lines = read_lines(entry.path)
     heading = f"=== {entry.name}\n"
-    # an entry in its own file has no heading
-    first = end = lines.index(heading) + 1 if heading in lines else 0
+    # An entry in its own file has no heading.
+    first = lines.index(heading) + 1 if heading in lines else 0
+    end = first
     while end < len(lines) and (FIELD.match(lines[end]) or re.match(r"[ \t]+\S", lines[end])):
         end += 1
+
     others = [line for line in lines[first:end] if not line.lower().startswith(key + ":")]
     lines[first:end] = [*others, f"{key}: {value}\n"]
     entry.path.write_text("".join(lines), encoding="utf-8")
