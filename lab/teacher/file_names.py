@@ -8,29 +8,35 @@ import os
 import re
 from collections import Counter
 from collections.abc import Sequence
+from itertools import chain
 from typing import Any, NamedTuple
 
 from lab.grader import courses
 from lab.grader.steps import TOP
 
 # Only the teacher's tree has hunts.
-HUNTS: list[Any] = (
-    [importlib.import_module("lab.hunts.grade").HUNTS] if os.path.isdir(f"{TOP}/lab/hunts") else []
-)
-PATHS: set[str] = {path for course in [*courses.ALL.values(), *HUNTS] for path in course.files}
-FIRST_FILES = {os.path.basename(course.files[0]) for course in [*courses.ALL.values(), *HUNTS]}
+HUNTS: list[Any] = []
+if os.path.isdir(f"{TOP}/lab/hunts"):
+    HUNTS.append(importlib.import_module("lab.hunts.grade").HUNTS)
+
+COURSES = [*courses.ALL.values(), *HUNTS]
+PATHS: set[str] = set(chain.from_iterable(course.files for course in COURSES))
+FIRST_FILES = {os.path.basename(course.files[0]) for course in COURSES}
 # {"raft": "raft.c", ...}
 ROLES = {os.path.splitext(os.path.basename(path))[0]: os.path.basename(path) for path in PATHS}
-FOLDERS = {folder for path in PATHS for folder in path.split("/")[:-1]}
+FOLDERS = set(chain.from_iterable(path.split("/")[:-1] for path in PATHS))
+
+ANY_FOLDER = "|".join(FOLDERS)
+ANY_ROLE = "|".join(sorted(ROLES, key=len, reverse=True))
 # A course's file in a name. Its folders may precede it, as in li_raft_log.c.
-ROLE = re.compile(
-    rf"(?<![a-z])(?:(?:{'|'.join(FOLDERS)})[-_ ])*({'|'.join(sorted(ROLES, key=len, reverse=True))})"
-    r"(?![a-z])(-\d\d?$)?"
-)
+ROLE = re.compile(rf"(?<![a-z])(?:(?:{ANY_FOLDER})[-_ ])*({ANY_ROLE})(?![a-z])(-\d\d?$)?")
 EXTENSIONS = re.compile(r"(?:\.(?:c|tar|txt))?\.[a-z0-9]{1,4}~?$")
+# Marks of a copy or a version, such as "(1)", "Copy of" and "final".
 COPY = re.compile(
-    r"\(\d+\)|副本|(?<![^\W_])(?:copy(?: of| \d+)?|kopie|v\d+|(?:old|new|final|backups?|bak|orig|original)"
-    r"\d?)(?![^\W_])"
+    r"\(\d+\)|副本|"
+    r"(?<![^\W_])"
+    r"(?:copy(?: of| \d+)?|kopie|v\d+|(?:old|new|final|backups?|bak|orig|original)\d?)"
+    r"(?![^\W_])"
 )
 DOCUMENTS = ("report", "readme", "notes", "writeup")
 
@@ -42,9 +48,10 @@ PREFIXES = [
         r"(.+?_attempt_\d{4}[-\d]+)_?",  # Blackboard
         r"(.+?_\d{4}(?:-\d\d){5})(?:_|(?=\.txt$))",  # Blackboard in other languages
         r"(submission_\d+)$",  # Gradescope
-        r"(.+_\d+)_(?=(?:text|link)\.html$)",
+        r"(.+_\d+)_(?=(?:text|link)\.html$)",  # Canvas, for a text or a link
     )
-]  # Canvas, for a text or a link
+]
+# The groups are the student, the file's number and the file's name.
 CANVAS = re.compile(
     r"((?:late_)?anon_(?:late_)?[a-z0-9]+|(?:.+?_)??\d+)_(?:late_)?(\d{2,})_(.+)", re.I | re.S
 )
@@ -65,29 +72,56 @@ def parse(name: str) -> Name:
     stem = EXTENSIONS.sub("", name.lower())
     is_c = name.lower().endswith(".c")
     found = [match for match in ROLE.finditer(stem) if not is_c or ROLES[match[1]].endswith(".c")]
-    role, number = (ROLES[found[-1][1]], found[-1][2] or "") if found else ("", "")
+
+    role = ""
+    number = ""  # Canvas adds it to a later upload: raft-1.c
     if found:
-        stem = f"{stem[: found[-1].start()]} {stem[found[-1].end() :]}"
-    words = [word for word in re.findall(r"[^\W_]+", COPY.sub(" ", stem)) if word not in DOCUMENTS]
-    return Name(role, " ".join(words), " ".join(COPY.findall(stem)) + number)
+        last = found[-1]
+        role = ROLES[last[1]]
+        number = last[2] or ""
+        stem = stem[: last.start()] + " " + stem[last.end() :]
+
+    words = re.findall(r"[^\W_]+", COPY.sub(" ", stem))
+    student = " ".join(word for word in words if word not in DOCUMENTS)
+    copy = " ".join(COPY.findall(stem)) + number
+    return Name(role, student, copy)
 
 
 def without_prefixes(names: Sequence[str]) -> list[tuple[str, str]]:
-    """For each name in a folder: (the student that a platform has put before it or "", the rest).
+    """Splits each name in a folder into the student that a platform has put first, and the rest.
+    Without such a prefix, the student is ""."""
+    from_canvas = _canvas_names([name for name in names if not _prefix(name)])
+    parts = []
+    for name in names:
+        student = ""
+        rest = name
+        if prefix := _prefix(name):
+            student = prefix[1]
+            rest = name[prefix.end() :]
+        elif name in from_canvas:
+            student, _, rest = from_canvas[name].groups()
+        parts.append((LATE.sub("", student), rest))
+    return parts
 
-    Names such as lab_01_2027001_raft.c look like those of Canvas. But Canvas gives each file
-    another number, and each file of a student another name."""
-    known = [
-        next(filter(None, (prefix.match(name) for prefix in PREFIXES)), None) for name in names
-    ]
-    canvas = [None if match else CANVAS.fullmatch(name) for name, match in zip(names, known)]
-    counts = Counter((match[1], part) for match in canvas if match for part in (match[2], match[3]))
-    false = {student for (student, _), count in counts.items() if count > 1}
-    return [
-        (LATE.sub("", match[1]), name[match.end() :])
-        if match
-        else (LATE.sub("", other[1]), other[3])
-        if other and other[1] not in false
-        else ("", name)
-        for name, match, other in zip(names, known, canvas)
-    ]
+
+def _prefix(name: str) -> re.Match[str] | None:
+    for pattern in PREFIXES:
+        if match := pattern.match(name):
+            return match
+    return None
+
+
+def _canvas_names(names: Sequence[str]) -> dict[str, re.Match[str]]:
+    """The match of CANVAS for each name that Canvas has made.
+
+    Names such as lab_01_2027001_raft.c match, too. But with Canvas, the files of a student all have
+    different numbers and different names."""
+    matches = [match for match in map(CANVAS.fullmatch, names) if match]
+    counts: Counter[tuple[str, str]] = Counter()
+    for match in matches:
+        student, number, name = match.groups()
+        counts[student, number] += 1
+        counts[student, name] += 1
+
+    lookalikes = {student for (student, _), count in counts.items() if count > 1}
+    return {match.string: match for match in matches if match[1] not in lookalikes}

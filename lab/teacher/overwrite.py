@@ -23,39 +23,40 @@ def may_replace(path: str) -> bool:
         return True
     with open(path, "rb") as file:
         text = file.read(HEAD).decode(errors="replace")
-    return (
-        not text.strip()
-        or bool(JSON.match(text) or JUNIT.match(text))
-        or is_table(text)
-        or is_csv(text)
-        or is_gradescope(text)
-    )
+    if not text.strip() or JSON.match(text) or JUNIT.match(text):
+        return True
+    return is_table(text) or is_csv(text) or is_gradescope(text)
 
 
 def is_table(text: str) -> bool:
-    return any(
-        re.match("  +".join(say(lang, word) for word in ("file", "verdict", "points")) + "  ", text)
-        for lang in ("en", "zh")
-    )
+    for lang in ("en", "zh"):
+        titles = [say(lang, key) for key in ("file", "verdict", "points")]
+        if re.match("  +".join(titles) + "  ", text):
+            return True
+    return False
 
 
 def is_csv(text: str) -> bool:
-    """A table to which a teacher has added a column is the teacher's."""
+    """Whether the text is a CSV report to which the teacher has added no column."""
     found = CSV.match(text)
-    ours = {
-        "",
-        *LABELS,
-        *(step.name for course in [*courses.known(), *HUNTS] for step in course.table),
-    }
-    return bool(found and ours.issuperset(",".join(found.groups("")).split(",")))
+    if not found:
+        return False
+
+    ours = {"", *LABELS}
+    for course in [*courses.known(), *HUNTS]:
+        ours.update(step.name for step in course.table)
+    steps, notes = found.groups("")
+    return ours.issuperset(steps.split(",") + notes.split(","))
 
 
 def is_gradescope(text: str) -> bool:
-    """An autograder may first write a result with no points, in case the grader fails."""
     try:
         found = json.loads(text)
     except (ValueError, RecursionError):
         return False
-    return isinstance(found, dict) and (
-        found.get("score") == 0 or {"score", "stdout_visibility"} <= set(found)
-    )
+    if not isinstance(found, dict):
+        return False
+    # An autograder may first write a result with no points, in case the grader fails.
+    if found.get("score") == 0:
+        return True
+    return "score" in found and "stdout_visibility" in found

@@ -12,12 +12,14 @@ from lab.grader.verdict import Verdict
 def same_hunts(handed_in: Iterable[tuple[str, str, Verdict | None]], lang: str) -> list[str]:
     """A line for each such hunt. handed_in: a key that is equal for all attempts of a student, the
     name to print, and the verdict."""
-    names: dict[tuple[str, str], dict[str, str]] = {}
+    by_hunt: dict[tuple[str, str], dict[str, str]] = {}
     for student, name, verdict in handed_in:
         if owner := getattr(verdict, "owner", None):
-            names.setdefault((owner.hunt, owner.student), {}).setdefault(student, file_name(name))
-    return [
-        say(lang, "same-hunt", names=join(lang, some.values()), owner=owner)
-        for (_, owner), some in names.items()
-        if len(some) > 1
-    ]
+            names = by_hunt.setdefault((owner.hunt, owner.student), {})
+            names.setdefault(student, file_name(name))
+
+    lines = []
+    for (_, made_for), names in by_hunt.items():
+        if len(names) > 1:
+            lines.append(say(lang, "same-hunt", names=join(lang, names.values()), owner=made_for))
+    return lines

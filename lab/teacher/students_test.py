@@ -72,6 +72,35 @@ def packed(members):
     return found
 
 
+def exported(layout, handed_in):
+    """{name: data} of an export in one of LAYOUTS. handed_in: {path: data} for each of NAMES."""
+    pattern, *added = layout
+    members = {}
+    for n, (who, own) in enumerate(zip(NAMES, handed_in, strict=True)):
+        for k, (path, data) in enumerate(own.items()):
+            stem, extension = os.path.splitext(os.path.basename(path))
+            parts = dict(
+                who=who,
+                n=n,
+                k=k,
+                path=path,
+                name=stem + extension,
+                stem=stem,
+                extension=extension,
+                late="LATE_" if n == 1 else "",
+                deep="x/" * n,
+                section="b" if n > 2 else "a",
+            )
+            for name in added:
+                members[name.format(**parts)] = b"<html>"
+            members[pattern.format(**parts)] = data
+    return members
+
+
+def authors_of(submission):
+    return re.findall(r"// by (\w+)", "".join(submission.files.values()))
+
+
 class Exports:
     """For a subclass of Folder. work: {path in the handout: text} of a student, beginning with the
     course's first file.
@@ -80,54 +109,34 @@ class Exports:
 
     work = {}
 
+    def written_by(self, who, paths):
+        return {path: f"{self.work[path]}\n// by {who}\n".encode() for path in paths}
+
+    def put_folder_and_archive(self, folder, members):
+        for top in (folder, f"{folder}.zip"):
+            below_top = {f"{top}/{name}": data for name, data in members.items()}
+            for name, data in packed(below_top).items():
+                self.put(name, data)
+
     def test_each_student_has_one_row_with_the_own_files(self):
         paths = list(self.work)
         handed_in = [
-            {path: f"{self.work[path]}\n// by {who}\n".encode() for path in some}
-            for who, some in (("ann", paths), ("bo", paths), ("bo", paths), ("di", paths[:1]))
-        ] + [{paths[0].split(".")[0] + ".pdf": PDF}]
-        expected = sorted(
-            [["ann"] * len(paths), ["bo"] * len(paths), ["bo"] * len(paths), ["di"], []]
-        )
-        for number, (title, (pattern, *added)) in enumerate(LAYOUTS.items()):
-            members = {}
-            for n, (who, own) in enumerate(zip(NAMES, handed_in)):
-                for k, (path, data) in enumerate(own.items()):
-                    stem, extension = os.path.splitext(os.path.basename(path))
-                    parts = dict(
-                        who=who,
-                        n=n,
-                        k=k,
-                        path=path,
-                        name=stem + extension,
-                        stem=stem,
-                        extension=extension,
-                        late="LATE_" * (n == 1),
-                        deep="x/" * n,
-                        section="ab"[n > 2],
-                    )
-                    members |= {name.format(**parts): b"<html>" for name in added} | {
-                        pattern.format(**parts): data
-                    }
-            for name, data in packed(
-                {
-                    f"{number}{end}/{name}": data
-                    for name, data in members.items()
-                    for end in ("", ".zip")
-                }
-            ).items():
-                self.put(name, data)
-            each = [
-                f"{number}/{name}"
-                for name in os.listdir(f"{self.folder}/{number}")
-                if name != "index.html"
-            ]
+            self.written_by("ann", paths),
+            self.written_by("bo", paths),
+            self.written_by("bo", paths),
+            self.written_by("di", paths[:1]),
+            {paths[0].split(".")[0] + ".pdf": PDF},
+        ]
+        count = len(paths)
+        expected = [[], ["ann"] * count, ["bo"] * count, ["bo"] * count, ["di"]]
+
+        for number, (title, layout) in enumerate(LAYOUTS.items()):
+            self.put_folder_and_archive(str(number), exported(layout, handed_in))
+            entries = os.listdir(f"{self.folder}/{number}")
+            each = [f"{number}/{name}" for name in entries if name != "index.html"]
             for names in ([f"{number}.zip"], [str(number)], each):
                 with self.subTest(layout=title, named=names[0]):
-                    authors = [
-                        re.findall(r"// by (\w+)", "".join(one.files.values()))
-                        for one in self.collect(*names)
-                    ]
+                    authors = map(authors_of, self.collect(*names))
                     self.assertEqual(expected, sorted(authors))
 
 
@@ -138,14 +147,12 @@ class OneFile(Exports, Folder):
 class Guesses(Folder):
     def graded(self, members, **options):
         """(the rows, the files that are left out) of an archive."""
-        path = self.put(
-            "a.zip", packed({"a.zip/" + name: data for name, data in members.items()})["a.zip"]
-        )
+        in_archive = {"a.zip/" + name: data for name, data in members.items()}
+        path = self.put("a.zip", packed(in_archive)["a.zip"])
         collector = submissions.Collector("en")
-        rows = [one.name for one in collector.collect([path], **options)]
-        return tuple(
-            [os.path.relpath(name, path) for name in names] for names in (rows, collector.left_out)
-        )
+        rows = [os.path.relpath(one.name, path) for one in collector.collect([path], **options)]
+        left_out = [os.path.relpath(name, path) for name in collector.left_out]
+        return rows, left_out
 
     def test_a_whole_handout_with_copies(self):
         members = {
@@ -166,38 +173,32 @@ class Guesses(Folder):
         )
 
     def test_copies_of_a_handout_are_one_student(self):
-        self.assertEqual(
-            (["."], ["raftlab copy/raft/raft.c", "raftlab-old/raft/raft.c"]),
-            self.graded(
-                {
-                    "raftlab/raft/raft.c": MINE,
-                    "raftlab copy/raft/raft.c": MINE,
-                    "raftlab-old/raft/raft.c": EMPTIED,
-                }
-            ),
-        )
+        members = {
+            "raftlab/raft/raft.c": MINE,
+            "raftlab copy/raft/raft.c": MINE,
+            "raftlab-old/raft/raft.c": EMPTIED,
+        }
+        rows, left_out = self.graded(members)
+        self.assertEqual(["."], rows)
+        self.assertEqual(["raftlab copy/raft/raft.c", "raftlab-old/raft/raft.c"], left_out)
 
     def test_the_teachers_file_hides_no_student(self):
-        self.assertEqual(
-            (["li/raft.c", "raft.c", "wu/x/raft.c"], ["grades.csv"]),
-            self.graded(
-                {"raft.c": EMPTIED, "li/raft.c": MINE, "wu/x/raft.c": MINE, "grades.csv": b"a,b"}
-            ),
-        )
+        members = {"raft.c": EMPTIED, "li/raft.c": MINE, "wu/x/raft.c": MINE, "grades.csv": b"a,b"}
+        rows, left_out = self.graded(members)
+        self.assertEqual(["li/raft.c", "raft.c", "wu/x/raft.c"], rows)
+        self.assertEqual(["grades.csv"], left_out)
 
     def test_students_with_the_names_of_folders(self):
-        self.assertEqual(
-            (["build/raft.c", "li/raft.c", "raft/raft.c", "wu", "xu/raft.c"], []),
-            self.graded(
-                {
-                    "build/raft.c": MINE,
-                    "li/raft.c": MINE,
-                    "raft/raft.c": MINE,
-                    "wu/": b"",
-                    "xu/raft.c": MINE,
-                }
-            ),
-        )
+        members = {
+            "build/raft.c": MINE,
+            "li/raft.c": MINE,
+            "raft/raft.c": MINE,
+            "wu/": b"",
+            "xu/raft.c": MINE,
+        }
+        rows, left_out = self.graded(members)
+        self.assertEqual(["build/raft.c", "li/raft.c", "raft/raft.c", "wu", "xu/raft.c"], rows)
+        self.assertEqual([], left_out)
 
     def test_a_wrong_guess_names_the_file(self):
         self.assertEqual((["."], ["wu/raft.c"]), self.graded({"raft.c": MINE, "wu/raft.c": OTHER}))
