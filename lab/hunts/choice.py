@@ -31,58 +31,89 @@ BEYOND_PAPER = re.compile(
 
 
 def chosen(level: str, topics: str, features: str) -> list[Run]:
-    """Empty settings have their defaults. Raises ValueError."""
-    wanted = set(
-        re.sub(r"fig(?:ure)?[ ._-]*8", "figure8", topics.lower()).replace(",", " ").split()
-    )
-    level = level.lower() or ("all" if wanted else "2")
-    if level not in (*runs.LEVELS, "all", "example"):
-        raise ValueError(f"LEVEL={level}: the levels are {', '.join(runs.LEVELS)} and all")
-    if unknown := wanted - set(WORDS):
+    """The runs that fit the settings. An empty setting has its default. Raises ValueError."""
+    topics = re.sub(r"fig(?:ure)?[ ._-]*8", "figure8", topics.lower())
+    wanted = set(topics.replace(",", " ").split())
+    default_level = "all" if wanted else "2"
+    level = level.lower() or default_level
+    check_settings(level, wanted, features)
+    if level == "example":
+        examples = [run for run in runs.read_runs() if run.level == level]
+        return examples[-1:]
+
+    by_topic = runs_by_topic(only_paper=features.lower() != "all")
+    fitting = []
+    lacking = []
+    for topic in WORDS:
+        if wanted and topic not in wanted:
+            continue
+        at_level = [run for run in by_topic[topic] if level in ("all", run.level)]
+        fitting += at_level
+        if wanted and not at_level:
+            lacking.append(topic)
+
+    if lacking:
+        names = " or ".join(lacking)
         raise ValueError(
-            f'TOPICS: there is no topic "{min(unknown)}"; the topics are {" ".join(WORDS)}'
+            f"LEVEL={level} has no hunt on {names}. These exist:\n{overview(by_topic)}"
         )
+    return list(dict.fromkeys(fitting))
+
+
+def check_settings(level: str, topics: set[str], features: str) -> None:
+    if level not in (*runs.LEVELS, "all", "example"):
+        levels = ", ".join(runs.LEVELS)
+        raise ValueError(f"LEVEL={level}: the levels are {levels} and all")
+    if unknown := topics - set(WORDS):
+        known = " ".join(WORDS)
+        raise ValueError(f'TOPICS: there is no topic "{min(unknown)}"; the topics are {known}')
     if features.lower() not in ("", "paper", "all"):
         raise ValueError(
-            f"FEATURES={features}: choose paper, or all to add etcd's features and clusters of one node"
+            f"FEATURES={features}: choose paper, "
+            "or all to add etcd's features and clusters of one node"
         )
-    if level == "example":
-        return [run for run in runs.read_runs() if run.level == level][-1:]
-    groups = {row.name: TOPICS[row.group] for row in read_table()}
-    found: dict[str, list[Run]] = {word: [] for word in WORDS}
+
+
+def runs_by_topic(only_paper: bool) -> dict[str, list[Run]]:
+    """All runs but the example. A run may have several topics."""
+    topic_of = {row.name: TOPICS[row.group] for row in read_table()}
+    found: dict[str, list[Run]] = {topic: [] for topic in WORDS}
     for run in runs.read_runs():
-        if run.level in runs.LEVELS and (
-            features.lower() == "all" or not BEYOND_PAPER.search(run.schedule)
-        ):
-            for word in (
-                groups[run.mistake],
-                *["safety"] * (run.promise in SAFETY),
-                *["figure8"] * (run.mistake == FIGURE_8),
-            ):
-                found[word].append(run)
-    fit = {
-        word: [run for run in some if level in ("all", run.level)] for word, some in found.items()
-    }
-    if empty := [word for word in WORDS if word in wanted and not fit[word]]:
-        lines = [
-            f"  {word:9} LEVEL={', '.join(sorted({run.level for run in found[word]}))}"
-            for word in WORDS
-        ]
-        raise ValueError(
-            f"LEVEL={level} has no hunt on {' or '.join(empty)}. These exist:\n" + "\n".join(lines)
-        )
-    return list(
-        dict.fromkeys(run for word in WORDS if word in wanted or not wanted for run in fit[word])
-    )
+        if run.level not in runs.LEVELS:
+            continue
+        if only_paper and BEYOND_PAPER.search(run.schedule):
+            continue
+        found[topic_of[run.mistake]].append(run)
+        if run.promise in SAFETY:
+            found["safety"].append(run)
+        if run.mistake == FIGURE_8:
+            found["figure8"].append(run)
+    return found
+
+
+def overview(by_topic: dict[str, list[Run]]) -> str:
+    """A line for each topic, with its levels."""
+    lines = []
+    for topic, its_runs in by_topic.items():
+        levels = ", ".join(sorted({run.level for run in its_runs}))
+        lines.append(f"  {topic:9} LEVEL={levels}")
+    return "\n".join(lines)
 
 
 def deal(count: int, among: list[Run], seed: str) -> list[Run]:
-    """All mistakes are used before one repeats, and then it comes with another run, if it has
-    one."""
-    fit: dict[str, list[Run]] = {}
+    """Deals a run to each student. A mistake repeats only after all others, and then with another
+    run if possible."""
+    by_mistake: dict[str, list[Run]] = {}
     for run in among:
-        fit.setdefault(run.mistake, []).append(run)
+        by_mistake.setdefault(run.mistake, []).append(run)
+
     rng = random.Random(seed)
-    piles = [rng.sample(some, len(some)) for some in rng.sample(list(fit.values()), len(fit))]
-    places = (divmod(number, len(piles)) for number in range(count))
-    return [piles[pile][turn % len(piles[pile])] for turn, pile in places]
+    piles = rng.sample(list(by_mistake.values()), len(by_mistake))
+    piles = [rng.sample(pile, len(pile)) for pile in piles]
+
+    dealt = []
+    for number in range(count):
+        turn, at = divmod(number, len(piles))
+        pile = piles[at]
+        dealt.append(pile[turn % len(pile)])
+    return dealt

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One student's hunt, and the line by which the grader knows it again:
+"""One student's hunt, and the line by which the grader recognises it:
 
     hunt: Ada-Lovelace/2027001/5f0c1e2d9b7a43c8e1d04b77
 
@@ -17,7 +17,7 @@ import functools
 import hashlib
 import hmac
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from urllib.parse import quote, unquote
 
 from lab.hunts import form, runs, seeds
@@ -28,6 +28,10 @@ LINE = re.compile(
     r"^[# \t]*hunt *[:：] *([^\s/]+)(?:/(\S+))?/([0-9a-f]{16}(?:[0-9a-f]{8})?)(?!\w)", re.M | re.I
 )
 EXAMPLE_SALT = "db4ffcbb"  # hunts.md shows these sources
+SALT_DIGITS = 8
+CHECKSUM_DIGITS = 8
+FINGERPRINT_DIGITS = 4
+GUARD_DIGITS = 4
 
 
 class LacksSeed(Exception):
@@ -36,6 +40,14 @@ class LacksSeed(Exception):
 
 def digest(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
+
+
+def guarded(name: str) -> str:
+    return name + digest(name)[:GUARD_DIGITS]
+
+
+def name_of(student: str, quoted_id: str, code: str) -> str:
+    return "/".join(part for part in (student, quoted_id, code) if part)
 
 
 @dataclass(frozen=True)
@@ -49,9 +61,12 @@ class Hunt:
     seed: str = ""
 
     def keyed(self, text: str) -> str:
-        return hmac.new(
-            self.seed.encode(), f"{self.student} {self.id} {self.salt} {text}".encode(), "sha256"
-        ).hexdigest()
+        message = f"{self.student} {self.id} {self.salt} {text}"
+        return hmac.new(self.seed.encode(), message.encode(), "sha256").hexdigest()
+
+    @property
+    def fingerprint(self) -> str:
+        return self.keyed("seed")[:FINGERPRINT_DIGITS]
 
     @functools.cached_property
     def run(self) -> runs.Run:
@@ -63,10 +78,12 @@ class Hunt:
     def name(self) -> str:
         run = f"{self.run.mistake} {self.run.schedule}"
         if not self.seed:
-            return f"{self.student}/{self.salt}{digest(f'{self.student} {self.salt} {run}')[:8]}"
-        code = self.salt + self.keyed(run)[:8] + self.keyed("seed")[:4]
-        name = "/".join(filter(None, [self.student, quote(self.id, safe="@+"), code]))
-        return name + digest(name)[:4]
+            checksum = digest(f"{self.student} {self.salt} {run}")[:CHECKSUM_DIGITS]
+            return f"{self.student}/{self.salt}{checksum}"
+
+        checksum = self.keyed(run)[:CHECKSUM_DIGITS]
+        code = self.salt + checksum + self.fingerprint
+        return guarded(name_of(self.student, quote(self.id, safe="@+"), code))
 
     @property
     def line(self) -> str:
@@ -77,43 +94,45 @@ class Hunt:
         mistake = runs.mistake_of(self.run.mistake)
         texts = {name: (runs.TOP / name).read_text(encoding="utf-8") for name in runs.FILES}
         assert mistake.file in texts, f"{mistake.name} is in a file that students do not get"
+        texts[mistake.file] = mistake.text
+
+        if not self.seed:
+            salt = self.salt
+        elif mistake.name == runs.EXAMPLE:
+            salt = EXAMPLE_SALT
+        else:
+            salt = self.keyed("sources")
         step = mistake.name.partition("-")[0]  # the name of a wrong answer begins with its step
-        salt = (
-            self.salt
-            if not self.seed
-            else EXAMPLE_SALT
-            if mistake.name == runs.EXAMPLE
-            else self.keyed("sources")
-        )
-        return {
-            name: disguised(text, salt, step)
-            for name, text in (texts | {mistake.file: mistake.text}).items()
-        }
+        return {name: disguised(text, salt, step) for name, text in texts.items()}
 
 
 def recognised(text: str) -> Hunt | None:
     """The hunt that a line of the text names. Raises LacksSeed."""
-    for student, id_, code in LINE.findall(form.plain(text)):
-        name = "/".join(filter(None, [student, id_, code]))
-        fitting = [""]
-        if code[16:]:
-            if digest(name[:-4])[:4] != code[20:]:
-                continue
-            fitting = [
-                seed
-                for seed in seeds.known()
-                if code[16:20]
-                == Hunt(student, code[:8], runs.read_runs()[0], unquote(id_), seed).keyed("seed")[
-                    :4
-                ]
-            ]
-            if not fitting:
-                raise LacksSeed
-        for hunt in (
-            Hunt(student, code[:8], run, unquote(id_), seed)
-            for seed in fitting
-            for run in runs.read_runs()
-        ):
+    for student, quoted_id, code in LINE.findall(form.plain(text)):
+        if hunt := _find(student, quoted_id, code):
+            return hunt
+    return None
+
+
+def _find(student: str, quoted_id: str, code: str) -> Hunt | None:
+    """Tries all runs with each seed that fits the code."""
+    name = name_of(student, quoted_id, code)
+    fingerprint = code[SALT_DIGITS + CHECKSUM_DIGITS : -GUARD_DIGITS]  # "" without a seed
+    if fingerprint and guarded(name[:-GUARD_DIGITS]) != name:
+        return None
+
+    # The fingerprint does not depend on the run, so any run will do.
+    template = Hunt(student, code[:SALT_DIGITS], runs.read_runs()[0], unquote(quoted_id))
+    candidates = [template]
+    if fingerprint:
+        with_seeds = [replace(template, seed=seed) for seed in seeds.known()]
+        candidates = [hunt for hunt in with_seeds if hunt.fingerprint == fingerprint]
+        if not candidates:
+            raise LacksSeed
+
+    for candidate in candidates:
+        for run in runs.read_runs():
+            hunt = replace(candidate, recorded=run)
             if hunt.name == name:
                 return hunt
     return None
