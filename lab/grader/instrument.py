@@ -115,10 +115,10 @@ class _Statements:
         return f"lab_lines_at({line}, {self.variables})"
 
     def skip_to(self, end: str) -> None:
-        """Moves to the next such token outside brackets."""
+        """Moves to the next such token outside brackets. Raises IndexError if there is none."""
         depth = 0
         while depth or self.tokens[self.at].text != end:
-            depth += DEPTH.get(self.word(), 0)
+            depth += DEPTH.get(self.tokens[self.at].text, 0)
             self.at += 1
 
     def declared(self) -> str:

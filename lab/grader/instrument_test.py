@@ -1,0 +1,21 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Tests of instrument.py that need no compiler. The last line is "N passed, M failed"."""
+
+import sys
+import unittest
+
+from lab.base import testing
+from lab.grader import instrument
+from lab.grader.blanks import Source
+
+
+class Brackets(unittest.TestCase):
+    def test_a_blank_with_unmatched_brackets_reports_only_its_end(self):
+        for code in ("#if 0\nx = (1;\n#endif\nx++;", "#define OPEN (\nx = OPEN 1);"):
+            blank = Source(testing.TEXT.replace("\tx++;", code), testing.TABLE).blanks["e1"]
+            expected = instrument.traced(blank, [], by_line=False)
+            self.assertEqual(instrument.traced(blank, []), expected)
+
+
+if __name__ == "__main__":
+    sys.exit(testing.main(sys.modules[__name__]))
