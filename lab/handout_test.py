@@ -1,17 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests that a new handout replaces only an unchanged one.
-The last line is "N passed, M failed"."""
+"""Tests which files a handout takes, and that it replaces only an unchanged handout."""
 
+import contextlib
+import io
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
 from lab import handout
-from lab.base import testing
+from lab.base import suite, testing, tree_files
+from lab.base.git import Repository
 from lab.grader import courses
 
 GIT = (
@@ -72,5 +73,31 @@ class Replacing(unittest.TestCase):
             handout.check_unused(str(self.out))
 
 
+class Download(unittest.TestCase):
+    """An archive is unpacked in the teacher's repository, and has files of the teacher."""
+
+    def setUp(self):
+        around = Path(testing.enter(self, tempfile.TemporaryDirectory()))
+        self.top = around / "raftlab"
+        self.own = [tree_files.LIST, "raft/raft.c"]
+        for name in (*self.own, "raft/ada.c", "submissions/ada/raft.c", "build/flags"):
+            (self.top / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.top / name).touch()
+        (self.top / tree_files.LIST).write_bytes(tree_files.as_list(self.own))
+        Repository(around).run("init", "-q")
+        Repository(around).run("add", "-A", "-f")
+
+    def test_added_files_are_left_out_and_named(self):
+        self.assertEqual(self.own, tree_files.names(str(self.top)))
+        with contextlib.redirect_stderr(io.StringIO()) as output:
+            tree_files.report_left_out(top=str(self.top))
+        self.assertEqual(["    raft/ada.c", "    submissions/"], output.getvalue().splitlines()[1:])
+
+    def test_a_repository_that_git_refuses(self):
+        (self.top / ".git").mkdir()
+        with self.assertRaisesRegex(ValueError, r"git ls-files failed: .*\.git"):
+            tree_files.names(str(self.top))
+
+
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -34,6 +34,8 @@ class Folder(unittest.TestCase):
         (self.top / "server/debian").mkdir(parents=True)
         (self.top / "lab").mkdir()
         shutil.copy(f"{testing.TOP}/lab/version.sh", self.top / "lab")
+        (self.top / "server/debian/control").touch()
+        (self.top / "lab/files.txt").write_text("lab/version.sh\nserver/debian/control\n")
         for name, text in (("dpkg-buildpackage", BUILD), ("dpkg-checkbuilddeps", "#!/bin/sh\n")):
             (self.top / name).write_text(text)
             (self.top / name).chmod(0o755)
