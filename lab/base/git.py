@@ -21,6 +21,7 @@ NO_USER_SETTINGS = {
 SETTINGS = (
     "init.defaultBranch=main",
     "core.autocrlf=false",
+    "core.eol=lf",
     "core.safecrlf=false",
     "core.attributesFile=/dev/null",
     "core.fsmonitor=",
