@@ -138,7 +138,11 @@ class Files(Case):
 
 class Format(Case):
     def test_it_formats_all_but_unlinted_files_and_catalogues(self):
-        exempt = {"old.py": "a  = 1\n", "lab/hunts/words.py": "a  = 1\n", "words.js": "export  let a;\n"}
+        exempt = {
+            "old.py": "a  = 1\n",
+            "lab/hunts/words.py": "a  = 1\n",
+            "words.js": "export  let a;\n",
+        }
         untidy = {name: BAD[name] for name in ("layout.c", "layout.py", "layout.js")}
         untidy["imports.py"] = "import sys\nimport os\n\nprint(os, sys)\n"
         self.write(exempt | untidy)
