@@ -2,21 +2,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """The effects of bin/etcdctl on its server, on files and on other clusters, and its exit status.
 
-effects_test.py [WORD...]"""
+python3 -B -m client.test.effects_test [NAME...]"""
 
 import os
 import re
 import signal
 import subprocess
-import sys
 from collections.abc import Callable
 
-sys.path.append(
-    os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test")
-)
-import testlib
-from ports import free_port
-from testlib import Server, equal, until
+from server.test import testlib
+from server.test.ports import free_port
+from server.test.testlib import Server, equal, until
 
 CTL = os.path.join(testlib.BIN, "etcdctl")
 

@@ -3,7 +3,7 @@
 # needs: bin/etcdutl
 """bin/etcdutl, and what it does to the files of bin/etcd.
 
-BIN_DIR=build/bin client/test/etcdutl_test.py [WORD...]
+python3 -B -m client.test.etcdutl_test [NAME...]
 """
 
 import bz2
@@ -14,14 +14,10 @@ import lzma
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 
-sys.path.append(
-    os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test")
-)
-import testlib
-from testlib import BIN, OURS, PATIENCE, Server, equal
+from server.test import testlib
+from server.test.testlib import BIN, OURS, PATIENCE, Server, equal
 
 CTL = os.path.join(BIN, "etcdctl")
 UTL = os.path.join(BIN, "etcdutl")

@@ -3,22 +3,20 @@
 # make test-all
 """bin/etcdctl behind HAProxy, which ends each stream that is silent for a second.
 
-BIN_DIR=build/bin client/test/haproxy_test.py [-v] [PART]
+python3 -B -m client.test.haproxy_test [-v] [PART]
 """
 
 import contextlib
-import os
 import re
 import socket
 import subprocess
-import sys
 import tempfile
-import urllib.request
 
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import beside
-import testlib
-from ports import free_port
+from server.test import http1, testlib
+from server.test.ports import free_port
+
+# isort: split
+from client.test import beside
 
 CONFIG = """defaults
  mode http
@@ -32,8 +30,7 @@ listen proxy
 
 
 def metric(server, pattern):
-    with urllib.request.urlopen(server.url + "/metrics", timeout=testlib.PATIENCE) as page:
-        text = page.read().decode()
+    text = http1.request(server.url + "/metrics").text
     match = re.search(rf"(?m)^{pattern} (\d+)$", text)
     return int(match[1])
 

@@ -7,17 +7,12 @@ unchanged, so that the HPACK tables of both sides stay valid, and inserts frames
 Tunnel is a CONNECT proxy, the kind that HTTPS_PROXY names."""
 
 import contextlib
-import os
 import socket
-import sys
 import threading
 from collections.abc import Callable
 from typing import BinaryIO
 
-sys.path.append(
-    os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test")
-)
-import h2
+from server.test import h2
 
 NO_ERROR = 0
 INTERNAL_ERROR = 2

@@ -3,18 +3,18 @@
 """bin/etcdctl behind a proxy that ends streams. Only an error from the server itself ends a watch,
 a lock or a mirror.
 
-    BIN_DIR=build/bin client/test/proxy_test.py [-v] [PART]
+    python3 -B -m client.test.proxy_test [-v] [PART]
 """
 
 import os
-import sys
 import tempfile
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import beside
-import testlib
-from proxy import (
+from server.test import testlib
+
+# isort: split
+from client.test import beside
+from client.test.proxy import (
     CANCEL,
     INTERNAL_ERROR,
     NO_ERROR,

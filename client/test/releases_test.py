@@ -2,21 +2,23 @@
 # SPDX-License-Identifier: Apache-2.0
 """bin/etcdctl: commands and options that came with etcd 3.5 and 3.6.
 
-BIN_DIR=build/bin client/test/releases_test.py [WORD...]
+python3 -B -m client.test.releases_test [NAME...]
 """
 
 import json
 import os
 import socket
-import sys
 import tempfile
 
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import beside  # finds the modules of server/test/, too
-import fake_server
-import testlib
-from fake_server import field
-from testlib import BIN, OURS, Server, equal
+from server.test import testlib
+from server.test.testlib import BIN, OURS, Server, equal
+
+# isort: split
+from client.test import (
+    beside,  # finds the modules of server/test/, too
+    fake_server,
+)
+from client.test.fake_server import field
 
 CTL = os.path.join(BIN, "etcdctl")
 HEADER = field(1, field(1, 5) + field(2, 6) + field(4, 2))

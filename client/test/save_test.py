@@ -2,23 +2,19 @@
 # SPDX-License-Identifier: Apache-2.0
 """Where `etcdctl snapshot save` writes to: files, links, pipes, descriptors, standard output.
 
-save_test.py [WORD...]"""
+python3 -B -m client.test.save_test [NAME...]"""
 
 import contextlib
 import os
 import socket
 import stat
 import subprocess
-import sys
 import tempfile
 import threading
 from collections.abc import Callable, Iterator
 
-sys.path.append(
-    os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "server", "test")
-)
-import testlib
-from testlib import Server, equal
+from server.test import testlib
+from server.test.testlib import Server, equal
 
 CTL = os.path.join(testlib.BIN, "etcdctl")
 OLD = b"what was there before"

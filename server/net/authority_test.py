@@ -3,19 +3,15 @@
 # make test-ci
 """Tests which certificates a trusted CA file admits when authorities have signed each other.
 
-authority_test.py [WORD...]"""
+python3 -B -m server.net.authority_test [NAME...]"""
 
-import http.client
-import os
 import ssl
-import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
-import testlib
-from grpc_test import Authority, TlsServer, openssl
-from http_client_test import ask
-from net_test import Clients, sign_request
-from testlib import PATIENCE, equal
+from server.net.http_client_test import ask
+from server.net.net_test import Clients, sign_request
+from server.test import http1, testlib
+from server.test.grpc_test import Authority, TlsServer, openssl
+from server.test.testlib import equal
 
 
 class Intermediate(Clients):
@@ -53,14 +49,7 @@ def joined(path, *parts):
 def served(s, cert):
     context = ssl._create_unverified_context()  # only the server verifies here
     context.load_cert_chain(*cert)
-    conn = http.client.HTTPSConnection("127.0.0.1", s.port, timeout=PATIENCE, context=context)
-    try:
-        conn.request("GET", "/version")
-        return conn.getresponse().status == 200
-    except (OSError, http.client.HTTPException):
-        return False
-    finally:
-        conn.close()
+    return http1.is_served(f"https://127.0.0.1:{s.port}/version", context=context)
 
 
 def test_authority_below_another():

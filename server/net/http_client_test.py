@@ -5,7 +5,7 @@
 """Tests the HTTP client of members, through build/request: against our server, a real etcd and
 Python's server, with and without TLS.
 
-    http_client_test.py [WORD...]"""
+    python3 -B -m server.net.http_client_test [NAME...]"""
 
 import contextlib
 import http.server
@@ -14,13 +14,11 @@ import re
 import shutil
 import socket
 import subprocess
-import sys
 import threading
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
-import testlib
-from grpc_test import Authority, TlsServer
-from testlib import BIN, PATIENCE, REAL, VERSION_PAGE, Server, equal, thorough
+from server.test import testlib
+from server.test.grpc_test import Authority, TlsServer
+from server.test.testlib import BIN, PATIENCE, REAL, VERSION_PAGE, Server, equal, thorough
 
 if os.path.dirname(BIN) == testlib.ROOT:
     REQUEST = os.path.join(testlib.ROOT, "build", "request")

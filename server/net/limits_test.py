@@ -3,20 +3,17 @@
 # make test-ci
 """Limits on the descriptors and memory that clients use. timeouts_test.py tests time limits.
 
-limits_test.py [WORD...]"""
+python3 -B -m server.net.limits_test [NAME...]"""
 
 import os
 import resource
 import socket
 import struct
-import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
-import h2
-import testlib
-from h2 import Connection, field, frame, message
-from testlib import GATE, PATIENCE, Server, b64, equal, thorough, until
+from server.test import h2, testlib
+from server.test.h2 import Connection, field, frame, message
+from server.test.testlib import GATE, PATIENCE, Server, b64, equal, thorough, until
 
 PUT = "/etcdserverpb.KV/Put"
 RANGE = "/etcdserverpb.KV/Range"

@@ -2,17 +2,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tests listening on wildcard addresses, in a network namespace of its own.
 
-listen_test.py [WORD...]"""
+python3 -B -m server.net.listen_test [NAME...]"""
 
-import os
 import socket
 import subprocess
-import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
-import dns
-import testlib
-from testlib import OURS, PATIENCE, Server, equal, free_port
+from server.test import dns, testlib
+from server.test.testlib import OURS, PATIENCE, Server, equal, free_port, skip
 
 
 def reached(port):
@@ -95,8 +91,7 @@ def test_machine_without_ipv6():
         with open("/proc/sys/net/ipv6/conf/all/disable_ipv6", "w", encoding="ascii") as f:
             f.write("1")
     except OSError as e:  # in some containers, or on a kernel without IPv6
-        print(f"skip: IPv6 cannot be switched off here ({e})")
-        return
+        skip(f"IPv6 cannot be switched off here ({e})")
     for host in "0.0.0.0", "[::]":
         with ServerOnHosts(host) as s:
             equal([["127.0.0.1"]] * 3, s.reached(), host)
@@ -106,7 +101,6 @@ if __name__ == "__main__":
     try:
         dns.leave_network()
     except OSError as e:
-        print(f"skip addresses: cannot create a network namespace ({e})")
-        print("0 passed, 0 failed")
-        sys.exit()
-    testlib.main(globals())
+        testlib.main(globals(), skip_reason=f"cannot create a network namespace ({e})")
+    else:
+        testlib.main(globals())

@@ -6,26 +6,18 @@
 others."""
 
 import contextlib
-import os
 import socket
 import ssl
 import struct
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
-sys.path[:0] = [
-    os.path.abspath(__file__).rsplit(os.sep, 3)[0] + folder for folder in ("", "/server/test")
-]
-import h2  # noqa: E402
-import testlib  # noqa: E402
-from h2 import field, frame, message  # noqa: E402
-from testlib import equal  # noqa: E402
-
-from server.simulation import simulation  # noqa: E402
-from server.test import simulated  # noqa: E402
-from server.test.simulated_server import PORT, Server, ok, takes, until  # noqa: E402
+from server.simulation import simulation
+from server.test import h2, simulated, testlib
+from server.test.h2 import field, frame, message
+from server.test.simulated_server import PORT, Server, ok, takes, until
+from server.test.testlib import equal
 
 PUT = "/etcdserverpb.KV/Put"
 RANGE = "/etcdserverpb.KV/Range"

@@ -4,18 +4,17 @@
 # needs: voter
 """Members that have libraft and rafthttp alone (build/voter), among themselves and with real etcds.
 
-voter_test.py [WORD...]"""
+python3 -B -m server.rafthttp.voter_test [NAME...]"""
 
 import contextlib
 import os
 import subprocess
-import sys
 import tempfile
 from typing import NamedTuple
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
-import testlib
-from testlib import BIN, REAL, equal, free_port, thorough, until
+from server.test import testlib
+from server.test.command_line import etcd_flags
+from server.test.testlib import BIN, REAL, equal, free_port, thorough, until
 
 # build/address/bin goes with build/address/voter.
 VOTER = os.path.join(os.path.dirname(BIN), "voter" if "/address" in BIN else "build/voter")
@@ -112,22 +111,16 @@ def test_voters_replace_their_leader():
 
 @thorough("asks real etcds")
 def test_a_voter_keeps_a_real_cluster_alive():
+    testlib.need_real_etcd()
     urls, cluster = addresses("abp")
     clients = {n: f"http://127.0.0.1:{free_port()}" for n in "ab"}
     with contextlib.ExitStack() as stack, tempfile.TemporaryDirectory() as tmp:
         real = {}
         for n in "ab":
-            command = [
-                REAL,
-                f"--name={n}",
-                f"--data-dir={tmp}/{n}",
-                f"--listen-peer-urls={urls[n]}",
-                f"--initial-advertise-peer-urls={urls[n]}",
-                f"--listen-client-urls={clients[n]}",
-                f"--advertise-client-urls={clients[n]}",
-                f"--initial-cluster={cluster}",
-                "--initial-cluster-token=token",
-            ]
+            flags = etcd_flags(
+                name=n, data_dir=f"{tmp}/{n}", client_url=clients[n], peer_url=urls[n], cluster=urls
+            )
+            command = [REAL, *flags, "--initial-cluster-token=token"]
             real[n] = subprocess.Popen(
                 command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
             )

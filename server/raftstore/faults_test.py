@@ -3,27 +3,22 @@
 # needs: simulation
 """Nodes of bin/raftstore are killed, lose their data and are replaced, on a simulated clock.
 
-faults_test.py [WORD...]"""
+python3 -B -m server.raftstore.faults_test [NAME...]"""
 
 import os
-import sys
 import tarfile
 import time
 
-ROOT = os.path.abspath(__file__).rsplit(os.sep, 3)[0]
-sys.path[:1] = [ROOT, ROOT + "/server/test"]
-
-from testlib import equal, main  # noqa: E402 (the path comes first)
-
-from server.simulation import simulation  # noqa: E402
-from server.test import simulated  # noqa: E402
-from server.test.faults.api import NoAnswer, NotSent, decode, encode  # noqa: E402
-from server.test.faults.cluster import until  # noqa: E402
-from server.test.faults.options import Options, StoreOptions  # noqa: E402
-from server.test.faults.promises import describe  # noqa: E402
-from server.test.faults.raftstore.nodes import Node, StoreCluster, retire  # noqa: E402
-from server.test.faults.schedule import NAMES, SECONDS  # noqa: E402
-from server.test.faults.simulated_machine import SimulatedMachine  # noqa: E402
+from server.simulation import simulation
+from server.test import simulated
+from server.test.faults.api import NoAnswer, NotSent, decode, encode
+from server.test.faults.cluster import until
+from server.test.faults.options import Options, StoreOptions
+from server.test.faults.promises import describe
+from server.test.faults.raftstore.nodes import Node, StoreCluster, retire
+from server.test.faults.schedule import NAMES, SECONDS
+from server.test.faults.simulated_machine import SimulatedMachine
+from server.test.testlib import ROOT, equal, main
 
 PROGRAM = os.path.join(simulated.POINTS_BIN, "raftstore")
 KEY = {"key": encode("k")}

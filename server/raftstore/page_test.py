@@ -9,18 +9,13 @@ import json
 import re
 import signal
 import subprocess
-import sys
-import urllib.request
 
-from raftstore_test import Cluster, page
-from testlib import PATIENCE, ROOT, equal, main, until
+from server.raftstore.raftstore_test import Cluster, page
+from server.test import http1
+from server.test.testlib import ROOT, equal, main, skip, until
 
-sys.path.insert(0, ROOT)
-from lab.pages.browser.chromium import (
-    CHROMIUM,
-    Absent,
-    playwright,
-)
+# isort: split
+from lab.pages.browser.chromium import CHROMIUM, Absent, playwright
 
 # For each node's row: is the middle of each column painted near the top, which only a leader
 # reaches?
@@ -92,8 +87,7 @@ def in_browser(test):
         try:
             module = playwright()
         except Absent as reason:
-            print(f"skip: the page in a browser: {reason}")
-            return
+            skip(str(reason))
         with browser(module) as tab:
             test(tab)
 
@@ -107,8 +101,9 @@ def put(cluster, key, value):
 def test_the_page_may_run_only_its_own_code():
     with Cluster() as cluster:
         until(lambda: page(cluster, "a", "/nodes"))
-        with urllib.request.urlopen(cluster.url("a", "/lab"), timeout=PATIENCE) as answer:
-            policy = answer.headers["Content-Security-Policy"]
+        answer = http1.request(cluster.url("a", "/lab"))
+        equal(200, answer.status)
+        policy = answer.headers["Content-Security-Policy"]
         expected = (
             r"default-src 'none'; script-src 'sha256-\S+'; style-src 'sha256-\S+'; "
             r"base-uri 'none'; form-action 'none'; frame-ancestors 'none'; connect-src 'self'"

@@ -4,7 +4,7 @@
 """The simulation itself: its clocks, network, disks and processes. The programs on the hosts are
 Python, too.
 
-    simulation_test.py [WORD...]"""
+    python3 -B -m server.simulation.simulation_test [NAME...]"""
 
 import os
 import signal
@@ -13,15 +13,10 @@ import sys
 import threading
 import time
 
-ROOT = os.path.abspath(__file__).rsplit(os.sep, 3)[0]
-sys.path[:1] = [ROOT, ROOT + "/server/test"]
-
-import testlib  # noqa: E402 (the path comes first)
-from testlib import equal, thorough, unsanitized  # noqa: E402
-
-from server.simulation import power_cut, simulation  # noqa: E402
-from server.simulation.simulation import Host  # noqa: E402
-from server.test import simulated  # noqa: E402
+from server.simulation import power_cut, simulation
+from server.simulation.simulation import Host
+from server.test import simulated, testlib
+from server.test.testlib import equal, thorough, unsanitized
 
 ECHO = """
 import _socket

@@ -3,18 +3,21 @@
 """Replays the calls of a Kubernetes apiserver (its store, watcher, compactor and lease manager),
 and the checks that kubeadm makes first.
 
-    apiserver_test.py [WORD...]        ETCD=/usr/bin/etcd asks a real one, of 3.5 or later"""
+    python3 -B -m server.test.apiserver_test [NAME...]
+
+ETCD=/usr/bin/etcd asks a real one, of 3.5 or later"""
 
 import json
 import os
 from enum import IntEnum
 from typing import NamedTuple
 
-import testlib
-from grpc_test import Authority, TlsServer
-from h2 import DATA, Connection, field, frame, message
-from testlib import OURS, Server, equal, until
-from tls_test import ask, context
+from server.test import testlib
+from server.test.grpc_test import Authority, TlsServer
+from server.test.h2 import DATA, Connection, field, frame, message
+from server.test.testlib import OURS, Server, equal, until
+from server.test.tls_test import ask, context
+from server.test.wire import varint
 
 BINARY = os.environ.get("ETCD", OURS)
 KV = "/etcdserverpb.KV/"
@@ -74,27 +77,15 @@ def fields(data):
     """Decodes a protobuf message: maps each field number to its values, integers or bytes."""
     out = {}
     at = 0
-
-    def varint():
-        nonlocal at
-        value = 0
-        shift = 0
-        while True:
-            byte = data[at]
-            at += 1
-            value |= (byte & 0x7F) << shift
-            if byte < 0x80:
-                return value
-            shift += 7
-
     while at < len(data):
-        number, wire_type = divmod(varint(), 8)
+        tag, at = varint(data, at)
+        number, wire_type = divmod(tag, 8)
         if wire_type == LENGTH_DELIMITED:
-            length = varint()
+            length, at = varint(data, at)
             value = data[at : at + length]
             at += length
         else:
-            value = varint()
+            value, at = varint(data, at)
         out.setdefault(number, []).append(value)
     return out
 
@@ -210,14 +201,15 @@ class KubeadmMember(TlsServer):
         self.probes = testlib.free_port()
         super().__init__(authority.give("server", "server"))
 
+    @property
+    def peer_url(self):
+        return f"https://127.0.0.1:{self.peer_port}"
+
     def start(self, wait=True):
         cert, key = self.authority.give("peer", "peer")
-        peer = f"https://127.0.0.1:{self.peer_port}"
         self.args += [
             "--name=node",
-            "--listen-peer-urls=" + peer,
-            "--initial-advertise-peer-urls=" + peer,
-            "--initial-cluster=node=" + peer,
+            "--initial-cluster=node=" + self.peer_url,
             "--trusted-ca-file=" + self.authority.ca,
             "--client-cert-auth=true",
             "--peer-cert-file=" + cert,
@@ -235,7 +227,7 @@ class KubeadmMember(TlsServer):
 def test_kubeadm():
     """kubeadm probes the metrics port, and reads the version with the apiserver's certificate."""
     if BINARY != OURS:
-        return  # 3.5 calls some flags by other names
+        testlib.skip("it tests only our server")  # 3.5 calls some flags by other names
     with Authority() as authority, KubeadmMember(authority) as s:
         for page in "/livez", "/readyz":
             until(lambda page=page: s.http("GET", page, port=s.probes)[0] == 200, page)
@@ -397,7 +389,7 @@ def test_lists_as_streams():
         whole = c.call(KV + "RangeStream", range_request(PODS, PODS_END))
         is_unimplemented = whole.result[0] == "12"
         if BINARY != OURS and is_unimplemented:
-            return
+            testlib.skip("this etcd has no RangeStream")
         check_page(whole, ["0", "1", "2", "3", "4"], revision=6, count=5, more=0)
 
         # The next page is read at the old revision, but its header has the current one.

@@ -5,20 +5,15 @@
 the simulation."""
 
 import contextlib
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import testlib
-from testlib import equal
-
-sys.path.insert(0, testlib.ROOT)
-
 from server.simulation import simulation
-from server.test import simulated
+from server.test import simulated, testlib
 from server.test.faults.api import PORT, NoAnswer, NotSent, decode, encode
 from server.test.faults.cluster import until
 from server.test.simulated import http_request, log, put, roles
+from server.test.testlib import equal
 
 READY = "ready to serve client requests"
 

@@ -4,7 +4,7 @@
 # needs: simulation
 """A server whose raft.c lowers the commit index says so, and names the step.
 
-commit_guard_test.py [WORD...]"""
+python3 -B -m server.test.commit_guard_test [NAME...]"""
 
 import contextlib
 import functools
@@ -12,20 +12,15 @@ import os
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 import time
 
-import testlib
-from blanks_test import copy_tree
-from testlib import equal
-
-sys.path.insert(0, testlib.ROOT)
-
 from server.simulation import simulation
-from server.test import simulated
+from server.test import simulated, testlib
+from server.test.blanks_test import copy_tree
 from server.test.faults.api import NoAnswer, NotSent
 from server.test.faults.trial import WRITE
+from server.test.testlib import equal
 
 END_OF_STEP = re.compile(r"/\* RaftLab (\w+ Step\d+) end")
 MISTAKE = r'if (strcmp(getenv("WRONG_STEP"), "\1") == 0) r->raft_log.committed = 1; \g<0>'

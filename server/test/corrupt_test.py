@@ -7,10 +7,10 @@ import contextlib
 import json
 import os
 
-import testlib
-from clusters.members import PROGRAMS, Cluster
-from members_test import LAX, grow, ok, own_id
-from testlib import Server, b64, equal, thorough, until
+from server.test import testlib
+from server.test.clusters.members import PROGRAMS, Cluster
+from server.test.members_test import LAX, grow, ok, own_id
+from server.test.testlib import Server, b64, equal, thorough, until
 
 INITIAL_CHECK = "--feature-gates=InitialCorruptCheck=true"
 PERIODIC_CHECK = "--corrupt-check-time=200ms"

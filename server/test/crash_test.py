@@ -5,7 +5,9 @@
 without and once with a power cut. Clients work meanwhile, and the judge of `make sim-server` checks
 all that they were told.
 
-    crash_test.py [WORD...]      SEED=n in the environment"""
+    python3 -B -m server.test.crash_test [NAME...]
+
+SEED=n in the environment"""
 
 import contextlib
 import glob
@@ -14,22 +16,17 @@ import os
 import random
 import signal
 import subprocess
-import sys
 import tempfile
 import time
 
-import testlib
-from testlib import ROOT, equal, thorough, unsanitized
-
-sys.path.insert(0, ROOT)
-
 from server.simulation import simulation
-from server.test import simulated
+from server.test import simulated, testlib
 from server.test.crash_points import PLACE, names
 from server.test.faults.api import NoAnswer, NotSent, WatchStream, encode, revision
 from server.test.faults.cluster import until
 from server.test.faults.options import Options
 from server.test.faults.trial import EVERYTHING, WRITE
+from server.test.testlib import ROOT, equal, thorough, unsanitized
 
 # With these settings, rare steps are frequent.
 OPTIONS = Options(

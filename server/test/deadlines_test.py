@@ -4,18 +4,14 @@
 """Each request is answered at its deadline: the client's, or else the server's of 7 seconds."""
 
 import json
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import testlib
-from h2 import field, message
-from testlib import equal
-
-sys.path.insert(0, testlib.ROOT)
 from server.simulation import simulation
-from server.test import simulated
+from server.test import simulated, testlib
+from server.test.h2 import field, message
 from server.test.simulated_server import Server, error, ok, peer_url, takes, until
+from server.test.testlib import equal
 
 PUT = "/etcdserverpb.KV/Put"
 LOCK = "/v3lockpb.Lock/Lock"

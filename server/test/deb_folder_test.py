@@ -2,19 +2,19 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Tests that deb.sh changes only its own packages in its folder. A script that packs one empty
-package stands in for dpkg-buildpackage. The last line is "N passed, M failed"."""
+package stands in for dpkg-buildpackage."""
 
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+from server.test.testlib import ROOT
 
-from lab.base import testing
+# isort: split
+from lab.base import suite, testing
 
 BUILD = """#!/bin/sh
 umask 022
@@ -33,7 +33,7 @@ class Folder(unittest.TestCase):
         self.out.mkdir()
         (self.top / "server/debian").mkdir(parents=True)
         (self.top / "lab").mkdir()
-        shutil.copy(f"{testing.TOP}/lab/version.sh", self.top / "lab")
+        shutil.copy(f"{ROOT}/lab/version.sh", self.top / "lab")
         (self.top / "server/debian/control").touch()
         (self.top / "lab/files.txt").write_text("lab/version.sh\nserver/debian/control\n")
         for name, text in (("dpkg-buildpackage", BUILD), ("dpkg-checkbuilddeps", "#!/bin/sh\n")):
@@ -44,7 +44,7 @@ class Folder(unittest.TestCase):
         """Runs deb.sh. Returns its exit status and the packages in the folder."""
         env = os.environ | {"PATH": f"{self.top}:{os.environ['PATH']}", "VERSION": version}
         done = subprocess.run(
-            ["sh", f"{testing.TOP}/server/deb.sh", "build"],
+            ["sh", f"{ROOT}/server/deb.sh", "build"],
             cwd=self.top,
             env=env,
             capture_output=True,
@@ -72,4 +72,4 @@ class Folder(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

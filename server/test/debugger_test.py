@@ -4,7 +4,7 @@
 # needs: bin/raftstore
 """The servers in a plain gdb: Ctrl-C, Raft's commands, and the lines of the blanks.
 
-debugger_test.py [WORD...]"""
+python3 -B -m server.test.debugger_test [NAME...]"""
 
 import contextlib
 import os
@@ -16,9 +16,10 @@ import subprocess
 import tempfile
 import time
 
-import testlib
-from ports import free_port
-from testlib import BIN, OURS, PATIENCE, ROOT, equal, unsanitized
+from server.test import testlib
+from server.test.command_line import etcd_flags, initial_cluster
+from server.test.ports import free_port
+from server.test.testlib import BIN, OURS, PATIENCE, ROOT, equal, unsanitized
 
 GDB = [
     "gdb",
@@ -38,28 +39,26 @@ def new_url():
     return f"http://127.0.0.1:{free_port()}"
 
 
-def member_flags(folder, name, client, peers):
-    cluster = ",".join(f"{peer}={url}" for peer, url in peers.items())
+def etcd(folder, name, client, peers):
+    flags = etcd_flags(
+        name=name,
+        data_dir=f"{folder}/{name}",
+        client_url=client,
+        peer_url=peers[name],
+        cluster=peers,
+    )
+    return [OURS, *flags]
+
+
+def raftstore(folder, name, client, peers):
     return [
+        BIN + "/raftstore",
         f"--name={name}",
         f"--data-dir={folder}/{name}",
         f"--listen-client-urls={client}",
         f"--listen-peer-urls={peers[name]}",
-        f"--initial-cluster={cluster}",
+        f"--initial-cluster={initial_cluster(peers)}",
     ]
-
-
-def etcd(folder, name, client, peers):
-    return [
-        OURS,
-        *member_flags(folder, name, client, peers),
-        f"--advertise-client-urls={client}",
-        f"--initial-advertise-peer-urls={peers[name]}",
-    ]
-
-
-def raftstore(*args):
-    return [BIN + "/raftstore", *member_flags(*args)]
 
 
 @contextlib.contextmanager

@@ -2,20 +2,19 @@
 # SPDX-License-Identifier: Apache-2.0
 """Members that find each other by DNS, and clients that find them (--discovery-srv).
 
-discovery_test.py [WORD...]"""
+python3 -B -m server.test.discovery_test [NAME...]"""
 
 import os
 import subprocess
-import sys
 import tempfile
 
-import dns
-import testlib
-from clusters.members import PROGRAMS, Cluster
-from grpc_test import Authority
-from ports import free_port
-from releases import NO_3_5
-from testlib import BIN, equal, run_ours, thorough
+from server.test import dns, testlib
+from server.test.clusters.members import PROGRAMS, Cluster
+from server.test.command_line import etcd_flags
+from server.test.grpc_test import Authority
+from server.test.ports import free_port
+from server.test.releases import NO_3_5
+from server.test.testlib import BIN, equal, run_ours, skip, thorough
 
 DOMAIN = "found.test"
 # The empty flag overrides the earlier one, so no member is given its peers.
@@ -80,8 +79,7 @@ def test_members_find_each_other():
 def test_members_of_a_real_etcd_find_ours():
     """etcd 3.4 is left out: it requires SRV records both with and without TLS."""
     if "3.5" not in PROGRAMS:
-        print("skip: " + NO_3_5)
-        return
+        skip(NO_3_5)
     find_each_other(("ours", "3.5", "ours"))
 
 
@@ -120,15 +118,8 @@ def refusal(*args):
     with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
         peer = f"http://127.0.0.1:{free_port()}"
         client = f"http://127.0.0.1:{free_port()}"
-        status, out, err = run_ours(
-            f"--data-dir={folder}",
-            "--name=a",
-            f"--listen-peer-urls={peer}",
-            f"--initial-advertise-peer-urls={peer}",
-            f"--listen-client-urls={client}",
-            f"--advertise-client-urls={client}",
-            *args,
-        )
+        flags = etcd_flags(name="a", data_dir=folder, client_url=client, peer_url=peer, cluster={})
+        status, out, err = run_ours(*flags, *args)
         equal(1, status, out + err)
         return out + err
 
@@ -176,7 +167,6 @@ if __name__ == "__main__":
     try:
         dns.leave_network()
     except OSError as e:
-        print(f"skip --discovery-srv: cannot create a network namespace ({e})")
-        print("0 passed, 0 failed")
-        sys.exit()
-    testlib.main(globals())
+        testlib.main(globals(), skip_reason=f"cannot create a network namespace ({e})")
+    else:
+        testlib.main(globals())

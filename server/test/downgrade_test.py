@@ -5,11 +5,11 @@
 import contextlib
 import json
 
-import testlib
-from clusters.members import PROGRAMS, Cluster
-from members_test import LAX, grow, join, ok, peer
-from releases import NO_3_5
-from testlib import Server, equal, thorough, until
+from server.test import testlib
+from server.test.clusters.members import PROGRAMS, Cluster
+from server.test.members_test import LAX, grow, join, ok, peer
+from server.test.releases import NO_3_5
+from server.test.testlib import Server, equal, skip, thorough, until
 
 
 def downgrade(s, action, version=""):
@@ -57,8 +57,7 @@ def test_down_and_up_again():
 @thorough("asks a real etcd")
 def test_an_older_member_takes_a_place():
     if "3.5" not in PROGRAMS:
-        print("skip: " + NO_3_5)
-        return
+        skip(NO_3_5)
     with Cluster(3 * ("ours",)) as c:
         c.settle()
         first, second, _ = c.members

@@ -6,21 +6,17 @@ lost leader are answered."""
 
 import pathlib
 import re
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import testlib
-from testlib import equal
-
-sys.path.insert(0, testlib.ROOT)
 from server.simulation import simulation
-from server.test import simulated
+from server.test import simulated, testlib
 from server.test.faults import schedule
 from server.test.faults.options import Options
 from server.test.faults.simulated_machine import SimulatedMachine
 from server.test.faults.trial import Trial
 from server.test.simulated_server import elected, error, members, ok, takes, until
+from server.test.testlib import equal
 
 NOTICED = "a member has closed its connections, and refuses new ones"
 VOTES = "the leader refuses connections: voting for another one"

@@ -4,7 +4,7 @@
 """The tests of `make test-faults`: its schedules can be read, its judge detects each kind of broken
 promise, and it runs a real cluster.
 
-    faults_test.py [WORD...]"""
+    python3 -B -m server.test.faults_test [NAME...]"""
 
 import os
 import signal
@@ -12,12 +12,7 @@ import subprocess
 import sys
 import tempfile
 
-import testlib
-from h2 import field
-from testlib import ROOT, equal, thorough, unsanitized, until
-
-sys.path.insert(0, ROOT)
-
+from server.test import testlib
 from server.test.faults import (
     check_leases,
     check_members,
@@ -41,7 +36,10 @@ from server.test.faults.history import (
     Pair,
     Watch,
 )
+from server.test.faults.run import skip_reason
 from server.test.faults.truth import Truth
+from server.test.h2 import field
+from server.test.testlib import ROOT, equal, thorough, unsanitized, until
 
 BUILD = os.path.dirname(os.environ.get("BIN_DIR", "bin")) or "build"
 check_requests.CHECKER = os.path.join(ROOT, BUILD, "linearizable")
@@ -105,14 +103,14 @@ def test_a_simulated_seed_is_a_schedule():
 
 def test_wrong_schedules_are_refused():
     for text, reason in (
-        ("1 2", "line 1: 1 2: wanted are a second"),
+        ("1 2", "line 1: 1 2: write the start in seconds"),
         ("\n1 2 burn a", "line 2: 1 2 burn a"),
         ("1 2 kill", "is followed by 1 words"),
-        ("1 2 kill d", "d is no member"),
+        ("1 2 kill d", "d is not a member"),
         ("x 2 kill a", ""),
         ("1 -2 kill a", "seconds are"),
         ("nan 2 kill a", "seconds are"),
-        ("1 2 lose a 500", "500 is no number"),
+        ("1 2 lose a 500", "500 is not a whole number"),
     ):
         try:
             schedule.read(text)
@@ -450,9 +448,16 @@ def test_the_checker_refuses_what_is_no_history():
         equal(f"linearizable: line 1 is not an operation: {line}", ran.stderr.strip())
 
 
+def need_real_network():
+    reason = skip_reason()
+    if reason:
+        testlib.skip(reason)
+
+
 @unsanitized
 @thorough("it looks at clocks")
 def test_a_cluster_survives_the_faults():
+    need_real_network()
     with tempfile.NamedTemporaryFile("w") as f:
         f.write("1 2 cut leader\n4 1 power leader\n6 1 pause a\n7 1 lose b 20\n8 0.2 blackout\n")
         f.flush()
@@ -460,9 +465,6 @@ def test_a_cluster_survives_the_faults():
         output = subprocess.run(
             command, cwd=ROOT, capture_output=True, text=True, timeout=2 * testlib.PATIENCE
         ).stdout
-    if output.startswith("skip"):
-        print(output.splitlines()[0])
-        return
     assert output.endswith("1 passed, 0 failed\n"), output
 
 
@@ -491,6 +493,7 @@ def wait_until_gone(pids):
 @unsanitized
 @thorough("it looks at clocks")
 def test_a_run_leaves_no_processes():
+    need_real_network()
     with tempfile.NamedTemporaryFile("w") as f:
         f.write("0 600 delay a 20\n")
         f.flush()
@@ -502,8 +505,7 @@ def test_a_run_leaves_no_processes():
             try:
                 # unshare, the first process inside, three members, and two that delay
                 until(lambda p=p: p.poll() is not None or len(descendants(p.pid)) >= 7)
-                if p.poll() == 0:
-                    return  # namespaces are not allowed here; the test above reports that
+                equal(None, p.poll(), "the run has ended early")
                 made = descendants(p.pid)
                 p.send_signal(number)
                 p.wait(testlib.PATIENCE)

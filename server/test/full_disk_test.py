@@ -3,28 +3,25 @@
 # needs: simulation
 """The disk of a running member fills at a crash point, on a simulated clock.
 
-full_disk_test.py [WORD...]      SEED=n in the environment"""
+    python3 -B -m server.test.full_disk_test [NAME...]
+
+SEED=n in the environment"""
 
 import contextlib
 import functools
 import itertools
 import os
 import signal
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import testlib
-from testlib import equal, thorough
-
-sys.path.insert(0, testlib.ROOT)
-
 from server.simulation import simulation
-from server.test import crash_points, simulated
+from server.test import crash_points, simulated, testlib
 from server.test.faults import inject
 from server.test.faults.api import NoAnswer, NotSent, encode, revision
 from server.test.faults.cluster import until
 from server.test.faults.options import Options
+from server.test.testlib import equal, thorough
 
 OPTIONS = Options(snapshot_count=5, catchup_entries=1, segment_bytes=4000, max_wals=1)
 KEYS = {"key": encode("k"), "range_end": encode("l"), "keys_only": True}

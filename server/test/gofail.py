@@ -17,7 +17,7 @@ import tempfile
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from crash_points import CrashPoints
+from server.test.crash_points import CrashPoints
 
 PR_SET_PDEATHSIG = 1
 

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The pages /health, /livez, /readyz and /version, also during a downgrade."""
 
-import testlib
-from testlib import VERSION, VERSION_PAGE, Server, equal
+from server.test import testlib
+from server.test.testlib import VERSION, VERSION_PAGE, Server, equal
 
 CHECKS = ["data_corruption", "serializable_read", "linearizable_read", "non_learner"]
 

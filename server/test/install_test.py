@@ -3,7 +3,7 @@
 # needs: bin/etcdutl libraft.so
 """`make install` and `make uninstall`, into a place with a space in its name.
 
-install_test.py [WORD...]"""
+python3 -B -m server.test.install_test [NAME...]"""
 
 import os
 import re
@@ -11,8 +11,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-import testlib
-from testlib import equal
+from server.test import testlib
+from server.test.testlib import equal
 
 PROGRAMS = ["etcd", "etcdctl", "etcdutl"]
 PAGES = [f"share/man/man1/{p}.1" for p in PROGRAMS]

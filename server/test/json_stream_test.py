@@ -6,10 +6,9 @@ message when it arrives, so these tests wait for its answer before they send mor
 import json
 import socket
 
-import h2
-import testlib
-from testlib import PATIENCE, Server, b64, equal, until
-from web_socket import WebSocket
+from server.test import h2, testlib
+from server.test.testlib import PATIENCE, Server, b64, equal, until
+from server.test.web_socket import WebSocket
 
 WINDOW = 256 * 1024  # the initial window of an HTTP/2 stream
 MAX_FRAME_BYTES = 16384

@@ -6,13 +6,12 @@ served it is killed."""
 
 import os
 import subprocess
-import sys
 
-import testlib
-from lab_page_test import three_members
-from testlib import ROOT
+from server.test import testlib
+from server.test.lab_page_test import three_members
+from server.test.testlib import skip
 
-sys.path.insert(0, ROOT)
+# isort: split
 from lab.pages.browser.chromium import CHROMIUM, Absent, playwright
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -31,8 +30,7 @@ def test_another_leads_when_the_page_has_lost_its_member():
     try:
         module = playwright()
     except Absent as reason:
-        print(f"skip: the page in a browser: {reason}")
-        return
+        skip(str(reason))
 
     with three_members(with_page="abc") as members:
         testlib.until(lambda: any(m.leads() for m in members), "nobody leads")

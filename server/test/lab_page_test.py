@@ -10,8 +10,8 @@ import json
 import re
 import shutil
 
-import testlib
-from testlib import PATIENCE, Server, b64, equal, until
+from server.test import http1, testlib
+from server.test.testlib import Server, b64, equal, until
 
 
 class Member(Server):
@@ -63,8 +63,7 @@ class Events:
     def __init__(self, server, token=None, port=None):
         port = port or server.port
         headers = {"Authorization": token} if token else {}
-        self.connection = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
-        self.connection.request("GET", "/lab/events", headers=headers)
+        self.connection = http1.send(f"http://127.0.0.1:{port}/lab/events", headers=headers)
         self.answer = self.connection.getresponse()
         self.text = b""
 

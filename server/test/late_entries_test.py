@@ -3,25 +3,20 @@
 # needs: simulation
 """Entries that reach a member late, or only inside a snapshot.
 
-late_entries_test.py [WORD...]"""
+python3 -B -m server.test.late_entries_test [NAME...]"""
 
 import contextlib
 import json
-import sys
 import time
 
-import testlib
-from testlib import equal
-
-sys.path.insert(0, testlib.ROOT)
-
 from server.simulation import simulation
-from server.test import simulated
+from server.test import simulated, testlib
 from server.test.faults import inject
 from server.test.faults.api import PORT, NoAnswer
 from server.test.faults.options import Options
 from server.test.faults.trial import WRITE
 from server.test.simulated import http_request, log, roles
+from server.test.testlib import equal
 
 
 @simulated.test

@@ -3,18 +3,25 @@
 """Compares our server with etcd 3.5.16 (Debian 13's), which has the same gateway as 3.6. HTTP
 clients and etcdctl get the same answers, except for those named here and in http_table.py.
 
-    later_release_test.py        REAL=/path/of/etcd asks one of that release anew"""
+    python3 -B -m server.test.later_release_test [NAME...]
+
+REAL=/path/of/etcd asks one of that release anew"""
 
 import contextlib
 import functools
 import json
 import re
 
-import records
-import testlib
-from clients import http_table
-from clients_test import FIXED_IDS, Differences, as_earlier, compare_by_etcdctl, http_answer
-from testlib import OURS, REAL, Server, thorough
+from server.test import records, testlib
+from server.test.clients import http_table
+from server.test.clients_test import (
+    FIXED_IDS,
+    Differences,
+    as_earlier,
+    compare_by_etcdctl,
+    http_answer,
+)
+from server.test.testlib import OURS, REAL, Server, thorough
 
 RECORDS = testlib.records_of_debian_13(__file__)
 PARSER_ERROR = re.compile("proto:|json:|invalid character|unexpected|illegal base64")
@@ -64,10 +71,9 @@ def test_http():
 @thorough("runs a client of others")
 def test_etcdctl():
     if not RECORDS.asks:
-        print(
-            f"skip etcdctl {RECORDS.version}: it is not here (server/test/fetch_etcd.sh unpacks it)"
+        testlib.skip(
+            f"there is no etcdctl {RECORDS.version} here (server/test/fetch_etcd.sh unpacks one)"
         )
-        return
     # the answer about alarms has a header since 3.5
     compare_by_etcdctl((REAL, OURS), but=["alarm list -w json"])
 

@@ -3,16 +3,12 @@
 # needs: simulation
 """Three members: the requests that followers forward to the leader, and leadership transfers."""
 
-import sys
 import time
 
-import testlib
-from testlib import equal
-
-sys.path.insert(0, testlib.ROOT)
 from server.simulation import simulation
-from server.test import simulated
+from server.test import simulated, testlib
 from server.test.simulated_server import elected, error, members, ok, peer_url, takes, until
+from server.test.testlib import equal
 
 
 def transfer(s, target):

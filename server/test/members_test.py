@@ -7,8 +7,8 @@ import json
 import re
 import signal
 
-import testlib
-from testlib import Server, equal, until
+from server.test import testlib
+from server.test.testlib import Server, equal, until
 
 # Changes may follow each other at once; the check itself has a test of its own.
 LAX = "--strict-reconfig-check=false"

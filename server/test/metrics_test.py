@@ -3,13 +3,15 @@
 """Compares /metrics with that of etcd 3.5.16 (Debian 13's). Ours has each of its metrics, except
 those in ABSENT, with the same type, help text, labels and buckets.
 
-    metrics_test.py [WORD...]        REAL=/path/of/etcd asks one of that release anew"""
+    python3 -B -m server.test.metrics_test [NAME...]
+
+REAL=/path/of/etcd asks one of that release anew"""
 
 import re
 
-import testlib
-from clusters.members import Cluster
-from testlib import OURS, REAL, Server, b64, equal, thorough, until
+from server.test import testlib
+from server.test.clusters.members import Cluster
+from server.test.testlib import OURS, REAL, Server, b64, equal, thorough, until
 
 RECORDS = testlib.records_of_debian_13(__file__)
 

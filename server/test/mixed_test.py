@@ -4,19 +4,20 @@
 """Clusters of our members and real ones: peer TLS, and the v2 API. clusters_test.py has the checks
 that apply to all clusters.
 
-    mixed_test.py [WORD...]"""
+    python3 -B -m server.test.mixed_test [NAME...]"""
 
-import testlib
-from clusters.members import PROGRAMS, Cluster
-from grpc_test import Authority
-from testlib import until
+from server.test import testlib
+from server.test.clusters.members import PROGRAMS, Cluster
+from server.test.grpc_test import Authority
+from server.test.releases import NO_REAL
+from server.test.testlib import until
 
 
 def mixtures():
     """One real member of each kind that is here, beside two of ours."""
     found = [("ours", real, "ours") for real in sorted(set(PROGRAMS) - {"ours"})]
     if not found:
-        print("skip: no real etcd is installed")
+        testlib.skip(NO_REAL)
     return found
 
 

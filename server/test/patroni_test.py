@@ -4,7 +4,9 @@
 """Runs Patroni on our server. Two PostgreSQL nodes elect a leader through it, replicate, and
 recover when the leader's PostgreSQL, its whole node, or our server is killed.
 
-    patroni_test.py [WORD...]       ETCD=/usr/bin/etcd in the environment tests another server"""
+    python3 -B -m server.test.patroni_test [NAME...]
+
+ETCD=/usr/bin/etcd in the environment tests another server"""
 
 import contextlib
 import functools
@@ -18,9 +20,9 @@ import subprocess
 import sys
 import tempfile
 
-import testlib
-from ports import free_port
-from testlib import OURS, PATIENCE, Server, b64, equal
+from server.test import testlib
+from server.test.ports import free_port
+from server.test.testlib import OURS, PATIENCE, Server, b64, equal
 
 STORE = os.environ.get("ETCD", OURS)
 PATRONI = "/usr/bin/patroni"
@@ -226,8 +228,8 @@ class Cluster:
         shutil.rmtree(self.folder, ignore_errors=True)
 
 
-def is_absent():
-    """Whether Patroni or PostgreSQL is not installed. If so, prints that the test is skipped."""
+def need_patroni():
+    """Skips the test if Patroni or PostgreSQL is not installed."""
     absent = []
     if not os.path.exists(PATRONI):
         absent.append("patroni")
@@ -235,13 +237,11 @@ def is_absent():
         absent.append("postgresql")
     if absent:
         names = " and no ".join(absent)
-        print(f"skip Patroni: no {names} (./build.sh --deps test-all)")
-    return bool(absent)
+        testlib.skip(f"there is no {names} (./build.sh --deps test-all)")
 
 
 def test_patroni():
-    if is_absent():
-        return
+    need_patroni()
     with Server(STORE, TICKS) as etcd, Cluster(etcd) as cluster:
         one, two = cluster.nodes.values()
         cluster.begin(one)
@@ -284,8 +284,7 @@ def demand_login(etcd, name, password):
 
 def test_patroni_with_password():
     """The server forgets its tokens when it is killed: Patroni gets a new one."""
-    if is_absent():
-        return
+    need_patroni()
     # Without use_proxies, Patroni lists the members before it has a token, which is refused.
     with (
         Server(STORE, TICKS) as etcd,

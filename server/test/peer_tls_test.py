@@ -2,14 +2,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """A member checks the certificates of its peers: their address, their names, and revocation."""
 
-import http.client
 import os
 
-import testlib
-from clusters.members import PROGRAMS, Cluster
-from grpc_test import Authority, openssl
-from testlib import Server, equal, thorough, until
-from tls_test import context
+from server.test import http1, testlib
+from server.test.clusters.members import PROGRAMS, Cluster
+from server.test.grpc_test import Authority, openssl
+from server.test.testlib import Server, equal, thorough, until
+from server.test.tls_test import context
 
 
 class TlsMember(Server):
@@ -17,7 +16,7 @@ class TlsMember(Server):
 
     def __init__(self, authority, args=()):
         cert, key = authority.give("member", "member")
-        self.tls_flags = [
+        tls_flags = [
             f"--peer-cert-file={cert}",
             f"--peer-key-file={key}",
             f"--peer-trusted-ca-file={authority.ca}",
@@ -25,34 +24,19 @@ class TlsMember(Server):
             *args,
         ]
         self.authority = authority
-        super().__init__()
+        super().__init__(args=tls_flags)
 
-    def start(self, wait=True):
-        peer = f"https://127.0.0.1:{self.peer_port}"
-        self.args = [
-            f"--listen-peer-urls={peer}",
-            f"--initial-advertise-peer-urls={peer}",
-            f"--initial-cluster=default={peer}",
-            *self.tls_flags,
-        ]
-        super().start(wait)
+    @property
+    def peer_url(self):
+        return f"https://127.0.0.1:{self.peer_port}"
 
     def admits(self, cert, source="127.0.0.1"):
         """Whether the member answers a peer with this certificate and source address."""
-        conn = http.client.HTTPSConnection(
-            "127.0.0.1",
-            self.peer_port,
-            timeout=testlib.PATIENCE,
+        return http1.is_served(
+            self.peer_url + "/version",
             context=context(self.authority.ca, cert),
             source_address=(source, 0),
         )
-        try:
-            conn.request("GET", "/version")
-            return conn.getresponse().status == 200
-        except (OSError, http.client.HTTPException):
-            return False
-        finally:
-            conn.close()
 
 
 def test_the_certificate_is_for_the_address():

@@ -3,26 +3,23 @@
 # needs: simulation
 """Races between members. The simulation brings about the order of events that each test is about.
 
-races_test.py [WORD...]      SEED=n in the environment"""
+    python3 -B -m server.test.races_test [NAME...]
+
+SEED=n in the environment"""
 
 import contextlib
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import testlib
-from testlib import equal
-
-sys.path.insert(0, testlib.ROOT)
-
 from server.simulation import simulation
-from server.test import simulated
+from server.test import simulated, testlib
 from server.test.faults import inject
 from server.test.faults.api import PORT, NoAnswer, decode, encode
 from server.test.faults.inject import MS_NS
 from server.test.faults.options import Options
 from server.test.faults.trial import WRITE
 from server.test.simulated import http_request, log, put, roles
+from server.test.testlib import equal
 
 GET = {"key": encode("k")}
 LAX = ["--strict-reconfig-check=false"]

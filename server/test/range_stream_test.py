@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """KV.RangeStream: a range in pieces."""
 
-import testlib
-from apiserver_test import KV, Apiserver, RangeField, one, pairs_of, parts_of
-from h2 import field, message
-from testlib import Server, equal
+from server.test import testlib
+from server.test.apiserver_test import KV, Apiserver, RangeField, one, pairs_of, parts_of
+from server.test.h2 import field, message
+from server.test.testlib import Server, equal
 
 RANGE_STREAM = KV + "RangeStream"
 ALL = field(1, "\0") + field(2, "\0")

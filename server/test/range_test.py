@@ -6,10 +6,9 @@ import functools
 import itertools
 from base64 import b64decode
 
-import h2
-import testlib
-from differential import protobuf
-from testlib import Beside, Server, b64, equal
+from server.test import h2, testlib
+from server.test.differential import protobuf
+from server.test.testlib import Beside, Server, b64, equal
 
 TARGETS = ("KEY", "VERSION", "CREATE", "MOD", "VALUE")
 ORDERS = ("NONE", "ASCEND", "DESCEND")

@@ -5,16 +5,12 @@
 """Changes of membership that involve elections and timeouts. members_test.py has the others."""
 
 import os
-import sys
 import time
 
-import testlib
-from testlib import equal
-
-sys.path.insert(0, testlib.ROOT)
 from server.simulation import simulation
-from server.test import simulated
+from server.test import simulated, testlib
 from server.test.simulated_server import Server, error, members, ok, peer_url, takes
+from server.test.testlib import equal
 
 LAX = "--strict-reconfig-check=false"
 EXISTING = "--initial-cluster-state=existing"

@@ -11,7 +11,7 @@ import json
 import os
 from collections.abc import Callable
 
-from releases import version_of
+from server.test.releases import version_of
 
 VERSION = "3.4.23"
 # A real etcd, with its etcdctl in the same folder.

@@ -7,20 +7,16 @@ import contextlib
 import glob
 import pathlib
 import struct
-import sys
 import time
 
-import testlib
-from testlib import equal
-
-sys.path.insert(0, testlib.ROOT)
 from server.simulation import simulation
-from server.test import simulated
+from server.test import simulated, testlib
 from server.test.faults import wal
 from server.test.faults.api import NoAnswer, NotSent, decode, encode
 from server.test.faults.cluster import Member, until
 from server.test.faults.options import Options
 from server.test.faults.simulated_machine import SimulatedMachine
+from server.test.testlib import equal
 
 LEADER = 0
 FOLLOWER = 1

@@ -9,6 +9,7 @@ import subprocess
 CACHE = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "raftlab")
 DEBIAN_13 = CACHE + "/etcd/trixie/bin/etcd"
 UNSTABLE = CACHE + "/etcd/unstable/bin/etcd"
+NO_REAL = "there is no real etcd here (see server/test/README.md)"
 NO_3_5 = "there is no etcd 3.5 here (server/test/fetch_etcd.sh unpacks one)"
 
 

@@ -9,13 +9,11 @@ import json
 import os
 import shutil
 import subprocess
-import urllib.error
-import urllib.request
 
-import testlib
-from clusters.members import PROGRAMS, Cluster, Member
-from releases import NO_3_5
-from testlib import BIN, equal, free_port, thorough, until
+from server.test import http1, testlib
+from server.test.clusters.members import PROGRAMS, Cluster, Member
+from server.test.releases import NO_3_5
+from server.test.testlib import BIN, equal, free_port, skip, thorough, until
 
 # With an explicit token, a restored cluster may have the ID of the old one. Then only their Raft
 # logs tell them apart.
@@ -92,10 +90,7 @@ def expect_kept_out(m, others, reason="cluster ID mismatch"):
     for one in (m, *others):
         until(lambda one=one: reason in one.log() and advice in one.log(), "it is not logged")
 
-    try:
-        body = urllib.request.urlopen(m.metrics + "/health").read()
-    except urllib.error.HTTPError as e:
-        body = e.read()
+    body = http1.request(m.metrics + "/health").text
     equal("false", json.loads(body)["health"])
     assert "ready to serve" not in m.log()
 
@@ -304,8 +299,7 @@ def test_an_old_one_comes_back_before_the_two_write():
 @thorough("it needs etcd's own etcdutl")
 def test_restored_by_the_tool_of_etcd():
     if "3.5" not in PROGRAMS:
-        print("skip: " + NO_3_5)
-        return
+        skip(NO_3_5)
     theirs = os.path.join(os.path.dirname(PROGRAMS["3.5"]), "etcdutl")
     with default_token_cluster() as c:
         start(c)
@@ -330,8 +324,7 @@ def test_an_empty_real_one_comes_to_two_restored():
     """The real etcd joins, since it cannot report its initial state. It then always has fewer
     revisions than the leader, which raises an alarm."""
     if "3.5" not in PROGRAMS:
-        print("skip: " + NO_3_5)
-        return
+        skip(NO_3_5)
     with default_token_cluster() as c:
         start(c)
         a, b, real = c.members

@@ -5,10 +5,13 @@ import os
 import re
 import subprocess
 import sys
+from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from typing import NoReturn
 
-COUNTS = re.compile(rb"^(\d+) passed, (\d+) failed\n", re.M)
+COUNTS = re.compile(
+    rb"^(?P<passed>\d+) passed, (?P<failed>\d+) failed(?:, (?P<skipped>\d+) skipped)?\n", re.M
+)
 
 
 def relay_output(fd: int) -> bytes:
@@ -23,40 +26,42 @@ def relay_output(fd: int) -> bytes:
     return output
 
 
-def last_counts(output: bytes) -> tuple[int, int]:
-    found = COUNTS.findall(output)
+def last_counts(output: bytes) -> Counter[str]:
+    found = list(COUNTS.finditer(output))
     if not found:
-        return 0, 0
-    passed, failed = found[-1]
-    return int(passed), int(failed)
+        return Counter()
+    return Counter({word: int(count) for word, count in found[-1].groupdict(b"0").items()})
 
 
-def run_part(argument: str) -> tuple[int, int]:
+def run_part(argument: str) -> Counter[str]:
     """Runs this program again with one argument, or with NAME=VALUE in its environment.
 
-    Returns how many tests passed, and how many failed."""
-    again = [sys.executable, "-B", sys.argv[0]]
+    Returns how many tests passed, failed and were skipped."""
+    again = [sys.executable, "-B", *sys.orig_argv[1:]]
     command = ["env", argument, *again] if "=" in argument else [*again, argument]
     with subprocess.Popen(command, stdout=subprocess.PIPE) as part:
         assert part.stdout
         output = relay_output(part.stdout.fileno())
 
-    passed, failed = last_counts(output)
-    ended_badly = part.returncode != 0 or passed == 0
-    if ended_badly and not failed:
-        print(
-            f"FAIL {argument}: ended with status {part.returncode} after {passed} tests", flush=True
-        )
-        failed = 1
-    return passed, failed
+    counts = last_counts(output)
+    ran = counts.total()
+    ended_badly = part.returncode != 0 or ran == 0
+    if ended_badly and not counts["failed"]:
+        print(f"FAIL {argument}: ended with status {part.returncode} after {ran} tests", flush=True)
+        counts["failed"] = 1
+    return counts
 
 
 def main(arguments: list[str]) -> NoReturn:
     """Runs a part for each argument, and exits with the sum of their results."""
+    assert arguments, "this suite has no test"
     sys.stdout.flush()
-    with ThreadPoolExecutor(len(arguments) or 1) as pool:
-        counts = list(pool.map(run_part, arguments))
-    total_passed = sum(passed for passed, _ in counts)
-    total_failed = sum(failed for _, failed in counts)
-    print(f"{total_passed} passed, {total_failed} failed")
-    sys.exit(1 if total_failed else 0)
+    total: Counter[str] = Counter()
+    with ThreadPoolExecutor(len(arguments)) as pool:
+        for counts in pool.map(run_part, arguments):
+            total += counts
+    line = f"{total['passed']} passed, {total['failed']} failed"
+    if total["skipped"]:
+        line += f", {total['skipped']} skipped"
+    print(line)
+    sys.exit(1 if total["failed"] else 0)

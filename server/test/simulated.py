@@ -3,10 +3,8 @@
 and repeats, and waiting costs it nothing. Its suite has the line `# needs: simulation`, and calls
 simulation.preload() first."""
 
-import contextlib
 import functools
 import glob
-import http.client
 import os
 import pathlib
 import re
@@ -14,6 +12,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from server.simulation import simulation
+from server.test import http1
 from server.test.faults import clock, schedule
 from server.test.faults.api import encode
 from server.test.faults.cluster import Cluster, Member, until
@@ -140,8 +139,6 @@ def http_request(
     member: Member, port: int, path: str, body: str | None = None, **headers: str
 ) -> tuple[int, str]:
     """Returns: the status and the body of the response."""
-    connection = http.client.HTTPConnection(member.host.address, port, timeout=60)
-    with contextlib.closing(connection):
-        connection.request("POST" if body else "GET", path, body, headers)
-        response = connection.getresponse()
-        return response.status, response.read().decode()
+    url = f"http://{member.host.address}:{port}{path}"
+    response = http1.request(url, body or None, headers, timeout=60)
+    return response.status, response.text

@@ -4,21 +4,23 @@ and exact times."""
 
 import contextlib
 import functools
-import http.client
 import json
 import pathlib
 import signal
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from server.simulation import simulation
-from server.test import h2
+from server.test import h2, http1, waiting
+from server.test.command_line import etcd_flags
 from server.test.faults.api import PORT, Message, decode, encode
 from server.test.faults.cluster import PEER_PORT
 from server.test.simulated import ETCD
 
 Answer = tuple[int, Message]  # the HTTP status and the body
+
+until = functools.partial(waiting.until, seconds=30)
 
 
 @contextlib.contextmanager
@@ -30,14 +32,6 @@ def takes(least: float, most: float | None = None) -> Iterator[None]:
     yield
     took = time.monotonic() - began
     assert least <= took <= most, f"it took {took:.4f} s, and should take {least} to {most} s"
-
-
-def until(condition: Callable[[], object]) -> None:
-    """Polls every 10 ms."""
-    end = time.monotonic() + 30
-    while not condition():
-        assert time.monotonic() < end, "the condition is still false after 30 s"
-        time.sleep(0.01)
 
 
 def ok(answer: Answer) -> Message:
@@ -64,21 +58,14 @@ class Server(simulation.Host):
 
     def launch(self) -> None:
         """Starts the process, and gives it 70 ms to listen."""
-        client = f"http://{self.address}:{PORT}"
-        peer = peer_url(self.name)
-        cluster = ",".join(f"{name}={peer_url(name)}" for name in self.peers)
-        command = [
-            ETCD,
-            f"--name={self.name}",
-            f"--data-dir={self.disk}/data",
-            f"--listen-client-urls={client}",
-            f"--advertise-client-urls={client}",
-            f"--listen-peer-urls={peer}",
-            f"--initial-advertise-peer-urls={peer}",
-            f"--initial-cluster={cluster}",
-            *self.flags,
-        ]
-        self.start(command, {"wal_segment_size": "1000000"})
+        flags = etcd_flags(
+            name=self.name,
+            data_dir=f"{self.disk}/data",
+            client_url=f"http://{self.address}:{PORT}",
+            peer_url=peer_url(self.name),
+            cluster={name: peer_url(name) for name in self.peers},
+        )
+        self.start([ETCD, *flags, *self.flags], {"wal_segment_size": "1000000"})
         time.sleep(0.07)
 
     def restart(self) -> None:
@@ -106,11 +93,8 @@ class Server(simulation.Host):
         port: int = PORT,
     ) -> tuple[int, str]:
         """A POST, or without a body a GET."""
-        connection = http.client.HTTPConnection(self.address, port, timeout=60)
-        with contextlib.closing(connection):
-            connection.request("GET" if body is None else "POST", path, body, headers or {})
-            response = connection.getresponse()
-            return response.status, response.read().decode()
+        response = http1.request(f"http://{self.address}:{port}{path}", body, headers, timeout=60)
+        return response.status, response.text
 
     def post(
         self, path: str, headers: Mapping[str, str] | None = None, **message: object

@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """The server's notifications to systemd: READY, WATCHDOG and STOPPING.
 
-systemd_test.py [WORD...]"""
+python3 -B -m server.test.systemd_test [NAME...]"""
 
 import os
 import socket
 import tempfile
 
-import testlib
-from testlib import PATIENCE, Server, equal
+from server.test import testlib
+from server.test.testlib import PATIENCE, Server, equal
 
 
 class Systemd:

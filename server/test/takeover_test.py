@@ -2,15 +2,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Our server takes over the data directory of a real etcd, and continues where that stopped.
 
-    takeover_test.py [WORD...]
-    takeover_test.py --record        makes records/VERSION/takeover_test.tar.xz anew
+    python3 -B -m server.test.takeover_test [NAME...]
+    python3 -B -m server.test.takeover_test --record    rewrites its archive in records/
 
 `make test` uses a recorded directory of etcd 3.4.23, which was killed with many writes only in its
 WAL. That etcd's answers after a restart are recorded, too. If a real etcd is installed, further
 tests make such directories afresh."""
 
 import hashlib
-import http.client
 import json
 import os
 import random
@@ -19,8 +18,8 @@ import subprocess
 import sys
 import tarfile
 
-import testlib
-from snapshot_test import (
+from server.test import http1, testlib
+from server.test.snapshot_test import (
     SEED,
     Scratch,
     delete_op,
@@ -34,7 +33,7 @@ from snapshot_test import (
     revision,
     txn,
 )
-from testlib import OURS, PATIENCE, REAL, RECORDS, Server, b64, equal, until
+from server.test.testlib import OURS, PATIENCE, REAL, RECORDS, Server, b64, equal, until, with_real
 
 RECORDED = os.path.splitext(RECORDS.path)[0] + ".tar.xz"
 ROOT_LOGIN = ["--user", "root:secret"]
@@ -79,10 +78,9 @@ class Root:
         _, self.token = s.post("/v3/auth/authenticate", dict(name="root", password="secret"))
 
     def post(self, path, message):
-        conn = http.client.HTTPConnection("127.0.0.1", self.s.port, timeout=PATIENCE)
-        conn.request("POST", path, json.dumps(message), {"Authorization": self.token["token"]})
-        answer = conn.getresponse()
-        return answer.status, json.loads(answer.read())
+        headers = {"Authorization": self.token["token"]}
+        answer = http1.request(self.s.url + path, json.dumps(message), headers)
+        return answer.status, json.loads(answer.text)
 
     def put(self, key, value, **more):
         return self.post("/v3/kv/put", dict(key=b64(key), value=b64(value), **more))
@@ -290,11 +288,6 @@ def test_wal_elsewhere():
 
 
 # --- with a real etcd at hand ----------------------------------------------------------------
-
-
-def with_real(test):
-    """Marks a test for make test-all, where there is a real etcd."""
-    return test if RECORDS.asks else None
 
 
 def without_version(found):

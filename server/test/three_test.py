@@ -13,9 +13,9 @@ import subprocess
 import sys
 import tempfile
 
-import testlib
-from ports import free_port
-from testlib import BIN, PATIENCE, ROOT, SANITIZER, equal, until
+from server.test import testlib
+from server.test.ports import free_port
+from server.test.testlib import BIN, PATIENCE, ROOT, SANITIZER, equal, until
 
 STATUS_TABLE = re.compile(
     r"^member +role +term +committed +applied\n(a .*)\n(b .*)\n(c .*)\n", re.M

@@ -5,21 +5,17 @@
 jump of the wall clock disturbs none of them."""
 
 import json
-import sys
 import time
 
-import testlib
-from h2 import field, message
-from testlib import b64, equal
-
-sys.path.insert(0, testlib.ROOT)
 from server.simulation import simulation
-from server.test import simulated
+from server.test import simulated, testlib
 from server.test.differential import protobuf
 from server.test.faults import clock
 from server.test.faults.api import decode
 from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream
+from server.test.h2 import field, message
 from server.test.simulated_server import Server, error, ok, takes
+from server.test.testlib import b64, equal
 
 PUT = "/etcdserverpb.KV/Put"
 LEASE = "/etcdserverpb.Lease/Lease"

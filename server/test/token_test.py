@@ -2,14 +2,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """A client may send its token in several forms, over each transport."""
 
-import http.client
 import json
 
-import testlib
-from auth_test import COST, call, enable, login
-from h2 import Connection, field, message
-from testlib import PATIENCE, Server, b64, equal
-from web_socket import WebSocket
+from server.test import http1, testlib
+from server.test.auth_test import COST, call, enable, login
+from server.test.h2 import Connection, field, message
+from server.test.testlib import Server, b64, equal
+from server.test.web_socket import WebSocket
 
 EMPTY = "etcdserver: user name is empty"
 INVALID = "etcdserver: invalid auth token"
@@ -26,12 +25,8 @@ def forms(token):
 
 def ask(port, path, fields, body=""):
     """Sends a POST. Returns the status and the body."""
-    conn = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
-    conn.request("POST", path, body, fields)
-    answer = conn.getresponse()
-    result = answer.status, answer.read().decode().strip()
-    conn.close()
-    return result
+    answer = http1.request(f"http://127.0.0.1:{port}{path}", body, fields)
+    return answer.status, answer.text.strip()
 
 
 def test_tokens():
@@ -105,8 +100,7 @@ def by_the_page(s, token, _):
     """A member that fetches events for a client must pass on the client's token."""
 
     def watch(port, fields):
-        conn = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
-        conn.request("GET", "/lab/events", headers=fields)
+        conn = http1.send(f"http://127.0.0.1:{port}/lab/events", headers=fields)
         status = conn.getresponse().status
         conn.close()
         return status

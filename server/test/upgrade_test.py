@@ -11,10 +11,11 @@ import subprocess
 import tarfile
 from functools import partial
 
-import testlib
-from clusters.members import PROGRAMS, Cluster, Member
-from clusters.writing import Writers
-from testlib import BIN, equal, until
+from server.test import testlib
+from server.test.clusters.members import PROGRAMS, Cluster, Member
+from server.test.clusters.writing import Writers
+from server.test.releases import NO_REAL
+from server.test.testlib import BIN, equal, until
 
 # The data directory of this server's first release, killed after it had written.
 EARLY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "records", "early-release.tar.xz")
@@ -181,10 +182,10 @@ def tests():
         found[f"test_three_are_restored_from_one_of_{kind}"] = partial(restore, kind)
     if "3.4" in PROGRAMS:
         found["test_restored_members_of_3.4_are_upgraded"] = upgrade_restored
+    if len(PROGRAMS) == 1:
+        found["test_real_members_are_upgraded"] = partial(testlib.skip, NO_REAL)
     return found
 
 
 if __name__ == "__main__":
-    if len(PROGRAMS) == 1:
-        print("skip upgrades from a real etcd: there is none here (see server/test/README.md)")
     testlib.main(tests())

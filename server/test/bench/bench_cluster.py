@@ -3,7 +3,7 @@
 """Three members of ours beside three of a real etcd: the same load on both clusters, in turn, on
 the same machine.
 
-    server/test/bench/bench_cluster.py [OPTION...] [NAME...]
+    python3 -B -m server.test.bench.bench_cluster [OPTION...] [NAME...]
 
 Each cluster is started on fresh directories for each measurement, fsync on, with the flags that a
 lone member gets. The table is bench_server.py's: medians of --rounds, with the least and the
@@ -14,13 +14,15 @@ import asyncio
 import functools
 import itertools
 import json
+import math
 import shutil
 import signal
 import time
 from collections.abc import Callable
 
-import compare
-from compare import PUT, Metrics, Series, Server
+from server.test.bench import compare
+from server.test.bench.compare import PUT, Metrics, Series, Server
+from server.test.waiting import until
 
 BIG = 1_000_000
 STATUS = ("/v3/maintenance/status", "{}")
@@ -35,14 +37,6 @@ MIB = 1 << 20
 def revision(member: Server) -> int:
     """The revision of a member's own store."""
     return int(json.loads(member.wait(LOCAL_GET))["header"]["revision"])
-
-
-def until(done: Callable[[], bool]) -> float:
-    """Waits without a time limit. Returns: the seconds that it took."""
-    began = time.monotonic()
-    while not done():
-        time.sleep(STEP)
-    return time.monotonic() - began
 
 
 class Cluster:
@@ -184,7 +178,9 @@ class Bench(compare.Load):
         self.load(leader, "fill", requests=BIG // 100, clients=4)
         goal = revision(leader)
         away.start(cluster.members)
-        took = until(lambda: revision(away) >= goal)
+        began = time.monotonic()
+        until(lambda: revision(away) >= goal, seconds=math.inf, pause=STEP)
+        took = time.monotonic() - began
         return {
             "catching up ms": took * 1e3,
             "members' RssAnon MiB": cluster.sum(Server.rss_anon) / MIB,

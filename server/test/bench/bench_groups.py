@@ -2,13 +2,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """The cost of many Raft groups: three nodes of bin/raftstore with 1, 100 and 10,000 ranges.
 
-    server/test/bench/bench_groups.py [OPTION...] [RANGES...]
+    python3 -B -m server.test.bench.bench_groups [OPTION...] [RANGES...]
 
 Each node has a fresh directory, fsync on. The table has medians of --rounds, with the least and the
 greatest value behind them. Processor time and memory are the maximum of the three nodes."""
 
 import argparse
+import functools
 import json
+import math
 import pathlib
 import re
 import signal
@@ -16,9 +18,10 @@ import subprocess
 import sys
 import tempfile
 import time
-import urllib.request
 
-from compare import ROOT, Metrics, cpu_seconds, free_port, shown, summary
+from server.test import http1
+from server.test.bench.compare import ROOT, Metrics, cpu_seconds, free_port, shown, summary
+from server.test.waiting import until
 
 NODES = "abc"
 LINKS = 6  # one from each node to each other node
@@ -37,9 +40,18 @@ class Node:
             command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
         )
 
+    def reports(self, name: str, value: int) -> bool:
+        """Whether the node answers, and a metric has this value."""
+        try:
+            return self.count(name) == value
+        except OSError:
+            if self.process.poll() is not None:
+                raise SystemExit("a node of bin/raftstore has ended") from None
+            return False
+
     def count(self, name: str) -> int:
-        with urllib.request.urlopen(f"http://127.0.0.1:{self.port}/metrics", timeout=10) as page:
-            found = re.search(rf"^raftstore_{name} (\d+)$", page.read().decode(), re.M)
+        page = http1.request(f"http://127.0.0.1:{self.port}/metrics", timeout=10)
+        found = re.search(rf"^raftstore_{name} (\d+)$", page.text, re.M)
         if not found:
             raise ValueError(f"/metrics has no {name}")
         return int(found[1])
@@ -78,17 +90,10 @@ class Cluster:
             ]
             self.nodes.append(Node(command, port))
 
-    def until(self, count: str, value: int) -> None:
+    def wait_for(self, count: str, value: int) -> None:
         """Waits until a metric has this value at all nodes."""
         for node in self.nodes:
-            while True:
-                try:
-                    if node.count(count) == value:
-                        break
-                except OSError:
-                    if node.process.poll() is not None:
-                        raise SystemExit("a node of bin/raftstore has ended") from None
-                time.sleep(STEP)
+            until(functools.partial(node.reports, count, value), seconds=math.inf, pause=STEP)
 
     def total(self, count: str) -> int:
         return sum(node.count(count) for node in self.nodes)
@@ -104,7 +109,7 @@ class Cluster:
 
 
 def measure_at_rest(cluster: Cluster) -> Metrics:
-    cluster.until("awake", 0)
+    cluster.wait_for("awake", 0)
     cpu_before = {node: node.cpu() for node in cluster.nodes}
     batches_before = cluster.total("parcels_sent_total")
     messages_before = cluster.total("messages_sent_total")
@@ -135,15 +140,15 @@ def measure_puts(cluster: Cluster, requests: int, clients: int) -> Metrics:
 def measure(cluster: Cluster) -> Metrics:
     """All metrics, from the start of the cluster to the loss of a node."""
     began = time.monotonic()
-    cluster.until("ranges", cluster.ranges)
-    cluster.until("leaderless", 0)
+    cluster.wait_for("ranges", cluster.ranges)
+    cluster.wait_for("leaderless", 0)
     found = {"s until all have leaders": time.monotonic() - began}
 
     found |= measure_at_rest(cluster)
     found |= measure_puts(cluster, requests=500, clients=1)
     found |= measure_puts(cluster, requests=20000, clients=64)
 
-    cluster.until("awake", 0)
+    cluster.wait_for("awake", 0)
     cluster.nodes[-1].kill()
     began = time.monotonic()
     cluster.put(requests=cluster.keys, clients=256)

@@ -13,9 +13,9 @@ import statistics
 import subprocess
 import tempfile
 
-from compare import PUT, ROOT, Server
-from growth_client import Client
-from growth_rows import ROWS, Row
+from server.test.bench.compare import PUT, ROOT, Server
+from server.test.bench.growth_client import Client
+from server.test.bench.growth_rows import ROWS, Row
 
 FACTOR_MAX = 15
 FACTOR_CERTAIN = 50  # noise does not explain this factor

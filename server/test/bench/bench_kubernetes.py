@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The load of a large Kubernetes cluster, on bin/etcd and on a real etcd, on the same machine.
 
-    server/test/bench/bench_kubernetes.py [OPTION...] [NAME...]
+    python3 -B -m server.test.bench.bench_kubernetes [OPTION...] [NAME...]
 
 Each server is started on a fresh directory for each measurement, fsync on. The table is
 bench_server.py's. The clients run on the same processors, so all times include their work.
@@ -12,16 +12,13 @@ import re
 import selectors
 import shutil
 import struct
-import sys
 import threading
 import time
 from collections.abc import Callable
 
-import compare
-from compare import PUT, ROOT, Metrics, Server
-
-sys.path.insert(0, str(ROOT / "server/test"))
-from h2 import (
+from server.test.bench import compare
+from server.test.bench.compare import PUT, Metrics, Server
+from server.test.h2 import (
     ACK,
     DATA,
     END_STREAM,
@@ -33,6 +30,7 @@ from h2 import (
     frame,
     message,
 )
+from server.test.wire import varint
 
 RANGE = "/etcdserverpb.KV/Range"
 STREAM = "/etcdserverpb.KV/RangeStream"
@@ -113,19 +111,6 @@ class Client(Connection):
                     self.left = WINDOW
             if flags & END_STREAM and int.from_bytes(head[5:], "big") == stream:
                 return b"".join(got)
-
-
-def varint(data: bytes, at: int) -> tuple[int, int]:
-    """Returns: the number at an offset, and the offset after it."""
-    value = 0
-    shift = 0
-    while True:
-        byte = data[at]
-        at += 1
-        value |= (byte & 0x7F) << shift
-        if byte < 0x80:
-            return value, at
-        shift += 7
 
 
 def pairs(response: bytes) -> tuple[int, bytes]:

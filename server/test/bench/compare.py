@@ -16,9 +16,10 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from server.test.command_line import etcd_flags
+from server.test.ports import free_port
+
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "server/test"))
-from ports import free_port  # noqa: E402 (the path comes first)
 
 PUT = ("/v3/kv/put", '{"key":"Zm9v","value":"YmFy"}')
 COUNT = ("/v3/kv/range", '{"key":"AA==","range_end":"AA==","count_only":true}')
@@ -61,17 +62,16 @@ class Server:
 
     def start(self, members: Sequence["Server"] = (), flags: Sequence[str] = ()) -> "Server":
         """Starts it alone, or as one of members."""
-        client = f"http://{self.address}"
-        cluster = ",".join(f"{member.name}={member.peer_url}" for member in members or [self])
+        member_flags = etcd_flags(
+            name=self.name,
+            data_dir=f"{self.dir}/data",
+            client_url=f"http://{self.address}",
+            peer_url=self.peer_url,
+            cluster={member.name: member.peer_url for member in members or [self]},
+        )
         command = [
             self.program,
-            f"--name={self.name}",
-            f"--data-dir={self.dir}/data",
-            f"--listen-client-urls={client}",
-            f"--advertise-client-urls={client}",
-            f"--listen-peer-urls={self.peer_url}",
-            f"--initial-advertise-peer-urls={self.peer_url}",
-            f"--initial-cluster={cluster}",
+            *member_flags,
             "--logger=zap",
             "--log-level=error",
             f"--quota-backend-bytes={8 << 30}",

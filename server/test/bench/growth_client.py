@@ -4,16 +4,13 @@ that need an earlier answer use one connection of this process."""
 
 import struct
 import subprocess
-import sys
 import time
 from collections.abc import Iterable
 from typing import Any
 
-from compare import ROOT, Server
-
-sys.path.insert(0, str(ROOT / "server/test"))
-import h2
-from differential.protobuf import METHODS, decode, encode
+from server.test import h2
+from server.test.bench.compare import Server
+from server.test.differential.protobuf import METHODS, decode, encode
 
 Message = dict[str, Any]  # in a request, bytes are in base64
 PREFIX_BYTES = 5  # before each gRPC message

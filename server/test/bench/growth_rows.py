@@ -5,9 +5,22 @@ calls on a state of size n, or a fixed number of calls that each cover the whole
 import dataclasses
 from collections.abc import Sequence
 
-import growth_steps as steps
-from growth_client import Message
-from growth_steps import ALL, LOCK, VALUE, Step, b64, each, in_turn, key, name, number, once, times
+from server.test.bench import growth_steps as steps
+from server.test.bench.growth_client import Message
+from server.test.bench.growth_steps import (
+    ALL,
+    LOCK,
+    VALUE,
+    Step,
+    b64,
+    each,
+    in_turn,
+    key,
+    name,
+    number,
+    once,
+    times,
+)
 
 
 @dataclasses.dataclass(frozen=True)

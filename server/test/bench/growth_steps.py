@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from growth_client import Call, Client, Message
+from server.test.bench.growth_client import Call, Client, Message
 
 Step = Callable[[Client, int], None]
 BATCH = 100  # requests that a stream sends before it reads their answers

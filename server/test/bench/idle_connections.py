@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The memory that an idle connection takes in bin/etcd, and in a real etcd.
 
-    server/test/bench/idle_connections.py [--etcd FILE] [--real FILE] [--count N] [KIND...]
+    python3 -B -m server.test.bench.idle_connections [OPTION...] [KIND...]
 
 Each kind gets a new server, which first answers one such connection. The result is the memory that
 --count more connections add, divided by their number. At the end, each connection must still work.
@@ -13,14 +13,12 @@ import pathlib
 import resource
 import socket
 import ssl
-import sys
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "server/test"))
-import grpc_test  # noqa: E402 (the path comes first)
-from h2 import Connection, field, message  # noqa: E402
-from testlib import Server  # noqa: E402
+from server.test import grpc_test
+from server.test.bench.compare import ROOT
+from server.test.h2 import Connection, field, message
+from server.test.testlib import Server
 
 RANGE = "/etcdserverpb.KV/Range"
 WATCH = "/etcdserverpb.Watch/Watch"

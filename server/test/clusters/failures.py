@@ -3,15 +3,15 @@
 
 import concurrent.futures
 import contextlib
-import http.client
 import re
 from typing import Any, Iterator
 
-from clusters.leases import grant, renew, time_of
-from clusters.members import Cluster, Member, Refused, b64, revision_of, until_each
-from clusters.watching import Watch
-from clusters.writing import Writers
-from testlib import PATIENCE, equal, until
+from server.test import http1
+from server.test.clusters.leases import grant, renew, time_of
+from server.test.clusters.members import Cluster, Member, Refused, b64, revision_of, until_each
+from server.test.clusters.watching import Watch
+from server.test.clusters.writing import Writers
+from server.test.testlib import equal, until
 
 HAS_LEADER = {"Grpc-Metadata-hasleader": "true"}
 
@@ -202,10 +202,7 @@ def check_rubbish_is_counted(cluster: Cluster) -> None:
         sender_id = int(cluster.members[n - 1].id)
         sender["X-Server-From"] = f"{sender_id:x}"
         before = counted(member, "peer_received_failures_total")
-        conn = http.client.HTTPConnection(member.listens.split("/")[2], timeout=PATIENCE)
-        with contextlib.closing(conn):
-            conn.request("POST", "/raft", b"\xff", sender)
-            equal(400, conn.getresponse().status)
+        equal(400, http1.request(member.listens + "/raft", b"\xff", sender).status)
         equal(before + 1, counted(member, "peer_received_failures_total"))
 
 

@@ -4,7 +4,7 @@
 import concurrent.futures
 from typing import Any
 
-from clusters.members import (
+from server.test.clusters.members import (
     COMPACTED,
     Cluster,
     Member,
@@ -15,8 +15,8 @@ from clusters.members import (
     text,
     until_each,
 )
-from clusters.watching import Watch
-from testlib import equal, until
+from server.test.clusters.watching import Watch
+from server.test.testlib import equal, until
 
 MAX_TXN_OPS = 128
 MAX_REQUEST_BYTES = 1536 * 1024

@@ -8,9 +8,9 @@ import tempfile
 import threading
 from typing import Any
 
-from clusters.members import BIN, Cluster, Member, until_each
-from clusters.watching import Watch
-from testlib import b64, equal, until
+from server.test.clusters.members import BIN, Cluster, Member, until_each
+from server.test.clusters.watching import Watch
+from server.test.testlib import b64, equal, until
 
 
 def check_all_name_one_leader(cluster: Cluster) -> None:

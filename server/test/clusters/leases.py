@@ -5,9 +5,9 @@ import json
 import time
 from typing import Any
 
-from clusters.members import Cluster, Member, until_each
-from clusters.watching import Watch
-from testlib import b64, equal, until
+from server.test.clusters.members import Cluster, Member, until_each
+from server.test.clusters.watching import Watch
+from server.test.testlib import b64, equal, until
 
 
 def grant(member: Member, seconds: int = 1000, **more: Any) -> str:

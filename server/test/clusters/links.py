@@ -12,7 +12,7 @@ import threading
 import time
 from typing import Any, Callable, Union
 
-from testlib import free_port
+from server.test.testlib import free_port
 
 Way = Union[str, Any]  # an end of a connection: a member, or the id in its request
 READ_BYTES = 1 << 16

@@ -15,10 +15,10 @@ import tempfile
 import time
 from typing import Any, Callable, Sequence
 
-import releases
-import testlib
-from clusters.links import Links
-from testlib import BIN, OURS, PATIENCE, b64, free_port, until
+from server.test import http1, releases, testlib
+from server.test.clusters.links import Links
+from server.test.command_line import etcd_flags
+from server.test.testlib import BIN, OURS, PATIENCE, b64, free_port, until
 
 Headers = dict[str, str]
 
@@ -95,13 +95,17 @@ class Member:
         """`state` and `others` matter only if the member has no data directory yet."""
         self.kind = kind or self.kind
         everybody = {member.name: member.peer for member in [*others, self]}
-        initial_cluster = ",".join(f"{name}={url}" for name, url in sorted(everybody.items()))
 
-        command = [PROGRAMS[self.kind], "--name", self.name, "--data-dir", self.dir]
-        command += ["--logger", "zap"]
-        command += ["--listen-peer-urls", self.listens, "--initial-advertise-peer-urls", self.peer]
-        command += ["--listen-client-urls", self.client, "--advertise-client-urls", self.client]
-        command += ["--initial-cluster", initial_cluster, "--initial-cluster-state", state]
+        command = [PROGRAMS[self.kind], "--logger", "zap"]
+        command += etcd_flags(
+            name=self.name,
+            data_dir=self.dir,
+            client_url=self.client,
+            peer_url=self.peer,
+            listen_peer_url=self.listens,
+            cluster=dict(sorted(everybody.items())),
+        )
+        command += ["--initial-cluster-state", state]
         command += ["--initial-cluster-token", self.cluster.token]
         command += self.cluster.flags
         command += SHORT_LOGS[self.kind]
@@ -156,15 +160,11 @@ class Member:
         headers: Headers | None = None,
     ) -> tuple[int, str]:
         """Sends one request, by default with the cluster's token. Returns: status and body."""
-        method = "GET" if body is None else "POST"
         if headers is None:
             headers = self.cluster.who
 
-        connection = http.client.HTTPConnection(self.address, timeout=timeout)
-        with contextlib.closing(connection):
-            connection.request(method, path, body, headers)
-            answer = connection.getresponse()
-            return answer.status, answer.read().decode()
+        answer = http1.request(f"http://{self.address}{path}", body, headers, timeout=timeout)
+        return answer.status, answer.text
 
     def ask(
         self, path: str, timeout: float = PATIENCE, headers: Headers | None = None, **body: Any

@@ -3,9 +3,9 @@
 
 from typing import Any
 
-from clusters.members import Cluster, Member, b64, has_url, lacks_id, until_each
-from clusters.writing import Writers
-from testlib import PATIENCE, equal, free_port, until
+from server.test.clusters.members import Cluster, Member, b64, has_url, lacks_id, until_each
+from server.test.clusters.writing import Writers
+from server.test.testlib import PATIENCE, equal, free_port, until
 
 
 def replace(cluster: Cluster, old: Member) -> Member:

@@ -5,13 +5,13 @@ import contextlib
 import time
 from typing import Iterator
 
-from clusters.failures import error
-from clusters.leases import grant, renew
-from clusters.links import Links
-from clusters.members import Cluster, b64, until_each
-from clusters.watching import Watch
-from clusters.writing import Writers
-from testlib import equal, until
+from server.test.clusters.failures import error
+from server.test.clusters.leases import grant, renew
+from server.test.clusters.links import Links
+from server.test.clusters.members import Cluster, b64, until_each
+from server.test.clusters.watching import Watch
+from server.test.clusters.writing import Writers
+from server.test.testlib import equal, until
 
 
 @contextlib.contextmanager

@@ -5,13 +5,13 @@ import contextlib
 import time
 from typing import Any
 
-from clusters.failures import killed
-from clusters.leases import grant, renew, time_of
-from clusters.members import COMPACTED, Cluster, Member, b64, revision_of, span
-from clusters.membership import answers, promote
-from clusters.users import is_refused, may, token, users
-from clusters.watching import Watch
-from testlib import PATIENCE, equal, until
+from server.test.clusters.failures import killed
+from server.test.clusters.leases import grant, renew, time_of
+from server.test.clusters.members import COMPACTED, Cluster, Member, b64, revision_of, span
+from server.test.clusters.membership import answers, promote
+from server.test.clusters.users import is_refused, may, token, users
+from server.test.clusters.watching import Watch
+from server.test.testlib import PATIENCE, equal, until
 
 
 def furthest(cluster: Cluster) -> Member:

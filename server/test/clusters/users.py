@@ -4,8 +4,8 @@
 import contextlib
 from typing import Any, Iterator
 
-from clusters.members import Cluster, Headers, Member, Refused, span, until_each
-from testlib import b64, equal, until
+from server.test.clusters.members import Cluster, Headers, Member, Refused, span, until_each
+from server.test.testlib import b64, equal, until
 
 
 def token(member: Member, name: str, password: str) -> Headers:

@@ -8,8 +8,9 @@ import socket
 import threading
 from typing import Any
 
-from clusters.members import Headers, Member, span, text
-from testlib import PATIENCE, until
+from server.test import http1
+from server.test.clusters.members import Headers, Member, span, text
+from server.test.testlib import until
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,8 +49,7 @@ class Watch(threading.Thread):
 
         member.status()  # it may just be starting
         request = json.dumps({"create_request": {**span(key), **more}})
-        self.conn = http.client.HTTPConnection(member.address, timeout=PATIENCE)
-        self.conn.request("POST", "/v3/watch", request, headers or {})
+        self.conn = http1.send(f"http://{member.address}/v3/watch", request, headers)
         self.sock = self.conn.sock
         self.start()
         until(lambda: self.answers or self.end, f"{member!r} answers no watch")

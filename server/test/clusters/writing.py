@@ -6,8 +6,8 @@ import itertools
 import threading
 from typing import Any
 
-from clusters.members import Cluster, Refused, b64
-from testlib import until
+from server.test.clusters.members import Cluster, Refused, b64
+from server.test.testlib import until
 
 # Tests inject a fault right after go_on(), so clients then write this many keys each at full speed.
 # Later they pause between writes, because a test may wait for seconds and the processors have other

@@ -226,7 +226,8 @@ def run_all(tests: list[str], jobs: int) -> dict[str, list[str]]:
                 continue
 
             results[outcome.word].append(test)
-            print(f"{outcome.word} {test}", flush=True)
+            if outcome.word in ("PASS", "FAIL"):
+                print(f"{outcome.word} {test}", flush=True)
             if outcome.word == "FAIL":
                 explain(test, outcome)
     return results
@@ -249,16 +250,18 @@ def main() -> int:
         sys.exit(f"there is no {BIN}/etcd: run make first")
     reason = skip_reason()
     if reason:
-        print(f"skip etcd's own tests: {reason}\n0 passed, 0 failed")
+        print(f"skip etcd's own tests: {reason}\n0 passed, 0 failed, 1 skipped")
         return 0
 
     gather_programs()
     results = run_all(choose(options.tests), options.j)
 
-    for word, tests_that in ("SKIP", "skip themselves"), ("SHARED", "fail with etcd, too"):
-        if results[word]:
-            print(f"skipped, because they {tests_that}: {' '.join(results[word])}")
-    print(f"{len(results['PASS'])} passed, {len(results['FAIL'])} failed")
+    skipped = 0
+    for word, reason in ("SKIP", "the test skips itself"), ("SHARED", "it fails with etcd, too"):
+        for test in results[word]:
+            print(f"skip {test}: {reason}")
+            skipped += 1
+    print(f"{len(results['PASS'])} passed, {len(results['FAIL'])} failed, {skipped} skipped")
     return 1 if results["FAIL"] else 0
 
 

@@ -2,21 +2,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """The two transports of the clients give equal answers and equal errors.
 
-api_test.py [WORD...]"""
+python3 -B -m server.test.faults.api_test [NAME...]"""
 
 import contextlib
-import os
 import socket
-import sys
 
-sys.path[:0] = [os.path.abspath(__file__).rsplit(os.sep, up)[0] for up in (2, 4)]
-
-import testlib  # noqa: E402 (the path comes first)
-from testlib import PATIENCE, Server, equal, free_port, thorough  # noqa: E402
-
-from server.test import h2  # noqa: E402
-from server.test.faults.api import Connection, NoAnswer, NotSent, WatchStream, encode  # noqa: E402
-from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream  # noqa: E402
+from server.test import h2, testlib
+from server.test.faults.api import Connection, NoAnswer, NotSent, WatchStream, encode
+from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream
+from server.test.testlib import PATIENCE, Server, equal, free_port
 
 HOST = "127.0.0.1"
 KEY = {"key": encode("k")}
@@ -142,11 +136,9 @@ def test_equal_answers():
     compare(testlib.OURS)
 
 
-if testlib.REAL in testlib.SIDES:
-
-    @thorough("it asks the real etcd")
-    def test_equal_answers_of_the_real_etcd():
-        compare(testlib.REAL)
+@testlib.with_recorded_release
+def test_equal_answers_of_the_real_etcd():
+    compare(testlib.REAL)
 
 
 def test_only_a_refused_connection_is_not_sent():

@@ -9,8 +9,11 @@ import signal
 import subprocess
 import threading
 import time
-from typing import Callable, Iterator, Mapping, Sequence, TypeVar
+from collections.abc import Callable
+from typing import Iterator, Mapping, Sequence, TypeVar
 
+from server.test import waiting
+from server.test.command_line import etcd_flags
 from server.test.crash_points import CrashPoints
 from server.test.faults.api import PORT, Connection, Message, NoAnswer, NotSent, Transport, encode
 from server.test.faults.clock import now
@@ -27,10 +30,6 @@ PEER_PORT = 2380
 # These files report that a start has failed.
 STARTUP_CALLER = re.compile(r'"caller":"[^"]*(main|received_db)\.c:')
 ETCD_CALLER = re.compile(r'"caller":"[^"]*\.go:')
-
-
-class Stuck(Exception):
-    """An expected event did not happen within STUCK_SECONDS."""
 
 
 class Member:
@@ -179,14 +178,14 @@ class Cluster:
         state = "existing" if member.joins else "new"
         options = member.options
 
-        flags = ["--name", member.name]
-        flags += ["--data-dir", f"{member.host.disk}/data"]
-        flags += ["--listen-client-urls", client_url]
-        flags += ["--advertise-client-urls", client_url]
-        flags += ["--listen-peer-urls", member.peer_url]
-        flags += ["--initial-advertise-peer-urls", member.peer_url]
+        flags = etcd_flags(
+            name=member.name,
+            data_dir=f"{member.host.disk}/data",
+            client_url=client_url,
+            peer_url=member.peer_url,
+            cluster=self.peer_urls(),
+        )
         flags += ["--initial-cluster-token", "faults"]
-        flags += ["--initial-cluster", self.everybody()]
         flags += ["--initial-cluster-state", state]
         flags += [
             "--logger=zap",
@@ -354,9 +353,8 @@ class Cluster:
             except (NotSent, NoAnswer):
                 pass
 
-    def everybody(self) -> str:
-        """The value of --initial-cluster."""
-        return ",".join(f"{member.name}={member.peer_url}" for member in self.members.values())
+    def peer_urls(self) -> dict[str, str]:
+        return {member.name: member.peer_url for member in self.members.values()}
 
 
 def describe_listed(entry: Message) -> str:
@@ -378,12 +376,5 @@ def help_of(program: str) -> str:
 
 
 def until(condition: Callable[[], Found | None], what: Callable[[], str]) -> Found:
-    """Polls until the condition returns a true value, and returns that value.
-
-    Raises Stuck, with the text of what()."""
-    end = time.monotonic() + STUCK_SECONDS
-    while not (found := condition()):
-        if time.monotonic() > end:
-            raise Stuck(f"{what()}, after {STUCK_SECONDS} s")
-        time.sleep(0.05)
-    return found
+    """waiting.until() with the limits of the fault tests."""
+    return waiting.until(condition, what, seconds=STUCK_SECONDS, pause=0.05)

@@ -176,7 +176,7 @@ def main() -> int:
 
     reason = skip_reason()
     if reason:
-        print(f"skip faults on a real network: {reason}\n0 passed, 0 failed")
+        print(f"skip faults on a real network: {reason}\n0 passed, 0 failed, 1 skipped")
         return 0
 
     played = None

@@ -233,7 +233,7 @@ def read(text: str, kinds: Mapping[str, Kind] | None = None) -> list[Fault]:
 def parse(words: list[str], kinds: Mapping[str, Kind]) -> Fault:
     """Raises ValueError or IndexError."""
     if len(words) < 3:
-        raise ValueError("wanted are a second, for how many seconds, and what")
+        raise ValueError("write the start in seconds, the duration, and the fault: 1 2 kill a")
     at = float(words[0])
     lasts = float(words[1])
     kind = words[2]
@@ -255,11 +255,11 @@ def check_word(word: str, form: str, points: Sequence[str]) -> None:
     """form: one of Kind.words. Raises ValueError."""
     if form in ("m", "n"):
         if word not in ("leader", *NAMES):
-            raise ValueError(f"{word} is no member; there are leader, {', '.join(NAMES)}")
+            raise ValueError(f"{word} is not a member; use one of leader, {', '.join(NAMES)}")
     elif form == "p":
         if word not in points:
             raise ValueError(f"{word} is not a crash point; there are {', '.join(points)}")
     else:
         _, highest = form.split("-")
         if not word.isdecimal() or int(word) > int(highest):
-            raise ValueError(f"{word} is no number up to {highest}")
+            raise ValueError(f"{word} is not a whole number from 0 to {highest}")

@@ -4,7 +4,7 @@
 """`make sim-server`: a few seeds pass and repeat, and a failure says all that is needed to
 understand it.
 
-    sim_server_test.py [WORD...]"""
+    python3 -B -m server.test.faults.sim_server_test [NAME...]"""
 
 import contextlib
 import os
@@ -14,14 +14,11 @@ import subprocess
 import sys
 import tempfile
 
-sys.path[:0] = [os.path.abspath(__file__).rsplit(os.sep, up)[0] for up in (2, 4)]
-
-import testlib  # noqa: E402 (the path comes first)
-from testlib import ROOT, equal, thorough, unsanitized  # noqa: E402
-
-from server.test.faults import promises, schedule, simulate  # noqa: E402
-from server.test.faults.shrink import shrink  # noqa: E402
-from server.test.simulated import ETCD, POINTS_BIN, SEED  # noqa: E402
+from server.test import testlib
+from server.test.faults import promises, schedule, simulate
+from server.test.faults.shrink import shrink
+from server.test.simulated import ETCD, POINTS_BIN, SEED
+from server.test.testlib import ROOT, equal, thorough, unsanitized
 
 
 def sim_server(folder, *arguments, typed=""):

@@ -13,7 +13,7 @@ from server.test.faults import inject, schedule, wal
 from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
 from server.test.faults.client import pair_of
 from server.test.faults.clock import SECOND_US, now, sleep_until
-from server.test.faults.cluster import Cluster, Member, Stuck, until
+from server.test.faults.cluster import Cluster, Member, until
 from server.test.faults.history import History, State, Watch
 from server.test.faults.inject import Played, Player
 from server.test.faults.judge import judge
@@ -23,6 +23,7 @@ from server.test.faults.options import Options, draw
 from server.test.faults.promises import ALIVE, READABLE, RUNS, Violation
 from server.test.faults.schedule import Fault
 from server.test.faults.watching import Watcher
+from server.test.waiting import Stuck
 
 EVERYTHING = {"key": encode("\0"), "range_end": encode("\0")}
 LEASED = {"key": encode("lease/"), "range_end": encode("lock0")}  # and the keys of the lock

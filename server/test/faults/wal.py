@@ -9,6 +9,8 @@ import struct
 import zlib
 from typing import Iterator
 
+from server.test.wire import varint
+
 # The top byte of a frame's header describes the padding. The other bytes are the length.
 HEADER = struct.Struct("<Q")
 LENGTH_BITS = 56
@@ -138,16 +140,3 @@ def decode(data: bytes) -> Message:
         else:
             raise ValueError(f"a log has no fields of wire type {wire_type}")
     return message
-
-
-def varint(data: bytes, at: int) -> tuple[int, int]:
-    """Returns: the number at an offset, and the offset after it."""
-    value = 0
-    shift = 0
-    while True:
-        byte = data[at]
-        at += 1
-        value |= (byte & 0x7F) << shift
-        if byte < 0x80:
-            return value, at
-        shift += 7

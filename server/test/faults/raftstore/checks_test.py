@@ -4,19 +4,14 @@
 """The judge of bin/raftstore accepts right answers, and notices each kind of wrong one."""
 
 import dataclasses
-import os
-import sys
 
-sys.path[:1] = [os.path.abspath(__file__).rsplit(os.sep, up)[0] for up in (3, 5)]
-
-from testlib import equal, main  # noqa: E402 (the path comes first)
-
-from server.test.faults.check_requests import check_order  # noqa: E402
-from server.test.faults.history import Pair  # noqa: E402
-from server.test.faults.promises import ONCE, ORDER, SAME  # noqa: E402
-from server.test.faults.raftstore import checks  # noqa: E402
-from server.test.faults.raftstore.clients import Request, Sighting, mismatches  # noqa: E402
-from server.test.faults.raftstore.nodes import Range  # noqa: E402
+from server.test.faults.check_requests import check_order
+from server.test.faults.history import Pair
+from server.test.faults.promises import ONCE, ORDER, SAME
+from server.test.faults.raftstore import checks
+from server.test.faults.raftstore.clients import Request, Sighting, mismatches
+from server.test.faults.raftstore.nodes import Range
+from server.test.testlib import equal, main
 
 ONE = ("01", Pair(7, 1, 1, 1))
 TWO = ("02", Pair(8, 2, 2, 1))
