@@ -99,7 +99,11 @@ def measure(program: str, kind: str, authority: grpc_test.Authority, count: int)
         context.set_alpn_protocols(["h2"])
 
     connect = KINDS[name]
-    server = TlsServer(program, authority.give("server", "server")) if tls else Server(program)
+    server: Server
+    if tls:
+        server = TlsServer(program, authority.give("server", "server"))
+    else:
+        server = Server(program)
     with server:
         first = connect(server.port, context)
         time.sleep(1)

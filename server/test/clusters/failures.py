@@ -141,8 +141,8 @@ def check_lone_member_reports_no_leader(cluster: Cluster) -> None:
         indifferent = Watch(lone, "alone")
         with killed(cluster, *cluster.others(lone)):
             expect_no_leader(lone)
-            until(lambda watch=watch: watch.end, "the watch goes on")
-            assert "no leader" in watch.end, watch.end
+            end = watch.wait_for_end()
+            assert "no leader" in end, end
             assert not indifferent.end, indifferent.end
             expect_timeouts(lone)
 

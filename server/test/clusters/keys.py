@@ -59,13 +59,14 @@ def check_delete_through_each(cluster: Cluster) -> None:
 def check_ranges_are_the_same_at_all(cluster: Cluster) -> None:
     for n, word in enumerate(("one", "two", "three", "four", "five")):
         cluster.members[n % 3].put("range/" + word, str(n))
-    for more in (
+    options: tuple[dict[str, Any], ...] = (
         {},
         {"limit": "2"},
         {"sort_order": "DESCEND", "sort_target": "VALUE"},
         {"keys_only": True},
         {"sort_order": "ASCEND", "sort_target": "MOD", "limit": "3"},
-    ):
+    )
+    for more in options:
         answers = [member.range("range/", **more) for member in cluster.members]
         assert answers[0] and answers[0] == answers[1] == answers[2], answers
 
@@ -306,7 +307,7 @@ def check_compaction_is_known_to_all(cluster: Cluster) -> None:
             error = reader.refuses("kv/range", key=b64("compacted"), revision=str(old))
             equal(COMPACTED, error)
             with Watch(reader, "compacted", start_revision=str(old)) as watch:
-                until(lambda watch=watch: watch.answers[-1].get("canceled"), "the watch goes on")
+                watch.wait_for_cancel()
                 equal(now, watch.answers[-1]["compact_revision"])
             equal(COMPACTED, reader.refuses("kv/compaction", revision=str(old)))
 

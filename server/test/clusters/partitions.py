@@ -17,6 +17,7 @@ from server.test.testlib import equal, until
 @contextlib.contextmanager
 def faults(cluster: Cluster) -> Iterator[Links]:
     """Yields the links. Afterwards it mends them, and waits until all members accept writes."""
+    assert cluster.links
     cluster.ids()
     try:
         yield cluster.links

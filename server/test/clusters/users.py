@@ -2,6 +2,7 @@
 """Users and roles. A change at one member applies to all members."""
 
 import contextlib
+import functools
 from typing import Any, Iterator
 
 from server.test.clusters.members import Cluster, Headers, Member, Refused, span, until_each
@@ -17,7 +18,7 @@ def token(member: Member, name: str, password: str) -> Headers:
     # it, and so may refuse the token for a moment.
     for other in member.cluster.members:
         if other.kind == "3.5" and other.runs() and not other.paused:
-            until(lambda other=other: is_known(other, who), f"{other!r} does not know a token")
+            until(functools.partial(is_known, other, who), f"{other!r} does not know a token")
     return who
 
 

@@ -87,6 +87,13 @@ class Watch(threading.Thread):
                 values.append(event.value)
         return values
 
+    def wait_for_end(self) -> str:
+        """Returns: why the stream has ended."""
+        return until(lambda: self.end, "the watch goes on")
+
+    def wait_for_cancel(self) -> None:
+        until(lambda: self.answers[-1].get("canceled"), "the watch goes on")
+
     def wait_for_event(self) -> None:
         until(lambda: self.events, "no event")
 
