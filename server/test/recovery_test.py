@@ -108,7 +108,7 @@ def erase_last_record(member):
     data = path.read_bytes()
     end = 0
     for _ in list(wal.records(data))[:-1]:
-        length = struct.unpack_from("<Q", data, end)[0] & wal.LENGTH
+        length = struct.unpack_from("<Q", data, end)[0] % (1 << wal.LENGTH_BITS)
         padding = -length % 8
         end += 8 + length + padding
     path.write_bytes(data[:end].ljust(len(data), b"\0"))
