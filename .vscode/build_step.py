@@ -11,15 +11,16 @@ import shutil
 import sys
 from pathlib import Path
 
-sys.path[0] = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+if not __package__:  # the editor starts this file, and .vscode cannot be a package
+    sys.path[0] = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 
-from lab.base import words  # noqa: E402
-from lab.grader import courses, options  # noqa: E402
-from lab.grader.blanks import SourceError  # noqa: E402
-from lab.grader.build import BuildError  # noqa: E402
-from lab.grader.reference import RAFT_C, NoReference  # noqa: E402
-from lab.grader.steps import TOP  # noqa: E402
-from lab.student import debugger  # noqa: E402
+from lab.base import words
+from lab.grader import courses, options
+from lab.grader.blanks import SourceError
+from lab.grader.build import BuildError
+from lab.grader.reference import RAFT_C, NoReference
+from lab.grader.steps import TOP
+from lab.student import debugger
 
 OUT = Path(TOP, "build", "editor")
 # lab-gdb.py stops silently, and an editor needs to know the reason for a stop. So its commands are

@@ -164,7 +164,7 @@ def check_example(tree, tally):
 
 def check_mutations(tree, tally):
     """All mutations can still be made."""
-    status, seen = tree.run("python3 -B lab/quality/answers_test.py")
+    status, seen = tree.run("python3 -B -m lab.quality.answers_test")
     tally.check(status == 0, "with the new step, each mutation of lab/quality/ changes given code", *seen)
 
 

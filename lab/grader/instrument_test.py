@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of instrument.py that need no compiler. The last line is "N passed, M failed"."""
+"""Tests of instrument.py that need no compiler."""
 
-import sys
 import unittest
 
-from lab.base import testing
+from lab.base import suite, testing
 from lab.grader import instrument
 from lab.grader.blanks import Source
 
@@ -18,4 +17,4 @@ class Brackets(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -4,11 +4,10 @@
 
 import os
 import shutil
-import sys
 import unittest
 from unittest import mock
 
-from lab.base import testing
+from lab.base import suite
 from lab.grader import line_trace
 from lab.grader.explain import step_lines
 from lab.grader.prepared import Lab
@@ -136,4 +135,4 @@ class Lines(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -1,16 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of the commands that a student sees after the last step.
-The last line is "N passed, M failed"."""
+"""Tests of the commands that a student sees after the last step."""
 
 import os
 import shlex
 import subprocess
-import sys
 import tempfile
 import unittest
 from unittest import mock
 
-from lab.base import layout, testing
+from lab.base import layout, suite, testing
 from lab.grader import courses, next_commands
 from lab.grader.steps import TOP, read_steps
 
@@ -77,4 +75,4 @@ class Commands(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

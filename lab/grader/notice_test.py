@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of what is noticed by reading a blank. The last line is "N passed, M failed"."""
+"""Tests of what is noticed by reading a blank."""
 
-import sys
 import unittest
 
-from lab.base import testing
+from lab.base import suite
 from lab.base.testing import TABLE, TEXT
 from lab.grader import blanks, notice
 
@@ -73,4 +72,4 @@ class Returns(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -1,12 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A teacher's own course may import the modules of lab/base/ from lab.grader.
-The last line is "N passed, M failed"."""
+"""A teacher's own course may import the modules of lab/base/ from lab.grader."""
 
-import sys
 import unittest
 from importlib import import_module
 
-from lab.base import testing
+from lab.base import suite, testing
 
 
 class OldNames(unittest.TestCase):
@@ -29,4 +27,4 @@ class OldNames(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

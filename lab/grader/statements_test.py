@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests which statements of a blank can be left out. The last line is "N passed, M failed"."""
+"""Tests which statements of a blank can be left out."""
 
-import sys
 import unittest
 
-from lab.base import testing
+from lab.base import suite, testing
 from lab.grader.blanks import Source
 from lab.grader.statements import statements
 
@@ -48,4 +47,4 @@ class Statements(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -10,7 +10,6 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 from pathlib import Path
 
@@ -162,11 +161,12 @@ class Hangs(Case):
         """Presses Ctrl-C when the command has printed "waiting". Returns: the output."""
         runner = self.start([("a", command), ("b", "touch started")], "-j", "1")
         log = self.folder / "build/test/a.log"
-        deadline = time.monotonic() + HANG_SECONDS
-        while not log.exists() or b"waiting\n" not in log.read_bytes():
+
+        def is_waiting():
             self.assertIsNone(runner.poll())
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.01)
+            return log.exists() and b"waiting\n" in log.read_bytes()
+
+        testing.until(is_waiting, "the command prints its line", HANG_SECONDS)
         runner.send_signal(signal.SIGINT)
         return self.finish(runner, status=1)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of ./raftLab_test.sh ask. The last line is "N passed, M failed"."""
+"""Tests of ./raftLab_test.sh ask."""
 
 import contextlib
 import io
@@ -10,7 +10,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from lab.base import testing
+from lab.base import suite, testing
 from lab.grader import courses
 from lab.questions import pool
 from lab.questions.question import FollowUp, Log, Option, Question
@@ -140,7 +140,7 @@ class Asking(unittest.TestCase):
         self.assertRegex(output, r"without `r->election_elapsed \+= 1;` in line \d+\?")
         self.assertIn("role follower (not candidate), term 3 (not 4)", output)
 
-    @testing.thorough("it builds two scenes")
+    @suite.thorough("it builds two scenes")
     def test_no_word_of_the_question_points_to_the_answer(self):
         """The words "recorded no vote" point to `r->vote`, "stay in term 1" to `r->term + 1`, and
         so on."""
@@ -158,7 +158,7 @@ class Asking(unittest.TestCase):
                 for code, words in pairs:
                     self.assertFalse(code in text and words in text, text)
 
-    @testing.thorough("it builds the simulator")
+    @suite.thorough("it builds the simulator")
     def test_the_timeline_runs_on_the_reference(self):
         run = pathlib.Path(testing.TOP, "lab/runs/gallery/election.sim").read_text(encoding="utf-8")
         self.pool.return_value = [question("grant", 1, "votes", run)]
@@ -172,4 +172,4 @@ class Pool(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

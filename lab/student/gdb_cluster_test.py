@@ -2,7 +2,7 @@
 # make test-all
 # needs: libsimulation.so libraft_debug.o libserver.a obj/server/main.o
 """Tests of `./raftLab_test.sh gdb cluster`, typed on a terminal. Documentation/gdb_test.py has the
-ordinary session. The last line is "N passed, M failed"."""
+ordinary session."""
 
 import os
 import pty
@@ -11,13 +11,11 @@ import select
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
-import time
 import unittest
 from pathlib import Path
 
-from lab.base import testing
+from lab.base import suite, testing
 
 TOP = Path(testing.TOP)
 SECONDS = 300  # for a command, on a machine that has much else to do
@@ -288,9 +286,8 @@ class Commands(Terminal):
             self.process.wait(SECONDS)
 
             # A killed gdb cannot wait until the data is removed.
-            until = time.monotonic() + (60 if ending == signal.SIGKILL else 0)
-            while os.path.exists(folder) and time.monotonic() < until:
-                time.sleep(0.1)
+            if ending == signal.SIGKILL:
+                testing.until(lambda path=folder: not os.path.exists(path), "the data is removed")
             self.assertFalse(os.path.exists(folder), ending)
             running = [pid for pid in pids if os.path.exists(f"/proc/{pid}/exe")]
             self.assertEqual([], running, ending)
@@ -335,4 +332,4 @@ class EmptyBlank(Terminal):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -1,16 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tests of the layouts in which a teacher gets the files of a class. Each course runs Exports with
-its own files. The last line is "N passed, M failed"."""
+its own files."""
 
 import io
 import os
 import re
-import sys
 import tarfile
 import zipfile
 from unittest import mock
 
-from lab.base import testing
+from lab.base import suite
 from lab.teacher import archives, files, submissions
 from lab.teacher.submissions_test import EMPTIED, MINE, OTHER, PDF, Folder
 
@@ -241,4 +240,4 @@ class Guesses(Folder):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

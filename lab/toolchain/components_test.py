@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the table of components. The last line is "N passed, M failed"."""
+"""Tests the table of components."""
 
-import sys
 import unittest
 
-from lab.base import testing
+from lab.base import suite
 from lab.toolchain import components, native
 
 
@@ -39,4 +38,4 @@ class Table(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of commands with a limit of processor time. The last line is "N passed, M failed"."""
+"""Tests of commands with a limit of processor time."""
 
 import os
 import signal
-import sys
 import tempfile
 import unittest
 
-from lab.base import testing
+from lab.base import suite, testing
 from lab.toolchain import cpu_limit
 
 
@@ -42,4 +41,4 @@ class CpuLimit(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shared code of the tests in a real browser. It prints a line for each test: "ok NAME" or
-// "FAILED NAME<tab>why". If TESTS is set in the environment, only tests whose names match it run.
+// Shared code of the tests in a real browser. It prints the lines that testing.py reads.
+// If TESTS is set in the environment, only tests whose names match it run.
 import { pathToFileURL } from "node:url";
 
 const DESKTOP = { width: 1440, height: 900 };
@@ -99,7 +99,7 @@ const FEW_FRAMES = () => {
 };
 
 async function perform(browser, driver, { name, body, options }) {
-	const begin = Date.now();
+	console.log(JSON.stringify({ running: name }));
 	const wrong = [];
 	const context = await browser.newContext({
 		viewport: options.viewport ?? DESKTOP,
@@ -124,10 +124,9 @@ async function perform(browser, driver, { name, body, options }) {
 	try {
 		await body(driver(page));
 		equal(wrong, [], "what went wrong besides");
-		const seconds = (Date.now() - begin) / 1000;
-		console.log(`ok ${name} (${seconds.toFixed(1)} s)`);
+		console.log(JSON.stringify({ name, wrong: "" }));
 	} catch (error) {
-		console.log(`FAILED ${name}\t${error.message}`);
+		console.log(JSON.stringify({ name, wrong: String(error) }));
 	}
 	await context.close();
 }

@@ -4,18 +4,19 @@
 in Chromium."""
 
 import gzip
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-from lab.base import testing
 from lab.grader.reference import Reference
-from lab.pages.browser.chromium import Absent, locked, playwright
+from lab.pages.browser.chromium import locked, playwright
+from lab.pages.browser.testing import (
+    main,
+    on_pages,
+)
 from lab.pages.rules.build import HERE, Recorders, page, record, recorded
 from lab.pages.rules.harm import final_views
 from lab.pages.rules.rule import GROUPS, RUNS, Rule
-from lab.pages.viewer.timeline_test import in_browser
 
 
 @locked("site")  # its build makes the same recordings
@@ -84,21 +85,15 @@ class Page(unittest.TestCase):
         lines = [line.strip() for line in solutions.splitlines()]
         self.assertEqual([line for line in lines if len(line) > 12 and line.encode() in made], [])
 
-    def test_in_a_browser(self):
-        try:
-            module = playwright()
-        except Absent as error:
-            self.skipTest(str(error))
 
-        blog = '<iframe src="rules.html#rule=figure-8" width="640" height="480">'
-        again = "python3 -B -m lab.pages.rules.rules_test Page"
-        with tempfile.TemporaryDirectory() as folder:
-            Path(folder, "rules.html").write_bytes(page())
-            Path(folder, "blog.html").write_text(blog, encoding="utf-8")
-            passed, failed = in_browser(str(HERE / "rules_browser.mjs"), module, folder, again)
-        self.assertGreater(passed, 0)
-        self.assertEqual(failed, 0)
+def tests(scratch):
+    playwright()  # without a browser, build nothing
+    setUpModule()
+    blog = '<iframe src="rules.html#rule=figure-8" width="640" height="480">'
+    (scratch / "rules.html").write_bytes(page())
+    (scratch / "blog.html").write_text(blog, encoding="utf-8")
+    yield from on_pages(HERE / "rules_browser.mjs", scratch)
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    main("the rules in a browser", tests)

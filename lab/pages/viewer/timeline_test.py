@@ -11,11 +11,9 @@ import os
 import pathlib
 import re
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
-import threading
 import unittest
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -25,10 +23,9 @@ sys.path[0] = TOP
 
 from lab.base import testing  # noqa: E402 (the path comes first)
 from lab.pages import bundle  # noqa: E402
-from lab.pages.browser.chromium import CHROMIUM, Absent, playwright  # noqa: E402
+from lab.pages.browser.chromium import playwright  # noqa: E402
+from lab.pages.browser.testing import main, on_pages  # noqa: E402
 from lab.sim.test import wrong_raft  # noqa: E402
-
-SECONDS = 3000  # the tests take a minute or two, and much longer on a busy machine
 
 
 # ---- Runs for the browser, which build/sim makes from schedules ----
@@ -152,56 +149,18 @@ class Page(unittest.TestCase):
         self.assertEqual(written.stdout.decode(), page_of(run))
 
 
-def in_browser(script, module, folder, again):
-    """Runs a test script (harness.mjs) on the pages in a folder, and prints its output. again: the command that runs
-    one test by its name in TESTS. Returns (passed, failed)."""
-    passed = failed = 0
-    with subprocess.Popen(["node", script, module, CHROMIUM, folder], text=True, errors="replace", stdin=subprocess.DEVNULL,
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True) as process:
-        guard = threading.Timer(SECONDS, os.killpg, (process.pid, signal.SIGKILL))
-        guard.start()
-        for line in process.stdout:
-            passed += line.startswith("ok ")
-            if line.startswith("FAILED "):
-                failed += 1
-                name, _, why = line.removeprefix("FAILED ").rstrip().partition("\t")
-                pattern = re.sub(r"[^\w ,:;-]", ".", name)
-                testing.tell(name, [why], f"TESTS='^{pattern}$' {again}")
-            elif line.strip():
-                more = failed and not line.startswith("ok ")  # the line continues the last failure
-                print(f"{'     ' if more else ''}{line}", end="", flush=True)
-        process.wait()
-        guard.cancel()
-    if process.returncode and not failed:
-        failed = 1
-        testing.tell("the browser's tests", [f"come to their end; node ended with status {process.returncode}"], again)
-    return passed, failed
-
-
-def viewer_in_browser(module):
+@testing.thorough("it needs a browser")
+def viewer_in_browser(folder):
     """Runs timeline_browser.mjs on its runs."""
-    with tempfile.TemporaryDirectory() as folder:
-        texts = {name: json.dumps(run) for name, run in runs(Player(folder)).items()}
-        texts |= {"nothing": "null", "cut-off": texts["good"][:5000], "other": '{"format": 2}',
-                  "nobody": texts["good"].replace('"nodes": [1, 2, 3]', '"nodes": [7]')}
-        for name, text in texts.items():
-            with open(os.path.join(folder, f"{name}.html"), "w", encoding="utf-8") as file:
-                file.write(page_of(text))
-        return in_browser(os.path.join(HERE, "timeline_browser.mjs"), module, folder, "python3 lab/pages/viewer/timeline_test.py")
-
-
-def main():
-    names, in_page = sys.argv[1:], "TESTS" in os.environ
-    passed, failed = (0, 0) if in_page else testing.run(sys.modules[__name__], names)
-    if not testing.GATE and not names:
-        try:
-            more = viewer_in_browser(playwright())
-            passed, failed = passed + more[0], failed + more[1]
-        except Absent as why:
-            print(f"skip: the timeline in a browser: {why}")
-    print(f"{passed} passed, {failed} failed")
-    sys.exit(failed != 0)
+    playwright()  # without a browser, build nothing
+    texts = {name: json.dumps(run) for name, run in runs(Player(folder)).items()}
+    texts |= {"nothing": "null", "cut-off": texts["good"][:5000], "other": '{"format": 2}',
+              "nobody": texts["good"].replace('"nodes": [1, 2, 3]', '"nodes": [7]')}
+    for name, text in texts.items():
+        with open(os.path.join(folder, f"{name}.html"), "w", encoding="utf-8") as file:
+            file.write(page_of(text))
+    return on_pages(pathlib.Path(HERE, "timeline_browser.mjs"), folder)
 
 
 if __name__ == "__main__":
-    main()
+    main("the timeline in a browser", viewer_in_browser)

@@ -1,17 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Printed sheets keep their key, and typed letters find their sheets.
-
-The last line is "N passed, M failed"."""
+"""Printed sheets keep their key, and typed letters find their sheets."""
 
 import csv
 import io
 import re
-import sys
 from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
-from lab.base import out_folder, testing
+from lab.base import out_folder, suite
 from lab.base.version import version
 from lab.questions.sheets import command, draw
 from lab.questions.sheets.key import options, read_key
@@ -250,4 +247,4 @@ class Typed(Case):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -2,18 +2,15 @@
 """Reads our files by the rules of the importers of Moodle and Canvas.
 
 Moodle's rules are in question/format.php and question/format/xml/format.php. Canvas's are in
-gems/plugins/qti_exporter/lib/qti/ and gems/canvas_sanitize/.
-
-The last line is "N passed, M failed"."""
+gems/plugins/qti_exporter/lib/qti/ and gems/canvas_sanitize/."""
 
 import html
 import io
 import re
-import sys
 import zipfile
 from xml.etree import ElementTree
 
-from lab.base import testing
+from lab.base import suite
 from lab.questions.sheets.testing import TOPICS, Case, example
 
 # Canvas removes other elements, attributes and styles. These are the parts of its lists that
@@ -212,4 +209,4 @@ class Online(Case):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

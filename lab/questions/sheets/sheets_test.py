@@ -1,17 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Sheets on paper, their key, and the teacher's folder. The last line is "N passed, M failed"."""
+"""Sheets on paper, their key, and the teacher's folder."""
 
 import html
 import os
 import re
 import subprocess
-import sys
 import unittest
 from collections import Counter
 from itertools import pairwise
 from xml.etree import ElementTree
 
-from lab.base import testing
+from lab.base import suite, testing
 from lab.questions.sheets import draw, markup
 from lab.questions.sheets.testing import KINDS, NASTY, TOPICS, Case, example
 
@@ -243,7 +242,7 @@ class Folder(Case):
         )
 
 
-@testing.thorough("it compiles the wrong versions")
+@suite.thorough("it compiles the wrong versions")
 class RealQuestions(Case):
     def test_make(self):
         out = self.top / "Ada's $class"
@@ -273,4 +272,4 @@ class RealQuestions(Case):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

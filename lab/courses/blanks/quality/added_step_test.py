@@ -1,16 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The page shows a step that a teacher adds to steps.tsv. The last line is "N passed, M failed"."""
+"""The page shows a step that a teacher adds to steps.tsv."""
 
 import json
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-from lab.base import testing
+from lab.base import suite, testing
 from lab.courses.blanks import scenes, site
 from lab.grader.steps import TABLE, read_steps
 from lab.pages.site import build, courses
@@ -72,4 +71,4 @@ class AddedStep(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -2,21 +2,24 @@
 """Counts checks, and prints those that fail."""
 
 import contextlib
+import os
 import shlex
 import threading
 from collections.abc import Iterator
 
-from lab.base import testing
+from lab.base import suite, testing
 
 LAST_LINES = 25  # of what a failed command printed
 
 
 class Tally:
-    """The numbers of passed and failed checks. Several threads may share a Tally."""
+    """The numbers of passed, failed and skipped checks. Several threads may share a Tally."""
 
     def __init__(self) -> None:
         self.passed = 0
         self.failed = 0
+        self.skipped = 0
+        self._announces = os.environ.pop("ANNOUNCE_TESTS", "") == "1"
         self._lock = threading.Lock()
         self._part = threading.local()
 
@@ -24,6 +27,8 @@ class Tally:
     def part(self, name: str) -> Iterator[None]:
         """Names the checks that this thread makes in the block, so that you can repeat them."""
         self._part.name = name
+        if self._announces:
+            self.note(f"run  {name}")
         try:
             yield
         finally:
@@ -33,7 +38,7 @@ class Tally:
         """Reports a failed check in one line."""
         with self._lock:
             self.failed += 1
-            if testing.GATE:
+            if suite.GATE:
                 testing.tell(text, [], "make check-lab")
             else:
                 print(text, flush=True)
@@ -57,12 +62,24 @@ class Tally:
             command.append("=" + part_name)
         return shlex.join(command)
 
+    def skip(self, name: str, reason: str) -> None:
+        """Counts a check that does not run."""
+        with self._lock:
+            self.skipped += 1
+            # The first ": " of the line ends the name.
+            print(f"skip {name.replace(': ', ', ')}: {reason}", flush=True)
+
+    def leave_to_test_all(self, name: str) -> None:
+        self.skip(name, "left to make test-all (all checks of the lab take minutes)")
+
     def note(self, text: str) -> None:
-        """Says that something was not checked, and why."""
         with self._lock:
             print(text, flush=True)
 
     def end(self) -> int:
         """Prints the totals. Returns: the exit status."""
-        print(f"{self.passed} passed, {self.failed} failed")
+        counts = f"{self.passed} passed, {self.failed} failed"
+        if self.skipped:
+            counts += f", {self.skipped} skipped"
+        print(counts)
         return 1 if self.failed else 0

@@ -1,10 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""clangd and VS Code in this course's handout. The last line is "N passed, M failed"."""
+"""clangd and VS Code in this course's handout."""
 
-import sys
-
-from lab.base import testing
+from lab.base import suite
 from lab.quality import editor_testing
 
 
@@ -16,4 +14,4 @@ class Editor(editor_testing.WithTester):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -6,21 +6,23 @@ The tests need a browser, and the same tools as `./raftLab_test.sh play`."""
 
 import os
 import re
-import sys
 import tempfile
+from pathlib import Path
 
 from lab.grader.blanks import Source, read_source
 from lab.grader.build import BuildError
 from lab.grader.steps import TOP
 from lab.grader.with_reference import both
 from lab.pages.browser.chromium import Absent, locked, playwright
+from lab.pages.browser.testing import (
+    main,
+    on_pages,
+)
 from lab.pages.playground.build import page_of
 from lab.pages.playground.missions import bugs
-from lab.pages.playground.module import RAFT_C, compile_module, make_base
-from lab.pages.viewer.timeline_test import in_browser
+from lab.pages.playground.module import RAFT_C, check_tools, compile_module, make_base
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-AGAIN = "python3 -B -m lab.pages.playground.page.page_test"
 SCRIPTS = (
     "page_browser.mjs",  # time, failures, sharing and missions
     "actions_browser.mjs",  # each action by mouse, finger and key
@@ -69,28 +71,21 @@ def pages() -> dict[str, str]:
     return {**made, "empty": student, "faulty": page_of(faulty(right))}
 
 
-def main() -> None:
-    passed = 0
-    failed = 0
+def tests(scratch):
+    playwright()  # without a browser, build nothing
     try:
-        module = playwright()
-        with locked("site"):  # the site's build writes the same files
-            make_base()
-            bugs()
-        with tempfile.TemporaryDirectory() as folder:
-            for name, text in pages().items():
-                with open(os.path.join(folder, f"{name}.html"), "w", encoding="utf-8") as file:
-                    file.write(text)
-            for script in SCRIPTS:
-                path = os.path.join(HERE, script)
-                more_passed, more_failed = in_browser(path, module, folder, AGAIN)
-                passed += more_passed
-                failed += more_failed
-    except (Absent, BuildError) as error:
-        print(f"skip: the playground in a browser: {error}")
-    print(f"{passed} passed, {failed} failed")
-    sys.exit(1 if failed else 0)
+        check_tools()
+    except BuildError as error:
+        tools = error.names["tools"]
+        raise Absent(f"{tools} is not installed (./build.sh --deps playground)") from None
+    with locked("site"):  # the site's build writes the same files
+        make_base()
+        bugs()
+    for name, text in pages().items():
+        (scratch / f"{name}.html").write_text(text, encoding="utf-8")
+    for script in SCRIPTS:
+        yield from on_pages(Path(HERE, script), scratch)
 
 
 if __name__ == "__main__":
-    main()
+    main("the playground in a browser", tests)

@@ -1,15 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the preview of a link to the playground (build.py).
-
-The last line is "N passed, M failed"."""
+"""Tests the preview of a link to the playground (build.py)."""
 
 import os
 import shutil
-import sys
 import tempfile
 import unittest
 
-from lab.base import testing
+from lab.base import suite
 from lab.pages.playground.build import PAGE, PREVIEW, in_the_way, preview
 
 
@@ -49,4 +46,4 @@ class Preview(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The common part of the tests that open the lab's page in a browser.
 
-Each such test has a script for node, which prints a line of JSON for each thing that it tries:
-{name, wrong}. wrong is "" or the failure. In the environment, SITE names a site that is already
-built."""
+In the environment, SITE names a site that is already built."""
 
 import contextlib
 import functools
@@ -11,16 +9,16 @@ import http.server
 import json
 import os
 import subprocess
-import sys
-import tempfile
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from lab.base.testing import command_of, tell
 from lab.grader.steps import TOP
 from lab.pages.browser.chromium import BUILT, CHROMIUM, Absent, locked, playwright
+from lab.pages.browser.testing import Event, events_of
+
+HERE = Path(__file__).parent
 
 
 class Quiet(http.server.SimpleHTTPRequestHandler):
@@ -77,48 +75,6 @@ def as_file(scratch: Path, value: object) -> str:
     return str(path)
 
 
-def holds(name: str, wrong: str) -> bool:
-    """Whether nothing is wrong. Otherwise, prints the failure and how to run the test again."""
-    if wrong:
-        tell(name, [wrong], command_of(os.path.abspath(sys.argv[0])))
-    return not wrong
-
-
-def results_of(
-    script: str, *arguments: str, other: Callable[[Any], list[bool]] = lambda _: [False]
-) -> Iterator[bool]:
-    """Runs a script of this folder, and yields its results.
-
-    other() judges the lines that are not {name, wrong}."""
-    argv = ["node", str(Path(__file__).with_name(script)), *arguments]
-    with subprocess.Popen(
-        argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True
-    ) as node:
-        assert node.stdout
-        for line in node.stdout:
-            found = json.loads(line)
-            if "wrong" in found:
-                yield holds(found["name"], found["wrong"])
-            else:
-                yield from other(found)
-    yield holds(script, f"node ended with {node.returncode}" if node.returncode else "")
-
-
-def in_chromium(script: str, *arguments: str, **options: Any) -> Iterator[bool]:
-    """As results_of(), for a script that uses testing_browser.mjs."""
-    return results_of(script, playwright(), CHROMIUM, *arguments, **options)
-
-
-def main(subject: str, tests: Callable[[Path], Iterator[bool]]) -> int:
-    """Runs tests with a scratch folder, and prints their totals. Returns the exit status."""
-    results: list[bool] = []
-    try:
-        with tempfile.TemporaryDirectory() as scratch:
-            results += tests(Path(scratch))
-    except Absent as error:
-        print(f"skip: {subject}: {error}")
-
-    passed = results.count(True)
-    failed = len(results) - passed
-    print(f"{passed} passed, {failed} failed")
-    return 1 if failed else 0
+def in_chromium(script: str, *arguments: str, **options: Any) -> Iterator[Event]:
+    """Runs a script of this folder that uses testing_browser.mjs."""
+    return events_of(HERE / script, playwright(), CHROMIUM, *arguments, **options)

@@ -2,20 +2,24 @@
 # make test-all
 """Tests the page's editor in a browser: the lock, resetting a step, versions and completion.
 
-    [SITE=dir] editor_test.py [WORDS]
+    [SITE=dir] python3 -m lab.pages.site.test.editor_test [NAME...]
 
-WORDS select tests by name. SITE is a site that is already built.
-The last line is "N passed, M failed"."""
+SITE is a site that is already built."""
 
 import sys
 
-from lab.pages.site.test.browser_testing import built_site, in_chromium, main, served
+from lab.pages.browser.chromium import playwright
+from lab.pages.browser.testing import (
+    main,
+)
+from lab.pages.site.test.browser_testing import built_site, in_chromium, served
 
 
 def tests(_scratch):
+    playwright()  # without a browser, build nothing
     with served(built_site()) as address:
         yield from in_chromium("editor_browser.mjs", address, *sys.argv[1:])
 
 
 if __name__ == "__main__":
-    sys.exit(main("the page's editor", tests))
+    main("the page's editor", tests)

@@ -187,6 +187,7 @@ async function walk(engine) {
 	const server = await nginx(folder, scratch);
 	const page = await Browser.open(engine, scratch);
 	for (const [name, test] of Object.entries(TESTS)) {
+		console.log(JSON.stringify({ running: `${engine}: ${name}` }));
 		const failure = await failureOf(test, page, server);
 		console.log(JSON.stringify({ name: `${engine}: ${name}`, wrong: failure }));
 		if (process.env.PICTURES) {

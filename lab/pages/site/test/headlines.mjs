@@ -102,6 +102,7 @@ function checkRightCode(engine, testCase) {
 }
 
 for (const testCase of JSON.parse(readFileSync(file, "utf8"))) {
+	console.log(JSON.stringify({ running: testCase.name }));
 	const engine = await Engine.load(readFileSync(testCase.path));
 	const check = testCase.last ? checkWrongCode : checkRightCode;
 	const wrong = new Set(check(engine, testCase));

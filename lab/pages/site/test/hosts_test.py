@@ -3,17 +3,20 @@
 """Tests the lab's page in two tabs, and on realistic hosts: with a strict policy, long caching, a
 slow line, a login, redirects, changed files, or a missing file.
 
-    [SITE=dir] hosts_test.py [WORDS]
+    [SITE=dir] python3 -m lab.pages.site.test.hosts_test [NAME...]
 
-WORDS select tests by name. SITE is a site that is already built.
-The last line is "N passed, M failed"."""
+SITE is a site that is already built."""
 
 import pathlib
 import re
 import sys
 
 from lab.grader.steps import TOP
-from lab.pages.site.test.browser_testing import built_site, in_chromium, main
+from lab.pages.browser.chromium import playwright
+from lab.pages.browser.testing import (
+    main,
+)
+from lab.pages.site.test.browser_testing import built_site, in_chromium
 
 
 def policy() -> str:
@@ -24,8 +27,9 @@ def policy() -> str:
 
 
 def tests(_scratch):
+    playwright()  # without a browser, build nothing
     yield from in_chromium("hosts_browser.mjs", built_site(), policy(), *sys.argv[1:])
 
 
 if __name__ == "__main__":
-    sys.exit(main("the page on other hosts", tests))
+    main("the page on other hosts", tests)

@@ -1,14 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the settings of `make site`, and the tags that they give.
-
-The last line is "N passed, M failed"."""
+"""Tests the settings of `make site`, and the tags that they give."""
 
 import os
-import sys
 import unittest
 from unittest import mock
 
-from lab.base import testing
+from lab.base import suite
 from lab.pages.site import html_pages
 
 
@@ -54,4 +51,4 @@ class Settings(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

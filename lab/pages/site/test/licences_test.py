@@ -1,16 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The site's LICENSES.txt has the texts that packages only name.
-
-The last line is "N passed, M failed"."""
+"""The site's LICENSES.txt has the texts that packages only name."""
 
 import json
 import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
 
-from lab.base import testing
+from lab.base import suite, testing
 from lab.pages.site.licences import licences
 
 MISSING = subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).split()
@@ -39,4 +36,4 @@ class Licences(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

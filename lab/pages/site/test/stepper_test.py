@@ -4,14 +4,15 @@
 
 The test builds a site that has only the first course."""
 
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 from lab.grader import courses
 from lab.grader.steps import TOP
 from lab.mutants.blank_answers import read_blank_answers
-from lab.pages.site.test.browser_testing import as_file, in_chromium, main, make, served
+from lab.pages.browser.chromium import playwright
+from lab.pages.browser.testing import Event, main, sequence
+from lab.pages.site.test.browser_testing import as_file, in_chromium, make, served
 
 # Each answer, and the editor's note on it.
 NOTES = {
@@ -28,7 +29,8 @@ NOTES = {
 }
 
 
-def tests(scratch: Path) -> Iterator[bool]:
+def tests(scratch: Path) -> Iterator[Event]:
+    playwright()  # without a browser, build nothing
     course = courses.make(courses.FIRST)
     reference = course.reference()
     answers = [answer for answer in read_blank_answers(TOP, course.table) if answer.name in NOTES]
@@ -40,8 +42,9 @@ def tests(scratch: Path) -> Iterator[bool]:
     }
     make("site", f"OUT={scratch}/site", "COURSES=" + course.name)
     with served(f"{scratch}/site") as address:
-        yield from in_chromium("stepper_browser.mjs", as_file(scratch, given), address)
+        events = in_chromium("stepper_browser.mjs", as_file(scratch, given), address)
+        yield from sequence("stepper", events)
 
 
 if __name__ == "__main__":
-    sys.exit(main("the stepper in a browser", tests))
+    main("the stepper in a browser", tests)

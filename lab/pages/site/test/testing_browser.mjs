@@ -164,6 +164,7 @@ export async function run(tests, call = (body) => body(), words = []) {
 		const isSelected = !words.length || words.some((word) => name.includes(word));
 		if (!isSelected) continue;
 
+		console.log(JSON.stringify({ running: name }));
 		let wrong = "";
 		try {
 			await call(body, name);

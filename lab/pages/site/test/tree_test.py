@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The site has all that its scripts import, and all that a course's grader imports in Python.
-
-The last line is "N passed, M failed"."""
+"""The site has all that its scripts import, and all that a course's grader imports in Python."""
 
 import io
 import pathlib
@@ -14,7 +12,7 @@ import unittest
 import zipfile
 from unittest import mock
 
-from lab.base import testing
+from lab.base import suite
 from lab.pages.site import build, courses
 
 
@@ -68,4 +66,4 @@ class Tree(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

@@ -1,19 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
 """The page tells a part that is not written yet from a part that fails, and checks the student's
-part first. The last line is "N passed, M failed"."""
+part first."""
 
 import json
 import sys
 import unittest
+from importlib import import_module
 from unittest import mock
 
-sys.modules["raftlab_host"] = mock.Mock()  # page/check/grader.js
+from lab.base import suite, testing
+from lab.grader import courses
+from lab.grader import verdict as v
+from lab.grader.tester import Row
 
-from lab.base import testing  # noqa: E402 (the host comes first)
-from lab.grader import courses  # noqa: E402
-from lab.grader import verdict as v  # noqa: E402
-from lab.grader.tester import Row  # noqa: E402
-from lab.pages.site.tested import in_page  # noqa: E402
+sys.modules["raftlab_host"] = mock.Mock()  # page/check/grader.js
+in_page = import_module("lab.pages.site.tested.in_page")
 
 COURSE = courses.make(next(iter(courses.WITH_TESTERS)))
 TABLE = COURSE.table
@@ -120,4 +121,4 @@ class InParts(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()

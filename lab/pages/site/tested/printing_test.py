@@ -1,17 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Code that prints very much, or has static variables, gets the right verdict from a tester in the
-page. The tester runs in node here. The last line is "N passed, M failed"."""
+page. The tester runs in node here."""
 
 import json
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
-from lab.base import testing
+from lab.base import suite, testing
 from lab.grader import tester
 from lab.pages.site import courses
 from lab.pages.site.test.browser_testing import make
@@ -99,4 +98,4 @@ class Printing(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
+    suite.main()
