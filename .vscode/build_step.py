@@ -14,7 +14,7 @@ from pathlib import Path
 if not __package__:  # the editor starts this file, and .vscode cannot be a package
     sys.path[0] = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 
-from lab.base import words
+from lab.base import temporary, words
 from lab.grader import courses, options
 from lab.grader.blanks import SourceError
 from lab.grader.build import BuildError
@@ -83,6 +83,7 @@ def main(argv: list[str]) -> str:
     """Returns: the error message, or ""."""
     lang = words.choose_language()
     try:
+        temporary.choose_folder(lang)
         return build_step(" ".join(argv), lang)
     except BuildError as error:
         return str(error.say(lang, "    "))

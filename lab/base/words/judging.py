@@ -138,6 +138,10 @@ WORDS = {
                      "请不要改动标记填空开始和结束的注释。git diff raft/raft.c 可以看到它们与学生版的差别。"),
     "tools-missing": ("{tools} is missing (on Debian: apt-get install {packages})",
                       "缺少 {tools}（在 Debian 上：apt-get install {packages}）"),
+    "no-folder-for-programs": (
+        "The lab found no temporary folder in which programs may run: "
+        "set TMPDIR to a writable folder that is not mounted noexec.",
+        "找不到允许运行程序的临时目录：请把 TMPDIR 设为一个可写、且没有以 noexec 挂载的目录。"),
     "base-failed": ("The build failed, but not because of raft/raft.c (git diff shows what was changed):",
                     "构建失败，但原因不在 raft/raft.c（git diff 可以看到改动了什么）："),
     "reference-fails": ("The reference does not compile with the files in this folder:",
