@@ -19,7 +19,6 @@ BUILD = os.environ.get("BUILD", "build")
 BUILT = TOP / BUILD
 # Settings of an outer make must not affect this build.
 OUTER_SETTINGS = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "SAN", "RAFTLAB_LANG")
-ENV = {name: value for name, value in os.environ.items() if name not in OUTER_SETTINGS}
 LANGUAGE = ("-std=c11", "-D_GNU_SOURCE")
 # Warnings do not stop a student's build, except those that always mean an error.
 ERRORS = (
@@ -42,6 +41,19 @@ Word = str | Path  # of a command
 
 class NotBuilt(Exception):
     """The build failed. The text is the output of make or the compiler."""
+
+
+def environment_without(names: Sequence[str]) -> dict[str, str]:
+    """The environment for make and the compiler."""
+    env = {name: value for name, value in os.environ.items() if name not in names}
+    # With -flto, gcc writes its temporary folder into a makefile, without quoting it.
+    for name in ("TMPDIR", "TEMP", "TMP"):
+        if re.search(r"[^\w./-]", env.get(name, "")):
+            del env[name]
+    return env
+
+
+ENV = environment_without(OUTER_SETTINGS)
 
 
 def compiler() -> list[str]:
