@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The clocks of the hosts, and sleeping. */
+#include <poll.h>
 #include <sys/select.h>
+#include <sys/time.h>
+#include <threads.h>
 #include <unistd.h>
 
 #include "server/simulation/simulation.h"
@@ -91,7 +94,7 @@ EXPORT int clock_gettime(clockid_t clock, struct timespec *t)
 	if (self->host != DRIVER)
 		sim->now_ns += READ_NS;
 
-	bool wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
+	bool wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
 	uint64_t now = clock_now() + (wall ? wall_offset() : 0);
 	*t = (struct timespec){(time_t)(now / SECOND_NS), (long)(now % SECOND_NS)};
 	return 0;
@@ -105,6 +108,27 @@ EXPORT time_t time(time_t *result)
 	if (result)
 		*result = now.tv_sec;
 	return now.tv_sec;
+}
+
+/* Python 3.10 computes the deadlines of its locks from this clock. */
+EXPORT int gettimeofday(struct timeval *restrict result, void *restrict zone)
+{
+	struct timespec now;
+	int rc = REAL(gettimeofday)(result, zone);
+
+	if (!self || rc != 0)
+		return rc;
+	clock_gettime(CLOCK_REALTIME, &now);
+	TIMESPEC_TO_TIMEVAL(result, &now);
+	return 0;
+}
+
+EXPORT int timespec_get(struct timespec *result, int base)
+{
+	if (!self || base != TIME_UTC)
+		return REAL(timespec_get)(result, base);
+	clock_gettime(CLOCK_REALTIME, result);
+	return base;
 }
 
 /* --- sleeping --------------------------------------------------------------------------------- */
@@ -152,6 +176,19 @@ EXPORT unsigned sleep(unsigned seconds)
 		return REAL(sleep)(seconds);
 	clock_sleep(seconds * SECOND_NS);
 	return 0;
+}
+
+EXPORT int thrd_sleep(const struct timespec *duration, struct timespec *left)
+{
+	return self ? sleep_until(clock_after(duration)) : REAL(thrd_sleep)(duration, left);
+}
+
+EXPORT int pselect(int n, fd_set *in, fd_set *out, fd_set *errors, const struct timespec *timeout,
+	const sigset_t *mask)
+{
+	if (!self || n)
+		return REAL(pselect)(n, in, out, errors, timeout, mask);
+	return ppoll(NULL, 0, timeout, mask);
 }
 
 /* Python 3.10 sleeps in this way. */

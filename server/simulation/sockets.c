@@ -279,6 +279,10 @@ EXPORT int poll(struct pollfd *fds, nfds_t n, int timeout_ms)
 {
 	struct socket *s = n ? socket_of(fds[0].fd) : NULL;
 
+	if (self && n == 0 && timeout_ms > 0) {
+		clock_sleep((uint64_t)timeout_ms * MILLISECOND_NS);
+		return 0;
+	}
 	if (!s)
 		return REAL(poll)(fds, n, timeout_ms);
 	if (n > 1)
@@ -290,6 +294,12 @@ EXPORT int poll(struct pollfd *fds, nfds_t n, int timeout_ms)
 		if (fds->revents || !in_time)
 			return fds->revents != 0;
 	}
+}
+
+/* _FORTIFY_SOURCE calls this instead of poll(). */
+EXPORT int __poll_chk(struct pollfd *fds, nfds_t n, int timeout_ms, size_t size)
+{
+	return poll(fds, MIN(n, size / sizeof *fds), timeout_ms);
 }
 
 /* It only wakes epoll_wait(), and cannot be read. */

@@ -88,11 +88,13 @@ EXPORT int pthread_once(pthread_once_t *once, void (*run)(void))
 
 static int lock_waiters; /* in this process; mostly there is none, and an unlock wakes nobody */
 
-static void wait_for_lock(const void *lock)
+/* Returns: false after the deadline. */
+static bool wait_for_lock(const void *lock, uint64_t deadline_ns)
 {
 	lock_waiters++;
-	scheduler_wait((uintptr_t)lock, NEVER);
+	bool in_time = scheduler_wait((uintptr_t)lock, deadline_ns);
 	lock_waiters--;
+	return in_time;
 }
 
 static int after_unlock(const void *lock, int rc)
@@ -105,16 +107,35 @@ static int after_unlock(const void *lock, int rc)
 	return rc;
 }
 
-EXPORT int pthread_mutex_lock(pthread_mutex_t *lock)
+static int take_mutex(pthread_mutex_t *lock, uint64_t deadline_ns)
 {
 	static const struct timespec past; /* unlike trylock, timedlock reports EDEADLK */
 	int rc;
 
-	if (!self)
-		return REAL(pthread_mutex_lock)(lock);
-	while ((rc = pthread_mutex_timedlock(lock, &past)) == ETIMEDOUT)
-		wait_for_lock(lock);
+	while ((rc = REAL(pthread_mutex_timedlock)(lock, &past)) == ETIMEDOUT)
+		if (!wait_for_lock(lock, deadline_ns))
+			return ETIMEDOUT;
 	return rc;
+}
+
+EXPORT int pthread_mutex_lock(pthread_mutex_t *lock)
+{
+	return self ? take_mutex(lock, NEVER) : REAL(pthread_mutex_lock)(lock);
+}
+
+EXPORT int pthread_mutex_timedlock(pthread_mutex_t *lock, const struct timespec *until)
+{
+	if (!self)
+		return REAL(pthread_mutex_timedlock)(lock, until);
+	return take_mutex(lock, clock_at(until));
+}
+
+EXPORT int pthread_mutex_clocklock(
+	pthread_mutex_t *lock, clockid_t clock, const struct timespec *until)
+{
+	if (!self)
+		return REAL(pthread_mutex_clocklock)(lock, clock, until);
+	return take_mutex(lock, clock_at(until));
 }
 
 EXPORT int pthread_mutex_unlock(pthread_mutex_t *lock)
@@ -122,25 +143,57 @@ EXPORT int pthread_mutex_unlock(pthread_mutex_t *lock)
 	return after_unlock(lock, REAL(pthread_mutex_unlock)(lock));
 }
 
-static int take_rwlock(pthread_rwlock_t *lock, int (*try_lock)(pthread_rwlock_t *))
+static int take_rwlock(
+	pthread_rwlock_t *lock, int (*try_lock)(pthread_rwlock_t *), uint64_t deadline_ns)
 {
 	int rc;
 
 	while ((rc = try_lock(lock)) == EBUSY)
-		wait_for_lock(lock);
+		if (!wait_for_lock(lock, deadline_ns))
+			return ETIMEDOUT;
 	return rc;
 }
 
 EXPORT int pthread_rwlock_rdlock(pthread_rwlock_t *lock)
 {
-	return self ? take_rwlock(lock, pthread_rwlock_tryrdlock)
+	return self ? take_rwlock(lock, pthread_rwlock_tryrdlock, NEVER)
 		    : REAL(pthread_rwlock_rdlock)(lock);
 }
 
 EXPORT int pthread_rwlock_wrlock(pthread_rwlock_t *lock)
 {
-	return self ? take_rwlock(lock, pthread_rwlock_trywrlock)
+	return self ? take_rwlock(lock, pthread_rwlock_trywrlock, NEVER)
 		    : REAL(pthread_rwlock_wrlock)(lock);
+}
+
+EXPORT int pthread_rwlock_timedrdlock(pthread_rwlock_t *lock, const struct timespec *until)
+{
+	if (!self)
+		return REAL(pthread_rwlock_timedrdlock)(lock, until);
+	return take_rwlock(lock, pthread_rwlock_tryrdlock, clock_at(until));
+}
+
+EXPORT int pthread_rwlock_clockrdlock(
+	pthread_rwlock_t *lock, clockid_t clock, const struct timespec *until)
+{
+	if (!self)
+		return REAL(pthread_rwlock_clockrdlock)(lock, clock, until);
+	return take_rwlock(lock, pthread_rwlock_tryrdlock, clock_at(until));
+}
+
+EXPORT int pthread_rwlock_timedwrlock(pthread_rwlock_t *lock, const struct timespec *until)
+{
+	if (!self)
+		return REAL(pthread_rwlock_timedwrlock)(lock, until);
+	return take_rwlock(lock, pthread_rwlock_trywrlock, clock_at(until));
+}
+
+EXPORT int pthread_rwlock_clockwrlock(
+	pthread_rwlock_t *lock, clockid_t clock, const struct timespec *until)
+{
+	if (!self)
+		return REAL(pthread_rwlock_clockwrlock)(lock, clock, until);
+	return take_rwlock(lock, pthread_rwlock_trywrlock, clock_at(until));
 }
 
 EXPORT int pthread_rwlock_unlock(pthread_rwlock_t *lock)
