@@ -4,39 +4,57 @@
 # usage: demo.sh DIR, the directory of etcd and etcdctl
 set -eu
 bin=$1
-dir=$(mktemp -d)
+# The user's variables are meant for another etcd.
+unset $(env | LC_ALL=C sed -n 's/^\(ETCD\(CTL\)\{0,1\}_[A-Za-z0-9_]*\)=.*/\1/p')
+dir=$(mktemp -d 2>/dev/null || mktemp -d "$bin/demo.XXXXXX")
 pid=
 trap '[ -z "$pid" ] || kill "$pid" 2>/dev/null || true; wait; rm -rf "$dir"' EXIT
-trap 'exit 1' INT TERM
+trap 'exit 1' HUP INT TERM
 
 say() { printf '\n$ %s\n' "$*"; }
+
+# Prints why the demo still waits, unless it has just printed the same reason.
+shown=
+show_reason() {
+	[ "$1" = "$shown" ] || printf 'waiting for the node: %s\n' "$1"
+	shown=$1
+}
 
 # If a port is in use, the node logs that and exits. Then the next port is tried.
 port=$((20000 + $$ % 20000))
 for try in 1 2 3 4 5 6 7 8 9 10; do
 	client=http://127.0.0.1:$port
 	peer=http://127.0.0.1:$((port + 1))
+	: >"$dir/log"
 	"$bin/etcd" --data-dir "$dir/data" --listen-client-urls $client --advertise-client-urls $client \
 		--listen-peer-urls $peer --initial-advertise-peer-urls $peer >"$dir/log" 2>&1 &
 	pid=$!
-	wait=0
-	while [ $wait -lt 600 ] && ! grep -q '"fatal"' "$dir/log"; do
+	start=$(date +%s)
+	seconds=0
+	while [ $seconds -lt 120 ] && kill -0 $pid 2>/dev/null; do
 		if grep -q 'there is no leader' "$dir/log"; then
 			grep 'there is no leader' "$dir/log"
 			echo 'The node has no leader, so it can store nothing. Are all blanks filled in? Run ./raftLab_test.sh.'
 			exit 1
 		fi
 		if grep -q 'serving client traffic' "$dir/log"; then
-			"$bin/etcdctl" --endpoints $client --command-timeout 1s endpoint health >/dev/null 2>&1 && break 2
+			reason=$("$bin/etcdctl" --endpoints $client --command-timeout 1s endpoint health 2>&1) && break 2
+		else
+			reason=$(tail -n 1 "$dir/log")
 		fi
-		wait=$((wait + 1))
+		seconds=$(($(date +%s) - start))
+		[ $seconds -lt 3 ] || show_reason "${reason:-it has logged nothing yet}"
 		sleep 0.1
 	done
-	kill $pid 2>/dev/null || true
+	kill -KILL $pid 2>/dev/null || true
 	wait $pid 2>/dev/null || true
 	pid=
 	# Retry only if the port was in use.
-	[ $try -lt 10 ] && grep -q 'cannot listen' "$dir/log" || { tail -n 3 "$dir/log"; exit 1; }
+	[ $try -lt 10 ] && grep -q 'cannot listen' "$dir/log" || {
+		echo 'The node does not serve clients. Its log ends with:'
+		tail -n 3 "$dir/log"
+		exit 1
+	}
 	port=$((port + 2))
 done
 

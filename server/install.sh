@@ -5,6 +5,7 @@
 # with manual pages, completion and a unit for systemd, and lists the missing ones.
 # With OPTIMISED=DIR it prefers the programs in DIR. With REMOVE=1 it removes them.
 set -eu
+umask 022 # all users must be able to enter the new folders
 bin=$1 stage=$2 prefix=$3 share=$2$3/share left_out= data=/var/lib/raftlab-etcd
 units=$2$3/lib/systemd/system
 beside=$units/etcd.service.d/raftlab.conf

@@ -7,7 +7,7 @@
 # DEBS=dir: it installs the packages that stand in dir/RELEASE, and builds none.
 # It needs root, debootstrap and systemd-nspawn, and says so where they are missing.
 set -u
-cd "$(dirname "$0")/../.."
+CDPATH= cd "$(dirname "$0")/../.."
 . server/test/booted.sh
 released=c205191b # 1.0.0, from which people upgrade
 needs debootstrap systemd-nspawn nsenter

@@ -12,7 +12,7 @@
 # WORDs are those of ONLY, and RELEASE=trixie chooses one Debian. Each takes 2 GB of /var/tmp meanwhile; the root that
 # it begins with stays in ~/.cache/raftlab. The test needs root and debootstrap, and says so where they are missing.
 set -u
-cd "$(dirname "$0")/../.."
+CDPATH= cd "$(dirname "$0")/../.."
 . server/test/booted.sh
 needs debootstrap
 
