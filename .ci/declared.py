@@ -8,6 +8,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
@@ -126,6 +127,8 @@ def make_path(folder: str, groups: list[str]) -> bool:
     if not shutil.which("dpkg-query") or not os.path.isdir(ALTERNATIVES):
         return False
     found = programs(groups)
+    # The user's Python. Its name in the PATH may be a wrapper that needs the rest of that PATH.
+    found["python3"] = sys.executable
     for name in chosen_by_user(groups):
         path = shutil.which(name)
         if path:
