@@ -12,7 +12,7 @@ import subprocess
 import sys
 import tempfile
 
-from transcript import blocks, matches, runs_twice  # beside this file
+from transcript import Tally, blocks, matches  # beside this file
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, os.path.join(ROOT, "server", "test"))
@@ -137,9 +137,8 @@ def check(top, start, steps):
 
 
 def main():
-    if runs_twice():
-        print("the page has what gdb says of the programs that ./build.sh makes\n0 passed, 0 failed")
-        return 0
+    tests = [(*session, WRONG) for session in sessions()] + MORE
+    chosen = Tally().chosen([start for start, _, _ in tests])
     if not shutil.which("gdb"):
         print("gdb is not installed\n0 passed, 1 failed")
         return 1
@@ -147,7 +146,9 @@ def main():
     passed = 1 - failed
     if failed:
         print("FAIL gdb.md and gdb.zh.md have different blocks\n" + AGAIN)
-    for start, steps, wrong in [(*session, WRONG) for session in sessions()] + MORE:
+    for start, steps, wrong in tests:
+        if start not in chosen:
+            continue
         with tempfile.TemporaryDirectory(prefix="raftlab-gdb.") as top:
             tree(top, start, wrong)
             good, bad = check(top, start, steps)

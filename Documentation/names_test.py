@@ -14,7 +14,7 @@ import os
 import re
 import sys
 
-from transcript import Tally, runs_twice  # beside this file
+from transcript import Tally  # beside this file
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 SOURCES = ("raft", "server", "client", "lab", "Documentation", ".ci")
@@ -189,14 +189,14 @@ def check_all_links(tally, files):
 
 
 def main():
-    if runs_twice():
-        print("no program is run here\n0 passed, 0 failed")
-        return 0
     files = tree()
     identifiers, make = words(files), targets(files)
     tally = Tally()
     os.chdir(TOP)
     for path in sys.argv[1:] or sorted(path for pattern in PAGES for path in glob.glob(pattern)):
+        if not os.path.isfile(path):
+            tally.check(False, path, "there is no such page")
+            continue
         page = Page(path, files, identifiers, make)
         page.run()
         if not page.checked:
@@ -212,8 +212,7 @@ def main():
             check_pages_named(tally, files)
             check_files_named(tally, files)
             check_all_links(tally, files)
-    print(f"{tally.passed} passed, {tally.failed} failed")
-    return 1 if tally.failed else 0
+    return tally.finish()
 
 
 if __name__ == "__main__":

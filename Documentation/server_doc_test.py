@@ -10,6 +10,7 @@ import os
 import pathlib
 import random
 import re
+import shlex
 import shutil
 import signal
 import socket
@@ -100,7 +101,7 @@ def install(top):
     for folder, programs in ((top / "bin", BIN), (top / "path", BIN if GATE else pathlib.Path(REAL).parent)):
         folder.mkdir()
         for name in ("etcd", "etcdctl", "etcdutl") if folder.name == "bin" else ("etcd", "etcdctl"):
-            (folder / name).write_text(WRAPPER % (programs / name), encoding="utf-8")
+            (folder / name).write_text(WRAPPER % shlex.quote(str(programs / name)), encoding="utf-8")
             (folder / name).chmod(0o755)
 
 
@@ -110,16 +111,17 @@ def listens_at(command, ports):
     return int(urls[1]) if urls else ports.given(2379)
 
 
-def script(page, ports, top):
+def script(tally, name, ports, top):
     """What the shell is given, and [(line, command, expected lines)]; writes the page's files."""
     lines, steps = [], []
-    for block in page:
+    for block in blocks(name):
         if block.file:
             text = "".join(line + "\n" for line in block.text)
             (top / block.file).write_text(ports.local(text), encoding="utf-8")
             continue
         for command, expected in commands(block.text):
             if GATE and (block.note == ELECTION or CLOCK.search(command)):
+                tally.skip(f"{name}, line {block.line}", "left to make test-all (it needs a real clock)")
                 continue
             # A shell that reads a file does not always count its jobs from 1. There is one at a time.
             typed = ports.local(command).replace("kill %1", "kill $!")
@@ -155,7 +157,7 @@ def check_page(tally, name):
     try:
         ports = Ports()
         install(top)
-        text, steps = script(blocks(name), ports, top)
+        text, steps = script(tally, name, ports, top)
         printed = ports.back(type_in(text, environment(ports, top / "path"), top))
     finally:
         shutil.rmtree(top)
@@ -174,10 +176,9 @@ def check_page(tally, name):
 def main():
     sys.stdout.reconfigure(line_buffering=True)  # what fails is seen at once
     tally = Tally()
-    for name in PAGES if len(sys.argv) == 1 else sys.argv[1:]:
+    for name in tally.chosen(PAGES):
         check_page(tally, name)
-    print(f"{tally.passed} passed, {tally.failed} failed")
-    return tally.failed != 0
+    return tally.finish()
 
 
 if __name__ == "__main__":

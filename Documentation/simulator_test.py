@@ -17,7 +17,7 @@ import subprocess
 import sys
 import tempfile
 
-from transcript import Tally, blocks, commands, matches, runs_twice  # beside this file
+from transcript import Tally, blocks, commands, matches  # beside this file
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(ROOT))
@@ -73,15 +73,13 @@ def check_tables(tally, name):
 
 
 def main():
-    if runs_twice():
-        print("nothing here is compiled with sanitizers\n0 passed, 0 failed")
-        return 0
     tally = Tally("python3 Documentation/simulator_test.py")
     page = []
     for name in ("simulator", "playground"):
         page += (english := blocks(name + ".md"))
         tally.check([b[1:] for b in english] == [b[1:] for b in blocks(name + ".zh.md")],
                     f"{name}.md and {name}.zh.md have the same blocks")
+    chosen = tally.chosen([str(block.line) for block in page if not block.file])
     check_tables(tally, "simulator.md")
     check_tables(tally, "simulator.zh.md")
     wrong_raft.make(f"{wrong_raft.BUILD}/sim")
@@ -93,15 +91,14 @@ def main():
             if name:
                 (right / name).write_text("".join(t + "\n" for t in text), encoding="utf-8")
                 continue
-            if sys.argv[1:] not in ([], [str(line)]):
+            if str(line) not in chosen:
                 continue
             tally.again = f"python3 Documentation/simulator_test.py {line}"
             for command, expected in commands(text):
                 seen = run(command, wrong if note == WITH_MISTAKE else right)
                 tally.check(matches(expected, seen), f"simulator.md:{line}: $ {command}", "the page says:", *expected,
                             "it printed:", *seen)
-    print(f"{tally.passed} passed, {tally.failed} failed")
-    return tally.failed != 0
+    return tally.finish()
 
 
 if __name__ == "__main__":

@@ -18,7 +18,7 @@ import sys
 import tempfile
 import zipfile
 
-from transcript import Tally, matches, runs_twice  # beside this file
+from transcript import Tally, matches  # beside this file
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, ROOT)
@@ -28,6 +28,7 @@ TEACHING, COURSE = "Documentation/teaching", "lab/courses/blanks/README"
 EXAMPLE = {"en": "## A worked example", "zh": "## 完整的例子"}
 SECONDS = 3600  # for one command; make check-lab takes the longest
 GATE = os.environ.get("GATE") == "1"
+SLOW = "left to make test-all (it is slow)"
 # The commands of the example that the gate runs, and a quick replacement for the slow ones at its end.
 QUICK = re.compile(r"git |make check-lab$|make lab-guide$")
 IS_WHOLE = "make check-lab ARGS==guides"
@@ -136,6 +137,7 @@ def check_languages(tally, name):
 def run_block(tree, name, block, tally):
     for command, expected in block.commands():
         if GATE and not QUICK.match(command):
+            tally.skip(command.splitlines()[0], SLOW)
             continue
         print(f"$ {command}", flush=True)
         _, seen = tree.run(command)
@@ -211,21 +213,20 @@ def check_gradescope(tree, scratch, tally):
 
 
 def main():
-    if runs_twice():
-        print("nothing here is compiled with sanitizers\n0 passed, 0 failed")
-        return 0
     tally = Tally("python3 Documentation/teaching_test.py")
+    tally.chosen(["teaching.md"])  # one test: each part builds on the one before
     check_languages(tally, TEACHING)
     check_languages(tally, COURSE)
     with tempfile.TemporaryDirectory(prefix="raftlab-teaching.") as scratch:
         tree = Tree(os.path.join(scratch, "raftlab"))
-        if not GATE:
+        if GATE:
+            tally.skip("Gradescope", SLOW)
+        else:
             check_gradescope(tree, scratch, tally)
             tree.run("git clean -q -f setup.sh run_autograder")
         check_example(tree, tally)
         check_mutations(tree, tally)
-    print(f"{tally.passed} passed, {tally.failed} failed")
-    return tally.failed != 0
+    return tally.finish()
 
 
 if __name__ == "__main__":

@@ -2,19 +2,13 @@
 """What the documents that are their own tests have in common."""
 
 import collections
-import os
 import pathlib
 import re
+import sys
 
 # A fenced block: its first line's number, the file that it is to be written to (its name
 # stands above it, alone in its line) or "", the comment above it or "", its lines.
 Block = collections.namedtuple("Block", "line file note text")
-
-
-def runs_twice():
-    """Whether this is the run of a suite with sanitized programs that comes after another with plain ones. The gate
-    runs each suite once."""
-    return re.search(r"/(address|thread)/bin/?$", os.environ.get("BIN_DIR", "")) and os.environ.get("GATE") != "1"
 
 
 def blocks(name):
@@ -65,7 +59,7 @@ def matches(expected, seen):
 class Tally:
     """Counts what holds, and tells what does not. again: the command that checks it alone."""
 
-    passed = failed = 0
+    passed = failed = skipped = 0
 
     def __init__(self, again=""):
         self.again = again
@@ -77,3 +71,23 @@ class Tally:
         self.failed += 1
         print("\n     ".join(["FAIL " + what, *details, *(["again: " + self.again] if self.again else [])]), flush=True)
         return False
+
+    def skip(self, name, reason):
+        self.skipped += 1
+        print(f"skip {name}: {reason}", flush=True)
+
+    def chosen(self, names):
+        """The names on the command line, or all. An unknown name ends the run."""
+        for word in sys.argv[1:]:
+            if word not in names:
+                self.check(False, word, "no test has this name. There are:", *names)
+                sys.exit(self.finish())
+        return sys.argv[1:] or names
+
+    def finish(self):
+        """Prints the last line. Returns: the exit status."""
+        if not (self.passed or self.failed or self.skipped):
+            self.check(False, "this suite has run no test")
+        skips = f", {self.skipped} skipped" if self.skipped else ""
+        print(f"{self.passed} passed, {self.failed} failed{skips}")
+        return 1 if self.failed else 0
