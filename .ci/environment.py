@@ -109,6 +109,8 @@ def for_suite(downloads: bool) -> Iterator[dict[str, str]]:
             "PYTHONUNBUFFERED": "1",
             "ANNOUNCE_TESTS": "1",  # see lab/base/suite.py
         }
+        if "TEST_PRELOAD" in os.environ:
+            env["LD_PRELOAD"] = os.environ["TEST_PRELOAD"]
         if downloads:
             allow_downloads(env, home)
         yield env

@@ -6,6 +6,8 @@ Python, too.
 
     python3 -B -m server.simulation.simulation_test [NAME...]"""
 
+import ctypes
+import errno
 import os
 import signal
 import socket
@@ -81,6 +83,34 @@ def raises(kind, function, *arguments):
     except kind as error:
         return str(error)
     raise AssertionError(f"no {kind.__name__}")
+
+
+@simulated.test
+def test_other_clocks_and_waits_of_libc():
+    libc = simulation.native
+    moment = (ctypes.c_long * 2)()
+    libc.gettimeofday(moment, None)
+    equal(int(time.time()), moment[0])
+    moment[0] = 0
+    libc.timespec_get(moment, 1)
+    equal(int(time.time()), moment[0])
+
+    for take, wait in (
+        (libc.pthread_mutex_lock, libc.pthread_mutex_timedlock),
+        (libc.pthread_rwlock_rdlock, libc.pthread_rwlock_timedwrlock),
+    ):
+        lock = (ctypes.c_long * 16)()
+        take(lock)
+        moment[:] = [int(time.time()) + 3600, 0]
+        equal(errno.ETIMEDOUT, wait(lock, moment))
+        equal(moment[0], round(time.time()))
+
+    before = time.time()
+    moment[:] = [1, 0]
+    libc.poll(None, 0, 1000)
+    libc.pselect(0, None, None, None, moment, None)
+    libc.thrd_sleep(moment, None)
+    equal(3, round(time.time() - before))
 
 
 @unsanitized

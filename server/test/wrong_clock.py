@@ -12,6 +12,8 @@ CLOCK = r"""
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <linux/futex.h>
+#include <pthread.h>
+#include <semaphore.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -25,6 +27,9 @@ CLOCK = r"""
 /* The clock's offset in seconds. The file $CLOCK holds it, and may change at any time. */
 static long jump(void)
 {
+#ifdef FIXED_SECONDS
+    return FIXED_SECONDS;
+#endif
     static const volatile long *seconds;
 
     if (!seconds) {
@@ -80,13 +85,44 @@ long syscall(long number, ...)
     }
     return REAL(syscall)(number, a[0], a[1], a[2], a[3], a[4], a[5]);
 }
+
+#ifdef FIXED_SECONDS
+/* Only the wall clock has deadlines as large as these. */
+static struct timespec true_deadline(struct timespec until)
+{
+    if (until.tv_sec > 1000000000)
+        until.tv_sec -= jump();
+    return until;
+}
+
+int sem_timedwait(sem_t *sem, const struct timespec *until)
+{
+    struct timespec deadline = true_deadline(*until);
+
+    return REAL(sem_timedwait)(sem, &deadline);
+}
+
+int pthread_cond_timedwait(pthread_cond_t *cond, pthread_mutex_t *lock, const struct timespec *until)
+{
+    struct timespec deadline = true_deadline(*until);
+
+    return REAL(pthread_cond_timedwait)(cond, lock, &deadline);
+}
+
+/* ASan would refuse to start after a preloaded library. */
+const char *__asan_default_options(void)
+{
+    return "verify_asan_link_order=0";
+}
+#endif
 """
 
 
-def build(library: str) -> None:
-    """Compiles the library."""
+def build(library: str, fixed_seconds: int = 0) -> None:
+    """Compiles the library. With a fixed offset, it needs no Clock."""
+    flags = [f"-DFIXED_SECONDS={fixed_seconds}"] if fixed_seconds else []
     subprocess.run(
-        ["cc", "-shared", "-fPIC", "-O2", "-x", "c", "-o", library, "-"],
+        ["cc", "-shared", "-fPIC", "-O2", *flags, "-x", "c", "-o", library, "-"],
         input=CLOCK,
         text=True,
         check=True,
