@@ -200,7 +200,7 @@ class Conditions(unittest.TestCase):
 
 class Commands(unittest.TestCase):
     def test_make_demo_without_run_bits(self):
-        machine.run("chmod -x build.sh raftLab_test.sh")
+        machine.run("chmod a-x build.sh raftLab_test.sh")
         self.assertIn("\ngreeting\nhello, raft\n", machine.run("make demo"))
 
     def test_make_sim_server(self):
