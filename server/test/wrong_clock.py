@@ -102,7 +102,8 @@ int sem_timedwait(sem_t *sem, const struct timespec *until)
     return REAL(sem_timedwait)(sem, &deadline);
 }
 
-int pthread_cond_timedwait(pthread_cond_t *cond, pthread_mutex_t *lock, const struct timespec *until)
+int pthread_cond_timedwait(
+    pthread_cond_t *cond, pthread_mutex_t *lock, const struct timespec *until)
 {
     struct timespec deadline = true_deadline(*until);
 
