@@ -12,8 +12,17 @@ Wanted = tuple[str, int]  # the kind and the seed of a question
 Kinds = dict[str, list[str]]  # the kinds of each topic
 
 SEEDS = range(100_000, 1_000_000)  # far from the small seeds of the questions for practice
-# A student with any of a topic's most common misconceptions fails each of these kinds, except in a
-# control. compute/misconceptions_test.py lists the misconceptions.
+# The ten misconceptions that courses, quizzes and bug reports name most often, as wrong versions.
+# The one about reads has two forms.
+COMMON = {
+    "votes": ["longest-log-wins", "vote-log-check-term-only", "log-not-compared"],
+    "terms": ["refusal-keeps-the-term", "vote-for-ever"],
+    "matching": ["always-truncates", "gaps-are-filled-later"],
+    "commit": ["figure-8"],
+    "restarts": ["vote-not-read"],
+    "reads": ["read-without-quorum", "reads-need-no-check"],
+}
+# A student with any of these fails each of the topic's kinds below, except in a control.
 CORE = {
     "vote-logs",
     "vote-election",

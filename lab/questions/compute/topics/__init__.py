@@ -41,6 +41,7 @@ def bystander(scene: Scene, role: int | None = None) -> int:
     """A node with late and early messages in its inbox. It gets this role, if one is given."""
     scene.begin(scene.one((3, 5)))
     node = scene.one(scene.ids)
+    scene.skip_terms()
     scene.history(1)
     scene.history(1, away=node)
     if role == LEADER:

@@ -99,6 +99,8 @@ def install(scene: Scene) -> list[Part]:
 
     scene.describe(node, "log", "commit")
     scene.receive(snapshot, request)
+    if matches and scene.seed % 3 != 0:  # for balance: after a conflict, the node grants its vote
+        need(not scene.nodes[node].agreed)
     scene.conventions.append(LAST_ENTRY)
     return [parts.last_index(node, 1), parts.grants(node, 2)]
 

@@ -50,6 +50,16 @@ def asked_twice(scene: Scene, skipped_terms: Sequence[int]) -> tuple[int, list[M
     return node, requests
 
 
+def has_wanted_vote(scene: Scene, node: int, event: int) -> bool:
+    """Whether a question may ask for votedFor after this event.
+
+    Most scenes that show both mistakes in NEW_TERM have the answer "nobody". Only every third
+    question gets such a scene."""
+    wants_nobody = scene.seed % 3 == 0
+    is_nobody = not scene.views[event].nodes[node].vote
+    return scene.is_control or is_nobody == wants_nobody
+
+
 def timeouts(scene: Scene) -> list[Part]:
     """Timeouts and requests alternate."""
     node, requests = asked_twice(scene, (0, 1, 2))
@@ -63,7 +73,9 @@ def timeouts(scene: Scene) -> list[Part]:
         else:
             scene.timeout(node)
 
-    votes = [parts.vote(node, number) for number, m in enumerate(events, 1) if m]
+    received = [number for number, m in enumerate(events, 1) if m]
+    votes = [parts.vote(node, event) for event in received if has_wanted_vote(scene, node, event)]
+    need(votes)
     return [parts.term(node), *scene.shuffled(votes)]
 
 
@@ -74,9 +86,12 @@ def vote(scene: Scene) -> list[Part]:
     scene.describe(node, "vote", "log")
     scene.receive(*scene.shuffled(requests))
 
-    term_first = [parts.term(node, 1), parts.vote(node)]
-    vote_first = [parts.vote(node, 1), parts.term(node)]
-    return scene.one((term_first, vote_first))
+    forms = []
+    if has_wanted_vote(scene, node, parts.END):
+        forms.append([parts.term(node, 1), parts.vote(node)])
+    if has_wanted_vote(scene, node, 1):
+        forms.append([parts.vote(node, 1), parts.term(node)])
+    return scene.one(forms)
 
 
 TITLE = say("Terms", "任期")
