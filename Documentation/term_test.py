@@ -75,6 +75,10 @@ class Term(unittest.TestCase):
                     self.assertIn(key, keys)
                     self.assertIn(value, values.get(key, [""]))
 
+    def test_a_hunt_follows_the_deadline_of_the_code(self):
+        homework = " ".join(find_all(r"^\| \d .*\|(.*)\|$", "Documentation/term.md"))
+        self.assertEqual(re.findall("hand in|hunt", homework), ["hand in", "hunt"] * 2)
+
     def test_the_paths_in_commands_exist(self):
         for line in commands("term.md"):
             for word in shlex.split(line):
