@@ -41,6 +41,7 @@ STAFF_NAME = re.compile(
 )
 # Canvas and spreadsheets add these rows to a table.
 NO_STUDENTS = ["pointspossible", "studenttest", "teststudent", "total", "summe", "合计", "总计"]
+PREVIEW_USER = "_previewuser"  # Blackboard adds this to a teacher who tries the student's view
 # Lines that people write between the names: comments, titles, sums, and the staff.
 REMARK = re.compile(
     r"^(?:#|//)|[:：]$|"
@@ -158,7 +159,8 @@ def named_below(header: list[str], rows: list[Row]) -> list[Row]:
         role = " ".join(cells[at] for at in roles)
         is_staff = STAFF_ROLE.search(role) and not STUDENT_ROLE.search(role)
         is_header = all(cells[at] == header[at] for at in columns)
-        if is_staff or is_header:
+        is_preview = any(cell.lower().endswith(PREVIEW_USER) for cell in cells)
+        if is_staff or is_header or is_preview:
             named.append(row)
             continue
 

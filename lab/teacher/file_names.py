@@ -1,13 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads the names of files that were handed in: the prefix of a course platform, the course's file
-that a name stands for, and the student's name in it."""
+"""Reads the name that a student gave a file: the course's file that it stands for, and the
+student's name in it."""
 
 import functools
 import importlib
 import os
 import re
-from collections import Counter
-from collections.abc import Sequence
 from itertools import chain
 from typing import Any, NamedTuple
 
@@ -40,23 +38,6 @@ COPY = re.compile(
 )
 DOCUMENTS = ("report", "readme", "notes", "writeup")
 
-# The first group of each pattern is the student.
-PREFIXES = [
-    re.compile(pattern, re.I | re.S)
-    for pattern in (
-        r"(.+?)_assignsubmission(?:_[a-z]+)?_?",  # Moodle
-        r"(.+?_attempt_\d{4}[-\d]+)_?",  # Blackboard
-        r"(.+?_\d{4}(?:-\d\d){5})(?:_|(?=\.txt$))",  # Blackboard in other languages
-        r"(submission_\d+)$",  # Gradescope
-        r"(.+_\d+)_(?=(?:text|link)\.html$)",  # Canvas, for a text or a link
-    )
-]
-# The groups are the student, the file's number and the file's name.
-CANVAS = re.compile(
-    r"((?:late_)?anon_(?:late_)?[a-z0-9]+|(?:.+?_)??\d+)_(?:late_)?(\d{2,})_(.+)", re.I | re.S
-)
-LATE = re.compile(r"(?<![^_])late_", re.I)
-
 
 class Name(NamedTuple):
     """The parts of a name such as "Li_raft (1).c"."""
@@ -85,43 +66,3 @@ def parse(name: str) -> Name:
     student = " ".join(word for word in words if word not in DOCUMENTS)
     copy = " ".join(COPY.findall(stem)) + number
     return Name(role, student, copy)
-
-
-def without_prefixes(names: Sequence[str]) -> list[tuple[str, str]]:
-    """Splits each name in a folder into the student that a platform has put first, and the rest.
-    Without such a prefix, the student is ""."""
-    from_canvas = _canvas_names([name for name in names if not _prefix(name)])
-    parts = []
-    for name in names:
-        student = ""
-        rest = name
-        if prefix := _prefix(name):
-            student = prefix[1]
-            rest = name[prefix.end() :]
-        elif name in from_canvas:
-            student, _, rest = from_canvas[name].groups()
-        parts.append((LATE.sub("", student), rest))
-    return parts
-
-
-def _prefix(name: str) -> re.Match[str] | None:
-    for pattern in PREFIXES:
-        if match := pattern.match(name):
-            return match
-    return None
-
-
-def _canvas_names(names: Sequence[str]) -> dict[str, re.Match[str]]:
-    """The match of CANVAS for each name that Canvas has made.
-
-    Names such as lab_01_2027001_raft.c match, too. But with Canvas, the files of a student all have
-    different numbers and different names."""
-    matches = [match for match in map(CANVAS.fullmatch, names) if match]
-    counts: Counter[tuple[str, str]] = Counter()
-    for match in matches:
-        student, number, name = match.groups()
-        counts[student, number] += 1
-        counts[student, name] += 1
-
-    lookalikes = {student for (student, _), count in counts.items() if count > 1}
-    return {match.string: match for match in matches if match[1] not in lookalikes}
