@@ -139,11 +139,12 @@ def _as_tar(file: IO[bytes], size: int) -> Iterator[IO[bytes]]:
     blocks = _most_bytes(size) // 512
     limits = f'ulimit -c 0; ulimit -t {BSDTAR_SECONDS}; ulimit -f {blocks}; exec "$@"'
     # A pipe would not do as the input: 7z has its index at the end.
+    # Unlike pax, the format gnutar takes names in any encoding.
     with tempfile.NamedTemporaryFile() as copy, tempfile.TemporaryFile() as tar:
         shutil.copyfileobj(file, copy)
         copy.flush()
         done = subprocess.run(
-            ["sh", "-c", limits, "sh", bsdtar, "-cPf", "-", "--format=pax", f"@{copy.name}"],
+            ["sh", "-c", limits, "sh", bsdtar, "-cPf", "-", "--format=gnutar", f"@{copy.name}"],
             stdin=subprocess.DEVNULL,
             stdout=tar,
             stderr=subprocess.PIPE,
