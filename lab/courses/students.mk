@@ -15,6 +15,9 @@ FLAGS  := -std=c11 -D_GNU_SOURCE -g -O1 -Wall -Wextra -I. -DCOURSE_C='"$(NAME).c
 	$(if $(SAN),-fsanitize=$(SAN)$(comma)undefined -fno-sanitize-recover=all)
 PAGE   := lab/timeline
 
+# clang fails if its temporary folder does not exist.
+unexport $(foreach name,TMPDIR TEMP TMP,$(shell [ -w "$$$(name)" ] || echo $(name)))
+
 refusal := $(shell CC='$(CC)' sh lab/requirements.sh c)
 $(if $(refusal),$(error $(refusal)))
 
