@@ -13,6 +13,7 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from lab.base import temporary
 from lab.grader.build import write_whole
 from lab.grader.reference import Reference
 from lab.mutants.mistakes import RAFT_C, Mistake
@@ -173,6 +174,7 @@ if __name__ == "__main__":
     if len(sys.argv) != 2:
         sys.exit(__doc__)
     try:
+        temporary.choose_folder()
         Path(sys.argv[1]).write_bytes(page())
     except (OSError, ValueError) as failure:
         sys.exit(f"rules: {failure}")
