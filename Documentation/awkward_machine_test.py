@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """The README's commands on an awkward machine. The user is not root, and has Python 3.10, a proxy,
-variables for another etcd, a global ignore file, a /tmp that is mounted noexec, and a home with a
-space, a quote and Chinese in its name. The date is ten years ahead.
+variables for another etcd, a global ignore file, /tmp and /dev/shm mounted noexec, and a home with
+a space, a quote and Chinese in its name. The tree has no run bits. The date is ten years ahead.
 
 The tests of Conditions check that the commands really meet all this. They skip what this system
 cannot give, and the commands then run without it."""
@@ -93,6 +93,7 @@ class Machine:
                 shutil.copytree(path, self.tree / path.name, symlinks=True, ignore=ignore)
             elif path.is_file() and path.name != ".git":
                 shutil.copy2(path, self.tree)
+        subprocess.run(["chmod", "-R", "a-x,a+X", self.tree], check=True)
         git = ["git", "-c", "user.name=Li", "-c", "user.email=li@localhost", "-c", "gc.auto=0"]
         for words in ("init -q", "add -A", "commit -q -m Tree"):
             subprocess.run([*git, *words.split()], cwd=self.tree, check=True)
@@ -106,7 +107,9 @@ class Machine:
         if python:  # its own folder may be closed to other users
             (self.folder / "python").mkdir()
             lines.append(shlex.join(["mount", "--rbind", str(python), f"{self.folder}/python"]))
-        lines += ["mount -t tmpfs -o noexec none /tmp", 'exec "$@"']
+        lines.append("mount -t tmpfs -o noexec none /tmp")
+        lines.append("mount -t tmpfs -o noexec none /dev/shm")
+        lines.append('exec "$@"')
         prefix = ["unshare", "--mount"]
         if not IS_ROOT:
             prefix.append("--map-root-user")
@@ -195,7 +198,8 @@ class Conditions(unittest.TestCase):
     def test_noexec(self):
         if not machine.has_mounts:
             suite.skip("this system gives no mount namespace")
-        machine.run("cp /bin/true /tmp; /tmp/true", status=126)
+        for folder in ("/tmp", "/dev/shm"):
+            machine.run(f"cp /bin/true {folder}; {folder}/true", status=126)
 
 
 class Commands(unittest.TestCase):
