@@ -105,11 +105,7 @@ def printed(top, start, steps):
     env = dict(os.environ, ETCDCTL_ENDPOINTS="127.0.0.1:%d" % client, ETCDCTL_API="3", ASAN_OPTIONS="detect_leaks=0",
                ETCD_LISTEN_CLIENT_URLS=url % client, ETCD_ADVERTISE_CLIENT_URLS=url % client,
                ETCD_LISTEN_PEER_URLS=url % peer, LANG="C.UTF-8", LC_ALL="C.UTF-8", TMPDIR=top,
-               XDG_CONFIG_HOME=os.path.join(top, "config"))
-    # The first stop of a session comes before anything is typed.
-    os.makedirs(os.path.join(top, "config", "gdb"))
-    with open(os.path.join(top, "config", "gdb", "gdbinit"), "w", encoding="utf-8") as file:
-        file.write("set width 0\n")
+               HOME=top, XDG_CONFIG_HOME=top)
     done = subprocess.run(["sh", "-c", start], cwd=top, env=env, input="\n".join([*typed, "quit", ""]),
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=SECONDS, text=True,
                           errors="replace", check=False)
