@@ -6,6 +6,7 @@ import ctypes
 import errno
 import os
 
+from lab.base.words import say
 from lab.grader import courses, handed_out, line_trace
 from lab.grader.build import Build, BuildError
 from lab.grader.reference import RAFT_C, NoReference
@@ -70,7 +71,12 @@ class Lab:
         is_own = os.path.exists(own) and os.path.exists(file) and os.path.samefile(file, own)
         with _told(lang):
             reference = self.course.reference(own=True) if is_own else self.reference
-            return self.verdict(self.course.as_text(files), file, reference, lang)
+            try:
+                return self.verdict(self.course.as_text(files), file, reference, lang)
+            except BuildError as error:
+                if self.build.is_exhausted:
+                    raise LabError(say(lang, "book-exhausted")) from error
+                raise
 
     def judge_own(self, text, lang, only=None, parts=()):
         """The Verdict on a text of the tree's own raft.c, including the code outside its blanks. only: the ids of the
@@ -80,8 +86,10 @@ class Lab:
 
     def verdict(self, text, file, reference, lang, only=None, own_outside=False, parts=()):
         """The Verdict on a text; judge.Case explains the arguments."""
+        self.build.is_exhausted = False
         with self.course.case(text, file, reference, lang, only, self.build, own_outside, parts) as case:
             verdict = case.verdict()
+            verdict.is_exhausted = self.build.is_exhausted
             if own_outside:
                 line_trace.add(case, self.course, 1)
             return verdict

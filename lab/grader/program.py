@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 from dataclasses import dataclass
 
+from lab.grader import exhaustion
 from lab.toolchain import cpu_limit
 
 # Each test has a limit of processor time, so a busy machine does not change a verdict. A test that waits for ever is
@@ -74,7 +75,8 @@ def _notes(text):
 class Program:
     """The linked program. run() may be called by several threads."""
 
-    def __init__(self, path, top, lang, san=""):
+    def __init__(self, path, top, lang, san="", on_exhaustion=lambda: None):
+        self.on_exhaustion = on_exhaustion
         self.path = path
         self.top = top
         self.san = san
@@ -88,6 +90,8 @@ class Program:
         """The names of all tests."""
         done = subprocess.run([self.path, "-l"], cwd=self.top, env=dict(self.env, RAFTLAB_STUDENT=""), check=False,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        if done.returncode < 0:
+            self.on_exhaustion()
         return done.stdout.decode("utf-8", "replace").split()
 
     def run(self, students, patterns, jobs=1, **more):
@@ -115,6 +119,8 @@ class Program:
         killed = status < 0 or status > 1
         if killed and "no test matches" in output:
             return []
+        if killed or any(exhaustion.in_message(r.message) for r in results):
+            self.on_exhaustion()
         if killed and not any(not r.passed for r in results):
             name = patterns[0].strip("=*_") + "_all" if patterns else "all"
             results.append(Result(name, "crash", message="the test program was killed (by a test?)"))

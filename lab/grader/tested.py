@@ -140,7 +140,7 @@ def judge_in_time(part: Part, program: pathlib.Path, lang: str, seconds: float) 
         rows = tester.table(program, part.marker, lang=lang, seconds=seconds, to_the_end=False)
     except tester.TooLong:
         reason = say(lang, "part-too-long", limit=f"{seconds:g}")
-        return v.StepVerdict(part.id, v.NOT_JUDGED, reason=reason)
+        return v.StepVerdict(part.id, v.NOT_JUDGED, reason=reason, is_out_of_time=True)
     return judge_part(part, rows, lang)
 
 

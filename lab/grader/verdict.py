@@ -54,6 +54,7 @@ class StepVerdict:
     together: tuple = ()  # ids of the steps that fail only together with this one
     prints: object = None  # of one that passed, a program.Result in which it prints
     trace: object = None  # of one that failed, if it was asked for: line_trace.describe()
+    is_out_of_time: bool = False  # its tests exceeded --timeout
 
 
 @dataclass
@@ -72,6 +73,7 @@ class Verdict:
     course: str = FIRST
     named: list = field(default_factory=list)  # of program.Result: the tests that this course knows by name
     untried: dict = field(default_factory=dict)  # by part: how many of them can't run until an endless loop is fixed
+    is_exhausted: bool = False  # the points may be too low: see exhaustion.py
 
     @property
     def verdict(self):
