@@ -88,12 +88,12 @@ def raises(kind, function, *arguments):
 @simulated.test
 def test_other_clocks_and_waits_of_libc():
     libc = simulation.native
-    moment = (ctypes.c_long * 2)()
-    libc.gettimeofday(moment, None)
-    equal(int(time.time()), moment[0])
-    moment[0] = 0
-    libc.timespec_get(moment, 1)
-    equal(int(time.time()), moment[0])
+    timestamp = (ctypes.c_long * 2)()
+    libc.gettimeofday(timestamp, None)
+    equal(int(time.time()), timestamp[0])
+    timestamp[0] = 0
+    libc.timespec_get(timestamp, 1)
+    equal(int(time.time()), timestamp[0])
 
     for take, wait in (
         (libc.pthread_mutex_lock, libc.pthread_mutex_timedlock),
@@ -101,15 +101,15 @@ def test_other_clocks_and_waits_of_libc():
     ):
         lock = (ctypes.c_long * 16)()
         take(lock)
-        moment[:] = [int(time.time()) + 3600, 0]
-        equal(errno.ETIMEDOUT, wait(lock, moment))
-        equal(moment[0], round(time.time()))
+        timestamp[:] = [int(time.time()) + 3600, 0]
+        equal(errno.ETIMEDOUT, wait(lock, timestamp))
+        equal(timestamp[0], round(time.time()))
 
     before = time.time()
-    moment[:] = [1, 0]
+    timestamp[:] = [1, 0]
     libc.poll(None, 0, 1000)
-    libc.pselect(0, None, None, None, moment, None)
-    libc.thrd_sleep(moment, None)
+    libc.pselect(0, None, None, None, timestamp, None)
+    libc.thrd_sleep(timestamp, None)
     equal(3, round(time.time() - before))
 
 
