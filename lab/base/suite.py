@@ -52,6 +52,13 @@ class FunctionTest(unittest.FunctionTestCase):
         super().__init__(function)
         self.name = name
 
+    # unittest would use the function's __name__, which a functools.partial lacks.
+    def id(self) -> str:
+        return self.name
+
+    def __str__(self) -> str:
+        return self.name
+
 
 def name_of(test: unittest.TestCase) -> str:
     if isinstance(test, FunctionTest):

@@ -30,7 +30,7 @@ def in_message(message: str) -> bool:
 
 
 def in_step(step: v.StepVerdict) -> bool:
-    """Takes a step that quotes the compiler and the tests unchanged, as in figure2 or a hunt."""
+    """Takes a step that quotes the compiler and the tests unchanged, as testers and hunts do."""
     if step.status == v.COMPILE_ERROR:
         return in_log(step.diagnostics or step.reason)
     messages = [step.reason, *(failure.seen for failure in step.failures)]
