@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 # needs: bin/etcdutl
 """Some members of a cluster are restored from a snapshot, while others keep their data or use
 another snapshot. Only members with the same history may form a cluster."""
