@@ -47,6 +47,8 @@ struct sim_options sim_options_default(void)
 		.election_tick = 10,
 		.heartbeat_tick = 1,
 		.inflight = 256,
+		.start_term = 1,
+		.start_index = 1,
 		.seed = 1,
 	};
 }

@@ -28,7 +28,11 @@
 	X(heartbeat_tick, "heartbeat-tick", 1, 1000, "ticks between heartbeats")                   \
 	X(entries_per_msg, "entries-per-message", 0, 1000, "entries in a message; 0: no limit")    \
 	X(inflight, "inflight", 1, 1000, "unanswered appends to one follower")                     \
-	X(log_tail, "log-tail", 0, 1000, "entries that compaction leaves before the snapshot")
+	X(log_tail, "log-tail", 0, 1000, "entries that compaction leaves before the snapshot")     \
+	X(start_term, "start-term", 1, 99999, "term of the snapshot at the start")                 \
+	X(start_gap, "start-gap", 0, 99999, "terms without a leader since that term")              \
+	X(start_index, "start-index", 1, 99999, "index of the snapshot at the start")              \
+	X(start_entries, "start-entries", 0, 1000, "uncommitted entries after that snapshot")
 
 /* All zeros is not valid: begin with sim_options_default(). */
 struct sim_options {

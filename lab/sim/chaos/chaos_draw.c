@@ -18,7 +18,7 @@ static unsigned pick(struct rng *r, const unsigned *v, uint32_t n)
 struct sim_options sim_options_draw(uint64_t seed)
 {
 	struct rng rng = {splitmix_spread(seed + 1)}, *r = &rng;
-	struct sim_options o = {0};
+	struct sim_options o = sim_options_default();
 
 	o.voters = PICK(r, 3, 3, 3, 3, 3, 5, 5, 5, 1, 2, 4, 7);
 	o.learners = o.voters < 7 ? PICK(r, 0, 0, 0, 1) : 0;
@@ -29,7 +29,6 @@ struct sim_options sim_options_draw(uint64_t seed)
 	o.lease_reads = o.check_quorum ? PICK(r, 0, 0, 1) : 0;
 	o.forwarding = PICK(r, 1, 1, 1, 0);
 	o.step_down = PICK(r, 0, 1);
-	o.careful = 1;
 	o.heartbeat_tick = PICK(r, 1, 1, 2, 3);
 	o.election_tick = o.heartbeat_tick * PICK(r, 2, 3, 5, 10);
 	o.entries_per_msg = PICK(r, 0, 0, 1, 1, 3);

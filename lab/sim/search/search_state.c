@@ -102,6 +102,7 @@ static unsigned node_moves(
 {
 	const struct search_limits *l = w->limits;
 	const struct raft *r = n->rn->raft;
+	raft_term skipped = n->sim->options.start_term + n->sim->options.start_gap - 1;
 	unsigned len = 0;
 
 #define MAY(what, condition)                                                                       \
@@ -114,7 +115,7 @@ static unsigned node_moves(
 		MAY(MOVE_BEAT, l->beats);
 		MAY(MOVE_TIMEOUT, r->check_quorum);
 		MAY(MOVE_LEAVE, w->changes > 0 && r->trk.config.voters.v[1].len > 0);
-	} else if (r->term < l->terms) {
+	} else if (r->term < skipped + l->terms) {
 		MAY(MOVE_CAMPAIGN, true);
 		MAY(MOVE_TIMEOUT, r->check_quorum);
 	}
