@@ -22,7 +22,7 @@ from urllib.parse import quote, unquote
 
 from lab.hunts import form, runs, seeds
 from lab.hunts.disguise import disguised
-from lab.hunts.variation import varied
+from lab.hunts.variation import STUDENT, Limits, varied
 
 LINE = re.compile(
     r"^[# \t]*hunt *[:：] *([^\s/]+)(?:/(\S+))?/([0-9a-f]{16}(?:[0-9a-f]{8})?)(?!\w)", re.M | re.I
@@ -59,6 +59,7 @@ class Hunt:
     recorded: runs.Run
     id: str = ""
     seed: str = ""
+    limits: Limits | None = STUDENT  # None in the hunts of releases up to 1.1.0
 
     def keyed(self, text: str) -> str:
         message = f"{self.student} {self.id} {self.salt} {text}"
@@ -72,7 +73,7 @@ class Hunt:
     def run(self) -> runs.Run:
         """The run that the student gets."""
         is_varied = self.seed and self.recorded.mistake != runs.EXAMPLE
-        return varied(self.recorded, self.keyed("run")) if is_varied else self.recorded
+        return varied(self.recorded, self.keyed("run"), self.limits) if is_varied else self.recorded
 
     @property
     def name(self) -> str:
@@ -129,6 +130,7 @@ def _find(student: str, quoted_id: str, code: str) -> Hunt | None:
         candidates = [hunt for hunt in with_seeds if hunt.fingerprint == fingerprint]
         if not candidates:
             raise LacksSeed
+        candidates += [replace(hunt, limits=None) for hunt in candidates]
 
     for candidate in candidates:
         for run in runs.read_runs():
