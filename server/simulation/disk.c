@@ -6,8 +6,10 @@
  * All regular files of a process are on its disk, except its standard output and error. */
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <libgen.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -51,6 +53,52 @@ static bool is_on_disk(int fd, struct stat *st)
 static bool refuses_all_changes(void)
 {
 	return is_member() && own_faults()->disk_full && own_faults()->copy_on_write;
+}
+
+/* --- aimed power cuts ------------------------------------------------------------------------- */
+
+static bool awaits_match(void)
+{
+	return is_member() && own_faults()->aim_pattern[0];
+}
+
+/* Each sync, rename and unlink calls this at its start and at its end. */
+static void pass_step(void)
+{
+	if (!is_member() || awaits_match() || !own_faults()->aim_steps)
+		return;
+	own_faults()->aim_steps--;
+	if (own_faults()->aim_steps)
+		return;
+	own_faults()->powered_off = true;
+	REAL(kill)(getpid(), SIGKILL);
+}
+
+static void begin_operation(const char *verb, const char *path)
+{
+	if (awaits_match()) {
+		char text[2 * PATH_MAX];
+
+		snprintf(text, sizeof text, "%s %s", verb, path);
+		if (fnmatch(own_faults()->aim_pattern, text, 0) == 0)
+			own_faults()->aim_pattern[0] = 0;
+	}
+	pass_step();
+}
+
+static void begin_sync(int fd, const struct stat *st)
+{
+	char path[PATH_MAX] = "";
+
+	if (awaits_match()) {
+		char link[32];
+
+		snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+		ssize_t len = readlink(link, path, sizeof path - 2);
+		if (len > 0 && S_ISDIR(st->st_mode))
+			path[len] = '/';
+	}
+	begin_operation("sync", path);
 }
 
 /* --- the journal ------------------------------------------------------------------------------ */
@@ -208,6 +256,7 @@ EXPORT int fdatasync(int fd)
 		return REAL(fdatasync)(fd);
 	if (fstat(fd, &st) != 0)
 		return -1;
+	begin_sync(fd, &st);
 
 	uint64_t began = journal_position(), delay_ns = (uint64_t)own_faults()->sync_delay_ns;
 	clock_sleep(
@@ -216,6 +265,7 @@ EXPORT int fdatasync(int fd)
 	bool no_space = refuses_all_changes();
 	bool failed = no_space || percent_chance(own_faults()->disk_error_percent);
 	append((struct record){failed ? FAILED_SYNC : SYNC, st.st_ino, .offset = began}, NULL);
+	pass_step();
 	if (failed)
 		return fail(no_space ? ENOSPC : EIO);
 	return 0;
@@ -288,10 +338,12 @@ EXPORT int rename(const char *from, const char *to)
 
 	if (refuses_all_changes())
 		return fail(ENOSPC);
+	begin_operation("rename", from);
 	keep(to, kept);
 	int rc = REAL(rename)(from, to);
 	if (rc == 0)
 		record_names(MOVE, to, from, kept);
+	pass_step();
 	return rc;
 }
 
@@ -299,10 +351,12 @@ EXPORT int unlink(const char *path)
 {
 	char kept[PATH_MAX];
 
+	begin_operation("unlink", path);
 	keep(path, kept);
 	int rc = REAL(unlink)(path);
 	if (rc == 0)
 		record_names(MOVE, path, "", kept);
+	pass_step();
 	return rc;
 }
 

@@ -58,6 +58,9 @@ struct faults {
 	int64_t copy_on_write;      /* overwriting, syncing and naming a file need space, too */
 	int64_t disk_error_percent; /* of the writes and syncs */
 	int64_t sync_delay_ns;
+	/* An aimed power cut: Host.aim() in simulation.py describes it. */
+	char aim_pattern[64]; /* the disk clears it at the first match */
+	int64_t aim_steps;  /* counts down from that match on; the cut comes when it reaches 0 */
 	struct link from[HOSTS]; /* by sender */
 };
 

@@ -76,6 +76,8 @@ class Faults(ctypes.Structure):
         ("copy_on_write", ctypes.c_int64),
         ("disk_error_percent", ctypes.c_int64),
         ("sync_delay_ns", ctypes.c_int64),
+        ("aim_pattern", ctypes.c_char * 64),
+        ("aim_steps", ctypes.c_int64),
         ("links", Link * HOSTS),
     ]
 
@@ -171,6 +173,19 @@ class Host:
         self.kill()
         if os.path.exists(f"{self.journal}/journal"):
             cut_power(self.disk, self.journal, rng)
+
+    def aim(self, pattern: str, step: int = 0) -> None:
+        """Watches for an operation that matches a shell pattern. The operations are "sync FILE",
+        "sync DIRECTORY/", "rename SOURCE" and "unlink FILE". The pattern "" ends the watch.
+
+        Step 1 is just before that operation. Each start and each end of any operation is a
+        further step. At the given one, the process dies as in a power cut: call lose_power()
+        then. With step 0, the process goes on."""
+        self.faults.aim_pattern = pattern.encode()
+        self.faults.aim_steps = step
+
+    def has_reached_aim(self) -> bool:
+        return not self.faults.aim_pattern and not self.faults.aim_steps
 
     def clear_disk(self) -> None:
         for folder in self.disk, self.journal:

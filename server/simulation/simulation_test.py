@@ -202,6 +202,20 @@ def test_a_killed_process_sends_fin_but_a_power_cut_is_silent():
 
 @unsanitized
 @simulated.test
+def test_a_keep_alive_probe_reveals_a_power_cut():
+    host, connection = echo()
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 30)
+    round_trip(connection)
+    began = time.monotonic()
+    host.lose_power()
+    start(host, ECHO)
+    raises(ConnectionResetError, connection.recv, 1)
+    equal(30, round(time.monotonic() - began))
+
+
+@unsanitized
+@simulated.test
 def test_a_paused_process_answers_later():
     host, connection = echo()
     host.pause()
@@ -295,6 +309,24 @@ def test_a_power_cut_undoes_sizes():
         "os.ftruncate(f, 1)",
     )
     equal({disk(f=b"abcd"), disk(f=b"a")}, found)
+
+
+@unsanitized
+@simulated.test
+def test_a_power_cut_comes_at_its_step():
+    program = "os.fsync(create('f')); os.rename('a/f', 'a/g'); sync_names(); os.unlink('a/g')"
+    for pattern, step, status, names in (
+        ("rename */f", 1, -signal.SIGKILL, ["f"]),
+        ("rename */f", 2, -signal.SIGKILL, ["g"]),
+        ("sync */", 3, -signal.SIGKILL, ["g"]),
+        ("sync */", 4, -signal.SIGKILL, []),
+        ("sync */f", 0, 0, []),
+    ):
+        host = Host("a", 1)
+        host.aim(pattern, step)
+        run_to_end(host, FILE_HELPERS + program)
+        equal((status, names), (host.status, os.listdir("a")), f"{pattern} {step}")
+        assert host.has_reached_aim()
 
 
 def record(position, kind, offset, old=b""):

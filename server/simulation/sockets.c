@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <linux/sockios.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <string.h>
@@ -183,6 +184,8 @@ EXPORT int setsockopt(int fd, int level, int name, const void *value, socklen_t 
 		return REAL(setsockopt)(fd, level, name, value, len);
 	if (level == SOL_SOCKET && name == SO_LINGER)
 		s->resets_at_close = ((const struct linger *)value)->l_onoff;
+	if (level == IPPROTO_TCP && name == TCP_KEEPIDLE)
+		s->keep_idle_ns = SECOND_NS * (uint64_t)(*(const int *)value);
 	return 0;
 }
 

@@ -73,6 +73,10 @@ static void send_packet(struct socket *to, enum packet_kind kind, uint64_t end)
 	uint64_t due_ns = sim->now_ns + random_between(LATENCY_MIN_NS + delay_ns * 4 / 5,
 						LATENCY_MAX_NS + delay_ns);
 
+	if (kind == PACKET_PROBE)
+		due_ns += tcp_peer(to)->keep_idle_ns;
+	if (to->packets_len && packet_at(to, 0)->kind == PACKET_PROBE)
+		to->packets_len = 0; /* the connection is no longer idle */
 	if (kind == PACKET_DATA && to->packets_len >= SOCKET_PACKETS - CONTROL_PACKETS) {
 		packet_at(to, to->packets_len - 1)->end = end; /* it joins the last packet */
 		return;
@@ -245,6 +249,8 @@ static void close_stream(struct socket *s)
 			send_rst(s);
 		else
 			tcp_shutdown(s);
+	} else if (tcp_peer(s)->keep_idle_ns && !s->packets_len) {
+		send_packet(s, PACKET_PROBE, 0); /* the host answers by RST when it is back */
 	}
 	release(s);
 }

@@ -16,7 +16,14 @@
 enum { SOCKETS = 2048, SOCKET_PACKETS = 64, SOCKET_BUFFER_BYTES = 256 << 10 };
 
 struct packet {
-	enum packet_kind { PACKET_SYN, PACKET_SYN_ACK, PACKET_DATA, PACKET_FIN, PACKET_RST } kind;
+	enum packet_kind {
+		PACKET_SYN,
+		PACKET_SYN_ACK,
+		PACKET_DATA,
+		PACKET_FIN,
+		PACKET_RST,
+		PACKET_PROBE,
+	} kind;
 	uint64_t due_ns;
 	uint64_t end; /* PACKET_DATA: the value of `arrived` after it */
 };
@@ -52,6 +59,7 @@ struct socket {
 	/* Positions in the inbound stream: read <= arrived <= sent <= read + SOCKET_BUFFER_BYTES */
 	uint64_t read, arrived, sent;
 	uint64_t retransmit_ns;
+	uint64_t keep_idle_ns;               /* TCP_KEEPIDLE; 0: it sends no keep-alive probe */
 	unsigned packets_first, packets_len; /* a ring */
 	struct packet packets[SOCKET_PACKETS];
 };
