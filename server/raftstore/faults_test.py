@@ -16,7 +16,7 @@ from server.test.faults.cluster import until
 from server.test.faults.options import Options, StoreOptions
 from server.test.faults.promises import describe
 from server.test.faults.raftstore.nodes import Node, StoreCluster, retire
-from server.test.faults.schedule import NAMES, SECONDS
+from server.test.faults.schedule import SECONDS, THREE_NAMES
 from server.test.faults.simulated_machine import SimulatedMachine
 from server.test.testlib import ROOT, equal, main
 
@@ -31,11 +31,11 @@ def start(ranges=1, prepare=lambda: None):
     """Returns: the cluster, and its three nodes."""
     machines = {
         name: SimulatedMachine(name, number, power_cuts=False)
-        for number, name in enumerate(NAMES, 1)
+        for number, name in enumerate(THREE_NAMES, 1)
     }
     prepare()
     options = Options(raftstore=StoreOptions(initial_ranges=ranges))
-    cluster = StoreCluster(machines, dict.fromkeys(NAMES, PROGRAM), options)
+    cluster = StoreCluster(machines, dict.fromkeys(THREE_NAMES, PROGRAM), options)
     return cluster, *cluster.nodes
 
 
@@ -220,7 +220,7 @@ def unpack_format_1():
     with tarfile.open(os.path.join(ROOT, "server/test/records/raftstore-format-1.tar.xz")) as tar:
         tar.extraction_filter = getattr(tarfile, "data_filter", None)
         tar.extractall("old")
-    for name in NAMES:
+    for name in THREE_NAMES:
         os.rename(f"old/{name}", f"{name}/data")
 
 

@@ -88,7 +88,7 @@ def test_a_seed_is_a_schedule():
 
 
 def test_a_simulated_seed_is_a_schedule():
-    for members, kinds in (3, schedule.KINDS), (1, schedule.WITHOUT_PEERS):
+    for members, kinds in (5, schedule.KINDS), (3, schedule.KINDS), (1, schedule.WITHOUT_PEERS):
         schedules = [
             schedule.draw_simulated(seed, 500, schedule.KINDS, members) for seed in range(500)
         ]
@@ -97,7 +97,7 @@ def test_a_simulated_seed_is_a_schedule():
             equal(drawn, schedule.read(schedule.write(drawn, "some title")))
             assert all(len(set(fault.words)) == len(fault.words) for fault in drawn), drawn
             kinds_seen.update(fault.kind for fault in drawn)
-        equal(members > 1, any(map(schedule.needs_peers, schedules)))
+        equal(members, max(map(schedule.members_needed, schedules)))
         equal(set(kinds), kinds_seen)
 
 
@@ -106,7 +106,8 @@ def test_wrong_schedules_are_refused():
         ("1 2", "line 1: 1 2: write the start in seconds"),
         ("\n1 2 burn a", "line 2: 1 2 burn a"),
         ("1 2 kill", "is followed by 1 words"),
-        ("1 2 kill d", "d is not a member"),
+        ("1 2 kill f", "f is not a member"),
+        ("1 2 power-at a noon 0", "noon is not a disk event"),
         ("x 2 kill a", ""),
         ("1 -2 kill a", "seconds are"),
         ("nan 2 kill a", "seconds are"),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Three members, each on a host and a disk of its own."""
+"""The members, each on a host and a disk of its own."""
 
 import contextlib
 import functools
@@ -10,7 +10,7 @@ import subprocess
 import threading
 import time
 from collections.abc import Callable
-from typing import Iterator, Mapping, Sequence, TypeVar
+from typing import Iterator, Mapping, NamedTuple, Sequence, TypeVar
 
 from server.test import waiting
 from server.test.command_line import etcd_flags
@@ -20,6 +20,7 @@ from server.test.faults.clock import now
 from server.test.faults.grpc_api import GrpcConnection
 from server.test.faults.machine import Machine
 from server.test.faults.options import Options
+from server.test.faults.promises import Violation
 
 # Nothing takes this long, even on a busy machine, unless it hangs.
 STUCK_SECONDS = 120
@@ -30,6 +31,14 @@ PEER_PORT = 2380
 # These files report that a start has failed.
 STARTUP_CALLER = re.compile(r'"caller":"[^"]*(main|received_db)\.c:')
 ETCD_CALLER = re.compile(r'"caller":"[^"]*\.go:')
+
+
+class Backup(NamedTuple):
+    """A snapshot, and the answer to a read of all keys just before it."""
+
+    member: str
+    before: Message
+    data: bytes
 
 
 class Member:
@@ -45,6 +54,7 @@ class Member:
         self.points = CrashPoints(f"{host.disk}.points")
         self.lock = threading.Lock()
         self.quality = threading.Lock()  # a thread that loses or delays its packets holds this
+        self.space = threading.Lock()  # a thread that fills its disk holds this
         self.was_started = threading.Event()  # clear while its process is known to be gone
         self.failing_disks = 0  # the number of faults that allow its start or shutdown to fail
         self.joins = False  # whether it joins an existing cluster
@@ -71,6 +81,16 @@ class Member:
         self.host.start([self.program, *flags], env)
         self.was_started.set()
 
+    def output(self, offset: int = 0) -> str:
+        """The log of its processes."""
+        with open(self.host.log, encoding="utf-8", errors="replace") as log:
+            log.seek(offset)
+            return log.read()
+
+    def has_started_raft(self) -> bool:
+        """False after we have ended its process."""
+        return self.started is not None and "newRaft" in self.output(self.log_offset)
+
     def runs(self) -> bool:
         return self.host.status is None
 
@@ -89,9 +109,8 @@ class Member:
 
     def disk_excuses_exit(self) -> bool:
         """On a bad disk, our programs may fail to start. Only the original etcd may exit later."""
-        with open(self.host.log, encoding="utf-8", errors="replace") as log:
-            log.seek(self.log_offset)
-            fatal = "".join(line for line in log if '"level":"fatal"' in line)
+        lines = self.output(self.log_offset).splitlines()
+        fatal = "".join(line for line in lines if '"level":"fatal"' in line)
         return bool(STARTUP_CALLER.search(fatal) or ETCD_CALLER.search(fatal))
 
     def kill(self) -> None:
@@ -163,6 +182,9 @@ class Cluster:
         """programs: by the members' names; any etcd will do."""
         self.more_flags = more_flags
         self.replacing = threading.Lock()  # two replacements at once would lose the quorum
+        self.removed: set[str] = set()  # the names of members that have not been added again
+        self.backup: Backup | None = None  # the latest one
+        self.violations: list[Violation] = []  # that faults have noticed
         self.members = {
             name: self.MEMBER(name, machines[name], programs[name], options) for name in machines
         }
@@ -170,8 +192,15 @@ class Cluster:
         for member in self.members.values():
             self.start(member)
 
-    def start(self, member: Member) -> None:
-        member.start([*self.flags(member), *self.more_flags])
+    def start(self, member: Member, *flags: str) -> None:
+        member.start([*self.flags(member), *self.more_flags, *flags])
+
+    def present(self) -> list[Member]:
+        """The members that are not removed."""
+        return [member for name, member in self.members.items() if name not in self.removed]
+
+    def peers_of(self, member: Member) -> list[Member]:
+        return [other for other in self.present() if other is not member]
 
     def flags(self, member: Member) -> list[str]:
         client_url = f"http://{member.host.address}:{PORT}"
@@ -281,7 +310,7 @@ class Cluster:
         """The entry of the member list that has this member's peer URL, or {}. Raises Stuck."""
 
         def members() -> list[Message] | None:
-            for other in self.members.values():
+            for other in self.present():
                 try:
                     # After a linearizable read, the member's list is up to date.
                     other.ask("/v3/kv/range", {"key": encode("writes")})
@@ -296,34 +325,47 @@ class Cluster:
         return {}
 
     def replace(self, member: Member, learns: bool) -> None:
-        """Removes a stopped member, and adds it again with an empty disk. Raises Stuck.
+        """Removes a stopped member, and adds it again with an empty disk. Raises Stuck."""
+        self.remove(member)
+        self.add(member, learns)
+
+    def remove(self, member: Member) -> None:
+        """Raises Stuck.
 
         A request can take effect without an answer, so only the member list shows the progress."""
         old = self.listed(member).get("ID")
 
         def is_removed() -> bool:
-            if self.listed(member).get("ID") != old:
+            if not self.listed(member):
                 return True
             self.try_all("/v3/cluster/member/remove", {"ID": old})
             return False
 
+        until(is_removed, lambda: f"{member.name} cannot be removed")
+        self.removed.add(member.name)
+
+    def add(self, member: Member, learns: bool) -> None:
+        """Adds a removed and stopped member, with an empty disk. Raises Stuck."""
+
         def is_added() -> bool:
-            if self.listed(member).get("ID", old) != old:
+            if self.listed(member):
                 return True
             request = {"peerURLs": [member.peer_url], "isLearner": learns}
             self.try_all("/v3/cluster/member/add", request)
             return False
 
-        until(is_removed, lambda: f"{member.name} cannot be removed")
         until(is_added, lambda: f"{member.name} cannot be added")
+        self.removed.remove(member.name)
         member.joins = True
         member.host.clear_disk()
 
     def join(self, member: Member) -> None:
-        """Starts a new member, and retries while it cannot reach the others. Raises Stuck."""
+        """Starts a new member, and retries while it cannot reach the others. Raises Stuck.
+
+        Once it has started Raft, its WAL is durable, and a restart needs no other member."""
 
         def has_joined() -> bool:
-            if os.path.isdir(f"{member.host.disk}/data/member/wal"):
+            if member.has_started_raft():
                 return True
             if not member.runs():
                 member.note_end(1)
@@ -346,7 +388,7 @@ class Cluster:
 
     def try_all(self, path: str, message: Message) -> None:
         """Asks each member at most once, and stops at the first success."""
-        for member in self.members.values():
+        for member in self.present():
             try:
                 member.ask(path, message)
                 return
@@ -354,7 +396,7 @@ class Cluster:
                 pass
 
     def peer_urls(self) -> dict[str, str]:
-        return {member.name: member.peer_url for member in self.members.values()}
+        return {member.name: member.peer_url for member in self.present()}
 
 
 def describe_listed(entry: Message) -> str:

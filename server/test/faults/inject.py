@@ -36,9 +36,9 @@ class Played:
 
 
 @contextlib.contextmanager
-def held(lock: threading.Lock) -> Iterator[None]:
-    """Holds the lock, or raises Busy if another thread has it."""
-    if not lock.acquire(blocking=False):
+def held(lock: threading.Lock, seconds: float = 0) -> Iterator[None]:
+    """Holds the lock, or raises Busy if another thread still has it after this time."""
+    if not lock.acquire(timeout=seconds):
         raise Busy
     try:
         yield
@@ -287,7 +287,7 @@ def restart_if_it_gave_up(cluster: Cluster, member: Member) -> None:
 
 @contextlib.contextmanager
 def fill(cluster: Cluster, member: Member) -> Iterator[None]:
-    with held(member.lock):
+    with held(member.lock), held(member.space):
         member.host.fill_disk(True)
         yield
         member.host.fill_disk(False)
@@ -296,17 +296,33 @@ def fill(cluster: Cluster, member: Member) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def failing_disk(cluster: Cluster, member: Member, percent: str) -> Iterator[None]:
-    """Other faults may end and start the member meanwhile. A replacement may not: it waits for
-    running members."""
+def bad_disk(cluster: Cluster, member: Member, **amounts: int) -> Iterator[None]:
+    """Adds to fields of the simulation's faults. Other faults may end and start the member
+    meanwhile. A replacement may not: it waits for running members."""
     if cluster.replacing.locked():
         raise Busy
     with raised(member, "failing_disks", 1):
-        with raised(member.host.simulated.faults, "disk_error_percent", int(percent)):
+        with contextlib.ExitStack() as stack:
+            for name, amount in amounts.items():
+                stack.enter_context(raised(member.host.simulated.faults, name, amount))
             yield
         time.sleep(EXIT_SECONDS)
         with member.lock:
             restart_if_it_gave_up(cluster, member)
+
+
+def failing_disk(cluster: Cluster, member: Member, percent: str) -> Injection:
+    return bad_disk(cluster, member, disk_error_percent=int(percent))
+
+
+@contextlib.contextmanager
+def full_disk(cluster: Cluster, member: Member, copy_on_write: bool = False) -> Iterator[None]:
+    with held(member.space), bad_disk(cluster, member, disk_full=1, copy_on_write=copy_on_write):
+        yield
+
+
+def full_cow_disk(cluster: Cluster, member: Member) -> Injection:
+    return full_disk(cluster, member, copy_on_write=True)
 
 
 @contextlib.contextmanager
@@ -370,6 +386,8 @@ MAKES: dict[str, Callable[..., Injection]] = {
     "slow-clients": slow_clients,
     "slow-disk": slow_disk,
     "failing-disk": failing_disk,
+    "full-disk": full_disk,
+    "full-cow-disk": full_cow_disk,
     "fast-clock": fast_clock,
     "slow-clock": slow_clock,
     "cut-from": cut_from,

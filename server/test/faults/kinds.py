@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The kinds of faults that a schedule can have. inject.py implements them."""
+"""The kinds of faults that a schedule can have.
+
+inject.py, aimed.py and operating.py implement them."""
 
 import dataclasses
 from typing import Sequence
@@ -7,18 +9,38 @@ from typing import Sequence
 from server.test import crash_points
 
 POINTS = crash_points.names()
+NAMES = "abcde"  # a cluster has the first one, three or five
+THREE_NAMES = NAMES[:3]
+
+# The disk events at which a power cut can aim, with their patterns for Host.aim().
+EVENTS = {
+    "wal-sync": "sync *.wal",
+    "db-sync": "sync */db",
+    "directory-sync": "sync */",
+    "segment-sync": "sync *.tmp",
+    "segment-rename": "rename *.tmp",
+    "segment-unlink": "unlink *.wal",
+    "defrag-rename": "rename *.defrag",
+    "snapshot-sync": "sync *.db",
+    "snapshot-rename": "rename *.db",
+    "election": "sync *.wal",  # the first one after the leader is cut off
+    "start": "sync *",  # the first one after a restart
+}
 
 
 @dataclasses.dataclass(frozen=True)
 class Kind:
     """A kind of fault: which words follow it, how often it is drawn, and for how long.
 
-    In `words`, m is a member, n is another member, p is a crash point, and 5-40 is a number."""
+    In `words`, m is a member, n is another member, p is a crash point, e is a disk event, and
+    5-40 is a number."""
 
     words: str
     weight: int
     seconds: tuple[float, float]  # at least, and at most
     points: Sequence[str] = tuple(POINTS)
+    events: Sequence[str] = tuple(EVENTS)
+    names: str = THREE_NAMES
 
 
 REAL_KINDS = {
@@ -69,7 +91,7 @@ REAL_KINDS = {
 }
 
 # The simulation has these, too.
-KINDS = REAL_KINDS | {
+SIMULATED_KINDS = {
     # Packets from the first member to the second are answered by RST.
     "refuse-one-way": Kind("m n", weight=3, seconds=(0.1, 3)),
     # Packets from the member to its peers are lost.
@@ -100,7 +122,42 @@ KINDS = REAL_KINDS | {
     "slow-clock": Kind("m 1-50", weight=1, seconds=(2, 10)),
 }
 
-POWER_CUTS = ("power", "blackout", "crash-power", "crash-back")
+# Each of the next three groups runs beside the bursts, and its weights count only in the group.
+AIMED_KINDS = {
+    # The member loses power at a disk event: 0 is just before it, and 1 just after it. Higher
+    # numbers count the starts and ends of the next syncs, renames and unlinks.
+    "power-at": Kind("m e 0-9", weight=3, seconds=(0.1, 2)),
+    # All running members lose power, this many milliseconds after the member's disk event.
+    "blackout-after": Kind("m e 0-600", weight=1, seconds=(0.1, 2)),
+}
+FULL_DISK_KINDS = {
+    # Like fill, but other faults may end and start the member meanwhile.
+    "full-disk": Kind("m", weight=1, seconds=(1, 8)),
+    # Like full-disk, with copy-on-write: overwrites, syncs and renames fail, too.
+    "full-cow-disk": Kind("m", weight=1, seconds=(1, 8)),
+}
+OPERATOR_KINDS = {
+    # The member is removed while it runs, and returns as a new member.
+    "remove-running": Kind("m", weight=2, seconds=(0.1, 2)),
+    # Like remove-running, this many milliseconds after a restart with slow links.
+    "remove-starting": Kind("m 0-250", weight=4, seconds=(0.1, 2)),
+    # Like relearn, but the member stays a learner for a while, and other faults may strike it.
+    "learner": Kind("m", weight=4, seconds=(3, 12)),
+    # Like replace, and the new member loses power in its first start. power-at has the number.
+    "power-joining": Kind("m 0-50", weight=2, seconds=(0.1, 1)),
+    # All other members are removed while they run, and the member loses power. Then they return.
+    "remove-peers": Kind("m", weight=2, seconds=(0.1, 3)),
+    # The member sends a snapshot. A cluster is restored from the last one when the run has ended.
+    "backup": Kind("m", weight=3, seconds=(0, 0)),
+}
+SIDE_KINDS = AIMED_KINDS | FULL_DISK_KINDS | OPERATOR_KINDS
+KINDS = {
+    name: dataclasses.replace(kind, names=NAMES)
+    for name, kind in (REAL_KINDS | SIMULATED_KINDS | SIDE_KINDS).items()
+}
+
+LOCAL_POWER_CUTS = ("power", "blackout", "crash-power", "crash-back", *AIMED_KINDS)
+POWER_CUTS = (*LOCAL_POWER_CUTS, "power-joining", "remove-peers")
 DELAYS = ("slow-from", "slow-to", "slow-link", "slow-streams", "slow-disk", "hang")
 # The faults that a cluster of one member can have.
 WITHOUT_PEERS = (
@@ -110,7 +167,9 @@ WITHOUT_PEERS = (
     "stall",
     "hang",
     "crash",
-    *POWER_CUTS,
+    *LOCAL_POWER_CUTS,
+    *FULL_DISK_KINDS,
+    "backup",
     "fill",
     "slow-disk",
     "failing-disk",

@@ -53,6 +53,10 @@ class Options(NamedTuple):
     awaits_expiry: bool = False  # in the end, all leases must expire
     compacts_ahead: bool = False  # of the watches at members that are behind
 
+    # After the run, all members crash. recovery.py then tries these ways back.
+    ends_with_restart: bool = False
+    ends_with_new_cluster: bool = False  # --force-new-cluster
+
     preempt_per_mille: int = 0  # at each unlock, wakeup and crash point
     preempt_max_ms: int = 0  # a few preempted threads sleep, for up to this time
     raftstore: StoreOptions = StoreOptions()
@@ -89,8 +93,8 @@ def change(options: Options, text: str) -> Options:
         if name not in values:
             raise ValueError(f"there is no option {name}; there are {', '.join(values)}")
         values[name] = parse_value(word, is_boolean=isinstance(values[name], bool))
-    if values["members"] not in (1, 3):
-        raise ValueError("write members=1 or members=3")
+    if values["members"] not in (1, 3, 5):
+        raise ValueError("write members=1, members=3 or members=5")
 
     store = {name: values[name] for name in StoreOptions._fields}
     common = {name: value for name, value in values.items() if name not in store}
@@ -102,8 +106,9 @@ def draw(seed: int) -> Options:
     [heartbeat_ms] = rng.choices((100, 50, 20), weights=(12, 3, 1))
     preempt_per_mille = rng.choice((0, 10, 10, 100, 300))
     preempt_limits_ms = (1, 10, 100) if preempt_per_mille > 10 else (10, 100, 3000)
+    [members] = rng.choices((1, 3, 5), weights=(15, 73, 12))
     return Options(
-        members=1 if rng.random() < 0.15 else 3,
+        members=members,
         heartbeat_ms=heartbeat_ms,
         election_ms=heartbeat_ms * rng.choice((10, 10, 5)),
         pre_vote=rng.random() < 0.7,
@@ -128,4 +133,6 @@ def draw(seed: int) -> Options:
         compacts_ahead=rng.random() < 0.5,
         preempt_per_mille=preempt_per_mille,
         preempt_max_ms=rng.choice(preempt_limits_ms),
+        ends_with_restart=rng.random() < 0.5,
+        ends_with_new_cluster=rng.random() < 0.3,
     )

@@ -11,7 +11,7 @@ from server.test.faults.clock import SECOND_US
 from server.test.faults.schedule import NAMES
 
 Part = dict[str, Any]
-NODES = ("1", "2", "3")
+NODES = ("1", "2", "3", "4", "5")
 HOUR_SECONDS = 3600
 ROLES = {"leader": "L", "candidate": "C", "pre-candidate": "P", "follower": "F"}
 ID = re.compile(r"\b[0-9a-f]{14,16}\b")

@@ -25,7 +25,7 @@ from server.test.faults.network import connect
 from server.test.faults.options import Options
 from server.test.faults.promises import describe
 from server.test.faults.real_machine import CLOCK, RealMachine
-from server.test.faults.schedule import NAMES, Fault
+from server.test.faults.schedule import THREE_NAMES, Fault
 from server.test.faults.trial import Trial
 
 FOLDER = "build/faults"
@@ -58,7 +58,9 @@ def inside(options: argparse.Namespace) -> int:
 
     began = time.time() - now() / SECOND_US
     start = time.monotonic()
-    machines = {name: RealMachine(host, options.inside) for name, host in connect(NAMES).items()}
+    machines = {
+        name: RealMachine(host, options.inside) for name, host in connect(THREE_NAMES).items()
+    }
     trial = Trial(machines, programs(options), Options(), options.seed)
     summary = trial.run(faults)
     trial.save_history(options.inside)
@@ -82,9 +84,9 @@ def inside(options: argparse.Namespace) -> int:
 
 def programs(options: argparse.Namespace) -> dict[str, str]:
     """The program of each member."""
-    found = dict.fromkeys(NAMES, os.path.abspath(options.etcd))
+    found = dict.fromkeys(THREE_NAMES, os.path.abspath(options.etcd))
     if options.real:
-        found[NAMES[-1]] = options.real
+        found[THREE_NAMES[-1]] = options.real
     return found
 
 

@@ -9,11 +9,23 @@ schedule as text, change it, and play it again:
 Each line is a fault that ends by itself, so any line can be taken out."""
 
 import random
-from typing import Mapping, NamedTuple, Sequence
+from typing import Iterator, Mapping, NamedTuple
 
-from server.test.faults.kinds import DELAYS, KINDS, POINTS, REAL_KINDS, WITHOUT_PEERS, Kind
+from server.test.faults.kinds import (
+    AIMED_KINDS,
+    DELAYS,
+    FULL_DISK_KINDS,
+    KINDS,
+    NAMES,
+    OPERATOR_KINDS,
+    POINTS,
+    REAL_KINDS,
+    SIDE_KINDS,
+    THREE_NAMES,
+    WITHOUT_PEERS,
+    Kind,
+)
 
-NAMES = "abc"
 SECONDS = 20.0  # the length of a drawn schedule
 LAST_START = SECONDS - 1
 MAX_SECONDS = 3600  # for the times in a written schedule
@@ -51,7 +63,7 @@ def draw(seed: int) -> list[Fault]:
     while now < LAST_START:
         name = rng.choice(names)
         lasts = min(rng.uniform(*KINDS[name].seconds), SECONDS - now)
-        words = tuple(draw_words(rng, KINDS[name].words))
+        words = tuple(draw_words(rng, KINDS[name], THREE_NAMES))
         faults.append(Fault(at=round(now, 1), lasts=round(lasts, 1), kind=name, words=words))
 
         next_overlaps = rng.random() < 0.4
@@ -82,6 +94,13 @@ def draw_simulated(
     # Damage to a disk shows only when a member starts from it.
     if rng.random() < 0.5:
         faults.append(Fault(at=SECONDS + 0.1, lasts=0.1, kind="blackout", words=()))
+
+    if rng.random() < 0.5:
+        faults += bursts.beside(AIMED_KINDS, most=6)
+    if rng.random() < 0.25:
+        faults += bursts.beside(FULL_DISK_KINDS, most=3)
+    if rng.random() < 0.45:
+        faults += bursts.beside(OPERATOR_KINDS, most=3)
     return sorted(faults)
 
 
@@ -95,6 +114,7 @@ class Bursts:
         self.kinds = kinds
         self.members = members
 
+        kinds = {name: kind for name, kind in kinds.items() if name not in SIDE_KINDS}
         local = {name: kind for name, kind in kinds.items() if name in WITHOUT_PEERS}
         between = {name: kind for name, kind in kinds.items() if name not in WITHOUT_PEERS}
         family: Mapping[str, Kind] = local
@@ -116,6 +136,17 @@ class Bursts:
         if self.rng.random() < 0.5:
             return self.during_delay(at, victim)
         return self.in_a_row(at, victim)
+
+    def beside(self, group: Mapping[str, Kind], most: int) -> Iterator[Fault]:
+        """Faults of a group, at times that do not depend on the bursts."""
+        kinds = {name: kind for name, kind in group.items() if name in self.kinds}
+        if self.members == 1:
+            kinds = {name: kind for name, kind in kinds.items() if name in WITHOUT_PEERS}
+        if not kinds:
+            return
+        for name in draw_kinds(self.rng, kinds, self.rng.randint(1, most)):
+            victim = self.rng.choice(NAMES[: self.members])
+            yield self.fault(self.rng.uniform(0, LAST_START), name, victim, scale=1)
 
     def during_delay(self, at: float, victim: str) -> list[Fault]:
         """A delay keeps messages or writes in flight, and the other faults strike meanwhile."""
@@ -149,7 +180,7 @@ class Bursts:
         return Fault(at=round(at, 2), lasts=round(lasts, 2), kind=name, words=words)
 
     def words(self, kind: Kind, victim: str) -> tuple[str, ...]:
-        words = draw_words(self.rng, kind.words)
+        words = draw_words(self.rng, kind, NAMES[: max(3, self.members)])
         if not words:
             return ()
 
@@ -162,7 +193,7 @@ class Bursts:
         is_mild = words[-1].isdecimal() and self.rng.random() < 0.3
         if is_mild:
             amount = int(words[-1]) * self.rng.random() / 3
-            words[-1] = str(1 + int(amount))
+            words[-1] = str(int(amount) if "e" in kind.words else 1 + int(amount))
         return tuple(words)
 
 
@@ -173,23 +204,27 @@ def aim(words: list[str], victim: str, place: int) -> None:
     words[place] = victim
 
 
-def needs_peers(faults: list[Fault]) -> bool:
-    for fault in faults:
-        names_a_peer = any(peer in fault.words for peer in NAMES[1:])
-        if names_a_peer or fault.kind not in WITHOUT_PEERS:
-            return True
-    return False
+def members_needed(faults: list[Fault]) -> int:
+    """The size of the smallest cluster that can have these faults."""
+    words = {word for fault in faults for word in fault.words}
+    if words.intersection(NAMES[3:]):
+        return 5
+    if words.intersection(NAMES[1:]) or any(fault.kind not in WITHOUT_PEERS for fault in faults):
+        return 3
+    return 1
 
 
-def draw_words(rng: random.Random, words: str) -> list[str]:
+def draw_words(rng: random.Random, kind: Kind, names: str) -> list[str]:
     drawn: list[str] = []
-    for word in words.split():
+    for word in kind.words.split():
         if word == "m":
-            drawn.append("leader" if rng.random() < 0.4 else rng.choice(NAMES))
+            drawn.append("leader" if rng.random() < 0.4 else rng.choice(names))
         elif word == "n":
-            drawn.append(rng.choice([name for name in NAMES if name not in drawn]))
+            drawn.append(rng.choice([name for name in names if name not in drawn]))
         elif word == "p":
             drawn.append(rng.choice(POINTS))
+        elif word == "e":
+            drawn.append(rng.choice(kind.events))
         else:
             low, high = map(int, word.split("-"))
             drawn.append(str(rng.randint(low, high)))
@@ -247,18 +282,21 @@ def parse(words: list[str], kinds: Mapping[str, Kind]) -> Fault:
     if len(rest) != len(wanted):
         raise ValueError(f"{kind} is followed by {len(wanted)} words, here are {len(rest)}")
     for word, form in zip(rest, wanted, strict=True):
-        check_word(word, form, kinds[kind].points)
+        check_word(word, form, kinds[kind])
     return Fault(at=at, lasts=lasts, kind=kind, words=tuple(rest))
 
 
-def check_word(word: str, form: str, points: Sequence[str]) -> None:
+def check_word(word: str, form: str, kind: Kind) -> None:
     """form: one of Kind.words. Raises ValueError."""
     if form in ("m", "n"):
-        if word not in ("leader", *NAMES):
-            raise ValueError(f"{word} is not a member; use one of leader, {', '.join(NAMES)}")
+        if word not in ("leader", *kind.names):
+            raise ValueError(f"{word} is not a member; use one of leader, {', '.join(kind.names)}")
     elif form == "p":
-        if word not in points:
-            raise ValueError(f"{word} is not a crash point; there are {', '.join(points)}")
+        if word not in kind.points:
+            raise ValueError(f"{word} is not a crash point; there are {', '.join(kind.points)}")
+    elif form == "e":
+        if word not in kind.events:
+            raise ValueError(f"{word} is not a disk event; there are {', '.join(kind.events)}")
     else:
         _, highest = form.split("-")
         if not word.isdecimal() or int(word) > int(highest):

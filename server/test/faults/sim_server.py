@@ -39,8 +39,7 @@ def plan_of(args: argparse.Namespace, seed: int) -> Plan:
     faults = args.faults
     if faults is None:
         faults = program.draw_faults(seed, chosen)
-    if schedule.needs_peers(faults):
-        chosen = chosen._replace(members=len(NAMES))
+    chosen = chosen._replace(members=max(chosen.members, schedule.members_needed(faults)))
 
     path = os.path.abspath(os.path.join(args.bin, args.program))
     return Plan(program=args.program, path=path, seed=seed, options=chosen, faults=faults)
@@ -260,7 +259,9 @@ def arguments() -> argparse.Namespace:
         parser.error(f"there is no {args.bin}/{args.program}: run make sim-server")
 
     try:
-        options.change(options.Options(), args.options)
+        chosen = options.change(options.Options(), args.options)
+        if args.program == "raftstore" and chosen.members > 3:
+            parser.error("raftstore runs with members=3")
         args.debugger = Debugger(args.gdb) if args.gdb else None
         args.faults = None
         if args.schedule:
@@ -271,7 +272,7 @@ def arguments() -> argparse.Namespace:
     if args.debugger:
         members = plan_of(args, args.seed).options.members
         if args.debugger.name not in NAMES[:members]:
-            parser.error(f"seed {args.seed} has only one member: use GDB={NAMES[0]}")
+            parser.error(f"seed {args.seed} has no member {args.debugger.name}: use GDB={NAMES[0]}")
     return args
 
 

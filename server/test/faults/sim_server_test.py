@@ -15,7 +15,8 @@ import sys
 import tempfile
 
 from server.test import testlib
-from server.test.faults import promises, schedule, simulate
+from server.test.faults import promises, schedule, simulate, wal
+from server.test.faults.check_members import check_sent_votes
 from server.test.faults.shrink import shrink
 from server.test.simulated import ETCD, POINTS_BIN, SEED
 from server.test.testlib import ROOT, equal, thorough, unsanitized
@@ -88,6 +89,30 @@ def test_a_server_that_does_not_sync_fails():
         "0 passed, 1 failed",
     ):
         assert wanted in output, output
+
+
+@unsanitized
+@thorough("it waits for many changes of members")
+def test_an_operator_and_aimed_power_cuts():
+    lines = (
+        "1 0.1 power-at a defrag-rename 5",
+        "3 0 backup b",
+        "6 0.1 remove-peers c",
+        "30 0.1 power-joining a 3",
+    )
+    options = "members=3 writers=1 think_ms=1000 heartbeat_ms=100 election_ms=1000"
+    options += " preempt_per_mille=0 ends_with_restart=True ends_with_new_cluster=True"
+    with folder_with({"schedule": "\n".join(lines)}) as folder:
+        status, output = sim_server(folder, "--schedule=schedule", f"--options={options}")
+    equal(0, status, output)
+    assert "killed at defrag-rename; killed at first-start" in output, output
+
+
+def test_a_vote_that_was_counted_must_be_on_the_disk():
+    output = "c received MsgVoteResp from a at term 3"
+    for saved, violations in ((3, 0xC), 0), ((4, 0), 0), ((3, 0), 1), ((2, 0xC), 1):
+        found = check_sent_votes("a", 0xA, wal.Log(votes=[saved]), output)
+        equal(violations, len(list(found)), saved)
 
 
 def test_a_schedule_shrinks_to_the_faults_that_matter():

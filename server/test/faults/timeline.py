@@ -15,7 +15,6 @@ from server.test.faults.inject import Played
 from server.test.faults.promises import Violation
 from server.test.faults.raft_log import Part, changes, number, read, votes
 from server.test.faults.raftstore.checks import per_key
-from server.test.faults.schedule import NAMES
 from server.test.faults.trial import Trial
 
 PAGE = f"{BUILD}/timeline-page"
@@ -25,7 +24,7 @@ ENDS_PROCESS = ("kill", "stop", "power", "blackout", "replace", "relearn")
 
 def in_numbers(text: str) -> str:
     """Replaces "member a" with "node 1", as the page calls it."""
-    return re.sub(r"\bmember ([abc])\b", lambda found: f"node {number(found[1])}", text)
+    return re.sub(r"\bmember ([a-e])\b", lambda found: f"node {number(found[1])}", text)
 
 
 # --- events ---------------------------------------------------------------------------------
@@ -46,9 +45,9 @@ def link_event(at: int, kind: str, sender: str, receiver: str) -> Part:
 def fault_events(fault: Played, members: list[str]) -> Iterator[Part]:
     """Notes at the victims of a fault, and the links that it cut."""
     kind, *words = fault.text.split()
-    numbered = [str(number(word)) if word in NAMES else word for word in words]
+    numbered = [str(number(word)) if word in members else word for word in words]
     title = " ".join([kind, *numbered])
-    victims = [word for word in words if word in NAMES]
+    victims = [word for word in words if word in members]
     is_crash = kind in ENDS_PROCESS and fault.took_place
 
     for name in victims or members:
@@ -58,18 +57,18 @@ def fault_events(fault: Played, members: list[str]) -> Iterator[Part]:
                 note |= {"k": "crash", "s": {"role": "-"}}
             yield note
 
-    for sender, receiver in cut_links(kind, victims):
+    for sender, receiver in cut_links(kind, victims, members):
         yield link_event(fault.began, "cut", sender, receiver)
         yield link_event(fault.ended, "heal", sender, receiver)
 
 
-def cut_links(kind: str, victims: list[str]) -> Iterator[tuple[str, str]]:
+def cut_links(kind: str, victims: list[str], members: list[str]) -> Iterator[tuple[str, str]]:
     """The sender and the receiver of each link that a fault cuts."""
     if not victims:
         return
     victim, *peers = victims
     if not peers:
-        peers = [name for name in NAMES if name != victim]
+        peers = [name for name in members if name != victim]
 
     for peer in peers:
         if kind in ("cut", "cut-between", "cut-from", "cut-one-way"):

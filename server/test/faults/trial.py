@@ -9,7 +9,7 @@ import time
 from functools import partial
 from typing import Callable, Mapping
 
-from server.test.faults import inject, schedule, wal
+from server.test.faults import aimed, inject, operating, schedule, wal
 from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
 from server.test.faults.client import pair_of
 from server.test.faults.clock import SECOND_US, now, sleep_until
@@ -21,13 +21,12 @@ from server.test.faults.load import Load
 from server.test.faults.machine import Machine
 from server.test.faults.options import Options, draw
 from server.test.faults.promises import ALIVE, READABLE, RUNS, Violation
+from server.test.faults.recovery import EVERYTHING, WRITE, recover
 from server.test.faults.schedule import Fault
 from server.test.faults.watching import Watcher
 from server.test.waiting import Stuck
 
-EVERYTHING = {"key": encode("\0"), "range_end": encode("\0")}
 LEASED = {"key": encode("lease/"), "range_end": encode("lock0")}  # and the keys of the lock
-WRITE = {"key": encode("writes"), "value": encode("1")}
 TICK_SECONDS = 0.1
 
 
@@ -41,7 +40,7 @@ class Trial:
 
     CLUSTER = Cluster
     KINDS = schedule.KINDS  # the faults that its program can go through
-    MAKES = inject.MAKES
+    MAKES = inject.MAKES | aimed.MAKES | operating.MAKES
 
     @classmethod
     def draw_options(cls, seed: int) -> Options:
@@ -83,11 +82,23 @@ class Trial:
         for member in self.cluster.members.values():
             member.signal(signal.SIGSTOP)
         for member in self.cluster.members.values():
+            self.read_disk(member)
+        if not self.violations:
+            self.try_recovery()
+        for member in self.cluster.members.values():
             self.end(member)
 
         verdict, violations = self.judge()
+        violations += self.cluster.violations
         self.violations = violations + self.violations  # wrong answers come first
         return self.summarize(verdict)
+
+    def try_recovery(self) -> None:
+        """The history is complete by now, because a recovery replaces members and their logs."""
+        try:
+            self.violations.extend(recover(self.cluster, self.seed))
+        except Stuck as stuck:
+            self.violations.append(Violation(ALIVE, str(stuck), now()))
 
     def summarize(self, verdict: str) -> str:
         answered = len([op for op in self.history.ops if op.ret is not None])
@@ -234,7 +245,6 @@ class Trial:
 
     def end(self, member: Member) -> None:
         member.kill()
-        self.read_disk(member)
         for at, error in member.bad_answers:
             what = f"an answer of member {member.name} caused {error}"
             self.violations.insert(0, Violation(READABLE, what, at, member.name))

@@ -5,7 +5,6 @@ import signal
 from itertools import chain
 from typing import Mapping
 
-from server.test.faults import inject
 from server.test.faults.check_requests import check_order
 from server.test.faults.cluster import Member, until
 from server.test.faults.machine import Machine
@@ -23,7 +22,7 @@ class StoreTrial(Trial):
 
     CLUSTER = StoreCluster
     KINDS = draw.KINDS
-    MAKES = inject.MAKES | {"replace": nodes.replace, "retire": nodes.retire}
+    MAKES = Trial.MAKES | {"replace": nodes.replace, "retire": nodes.retire}
     cluster: StoreCluster
     draw_options = staticmethod(draw.draw_options)
     draw_faults = staticmethod(draw.draw_faults)
@@ -101,6 +100,9 @@ class StoreTrial(Trial):
                 return f"member {node.name} and the one before it have different ranges: {odd}"
             self.ranges = view.ranges
         return ""
+
+    def try_recovery(self) -> None:
+        """Only bin/etcd goes through recovery.py."""
 
     def read_disk(self, member: Member) -> None:
         """collect_history() has read it."""

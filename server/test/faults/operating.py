@@ -1,0 +1,180 @@
+# SPDX-License-Identifier: Apache-2.0
+"""An operator changes the members and saves backups during the faults. kinds.py lists the kinds."""
+
+import binascii
+import contextlib
+import json
+import time
+from typing import Callable, Iterator
+
+from server.test.faults import aimed, inject
+from server.test.faults.api import Connection, Message, NoAnswer, NotSent
+from server.test.faults.cluster import Backup, Cluster, Member
+from server.test.faults.inject import Busy, Injection, held
+from server.test.faults.recovery import EVERYTHING, WRITE
+from server.test.waiting import Stuck
+
+LOCK_SECONDS = 5  # the operator waits this long for another fault to release a member
+SLOW_LINK_MS = "20"  # so that a removal and the requests of a start overlap
+# Lines of the server's log.
+EXPELLED = "permanently removed from the cluster"
+UNDECIDED = "the removal of the only other voter may not be committed"
+
+
+def wait_for_last_change(cluster: Cluster) -> None:
+    """While a member has missed a change, the loss of another member can destroy the quorum."""
+    if any(member.joins for member in cluster.present()):
+        for member in cluster.present():
+            cluster.ask_one_of([member], "/v3/kv/range", {"key": WRITE["key"]})
+
+
+@contextlib.contextmanager
+def changing_members(cluster: Cluster) -> Iterator[None]:
+    """The operator makes one change at a time. Raises Busy, Stuck."""
+    with held(cluster.replacing, LOCK_SECONDS):
+        wait_for_last_change(cluster)
+        yield
+        wait_for_last_change(cluster)
+
+
+@contextlib.contextmanager
+def controlling(*members: Member) -> Iterator[None]:
+    """No other fault ends or starts these members. Raises Busy."""
+    with contextlib.ExitStack() as stack:
+        for member in members:
+            stack.enter_context(held(member.lock, LOCK_SECONDS))
+            if member.failing_disks:
+                raise Busy
+        yield
+
+
+def expel(cluster: Cluster, member: Member) -> None:
+    """Removes a running member. It may exit by itself, if it learns of that. Raises Stuck."""
+    try:
+        cluster.remove(member)
+        time.sleep(0.2)
+    finally:
+        if not member.runs() and EXPELLED in member.output(member.log_offset):
+            member.note_end(0, 1)
+    member.kill()
+
+
+@contextlib.contextmanager
+def remove_running(cluster: Cluster, member: Member) -> Iterator[None]:
+    with changing_members(cluster), controlling(member):
+        expel(cluster, member)
+        yield
+        cluster.add(member, learns=False)
+        cluster.join(member)
+
+
+@contextlib.contextmanager
+def remove_starting(cluster: Cluster, member: Member, milliseconds: str) -> Iterator[None]:
+    with changing_members(cluster), controlling(member):
+        member.stop()
+        request = {"ID": cluster.listed(member)["ID"]}
+        asked = cluster.leader() or cluster.peers_of(member)[0]
+        with inject.delay(cluster, asked, SLOW_LINK_MS):
+            cluster.start(member)
+            time.sleep(int(milliseconds) / 1000)
+            with contextlib.suppress(NotSent, NoAnswer):
+                asked.ask("/v3/cluster/member/remove", request)
+        expel(cluster, member)
+        yield
+        cluster.add(member, learns=False)
+        cluster.join(member)
+
+
+@contextlib.contextmanager
+def learner(cluster: Cluster, member: Member) -> Iterator[None]:
+    with changing_members(cluster):
+        with controlling(member):
+            member.kill()
+            cluster.replace(member, learns=True)
+            cluster.join(member)
+        yield
+        cluster.promote(member)
+
+
+@contextlib.contextmanager
+def power_joining(cluster: Cluster, member: Member, later: str) -> Iterator[None]:
+    with changing_members(cluster), controlling(member):
+        member.kill()
+        cluster.replace(member, learns=False)
+        member.host.simulated.aim("sync *", step=1 + int(later))
+        cluster.start(member)
+        aimed.wait_for_aim(member, "first-start")
+        if not member.has_started_raft():
+            member.note_end(1)  # it may not have reached the others
+        member.lose_power()
+        yield
+        cluster.join(member)
+
+
+def expel_last_peer(cluster: Cluster, member: Member, peer: Member) -> None:
+    """If the peer led and has exited, the member may be unable to tell whether the removal is
+    committed (conf_changes.h). The operator then follows the hint in its log. Raises Stuck."""
+    try:
+        expel(cluster, peer)
+    except Stuck:
+        if peer.runs() or UNDECIDED not in member.output(member.log_offset):
+            raise
+        member.kill()
+        cluster.start(member, "--force-new-cluster")
+        expel(cluster, peer)
+
+
+@contextlib.contextmanager
+def remove_peers(cluster: Cluster, member: Member) -> Iterator[None]:
+    with changing_members(cluster), controlling(*cluster.peers_of(member)):
+        peers = cluster.peers_of(member)
+        for peer in peers[:-1]:
+            expel(cluster, peer)
+        expel_last_peer(cluster, member, peers[-1])
+        with member.lock:
+            member.lose_power()
+            cluster.start(member)
+        yield
+        for peer in peers:
+            cluster.add(peer, learns=True)
+            cluster.join(peer)
+            cluster.promote(peer)
+
+
+class Download(Connection):
+    """Reads a whole stream of blobs: the answer is {"data": their bytes}."""
+
+    def exchange(self, path: str, message: Message) -> Message:
+        head = f"POST {path} HTTP/1.1\r\nHost: {self.address}\r\nContent-Length: 2\r\n"
+        self.sock.sendall(f"{head}\r\n{{}}".encode())
+        _, body = self.read_response()
+        blobs = []
+        for line in body.splitlines():
+            result = json.loads(line).get("result")
+            if result is None:
+                raise NoAnswer(line.decode())
+            blobs.append(binascii.a2b_base64(result.get("blob", "")))
+        return {"data": b"".join(blobs)}
+
+
+@contextlib.contextmanager
+def backup(cluster: Cluster, member: Member) -> Iterator[None]:
+    """The member must not restart between the read and the snapshot, or it may be behind."""
+    download = Download(member.host.address, 5)
+    with contextlib.closing(download), contextlib.suppress(NotSent, NoAnswer):
+        started = member.started
+        before = member.ask("/v3/kv/range", EVERYTHING)
+        data = download.ask("/v3/maintenance/snapshot", {})["data"]
+        if member.started == started:
+            cluster.backup = Backup(member.name, before, data)
+    yield
+
+
+MAKES: dict[str, Callable[..., Injection]] = {
+    "remove-running": remove_running,
+    "remove-starting": remove_starting,
+    "learner": learner,
+    "power-joining": power_joining,
+    "remove-peers": remove_peers,
+    "backup": backup,
+}
