@@ -50,6 +50,9 @@ class Options(NamedTuple):
     writers_read: bool = True
     listers: bool = True
     holders: int = 3  # the number of members with a client that holds leases
+    fuzzers: int = 1  # the number of members with a client that sends random requests
+    stall_percent: int = 0  # of the watches of those clients
+    future_revision: int = 0  # if set, each member has a watch that begins there
     awaits_expiry: bool = False  # in the end, all leases must expire
     compacts_ahead: bool = False  # of the watches at members that are behind
 
@@ -135,4 +138,7 @@ def draw(seed: int) -> Options:
         preempt_max_ms=rng.choice(preempt_limits_ms),
         ends_with_restart=rng.random() < 0.5,
         ends_with_new_cluster=rng.random() < 0.3,
+        fuzzers=rng.choice((0, 0, 1, 1, 2)),
+        stall_percent=rng.choice((0, 0, 50)),
+        future_revision=rng.choice((0, 0, 200, MOST)),
     )
