@@ -22,15 +22,13 @@ from server.test.faults import (
     schedule,
     wal,
 )
-from server.test.faults.check_watches import check_listing, check_watch
+from server.test.faults.check_watches import check_watch
 from server.test.faults.history import (
-    ALL,
     NOTHING,
     Compaction,
     Event,
     History,
     Lease,
-    Listing,
     Notice,
     Op,
     Pair,
@@ -121,73 +119,6 @@ def test_wrong_schedules_are_refused():
             raise AssertionError("taken: " + text)
 
 
-def test_the_judge_sees_a_lost_write():
-    truth = Truth([event(2, k=FIVE), Event(3, 0, {"k": Pair(7), "k-twin": Pair(7)})])
-    for good in (
-        op("put", 1, 2, 5, revision=2),
-        op("swap", 1, 2, 7, 5, 3),
-        op("put", 1, None, 8),
-        op("delete", 1, 2, revision=3),
-    ):
-        equal([], broken(check_requests.check_write(good, truth)))
-
-    for bad in (
-        op("put", 1, 2, 6, revision=2),
-        op("put", 1, 2, 7, revision=3),
-        op("delete", 1, 2, seen=1, revision=4),
-    ):
-        equal([promises.DURABLE], broken(check_requests.check_write(bad, truth)))
-
-
-def test_the_judge_sees_a_wrong_read():
-    """Also if only a revision or a version is wrong, or the previous pair of a write."""
-    for good in (
-        op("get", 1, 2, revision=1, pair=NOTHING),
-        op("get", 1, 2, revision=3, pair=FIVE),
-        op("stale", 1, 2, revision=5, pair=NOTHING),
-        op("old", 1, 2, revision=6, at=4, pair=SEVEN),
-        op("put", 1, 2, 7, revision=4, pair=FIVE),
-        op("delete", 1, 2, seen=1, revision=5, pair=SEVEN),
-        op("delete", 1, 2, revision=5, pair=NOTHING),
-        op("swap", 1, 2, 7, 5, 4),
-    ):
-        good.seen = good.seen or good.pair.value
-        equal([], broken(check_requests.check_read(good, TRUTH)), good)
-
-    one_field_wrong = [SEVEN._replace(**{name: 3}) for name in Pair._fields]
-    for bad in (
-        op("get", 1, 2, revision=4, pair=FIVE),
-        op("stale", 1, 2, revision=2, pair=SEVEN),
-        *(op("get", 1, 2, revision=4, pair=pair) for pair in one_field_wrong),
-        op("old", 1, 2, revision=6, at=3, pair=EIGHT),
-        op("put", 1, 2, 7, revision=4, pair=NOTHING),
-        op("delete", 1, 2, seen=1, revision=5, pair=FIVE),
-        op("swap", 1, 2, 8, 5, 2),
-    ):
-        equal([promises.TRUE], broken(check_requests.check_read(bad, TRUTH)), bad)
-
-
-def test_the_judge_sees_a_revision_that_goes_back():
-    before = [op("put", 1, 2, 5, revision=7), op("stale", 3, 4, revision=9)]
-    for good in (
-        op("get", 2, 5, revision=6),
-        op("get", 3, 5, revision=7),
-        op("put", 3, 5, 6, revision=8),
-        op("stale", 5, 6, revision=9),
-        op("delete", 5, 6, revision=7),
-    ):
-        equal([], broken(check_requests.check_revisions([*before, good])), good)
-
-    for bad in (
-        op("get", 3, 5, revision=6),
-        op("put", 3, 5, 6, revision=7),
-        op("stale", 5, 6, revision=8),
-        op("old", 3, 5, revision=6, at=2),
-        op("delete", 3, 5, seen=1, revision=7),
-    ):
-        equal([promises.FORWARD], broken(check_requests.check_revisions([*before, bad])), bad)
-
-
 def test_the_judge_sees_a_wrong_order():
     good = [
         op("put", 1, 2, 5),
@@ -240,6 +171,8 @@ def test_the_judge_sees_what_a_watch_lacks():
         Watch("a", 2, events=EVENTS),
         Watch("b", 5, events=EVENTS[3:]),
         Watch("a", 2, ends=True),
+        Watch("a", 2, events=[EVENTS[3]], filter="NOPUT"),
+        Watch("a", 5, events=[EVENTS[4]], filter="NODELETE"),
         Watch("a", 2, ("l", "m"), events=[EVENTS[1]], notices=[Notice(2, 0, 0), Notice(6, 0, 1)]),
     ):
         equal([], broken(check_watch(watch, TRUTH)), watch)
@@ -267,18 +200,6 @@ def test_the_judge_sees_what_a_watch_lacks():
 
 def test_the_judge_sees_wrong_answers_about_compaction():
     truth = Truth(EVENTS, [Compaction(4, call=10, ret=20), Compaction(6, call=30)])
-    for good in (
-        op("old", 19, 25, at=3),
-        op("old", 40, 41, at=4),
-        op("old", 1, None, at=3, error="timed out"),
-        op("old", 1, None, at=3, error="compacted", refused=11),
-    ):
-        equal([], broken(check_requests.check_old_read(good, truth)), good)
-    for bad in op("old", 21, 25, at=3), op("old", 1, None, at=4, error="compacted", refused=29):
-        equal([promises.COMPACT], broken(check_requests.check_old_read(bad, truth)), bad)
-    future = op("old", 1, None, at=4, error="required revision is a future revision", refused=2)
-    equal([promises.FORWARD], broken(check_requests.check_old_read(future, truth)))
-
     for at, want in (11, []), (9, [promises.WATCH]):
         no_previous = Watch("a", 4, ends=True, events=[event(4, at, k=SEVEN)])
         equal(want, broken(check_watch(no_previous, truth)))
@@ -287,68 +208,16 @@ def test_the_judge_sees_wrong_answers_about_compaction():
         equal(want, broken(check_watch(canceled, truth)))
 
 
-def test_the_judge_sees_a_change_that_no_request_explains():
-    five = op("put", 1, 2, 5, revision=2)
-    seven = op("swap", 1, None, 7, seen=5)
-    eight = op("put", 1, None, 8)
-    delete = op("delete", 1, None)
-    refused = op("put", 1, None, 8, refused=2)
-    for good in delete, op("delete", 1, 2, seen=1, revision=5):
-        equal([], broken(check_requests.check_effects([five, seven, eight, good], TRUTH)))
-    for bad in [five, seven, delete], [five, seven, delete, refused], [five, seven, eight]:
-        equal([promises.ONCE], broken(check_requests.check_effects(bad, TRUTH)), bad)
-
-    requests = [five, seven, eight, delete]
-    for again in event(7, k=FIVE), event(7, k=0):
-        truth = Truth([*EVENTS, again])
-        equal([promises.ONCE], broken(check_requests.check_effects(requests, truth)))
-
-    seven.seen = 6
-    equal([promises.TRUE], broken(check_requests.check_effects(requests, TRUTH)))
-
-
 def test_the_judge_sees_wrong_keys_of_a_lease():
-    def found(*later, **more):
-        truth = Truth([event(2, own=FIVE), event(3, shared=SIX), *later])
-        lease = Lease("a-holder", "a", "7", "own", moved=("shared", 3), **more)
+    truth = Truth([event(2, own=Pair(1, lease=7)), event(3, other=SIX), event(4, own=0)])
+
+    def found(**more):
+        lease = Lease("a-holder", "a", "7", "own", **more)
         return broken(check_leases.check_lease_keys(lease, truth))
 
-    equal([], found(event(4, own=0, shared=0), gone=4, listed=[["own"], ["shared", "own"]]))
-    equal([], found(event(4, shared=SEVEN), event(5, own=0)))  # the shared key has left the lease
-    for wrong in (
-        found(event(4, own=0)),
-        found(event(4, shared=0), event(5, own=0)),
-        found(gone=3),
-        found(listed=[["shared"]]),
-        found(event(4, shared=SEVEN), event(5, own=0, shared=0), detached=4),
-    ):
+    equal([], found(gone=4, listed=[["own"]]))
+    for wrong in found(gone=3), found(listed=[[]]), found(listed=[["own", "other"]]):
         equal([promises.KEYS], wrong)
-
-
-def test_the_judge_sees_pages_that_do_not_fit():
-    def listing(*pairs, at=4, keys=ALL):
-        return Listing("a", keys, at, 6, list(pairs))
-
-    for good in (
-        listing(("k", SEVEN), ("l", SIX)),
-        listing(("l", SIX), keys=("l", "m")),
-        listing(("l", SIX), at=5),
-    ):
-        equal([], broken(check_listing(good, TRUTH)), good)
-
-    for bad in (
-        listing(("k", SEVEN)),
-        listing(("l", SIX), ("k", SEVEN)),
-        listing(("k", EIGHT), ("l", SIX)),
-        listing(("k", SEVEN), ("l", SIX), ("l", SIX)),
-        listing(("k", SEVEN), ("l", SIX), at=5),
-    ):
-        equal([promises.PAGES], broken(check_listing(bad, TRUTH)), bad)
-
-    for counts, wrong in ([(0, 2), (1, 1)], []), ([(0, 2), (1, 2)], [promises.PAGES]):
-        counted = listing(("k", SEVEN), ("l", SIX))
-        counted.counts = counts
-        equal(wrong, broken(check_listing(counted, TRUTH)))
 
 
 def test_the_judge_sees_what_members_lack():

@@ -61,41 +61,16 @@ def deletions(key: str, truth: Truth) -> list[int]:
     return [revision for revision, pair in truth.keys.get(key, []) if pair == NOTHING]
 
 
-def deleted_after(key: str, revision: int, truth: Truth) -> int:
-    """Returns: the revision of the key's next change, if that is a deletion; else 0."""
-    for changed, pair in truth.keys.get(key, []):
-        if changed > revision:
-            return changed if pair == NOTHING else 0
-    return 0
-
-
 def check_lease_keys(lease: Lease, truth: Truth) -> Iterator[Violation]:
-    """The keys of a lease are deleted in one revision, at the latest when it is revoked.
+    """A revoked lease has no keys. TimeToLive lists the first key, and none of another lease."""
+    lease_id = int(lease.id)
+    if lease.gone and truth.leased(lease_id, lease.gone):
+        what = f"it was revoked, but still has keys at revision {lease.gone}"
+        yield lease_violation(KEYS, lease, what)
 
-    A key that has moved to the lease outlives its previous lease. A key that was then written
-    without a lease is not deleted at all."""
+    def was_attached(key: str) -> bool:
+        return any(pair.lease == lease_id for _, pair in truth.keys.get(key, []))
 
-    def broken(what: str) -> Violation:
-        return lease_violation(KEYS, lease, what)
-
-    if lease.gone and truth.pair(lease.key, lease.gone) != NOTHING:
-        yield broken(f"it was revoked, but its key is still there at revision {lease.gone}")
     for keys in lease.listed:
-        if lease.key not in keys:
-            yield broken(f"TimeToLive lists only the keys {keys}")
-    if not lease.moved:
-        return
-
-    key, moved = lease.moved
-    ended = min(deletions(lease.key, truth), default=None)
-    deleted = deleted_after(key, moved, truth)
-    if lease.detached and deleted_after(key, lease.detached, truth):
-        yield broken(
-            f"{key} was deleted, though revision {lease.detached} wrote it without a lease"
-        )
-    elif deleted and deleted != ended:
-        yield broken(
-            f"{key} was deleted in revision {deleted}, and {lease.key} in revision {ended}"
-        )
-    elif ended and truth.pair(key, ended).modified == moved:
-        yield broken(f"it ended in revision {ended}, but {key} stayed")
+        if lease.key not in keys or not all(map(was_attached, keys)):
+            yield lease_violation(KEYS, lease, f"TimeToLive lists the keys {keys}")

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Checks watches, and lists that are read in pages."""
+"""Checks watches."""
 
 from typing import Iterator
 
-from server.test.faults.history import NOTHING, Event, Listing, State, Watch
-from server.test.faults.promises import COMPACT, PAGES, PROGRESS, WATCH, Violation
+from server.test.faults.history import NOTHING, Event, Pair, State, Watch
+from server.test.faults.promises import COMPACT, PROGRESS, WATCH, Violation
 from server.test.faults.truth import Truth
 
 
@@ -15,7 +15,7 @@ def broken(watch: Watch, what: str, at: int = 0, promise: str = WATCH) -> Violat
 
 def check_watch(watch: Watch, truth: Truth) -> Iterator[Violation]:
     """A watch receives each change of its keys once, in order and complete, and nothing else."""
-    wanted = truth.changes(watch.keys, watch.first)
+    wanted = wanted_changes(watch, truth)
     for place, event in enumerate(watch.events):
         difference = compare_event(event, wanted, place)
         if difference:
@@ -30,6 +30,18 @@ def check_watch(watch: Watch, truth: Truth) -> Iterator[Violation]:
 
     yield from check_progress(watch, revisions)
     yield from check_cancellation(watch, truth)
+
+
+def wanted_changes(watch: Watch, truth: Truth) -> list[tuple[int, State]]:
+    def passes(pair: Pair) -> bool:
+        return watch.filter != ("NODELETE" if pair == NOTHING else "NOPUT")
+
+    wanted = []
+    for revision, changes in truth.changes(watch.keys, watch.first):
+        passed = {key: pair for key, pair in changes.items() if passes(pair)}
+        if passed:
+            wanted.append((revision, passed))
+    return wanted
 
 
 def compare_event(event: Event, wanted: list[tuple[int, State]], place: int) -> str:
@@ -78,17 +90,3 @@ def check_cancellation(watch: Watch, truth: Truth) -> Iterator[Violation]:
         yield broken(watch, what, end.at, COMPACT)
     for error in watch.errors:
         yield broken(watch, f"was refused: {error}")
-
-
-def check_listing(listing: Listing, truth: Truth) -> Iterator[Violation]:
-    """Together, the pages hold exactly the keys that existed at the revision of the list."""
-    wanted = truth.state(listing.keys, listing.at)
-    if listing.pairs != wanted:
-        what = f"has {listing.pairs}; there was {wanted}"
-    elif any(before + count != len(wanted) for before, count in listing.counts):
-        what = f"has the counts {listing.counts}; there were {len(wanted)} keys"
-    else:
-        return
-
-    subject = f"a list of {listing.keys} at member {listing.member}, revision {listing.at}"
-    yield Violation(PAGES, f"{subject}, {what}", member=listing.member)

@@ -5,15 +5,31 @@ import os
 import random
 import threading
 import traceback
+from typing import Any
 
-from server.test.faults.api import Connection, Message, Transport, decode
+from server.test.faults.api import Connection, Message, NoAnswer, Transport, decode
 from server.test.faults.clock import SECOND_US, now
 from server.test.faults.cluster import Member
 from server.test.faults.grpc_api import GrpcConnection
-from server.test.faults.history import NOTHING, Pair
+from server.test.faults.history import EMPTY, Call, Op, Pair
 
 MIN_RETRY_SECONDS = 0.002
 MAX_RETRY_SECONDS = 0.2
+PATHS = {
+    "range": "/v3/kv/range",
+    "put": "/v3/kv/put",
+    "delete_range": "/v3/kv/deleterange",
+    "txn": "/v3/kv/txn",
+    "lock": "/v3/lock/lock",
+}
+
+# gRPC's status codes.
+INVALID_ARGUMENT = 3
+DEADLINE_EXCEEDED = 4
+NOT_FOUND = 5
+FAILED_PRECONDITION = 9
+OUT_OF_RANGE = 11
+REFUSALS = (INVALID_ARGUMENT, DEADLINE_EXCEEDED, NOT_FOUND, FAILED_PRECONDITION, OUT_OF_RANGE)
 
 
 class Client(threading.Thread):
@@ -27,6 +43,7 @@ class Client(threading.Thread):
         timeout_seconds = member.options.request_timeout_ms / 1000
         self.connection: Transport = transport(member.host.address, timeout_seconds)
         self.ends = threading.Event()
+        self.calls: list[Call] = []
 
     def run(self) -> None:
         try:
@@ -37,6 +54,31 @@ class Client(threading.Thread):
             file = os.path.basename(place.filename)
             self.member.bad_answers.append((now(), f"{error!r} in {file}:{place.lineno}"))
         self.connection.close()
+
+    def call(self, kind: str, request: Message, op: Op | None = None) -> Message:
+        """Sends a request, and records it for the model. Raises NotSent, NoAnswer.
+
+        Returns: the answer, in the form of plain()."""
+        call = Call(self.name, self.member.name, kind, plain(request), began=now(), op=op)
+        try:
+            call.answer = plain(self.connection.ask(PATHS[kind], request))
+        except NoAnswer as err:
+            call.error = str(err)
+            call.refused = self.is_refusal(err)
+            self.record(call)
+            raise
+        self.record(call)
+        return call.answer
+
+    def record(self, call: Call) -> None:
+        call.ended = now()
+        self.calls.append(call)
+
+    def is_refusal(self, error: NoAnswer) -> bool:
+        """Whether our server promises that the request has no effect (server/api/rpctypes.h)."""
+        if not self.member.is_ours:
+            return False
+        return error.code in REFUSALS or str(error) == "raft proposal dropped"
 
     def wait_for_member(self) -> None:
         """Backs off after a refused connection. The first requests after a restart are the most
@@ -60,16 +102,35 @@ def value_base(member: Member, number: int) -> int:
 
 
 def pair_of(entry: Message) -> Pair:
-    """A lock's key has no value. It gets 1, because 0 stands for a missing key."""
     text = decode(entry.get("value", ""))
     return Pair(
-        value=int(text or 1),
+        value=int(text or EMPTY),
         created=int(entry["create_revision"]),
         modified=int(entry["mod_revision"]),
         version=int(entry["version"]),
+        lease=int(entry.get("lease", 0)),
     )
 
 
-def pair_in(found: list[Message]) -> Pair:
-    """The pair in an answer about a single key."""
-    return pair_of(found[0]) if found else NOTHING
+def plain(message: Message) -> Message:
+    """Keys become text, values and numbers become integers, and a KeyValue becomes (key, Pair).
+    Only the revision remains of a header. Fields with default values are left out."""
+    fields = {name: plain_field(name, value) for name, value in message.items()}
+    if "header" in fields:
+        header = fields.pop("header")
+        fields["revision"] = header.get("revision", 0)
+    return {name: value for name, value in fields.items() if value not in (0, [], "NONE")}
+
+
+def plain_field(name: str, value: Any) -> Any:
+    if isinstance(value, list):
+        return [plain_field(name, each) for each in value]
+    if isinstance(value, dict):
+        is_pair = name in ("kvs", "prev_kv", "prev_kvs")
+        return (decode(value["key"]), pair_of(value)) if is_pair else plain(value)
+    if name in ("key", "range_end", "name"):
+        return decode(value)
+    if name == "value":
+        return int(decode(value))
+    is_number = isinstance(value, str) and value.removeprefix("-").isdecimal()
+    return int(value) if is_number else value

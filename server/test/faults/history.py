@@ -6,6 +6,7 @@ Times are microseconds of one clock, from the beginning of the run."""
 import dataclasses
 from typing import NamedTuple
 
+from server.test.faults.api import Message
 from server.test.faults.wal import Log
 
 
@@ -16,10 +17,16 @@ class Pair(NamedTuple):
     created: int = 0  # create_revision
     modified: int = 0  # mod_revision
     version: int = 0
+    lease: int = 0
+
+    def overwritten(self, value: int, lease: int, revision: int) -> "Pair":
+        """The pair after a put."""
+        return Pair(value, self.created or revision, revision, self.version + 1, lease)
 
 
 FIRST_REVISION = 2  # of a write; an empty store has revision 1
 NOTHING = Pair()
+EMPTY = 1  # stands for an empty value, such as that of a lock's key
 State = dict[str, Pair]
 # The range of keys [start, end).
 Keys = tuple[str, str]
@@ -29,6 +36,11 @@ ALL: Keys = ("\0", "\x7f")
 def twin(key: str) -> str:
     """The second key that a swap writes."""
     return f"{key}-twin"
+
+
+def lease_key(lease: int | str) -> str:
+    """The first key of a lease. Only the end of the lease deletes it."""
+    return f"lease/{lease}"
 
 
 @dataclasses.dataclass
@@ -48,7 +60,6 @@ class Op:
     ret: int | None = None  # when the answer arrived, if it did
     revision: int = 0  # from the header of the answer
     at: int = 0  # old: the requested revision
-    pair: Pair | None = None  # reads: the result; put, delete: the previous pair
     error: str = ""
     refused: int | None = None  # when an error arrived that rules out any effect
 
@@ -62,17 +73,24 @@ class Compaction:
     ret: int | None = None
 
 
-@dataclasses.dataclass
-class Listing:
-    """Keys that were read page by page, all at the revision of the first page."""
+@dataclasses.dataclass(eq=False)
+class Call:
+    """A request and its outcome, for the model. Messages are in the form of client.plain()."""
 
+    client: str
     member: str
-    keys: Keys
-    at: int
-    revision: int
-    pairs: list[tuple[str, Pair]] = dataclasses.field(default_factory=list)
-    # For each page: the number of pairs before it, and the count in its answer.
-    counts: list[tuple[int, int]] = dataclasses.field(default_factory=list)
+    kind: str  # range, put, delete_range, txn or lock
+    request: Message
+    began: int
+    ended: int = 0
+    answer: Message = dataclasses.field(default_factory=dict)  # empty after an error
+    error: str = ""
+    refused: bool = False  # the error rules out any effect
+    op: Op | None = None  # the same request, if the timeline can show it
+
+    @property
+    def revision(self) -> int:
+        return self.answer.get("revision", 0)
 
 
 @dataclasses.dataclass
@@ -105,6 +123,7 @@ class Watch:
     notices: list[Notice] = dataclasses.field(default_factory=list)
     errors: list[str] = dataclasses.field(default_factory=list)
     compacted: Notice | None = None  # it was canceled, because the history begins at that revision
+    filter: str = ""  # NOPUT or NODELETE
 
     def until(self, last: int) -> "Watch":
         """A copy without the events after a revision."""
@@ -128,9 +147,6 @@ class Lease:
     revoked: int | None = None  # when the holder sent the revocation
     clock_rate: float = 1  # no member's clock has run faster
     gone: int = 0  # the revision in the answer to the revocation
-    # A key that was taken over from the holder's previous lease, and the revision of that write.
-    moved: tuple[str, int] | None = None
-    detached: int = 0  # the revision that wrote the moved key without a lease
     # The keys in each answer to TimeToLive.
     listed: list[list[str]] = dataclasses.field(default_factory=list)
 
@@ -141,7 +157,7 @@ class History:
 
     ops: list[Op] = dataclasses.field(default_factory=list)
     leases: list[Lease] = dataclasses.field(default_factory=list)
-    listings: list[Listing] = dataclasses.field(default_factory=list)
+    calls: list[Call] = dataclasses.field(default_factory=list)
     # Together, the watches of all keys have seen each revision.
     watches: list[Watch] = dataclasses.field(default_factory=list)
     compactions: list[Compaction] = dataclasses.field(default_factory=list)

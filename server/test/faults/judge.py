@@ -1,22 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Decides whether the cluster kept its promises.
 
-The watches of all keys show the changes of each revision. The judge compares all answers, and the
-final state of the members, with these changes."""
+The watches of all keys show the changes of each revision. The judge replays all calls on a model,
+and compares their answers and effects, and the final state of the members, with these changes."""
 
 from typing import Iterator
 
+from server.test.faults.check_calls import check_calls, check_revisions
 from server.test.faults.check_leases import check_lease, check_lease_keys, check_lock
 from server.test.faults.check_members import check_logs, check_member_lists, check_state
-from server.test.faults.check_requests import (
-    check_effects,
-    check_old_read,
-    check_order,
-    check_read,
-    check_revisions,
-    check_write,
-)
-from server.test.faults.check_watches import check_listing, check_watch
+from server.test.faults.check_requests import check_order
+from server.test.faults.check_watches import check_watch
 from server.test.faults.history import ALL, History, Watch
 from server.test.faults.promises import SAME, Violation
 from server.test.faults.truth import Truth
@@ -25,7 +19,7 @@ from server.test.faults.truth import Truth
 def judge(history: History) -> tuple[str, list[Violation]]:
     """Returns: the verdict of the linearizability checker, and all violations."""
     verdict, violations = check_order(history.ops)
-    violations += check_revisions(history.ops)
+    violations += check_revisions(history.calls)
     violations += check_lock(history.leases)
     violations += check_logs(history.logs)
 
@@ -40,7 +34,7 @@ def truth_of(history: History) -> Truth:
     """If watches disagree about a revision, the first watch wins."""
     events = {}
     for watch in reversed(history.watches):
-        if watch.keys == ALL:
+        if watch.keys == ALL and not watch.filter:
             for event in watch.events:
                 events[event.revision] = event
     return Truth(list(events.values()), history.compactions)
@@ -57,19 +51,13 @@ def first_seen(watches: list[Watch]) -> dict[int, int]:
 
 
 def check_answers(history: History, truth: Truth) -> Iterator[Violation]:
-    for op in history.ops:
-        yield from check_write(op, truth)
-        yield from check_read(op, truth)
-        yield from check_old_read(op, truth)
-    yield from check_effects(history.ops, truth)
+    yield from check_calls(history.calls, truth)
 
     seen = first_seen(history.watches)
     for lease in history.leases:
         yield from check_lease(lease, truth, seen)
         yield from check_lease_keys(lease, truth)
 
-    for listing in history.listings:
-        yield from check_listing(listing, truth)
     for watch in history.watches:
         yield from check_watch(watch, truth)
 

@@ -7,19 +7,21 @@ from itertools import chain
 from typing import Any, Sequence
 
 from server.test.faults.api import Message, NoAnswer, NotSent, decode, encode, revision
-from server.test.faults.client import Client, pair_in, pair_of, value_base
+from server.test.faults.client import NOT_FOUND, Client, value_base
 from server.test.faults.clock import SECOND_US, now
 from server.test.faults.cluster import Cluster, Member
 from server.test.faults.history import (
+    ALL,
     FIRST_REVISION,
-    NOTHING,
+    Call,
     Compaction,
     Lease,
-    Listing,
     Op,
     Watch,
+    lease_key,
     twin,
 )
+from server.test.faults.random_requests import KEY_COUNT, RandomRequests, key_name
 from server.test.faults.watching import Lister, Watcher
 
 KEYS = ("k1", "k2", "k3")
@@ -27,19 +29,18 @@ SWAPPED = ("s1", "s2")  # puts avoid these keys, so that most swaps succeed
 WRITES = {"put": 45, "swap": 20, "delete": 5}  # how often each kind is drawn
 READS = {"get": 20, "stale": 4, "old": 6}
 READER = 9  # the reader's number among the clients of its member
-
-# gRPC's status codes.
-DEADLINE_EXCEEDED = 4
-NOT_FOUND = 5
-FAILED_PRECONDITION = 9
-OUT_OF_RANGE = 11
+FUZZER = 8
+# With their previous values, these writes overflow the socket and the server's queue for a watch.
+FLOOD_WRITES = 5
+FLOOD_BYTES = 130_000
 
 
-def is_refusal(error: NoAnswer) -> bool:
-    """Whether our server promises that the request has no effect (server/api/rpctypes.h)."""
-    if error.code in (DEADLINE_EXCEEDED, FAILED_PRECONDITION, OUT_OF_RANGE):
-        return True
-    return str(error) == "raft proposal dropped"
+def value_in(response: Message) -> int:
+    """The value in the response to a read of one key, or 0."""
+    if "kvs" not in response:
+        return 0
+    _, pair = response["kvs"][0]
+    return pair.value
 
 
 class Writer(Client):
@@ -66,7 +67,7 @@ class Writer(Client):
             return
         except NoAnswer as err:
             op.error = str(err)
-            if self.member.is_ours and is_refusal(err):
+            if self.is_refusal(err):
                 op.refused = now()
             self.ends.wait(0.05)
         else:
@@ -111,10 +112,10 @@ class Writer(Client):
         delay = self.rng.choice((0, until_next_period, until_next_period, random_delay))
         self.ends.wait(delay)
 
-    def ask(self, op: Op, path: str, message: Message) -> Message:
+    def ask(self, op: Op, kind: str, message: Message) -> Message:
         op.call = now()
-        answer = self.connection.ask(path, message)
-        op.revision = revision(answer)
+        answer = self.call(kind, message, op)
+        op.revision = answer["revision"]
         self.revision = max(self.revision, op.revision)
         return answer
 
@@ -135,22 +136,19 @@ class Writer(Client):
 
     def put(self, op: Op) -> None:
         request = {**self.put_request(op.key, op.value), "prev_kv": True}
-        answer = self.ask(op, "/v3/kv/put", request)
-        op.pair = pair_of(answer["prev_kv"]) if "prev_kv" in answer else NOTHING
+        self.ask(op, "put", request)
 
     def delete(self, op: Op) -> None:
         """Deletes a swapped key together with its twin."""
         keys = {"key": encode(op.key)}
         if op.key in SWAPPED:
             keys["range_end"] = encode(twin(op.key) + "\0")
-        answer = self.ask(op, "/v3/kv/deleterange", {**keys, "prev_kv": True})
-        op.seen = int(answer.get("deleted", 0))
-        op.pair = pair_in(answer.get("prev_kvs", []))
+        answer = self.ask(op, "delete_range", {**keys, "prev_kv": True})
+        op.seen = answer.get("deleted", 0)
 
     def get(self, op: Op, **more: Any) -> None:
-        answer = self.ask(op, "/v3/kv/range", {"key": encode(op.key), **more})
-        op.pair = pair_in(answer.get("kvs", []))
-        op.seen = op.pair.value
+        answer = self.ask(op, "range", {"key": encode(op.key), **more})
+        op.seen = value_in(answer)
 
     def stale(self, op: Op) -> None:
         self.get(op, serializable=True)
@@ -182,12 +180,11 @@ class Writer(Client):
             "success": [put_key, put_twin],
             "failure": [{"request_range": {"key": encode(op.key)}}],
         }
-        answer = self.ask(op, "/v3/kv/txn", transaction)
+        answer = self.ask(op, "txn", transaction)
         if not answer.get("succeeded"):
             op.kind = "get"
             op.value = 0
-            op.pair = pair_in(answer["responses"][0]["response_range"].get("kvs", []))
-            op.seen = op.pair.value
+            op.seen = value_in(answer["responses"][0]["response_range"])
 
 
 class Reader(Writer):
@@ -210,8 +207,8 @@ class Holder(Client):
     """Holds one lease after another, with keys and sometimes with a shared lock. Each lease is
     renewed for a while, and then expires or is revoked."""
 
-    def __init__(self, member: Member, seed: int) -> None:
-        super().__init__(f"{member.name}-holder", member, seed)
+    def __init__(self, member: Member, seed: int, name: str = "holder") -> None:
+        super().__init__(f"{member.name}-{name}", member, seed)
         self.leases: list[Lease] = []
 
     def step(self) -> None:
@@ -242,13 +239,16 @@ class Holder(Client):
     def move_key(self, lease: Lease) -> None:
         """Takes a key over from the previous lease, and sometimes detaches it again."""
         key = f"moved/{self.member.name}"
-        attached = self.attach(lease, key)
-        lease.moved = (key, attached)
+        self.attach(lease, key)
         if self.rng.random() < 0.4:
-            lease.detached = self.put(key)
+            self.put(key)
 
     def lock(self, lease: Lease) -> None:
-        self.connection.ask("/v3/lock/lock", {"name": encode("lock"), "lease": lease.id})
+        request = {"name": encode("lock"), "lease": lease.id}
+        if self.member.is_ours:
+            self.call("lock", request)
+        else:  # etcd's answer need not name the revision at which it granted the lock
+            self.connection.ask("/v3/lock/lock", request)
         lease.locked = now()
 
     def revoke(self, lease: Lease) -> None:
@@ -260,7 +260,7 @@ class Holder(Client):
     def put(self, key: str, **more: str) -> int:
         """Returns: the revision."""
         request = {"key": encode(key), "value": encode("1"), **more}
-        return revision(self.connection.ask("/v3/kv/put", request))
+        return self.call("put", request)["revision"]
 
     def grant(self) -> Lease:
         asked = now()
@@ -268,7 +268,7 @@ class Holder(Client):
         granted = self.connection.ask("/v3/lease/grant", {"TTL": str(ttl)})
 
         lease_id = granted["ID"]
-        lease = Lease(self.name, self.member.name, id=lease_id, key=f"lease/{lease_id}")
+        lease = Lease(self.name, self.member.name, id=lease_id, key=lease_key(lease_id))
         lease.renewed.append((asked, int(granted["TTL"])))
         self.leases.append(lease)
         lease.attached = self.attach(lease, lease.key)
@@ -298,6 +298,68 @@ class Holder(Client):
             lease.listed.append([decode(key) for key in answer.get("keys", [])])
         else:
             lease.missed = now()
+
+
+class Fuzzer(Holder):
+    """Sends random requests, and watches some of their keys. It never renews a lease, so requests
+    also meet leases that have ended."""
+
+    def __init__(self, member: Member, seed: int) -> None:
+        super().__init__(member, seed, "fuzzer")
+        self.requests = RandomRequests(self.rng, value_base(member, FUZZER))
+        self.watchers: list[Watcher] = []
+
+    def step(self) -> None:
+        try:
+            lease = self.grant()
+        except (NotSent, NoAnswer):
+            self.ends.wait(0.2)
+            return
+        self.requests.lease = lease.id
+        self.requests.revision = lease.attached
+
+        number = self.rng.randrange(KEY_COUNT)
+        watcher = self.watch(number)
+        self.send_some()
+        if self.rng.random() < self.member.options.stall_percent / 100:
+            watcher.reads.clear()
+            for _ in range(FLOOD_WRITES):
+                self.send("put", self.requests.write(number, FLOOD_BYTES))
+            self.send("put", self.requests.write(number))
+        self.send_some()
+        watcher.reads.set()
+        self.send_some()
+        watcher.ends.set()
+
+    def run(self) -> None:
+        super().run()
+        for watcher in self.watchers:
+            watcher.ends.set()
+            watcher.reads.set()
+            watcher.join()
+
+    def watch(self, number: int) -> Watcher:
+        """Starts a watcher whose keys include the one with this number."""
+        key = key_name(number)
+        keys = self.rng.choice((ALL, (key, key + "\0"), (key, key_name(number + 50))))
+        first = max(FIRST_REVISION, int(self.requests.near_revision(30)))
+        seed = self.rng.getrandbits(32)
+        watcher = Watcher(self.member, first, "fuzzer-watcher", keys, ends=True, seed=seed)
+        watcher.seen.filter = self.rng.choice(("", "", "NOPUT", "NODELETE"))
+        self.watchers.append(watcher)
+        watcher.start()
+        return watcher
+
+    def send_some(self) -> None:
+        for _ in range(self.rng.randint(1, 15)):
+            self.send(*self.requests.draw())
+            self.ends.wait(self.rng.choice((0, self.rng.uniform(0, 0.6))))
+
+    def send(self, kind: str, request: Message) -> None:
+        if self.ends.is_set():
+            return
+        with contextlib.suppress(NotSent, NoAnswer):
+            self.requests.revision = self.call(kind, request)["revision"]
 
 
 class Compactor(Client):
@@ -341,17 +403,37 @@ class Load:
             if number < member.options.holders:
                 self.holders.append(Holder(member, seed))
 
+        # The releases of etcd differ in the corners of the API.
+        self.fuzzers: list[Fuzzer] = []
+        self.future_watchers: list[Watcher] = []
+        if all(member.is_ours for member in members):
+            for number, member in enumerate(members):
+                if number < member.options.fuzzers:
+                    self.fuzzers.append(Fuzzer(member, seed))
+                if member.options.future_revision:
+                    first = member.options.future_revision
+                    watcher = Watcher(member, first, "future-watcher", ends=True, seed=seed)
+                    self.future_watchers.append(watcher)
+        self.holders += self.fuzzers
+
         self.watchers = [Watcher(member, FIRST_REVISION, seed=seed) for member in members]
         self.compactors = [Compactor(member, self.watchers, seed) for member in members]
         self.listers = [Lister(member, seed) for member in members if member.options.listers]
-        for client in (*self.watchers, *self.all_but_watchers()):
+        for client in (*self.watchers, *self.workers()):
             client.start()
 
-    def all_but_watchers(self) -> list[Client]:
-        return [*self.writers, *self.holders, *self.compactors, *self.listers]
+    def workers(self) -> list[Client]:
+        """The clients that end before the last revision."""
+        return [
+            *self.writers,
+            *self.holders,
+            *self.compactors,
+            *self.listers,
+            *self.future_watchers,
+        ]
 
     def stop_writing(self) -> None:
-        clients = self.all_but_watchers()
+        clients = self.workers()
         for client in clients:
             client.ends.set()
         for client in clients:
@@ -376,11 +458,17 @@ class Load:
         return list(chain.from_iterable(compactor.compactions for compactor in self.compactors))
 
     def watches(self) -> list[Watch]:
-        """The watches of the listers."""
-        return list(chain.from_iterable(lister.watches for lister in self.listers))
+        """The watches of the workers."""
+        watchers = list(self.future_watchers)
+        for lister in self.listers:
+            watchers += lister.watchers
+        for fuzzer in self.fuzzers:
+            watchers += fuzzer.watchers
+        return [watch for watcher in watchers for watch in (*watcher.canceled, watcher.seen)]
 
-    def listings(self) -> list[Listing]:
-        return list(chain.from_iterable(lister.listings for lister in self.listers))
+    def calls(self) -> list[Call]:
+        calls = chain.from_iterable(client.calls for client in self.workers())
+        return sorted(calls, key=lambda call: call.began)
 
     def leases(self) -> list[Lease]:
         return list(chain.from_iterable(holder.leases for holder in self.holders))

@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A model of the store at each revision of a run. It determines the right answers."""
+"""The store at each revision of a run, as the watches saw it."""
 
 import bisect
 from typing import Sequence
 
-from server.test.faults.history import NOTHING, Compaction, Event, Keys, Pair, State
+from server.test.faults.history import ALL, NOTHING, Compaction, Event, Keys, Pair, State, lease_key
 
 
 class Truth:
-    """Replays the events of all revisions. It trusts only their keys and values, and computes the
-    other fields of each pair itself."""
+    """Replays the events of all revisions. It trusts only their keys, values and leases, and
+    computes the other fields of each pair itself."""
 
     def __init__(self, events: list[Event], compactions: Sequence[Compaction] = ()) -> None:
         self.compactions = compactions
@@ -18,20 +18,17 @@ class Truth:
         for event in sorted(events, key=lambda event: event.revision):
             changes = {}
             for key, pair in event.changes.items():
-                changes[key] = self.change(event.revision, key, pair.value)
+                changes[key] = self.change(event.revision, key, pair)
             self.events[event.revision] = changes
         self.revisions = list(self.events)
+        self.sorted_keys = sorted(self.keys)
         self.last = max(self.events, default=1)
 
-    def change(self, revision: int, key: str, value: int) -> Pair:
+    def change(self, revision: int, key: str, told: Pair) -> Pair:
         """Records a write, or a deletion if the value is 0. Returns: the new pair."""
         changes = self.keys.setdefault(key, [])
         before = changes[-1][1] if changes else NOTHING
-        if value:
-            created = before.created or revision
-            after = Pair(value, created=created, modified=revision, version=before.version + 1)
-        else:
-            after = NOTHING
+        after = before.overwritten(told.value, told.lease, revision) if told.value else NOTHING
         changes.append((revision, after))
         return after
 
@@ -53,8 +50,18 @@ class Truth:
     def state(self, keys: Keys, revision: int) -> list[tuple[str, Pair]]:
         """The keys of a range that existed at a revision, in order."""
         start, end = keys
-        pairs = [(key, self.pair(key, revision)) for key in sorted(self.keys) if start <= key < end]
+        low = bisect.bisect_left(self.sorted_keys, start)
+        high = bisect.bisect_left(self.sorted_keys, end)
+        pairs = [(key, self.pair(key, revision)) for key in self.sorted_keys[low:high]]
         return [(key, pair) for key, pair in pairs if pair != NOTHING]
+
+    def leased(self, lease: int, revision: int) -> list[str]:
+        """The keys of a lease at a revision, in order."""
+        return [key for key, pair in self.state(ALL, revision) if pair.lease == lease]
+
+    def has_ended(self, lease: int, revision: int) -> bool:
+        changes = self.keys.get(lease_key(lease), [])
+        return any(at <= revision and pair == NOTHING for at, pair in changes)
 
     def changes(self, keys: Keys, first: int) -> list[tuple[int, State]]:
         """The changes in a range of keys, from revision `first` on."""

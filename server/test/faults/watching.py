@@ -3,6 +3,7 @@
 
 import contextlib
 import dataclasses
+import threading
 from typing import Any
 
 from server.test.faults.api import Message, NoAnswer, NotSent, WatchStream, decode, encode, revision
@@ -16,7 +17,6 @@ from server.test.faults.history import (
     NOTHING,
     Event,
     Keys,
-    Listing,
     Notice,
     Watch,
 )
@@ -24,7 +24,7 @@ from server.test.faults.history import (
 NOT_NOW = (9, 14)  # gRPC's codes from a learner, and from a server that shuts down
 SILENCE = 5.0  # seconds without a message, after which a watcher reconnects
 TRANSPORTS: list[type[GrpcWatchStream] | type[WatchStream]] = [GrpcWatchStream, WatchStream]
-PAGE = 2  # keys
+PAGE = 2  # keys; the pages of a long list are larger
 LISTED = (ALL, ("k", "l"), ("s1", "s2"), ("s1-twin", "s2"))
 
 
@@ -49,6 +49,8 @@ class Watcher(Client):
         self.seen = Watch(member.name, first, keys, ends)
         self.canceled: list[Watch] = []  # its earlier watches
         self.next = first
+        self.reads = threading.Event()  # while this is clear, responses pile up in the server
+        self.reads.set()
 
     def step(self) -> None:
         transport = self.rng.choice(TRANSPORTS)
@@ -68,9 +70,12 @@ class Watcher(Client):
             "prev_kv": True,
             "progress_notify": True,
         }
+        if self.seen.filter:
+            request["filters"] = [self.seen.filter]
         stream.send({"create_request": request})
 
         while True:
+            self.reads.wait()
             answer = stream.next()
             is_open = self.take(answer)
             if not is_open or self.ends.is_set():
@@ -108,7 +113,9 @@ class Watcher(Client):
 
         # Before 3.5.16, etcd loses the deletions of the compacted revision itself.
         self.next = compacted if self.member.is_ours else compacted + 1
-        self.seen = Watch(self.member.name, self.next, self.seen.keys, self.seen.ends)
+        self.seen = dataclasses.replace(
+            self.seen, first=self.next, events=[], notices=[], errors=[]
+        )
 
     def note(self, events: list[Any]) -> None:
         """All events of one revision come together."""
@@ -130,50 +137,44 @@ class Lister(Client):
 
     def __init__(self, member: Member, seed: int) -> None:
         super().__init__(f"{member.name}-lister", member, seed)
-        self.listings: list[Listing] = []
-        self.watches: list[Watch] = []
+        self.watchers: list[Watcher] = []
 
     def step(self) -> None:
+        keys = self.rng.choice(LISTED)
         try:
-            listing = self.list(self.rng.choice(LISTED))
+            first = self.list(keys) + 1
         except (NotSent, NoAnswer):  # the revision of the first page may be compacted by now
             self.ends.wait(0.2)
             return
-        self.listings.append(listing)
 
-        first = listing.at + 1
         if self.member.is_ours:
             past = max(FIRST_REVISION, first - self.rng.randint(1, 30))
             future = first + 10
             first = self.rng.choice((first, first, 0, past, future))
 
         seed = self.rng.getrandbits(32)
-        watcher = Watcher(self.member, first, "reflector", listing.keys, ends=True, seed=seed)
+        watcher = Watcher(self.member, first, "reflector", keys, ends=True, seed=seed)
         watcher.start()
         self.ends.wait(self.rng.uniform(0, 4))
         watcher.ends.set()
         watcher.join()
-        self.watches += [*watcher.canceled, watcher.seen]
+        self.watchers.append(watcher)
 
-    def list(self, keys: Keys) -> Listing:
-        """Raises NotSent, NoAnswer."""
-        start, end = keys
-        listing = Listing(self.member.name, keys, at=0, revision=0)
-        page: Message = {"more": True}
-        while page.get("more"):
-            if listing.pairs:
-                last_key, _ = listing.pairs[-1]
-                start = last_key + "\0"
-            request = {**span((start, end)), "limit": str(PAGE), "revision": str(listing.at)}
-            page = self.connection.ask("/v3/kv/range", request)
-
-            listing.revision = revision(page)
-            listing.at = listing.at or listing.revision
-            listing.counts.append((len(listing.pairs), int(page.get("count", 0))))
-            listing.pairs += [(decode(each["key"]), pair_of(each)) for each in page.get("kvs", [])]
-        return listing
+    def list(self, keys: Keys) -> int:
+        """Returns: the revision of the list. Raises NotSent, NoAnswer."""
+        _, end = keys
+        page = self.call("range", {**span(keys), "limit": str(PAGE)})
+        at = page["revision"]
+        limit = max(PAGE, page.get("count", 0) // 3)
+        while "more" in page:
+            last_key, _ = page["kvs"][-1]
+            rest = span((last_key + "\0", end))
+            page = self.call("range", {**rest, "limit": str(limit), "revision": str(at)})
+        return at
 
 
 def span(keys: Keys) -> Message:
     start, end = keys
+    if end == start + "\0":
+        return {"key": encode(start)}
     return {"key": encode(start), "range_end": encode(end)}
