@@ -124,7 +124,7 @@ class Trial:
         rate = fastest_clock_rate(faults)
         for lease in self.history.leases:
             lease.clock_rate = rate
-        self.history.listings = load.listings()
+        self.history.calls = load.calls()
         self.history.compactions = load.compactions()
         if self.history.watches:  # an aborted run must have none
             self.history.watches += load.watches()
