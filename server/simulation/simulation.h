@@ -60,7 +60,7 @@ struct faults {
 	int64_t sync_delay_ns;
 	/* An aimed power cut: Host.aim() in simulation.py describes it. */
 	char aim_pattern[64]; /* the disk clears it at the first match */
-	int64_t aim_steps;  /* counts down from that match on; the cut comes when it reaches 0 */
+	int64_t aim_steps;    /* counts down from that match on; the cut comes when it reaches 0 */
 	struct link from[HOSTS]; /* by sender */
 };
 
