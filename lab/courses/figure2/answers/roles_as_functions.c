@@ -361,7 +361,7 @@ void raft_append_entries(
 	if (n && (n->index < args->prev_log_index || n->entry.term != args->prev_log_term)) {
 		int differs = n->index == args->prev_log_index ? n->entry.term : -1;
 
-		while (n->entry.term == differs)
+		while (n->before && n->entry.term == differs)
 			n = n->before;
 		reply->xlen = n->index;
 		reply->xterm = n->entry.term;
