@@ -25,6 +25,7 @@ _Noreturn void verdict_end(enum ending ending)
 		course.ops->measure(verdict);
 	play_show();
 	fflush(stdout); /* the student's output */
+	fflush(stderr);
 	_exit(0);
 }
 

@@ -645,10 +645,23 @@ static void try_sender(const struct state *s, struct question q)
 	}
 }
 
+/* A server may print at each of millions of ticks. One write per line would take minutes. */
+static void buffer_output(void)
+{
+	static char buffers[2][8 << 10];
+
+	if (debug_number > 0)
+		return; /* in gdb, each line should show at once */
+	fflush(NULL);
+	setvbuf(stdout, buffers[0], _IOFBF, sizeof(buffers[0]));
+	setvbuf(stderr, buffers[1], _IOFBF, sizeof(buffers[1]));
+}
+
 void enumerate_calls(enum call_kind kind, enum features features)
 {
 	int longest = longest_log(features);
 
+	buffer_output();
 	for (struct state s = {.features = features}; s.log.length <= longest; next_state(&s)) {
 		int term = roles[s.role].term;
 
