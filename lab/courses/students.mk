@@ -35,6 +35,16 @@ ASKED  := $(filter-out test clean $(B)/%,$(MAKECMDGOALS))
 .PHONY: test clean $(ASKED)
 test $(ASKED): $(B)/$(NAME)
 	@$< $(filter-out test,$@) $(ARGS)
+ifeq ($(SAN),)
+	@if $(MAKE) -s $(B)/sanitized >/dev/null 2>&1; then \
+		$(B)/sanitized --memory $(filter-out test,$@) $(ARGS) 2>/dev/null || true; fi
+endif
+
+# After the tests have passed, one seed runs with sanitizers in your code, if the compiler has them.
+OWN := lab/tester/edges/first.c $(WRITTEN) lab/tester/edges/last.c
+$(B)/sanitized: $(B)/$(NAME)
+	@$(CC) $(FLAGS) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) -O0 -fsanitize=address,undefined -fno-sanitize-recover=all \
+		-o $@ $(OWN) $(filter-out $(OWN:%.c=$(B)/%.o),$(OBJECTS))
 
 $(B)/$(NAME): $(OBJECTS)
 	@$(CC) $(FLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $^
