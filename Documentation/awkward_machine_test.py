@@ -9,6 +9,7 @@ cannot give, and the commands then run without it."""
 
 import json
 import os
+import re
 import shlex
 import shutil
 import socket
@@ -28,6 +29,7 @@ PROXIES = ("http_proxy", "https_proxy", "all_proxy", "grpc_proxy")
 SOURCES = ("raft", "server", "client", "lab", "Documentation")
 SETTINGS = (".ci", ".devcontainer", ".github", ".vscode")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+PROGRESS = re.compile(r"^(ok|  [A-Z]+) .*\n", re.M)  # these lines would crowd out a failure
 PLACE = "/var/tmp"  # every user can reach it, and the new /tmp does not hide it
 
 
@@ -150,7 +152,8 @@ class Machine:
     def run(self, command, where=".", status=0):
         process = self.start(command, where)
         output, _ = process.communicate()
-        assert process.returncode == status, f"{command}: status {process.returncode}\n{output}"
+        report = PROGRESS.sub("", output)
+        assert process.returncode == status, f"{command}: status {process.returncode}\n{report}"
         return output
 
     def value_in_suite(self, expression):

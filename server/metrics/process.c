@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include "server/base/disk.h"
@@ -36,6 +37,17 @@ static double stat_field(int number)
 static double ticks(void)
 {
 	return (double)sysconf(_SC_CLK_TCK);
+}
+
+/* /proc counts whole ticks, and so shows 0 for a server that has just started. */
+static double cpu_seconds(void)
+{
+	struct rusage used = {0};
+	struct timeval sum;
+
+	getrusage(RUSAGE_SELF, &used);
+	timeradd(&used.ru_utime, &used.ru_stime, &sum);
+	return (double)sum.tv_sec + (double)sum.tv_usec / 1e6;
 }
 
 static double limit(int what)
@@ -73,7 +85,7 @@ static double fd_used(void)
 		(void)s;                                                                           \
 		metrics_put(out, name, value);                                                     \
 	}
-PUT(cpu_seconds, (stat_field(14) + stat_field(15)) / ticks())
+PUT(cpu_seconds, cpu_seconds())
 PUT(virtual_size, stat_field(23))
 PUT(resident, stat_field(24) * (double)sysconf(_SC_PAGESIZE))
 PUT(start_time, number_behind("/proc/stat", "\nbtime", 1) + stat_field(22) / ticks())
