@@ -90,7 +90,7 @@ def check_answer(call: Call, truth: Truth) -> Iterator[Violation]:
     if wanted != call.answer:
         yield broken(call, TRUE, difference("answer", call.answer, wanted))
     if writes and stored != store.changes:
-        yield broken(call, DURABLE, difference("store", stored, store.changes))
+        yield broken(call, DURABLE, difference("stored", stored, store.changes))
 
 
 def revisions_during(call: Call, answered: list[Call], truth: Truth) -> range:
