@@ -48,6 +48,13 @@ enum lin_verdict {
  * Requires: n < 2^31. */
 enum lin_verdict linearizable(const struct lin_op *ops, size_t n, uint64_t limit, size_t *culprit);
 
+/* lin_versions_culprit checks a history of versions, and always decides. It sorts the operations.
+ *
+ * Requires: each write is a SWAP whose value is seen + 1.
+ * Returns:  NULL if the history is linearizable, else an operation whose version is stale or is not
+ *           written yet. */
+const struct lin_op *lin_versions_culprit(struct lin_op *ops, size_t n);
+
 /* Operations on several keys that take effect together. Their own client, call and ret are not
  * used. If the transaction is pending, all of it may have happened, or none, and its GETs are
  * ignored. */
