@@ -77,6 +77,6 @@ void args_usage(const struct args *a)
 			sim_option[i].high, sim_option[i].what);
 	puts(WORDS(
 		"\nExit status: 0 if nothing went wrong, 1 if a run failed, 2 if the simulator could "
-		"not run.",
-		"\n退出码：0 没有出错，1 有运行失败，2 无法运行。"));
+		"not run, or could not judge all seeds.",
+		"\n退出码：0 没有出错，1 有运行失败，2 无法运行，或未能判定所有种子。"));
 }

@@ -26,7 +26,8 @@ struct board {
 	_Atomic uint64_t next; /* run to be begun, from 0 */
 	_Atomic uint64_t stop; /* none from here on */
 	_Atomic uint64_t runs, events;
-	_Atomic bool prints; /* the code under test has printed something */
+	_Atomic uint64_t undecided; /* runs whose history the judge has given up on */
+	_Atomic bool prints;        /* the code under test has printed something */
 };
 
 struct worker {
@@ -69,6 +70,7 @@ static void work(const struct args *a, struct board *board, const struct worker 
 			run_play_drill(run, run->turn - a->seeds + 1, RUN_ACTIONS);
 		board->runs++;
 		board->events += run->events;
+		board->undecided += run->history_undecided;
 		fflush(NULL);
 		board->prints = board->prints || lseek(w->output, 0, SEEK_END) > 0;
 	}
@@ -173,6 +175,12 @@ static void summary(const struct many *m)
 		(double)m->board->events / RAFT_MAX(cpu, 1e-6));
 	if (m->found_len > 0)
 		printf(WORDS(", %u failed\n", "，%u 个失败\n"), m->found_len);
+	else if (m->board->undecided > 0)
+		printf(WORDS(", %llu undecided\nNo run failed, but too many requests overlap to check "
+			     "linearizability. Try other seeds.\n",
+			       "，%llu 个未能判定\n没有运行失败，但相互重叠的请求太多，无法检查线性一致性。"
+			       "请换用其他种子。\n"),
+			(unsigned long long)m->board->undecided);
 	else
 		puts(WORDS(", nothing went wrong", "，没有出错"));
 	if (m->found_len == 0 && m->board->prints)
@@ -245,5 +253,7 @@ int mode_many(const struct args *a)
 		run_free(m.workers[i].run);
 	free(m.workers);
 	free(m.found);
-	return m.found_len > 0;
+	if (m.found_len > 0)
+		return 1;
+	return m.board->undecided > 0 ? 2 : 0;
 }
