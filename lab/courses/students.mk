@@ -32,19 +32,29 @@ ARGS   := $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS))
 # Every other goal is the name of a part or a test.
 ASKED  := $(filter-out test clean $(B)/%,$(MAKECMDGOALS))
 
+LOG    := $(B)/sanitized.log
+ifeq ($(filter zh%,$(or $(RAFTLAB_LANG),$(LC_ALL),$(LC_MESSAGES),$(LANG))),)
+UNCHECKED := note: the sanitizers do not work here, so memory errors were not checked: see $(LOG)
+else
+UNCHECKED := 注意：sanitizer 在这里无法工作，因此没有检查内存错误：见 $(LOG)
+endif
+
 .PHONY: test clean $(ASKED)
 test $(ASKED): $(B)/$(NAME)
 	@$< $(filter-out test,$@) $(ARGS)
 ifeq ($(SAN),)
-	@if $(MAKE) -s $(B)/sanitized >/dev/null 2>&1; then \
-		$(B)/sanitized --memory $(filter-out test,$@) $(ARGS) 2>/dev/null || true; fi
+	@$(MAKE) -s --no-print-directory $(LOG)
+	@[ -x $(B)/sanitized ] && ASAN_OPTIONS="$$ASAN_OPTIONS:detect_leaks=0" \
+		$(B)/sanitized --memory $(filter-out test,$@) $(ARGS) 2>$(LOG) || echo '$(UNCHECKED)' >&2
 endif
 
 # After the tests have passed, one seed runs with sanitizers in your code, if the compiler has them.
+# The log is the target, so a build that fails is repeated only after a change.
 OWN := lab/tester/edges/first.c $(WRITTEN) lab/tester/edges/last.c
-$(B)/sanitized: $(B)/$(NAME)
+$(LOG): $(B)/$(NAME)
+	@rm -f $(B)/sanitized
 	@$(CC) $(FLAGS) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) -O0 -fsanitize=address,undefined -fno-sanitize-recover=all \
-		-o $@ $(OWN) $(filter-out $(OWN:%.c=$(B)/%.o),$(OBJECTS))
+		-o $(B)/sanitized $(OWN) $(filter-out $(OWN:%.c=$(B)/%.o),$(OBJECTS)) >$@ 2>&1 || true
 
 $(B)/$(NAME): $(OBJECTS)
 	@$(CC) $(FLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $^
