@@ -61,6 +61,8 @@ static void play_all(const struct trial *t)
 		play(t, t->tally->played);
 		if (t->run->failure.property)
 			return;
+		if (t->run->history_undecided) /* answers that nobody has checked are no work */
+			continue;
 		t->tally->work.reads += t->run->work.reads;
 		t->tally->work.writes += t->run->work.writes;
 		t->tally->work.joint += t->run->work.joint;
