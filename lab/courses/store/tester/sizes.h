@@ -23,6 +23,10 @@ _Static_assert(sizeof(LONGEST_KEY) == KEY_ROOM && sizeof(LONGEST_VALUE) == VALUE
  * Raft, a repeated run can find nothing new in them. */
 #define HAS_LARGE_SCENES (run_seed == 1 && !(run_has_passed && clusters->is.without_raft))
 
+/* Seeds share the cases of an enumeration: any 17 seeds in a row try all cases. The number is a
+ * prime, so that each seed gets cases of all kinds. */
+#define IS_SHARE_OF_SEED(number) ((unsigned long)(number) % 17 == run_seed % 17)
+
 /* A snapshot or a move has at most MANY keys. So a function that takes quadratic time still returns
  * in time, also with sanitizers and in the web page. */
 #define MANY 2100

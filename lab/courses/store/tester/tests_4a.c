@@ -111,30 +111,32 @@ static void unit_submit(void)
 	check_all(result(caller));
 }
 
-/* deposed cuts the leader off with three callers, while the others commit so many requests. */
-static void deposed(int requests)
+/* deposed cuts the leader off with n callers, while the others commit so many requests. */
+static void deposed(int n, int requests)
 {
 	struct caller *callers[3];
 	int leader = check_one_leader();
 
-	scene("server %d is cut off with three callers, and the next leader commits %d requests",
-		"服务器 %d 带着三个调用者被隔离，下一任领导者提交了 %d 个请求", leader, requests);
+	scene("server %d is cut off with %d callers, and the next leader commits %d requests",
+		"服务器 %d 带着 %d 个调用者被隔离，下一任领导者提交了 %d 个请求", leader, n,
+		requests);
 	cluster_disconnect(leader);
-	for (int i = 0; i < 3; i++)
+	for (int i = 0; i < n; i++)
 		callers[i] = add(leader, 1);
 	check_one_leader();
 	for (int i = 0; i < requests; i++)
 		count_one();
 	pass_time(2 * TICK);
 	cluster_connect(leader);
-	all_end(callers, 3, SOON);
+	all_end(callers, n, SOON);
 	check_all(count_one());
 }
 
 static void unit_deposed(void)
 {
 	for (int requests = 3; requests >= 0; requests--)
-		deposed(requests);
+		for (int callers = 3; callers >= 1; callers--)
+			deposed(callers, requests);
 }
 
 /* ---- Snapshots of the counter: part 4C ---- */
@@ -174,14 +176,38 @@ static void count_far(void)
 			callers[i] = add(leader, 1);
 		all_end(callers, BATCH, 10 * SECOND);
 	}
-	check_all(count_one());
+	check_all(count_with_limit(60));
+}
+
+/* Callers wait at every tick and at every snapshot, one at a time or in batches. */
+static void steady_leader(int batch)
+{
+	struct caller *callers[BATCH];
+	int leader = check_one_leader(), term;
+
+	scene("requests reach the leader while it makes snapshots",
+		"领导者创建快照期间，请求不断到达");
+	for (int i = 0; i < BATCH; i++) {
+		callers[i] = add(leader, 1);
+		if ((i + 1) % batch == 0)
+			all_end(callers, i + 1, 10 * SECOND);
+	}
+	if (!server_get_state(&cluster->server[leader], &term) || term != callers[0]->term)
+		return;
+	for (int i = 0; i < BATCH; i++)
+		if (callers[i]->end != ANSWERED)
+			unmet(RSM_2, "server %d refuses a request, but is still the leader",
+				"服务器 %d 拒绝了一个请求，但它仍是领导者", leader);
 }
 
 void unit_rsm_snapshot(void)
 {
 	check_all(count_with_limit(60));
+	steady_leader(1);
+	steady_leader(BATCH);
+	check_all(count_with_limit(1));
 	for (int i = 0; i < 5; i++)
-		deposed(30); /* a snapshot replaces the entries of its callers */
+		deposed(1 + (i + 2) % 3, 30); /* a snapshot replaces the entries of its callers */
 	check_all(count_with_limit(60));
 	if (HAS_LARGE_SCENES)
 		count_far();

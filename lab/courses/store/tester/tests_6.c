@@ -352,6 +352,65 @@ static void restarts_in_a_move(void)
 
 /* ---- The coordinator ---- */
 
+static bool holds_later_ones(struct user *user, const struct txn_request *request)
+{
+	(void)request;
+	return user->passes-- <= 0;
+}
+
+/* stalled starts a transaction of which only the first `passes` requests get through. */
+static struct user *stalled(const char *codes, int passes)
+{
+	struct user *user = user_new();
+
+	user->holds = holds_later_ones;
+	user->passes = passes;
+	user_starts(user, txn_of(codes));
+	pass_time(400 * MS);
+	return user;
+}
+
+/* A transaction does one of these with each of the keys a, b and c. */
+enum use { UNUSED, READ, WRITE, WRONG_WRITE, USES };
+
+#define SHAPES (USES * USES * USES)
+
+static struct txn txn_of_shape(int shape)
+{
+	struct txn txn = {0};
+
+	for (int key = 0; shape > 0; key++) {
+		enum use use = shape % USES;
+
+		shape /= USES;
+		if (use == UNUSED)
+			continue;
+		txn.access[txn.count] = access_of(use == READ ? "abc"[key] : "ABC"[key]);
+		txn.access[txn.count].version += use == WRONG_WRITE;
+		txn.count++;
+	}
+	return txn;
+}
+
+/* every_shape runs each such transaction. `blocker` is the access of a dead coordinator that has
+ * a lock each time, or NULL. */
+static void every_shape(const char *blocker)
+{
+	struct user *user = user_new();
+
+	for (int shape = 1; shape < SHAPES; shape++) {
+		if (!IS_SHARE_OF_SEED(shape))
+			continue;
+		commit(user, "abc");
+		check_no_locks();
+		if (blocker)
+			user_dies(stalled(blocker, 1));
+		user_starts(user, txn_of_shape(shape));
+		user_wait(user);
+		check_no_locks();
+	}
+}
+
 static void commit_and_abort(void)
 {
 	struct user *user;
@@ -377,25 +436,8 @@ static void commit_and_abort(void)
 	}
 	for (int i = 0; HAS_LARGE_SCENES && i < 300; i++)
 		commit(user, i % 2 ? "a" : "B");
+	every_shape(NULL);
 	end();
-}
-
-static bool holds_later_ones(struct user *user, const struct txn_request *request)
-{
-	(void)request;
-	return user->passes-- <= 0;
-}
-
-/* stalled starts a transaction of which only the first `passes` requests get through. */
-static struct user *stalled(const char *codes, int passes)
-{
-	struct user *user = user_new();
-
-	user->holds = holds_later_ones;
-	user->passes = passes;
-	user_starts(user, txn_of(codes));
-	pass_time(400 * MS);
-	return user;
 }
 
 /* Each transaction has one lock, and wants the lock of the next one. */
@@ -484,6 +526,7 @@ static void many_holders(void)
 	restart_from_snapshots();
 	commit(user_new(), KEYS);
 	check_no_locks();
+	every_shape("B");
 	end();
 }
 

@@ -126,15 +126,20 @@ static void is_certain(struct client *client, const char *key, int in_charge)
 		receives(client, wrong_version);
 }
 
+/* is_quiet_since checks that the clerk only reads configurations after its first requests. */
+static void is_quiet_since(struct client *client, int requests)
+{
+	pass_time(5 * SECOND);
+	for (int i = requests; i < client->mock->count; i++)
+		if (client->mock->sent[i].to != 0)
+			unmet(DONE_1, "the clerk sends %s, but its client has no request",
+				"clerk 发出了 %s，但客户端并没有请求",
+				request_text(&client->mock->sent[i].request));
+}
+
 static void rests(struct client *client)
 {
-	int count = client->mock->count;
-
-	pass_time(5 * SECOND);
-	if (client->mock->count > count && (client->clerk || client->mock->sent[count].to != 0))
-		unmet(DONE_1, "the clerk sends %s, but its client has no request",
-			"clerk 发出了 %s，但客户端并没有请求",
-			request_text(&client->mock->sent[count].request));
+	is_quiet_since(client, client->mock->count);
 }
 
 /* reply_late replies to the open requests from `first` to `end` - 1, except those to group 0. */
@@ -144,8 +149,6 @@ static void reply_late(struct client *client, int first, int end, struct reply r
 		if (client->mock->sent[i].to != 0)
 			mock_reply(client, i, reply);
 }
-
-/* ---- The clerk ---- */
 
 static struct client *with_clerk(int servers)
 {
@@ -157,6 +160,141 @@ static struct client *with_clerk(int servers)
 	running_leave();
 	return client;
 }
+
+static struct client *with_shard_clerk(void)
+{
+	struct client *client = mock_new();
+
+	client_enter(cluster, client->id, "shard_clerk_make");
+	client->shard_clerk = shard_clerk_make(client);
+	running_leave();
+	return client;
+}
+
+static void give_all_to(int g)
+{
+	fixture.config.num++;
+	for (int shard = 0; shard < SHARDS; shard++)
+		fixture.config.group[shard] = g;
+}
+
+/* ---- Every row of three events during a PUT, for both clerks ---- */
+
+#define OF_SHARDS 0 /* in place of a number of servers */
+#define ROW 3
+
+/* With one server, only the events before REFUSAL can happen. */
+enum incident { NOTHING, SILENCE, OLD_REPLY, REFUSAL, OLD_REFUSAL, CHANGE, INCIDENTS };
+
+static const char *const incident_text[INCIDENTS][2] = {
+	[NOTHING] = {"", ""},
+	[SILENCE] = {"silence, ", "没有应答、"},
+	[OLD_REPLY] = {"the reply to an earlier request, ", "之前请求的应答、"},
+	[REFUSAL] = {"a refusal, ", "拒绝、"},
+	[OLD_REFUSAL] = {"the refusal of an earlier request, ", "对之前请求的拒绝、"},
+	[CHANGE] = {"a new leader or group, ", "新的领导者或组、"},
+};
+
+static int target; /* the server or group that will reply in the end */
+
+/* open_tries counts the tries of the client's request that may have taken place. After WRONG_GROUP,
+ * that depends on the clerk of the group: see both_clerks(). */
+static int open_tries(const struct client *client)
+{
+	const struct mock *mock = client->mock;
+	int tries = 0;
+
+	for (int i = mock->first; i < mock->count; i++)
+		tries += mock->sent[i].to != 0 && mock->sent[i].error != WRONG_GROUP;
+	return tries;
+}
+
+/* stay_silent waits for the clerk's next try, or for four seconds. */
+static void stay_silent(struct client *client)
+{
+	int asked = fixture.asked;
+
+	for (long t = 0; t < 4 * SECOND && fixture.asked == asked; t += TICK)
+		in_vain(client, TICK);
+}
+
+static void play_incident(struct client *client, enum incident incident)
+{
+	const struct mock *mock = client->mock;
+	struct reply refusal = {.error = client->clerk ? WRONG_LEADER : WRONG_GROUP};
+
+	if (incident == SILENCE) {
+		stay_silent(client);
+	} else if (incident == OLD_REPLY) {
+		reply_late(client, 0, mock->first, outdated);
+	} else if (incident == OLD_REFUSAL) {
+		reply_late(client, 0, mock->first, refusal);
+	} else if (incident == REFUSAL) {
+		fixture.config.num++;
+		reply_late(client, mock->first, mock->count, refusal);
+	} else if (incident == CHANGE) {
+		target = 1 + target % (client->clerk ? client->servers : MAX_GROUPS);
+		give_all_to(target);
+	}
+	still_waits(client, CLERK_2);
+}
+
+/* after_a_retry makes a clerk whose first request is done, but has tries without a reply. */
+static struct client *after_a_retry(int servers)
+{
+	struct client *client = servers == OF_SHARDS ? with_shard_clerk() : with_clerk(servers);
+
+	fixture.refusal = OK;
+	give_all_to(1);
+	ask(client, get_of("k"));
+	in_vain(client, 0);
+	target = servers == OF_SHARDS ? 2 : servers;
+	give_all_to(target);
+	finish(client, target, found);
+	return client;
+}
+
+static void play_row(int servers, const enum incident row[ROW], struct reply last)
+{
+	struct request put = put_of("k", "v", 3);
+	struct client *client;
+
+	scene("a PUT meets %s%.0s%s%.0s%s%.0sthe reply %s, and late replies",
+		"PUT 依次遇到：%.0s%s%.0s%s%.0s%s应答 %s，以及迟到的应答", incident_text[row[0]][0],
+		incident_text[row[0]][1], incident_text[row[1]][0], incident_text[row[1]][1],
+		incident_text[row[2]][0], incident_text[row[2]][1], reply_text(&put, &last));
+	client = after_a_retry(servers);
+	ask(client, put);
+	in_vain(client, 0);
+	for (int i = 0; i < ROW; i++)
+		play_incident(client, row[i]);
+	if (servers == OF_SHARDS) /* the clerk of a group retries, so no request is lost */
+		client->mock->next = client->mock->first;
+	finish(client, target, last);
+	if (last.error == WRONG_VERSION && (open_tries(client) > 1 || client->reply.error == MAYBE))
+		last = maybe;
+	receives(client, last);
+	reply_late(client, 0, client->mock->count, last);
+	rests(client);
+	mock_free(client);
+}
+
+static void every_row(int servers)
+{
+	int n = servers == 1 ? REFUSAL : INCIDENTS;
+
+	for (int i = 0; i < n * n * n; i++) {
+		const enum incident row[ROW] = {i % n, i / n % n, i / n / n};
+
+		if (!IS_SHARE_OF_SEED(i))
+			continue;
+		play_row(servers, row, ok);
+		play_row(servers, row, no_key);
+		play_row(servers, row, wrong_version);
+	}
+}
+
+/* ---- The clerk ---- */
 
 static void retried(struct client *client, struct request request, struct reply reply)
 {
@@ -245,11 +383,12 @@ void unit_clerk(void)
 	scene("the client has its reply", "客户端已得到应答");
 	rests(client);
 	mock_free(client);
+	every_row(1);
 }
 
 void unit_clerk_of_many(void)
 {
-	for (int servers = 3; servers <= MAX_SERVERS; servers += 4) {
+	for (int servers = 2; servers <= MAX_SERVERS; servers++) {
 		struct client *client = with_clerk(servers);
 
 		fixture.refusal = WRONG_LEADER;
@@ -283,16 +422,10 @@ void unit_clerk_of_many(void)
 		passes_on(client, get_of("k"), leader, found);
 		mock_free(client);
 	}
+	every_row(3);
 }
 
 /* ---- The clerk for shards ---- */
-
-static void give_all_to(int g)
-{
-	fixture.config.num++;
-	for (int shard = 0; shard < SHARDS; shard++)
-		fixture.config.group[shard] = g;
-}
 
 static void silent_groups(struct client *client)
 {
@@ -356,13 +489,32 @@ static void both_clerks(struct client *client)
 	receives(client, maybe);
 }
 
+/* A group replies at last, while the clerk reads the configuration again. */
+static void late_configuration(void)
+{
+	struct client *client;
+	int count;
+
+	scene("a slow group replies, and then group 0", "缓慢的组先应答，随后组 0 应答");
+	client = after_a_retry(OF_SHARDS);
+	ask(client, get_of("k"));
+	in_vain(client, 0);
+	count = client->mock->count;
+	for (long t = 0; t < LONGEST_WAIT && client->mock->count == count; t += TICK)
+		pass_time(TICK);
+	reply_late(client, client->mock->first, count, found);
+	finish(client, target, found);
+	receives(client, found);
+	count = client->mock->count;
+	mock_step(client, replies);
+	is_quiet_since(client, count);
+	mock_free(client);
+}
+
 void unit_shard_clerk(void)
 {
-	struct client *client = mock_new();
+	struct client *client = with_shard_clerk();
 
-	client_enter(cluster, client->id, "shard_clerk_make");
-	client->shard_clerk = shard_clerk_make(client);
-	running_leave();
 	fixture.refusal = WRONG_GROUP;
 	scene("configuration 1 is posted a second after the request", "请求发出一秒后才发布配置 1");
 	fixture.in_charge = 1;
@@ -400,4 +552,6 @@ void unit_shard_clerk(void)
 	scene("the client has its reply", "客户端已得到应答");
 	rests(client);
 	mock_free(client);
+	late_configuration();
+	every_row(OF_SHARDS);
 }

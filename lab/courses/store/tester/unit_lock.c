@@ -125,6 +125,33 @@ static void take_turns(int one, int other)
 	mock_free(b);
 }
 
+#define CLIENTS 34
+
+/* No two of these clients may take each other for the holder. */
+static void every_pair(void)
+{
+	for (int one = 1; one <= CLIENTS; one++) {
+		struct client *holder;
+
+		if (!IS_SHARE_OF_SEED(one))
+			continue;
+		scene("client %d wants a free lock", "客户端 %d 请求空闲的锁", one);
+		store = model_new();
+		holder = with_lock(one, "pairs");
+		acquire(holder);
+		for (int other = 1; other < one; other++) {
+			struct client *rival = with_lock(other, "pairs");
+
+			scene("client %d holds the lock, and client %d wants it",
+				"客户端 %d 持有锁，客户端 %d 请求它", one, other);
+			wants(rival);
+			has_to_wait(rival, 10 * TICK);
+			mock_free(rival);
+		}
+		mock_free(holder);
+	}
+}
+
 /* `b` is faster than the PUT of `a`. If `b` is brief, it also releases the lock before that PUT. */
 static void race(struct client *a, struct client *b, bool is_maybe, bool is_brief)
 {
@@ -224,4 +251,5 @@ void unit_lock(void)
 	acquire(a);
 	release(a);
 	acquire(b);
+	every_pair();
 }

@@ -106,6 +106,26 @@ static void put_often(struct twins t, const char *key, int version)
 	put_and_get(t, key, "too old", version % 256);
 }
 
+/* A key gets every row of three PUTs, with each of these values and each version from 0 to 2. */
+static void every_put(void)
+{
+	static const char *const values[] = {"", "a", "ab"};
+	enum { VALUES = 3, PUTS = 3 * VALUES };
+	struct twins t = twins_new();
+	char key[KEY_ROOM];
+
+	scene("each key gets three PUTs, and a refused PUT must change nothing",
+		"每个键收到三个 PUT，被拒绝的 PUT 不得改变任何状态");
+	for (int row = 0; row < PUTS * PUTS * PUTS; row++) {
+		const int puts[] = {row % PUTS, row / PUTS % PUTS, row / PUTS / PUTS};
+
+		snprintf(key, sizeof(key), "k%d", row);
+		for (int i = 0; i < 3; i++)
+			put_and_get(t, key, values[puts[i] % VALUES], puts[i] / VALUES);
+	}
+	get_all(t);
+}
+
 void unit_store_do(void)
 {
 	struct twins t = twins_new(), other;
@@ -146,6 +166,8 @@ void unit_store_do(void)
 	put_and_get(other, "k", "other", 0);
 	AT_SERVER("store_free", store_free(other.store));
 	ask(t, get_of("k"));
+	if (HAS_LARGE_SCENES)
+		every_put();
 }
 
 /* copy_store restores `to` from a snapshot of `from`. Returns: `to`, with the model of `from`. */
@@ -402,8 +424,11 @@ static void serves(int g, int shard)
 /* refuses asks for a shard that is frozen, or that the group does not have. */
 static void refuses(int g, int shard)
 {
+	struct request get = get_of(key_in(shard, 0));
+
 	expect(g, put_of(key_in(shard, KEYS_EACH), "lost", 0), wrong_group);
-	expect(g, get_of(key_in(shard, 0)), wrong_group);
+	expect(g, put_of(get.key, "lost", model_do(written, &get).version), wrong_group);
+	expect(g, get, wrong_group);
 }
 
 static void move_whole(int shard, int num, int from, int to)
@@ -530,6 +555,99 @@ static void all_at_once(int num, int from, int to)
 	}
 }
 
+/* ---- Every repeated request, at every point of a shard's moves ---- */
+
+#define MOVE_STEPS 3 /* FREEZE, INSTALL, DELETE */
+
+/* Shard MOVED visits these groups. Each route ends where the next one begins. */
+static const int route[] = {1, 2, 1, 3, 2, 1};
+
+#define ROUTE_STEPS (MOVE_STEPS * ((int)(sizeof(route) / sizeof(*route)) - 1))
+#define REMEMBERED (3 * MOVE_STEPS) /* so many of the latest requests can arrive again */
+
+static struct {
+	int steps;               /* so far, on all routes */
+	int owner;               /* 0: the shard is frozen */
+	int known[MACHINES + 1]; /* the highest num that each group has seen */
+	bool restarts;           /* after each step */
+	struct sent latest[REMEMBERED];
+} moves;
+
+/* only_owner_serves also writes the shard, so that older data would show. */
+static void only_owner_serves(void)
+{
+	for (int g = 1; g <= MACHINES; g++)
+		if (g == moves.owner)
+			serves(g, MOVED);
+		else
+			refuses(g, MOVED);
+}
+
+static void next_step(void)
+{
+	const int *from = &route[moves.steps % ROUTE_STEPS / MOVE_STEPS];
+	enum op op = FREEZE + moves.steps % MOVE_STEPS;
+	int num = 3 + moves.steps / MOVE_STEPS;
+	struct sent step = {.to = *from, .request = move(op, MOVED, num, NULL)};
+
+	if (op == FREEZE)
+		moves.owner = 0;
+	if (op == INSTALL) {
+		step.request.data = expect(*from, move(FREEZE, MOVED, num, NULL), ok).data;
+		step.to = moves.owner = from[1];
+	}
+	expect(step.to, step.request, ok);
+	moves.known[step.to] = num;
+	moves.latest[moves.steps % REMEMBERED] = step;
+	moves.steps++;
+	if (moves.restarts)
+		machines_restart();
+}
+
+static void repeat(const struct sent *step)
+{
+	if (step->request.num < moves.known[step->to])
+		expect(step->to, step->request, late);
+	else
+		machine_ask(step->to, step->request);
+}
+
+/* After each step of a route, the same two of the latest requests arrive again. A mistake in the
+ * first one may show only in the second, or in the next step. */
+static void route_with_repeats(int first_age, int second_age)
+{
+	for (int i = 0; i < ROUTE_STEPS; i++) {
+		const struct sent *first = &moves.latest[(moves.steps - first_age) % REMEMBERED];
+		const struct sent *second = &moves.latest[(moves.steps - second_age) % REMEMBERED];
+
+		scene("group %d gets %s again, and group %d gets %s again, which must change nothing",
+			"组 %d 再次收到 %s，组 %d 再次收到 %s，这不得改变任何状态", first->to,
+			request_text(&first->request), second->to, request_text(&second->request));
+		repeat(first);
+		repeat(second);
+		only_owner_serves();
+		next_step();
+		only_owner_serves();
+	}
+	serves(1, 1);
+	serves(2, 0);
+}
+
+/* The seeds share the pairs of requests. */
+static void every_repeat(bool restarts)
+{
+	memset(&moves, 0, sizeof(moves));
+	moves.restarts = restarts;
+	scene("shard %d moves from group to group", "分片 %d 在各组之间迁移", MOVED);
+	while (moves.steps < REMEMBERED)
+		next_step();
+	for (int pair = 0; pair < REMEMBERED * REMEMBERED; pair++)
+		if (IS_SHARE_OF_SEED(pair))
+			route_with_repeats(1 + pair / REMEMBERED, 1 + pair % REMEMBERED);
+}
+
+/* ---- The tests of moves ---- */
+
 void play_moves(enum kind new_kind, enum copying new_copying)
 {
 	machines_begin(new_kind, new_copying);
@@ -540,6 +658,12 @@ void play_moves(enum kind new_kind, enum copying new_copying)
 	all_at_once(257, 1, 2);
 	all_at_once(257 + BEYOND_16_BITS, 2, 1);
 	serves(2, 0);
+	if (new_copying == NEW_COPY)
+		return;
+	/* A snapshot may be large, so these many requests get a restart only now and then. */
+	machines_begin(new_kind, NO_COPY);
+	new_groups();
+	every_repeat(new_copying != NO_COPY);
 }
 
 static void put_in_moved(int g, int first, int end)

@@ -348,6 +348,137 @@ static void play_large(void)
 	check_decisions(last_id - 2, 3);
 }
 
+/* ---- Every request in every small situation ---- */
+
+/* A case has two keys of shard 0, and a transaction, the holder, that accesses the first key. */
+enum use { READ, WRITE, WRONG_WRITE, USES };
+enum stage { PREPARED, COMMITTED, ABORTED, STAGES };
+enum place { SERVED, FROZEN, ABSENT, DELETED, PLACES }; /* the shard in the group that is asked */
+enum sender { HOLDER, STRANGER, PLAIN_CLIENT, SENDERS };
+
+#define CASES_IN_A_ROW 10 /* on the same participants */
+
+struct small_case {
+	bool keys_exist;
+	enum use held;
+	enum stage stage;
+	enum place place;
+	/* The request: */
+	enum sender sender;
+	enum txn_step step;
+	int key;
+	enum use use;
+};
+
+/* digit removes the last digit of a number in this base. Returns: that digit. */
+static int digit(int *number, int base)
+{
+	int last = *number % base;
+
+	*number /= base;
+	return last;
+}
+
+/* Returns: false if the number is beyond the last case. */
+static bool case_of(int number, struct small_case *c)
+{
+	c->keys_exist = digit(&number, 2);
+	c->held = digit(&number, WRONG_WRITE);
+	c->stage = digit(&number, STAGES);
+	c->sender = digit(&number, SENDERS);
+	c->step = digit(&number, TXN_FINISH + 1);
+	c->key = digit(&number, 2);
+	c->use = digit(&number, USES);
+	c->place = digit(&number, PLACES);
+	return number == 0;
+}
+
+/* is_needed leaves out duplicates, and requests that no coordinator sends. */
+static bool is_needed(const struct small_case *c)
+{
+	if (c->step != TXN_PREPARE)
+		return c->sender != PLAIN_CLIENT && c->use == READ;
+	if (c->sender != HOLDER)
+		return true;
+	return c->key == 0 ? c->use == c->held : c->stage != COMMITTED;
+}
+
+static struct request access_of(int key, enum use use, const char *value)
+{
+	struct request put = update_of(key_in(0, key), value);
+
+	put.version += use == WRONG_WRITE;
+	return use == READ ? get_of(put.key) : put;
+}
+
+/* ask_in sends a request to a group in which shard 0 has this place. Afterwards the shard is served
+ * with all that the request may have left behind. */
+static void ask_in(enum place place, struct request request)
+{
+	static const char *const texts[PLACES][2] = {{"serves", "正在服务"},
+		{"has frozen", "已冻结"}, {"does not have", "没有"}, {"has deleted", "已删除"}};
+	int g = place == ABSENT ? 3 - owner[0] : owner[0];
+	struct move m;
+
+	scene("group %d %s%.0s a shard with a lock, and gets %s; other requests then look for changes",
+		"组 %d %.0s%s一个带锁的分片，并收到 %s；随后其他请求检查有何改变", g,
+		texts[place][0], texts[place][1],
+		request.data ? request.value : request_text(&request));
+	if (place == DELETED)
+		move_whole(0, 3 - g);
+	m = move_of(0, 3 - owner[0]);
+	if (place == FROZEN)
+		send_move(&m, FREEZE);
+	ask(g, request);
+	if (place == SERVED)
+		return;
+	install(&m);
+	send_move(&m, DELETE);
+}
+
+/* play_case uses the keys `first` and `first` + 1, which are new. */
+static void play_case(const struct small_case *c, int first)
+{
+	struct txn_request holder, t;
+
+	scene("a transaction prepares a GET or a PUT", "事务准备一个 GET 或 PUT");
+	for (int i = 0; i < 2 && c->keys_exist; i++)
+		ask_owner(access_of(first + i, WRITE, "old"));
+	holder = txn_on(access_of(first, c->held, "held"), 0);
+	prepare(holder);
+	if (c->stage != PREPARED)
+		decide(holder, c->stage == COMMITTED);
+
+	t = c->sender == HOLDER ? holder : txn_on(holder.access, 0);
+	t.step = c->step;
+	t.access = access_of(first + c->key, c->use, c->sender == HOLDER ? "held" : "other");
+	t.commit = t.step == TXN_FINISH && decision_of(t.id) == COMMITS;
+	ask_in(c->place, c->sender == PLAIN_CLIENT ? t.access : step_wrap(&t));
+
+	for (int i = 0; i < 2; i++)
+		tries(access_of(first + i, WRITE, "tried"));
+	/* Only a proposal to commit shows whether an abort was noted. */
+	decide(t, t.step == TXN_DECIDE);
+	decide(holder, c->stage != COMMITTED && c->sender != HOLDER);
+	finish(holder);
+	finish(t);
+}
+
+static void play_small_cases(void)
+{
+	struct small_case c;
+	int played = 0;
+
+	for (int number = 0; case_of(number, &c); number++) {
+		if (!IS_SHARE_OF_SEED(number) || !is_needed(&c))
+			continue;
+		if (played % CASES_IN_A_ROW == 0)
+			begin(NO_COPY);
+		play_case(&c, 2 * (played % CASES_IN_A_ROW));
+		played++;
+	}
+}
+
 /* ---- Any order ---- */
 
 #define OPEN 5 /* transactions at a time */
@@ -437,6 +568,7 @@ void unit_participant(void)
 	play_phases(NO_COPY);
 	play_shards_without_keys();
 	play_readers();
+	play_small_cases();
 	play_any_order(NO_COPY);
 }
 
