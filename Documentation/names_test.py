@@ -76,7 +76,10 @@ def targets(files):
         for line in re.findall(r"^([a-z][\w -]*):(?!=)", read(path), re.M):
             found.update(line.split())
     # lab/courses/courses.mk has a rule for each course with a tester.
-    return found | {"check-" + path.split("/")[2] for path in files if re.match(r"lab/courses/\w+/tester/", path)}
+    for path in files:
+        if course := re.match(r"lab/courses/(\w+)/tester/", path):
+            found |= {f"check-{course[1]}", f"mutate-{course[1]}"}
+    return found
 
 
 def slug(heading):

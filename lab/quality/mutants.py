@@ -106,7 +106,7 @@ def _changes(body: str, fields: Fields) -> Iterator[Change]:
 
 
 def mutants_of(source: str, header: str) -> Iterator[Mutant]:
-    """Yields all mutants. A name changes only with its line, or with equal lines in its function."""
+    """A mutant's name changes only with its line, or with equal lines in its function."""
     fields = Fields(header + source)
     seen: Counter[str] = Counter()
     for function in functions_of(source):
