@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 struct verdict *verdict;
+void (*verdict_list_events)(void);
 
 static struct run_point run_point_now(void)
 {
@@ -23,6 +24,8 @@ _Noreturn void verdict_end(enum ending ending)
 	verdict->has_statics = statics_have_changed();
 	if (course.ops)
 		course.ops->measure(verdict);
+	if (ending != PASSED && verdict_list_events)
+		verdict_list_events();
 	play_show();
 	fflush(stdout); /* the student's output */
 	fflush(stderr);

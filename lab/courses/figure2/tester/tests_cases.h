@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The cases of the tests of one server. They begin with each log of up to three entries in three
+ * terms, each commit index and each snapshot. Short logs come first, so a failure shows a smallest
+ * case.
+ *
+ * Seed 1 runs all cases, unless a server takes much memory. Other seeds run a sample.
+ */
+#ifndef FIGURE2_TESTS_CASES_H
+#define FIGURE2_TESTS_CASES_H
+
+#include "tests_one.h"
+
+#define ENTRIES 3    /* in the longest log */
+#define FIRST_TERM 2 /* of an entry */
+#define LAST_TERM 4
+
+/* ---- The choice of cases ---- */
+
+/* A test runs only one in this many of its cases and walks. The default is 1. A program with slow
+ * servers can raise it before the test begins. */
+extern long cases_one_in;
+
+/* cases_begin begins a test that requires these features. */
+void cases_begin(enum features required);
+
+/* case_is_chosen decides whether the next enumerated case runs. */
+bool case_is_chosen(void);
+
+/* case_is_affordable does the same for a case that each seed should run. */
+bool case_is_affordable(void);
+
+/* ---- Logs and states ---- */
+
+struct state {
+	struct log log;
+	int commit, snapshot; /* snapshot <= commit <= log.length */
+};
+
+/* case_fits reports whether the test has logs of this length. */
+bool case_fits(const struct log *log, int longest);
+
+/* case_next_log counts through the logs: "", "2", "3", "4", "22", "23", ... */
+void case_next_log(struct log *log);
+
+/* case_next_state counts through the states, as the digits of a number. */
+void case_next_state(struct state *s);
+
+int case_common_length(const struct log *a, const struct log *b);
+
+/* case_can_coexist reports whether two servers of one cluster can have these logs. */
+bool case_can_coexist(const struct log *a, const struct log *b);
+
+/* case_enter makes a new server a follower in LAST_TERM, with this state. */
+void case_enter(struct server *server, const struct state *s);
+
+/* ---- tests_calls.c ---- */
+
+/* enumerate_calls gives each call of a kind to a server in each state and role. */
+void enumerate_calls(enum call_kind kind);
+
+/* enumerate_restarts restarts a server in each state and role. */
+void enumerate_restarts(void);
+
+/* ---- tests_answers.c ---- */
+
+/* enumerate_elections gives a candidate each sequence of three answers. */
+void enumerate_elections(void);
+
+/* enumerate_acknowledgements lets each follower acknowledge each part of a leader's new entries. */
+void enumerate_acknowledgements(void);
+
+/* enumerate_followers lets a leader with each log repair a follower with each log. */
+void enumerate_followers(void);
+
+/* ---- tests_late.c ---- */
+
+/* enumerate_late_answers delivers each answer to a call of this kind at each later moment. */
+void enumerate_late_answers(enum call_kind kind);
+
+/* enumerate_interruptions gives a server late calls, a command or a snapshot at those moments. */
+void enumerate_interruptions(void);
+
+/* ---- tests_walks.c ---- */
+
+/* take_walks gives random events to a whole cluster. That reaches longer logs and histories. */
+void take_walks(void);
+
+#endif

@@ -1,0 +1,261 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tests_compare.h"
+
+#include "disk_log.h"
+#include "tests_trace.h"
+
+static const struct call *older_calls; /* they were made before the event */
+
+/* A server may crash between two saves of one event. These are the worst values in any of them. */
+static struct saves {
+	int term, vote, last; /* on the disk before the event */
+	int shortest;         /* the last index of a log */
+	bool loses_vote, mixes_snapshots;
+} saves;
+
+/* nearest returns the allowed value that is nearest to the actual one. */
+static int nearest(int value, int low, int high)
+{
+	return max(low, min(value, high));
+}
+
+static void expect_range(const struct rule *rule, const char *what, int low, int high, int got)
+{
+	expect_int(rule, what, nearest(got, low, high), got);
+}
+
+/* ---- Calls ---- */
+
+static void compare_request(struct model *m, const struct request_vote_args *args, int id)
+{
+	expect_int(CANDIDATES_1, "call_request_vote(term)", m->term, args->term);
+	expect_int(CANDIDATES_1, "call_request_vote(candidate_id)", id, args->candidate_id);
+	if (!m->now.has_campaigned)
+		trace_fail(CANDIDATES_1, "it requests votes, but has not entered a new term for that",
+			"它请求投票，却没有为此进入新任期");
+	if (features == WITH_TERMS || m->now.role != CANDIDATE)
+		return;
+	expect_range(CANDIDATES_1, "call_request_vote(last_log_index)", m->kept, m->log.length,
+		args->last_log_index);
+	m->log.length = args->last_log_index;
+	m->kept = args->last_log_index;
+	expect_int(CANDIDATES_1, "call_request_vote(last_log_term)", last_term(&m->log),
+		args->last_log_term);
+}
+
+static void compare_entry(const struct rule *rule, const struct model *m, int index,
+	const struct entry *entry, const char *where)
+{
+	int term = term_at(&m->log, index);
+
+	if (entry->term != term)
+		trace_fail(rule, "entry %d in %s should have term %d, but has term %d",
+			"条目 %d（位于 %s）的任期应为 %d，实为 %d", index, where, term, entry->term);
+	if (entry->command != model_command(index, term))
+		trace_fail(rule, "entry %d in %s has the wrong command", "条目 %d（位于 %s）的命令不对",
+			index, where);
+}
+
+static void compare_entries(struct model *m, const struct append_entries_args *args, int peer)
+{
+	const struct model *before = trace_before();
+	int prev = args->prev_log_index;
+	int last = prev + args->n_entries;
+	int next_min = min(before->now.peer[peer].next_min, m->now.peer[peer].next_min);
+	/* A leader may limit leaderCommit to the entries that the follower has. */
+	int commit_min = min(before->commit_min, min(last, before->now.peer[peer].match_min));
+
+	expect_range(LEADERS_3, "call_append_entries(prev_log_index)", m->installed, m->log.length,
+		prev);
+	expect_int(LEADERS_3, "call_append_entries(prev_log_term)", term_at(&m->log, prev),
+		args->prev_log_term);
+	expect_range(LEADERS_3, "call_append_entries(n_entries)", 0, m->log.length - prev,
+		args->n_entries);
+	for (int i = 0; i < args->n_entries; i++)
+		compare_entry(LEADERS_3, m, prev + 1 + i, &args->entries[i], "call_append_entries()");
+	expect_range(LEADER_COMMIT, "call_append_entries(leader_commit)", commit_min, m->commit_max,
+		args->leader_commit);
+	if (args->n_entries > 0 && prev + 1 < next_min)
+		trace_fail(LEADERS_3, "it sends entry %d to server %d, which has acknowledged it",
+			"它把条目 %d 发给服务器 %d，而后者已确认该条目", prev + 1, peer);
+	m->unsent = min(m->unsent, m->log.length - last);
+}
+
+static void compare_snapshot(const struct model *m, const struct install_snapshot_args *args)
+{
+	int index = args->last_included_index;
+
+	if (m->snapshot_max == 0)
+		trace_fail(LEADERS_3, "it sends a snapshot, but has none", "它发送了快照，但它没有快照");
+	expect_range(LEADERS_3, "call_install_snapshot(last_included_index)", m->snapshot_min,
+		m->snapshot_max, index);
+	expect_int(LEADERS_3, "call_install_snapshot(last_included_term)", term_at(&m->log, index),
+		args->last_included_term);
+	if (args->snapshot != model_snapshot(index))
+		trace_fail(LEADERS_3, "it sends a snapshot that is not the one of entry %d",
+			"它发送的快照不是条目 %d 的快照", index);
+}
+
+static void compare_call(struct model *m, const struct call *call)
+{
+	const struct model *before = trace_before();
+	int term = call->args.any.term;
+	int id = call->from->id;
+
+	if (call->kind == REQUEST_VOTE) {
+		/* A candidate may repeat a request in the tick that ends its election. */
+		if (term == m->term || term != before->term || !before->now.has_campaigned)
+			compare_request(m, &call->args.request_vote, id);
+		return;
+	}
+	if (m->now.role != LEADER && (before->now.role != LEADER || term != before->term))
+		trace_fail(LEADERS_2,
+			"it sends AppendEntries or InstallSnapshot, but is not the leader",
+			"它不是领导者，却发送了 AppendEntries 或 InstallSnapshot");
+	if (call->kind == INSTALL_SNAPSHOT) {
+		expect_range(LEADERS_3, "call_install_snapshot(term)", before->term, m->term, term);
+		expect_int(LEADERS_3, "call_install_snapshot(leader_id)", id,
+			call->args.install_snapshot.leader_id);
+		compare_snapshot(m, &call->args.install_snapshot);
+		return;
+	}
+	expect_range(LEADERS_1, "call_append_entries(term)", before->term, m->term, term);
+	expect_int(LEADERS_1, "call_append_entries(leader_id)", id,
+		call->args.append_entries.leader_id);
+	if (features >= WITH_LOGS)
+		compare_entries(m, &call->args.append_entries, call->to->id);
+}
+
+static void compare_calls(struct model *m)
+{
+	bool has_newer[MODEL_SERVERS + 1] = {0};
+
+	for (const struct call *call = cluster->held; call != older_calls; call = call->older) {
+		int peer = call->to->id;
+
+		compare_call(m, call);
+		if (!has_newer[peer])
+			m->now.peer[peer].awaited = call;
+		has_newer[peer] = true;
+	}
+}
+
+/* ---- The disk ---- */
+
+static bool has_its_snapshot(const struct persistent_state *disk)
+{
+	int index = disk->last_included_index;
+
+	if (index <= 0 || index > LONGEST_LOG)
+		return !disk->snapshot;
+	return disk->snapshot == model_snapshot(index);
+}
+
+static void note_save(const struct persistent_state *disk)
+{
+	saves.shortest = min(saves.shortest, disk_log_last(disk));
+	if (disk->current_term < saves.term)
+		saves.loses_vote = true;
+	if (disk->current_term == saves.term && saves.vote != 0 && disk->voted_for == 0)
+		saves.loses_vote = true;
+	if (!has_its_snapshot(disk))
+		saves.mixes_snapshots = true;
+}
+
+/* must_stay reports whether an entry must be on the disk at each moment of the event. */
+static bool must_stay(const struct model *m, int index)
+{
+	const struct model *before = trace_before();
+
+	if (index > saves.last || index > min(before->kept, m->kept))
+		return false;
+	return term_at(&before->log, index) == term_at(&m->log, index);
+}
+
+static void compare_saves(const struct model *m)
+{
+	if (saves.mixes_snapshots)
+		trace_fail(STATE, "it has saved a snapshot that does not fit last_included_index",
+			"它保存的快照与 last_included_index 不符");
+	if (saves.loses_vote)
+		trace_fail(STATE, "one of its saves lacks its term or its vote. It could crash then",
+			"它有一次保存缺少任期或投票，而它可能恰在此时崩溃");
+	if (must_stay(m, saves.shortest + 1))
+		trace_fail(STATE, "one of its saves lacks entry %d. It could crash then",
+			"它有一次保存缺少条目 %d，而它可能恰在此时崩溃", saves.shortest + 1);
+}
+
+static void compare_disk(const struct server *s, struct model *m)
+{
+	const struct persistent_state *disk = &s->disk.state;
+	const struct rule *rule = s->disk.changed ? m->rule : STATE;
+	int snapshot = disk->last_included_index;
+
+	expect_int(STATE, "persister_read()->current_term", m->term, disk->current_term);
+	if (!m->now.leader || disk->voted_for != m->now.leader)
+		expect_int(STATE, "persister_read()->voted_for", m->vote, disk->voted_for);
+	expect_range(rule, "persister_read()->last_included_index", m->snapshot_min,
+		m->snapshot_max, snapshot);
+	m->snapshot_min = snapshot;
+	expect_int(rule, "persister_read()->last_included_term", term_at(&m->log, snapshot),
+		disk->last_included_term);
+	if (s->disk.changed)
+		m->unsent = 0;
+	expect_range(rule, "persister_read()->log_length", m->kept - m->unsent - snapshot,
+		m->log.length - snapshot, disk->log_length);
+	for (int i = 0; i < disk->log_length; i++)
+		compare_entry(rule, m, snapshot + 1 + i, &disk->log[i], "persister_read()->log");
+	compare_saves(m);
+}
+
+/* ---- The service ---- */
+
+static void compare_applied(const struct apply_ch *service, struct model *m)
+{
+	const struct rule *rule = m->now.role == LEADER ? LEADERS_3_4 : APPEND_ENTRIES_5;
+	int snapshot = service->last_snapshot;
+	int known = max(m->applied, max(snapshot, m->installed));
+
+	expect_range(snapshot > m->commit_max ? m->rule : rule, "lastApplied", 0, m->commit_max,
+		service->last_applied);
+	if (snapshot != m->applied_snapshot && snapshot >= m->installed)
+		expect_int(INSTALL_SNAPSHOT_7, "apply_snapshot(term)", term_at(&m->log, snapshot),
+			service->snapshot_term);
+	for (int index = known + 1; index <= service->last_applied; index++) {
+		if (agreed_at(index) != model_command(index, term_at(&m->log, index)))
+			trace_fail(ALL_1, "it applies a command that is not the leader's at index %d",
+				"它在索引 %d 处应用的命令与领导者的不同", index);
+		m->commit_min = max(m->commit_min, index);
+	}
+	m->applied = service->last_applied;
+	m->applied_snapshot = snapshot;
+}
+
+/* ---- Events ---- */
+
+void compare_begin(struct server *s)
+{
+	const struct persistent_state *disk = &s->disk.state;
+
+	older_calls = cluster->held;
+	s->disk.changed = false;
+	s->disk.on_save = note_save;
+	saves = (struct saves){.term = disk->current_term,
+		.vote = disk->voted_for,
+		.last = disk_log_last(disk),
+		.shortest = LONGEST_LOG};
+}
+
+void compare_end(struct server *s, struct model *m, bool must_save)
+{
+	bool sees_term = m->term > trace_before()->term && m->now.role == FOLLOWER;
+	const struct rule *rule = sees_term ? ALL_2 : m->rule;
+	int term = -1;
+
+	expect_that(rule, "raft_get_state()", m->now.role == LEADER, server_get_state(s, &term));
+	expect_int(rule, "currentTerm", m->term, term);
+	compare_applied(&s->service, m);
+	compare_calls(m);
+	if (features >= WITH_DISKS && (must_save || s->disk.changed || cluster->held != older_calls))
+		compare_disk(s, m);
+}

@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tests_trace.h"
+
+#include <string.h>
+
+#define REMEMBERED 32 /* events of each server */
+
+/* An event, with a copy of its call. */
+struct note {
+	struct event event;
+	enum call_kind kind;
+	int peer;
+	union call_args args;
+	union call_reply reply;
+	struct log entries;
+};
+
+static struct note notes[MODEL_SERVERS + 1][REMEMBERED];
+static int counts[MODEL_SERVERS + 1];
+
+static struct moment {
+	int server; /* 0: none */
+	int count;  /* of its events so far */
+	struct model before;
+} current, focus;
+static struct note *current_note;
+static struct note focus_note;
+static const struct rule *blamed;
+
+/* ---- Texts ---- */
+
+struct text {
+	char bytes[VERDICT_EVENTS_BYTES];
+};
+
+__attribute__((format(printf, 2, 3))) static void add(struct text *text, const char *format, ...)
+{
+	size_t used = strlen(text->bytes);
+	va_list ap;
+
+	va_start(ap, format);
+	vsnprintf(text->bytes + used, sizeof(text->bytes) - used, format, ap);
+	va_end(ap);
+}
+
+static void add_terms(struct text *text, const struct log *log, int first)
+{
+	add(text, "[");
+	for (int index = first; index <= log->length; index++)
+		add(text, index > first ? " %d" : "%d", term_at(log, index));
+	add(text, "]");
+}
+
+static void add_call(struct text *text, const struct note *n)
+{
+	const struct request_vote_args *vote = &n->args.request_vote;
+	const struct append_entries_args *append = &n->args.append_entries;
+	const struct install_snapshot_args *install = &n->args.install_snapshot;
+
+	switch (n->kind) {
+	case REQUEST_VOTE:
+		add(text,
+			"raft_request_vote(term %d, candidate_id %d, last_log_index %d, "
+			"last_log_term %d)",
+			vote->term, vote->candidate_id, vote->last_log_index, vote->last_log_term);
+		break;
+	case APPEND_ENTRIES:
+		add(text, "raft_append_entries(term %d, prev_log_index %d, prev_log_term %d, entries ",
+			append->term, append->prev_log_index, append->prev_log_term);
+		add_terms(text, &n->entries, 1);
+		add(text, ", leader_commit %d)", append->leader_commit);
+		break;
+	case INSTALL_SNAPSHOT:
+		add(text,
+			"raft_install_snapshot(term %d, last_included_index %d, "
+			"last_included_term %d)",
+			install->term, install->last_included_index, install->last_included_term);
+		break;
+	}
+}
+
+static void add_answer(struct text *text, const struct note *n)
+{
+	static const char *const name[] = {"request_vote", "append_entries", "install_snapshot"};
+	const struct append_entries_args *append = &n->args.append_entries;
+
+	add(text, "raft_%s_answered(peer %d, args->term %d", name[n->kind], n->peer,
+		n->args.any.term);
+	if (n->kind == APPEND_ENTRIES)
+		add(text, ", prev_log_index %d, n_entries %d", append->prev_log_index,
+			append->n_entries);
+	if (n->kind == INSTALL_SNAPSHOT)
+		add(text, ", last_included_index %d", n->args.install_snapshot.last_included_index);
+	add(text, ", reply->term %d", n->reply.any.term);
+	if (n->kind == REQUEST_VOTE)
+		add(text, ", vote_granted %s", n->reply.request_vote.vote_granted ? "true" : "false");
+	if (n->kind == APPEND_ENTRIES)
+		add(text, ", success %s", n->reply.append_entries.success ? "true" : "false");
+	add(text, ")");
+}
+
+static void add_event(struct text *text, const struct note *n)
+{
+	switch (n->event.kind) {
+	case EVENT_MAKE:
+		add(text, "raft_make()");
+		break;
+	case EVENT_TICKS:
+		add(text, "%d x raft_tick()", n->event.number);
+		break;
+	case EVENT_CALL:
+		add_call(text, n);
+		break;
+	case EVENT_ANSWER:
+		add_answer(text, n);
+		break;
+	case EVENT_START:
+		add(text, "raft_start()");
+		break;
+	case EVENT_SNAPSHOT:
+		add(text, "raft_snapshot(index %d)", n->event.number);
+		break;
+	}
+}
+
+static void add_state(struct text *text, const struct model *m, bool zh)
+{
+	static const char *const role[][2] = {
+		{"a follower", "跟随者"}, {"a candidate", "候选人"}, {"the leader", "领导者"}};
+
+	add(text, zh ? "服务器 %d 是%s，任期为 %d，" : "server %d is %s in term %d, with ",
+		current.server, role[m->now.role][zh], m->term);
+	if (m->now.role == FOLLOWER)
+		add(text, zh ? "votedFor 为 %d，" : "votedFor %d, ", m->vote);
+	if (m->snapshot_min > 0)
+		add(text,
+			zh ? "快照止于条目 %d（任期 %d），其后"
+			   : "a snapshot up to entry %d of term %d, then ",
+			m->snapshot_min, term_at(&m->log, m->snapshot_min));
+	add(text, zh ? "各条目的任期为 " : "entries of the terms ");
+	add_terms(text, &m->log, m->snapshot_min + 1);
+	add(text, zh ? "，commitIndex 为 %d。" : ", commitIndex %d. ", max(m->commit_min, m->applied));
+}
+
+static void add_situation(struct text *text, bool zh)
+{
+	bool has_focus = focus.server == current.server && focus.count < current.count;
+
+	add_state(text, has_focus ? &focus.before : &current.before, zh);
+	add(text, zh ? "在 " : "After ");
+	if (has_focus) {
+		add_event(text, &focus_note);
+		if (focus.count + 1 < current.count)
+			add(text, zh ? "、其他事件" : ", other events");
+		add(text, zh ? " 和 " : " and ");
+	}
+	add_event(text, current_note);
+	add(text, zh ? " 之后，" : ", ");
+}
+
+static void list_events(void)
+{
+	struct text text = {""};
+
+	if (current.count > REMEMBERED)
+		add(&text, "...\n");
+	for (int i = max(0, current.count - REMEMBERED); i < current.count; i++) {
+		add_event(&text, &notes[current.server][i % REMEMBERED]);
+		add(&text, "\n");
+	}
+	memcpy(verdict->events, text.bytes, sizeof(verdict->events));
+}
+
+_Noreturn void trace_fail(const struct rule *rule, const char *en, const char *zh, ...)
+{
+	struct text texts[2] = {{""}, {""}};
+
+	for (int i = 0; i < 2; i++) {
+		char finding[VERDICT_TEXT_BYTES];
+		va_list ap;
+
+		va_start(ap, zh);
+		vsnprintf(finding, sizeof(finding), i ? zh : en, ap);
+		va_end(ap);
+		add_situation(&texts[i], i);
+		add(&texts[i], "%s", finding);
+	}
+	violates(blamed ? blamed : rule, "%s%.0s", "%.0s%s", texts[0].bytes, texts[1].bytes);
+}
+
+/* ---- Events ---- */
+
+void trace_begin(void)
+{
+	memset(counts, 0, sizeof(counts));
+	focus.server = 0;
+	verdict_list_events = list_events;
+}
+
+static void copy_call(struct note *n, const struct call *call)
+{
+	const struct append_entries_args *args = &call->args.append_entries;
+
+	n->kind = call->kind;
+	n->peer = call->to->id;
+	n->args = call->args;
+	n->reply = call->reply;
+	n->entries.length = call->kind == APPEND_ENTRIES ? min(args->n_entries, LONGEST_LOG) : 0;
+	for (int i = 0; i < n->entries.length; i++)
+		n->entries.terms[i] = (char)('0' + args->entries[i].term);
+}
+
+void trace_event(const struct server *s, const struct model *m, struct event event)
+{
+	int *count = &counts[s->id];
+
+	current_note = &notes[s->id][max(0, *count - 1) % REMEMBERED];
+	if (event.kind != EVENT_TICKS || current_note->event.kind != EVENT_TICKS) {
+		current_note = &notes[s->id][*count % REMEMBERED];
+		current_note->event = event;
+		(*count)++;
+	}
+	if (event.call)
+		copy_call(current_note, event.call);
+	current.server = s->id;
+	current.count = *count;
+	current.before = *m;
+}
+
+void trace_count_tick(void)
+{
+	current_note->event.number++;
+}
+
+const struct model *trace_before(void)
+{
+	return &current.before;
+}
+
+void trace_focus(void)
+{
+	focus = current;
+	focus_note = *current_note;
+}
+
+void trace_blame(const struct rule *rule)
+{
+	blamed = rule;
+}

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Remembers the events of each server in the current case, and words a failure with them. Texts are
+ * made only for a failure, because a test has millions of events.
+ */
+#ifndef FIGURE2_TESTS_TRACE_H
+#define FIGURE2_TESTS_TRACE_H
+
+#include "tests_model.h"
+
+struct event {
+	enum { EVENT_MAKE, EVENT_TICKS, EVENT_CALL, EVENT_ANSWER, EVENT_START, EVENT_SNAPSHOT } kind;
+	int number;              /* of ticks, or the index of a snapshot */
+	const struct call *call; /* valid only during the event */
+};
+
+/* trace_begin forgets the last case. */
+void trace_begin(void);
+
+/* trace_event notes that an event begins. Ticks in a row are one event. */
+void trace_event(const struct server *s, const struct model *m, struct event event);
+void trace_count_tick(void);
+
+/* Returns: the model before the current event. */
+const struct model *trace_before(void);
+
+/* trace_focus makes the current event the subject of the case. The later events only show its
+ * effects, so a failure names both. */
+void trace_focus(void);
+
+/* trace_blame names the rule for all failures from now on. NULL ends that. */
+void trace_blame(const struct rule *rule);
+
+/* trace_fail fails the test. The texts say what went wrong, and are formats as in fail(). */
+_Noreturn void trace_fail(const struct rule *rule, const char *en, const char *zh, ...)
+	__attribute__((format(printf, 2, 4), format(printf, 3, 4)));
+
+static inline void expect_int(const struct rule *rule, const char *what, int want, int got)
+{
+	if (want != got)
+		trace_fail(rule, "%s should be %d, but is %d", "%s 应为 %d，实为 %d", what, want, got);
+}
+
+static inline void expect_that(const struct rule *rule, const char *what, bool want, bool got)
+{
+	if (want != got)
+		trace_fail(rule, "%s should be %s, but is %s", "%s 应为 %s，实为 %s", what,
+			want ? "true" : "false", got ? "true" : "false");
+}
+
+#endif
