@@ -191,7 +191,8 @@ struct persistent_state {
 	int log_length;
 };
 
-/* persister_save writes the state to the disk. It replaces everything that was saved before. */
+/* persister_save writes the state to the disk. It replaces everything that was saved before.
+ * Each state that you save must be safe to restart from, even if you save again at once. */
 void persister_save(struct persister *persister, const struct persistent_state *state);
 
 /* Returns: the state that was saved last. It is valid until the next persister_save(). */

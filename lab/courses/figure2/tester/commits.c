@@ -21,6 +21,8 @@ struct commits {
 	int leads_in;
 	int terms;                      /* the number of terms that it has led */
 	int told[MAX_SERVERS + 1];      /* the last index that a follower acknowledged */
+	int counted[MAX_SERVERS + 1];   /* the same, without the answers that it may ignore */
+	int last_prev[MAX_SERVERS + 1]; /* prevLogIndex of its latest call; -1: a snapshot */
 	bool answered[MAX_SERVERS + 1]; /* the follower has answered at least once */
 	bool refused[MAX_SERVERS + 1];  /* the follower's latest answer was a refusal */
 	int first_own, last_sent;       /* entries sent: the first of its own term, and the last */
@@ -76,6 +78,7 @@ static struct commits *leader(const struct server *s, int term)
 		k->leads_in = term;
 		k->terms++;
 		memset(k->told, 0, sizeof(k->told));
+		memset(k->counted, 0, sizeof(k->counted));
 		memset(k->answered, 0, sizeof(k->answered));
 		memset(k->refused, 0, sizeof(k->refused));
 		k->first_own = k->last_sent = 0;
@@ -91,14 +94,23 @@ void commits_answer(const struct server *s, const struct call *call, int term)
 	int peer = call->to->id, *told = &k->told[peer], majority;
 
 	if (call->kind == APPEND_ENTRIES && append->term == term) {
+		int prev = append->prev_log_index;
+		/* A leader may ignore an answer if nextIndex has changed since the call. */
+		bool is_current = prev == k->last_prev[peer] && prev >= *told;
+
 		k->answered[peer] = true;
 		k->refused[peer] = !call->reply.append_entries.success;
 		if (!k->refused[peer])
-			*told = max(*told, append->prev_log_index + append->n_entries);
+			*told = max(*told, prev + append->n_entries);
+		if (!k->refused[peer] && is_current)
+			k->counted[peer] = *told;
 	}
 	/* Entries in a snapshot are committed and never removed, so an old answer also counts. */
-	if (call->kind == INSTALL_SNAPSHOT && call->reply.install_snapshot.term <= install->term)
+	if (call->kind == INSTALL_SNAPSHOT && call->reply.install_snapshot.term <= install->term) {
 		*told = max(*told, install->last_included_index);
+		if (install->term == term)
+			k->counted[peer] = max(k->counted[peer], install->last_included_index);
+	}
 
 	majority = on_majority(s);
 	if (k->first_own && majority >= k->first_own)
@@ -227,7 +239,7 @@ void commits_call(const struct server *s, const struct call *call)
 	else if (args->leader_commit > k->committed)
 		judge_old_entry(s, args->leader_commit, args->term);
 
-	if (args->n_entries > 0 && first <= k->told[peer] && !k->refused[peer])
+	if (args->n_entries > 0 && first <= k->counted[peer] && !k->refused[peer])
 		breaks(LEADERS_3,
 			"Server %d sends server %d the entries from %d on, but that follower has "
 			"already acknowledged entries up to %d.",
@@ -237,16 +249,18 @@ void commits_call(const struct server *s, const struct call *call)
 	for (int i = args->n_entries - 1; i >= 0 && args->entries[i].term == args->term; i--)
 		if (!k->first_own || first + i < k->first_own)
 			k->first_own = first + i;
+	k->last_prev[peer] = args->prev_log_index;
 	k->last_sent = max(k->last_sent, args->prev_log_index + args->n_entries);
 }
 
 void commits_snapshot(const struct server *s, const struct call *call)
 {
 	const struct install_snapshot_args *args = &call->args.install_snapshot;
-	const struct commits *k = leader(s, args->term);
+	struct commits *k = leader(s, args->term);
 	int peer = call->to->id;
 
-	if (args->last_included_index <= k->told[peer] && !k->refused[peer])
+	k->last_prev[peer] = -1;
+	if (args->last_included_index <= k->counted[peer] && !k->refused[peer])
 		breaks(LEADERS_3,
 			"Server %d sends server %d a snapshot of entry %d, but that follower has "
 			"already acknowledged entries up to %d.",

@@ -24,12 +24,12 @@ static const struct {
 
 /* Some servers ignore candidates while they have a leader (section 6 of the paper). So a server
  * starts an election before it gets to vote. */
-static void enter(const struct state *s, enum past past)
+static void enter(const struct state *s, enum past past, int servers)
 {
 	int term = after_past[past].term;
 	struct question q;
 
-	model_begin(1);
+	model_begin(servers);
 	case_enter(ONE, s);
 	if (past != FOLLOWS)
 		one_campaign(ONE);
@@ -129,7 +129,7 @@ static void repeat_late(struct question q)
 
 static void begin_call(const struct state *s, enum past past, const struct question *q)
 {
-	enter(s, past);
+	enter(s, past, 1);
 	one_ask(ONE, q);
 	trace_focus();
 }
@@ -164,6 +164,12 @@ static void try_call(const struct state *s, enum past past, const struct questio
 		if (!one_is(LEADER))
 			show_timer(q);
 	}
+	if (q->commit == 0 && max(s->log.length, q->log.length) < ENTRIES) {
+		enter(s, past, MODEL_SERVERS);
+		one_ask(ONE, q);
+		trace_focus();
+		one_show_progress();
+	}
 }
 
 /* try_no_call checks a state itself, so that no call is blamed for an earlier mistake. */
@@ -171,9 +177,9 @@ static void try_no_call(const struct state *s, enum past past)
 {
 	if (features == WITH_TERMS || !case_is_chosen())
 		return;
-	enter(s, past);
+	enter(s, past, 1);
 	one_show_log(past == HAS_RESTARTED ? STATE : APPEND_ENTRIES_2);
-	enter(s, past);
+	enter(s, past, 1);
 	one_campaign(ONE);
 }
 
@@ -230,7 +236,7 @@ void enumerate_restarts(void)
 		for (enum past past = FOLLOWS; past < PASTS; past++) {
 			if (!case_is_chosen())
 				continue;
-			enter(&s, past);
+			enter(&s, past, 1);
 			model_restart(ONE);
 			trace_focus();
 			show_state(0);

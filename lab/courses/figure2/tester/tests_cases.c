@@ -34,19 +34,19 @@ void cases_begin(enum features required)
 
 /* Each case makes new servers. A right server may have huge arrays, and may never free them. It
  * must not run out of time or memory here. */
-static bool is_one_in(long one_in)
+static bool is_one_in(long one_in, long bytes_max)
 {
 	static long cases;
-	static bool is_full;
+	static long bytes;
 
-	if (run_has_passed || is_full)
+	if (run_has_passed || bytes > bytes_max)
 		return false;
 	if (chance_below(CHANCE_TEST, one_in) != 0)
 		return false;
 	cases++;
 	if (server_bytes > SMALL_SERVER_BYTES || cases % 64 == 0) /* measuring is slow */
-		is_full = test_allocated_bytes() > MAX_LEAKED_BYTES;
-	return !is_full;
+		bytes = test_allocated_bytes();
+	return bytes <= bytes_max;
 }
 
 static long cost(void)
@@ -58,12 +58,12 @@ bool case_is_chosen(void)
 {
 	long one_in = features == WITH_TERMS ? 1 : cost(); /* 3A has few cases */
 
-	return is_one_in(run_seed == FULL_SEED ? one_in : one_in * SAMPLE);
+	return is_one_in(run_seed == FULL_SEED ? one_in : one_in * SAMPLE, MAX_LEAKED_BYTES);
 }
 
 bool case_is_affordable(void)
 {
-	return is_one_in(cost());
+	return is_one_in(cost(), 2 * MAX_LEAKED_BYTES); /* the enumeration leaves half */
 }
 
 /* ---- Logs and states ---- */
@@ -121,7 +121,8 @@ bool case_can_coexist(const struct log *a, const struct log *b)
 void case_enter(struct server *server, const struct state *s)
 {
 	int term = max(last_term(&s->log), LAST_TERM - 1);
-	struct question q = {APPEND_ENTRIES, OTHER_LEADER, term, s->log, .commit = s->commit};
+	int leader = server->id == OTHER_LEADER ? 3 : OTHER_LEADER;
+	struct question q = {APPEND_ENTRIES, leader, term, s->log, .commit = s->commit};
 
 	one_ask(server, &q);
 	model_await_applied(server);

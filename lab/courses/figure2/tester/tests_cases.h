@@ -17,8 +17,8 @@
 
 /* ---- The choice of cases ---- */
 
-/* A test runs only one in this many of its cases and walks. The default is 1. A program with slow
- * servers can raise it before the test begins. */
+/* A test runs only one in this many of its cases and walks, except for the few cases of 3A. The
+ * default is 1. A program with slow servers can raise it before the test begins. */
 extern long cases_one_in;
 
 /* cases_begin begins a test that requires these features. */
@@ -80,6 +80,15 @@ void enumerate_late_answers(enum call_kind kind);
 
 /* enumerate_interruptions gives a server late calls, a command or a snapshot at those moments. */
 void enumerate_interruptions(void);
+
+/* ---- tests_timers.c ---- */
+
+/* check_timers repeats the events that must delay neither an election nor a heartbeat. */
+void check_timers(void);
+
+/* A vote and a start must each delay the next election. */
+void check_timer_after_votes(void);
+void check_timer_after_start(void);
 
 /* ---- tests_walks.c ---- */
 

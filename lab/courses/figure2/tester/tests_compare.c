@@ -31,7 +31,8 @@ static void compare_request(struct model *m, const struct request_vote_args *arg
 	expect_int(CANDIDATES_1, "call_request_vote(term)", m->term, args->term);
 	expect_int(CANDIDATES_1, "call_request_vote(candidate_id)", id, args->candidate_id);
 	if (!m->now.has_campaigned)
-		trace_fail(CANDIDATES_1, "it requests votes, but has not entered a new term for that",
+		trace_fail(CANDIDATES_1,
+			"it requests votes, but has not entered a new term for that",
 			"它请求投票，却没有为此进入新任期");
 	if (features == WITH_TERMS || m->now.role != CANDIDATE)
 		return;
@@ -50,10 +51,17 @@ static void compare_entry(const struct rule *rule, const struct model *m, int in
 
 	if (entry->term != term)
 		trace_fail(rule, "entry %d in %s should have term %d, but has term %d",
-			"条目 %d（位于 %s）的任期应为 %d，实为 %d", index, where, term, entry->term);
+			"条目 %d（位于 %s）的任期应为 %d，实为 %d", index, where, term,
+			entry->term);
 	if (entry->command != model_command(index, term))
-		trace_fail(rule, "entry %d in %s has the wrong command", "条目 %d（位于 %s）的命令不对",
-			index, where);
+		trace_fail(rule, "entry %d in %s has the wrong command",
+			"条目 %d（位于 %s）的命令不对", index, where);
+}
+
+/* next_min returns the lowest nextIndex that a leader may have had during the event. */
+static int next_min(const struct model *m, int peer)
+{
+	return min(trace_before()->now.peer[peer].next_min, m->now.peer[peer].next_min);
 }
 
 static void compare_entries(struct model *m, const struct append_entries_args *args, int peer)
@@ -61,7 +69,6 @@ static void compare_entries(struct model *m, const struct append_entries_args *a
 	const struct model *before = trace_before();
 	int prev = args->prev_log_index;
 	int last = prev + args->n_entries;
-	int next_min = min(before->now.peer[peer].next_min, m->now.peer[peer].next_min);
 	/* A leader may limit leaderCommit to the entries that the follower has. */
 	int commit_min = min(before->commit_min, min(last, before->now.peer[peer].match_min));
 
@@ -72,21 +79,24 @@ static void compare_entries(struct model *m, const struct append_entries_args *a
 	expect_range(LEADERS_3, "call_append_entries(n_entries)", 0, m->log.length - prev,
 		args->n_entries);
 	for (int i = 0; i < args->n_entries; i++)
-		compare_entry(LEADERS_3, m, prev + 1 + i, &args->entries[i], "call_append_entries()");
+		compare_entry(
+			LEADERS_3, m, prev + 1 + i, &args->entries[i], "call_append_entries()");
 	expect_range(LEADER_COMMIT, "call_append_entries(leader_commit)", commit_min, m->commit_max,
 		args->leader_commit);
-	if (args->n_entries > 0 && prev + 1 < next_min)
+	if (args->n_entries > 0 && prev + 1 < next_min(m, peer))
 		trace_fail(LEADERS_3, "it sends entry %d to server %d, which has acknowledged it",
 			"它把条目 %d 发给服务器 %d，而后者已确认该条目", prev + 1, peer);
 	m->unsent = min(m->unsent, m->log.length - last);
 }
 
-static void compare_snapshot(const struct model *m, const struct install_snapshot_args *args)
+static void compare_snapshot(
+	const struct model *m, const struct install_snapshot_args *args, int peer)
 {
 	int index = args->last_included_index;
 
 	if (m->snapshot_max == 0)
-		trace_fail(LEADERS_3, "it sends a snapshot, but has none", "它发送了快照，但它没有快照");
+		trace_fail(LEADERS_3, "it sends a snapshot, but has none",
+			"它发送了快照，但它没有快照");
 	expect_range(LEADERS_3, "call_install_snapshot(last_included_index)", m->snapshot_min,
 		m->snapshot_max, index);
 	expect_int(LEADERS_3, "call_install_snapshot(last_included_term)", term_at(&m->log, index),
@@ -94,6 +104,10 @@ static void compare_snapshot(const struct model *m, const struct install_snapsho
 	if (args->snapshot != model_snapshot(index))
 		trace_fail(LEADERS_3, "it sends a snapshot that is not the one of entry %d",
 			"它发送的快照不是条目 %d 的快照", index);
+	if (index < next_min(m, peer))
+		trace_fail(LEADERS_3,
+			"it sends a snapshot to server %d, which has acknowledged entry %d",
+			"它把快照发给服务器 %d，而后者已确认条目 %d", peer, index);
 }
 
 static void compare_call(struct model *m, const struct call *call)
@@ -116,7 +130,7 @@ static void compare_call(struct model *m, const struct call *call)
 		expect_range(LEADERS_3, "call_install_snapshot(term)", before->term, m->term, term);
 		expect_int(LEADERS_3, "call_install_snapshot(leader_id)", id,
 			call->args.install_snapshot.leader_id);
-		compare_snapshot(m, &call->args.install_snapshot);
+		compare_snapshot(m, &call->args.install_snapshot, call->to->id);
 		return;
 	}
 	expect_range(LEADERS_1, "call_append_entries(term)", before->term, m->term, term);
@@ -178,7 +192,8 @@ static void compare_saves(const struct model *m)
 		trace_fail(STATE, "it has saved a snapshot that does not fit last_included_index",
 			"它保存的快照与 last_included_index 不符");
 	if (saves.loses_vote)
-		trace_fail(STATE, "one of its saves lacks its term or its vote. It could crash then",
+		trace_fail(STATE,
+			"one of its saves lacks its term or its vote. It could crash then",
 			"它有一次保存缺少任期或投票，而它可能恰在此时崩溃");
 	if (must_stay(m, saves.shortest + 1))
 		trace_fail(STATE, "one of its saves lacks entry %d. It could crash then",
@@ -223,7 +238,8 @@ static void compare_applied(const struct apply_ch *service, struct model *m)
 			service->snapshot_term);
 	for (int index = known + 1; index <= service->last_applied; index++) {
 		if (agreed_at(index) != model_command(index, term_at(&m->log, index)))
-			trace_fail(ALL_1, "it applies a command that is not the leader's at index %d",
+			trace_fail(ALL_1,
+				"it applies a command that is not the leader's at index %d",
 				"它在索引 %d 处应用的命令与领导者的不同", index);
 		m->commit_min = max(m->commit_min, index);
 	}
@@ -256,6 +272,7 @@ void compare_end(struct server *s, struct model *m, bool must_save)
 	expect_int(rule, "currentTerm", m->term, term);
 	compare_applied(&s->service, m);
 	compare_calls(m);
-	if (features >= WITH_DISKS && (must_save || s->disk.changed || cluster->held != older_calls))
+	if (features >= WITH_DISKS &&
+		(must_save || s->disk.changed || cluster->held != older_calls))
 		compare_disk(s, m);
 }

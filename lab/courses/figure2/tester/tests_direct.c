@@ -5,44 +5,6 @@
  */
 #include "tests_cases.h"
 
-/* begin_as_follower begins a case that is written out. */
-static void begin_as_follower(void)
-{
-	model_begin(MODEL_SERVERS);
-	case_enter(ONE, &(struct state){0});
-}
-
-/* expect_timers repeats an event after each tick. The event must delay neither an election nor a
- * leader's calls to server 3. */
-static void expect_timers(void (*event)(void))
-{
-	for (enum role role = FOLLOWER; role <= LEADER; role++) {
-		const struct model *m;
-		const struct call *last;
-		int term;
-
-		begin_as_follower();
-		if (role >= CANDIDATE)
-			one_campaign(ONE);
-		if (role == LEADER)
-			one_win();
-		one_replicate(3);
-		m = model_of(ONE);
-		term = m->term;
-		last = m->now.peer[3].awaited;
-		for (int i = 0; one_term() == term; i++) {
-			if (role == LEADER && m->now.peer[3].awaited != last)
-				break;
-			if (i == ELECTION_TICKS_MAX)
-				trace_fail(role == LEADER ? LEADERS_1 : FOLLOWERS_2,
-					"it has had such events for five seconds, and its timer has not expired",
-					"这样的事件已持续五秒，它的定时器仍未到期");
-			model_tick(ONE, 1);
-			event();
-		}
-	}
-}
-
 /* ==== 3A =================================================================================== */
 
 static void one_vote(void)
@@ -69,29 +31,11 @@ static void terms(void)
 	take_walks();
 }
 
-static void get_refused_calls(void)
-{
-	struct question heartbeat = one_heartbeat(LAST_TERM - 1, 0, 0);
-	struct question request = one_rival(LAST_TERM - 1, 2);
-
-	one_ask(ONE, &heartbeat);
-	one_ask(ONE, &request);
-	if (!one_is(FOLLOWER))
-		one_show_vote(2);
-}
-
 static void timer(void)
 {
 	cases_begin(WITH_TERMS);
-	begin_as_follower();
-	one_campaign(ONE);
-	for (int ticks = 0; ticks < ELECTION_TICKS_MAX; ticks += HEARTBEAT_TICKS) {
-		struct question q = one_rival(one_term() + 1, 2);
-
-		one_ask(ONE, &q);
-		model_tick(ONE, HEARTBEAT_TICKS);
-	}
-	expect_timers(get_refused_calls);
+	check_timer_after_votes();
+	check_timers();
 }
 
 /* ==== 3B =================================================================================== */
@@ -108,17 +52,11 @@ static void append_entries(void)
 	enumerate_calls(APPEND_ENTRIES);
 }
 
-static void get_refused_command(void)
-{
-	if (!one_is(LEADER))
-		model_submit(ONE);
-}
-
 static void start_command(void)
 {
 	cases_begin(WITH_LOGS);
-	expect_timers(get_refused_command);
 	enumerate_interruptions();
+	check_timers();
 }
 
 static void commit(void)
@@ -150,6 +88,7 @@ static void save(void)
 static void make(void)
 {
 	cases_begin(WITH_DISKS);
+	check_timer_after_start();
 	enumerate_restarts();
 	enumerate_interruptions();
 	take_walks();
@@ -174,6 +113,7 @@ static void install_snapshot(void)
 {
 	cases_begin(WITH_SNAPSHOTS);
 	enumerate_calls(INSTALL_SNAPSHOT);
+	check_timers();
 	take_walks();
 }
 

@@ -5,7 +5,6 @@
  */
 #include "tests_cases.h"
 
-#define FIRST_ENTRIES 2 /* in the longest log before a history, which adds more */
 #define TWO (&cluster->server[2])
 
 /* ---- Histories ---- */
@@ -17,6 +16,7 @@ enum step {
 	WIN,
 	LOSE,   /* another server leads the same term */
 	VOTE,   /* in the next term */
+	REFUSE, /* a candidate of the next term, whose log is empty */
 	FOLLOW, /* the leader of the next term, which keeps the log */
 	REACH_2,
 	REACH_3,
@@ -37,6 +37,7 @@ static const enum step of_candidate[][STEPS] = {
 	{LOSE, TIME_OUT},
 	{VOTE, TIME_OUT},
 	{GET_VOTE, FOLLOW},
+	{REFUSE},
 	{END},
 };
 
@@ -47,7 +48,7 @@ static const enum step of_leader[][STEPS] = {
 	{REPLACE, WIN, SUBMIT, REACH_3},
 	{REACH_2, REPLACE, WIN, SUBMIT},
 	{INSTALL, WIN, SUBMIT, REACH_3},
-	{VOTE},
+	{VOTE, TIME_OUT, REFUSE},
 	{END},
 };
 
@@ -75,6 +76,8 @@ static struct question call_for(enum step step)
 
 	if (step == VOTE)
 		return one_rival(q.term, 3);
+	if (step == REFUSE)
+		return (struct question){REQUEST_VOTE, .sender = 3, .term = q.term};
 	if (step == LOSE)
 		q.term = m->term;
 	if (step == REPLACE || step == INSTALL) {
@@ -150,8 +153,9 @@ static void at_each_moment(bool leads, void (*try_cases)(const struct moment *at
 {
 	const enum step(*histories)[STEPS] = leads ? of_leader : of_candidate;
 	struct moment at = {.leads = leads};
+	int longest = features == WITH_LOGS ? ENTRIES : ENTRIES - 1; /* a history adds entries */
 
-	for (; case_fits(&at.state.log, FIRST_ENTRIES); case_next_state(&at.state)) {
+	for (; case_fits(&at.state.log, longest); case_next_state(&at.state)) {
 		/* Without a snapshot, 3D repeats only the empty log. */
 		if (features == WITH_SNAPSHOTS && at.state.snapshot == 0 && at.state.log.length > 0)
 			continue;
@@ -292,7 +296,8 @@ void enumerate_late_answers(enum call_kind kind)
 
 /* ---- Interruptions ---- */
 
-static void try_late_call(const struct moment *at, enum call_kind kind)
+/* The call is from an old term, or from a rival of the current term whose log is empty. */
+static void try_late_call(const struct moment *at, enum call_kind kind, bool is_rival)
 {
 	struct question q = {kind, 3, LAST_TERM, at->state.log, .commit = at->state.commit};
 
@@ -300,6 +305,8 @@ static void try_late_call(const struct moment *at, enum call_kind kind)
 		return;
 	begin(at, false);
 	take_steps(at);
+	if (is_rival)
+		q = (struct question){kind, .sender = 2, .term = one_term()};
 	one_ask(ONE, &q);
 	show_state();
 }
@@ -326,10 +333,11 @@ static void try_restart(const struct moment *at)
 
 static void try_interruptions(const struct moment *at)
 {
-	try_late_call(at, REQUEST_VOTE);
-	try_late_call(at, APPEND_ENTRIES);
+	try_late_call(at, REQUEST_VOTE, true);
+	try_late_call(at, REQUEST_VOTE, false);
+	try_late_call(at, APPEND_ENTRIES, false);
 	if (at->state.snapshot > 0)
-		try_late_call(at, INSTALL_SNAPSHOT);
+		try_late_call(at, INSTALL_SNAPSHOT, false);
 	try_step(at, SUBMIT);
 	try_step(at, COMPACT);
 	try_restart(at);

@@ -16,8 +16,8 @@ bool one_ask(struct server *s, const struct question *q)
 		return call.reply.request_vote.vote_granted;
 	}
 	if (q->kind == INSTALL_SNAPSHOT) {
-		call.args.install_snapshot = (struct install_snapshot_args){
-			q->term, q->sender, log->length, last_term(log), model_snapshot(log->length)};
+		call.args.install_snapshot = (struct install_snapshot_args){q->term, q->sender,
+			log->length, last_term(log), model_snapshot(log->length)};
 		model_give(&call);
 		return call.reply.any.term == q->term;
 	}
@@ -156,7 +156,8 @@ void one_show_log(const struct rule *rule)
 {
 	const struct model *m = model_of(ONE);
 	int last = m->kept;
-	struct question q = one_heartbeat(m->term + 1, last, last);
+	struct question q = one_heartbeat(m->term + 1, last, 0);
+	struct question commit = one_heartbeat(q.term, last, last);
 	int first_term = max(2, last_term(&q.log));
 
 	trace_blame(rule);
@@ -169,6 +170,7 @@ void one_show_log(const struct rule *rule)
 		one_ask(ONE, &q);
 	}
 	trace_blame(NULL);
+	one_ask(ONE, &commit);
 	model_await_applied(ONE);
 }
 

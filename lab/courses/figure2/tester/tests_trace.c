@@ -65,7 +65,8 @@ static void add_call(struct text *text, const struct note *n)
 			vote->term, vote->candidate_id, vote->last_log_index, vote->last_log_term);
 		break;
 	case APPEND_ENTRIES:
-		add(text, "raft_append_entries(term %d, prev_log_index %d, prev_log_term %d, entries ",
+		add(text,
+			"raft_append_entries(term %d, prev_log_index %d, prev_log_term %d, entries ",
 			append->term, append->prev_log_index, append->prev_log_term);
 		add_terms(text, &n->entries, 1);
 		add(text, ", leader_commit %d)", append->leader_commit);
@@ -93,7 +94,8 @@ static void add_answer(struct text *text, const struct note *n)
 		add(text, ", last_included_index %d", n->args.install_snapshot.last_included_index);
 	add(text, ", reply->term %d", n->reply.any.term);
 	if (n->kind == REQUEST_VOTE)
-		add(text, ", vote_granted %s", n->reply.request_vote.vote_granted ? "true" : "false");
+		add(text, ", vote_granted %s",
+			n->reply.request_vote.vote_granted ? "true" : "false");
 	if (n->kind == APPEND_ENTRIES)
 		add(text, ", success %s", n->reply.append_entries.success ? "true" : "false");
 	add(text, ")");
@@ -139,7 +141,8 @@ static void add_state(struct text *text, const struct model *m, bool zh)
 			m->snapshot_min, term_at(&m->log, m->snapshot_min));
 	add(text, zh ? "各条目的任期为 " : "entries of the terms ");
 	add_terms(text, &m->log, m->snapshot_min + 1);
-	add(text, zh ? "，commitIndex 为 %d。" : ", commitIndex %d. ", max(m->commit_min, m->applied));
+	add(text, zh ? "，commitIndex 为 %d。" : ", commitIndex %d. ",
+		max(m->commit_min, m->applied));
 }
 
 static void add_situation(struct text *text, bool zh)

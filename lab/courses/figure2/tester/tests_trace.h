@@ -9,7 +9,14 @@
 #include "tests_model.h"
 
 struct event {
-	enum { EVENT_MAKE, EVENT_TICKS, EVENT_CALL, EVENT_ANSWER, EVENT_START, EVENT_SNAPSHOT } kind;
+	enum {
+		EVENT_MAKE,
+		EVENT_TICKS,
+		EVENT_CALL,
+		EVENT_ANSWER,
+		EVENT_START,
+		EVENT_SNAPSHOT
+	} kind;
 	int number;              /* of ticks, or the index of a snapshot */
 	const struct call *call; /* valid only during the event */
 };
@@ -38,7 +45,8 @@ _Noreturn void trace_fail(const struct rule *rule, const char *en, const char *z
 static inline void expect_int(const struct rule *rule, const char *what, int want, int got)
 {
 	if (want != got)
-		trace_fail(rule, "%s should be %d, but is %d", "%s 应为 %d，实为 %d", what, want, got);
+		trace_fail(
+			rule, "%s should be %d, but is %d", "%s 应为 %d，实为 %d", what, want, got);
 }
 
 static inline void expect_that(const struct rule *rule, const char *what, bool want, bool got)
