@@ -21,7 +21,7 @@ struct commits {
 	int leads_in;
 	int terms;                      /* the number of terms that it has led */
 	int told[MAX_SERVERS + 1];      /* the last index that a follower acknowledged */
-	int counted[MAX_SERVERS + 1];   /* the same, without the answers that it may ignore */
+	int counted[MAX_SERVERS + 1];   /* nextIndex must be higher than this */
 	int last_prev[MAX_SERVERS + 1]; /* prevLogIndex of its latest call; -1: a snapshot */
 	bool answered[MAX_SERVERS + 1]; /* the follower has answered at least once */
 	bool refused[MAX_SERVERS + 1];  /* the follower's latest answer was a refusal */
@@ -102,7 +102,9 @@ void commits_answer(const struct server *s, const struct call *call, int term)
 		k->refused[peer] = !call->reply.append_entries.success;
 		if (!k->refused[peer])
 			*told = max(*told, prev + append->n_entries);
-		if (!k->refused[peer] && is_current)
+		if (k->refused[peer])
+			k->counted[peer] = 0;
+		else if (is_current)
 			k->counted[peer] = *told;
 	}
 	/* Entries in a snapshot are committed and never removed, so an old answer also counts. */

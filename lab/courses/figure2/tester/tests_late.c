@@ -53,7 +53,7 @@ static const enum step of_leader[][STEPS] = {
 };
 
 /* The first steps of a history, from a state. */
-struct moment {
+struct point {
 	struct state state;
 	bool leads; /* before the history; otherwise server 1 is a candidate */
 	const enum step *history;
@@ -122,7 +122,7 @@ static void take(enum step step)
 }
 
 /* begin makes server 1 a candidate or the leader. The others have its log, unless server 2 lags. */
-static void begin(const struct moment *at, bool lags)
+static void begin(const struct point *at, bool lags)
 {
 	struct question q = {APPEND_ENTRIES, OTHER_LEADER, LAST_TERM, .log = at->state.log};
 
@@ -136,7 +136,7 @@ static void begin(const struct moment *at, bool lags)
 		one_win();
 }
 
-static void take_steps(const struct moment *at)
+static void take_steps(const struct point *at)
 {
 	for (int i = 0; i < at->steps; i++)
 		take(at->history[i]);
@@ -144,15 +144,20 @@ static void take_steps(const struct moment *at)
 
 static void show_state(void)
 {
+	struct question old_call = one_heartbeat(LAST_TERM, 0, 0);
+
 	trace_focus();
+	if (features >= WITH_DISKS)
+		one_ask(ONE,
+			&old_call); /* a reply needs a current disk; a vote would save anyway */
 	one_show_vote(model_of(ONE)->vote == 2 ? 3 : 2);
 	one_show_progress();
 }
 
-static void at_each_moment(bool leads, void (*try_cases)(const struct moment *at))
+static void at_each_point(bool leads, void (*try_cases)(const struct point *at))
 {
 	const enum step(*histories)[STEPS] = leads ? of_leader : of_candidate;
-	struct moment at = {.leads = leads};
+	struct point at = {.leads = leads};
 	int longest = features == WITH_LOGS ? ENTRIES : ENTRIES - 1; /* a history adds entries */
 
 	for (; case_fits(&at.state.log, longest); case_next_state(&at.state)) {
@@ -185,7 +190,7 @@ static struct call *hold(void)
 	return call;
 }
 
-static void try_votes(const struct moment *at)
+static void try_votes(const struct point *at)
 {
 	for (enum arrival arrival = EARLY; arrival < ARRIVALS; arrival++) {
 		struct request_vote_reply reply = {.vote_granted = arrival == EARLY};
@@ -215,7 +220,7 @@ static void raise_term(int term)
 	one_ask(TWO, &q);
 }
 
-static void answer_late(const struct moment *at, struct call *call, enum arrival arrival)
+static void answer_late(const struct point *at, struct call *call, enum arrival arrival)
 {
 	if (!call || !one_is(LEADER))
 		return;
@@ -232,7 +237,7 @@ static void answer_late(const struct moment *at, struct call *call, enum arrival
 	show_state();
 }
 
-static void try_append(const struct moment *at, int commands, bool lags)
+static void try_append(const struct point *at, int commands, bool lags)
 {
 	/* In a later term, the log of server 2 makes no difference. */
 	enum arrival last = lags ? LATE : IN_HIGHER_TERM;
@@ -249,7 +254,7 @@ static void try_append(const struct moment *at, int commands, bool lags)
 	}
 }
 
-static void try_appends(const struct moment *at)
+static void try_appends(const struct point *at)
 {
 	try_append(at, 0, false);
 	if (features == WITH_TERMS)
@@ -275,7 +280,7 @@ static struct call *hold_snapshot(void)
 	trace_fail(LEADERS_3, "it never sends the snapshot", "它始终没有发送快照");
 }
 
-static void try_snapshots(const struct moment *at)
+static void try_snapshots(const struct point *at)
 {
 	for (enum arrival arrival = EARLY; arrival < ARRIVALS; arrival++) {
 		if (at->state.snapshot == 0 || !case_is_chosen())
@@ -289,15 +294,15 @@ static void try_snapshots(const struct moment *at)
 void enumerate_late_answers(enum call_kind kind)
 {
 	if (kind == REQUEST_VOTE)
-		at_each_moment(false, try_votes);
+		at_each_point(false, try_votes);
 	else
-		at_each_moment(true, kind == APPEND_ENTRIES ? try_appends : try_snapshots);
+		at_each_point(true, kind == APPEND_ENTRIES ? try_appends : try_snapshots);
 }
 
 /* ---- Interruptions ---- */
 
 /* The call is from an old term, or from a rival of the current term whose log is empty. */
-static void try_late_call(const struct moment *at, enum call_kind kind, bool is_rival)
+static void try_late_call(const struct point *at, enum call_kind kind, bool is_rival)
 {
 	struct question q = {kind, 3, LAST_TERM, at->state.log, .commit = at->state.commit};
 
@@ -311,7 +316,7 @@ static void try_late_call(const struct moment *at, enum call_kind kind, bool is_
 	show_state();
 }
 
-static void try_step(const struct moment *at, enum step step)
+static void try_step(const struct point *at, enum step step)
 {
 	if (!can_take(step) || !case_is_chosen())
 		return;
@@ -321,7 +326,7 @@ static void try_step(const struct moment *at, enum step step)
 	show_state();
 }
 
-static void try_restart(const struct moment *at)
+static void try_restart(const struct point *at)
 {
 	if (features < WITH_DISKS || !case_is_chosen())
 		return;
@@ -331,7 +336,7 @@ static void try_restart(const struct moment *at)
 	show_state();
 }
 
-static void try_interruptions(const struct moment *at)
+static void try_interruptions(const struct point *at)
 {
 	try_late_call(at, REQUEST_VOTE, true);
 	try_late_call(at, REQUEST_VOTE, false);
@@ -345,6 +350,6 @@ static void try_interruptions(const struct moment *at)
 
 void enumerate_interruptions(void)
 {
-	at_each_moment(false, try_interruptions);
-	at_each_moment(true, try_interruptions);
+	at_each_point(false, try_interruptions);
+	at_each_point(true, try_interruptions);
 }

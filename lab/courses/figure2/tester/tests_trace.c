@@ -18,7 +18,7 @@ struct note {
 static struct note notes[MODEL_SERVERS + 1][REMEMBERED];
 static int counts[MODEL_SERVERS + 1];
 
-static struct moment {
+static struct point {
 	int server; /* 0: none */
 	int count;  /* of its events so far */
 	struct model before;
