@@ -94,6 +94,11 @@ EXPORT int simulation_status(int host)
 	return sim->hosts[host].status;
 }
 
+EXPORT uint64_t simulation_ended_ns(int host)
+{
+	return sim->hosts[host].ended_ns;
+}
+
 struct command {
 	int host;
 	char **argv, **envp;
@@ -142,6 +147,7 @@ static void *reap(void *command)
 	h->pid = h->signal = 0;
 	h->faults.paused = false;
 	h->status = status;
+	h->ended_ns = sim->now_ns;
 	scheduler_wake(DRIVER, shared_channel(h), INT_MAX);
 	scheduler_give_turn(scheduler_pick());
 	return NULL;
@@ -220,6 +226,7 @@ __attribute__((constructor)) static void join(void)
 		_exit(NOT_STARTED);
 	if (getenv("SIMULATION_PTRACE")) /* gdb may attach, although it is not our parent */
 		prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY);
+	debugger_init();
 	sigaction(SIGPROF, &action, NULL);
 	setitimer(ITIMER_PROF, &(struct itimerval){{SPIN_SECONDS, 0}, {SPIN_SECONDS, 0}}, NULL);
 	/* Jansson would read /dev/urandom, and the layout of the heap depends on its hash tables. */
@@ -235,6 +242,7 @@ __attribute__((constructor)) static void join(void)
 	sim->hosts[self->host].pid = getpid();
 	scheduler_give_turn(&sim->threads[sim->starter]);
 	scheduler_take_turn();
+	debugger_stop_if_due();
 }
 
 EXPORT int kill(pid_t pid, int sig)

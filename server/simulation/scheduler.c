@@ -114,6 +114,7 @@ static void switch_threads(void)
 		scheduler_take_turn();
 	}
 	self->state = THREAD_READY;
+	debugger_stop_if_due();
 	raise_pending_signal();
 	errno = saved_errno;
 }

@@ -67,9 +67,10 @@ struct faults {
 /* A machine with at most one process. */
 struct host {
 	struct faults faults;
-	pid_t pid;  /* 0: no process runs */
-	int status; /* of the last process, as from waitpid() */
-	int signal; /* the next thread of the process that runs will raise it */
+	pid_t pid;         /* 0: no process runs */
+	int status;        /* of the last process, as from waitpid() */
+	uint64_t ended_ns; /* when the last process ended */
+	int signal;        /* the next thread of the process that runs will raise it */
 	/* By the host's clocks, anchor_local_ns had passed when the simulation showed anchor_ns. */
 	uint64_t anchor_ns, anchor_local_ns;
 	int64_t drift_ppm;
@@ -167,6 +168,13 @@ void disk_open_journal(const char *folder);
 /* disk_before_write is called before len bytes are written at the position of fd.
  * Returns: false, and sets errno, if the write fails. */
 bool disk_before_write(int fd, size_t len);
+
+/* --- debugger.c ------------------------------------------------------------------------------- */
+
+void debugger_init(void);
+
+/* debugger_stop_if_due waits for a debugger, at most once. Requires: the caller has the turn. */
+void debugger_stop_if_due(void);
 
 /* --- process.c -------------------------------------------------------------------------------- */
 

@@ -138,6 +138,11 @@ class Host:
             return None
         return os.waitstatus_to_exitcode(native.simulation_status(self.number))
 
+    @property
+    def ended_ns(self) -> int:
+        """When the last process ended, from the beginning of the simulation."""
+        return int(native.simulation_ended_ns(self.number))
+
     def signal(self, number: int) -> None:
         """After SIGKILL, the process is gone."""
         if number in (signal.SIGSTOP, signal.SIGCONT):
@@ -232,6 +237,7 @@ def preload() -> None:
     """Starts this program again with the library, unless it is loaded. Call it first."""
     if hasattr(native, "simulation_begin"):
         native.simulation_faults.restype = ctypes.c_void_p
+        native.simulation_ended_ns.restype = ctypes.c_uint64
         native.simulation_digest.restype = ctypes.c_uint64
         return
 
