@@ -48,13 +48,14 @@ function groupsOf(run, links) {
 // Names the groups of a partition, or else the cut links.
 function cutText(run, links) {
 	const { members, isPartition } = groupsOf(run, links);
-	if (isPartition) return members.map((ids) => ids.join(" ")).join("  |  ");
+	const namesOf = (ids) => ids.map((id) => run.nameOf(id)).join(" ");
+	if (isPartition) return members.map(namesOf).join("  |  ");
 
 	const isCut = cutLookup(links);
 	const texts = [];
 	for (const [from, to] of links) {
-		if (!isCut(to, from)) texts.push(`${run.ids[from]}→${run.ids[to]}`);
-		else if (from < to) texts.push(`${run.ids[from]}–${run.ids[to]}`);
+		if (!isCut(to, from)) texts.push(`${run.nameAt(from)}→${run.nameAt(to)}`);
+		else if (from < to) texts.push(`${run.nameAt(from)}–${run.nameAt(to)}`);
 	}
 	return texts.join("  ");
 }

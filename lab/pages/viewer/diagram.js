@@ -23,7 +23,7 @@ function niceStep(least) {
 }
 
 // Formats a time in ticks, with enough digits to distinguish times that are one step apart.
-export function timeText(run, time, step = 0.01) {
+export function timeText(run, time, step = run.names ? 0.001 : 0.01) {
 	const digits = Math.min(3, Math.max(0, Math.ceil(-Math.log10(step))));
 	return (time / run.tick).toFixed(digits);
 }
@@ -241,7 +241,7 @@ export class Diagram {
 			const y = lanes.y[i];
 			const { fill, edge, ink } = roleColours(colours, role);
 			pen.circle(x, y, r, { fill, stroke: edge, width: 2, dash: role === "-" ? [3, 3] : [] });
-			pen.text(String(id), x, y + 1, {
+			pen.text(run.nameOf(id), x, y + 1, {
 				fill: ink,
 				size: Math.max(r, 11),
 				weight: 600,

@@ -1,9 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the run in the page and shows it, or explains why it can't.
 import { el } from "../parts/dom.js";
-import { say } from "../parts/words.js";
+import { learnWords, say } from "../parts/words.js";
 import { Run, BadRun } from "./run.js";
 import { App } from "./app.js";
+
+// A run of real servers uses the words of its report.
+const SERVER_WORDS = {
+	where: ["event {0}, at {1} s", "事件 {0}，第 {1} 秒"],
+	"time-in-ticks": ["seconds", "秒"],
+	"tick-at": ["{0} s", "第 {0} 秒"],
+	node: ["member", "成员"],
+	nodes: ["The members at the cursor", "光标处的各成员"],
+	"col-node": ["Member", "成员"],
+	"count-nodes": ["{0} members", "{0} 个成员"],
+	"of-node": ["member {0} only", "仅成员 {0}"],
+	"event crash": ["{2}", "成员 {0} 停止运行"],
+	"event restart": ["{2}", "成员 {0} 重启"],
+};
 
 function complain(root, reason) {
 	root.replaceChildren(
@@ -21,7 +35,9 @@ const root = el("div", { class: "page" });
 document.body.append(root);
 try {
 	const json = JSON.parse(document.getElementById("run").textContent);
-	const app = new App(new Run(json), root);
+	const run = new Run(json);
+	if (run.names) learnWords(SERVER_WORDS);
+	const app = new App(run, root);
 	app.build();
 	app.begin();
 } catch (error) {

@@ -47,7 +47,7 @@ export function drawVotes(pen, app, x) {
 			pen.box(at - 1, y, 2, 5, { fill: stroke });
 			return;
 		}
-		pen.box(at - 8, y, pen.widthOf(vote) + 20, 15, {
+		pen.box(at - 8, y, pen.widthOf(run.nameOf(vote)) + 20, 15, {
 			fill: colours.panel,
 			stroke,
 			width: 1.3,
@@ -59,7 +59,7 @@ export function drawVotes(pen, app, x) {
 			[at + 4, y + 4.5],
 		];
 		pen.line(checkMark, { stroke, width: 1.8 });
-		write(pen, vote, at + 7, y + 11.5, stroke);
+		write(pen, run.nameOf(vote), at + 7, y + 11.5, stroke);
 	});
 }
 

@@ -169,7 +169,7 @@ export class Nodes {
 		const { app } = this;
 		const id = app.run.ids[place];
 		const role = view.role === "-" ? "down" : view.role;
-		const badge = el("span", { class: `badge role-${role}` }, String(id));
+		const badge = el("span", { class: `badge role-${role}` }, app.run.nameOf(id));
 
 		const name = el("span", { class: "role-name" }, say(`role-${view.role}`));
 		if (view.learner) name.append(el("small", {}, say("learner")));
@@ -188,7 +188,8 @@ export class Nodes {
 	fact(place, view, name) {
 		const { run, cursor } = this.app;
 		const isNodeId = name === "vote" || name === "lead";
-		const text = isNodeId && !view[name] ? "–" : String(view[name]);
+		let text = String(view[name]);
+		if (isNodeId) text = view[name] ? run.nameOf(view[name]) : "–";
 		const cell = el("td", { "data-label": say(`col-${name}`), class: `fact ${name}` }, text);
 
 		const hasChanged = this.hasEvent(place) && view[name] !== run.previous[cursor][name];

@@ -142,7 +142,7 @@ export class Now {
 				tabindex: isCurrent ? "0" : "-1",
 			},
 			el("span", { class: "at-time" }, timeText(run, run.times[e])),
-			el("span", { class: `who role-${role}` }, String(run.ids[run.place[e]])),
+			el("span", { class: `who role-${role}` }, run.nameAt(run.place[e])),
 			el("span", { class: "sentence" }, shortText(run, e)),
 		);
 		return el("li", { class: isCurrent ? "now" : "" }, button);

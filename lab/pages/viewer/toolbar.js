@@ -109,7 +109,7 @@ export class Toolbar {
 			el("span", { class: "tick-at" }, say("tick-at", time)),
 		);
 		if (chosen >= 0) {
-			this.counter.append(el("span", { class: "only" }, say("of-node", run.ids[chosen])));
+			this.counter.append(el("span", { class: "only" }, say("of-node", run.nameAt(chosen))));
 		}
 	}
 }
