@@ -3,6 +3,7 @@
 
 from typing import NamedTuple
 
+from server.test.faults.clock import format_time
 from server.test.faults.history import Op
 
 ORDER = "linearizability: each read sees the last write"
@@ -14,6 +15,7 @@ TRUE = "reads are true: what was read was there, at the revision that was named"
 READABLE = "an answer has the fields that it should have"
 WATCH = "watches see each change once, in order"
 PROGRESS = "a progress notice comes after all that it covers"
+STREAM = "a watch stream answers each request, and keeps its watches apart"
 LEASE = "leases do not end before their time"
 KEYS = "the keys of a lease end with it, and no other keys do"
 LOCK = "a lock has one owner, whose key exists"
@@ -34,6 +36,7 @@ class Violation(NamedTuple):
     at: int = 0  # when it became visible; 0: at the end of the run
     member: str = ""
     ops: tuple[Op, ...] = ()
+    since: int = 0  # the member went wrong between this time and `at`; 0: diagnosis.py decides
 
     @classmethod
     def of(cls, op: Op, promise: str, what: str, at: int | None = None) -> "Violation":
@@ -43,10 +46,17 @@ class Violation(NamedTuple):
         return cls(promise, what, at=at, member=op.member, ops=(op,))
 
 
+def describe_first(violation: Violation) -> str:
+    """The first line of a report. Requires: the violation is from diagnose()."""
+    subject = f"member {violation.member}" if violation.member else "the cluster"
+    period = f"between {format_time(violation.since)} and {format_time(violation.at)}"
+    return f"     first wrong: {subject}, {period}"
+
+
 def describe(violations: list[Violation]) -> str:
     """The first few violations, and the first one of each other promise, as indented lines."""
     first_of: dict[str, Violation] = {}
-    lines = []
+    lines = [describe_first(violations[0])] if violations else []
     hidden = 0
     for place, violation in enumerate(violations):
         first_of.setdefault(violation.promise, violation)

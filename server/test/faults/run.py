@@ -21,6 +21,7 @@ from typing import Any
 from server.test import wrong_clock
 from server.test.faults import schedule, timeline
 from server.test.faults.clock import SECOND_US, now
+from server.test.faults.diagnosis import diagnose
 from server.test.faults.network import connect
 from server.test.faults.options import Options
 from server.test.faults.promises import describe
@@ -63,6 +64,7 @@ def inside(options: argparse.Namespace) -> int:
     }
     trial = Trial(machines, programs(options), Options(), options.seed)
     summary = trial.run(faults)
+    trial.violations = diagnose(trial)
     trial.save_history(options.inside)
     if not trial.violations:
         seconds = time.monotonic() - start

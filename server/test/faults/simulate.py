@@ -11,6 +11,7 @@ from typing import NamedTuple
 from server.simulation import simulation
 from server.test.faults import clock, timeline
 from server.test.faults.debugger import Debugger
+from server.test.faults.diagnosis import diagnose
 from server.test.faults.inject import MS_NS
 from server.test.faults.kinds import POWER_CUTS
 from server.test.faults.options import Options
@@ -79,9 +80,8 @@ def inside(plan: Plan, report: Report | None, debugger: Debugger | None) -> Outc
     trial_class = PROGRAMS[plan.program]
     programs = dict.fromkeys(NAMES, plan.path)
     trial = trial_class(machines, programs, plan.options, plan.seed)
-    if debugger:
-        trial.each_tick = debugger.attach_if_due
     summary = trial.run(plan.faults, SECONDS)
+    trial.violations = diagnose(trial)
 
     digest = hashlib.sha256(f"{simulation.digest()} {trial.history.ops}".encode())
     for machine in machines.values():
