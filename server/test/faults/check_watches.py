@@ -8,9 +8,9 @@ from server.test.faults.promises import COMPACT, PROGRESS, WATCH, Violation
 from server.test.faults.truth import Truth
 
 
-def broken(watch: Watch, what: str, at: int = 0, promise: str = WATCH) -> Violation:
+def broken(watch: Watch, what: str, at: int = 0, promise: str = WATCH, since: int = 0) -> Violation:
     subject = f"a watch of {watch.keys} from revision {watch.first} on, at member {watch.member}"
-    return Violation(promise, f"{subject}, {what}", at, watch.member)
+    return Violation(promise, f"{subject}, {what}", at, watch.member, since=since)
 
 
 def check_watch(watch: Watch, truth: Truth) -> Iterator[Violation]:
@@ -19,7 +19,7 @@ def check_watch(watch: Watch, truth: Truth) -> Iterator[Violation]:
     for place, event in enumerate(watch.events):
         difference = compare_event(event, wanted, place)
         if difference:
-            yield broken(watch, difference, event.at)
+            yield broken(watch, difference, event.at, since=event.since)
             return
         yield from check_previous_values(watch, event, truth)
 
@@ -58,6 +58,8 @@ def compare_event(event: Event, wanted: list[tuple[int, State]], place: int) -> 
 
 def check_previous_values(watch: Watch, event: Event, truth: Truth) -> Iterator[Violation]:
     before = {key: truth.pair(key, event.revision - 1) for key in event.changes}
+    if not watch.prev_kv:
+        before = dict.fromkeys(before, NOTHING)
     if event.before == before:
         return
 
@@ -68,7 +70,7 @@ def check_previous_values(watch: Watch, event: Event, truth: Truth) -> Iterator[
         return
 
     what = f"says that {event.before} was there before revision {event.revision}; it was {before}"
-    yield broken(watch, what, event.at)
+    yield broken(watch, what, event.at, since=event.since)
 
 
 def check_progress(watch: Watch, revisions: list[int]) -> Iterator[Violation]:
@@ -79,7 +81,7 @@ def check_progress(watch: Watch, revisions: list[int]) -> Iterator[Violation]:
         pending = revisions[notice.told]
         if pending <= notice.revision:
             what = f"got a progress notice for revision {notice.revision} before event {pending}"
-            yield broken(watch, what, notice.at, PROGRESS)
+            yield broken(watch, what, notice.at, PROGRESS, notice.since)
 
 
 def check_cancellation(watch: Watch, truth: Truth) -> Iterator[Violation]:
@@ -87,6 +89,6 @@ def check_cancellation(watch: Watch, truth: Truth) -> Iterator[Violation]:
     end = watch.compacted
     if end and not watch.first < end.revision <= truth.maybe_compacted(end.at):
         what = f"was told that the history begins at revision {end.revision}"
-        yield broken(watch, what, end.at, COMPACT)
+        yield broken(watch, what, end.at, COMPACT, end.since)
     for error in watch.errors:
         yield broken(watch, f"was refused: {error}")

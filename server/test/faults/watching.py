@@ -119,16 +119,23 @@ class Watcher(Client):
 
     def note(self, events: list[Any]) -> None:
         """All events of one revision come together."""
-        new: dict[int, Event] = {}
-        for told in events:
-            entry = told["kv"]
-            key = decode(entry["key"])
-            modified = int(entry["mod_revision"])
-            event = new.setdefault(modified, Event(modified, at=now(), changes={}))
-            event.changes[key] = NOTHING if told.get("type") == "DELETE" else pair_of(entry)
-            event.before[key] = pair_of(told["prev_kv"]) if "prev_kv" in told else NOTHING
-        self.seen.events += new.values()
-        self.next = max(new) + 1
+        self.seen.events += events_of(events)
+        self.next = self.seen.events[-1].revision + 1
+
+
+def events_of(messages: list[Message], since: int = 0) -> list[Event]:
+    """Groups the events of a response by revision, and keeps their order."""
+    events: list[Event] = []
+    for told in messages:
+        entry = told["kv"]
+        key = decode(entry["key"])
+        modified = int(entry["mod_revision"])
+        if not events or events[-1].revision != modified or key in events[-1].changes:
+            events.append(Event(modified, at=now(), changes={}, since=since))
+        event = events[-1]
+        event.changes[key] = NOTHING if told.get("type") == "DELETE" else pair_of(entry)
+        event.before[key] = pair_of(told["prev_kv"]) if "prev_kv" in told else NOTHING
+    return events
 
 
 class Lister(Client):
