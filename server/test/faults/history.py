@@ -101,6 +101,7 @@ class Event:
     at: int
     changes: State
     before: State = dataclasses.field(default_factory=dict)  # the previous pairs of these keys
+    since: int = 0  # the server sent it after this time
 
 
 class Notice(NamedTuple):
@@ -109,6 +110,7 @@ class Notice(NamedTuple):
     revision: int
     at: int
     told: int  # the number of events that the watch had received by then
+    since: int = 0  # the server sent it after this time
 
 
 @dataclasses.dataclass
@@ -124,6 +126,7 @@ class Watch:
     errors: list[str] = dataclasses.field(default_factory=list)
     compacted: Notice | None = None  # it was canceled, because the history begins at that revision
     filter: str = ""  # NOPUT or NODELETE
+    prev_kv: bool = True
 
     def until(self, last: int) -> "Watch":
         """A copy without the events after a revision."""
@@ -153,7 +156,7 @@ class Lease:
 
 @dataclasses.dataclass
 class History:
-    """The input of the judge. It has no watches if the run was aborted."""
+    """The input of the judge."""
 
     ops: list[Op] = dataclasses.field(default_factory=list)
     leases: list[Lease] = dataclasses.field(default_factory=list)
@@ -161,6 +164,7 @@ class History:
     # Together, the watches of all keys have seen each revision.
     watches: list[Watch] = dataclasses.field(default_factory=list)
     compactions: list[Compaction] = dataclasses.field(default_factory=list)
+    aborted: bool = False  # the watches may lack the last revisions
 
     # The final state of each member.
     states: dict[str, State] = dataclasses.field(default_factory=dict)

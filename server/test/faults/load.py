@@ -22,6 +22,7 @@ from server.test.faults.history import (
     twin,
 )
 from server.test.faults.random_requests import KEY_COUNT, RandomRequests, key_name
+from server.test.faults.watch_fuzzer import WatchFuzzer
 from server.test.faults.watching import Lister, Watcher
 
 KEYS = ("k1", "k2", "k3")
@@ -405,11 +406,13 @@ class Load:
 
         # The releases of etcd differ in the corners of the API.
         self.fuzzers: list[Fuzzer] = []
+        self.watch_fuzzers: list[WatchFuzzer] = []
         self.future_watchers: list[Watcher] = []
         if all(member.is_ours for member in members):
             for number, member in enumerate(members):
                 if number < member.options.fuzzers:
                     self.fuzzers.append(Fuzzer(member, seed))
+                    self.watch_fuzzers.append(WatchFuzzer(cluster, member, seed))
                 if member.options.future_revision:
                     first = member.options.future_revision
                     watcher = Watcher(member, first, "future-watcher", ends=True, seed=seed)
@@ -430,6 +433,7 @@ class Load:
             *self.compactors,
             *self.listers,
             *self.future_watchers,
+            *self.watch_fuzzers,
         ]
 
     def stop_writing(self) -> None:
@@ -464,7 +468,8 @@ class Load:
             watchers += lister.watchers
         for fuzzer in self.fuzzers:
             watchers += fuzzer.watchers
-        return [watch for watcher in watchers for watch in (*watcher.canceled, watcher.seen)]
+        watches = [watch for watcher in watchers for watch in (*watcher.canceled, watcher.seen)]
+        return watches + [watch for each in self.watch_fuzzers for watch in each.watches]
 
     def calls(self) -> list[Call]:
         calls = chain.from_iterable(client.calls for client in self.workers())

@@ -21,7 +21,7 @@ from server.simulation import simulation
 from server.test.faults import options, schedule
 from server.test.faults.clock import SECOND_US
 from server.test.faults.debugger import Debugger
-from server.test.faults.promises import RUNS, Violation, describe
+from server.test.faults.promises import Violation, describe
 from server.test.faults.schedule import NAMES, Fault
 from server.test.faults.shrink import shrink
 from server.test.faults.simulate import PROGRAMS, Outcome, Plan, Report, empty_folder, simulate
@@ -29,7 +29,6 @@ from server.test.faults.simulate import PROGRAMS, Outcome, Plan, Report, empty_f
 FOLDER = "build/sim-server"
 FILES = "timeline.html, schedule, history.json, the members' logs"
 MOST_REPORTS = 3  # later failures get one line each
-GDB_LEAD_SECONDS = 0.2
 MAX_COUNT = (1 << 63) - 1
 
 
@@ -59,15 +58,10 @@ def command(args: argparse.Namespace, seed: int, path: str = "") -> str:
 
 
 def place_for_gdb(violation: Violation) -> str:
-    """A member and a second just before the faulty request, or else before the violation."""
-    if violation.promise == RUNS:  # its time is the start of the process that has ended
-        second = max(0, violation.at - 1) / SECOND_US
-        return f"{violation.member}@{second:.6f}"
-
-    at = violation.ops[0].call if violation.ops else violation.at
-    second = max(0, at / SECOND_US - GDB_LEAD_SECONDS)
+    """The member, and the last whole millisecond before it can have gone wrong."""
     member = violation.member or NAMES[0]
-    return f"{member}@{second:.1f}"
+    at = violation.since - violation.since % 1000
+    return f"{member}@{at / SECOND_US:.3f}"
 
 
 def run_with_report(args: argparse.Namespace, plan: Plan) -> tuple[str, Outcome]:

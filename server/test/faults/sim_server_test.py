@@ -83,6 +83,8 @@ def test_a_server_that_does_not_sync_fails():
     possible = (promises.DURABLE, promises.ALIVE, promises.RUNS)
     assert any(promise in output for promise in possible), output
     for wanted in (
+        "first wrong: member ",
+        "lost data: ",
         "options: heartbeat_ms=",
         "again: make sim-server SEED=1 SCHEDULE=schedule\n",
         "in gdb: make sim-server SEED=1 SCHEDULE=schedule GDB=",
@@ -149,6 +151,17 @@ def test_time_stands_still_in_gdb():
         status, debugged = sim_server(folder, "--schedule=schedule", "--gdb=b@3", typed=typed)
     assert status == 0 and re.search(r"Breakpoint 1.*raft_step", debugged), debugged
     equal(digests(plain), digests(debugged))
+
+
+@unsanitized
+@thorough("it needs gdb")
+def test_gdb_follows_a_restart():
+    typed = "break raft_new\ncontinue\ndelete\nquit\n"
+    options = "--options=members=3 preempt_per_mille=0 heartbeat_ms=100 election_ms=1000"
+    with folder_with({"schedule": "5 1 kill b\n"}) as folder:
+        _, output = sim_server(folder, "--schedule=schedule", options, "--gdb=b@4", typed=typed)
+    wanted = r"member b at second 4\.[01].*Member b starts again.*Breakpoint 1, raft_new"
+    assert re.search(wanted, output, re.S), output
 
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@ import json
 import signal
 import time
 from functools import partial
-from typing import Callable, Mapping
+from typing import Mapping
 
 from server.test.faults import aimed, inject, operating, schedule, wal
 from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
@@ -64,7 +64,6 @@ class Trial:
         self.cluster = self.CLUSTER(machines, programs, options)
         self.seed = seed
         self.load: Load | None = None
-        self.each_tick: Callable[[], None] = lambda: None
 
     def run(self, faults: list[Fault], seconds: float = 0) -> str:
         """The clients work for at least `seconds`. Returns: a summary of one line."""
@@ -126,8 +125,11 @@ class Trial:
             lease.clock_rate = rate
         self.history.calls = load.calls()
         self.history.compactions = load.compactions()
-        if self.history.watches:  # an aborted run must have none
-            self.history.watches += load.watches()
+        if not self.history.watches:
+            self.history.aborted = True
+            for watcher in load.watchers:
+                self.history.watches += [*watcher.canceled, watcher.seen]
+        self.history.watches += load.watches()
 
     def judge(self) -> tuple[str, list[Violation]]:
         return judge(self.history)
@@ -144,7 +146,6 @@ class Trial:
         waiting = sorted(faults)
         players: list[Player] = []
         for tick in itertools.count(1):
-            self.each_tick()
             tick_end = tick * TICK_SECONDS
             while waiting and waiting[0].at < tick_end:
                 fault = waiting.pop(0)
@@ -222,7 +223,7 @@ class Trial:
             return all(watcher.next > last or watcher.seen.errors for watcher in watchers)
 
         def progress() -> str:
-            reached = [(watcher.name, watcher.next - 1) for watcher in watchers]
+            reached = [(each.name, each.next - 1) for each in watchers if each.next <= last]
             return f"of {last} revisions, watches have only {reached}"
 
         until(are_done, progress)
