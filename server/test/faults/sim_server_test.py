@@ -17,6 +17,8 @@ import tempfile
 from server.test import testlib
 from server.test.faults import promises, schedule, simulate, wal
 from server.test.faults.check_members import check_sent_votes
+from server.test.faults.diagnosis import with_lost_write
+from server.test.faults.history import Call
 from server.test.faults.shrink import shrink
 from server.test.simulated import ETCD, POINTS_BIN, SEED
 from server.test.testlib import ROOT, equal, thorough, unsanitized
@@ -83,8 +85,7 @@ def test_a_server_that_does_not_sync_fails():
     possible = (promises.DURABLE, promises.ALIVE, promises.RUNS)
     assert any(promise in output for promise in possible), output
     for wanted in (
-        "first wrong: member ",
-        "lost data: ",
+        "first wrong: ",
         "options: heartbeat_ms=",
         "again: make sim-server SEED=1 SCHEDULE=schedule\n",
         "in gdb: make sim-server SEED=1 SCHEDULE=schedule GDB=",
@@ -115,6 +116,15 @@ def test_a_vote_that_was_counted_must_be_on_the_disk():
     for saved, violations in ((3, 0xC), 0), ((4, 0), 0), ((3, 0), 1), ((2, 0xC), 1):
         found = check_sent_votes("a", 0xA, wal.Log(votes=[saved]), output)
         equal(violations, len(list(found)), saved)
+
+
+def test_lost_data_comes_before_its_consequences():
+    hang = promises.Violation(promises.ALIVE, "no answer", at=5)
+    first = Call("a0", "a", "put", {}, began=10, ended=20, answer={"revision": 7})
+    for revision, wanted in (7, (promises.DURABLE, "b")), (8, (promises.ALIVE, "")):
+        second = Call("b0", "b", "put", {}, began=30, ended=40, answer={"revision": revision})
+        found, *_ = with_lost_write([hang], [first, second], {})
+        equal(wanted, (found.promise, found.member))
 
 
 def test_a_schedule_shrinks_to_the_faults_that_matter():

@@ -19,7 +19,7 @@ SHARED = (("k1", "k1\0"), ("k2", "k4"), ("s1", "s2"), ("lease/", "lease0"))
 # the server's queue, and more than one slice. With previous values, a slice needs fragments.
 FLOOD_WATCHES = 16
 FLOOD_WRITES = 12
-FLOOD_BYTES = 150_000
+FLOOD_BYTES = 170_000
 # In each round, the member applies a write, and empties the stream. So no fault excuses a watch
 # that is still behind after so many rounds.
 MAX_ROUNDS = 30
@@ -95,7 +95,7 @@ class WatchFuzzer(Client):
             "start_revision": str(watch.first),
             "filters": watch.filter.split(),
             "prev_kv": watch.prev_kv,
-            "fragment": self.rng.random() < 0.5,
+            "fragment": self.rng.random() < 0.7,
             "progress_notify": self.rng.random() < 0.3,
         }
         self.model.create(request, watch)
