@@ -3,9 +3,12 @@
 other transport.
 
 Both take the paths and the messages of the JSON gateway. The clients are a large part of the
-processor time of a simulated run, so a request is one send on a plain socket."""
+processor time of a simulated run, so a request is one send on a plain socket.
+
+In a run with auth, all connections and streams act as root, and log in when a member demands it."""
 
 import binascii
+import contextlib
 import io
 import json
 import socket
@@ -17,10 +20,21 @@ Message = dict[str, Any]
 PORT = 2379
 READ_BUFFER_BYTES = 1 << 17
 CRLF = b"\r\n"
+UNKNOWN = 2  # gRPC's status
+
+ROOT = {"name": "root", "password": "secret"}
+NO_TOKEN = "etcdserver: user name is empty"
+INVALID_TOKEN = "etcdserver: invalid auth token"
+OLD_TOKEN = "etcdserver: revision of auth store is old"
+TOKEN_ERRORS = (NO_TOKEN, INVALID_TOKEN, OLD_TOKEN)
+LOGIN_ATTEMPTS = 3
+
+# By the address of each member. Only a run with auth has entries.
+root_tokens: dict[str, str] = {}
 
 
 class NotSent(Exception):
-    """The client could not connect, so the request has no effect."""
+    """The client could not connect or log in, so the request has no effect."""
 
 
 class NoAnswer(Exception):
@@ -42,10 +56,52 @@ class Transport:
         self.seconds = seconds
         self.port = port
         self.connected = False
+        self.token = root_tokens.get(address, "")  # of the current request
 
     def ask(self, path: str, message: Message) -> Message:
         """Raises NotSent or NoAnswer. An error from the server is a NoAnswer, too, because most
         errors do not tell whether the request took effect."""
+        if self.address not in root_tokens:
+            return self.ask_with("", path, message)
+
+        for _ in range(LOGIN_ATTEMPTS):
+            try:
+                return self.ask_with(root_tokens[self.address], path, message)
+            except NoAnswer as err:
+                # A lock or an election reports UNKNOWN, and may have written its key.
+                if str(err) not in TOKEN_ERRORS or err.code == UNKNOWN:
+                    raise
+            self.log_in()
+        raise NotSent("the member refuses each token of root")
+
+    def log_in(self) -> None:
+        """Replaces the token that the member has refused. Raises NotSent."""
+        if root_tokens[self.address] != self.token:
+            return  # another client has done it
+        others = [address for address in root_tokens if address != self.address]
+        for address in self.address, *others:
+            try:
+                with contextlib.closing(Connection(address, self.seconds, self.port)) as connection:
+                    answer = connection.ask_with("", "/v3/auth/authenticate", ROOT)
+                root_tokens[self.address] = answer["token"]
+                return
+            except (NotSent, NoAnswer) as err:
+                # A learner issues no tokens, but accepts those of the other members.
+                if address == self.address and "learner" not in str(err):
+                    raise NotSent(f"root cannot log in: {err}") from err
+
+    def check_watch_token(self, response: Message) -> None:
+        """If a watch is canceled for root's token, logs in and raises EOFError: the watcher then
+        reconnects, as after any other interruption."""
+        reason = response.get("cancel_reason", "")
+        if self.address in root_tokens and reason.endswith(TOKEN_ERRORS):
+            with contextlib.suppress(NotSent):
+                self.log_in()
+            raise EOFError(reason)
+
+    def ask_with(self, token: str, path: str, message: Message) -> Message:
+        """Like ask(), with the token of any user, or with none."""
+        self.token = token
         try:
             if not self.connected:
                 self.connect()
@@ -75,6 +131,11 @@ class Transport:
         self.file = io.BufferedReader(self.sock.makefile("rb", 0), READ_BUFFER_BYTES)
         self.connected = True
 
+    def set_timeout(self, seconds: float) -> None:
+        self.seconds = seconds
+        if self.connected:
+            self.sock.settimeout(seconds)
+
     def read(self, size: int) -> bytes:
         data = self.file.read(size)
         if len(data) < size:
@@ -91,11 +152,17 @@ class Transport:
 class Connection(Transport):
     """JSON over HTTP/1.1."""
 
-    def exchange(self, path: str, message: Message) -> Message:
+    def token_field(self) -> str:
+        return f"Authorization: {self.token}\r\n" if self.token else ""
+
+    def post(self, path: str, message: Message) -> None:
         body = json.dumps(message)
         head = f"POST {path} HTTP/1.1\r\nHost: {self.address}\r\nContent-Length: {len(body)}\r\n"
+        head += self.token_field()
         self.sock.sendall(head.encode() + CRLF + body.encode())
 
+    def exchange(self, path: str, message: Message) -> Message:
+        self.post(path, message)
         ok, text = self.read_response()
         answer = json.loads(text.decode())
         error = answer.get("error")
@@ -149,7 +216,8 @@ class WatchStream:
     connection fails."""
 
     def __init__(self, address: str, seconds: float, port: int = PORT) -> None:
-        self.socket = WebSocket(port, "/v3/watch", address=address, seconds=seconds)
+        self.login = Connection(address, seconds, port)
+        self.socket = WebSocket(port, "/v3/watch", self.login.token_field(), address, seconds)
 
     def send(self, request: Message) -> None:
         self.socket.send(json.dumps(request))
@@ -157,10 +225,18 @@ class WatchStream:
     def next(self) -> Message:
         """Returns: {"result": response}, or {"error": {"grpc_code": code, "message": text}} at the
         end."""
-        return self.socket.next()
+        answer = self.socket.next()
+        self.login.check_watch_token(answer.get("result", {}))
+        return answer
 
     def close(self) -> None:
         self.socket.close()
+
+
+def forget_root_token(address: str) -> None:
+    """A member that was restored from a backup would wait for the log entry of an old token."""
+    if address in root_tokens:
+        root_tokens[address] = ""
 
 
 def encode(text: str) -> str:

@@ -11,13 +11,16 @@ from typing import Any, Iterator
 
 from server.test.faults import model
 from server.test.faults.api import Message
+from server.test.faults.bounds import Bounds
 from server.test.faults.clock import format_time
 from server.test.faults.history import NOTHING, Call, lease_key
-from server.test.faults.model import Model
-from server.test.faults.promises import COMPACT, DURABLE, FORWARD, KEYS, LOCK, ONCE, TRUE, Violation
+from server.test.faults.model import Model, operations, parts_of
+from server.test.faults.promises import COMPACT, DURABLE, FORWARD, KEYS, ONCE, TRUE, Violation
 from server.test.faults.truth import Truth
 
 ANY_MEMBER = ""
+# The header of their answers has the revision of the member, which may be behind.
+LOCAL_KINDS = ("lease_renew", "lease_ttl", "lease_list", "alarm", "hash")
 MAX_SHOWN_CHARS = 600  # of a message
 PROMISE_OF_ERROR = {
     model.COMPACTED: COMPACT,
@@ -27,29 +30,33 @@ PROMISE_OF_ERROR = {
 }
 
 
+class Revisions(Bounds):
+    """The revisions that a call can have seen, according to the linearizable calls around it."""
+
+    def __init__(self, calls: list[Call], truth: Truth) -> None:
+        answered = [call for call in calls if call.answer and not is_serializable(call)]
+        super().__init__({call: call.revision for call in answered}, 1, truth.last)
+
+
 def check_calls(calls: list[Call], truth: Truth) -> Iterator[Violation]:
-    answered = [call for call in calls if call.answer and not is_serializable(call)]
+    """Checks the calls of the KV service."""
+    revisions = Revisions(calls, truth)
+    calls = [call for call in calls if call.kind in model.KINDS]
     for call in calls:
-        if call.kind == "lock":
-            yield from check_owner(call, truth)
-        elif call.answer:
+        if call.answer:
             yield from check_answer(call, truth)
         elif call.refused and call.error in model.ERRORS:
-            yield from check_error(call, revisions_during(call, answered, truth), truth)
-    yield from check_causes([call for call in calls if call.kind != "lock"], truth)
+            yield from check_error(call, revisions.during(call, is_serializable(call)), truth)
+    yield from check_causes(calls, truth)
 
 
 # --- properties of a call -------------------------------------------------------------------------
 
 
-def operations(txn: Message) -> list[Message]:
-    return txn.get("success", []) + txn.get("failure", [])
-
-
 def is_serializable(call: Call) -> bool:
     """Whether the member may answer without asking the leader."""
     if call.kind != "txn":
-        return "serializable" in call.request
+        return "serializable" in call.request or call.kind in LOCAL_KINDS
     return all("serializable" in each.get("request_range", {}) for each in operations(call.request))
 
 
@@ -64,11 +71,7 @@ def has_written(kind: str, response: Message) -> bool:
 
 def put_keys(kind: str, request: Message) -> set[str]:
     """The keys that a request may put."""
-    keys = {request["key"]} if kind == "put" else set()
-    for each in operations(request):
-        for name, inner in each.items():
-            keys |= put_keys(name.removeprefix("request_"), inner)
-    return keys
+    return {part["key"] for name, part in parts_of(kind, request) if name == "put"}
 
 
 # --- answers and errors ---------------------------------------------------------------------------
@@ -93,14 +96,6 @@ def check_answer(call: Call, truth: Truth) -> Iterator[Violation]:
         yield broken(call, DURABLE, difference("stored", stored, store.changes))
 
 
-def revisions_during(call: Call, answered: list[Call], truth: Truth) -> range:
-    """The revisions that a call can have seen. answered: the linearizable calls."""
-    before = [other.revision for other in answered if other.ended < call.began]
-    after = [other.revision for other in answered if other.began > call.ended]
-    first = 1 if is_serializable(call) else max(before, default=1)
-    return range(first, min(after, default=truth.last) + 1)
-
-
 def check_error(call: Call, revisions: range, truth: Truth) -> Iterator[Violation]:
     is_first_key = call.request.get("key") == lease_key(call.request.get("lease", 0))
     if call.error == model.NO_LEASE and is_first_key:
@@ -116,24 +111,11 @@ def check_error(call: Call, revisions: range, truth: Truth) -> Iterator[Violatio
     yield broken(call, PROMISE_OF_ERROR[call.error], what)
 
 
-def check_owner(call: Call, truth: Truth) -> Iterator[Violation]:
-    """When a lock is granted, its oldest key is that of the caller's lease."""
-    if not call.answer:
-        return
-    name = call.request["name"]
-    waiters = truth.state((f"{name}/", f"{name}0"), call.revision)
-    waiters.sort(key=lambda entry: entry[1].created)
-    queue = [(key, pair.lease) for key, pair in waiters]
-    key = call.answer.get("key")
-    if queue[:1] != [(key, call.request["lease"])]:
-        yield broken(call, LOCK, f"it got {key}, and the lock had the keys and leases {queue}")
-
-
 def check_revisions(calls: list[Call]) -> Iterator[Violation]:
     """A request that follows an answer gets no older revision, and a write gets a newer one.
 
     A serializable read is compared only with the answers of its own member."""
-    answered = sorted((call for call in calls if call.answer), key=lambda call: call.ended)
+    answered = sorted((call for call in calls if call.answer), key=lambda call: call.end)
     pending = deque(answered)
     latest: dict[str, Call] = {}  # by member: the answer with the highest revision so far
 
@@ -141,8 +123,8 @@ def check_revisions(calls: list[Call]) -> Iterator[Violation]:
         if member not in latest or latest[member].revision < earlier.revision:
             latest[member] = earlier
 
-    for call in sorted(answered, key=lambda call: call.began):
-        while pending and pending[0].ended < call.began:
+    for call in sorted(answered, key=lambda call: call.start):
+        while pending and pending[0].end < call.start:
             earlier = pending.popleft()
             note(earlier.member, earlier)
             if not is_serializable(earlier):

@@ -7,7 +7,7 @@ python3 -B -m server.test.faults.check_calls_test [NAME...]"""
 from server.test import testlib
 from server.test.faults import check_calls, model
 from server.test.faults.history import NOTHING, Call, Compaction, Event, Pair
-from server.test.faults.promises import COMPACT, DURABLE, FORWARD, KEYS, LOCK, ONCE, TRUE
+from server.test.faults.promises import COMPACT, DURABLE, FORWARD, KEYS, ONCE, TRUE
 from server.test.faults.truth import Truth
 from server.test.testlib import equal
 
@@ -148,13 +148,6 @@ def test_a_lease_ends_with_exactly_its_keys():
         truth = truth_of(*changes, dict.fromkeys(keys.split(), NOTHING))
         expect(promises, check_calls.check_causes(calls, truth))
         expect([KEYS], check_calls.check_answer(put("k", 2, lease=9, revision=6), truth))
-
-
-def test_the_owner_of_a_lock_has_its_oldest_key():
-    truth = truth_of({"x/9": Pair(1, lease=9)}, {"x/8": Pair(1, lease=8)}, {"x/9": NOTHING})
-    for promises, lease, revision in ([], 9, 3), ([], 8, 4), ([LOCK], 8, 3), ([LOCK], 9, 4):
-        lock = call("lock", {"name": "x", "lease": lease}, key=f"x/{lease}", revision=revision)
-        expect(promises, check_calls.check_calls([lock], truth))
 
 
 if __name__ == "__main__":

@@ -1,13 +1,135 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Checks leases, and the lock that clients hold with them."""
+"""Compares the answers of the Lease service with the store and with the clock.
 
-import itertools
+A lease exists while it has keys, and has ended once its first key is deleted."""
+
+import bisect
+import math
 from typing import Iterator
 
-from server.test.faults.clock import SECOND_US, format_time
-from server.test.faults.history import NOTHING, Lease
-from server.test.faults.promises import KEYS, LEASE, LOCK, Violation
+from server.test.faults.check_calls import Revisions, broken
+from server.test.faults.clock import SECOND_US
+from server.test.faults.history import NOTHING, Call, Lease
+from server.test.faults.model import NO_LEASE
+from server.test.faults.promises import KEYS, LEASE, Violation
 from server.test.faults.truth import Truth
+
+MIN_TTL_ELECTIONS = 1.5  # the shortest TTL, in election timeouts
+
+
+class LeaseKeys:
+    """The keys of each lease at each revision."""
+
+    def __init__(self, truth: Truth) -> None:
+        self.changes: dict[int, dict[int, set[str]]] = {}  # by lease and ascending revision
+        for revision, event in truth.events.items():
+            for key, pair in event.items():
+                before = truth.pair(key, revision - 1)
+                if before.lease:
+                    self.changed(before.lease, revision).remove(key)
+                if pair.lease:
+                    self.changed(pair.lease, revision).add(key)
+
+    def changed(self, lease: int, revision: int) -> set[str]:
+        changes = self.changes.setdefault(lease, {0: set()})
+        latest = next(reversed(changes.values()))
+        return changes.setdefault(revision, set(latest))
+
+    def during(self, lease: int, revisions: range) -> list[set[str]]:
+        """Each set of keys that the lease had at one of these revisions."""
+        changes = self.changes.get(lease, {0: set()})
+        order = list(changes)
+        first = bisect.bisect_right(order, revisions.start) - 1
+        return [changes[revision] for revision in order[first:] if revision < revisions.stop]
+
+    def at(self, lease: int, revision: int) -> set[str]:
+        [keys] = self.during(lease, range(revision, revision + 1))
+        return keys
+
+
+def check_lease_calls(calls: list[Call], leases: list[Lease], truth: Truth) -> Iterator[Violation]:
+    revisions = Revisions(calls, truth)
+    keys = LeaseKeys(truth)
+    by_id = {int(lease.id): lease for lease in leases}
+    for call in calls:
+        if not call.answer and call.error != NO_LEASE:
+            continue
+        if call.kind == "lease_list":
+            yield from check_list(call, keys, truth)
+        if call.kind in ("lease_renew", "lease_ttl", "lease_revoke"):
+            yield from check_lookup(call, revisions.during(call), keys, truth)
+        if call.answer.get("ID") in by_id and has_found(call):
+            yield from check_ttl(call, by_id[call.answer["ID"]])
+    yield from check_ids(calls, max((lease.clock_rate for lease in leases), default=1))
+
+
+def check_ids(calls: list[Call], clock_rate: float) -> Iterator[Violation]:
+    """An ID is not granted again before its lease can have expired."""
+    firsts: dict[int, Call] = {}
+    for call in calls:
+        if call.kind != "lease_grant" or "ID" not in call.answer:
+            continue
+        first = firsts.setdefault(call.answer["ID"], call)
+        seconds = (call.ended - first.began) * clock_rate / SECOND_US
+        if first is not call and seconds < first.request["TTL"]:
+            yield broken(call, LEASE, "a lease with that ID existed")
+
+
+def has_found(call: Call) -> bool:
+    """Whether the answer says that the lease existed."""
+    if call.kind == "lease_renew":
+        return "TTL" in call.answer
+    if call.kind == "lease_ttl":
+        return "grantedTTL" in call.answer
+    return bool(call.answer)
+
+
+def check_list(call: Call, keys: LeaseKeys, truth: Truth) -> Iterator[Violation]:
+    listed = {each["ID"] for each in call.answer.get("leases", [])}
+    for lease in keys.changes:
+        if lease in listed and truth.has_ended(lease, call.revision):
+            yield broken(call, KEYS, f"it lists lease {lease}, which had ended")
+        if lease not in listed and keys.at(lease, call.revision):
+            yield broken(call, KEYS, f"it lacks lease {lease}, which had keys")
+
+
+def check_lookup(
+    call: Call, revisions: range, keys: LeaseKeys, truth: Truth
+) -> Iterator[Violation]:
+    """The answer about one lease is right at some revision during the call."""
+    lease = call.request["ID"]
+    possible = [sorted(each) for each in keys.during(lease, revisions)]
+    listed = sorted(call.answer.get("keys", []))
+    if not has_found(call):
+        if [] not in possible:
+            yield broken(call, KEYS, "it reports the lease as missing, and the lease had keys")
+    elif truth.has_ended(lease, revisions.start):
+        yield broken(call, KEYS, f"the lease had ended by revision {revisions.start}")
+    elif call.kind == "lease_revoke" and keys.at(lease, call.revision):
+        yield broken(call, KEYS, "the lease still has keys")
+    elif "keys" in call.request and listed not in possible:
+        yield broken(call, KEYS, f"it lists {listed}, and should list one of {possible}")
+
+
+def check_ttl(call: Call, lease: Lease) -> Iterator[Violation]:
+    """The granted TTL never changes, and the remaining one counts down from the last renewal."""
+    first_asked, granted = lease.renewed[0]
+    election_seconds = lease.election_ms / 1000
+    least = granted
+    most = granted
+    if call.kind == "lease_grant":
+        least = call.request["TTL"]
+        most = max(least, math.ceil(MIN_TTL_ELECTIONS * election_seconds))
+    elif call.kind == "lease_ttl":
+        renewed = max((at for at, _ in lease.renewed if at < call.began), default=first_asked)
+        least = math.floor(granted - (call.ended - renewed) * lease.clock_rate / SECOND_US)
+        most = math.floor(granted + election_seconds)
+
+    ttl = call.answer.get("TTL", 0)
+    if not least <= ttl <= most:
+        yield broken(call, LEASE, f"its TTL is {ttl}, and should be from {least} to {most}")
+    if call.answer.get("grantedTTL", granted) != granted:
+        yield broken(call, LEASE, f"its grantedTTL should be {granted}")
 
 
 def good_until(lease: Lease) -> int:
@@ -18,25 +140,6 @@ def good_until(lease: Lease) -> int:
 def lease_violation(promise: str, lease: Lease, what: str, at: int = 0) -> Violation:
     text = f"lease {lease.id} at member {lease.member}: {what}"
     return Violation(promise, text, at, lease.member)
-
-
-def check_lock(leases: list[Lease]) -> Iterator[Violation]:
-    """No client gets the lock before the owner's lease expires or is revoked."""
-    owners = []
-    for lease in leases:
-        until = good_until(lease)
-        if lease.revoked:
-            until = min(until, lease.revoked)
-        if lease.locked is not None and lease.locked < until:
-            owners.append((lease.locked, until, lease))
-
-    for (_, until, first), (since, _, second) in itertools.pairwise(sorted(owners)):
-        if since < until:
-            what = (
-                f"{second.client} got it at {format_time(since)}, "
-                f"while {first.client} had it until {format_time(until)}"
-            )
-            yield Violation(LOCK, what, since, second.member)
 
 
 def check_lease(lease: Lease, truth: Truth, seen: dict[int, int]) -> Iterator[Violation]:
@@ -59,18 +162,3 @@ def check_lease(lease: Lease, truth: Truth, seen: dict[int, int]) -> Iterator[Vi
 def deletions(key: str, truth: Truth) -> list[int]:
     """The revisions that deleted the key."""
     return [revision for revision, pair in truth.keys.get(key, []) if pair == NOTHING]
-
-
-def check_lease_keys(lease: Lease, truth: Truth) -> Iterator[Violation]:
-    """A revoked lease has no keys. TimeToLive lists the first key, and none of another lease."""
-    lease_id = int(lease.id)
-    if lease.gone and truth.leased(lease_id, lease.gone):
-        what = f"it was revoked, but still has keys at revision {lease.gone}"
-        yield lease_violation(KEYS, lease, what)
-
-    def was_attached(key: str) -> bool:
-        return any(pair.lease == lease_id for _, pair in truth.keys.get(key, []))
-
-    for keys in lease.listed:
-        if lease.key not in keys or not all(map(was_attached, keys)):
-            yield lease_violation(KEYS, lease, f"TimeToLive lists the keys {keys}")

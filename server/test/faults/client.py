@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """The base class of all clients, and helpers that read an answer."""
 
+import itertools
 import os
 import random
 import threading
 import traceback
 from typing import Any
 
-from server.test.faults.api import Connection, Message, NoAnswer, Transport, decode
+from server.test.faults.api import Connection, Message, NoAnswer, NotSent, Transport, decode
 from server.test.faults.clock import SECOND_US, now
 from server.test.faults.cluster import Member
 from server.test.faults.grpc_api import GrpcConnection
@@ -20,16 +21,57 @@ PATHS = {
     "put": "/v3/kv/put",
     "delete_range": "/v3/kv/deleterange",
     "txn": "/v3/kv/txn",
+    "lease_grant": "/v3/lease/grant",
+    "lease_revoke": "/v3/lease/revoke",
+    "lease_renew": "/v3/lease/keepalive",
+    "lease_ttl": "/v3/lease/timetolive",
+    "lease_list": "/v3/lease/leases",
+    "alarm": "/v3/maintenance/alarm",
+    "hash": "/v3/maintenance/hashkv",
     "lock": "/v3/lock/lock",
+    "unlock": "/v3/lock/unlock",
+    "campaign": "/v3/election/campaign",
+    "proclaim": "/v3/election/proclaim",
+    "leader": "/v3/election/leader",
+    "resign": "/v3/election/resign",
+    "auth_enable": "/v3/auth/enable",
+    "auth_disable": "/v3/auth/disable",
+    "auth_status": "/v3/auth/status",
+    "authenticate": "/v3/auth/authenticate",
+    "user_add": "/v3/auth/user/add",
+    "user_get": "/v3/auth/user/get",
+    "user_list": "/v3/auth/user/list",
+    "user_delete": "/v3/auth/user/delete",
+    "user_changepw": "/v3/auth/user/changepw",
+    "user_grant": "/v3/auth/user/grant",
+    "user_revoke": "/v3/auth/user/revoke",
+    "role_add": "/v3/auth/role/add",
+    "role_get": "/v3/auth/role/get",
+    "role_list": "/v3/auth/role/list",
+    "role_delete": "/v3/auth/role/delete",
+    "role_grant": "/v3/auth/role/grant",
+    "role_revoke": "/v3/auth/role/revoke",
 }
 
 # gRPC's status codes.
 INVALID_ARGUMENT = 3
 DEADLINE_EXCEEDED = 4
 NOT_FOUND = 5
+PERMISSION_DENIED = 7
 FAILED_PRECONDITION = 9
 OUT_OF_RANGE = 11
-REFUSALS = (INVALID_ARGUMENT, DEADLINE_EXCEEDED, NOT_FOUND, FAILED_PRECONDITION, OUT_OF_RANGE)
+UNAUTHENTICATED = 16
+REFUSALS = (
+    INVALID_ARGUMENT,
+    DEADLINE_EXCEEDED,
+    NOT_FOUND,
+    PERMISSION_DENIED,
+    FAILED_PRECONDITION,
+    OUT_OF_RANGE,
+    UNAUTHENTICATED,
+)
+
+event_numbers = itertools.count(1)
 
 
 class Client(threading.Thread):
@@ -49,19 +91,30 @@ class Client(threading.Thread):
         try:
             while not self.ends.is_set():
                 self.step()
+            self.finish()
         except (LookupError, ValueError, TypeError) as error:
             place = traceback.extract_tb(error.__traceback__)[-1]
             file = os.path.basename(place.filename)
             self.member.bad_answers.append((now(), f"{error!r} in {file}:{place.lineno}"))
         self.connection.close()
 
-    def call(self, kind: str, request: Message, op: Op | None = None) -> Message:
+    def call(
+        self, kind: str, request: Message, op: Op | None = None, token: str | None = None
+    ) -> Message:
         """Sends a request, and records it for the model. Raises NotSent, NoAnswer.
 
+        token: that of a user, or "" for none. By default, the client acts as root.
         Returns: the answer, in the form of plain()."""
         call = Call(self.name, self.member.name, kind, plain(request), began=now(), op=op)
+        call.began_order = next(event_numbers)
+        call.token = token
+        call.process = self.member.started
         try:
-            call.answer = plain(self.connection.ask(PATHS[kind], request))
+            if token is None:
+                answer = self.connection.ask(PATHS[kind], request)
+            else:
+                answer = self.connection.ask_with(token, PATHS[kind], request)
+            call.answer = plain(answer.get("result", answer))
         except NoAnswer as err:
             call.error = str(err)
             call.refused = self.is_refusal(err)
@@ -70,8 +123,24 @@ class Client(threading.Thread):
         self.record(call)
         return call.answer
 
+    def attempt(self, kind: str, request: Message, token: str | None = None) -> Message:
+        """Like call(), but returns {} after an error."""
+        try:
+            return self.call(kind, request, token=token)
+        except (NotSent, NoAnswer):
+            return {}
+
+    def move_to(self, member: Member) -> None:
+        if member is not self.member:
+            self.member = member
+            self.connection.close()
+            self.connection.address = member.host.address
+
     def record(self, call: Call) -> None:
+        if call.process != self.member.started:
+            call.process = None
         call.ended = now()
+        call.ended_order = next(event_numbers)
         self.calls.append(call)
 
     def is_refusal(self, error: NoAnswer) -> bool:
@@ -93,6 +162,9 @@ class Client(threading.Thread):
     def step(self) -> None:
         """Does one unit of the client's work."""
         raise NotImplementedError
+
+    def finish(self) -> None:
+        """Runs after the last step."""
 
 
 def value_base(member: Member, number: int) -> int:
@@ -126,9 +198,9 @@ def plain_field(name: str, value: Any) -> Any:
     if isinstance(value, list):
         return [plain_field(name, each) for each in value]
     if isinstance(value, dict):
-        is_pair = name in ("kvs", "prev_kv", "prev_kvs")
+        is_pair = name in ("kv", "kvs", "prev_kv", "prev_kvs")
         return (decode(value["key"]), pair_of(value)) if is_pair else plain(value)
-    if name in ("key", "range_end", "name"):
+    if name in ("key", "keys", "range_end") and isinstance(value, str):
         return decode(value)
     if name == "value":
         return int(decode(value))

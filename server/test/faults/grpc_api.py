@@ -22,6 +22,27 @@ METHODS = {
     "/v3/lease/leases": "LeaseLeases",
     "/v3/lock/lock": "Lock",
     "/v3/lock/unlock": "Unlock",
+    "/v3/election/campaign": "Campaign",
+    "/v3/election/proclaim": "Proclaim",
+    "/v3/election/leader": "Leader",
+    "/v3/election/resign": "Resign",
+    "/v3/auth/enable": "AuthEnable",
+    "/v3/auth/disable": "AuthDisable",
+    "/v3/auth/status": "AuthStatus",
+    "/v3/auth/authenticate": "Authenticate",
+    "/v3/auth/user/add": "UserAdd",
+    "/v3/auth/user/get": "UserGet",
+    "/v3/auth/user/list": "UserList",
+    "/v3/auth/user/delete": "UserDelete",
+    "/v3/auth/user/changepw": "UserChangePassword",
+    "/v3/auth/user/grant": "UserGrantRole",
+    "/v3/auth/user/revoke": "UserRevokeRole",
+    "/v3/auth/role/add": "RoleAdd",
+    "/v3/auth/role/get": "RoleGet",
+    "/v3/auth/role/list": "RoleList",
+    "/v3/auth/role/delete": "RoleDelete",
+    "/v3/auth/role/grant": "RoleGrantPermission",
+    "/v3/auth/role/revoke": "RoleRevokePermission",
     "/v3/cluster/member/add": "MemberAdd",
     "/v3/cluster/member/remove": "MemberRemove",
     "/v3/cluster/member/list": "MemberList",
@@ -51,8 +72,10 @@ HELLO = (
 
 
 @functools.cache
-def request_headers(path: str, seconds: float | None) -> bytes:
+def request_headers(path: str, seconds: float | None, token: str) -> bytes:
     fields = []
+    if token:
+        fields.append(("token", token))
     if seconds:
         milliseconds = round(seconds * 1000)
         fields.append(("grpc-timeout", f"{milliseconds}m"))
@@ -89,7 +112,7 @@ class GrpcConnection(Transport):
         self.data = bytearray()
         self.headers: dict[str, str] = {}
         self.ended = False
-        headers = request_headers(path, seconds)
+        headers = request_headers(path, seconds, self.token)
         self.output.append(h2.frame(h2.HEADERS, h2.END_HEADERS, self.stream, headers))
 
     def send(self, message: bytes, last: bool) -> None:
@@ -217,7 +240,9 @@ class GrpcWatchStream:
             message = self.connection.receive()
         except NoAnswer as err:
             return {"error": {"grpc_code": err.code, "message": str(err)}}
-        return {"result": protobuf.decode("WatchResponse", message, as_json=True)}
+        response = protobuf.decode("WatchResponse", message, as_json=True)
+        self.connection.check_watch_token(response)
+        return {"result": response}
 
     def close(self) -> None:
         self.connection.close()

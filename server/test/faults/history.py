@@ -27,6 +27,7 @@ class Pair(NamedTuple):
 FIRST_REVISION = 2  # of a write; an empty store has revision 1
 NOTHING = Pair()
 EMPTY = 1  # stands for an empty value, such as that of a lock's key
+Instant = tuple[int, int]  # a time, and the order among the events of that time
 State = dict[str, Pair]
 # The range of keys [start, end).
 Keys = tuple[str, str]
@@ -79,7 +80,7 @@ class Call:
 
     client: str
     member: str
-    kind: str  # range, put, delete_range, txn or lock
+    kind: str  # a key of client.PATHS
     request: Message
     began: int
     ended: int = 0
@@ -87,6 +88,19 @@ class Call:
     error: str = ""
     refused: bool = False  # the error rules out any effect
     op: Op | None = None  # the same request, if the timeline can show it
+    token: str | None = None  # None: the client acted as root
+    process: int | None = None  # when the member started, if one process ran during the whole call
+    # The simulated clock stands still while clients compute, so a counter breaks the ties.
+    began_order: int = 0
+    ended_order: int = 0
+
+    @property
+    def start(self) -> Instant:
+        return self.began, self.began_order
+
+    @property
+    def end(self) -> Instant:
+        return self.ended, self.ended_order
 
     @property
     def revision(self) -> int:
@@ -142,16 +156,13 @@ class Lease:
     member: str
     id: str
     key: str  # is attached to the lease
+    election_ms: int = 0  # a new leader extends the lease by this time
     attached: int = 0  # the revision that wrote the key
-    locked: int | None = None  # when the holder got the lock
     # For the grant and each renewal: the time of the request, and the TTL in seconds.
     renewed: list[tuple[int, int]] = dataclasses.field(default_factory=list)
     missed: int | None = None  # when a member reported the lease as missing
     revoked: int | None = None  # when the holder sent the revocation
     clock_rate: float = 1  # no member's clock has run faster
-    gone: int = 0  # the revision in the answer to the revocation
-    # The keys in each answer to TimeToLive.
-    listed: list[list[str]] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass

@@ -6,8 +6,9 @@ import threading
 from itertools import chain
 from typing import Any, Sequence
 
-from server.test.faults.api import Message, NoAnswer, NotSent, decode, encode, revision
-from server.test.faults.client import NOT_FOUND, Client, value_base
+from server.test.faults.api import Message, NoAnswer, NotSent, encode, root_tokens
+from server.test.faults.auth_clients import Administrator, User
+from server.test.faults.client import Client, value_base
 from server.test.faults.clock import SECOND_US, now
 from server.test.faults.cluster import Cluster, Member
 from server.test.faults.history import (
@@ -18,9 +19,10 @@ from server.test.faults.history import (
     Lease,
     Op,
     Watch,
-    lease_key,
     twin,
 )
+from server.test.faults.holder import Holder
+from server.test.faults.maintenance import AlarmRaiser, Auditor
 from server.test.faults.random_requests import KEY_COUNT, RandomRequests, key_name
 from server.test.faults.watch_fuzzer import WatchFuzzer
 from server.test.faults.watching import Lister, Watcher
@@ -204,103 +206,6 @@ class Reader(Writer):
             pass
 
 
-class Holder(Client):
-    """Holds one lease after another, with keys and sometimes with a shared lock. Each lease is
-    renewed for a while, and then expires or is revoked."""
-
-    def __init__(self, member: Member, seed: int, name: str = "holder") -> None:
-        super().__init__(f"{member.name}-{name}", member, seed)
-        self.leases: list[Lease] = []
-
-    def step(self) -> None:
-        try:
-            lease = self.grant()
-            if self.rng.random() < 0.5:
-                self.move_key(lease)
-            if self.rng.random() < 0.3:
-                self.lock(lease)
-        except (NotSent, NoAnswer):
-            self.ends.wait(0.2)
-            return
-
-        max_rounds = self.rng.choice((4, 20))
-        for _ in range(self.rng.randint(0, max_rounds)):
-            is_ending = self.ends.wait(self.rng.uniform(0.2, 0.8))
-            if is_ending or lease.missed is not None:
-                return
-            with contextlib.suppress(NotSent, NoAnswer):
-                if self.member.is_ours and self.rng.random() < 0.2:
-                    self.list_keys(lease)
-                else:
-                    self.renew(lease)
-
-        if self.rng.random() < 0.3:
-            self.revoke(lease)
-
-    def move_key(self, lease: Lease) -> None:
-        """Takes a key over from the previous lease, and sometimes detaches it again."""
-        key = f"moved/{self.member.name}"
-        self.attach(lease, key)
-        if self.rng.random() < 0.4:
-            self.put(key)
-
-    def lock(self, lease: Lease) -> None:
-        request = {"name": encode("lock"), "lease": lease.id}
-        if self.member.is_ours:
-            self.call("lock", request)
-        else:  # etcd's answer need not name the revision at which it granted the lock
-            self.connection.ask("/v3/lock/lock", request)
-        lease.locked = now()
-
-    def revoke(self, lease: Lease) -> None:
-        lease.revoked = now()
-        with contextlib.suppress(NotSent, NoAnswer):
-            answer = self.connection.ask("/v3/lease/revoke", {"ID": lease.id})
-            lease.gone = revision(answer)
-
-    def put(self, key: str, **more: str) -> int:
-        """Returns: the revision."""
-        request = {"key": encode(key), "value": encode("1"), **more}
-        return self.call("put", request)["revision"]
-
-    def grant(self) -> Lease:
-        asked = now()
-        ttl = self.rng.randint(1, 4)
-        granted = self.connection.ask("/v3/lease/grant", {"TTL": str(ttl)})
-
-        lease_id = granted["ID"]
-        lease = Lease(self.name, self.member.name, id=lease_id, key=lease_key(lease_id))
-        lease.renewed.append((asked, int(granted["TTL"])))
-        self.leases.append(lease)
-        lease.attached = self.attach(lease, lease.key)
-        return lease
-
-    def attach(self, lease: Lease, key: str) -> int:
-        """Returns: the revision."""
-        try:
-            return self.put(key, lease=lease.id)
-        except NoAnswer as err:
-            if err.code == NOT_FOUND:
-                lease.missed = now()
-            raise
-
-    def renew(self, lease: Lease) -> None:
-        asked = now()
-        answer = self.connection.ask("/v3/lease/keepalive", {"ID": lease.id})
-        left = int(answer.get("result", {}).get("TTL", 0))
-        if left > 0:
-            lease.renewed.append((asked, left))
-        else:
-            lease.missed = now()
-
-    def list_keys(self, lease: Lease) -> None:
-        answer = self.connection.ask("/v3/lease/timetolive", {"ID": lease.id, "keys": True})
-        if "grantedTTL" in answer:
-            lease.listed.append([decode(key) for key in answer.get("keys", [])])
-        else:
-            lease.missed = now()
-
-
 class Fuzzer(Holder):
     """Sends random requests, and watches some of their keys. It never renews a lease, so requests
     also meet leases that have ended."""
@@ -331,6 +236,7 @@ class Fuzzer(Holder):
         watcher.reads.set()
         self.send_some()
         watcher.ends.set()
+        self.inspect(lease)
 
     def run(self) -> None:
         super().run()
@@ -364,20 +270,39 @@ class Fuzzer(Holder):
 
 
 class Compactor(Client):
-    """Discards the history that all watchers have seen, or that one of them has seen."""
+    """Discards the history that all watchers have seen, or that one of them has seen. It prefers
+    revisions that delete keys, and reads on both sides of the oldest revision."""
 
     def __init__(self, member: Member, watchers: list[Watcher], seed: int) -> None:
         super().__init__(f"{member.name}-compactor", member, seed)
         self.watchers = watchers
         self.compactions: list[Compaction] = []
+        self.writers: Sequence[Writer] = ()
+
+    def last_deletion(self, limit: int) -> int:
+        ops = chain.from_iterable(writer.ops for writer in self.writers)
+        revisions = [op.revision for op in ops if op.kind == "delete" and op.seen]
+        return max((each for each in revisions if each <= limit), default=0)
+
+    def read_oldest(self) -> None:
+        if not self.compactions or self.ends.is_set():
+            return
+        keys = {"key": encode("k"), "range_end": encode("t")}
+        at = self.compactions[-1].revision - self.rng.randint(0, 1)
+        self.attempt("range", {**keys, "revision": str(at)})
 
     def step(self) -> None:
         self.ends.wait(self.rng.uniform(0.5, 5))
+        self.read_oldest()
         seen = [watcher.next - 1 for watcher in self.watchers]
         target = max(seen) if self.member.options.compacts_ahead else min(seen)
         previous = self.compactions[-1].revision if self.compactions else 1
         if target <= previous:
             return
+
+        deletion = self.last_deletion(target)
+        if deletion > previous and self.member.is_ours and self.rng.random() < 0.5:
+            target = deletion
 
         compaction = Compaction(target, now())
         self.compactions.append(compaction)
@@ -385,6 +310,7 @@ class Compactor(Client):
         with contextlib.suppress(NotSent, NoAnswer):
             self.connection.ask("/v3/kv/compaction", request)
             compaction.ret = now()
+            self.read_oldest()
 
 
 class Load:
@@ -419,17 +345,36 @@ class Load:
                     self.future_watchers.append(watcher)
         self.holders += self.fuzzers
 
+        self.administrators: list[Client] = []
+        self.add_administrators(list(members), seed)
+
         self.watchers = [Watcher(member, FIRST_REVISION, seed=seed) for member in members]
         self.compactors = [Compactor(member, self.watchers, seed) for member in members]
+        for compactor in self.compactors:
+            compactor.writers = self.writers
         self.listers = [Lister(member, seed) for member in members if member.options.listers]
         for client in (*self.watchers, *self.workers()):
             client.start()
+
+    def add_administrators(self, members: list[Member], seed: int) -> None:
+        options = members[0].options
+        if options.audits:
+            self.administrators.append(Auditor(members, seed))
+        if options.alarms:
+            self.administrators.append(AlarmRaiser(members, seed))
+        if options.auth:
+            administrator = Administrator(members, seed)
+            self.administrators.append(administrator)
+            for member in members:
+                root_tokens[member.host.address] = ""
+                self.holders.append(User(member, seed, administrator))
 
     def workers(self) -> list[Client]:
         """The clients that end before the last revision."""
         return [
             *self.writers,
             *self.holders,
+            *self.administrators,
             *self.compactors,
             *self.listers,
             *self.future_watchers,
@@ -473,7 +418,7 @@ class Load:
 
     def calls(self) -> list[Call]:
         calls = chain.from_iterable(client.calls for client in self.workers())
-        return sorted(calls, key=lambda call: call.began)
+        return sorted(calls, key=lambda call: call.start)
 
     def leases(self) -> list[Lease]:
         return list(chain.from_iterable(holder.leases for holder in self.holders))

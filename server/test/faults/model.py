@@ -5,6 +5,7 @@ Requests and responses are in the form of client.plain()."""
 
 import dataclasses
 import operator
+from typing import Iterator
 
 from server.test.faults.api import Message
 from server.test.faults.history import ALL, EMPTY, NOTHING, Keys, Pair, State
@@ -12,6 +13,7 @@ from server.test.faults.truth import Truth
 
 Entry = tuple[str, Pair]
 
+KINDS = ("range", "put", "delete_range", "txn")
 COMPACTED = "etcdserver: mvcc: required revision has been compacted"
 FUTURE = "etcdserver: mvcc: required revision is a future revision"
 NO_KEY = "etcdserver: key not found"
@@ -62,6 +64,18 @@ def keys_of(request: Message) -> Keys:
     start = request["key"]
     end = request.get("range_end", start + "\0")
     return start, ALL[1] if end == "\0" else end
+
+
+def operations(txn: Message) -> list[Message]:
+    return txn.get("success", []) + txn.get("failure", [])
+
+
+def parts_of(kind: str, request: Message) -> Iterator[tuple[str, Message]]:
+    """The request itself, and those in all its branches, each with its kind."""
+    yield kind, request
+    for operation in operations(request):
+        for name, inner in operation.items():
+            yield from parts_of(name.removeprefix("request_"), inner)
 
 
 def candidates_of(request: Message, entries: list[Entry]) -> list[Entry]:

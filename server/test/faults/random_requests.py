@@ -22,6 +22,10 @@ def key_name(number: int) -> str:
 class RandomRequests:
     """The client keeps `revision` and `lease` up to date."""
 
+    blocks = BLOCKS
+    block_keys = BLOCK_KEYS
+    branch_sizes: tuple[int, ...] = (0, 1, 2, 3)
+
     def __init__(self, rng: random.Random, value_base: int) -> None:
         self.rng = rng
         self.value = value_base  # the latest one
@@ -38,7 +42,10 @@ class RandomRequests:
             return "txn", self.fill(block)
         if self.rng.random() < 0.02:
             return "txn", self.fill(self.rng.randrange(BLOCKS))
-        self.free_blocks = self.rng.sample(range(BLOCKS), BLOCKS)
+        return self.any_request()
+
+    def any_request(self) -> tuple[str, Message]:
+        self.free_blocks = self.rng.sample(range(self.blocks), self.blocks)
         return self.operation(depth=0)
 
     def operation(self, depth: int) -> tuple[str, Message]:
@@ -56,8 +63,8 @@ class RandomRequests:
 
     def number_in(self, block: int) -> int:
         """The first key of a block is common, so that requests meet."""
-        offset = self.rng.choice((0, self.rng.randrange(BLOCK_KEYS)))
-        return block * BLOCK_KEYS + offset
+        offset = self.rng.choice((0, self.rng.randrange(self.block_keys)))
+        return block * self.block_keys + offset
 
     def keys(self, widths: tuple[int, ...]) -> Message:
         start = self.number_in(self.rng.randrange(BLOCKS))
@@ -94,7 +101,7 @@ class RandomRequests:
         start = self.number_in(block)
         request = {"key": encode(key_name(start)), **self.flags(prev_kv=0.5)}
         if self.rng.random() < 0.5:
-            end = self.rng.randint(start + 1, (block + 1) * BLOCK_KEYS)
+            end = self.rng.randint(start + 1, (block + 1) * self.block_keys)
             request["range_end"] = encode(key_name(end))
         return request
 
@@ -134,5 +141,5 @@ class RandomRequests:
         }
 
     def branch(self, depth: int) -> list[Message]:
-        drawn = [self.operation(depth) for _ in range(self.rng.randint(0, 3))]
+        drawn = [self.operation(depth) for _ in range(self.rng.choice(self.branch_sizes))]
         return [{f"request_{kind}": request} for kind, request in drawn]
