@@ -149,23 +149,6 @@ def test_the_judge_sees_a_lease_that_ends_early():
     equal(1, len(list(check_leases.check_lease(lease, truth, {2: 1000, 3: 4_000_000}))))
 
 
-def test_the_judge_sees_a_lock_with_two_owners():
-    def owner(since, **more):
-        renewed = [(0, 2), (since - 1, 2)]
-        return Lease("x-holder", "a", "7", "", renewed=renewed, locked=since, **more)
-
-    in_turns = [
-        owner(3_000_000),
-        owner(1_000_000),
-        owner(5_500_000, revoked=5_600_000),
-        owner(5_600_001),
-    ]
-    equal([], broken(check_leases.check_lock(in_turns)))
-
-    overlapping = [owner(1_000_000), owner(2_999_998)]
-    equal([promises.LOCK], broken(check_leases.check_lock(overlapping)))
-
-
 def test_the_judge_sees_what_a_watch_lacks():
     for watch in (
         Watch("a", 2, events=EVENTS),
@@ -206,18 +189,6 @@ def test_the_judge_sees_wrong_answers_about_compaction():
     for first, at, want in (3, 11, []), (3, 9, [promises.COMPACT]), (4, 11, [promises.COMPACT]):
         canceled = Watch("a", first, ends=True, compacted=Notice(4, at, 0))
         equal(want, broken(check_watch(canceled, truth)))
-
-
-def test_the_judge_sees_wrong_keys_of_a_lease():
-    truth = Truth([event(2, own=Pair(1, lease=7)), event(3, other=SIX), event(4, own=0)])
-
-    def found(**more):
-        lease = Lease("a-holder", "a", "7", "own", **more)
-        return broken(check_leases.check_lease_keys(lease, truth))
-
-    equal([], found(gone=4, listed=[["own"]]))
-    for wrong in found(gone=3), found(listed=[[]]), found(listed=[["own", "other"]]):
-        equal([promises.KEYS], wrong)
 
 
 def test_the_judge_sees_what_members_lack():

@@ -8,9 +8,10 @@ from collections import Counter, defaultdict
 from typing import Iterator
 
 from server.test.faults.check_calls import check_calls, check_revisions, is_serializable
-from server.test.faults.check_leases import check_lease, check_lease_keys, check_lock
+from server.test.faults.check_leases import check_lease
 from server.test.faults.check_members import check_logs, check_member_lists, check_state
 from server.test.faults.check_requests import check_order
+from server.test.faults.check_services import check_services
 from server.test.faults.check_watches import check_watch
 from server.test.faults.history import ALL, Event, History, Watch
 from server.test.faults.promises import SAME, Violation
@@ -21,7 +22,6 @@ def judge(history: History) -> tuple[str, list[Violation]]:
     """Returns: the verdict of the linearizability checker, and all violations."""
     verdict, violations = check_order(history.ops)
     violations += check_revisions(history.calls)
-    violations += check_lock(history.leases)
     violations += check_logs(history.logs)
 
     if history.aborted:
@@ -70,11 +70,11 @@ def first_seen(watches: list[Watch]) -> dict[int, int]:
 
 def check_answers(history: History, truth: Truth) -> Iterator[Violation]:
     yield from check_calls(history.calls, truth)
+    yield from check_services(history, truth)
 
     seen = first_seen(history.watches)
     for lease in history.leases:
         yield from check_lease(lease, truth, seen)
-        yield from check_lease_keys(lease, truth)
 
     for watch in history.watches:
         yield from check_watch(watch, truth)
