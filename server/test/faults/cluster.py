@@ -15,7 +15,16 @@ from typing import Iterator, Mapping, NamedTuple, Sequence, TypeVar
 from server.test import waiting
 from server.test.command_line import etcd_flags
 from server.test.crash_points import CrashPoints
-from server.test.faults.api import PORT, Connection, Message, NoAnswer, NotSent, Transport, encode
+from server.test.faults.api import (
+    PORT,
+    Connection,
+    Message,
+    NoAnswer,
+    NotSent,
+    Transport,
+    encode,
+    forget_root_token,
+)
 from server.test.faults.clock import now
 from server.test.faults.grpc_api import GrpcConnection
 from server.test.faults.machine import Machine
@@ -28,6 +37,7 @@ STUCK_SECONDS = 120
 CRASH_POINT_SECONDS = 3
 Found = TypeVar("Found")
 PEER_PORT = 2380
+JWT_KEY = os.path.abspath(f"{__file__}/../../../../LICENSE")  # any constant file will do
 # These files report that a start has failed.
 STARTUP_CALLER = re.compile(r'"caller":"[^"]*(main|received_db)\.c:')
 ETCD_CALLER = re.compile(r'"caller":"[^"]*\.go:')
@@ -75,6 +85,7 @@ class Member:
 
     def start(self, flags: list[str]) -> None:
         self.started = now()
+        forget_root_token(self.host.address)
         if os.path.exists(self.host.log):
             self.log_offset = os.path.getsize(self.host.log)
         env = {**self.points.env, "wal_segment_size": str(self.options.segment_bytes)}
@@ -224,6 +235,10 @@ class Cluster:
         ]
         if not options.pre_vote:
             flags.append("--pre-vote=false")
+        if options.auth:
+            flags += ["--bcrypt-cost=4", "--auth-token-ttl=1000000"]
+        if options.auth and options.jwt:
+            flags.append(f"--auth-token=jwt,sign-method=HS256,ttl=1000000h,priv-key={JWT_KEY}")
 
         for flag in self.newer_flags(options):
             name, _, _ = flag.partition("=")

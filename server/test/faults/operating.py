@@ -145,8 +145,7 @@ class Download(Connection):
     """Reads a whole stream of blobs: the answer is {"data": their bytes}."""
 
     def exchange(self, path: str, message: Message) -> Message:
-        head = f"POST {path} HTTP/1.1\r\nHost: {self.address}\r\nContent-Length: 2\r\n"
-        self.sock.sendall(f"{head}\r\n{{}}".encode())
+        self.post(path, message)
         _, body = self.read_response()
         blobs = []
         for line in body.splitlines():

@@ -51,6 +51,10 @@ class Options(NamedTuple):
     listers: bool = True
     holders: int = 3  # the number of members with a client that holds leases
     fuzzers: int = 1  # the number of members with a client that sends random requests
+    auth: bool = False  # users with changing permissions send requests, too
+    jwt: bool = False  # the kind of their tokens
+    alarms: bool = False  # a client raises and clears NOSPACE
+    audits: bool = False  # a client asks all members for their hashes and leases
     stall_percent: int = 0  # of the watches of those clients
     future_revision: int = 0  # if set, each member has a watch that begins there
     awaits_expiry: bool = False  # in the end, all leases must expire
@@ -141,4 +145,8 @@ def draw(seed: int) -> Options:
         fuzzers=rng.choice((0, 0, 1, 1, 2)),
         stall_percent=rng.choice((0, 0, 50)),
         future_revision=rng.choice((0, 0, 200, MOST)),
+        auth=rng.random() < 0.35,
+        jwt=rng.random() < 0.25,
+        alarms=rng.random() < 0.2,
+        audits=rng.random() < 0.4,
     )
