@@ -162,7 +162,8 @@ class Checker:
 
             # etcd accepts the JWT of a deleted user where no permission is needed. Ours does not.
             needs = leased + auth_model.needs_of(call.kind, call.request)
-            if token.is_jwt and token.user not in table.users and call.kind not in auth_model.FOR_ROOT:
+            is_deleted = token.user not in table.users
+            if token.is_jwt and is_deleted and call.kind not in auth_model.FOR_ROOT:
                 yield OLD_TOKEN if needs else PASSES
 
             # Simple tokens live in memory, so a restart or a snapshot may lose them.
