@@ -288,3 +288,10 @@ EXPORT int getentropy(void *data, size_t len)
 {
 	return getrandom(data, len, 0) < 0 ? -1 : 0;
 }
+
+/* libcrypt draws its salts here. The function of glibc would bypass getrandom(). */
+EXPORT void arc4random_buf(void *data, size_t len)
+{
+	if (getrandom(data, len, 0) != (ssize_t)len)
+		abort();
+}
