@@ -10,6 +10,16 @@ from server.test.faults.promises import LOG, SAME, VOTE, Violation
 from server.test.faults.truth import Truth
 from server.test.faults.wal import Log
 
+ELECTED = re.compile(r" became leader at term (\d+)")
+# The server's own checks log these texts. No fault of a schedule excuses them.
+MISMATCHES = (
+    "different entries in their logs",
+    "found data inconsistency",
+    "hash mismatch",
+    "then hashes must match",
+    "from follower must be less",
+)
+
 
 def check_state(name: str, state: State, truth: Truth) -> Iterator[Violation]:
     """A member has the latest value of each key."""
@@ -26,6 +36,20 @@ def check_member_lists(lists: dict[str, list[str]]) -> Iterator[Violation]:
         if listed != theirs:
             what = f"member {name} lists {listed}, and member {other} lists {theirs}"
             yield Violation(SAME, what, member=other)
+
+
+def check_outputs(outputs: dict[str, str]) -> Iterator[Violation]:
+    """A term has one leader, and no member has found that its data differs from a peer's."""
+    leaders: dict[str, str] = {}  # by term
+    for name, output in outputs.items():
+        for term in ELECTED.findall(output):
+            other = leaders.setdefault(term, name)
+            if other != name:
+                what = f"member {other} and member {name} both led in term {term}"
+                yield Violation(VOTE, what, member=name)
+        for text in MISMATCHES:
+            if text in output:
+                yield Violation(SAME, f'member {name} has logged "{text}"', member=name)
 
 
 def check_logs(logs: dict[str, Log]) -> Iterator[Violation]:

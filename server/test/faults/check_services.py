@@ -12,7 +12,7 @@ from server.test.faults.check_calls import broken, describe, put_keys
 from server.test.faults.check_leases import check_lease_calls
 from server.test.faults.check_locks import check_locks
 from server.test.faults.history import Call, History, Instant
-from server.test.faults.maintenance import own_alarms
+from server.test.faults.maintenance_clients import own_alarms
 from server.test.faults.promises import ALARM, COMPACT, SAME, Violation
 from server.test.faults.truth import Truth
 

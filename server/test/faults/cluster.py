@@ -67,6 +67,8 @@ class Member:
         self.space = threading.Lock()  # a thread that fills its disk holds this
         self.was_started = threading.Event()  # clear while its process is known to be gone
         self.failing_disks = 0  # the number of faults that allow its start or shutdown to fail
+        self.peer_port = PEER_PORT
+        self.url_was_proposed = False  # a late copy of that request would undo a change of the URL
         self.joins = False  # whether it joins an existing cluster
         self.started: int | None = None  # when its process started; None after we have ended it
         self.log_offset = 0  # where the output of its last process begins
@@ -76,7 +78,7 @@ class Member:
 
     @property
     def peer_url(self) -> str:
-        return f"http://{self.host.address}:{PEER_PORT}"
+        return f"http://{self.host.address}:{self.peer_port}"
 
     @property
     def is_ours(self) -> bool:
@@ -152,6 +154,7 @@ class Member:
             if "defrag" in point or "rename" in point:
                 self.ask("/v3/maintenance/defragment", {})
             if "conf_change" in point:
+                self.url_was_proposed = True
                 update = {"ID": self.member_id(), "peerURLs": [self.peer_url]}
                 self.ask("/v3/cluster/member/update", update)
 
@@ -194,6 +197,8 @@ class Cluster:
         self.more_flags = more_flags
         self.replacing = threading.Lock()  # two replacements at once would lose the quorum
         self.removed: set[str] = set()  # the names of members that have not been added again
+        self.removed_ids: list[str] = []
+        self.spare: Message = {}  # a learner that never starts, as the member list has it
         self.backup: Backup | None = None  # the latest one
         self.violations: list[Violation] = []  # that faults have noticed
         self.members = {
@@ -260,6 +265,10 @@ class Cluster:
             yield f"--compaction-batch-limit={options.compaction_batch}"
         if options.max_wals:
             yield f"--max-wals={options.max_wals}"
+        if options.corruption_check_ms:
+            yield "--feature-gates=InitialCorruptCheck=true,CompactHashCheck=true"
+            yield f"--corrupt-check-time={options.corruption_check_ms}ms"
+            yield f"--compact-hash-check-time={options.corruption_check_ms * 7 // 10}ms"
         if not self.alike:
             yield "--max-cluster-version=3.4"
 
@@ -358,6 +367,8 @@ class Cluster:
 
         until(is_removed, lambda: f"{member.name} cannot be removed")
         self.removed.add(member.name)
+        if old:
+            self.removed_ids.append(old)
 
     def add(self, member: Member, learns: bool) -> None:
         """Adds a removed and stopped member, with an empty disk. Raises Stuck."""
@@ -369,6 +380,7 @@ class Cluster:
             self.try_all("/v3/cluster/member/add", request)
             return False
 
+        member.url_was_proposed = True
         until(is_added, lambda: f"{member.name} cannot be added")
         self.removed.remove(member.name)
         member.joins = True

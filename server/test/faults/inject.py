@@ -10,7 +10,7 @@ from typing import Callable, Iterator
 
 from server.test.faults.api import NoAnswer, NotSent
 from server.test.faults.clock import SECOND_US, now, sleep_until
-from server.test.faults.cluster import PEER_PORT, Cluster, Member
+from server.test.faults.cluster import Cluster, Member
 from server.test.faults.schedule import Fault
 
 Injection = contextlib.AbstractContextManager[None]
@@ -101,9 +101,9 @@ def refuse_one_way(_: Cluster, sender: Member, receiver: Member) -> Iterator[Non
 
 @contextlib.contextmanager
 def close_port(_: Cluster, member: Member) -> Iterator[None]:
-    member.host.close_port(PEER_PORT, True)
+    member.host.close_port(member.peer_port, True)
     yield
-    member.host.close_port(PEER_PORT, False)
+    member.host.close_port(member.peer_port, False)
 
 
 @contextlib.contextmanager

@@ -147,6 +147,10 @@ OPERATOR_KINDS = {
     "power-joining": Kind("m 0-50", weight=2, seconds=(0.1, 1)),
     # All other members are removed while they run, and the member loses power. Then they return.
     "remove-peers": Kind("m", weight=2, seconds=(0.1, 3)),
+    # Like remove-peers, but the last of them leads, and ends as soon as it has removed itself.
+    "remove-leading-peers": Kind("m", weight=2, seconds=(0.1, 3)),
+    # The member gets another peer URL, and restarts there.
+    "move": Kind("m", weight=3, seconds=(0.1, 2)),
     # The member sends a snapshot. A cluster is restored from the last one when the run has ended.
     "backup": Kind("m", weight=3, seconds=(0, 0)),
 }
@@ -157,7 +161,7 @@ KINDS = {
 }
 
 LOCAL_POWER_CUTS = ("power", "blackout", "crash-power", "crash-back", *AIMED_KINDS)
-POWER_CUTS = (*LOCAL_POWER_CUTS, "power-joining", "remove-peers")
+POWER_CUTS = (*LOCAL_POWER_CUTS, "power-joining", "remove-peers", "remove-leading-peers")
 DELAYS = ("slow-from", "slow-to", "slow-link", "slow-streams", "slow-disk", "hang")
 # The faults that a cluster of one member can have.
 WITHOUT_PEERS = (

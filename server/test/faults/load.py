@@ -22,7 +22,7 @@ from server.test.faults.history import (
     twin,
 )
 from server.test.faults.holder import Holder
-from server.test.faults.maintenance import AlarmRaiser, Auditor
+from server.test.faults.maintenance_clients import AlarmRaiser, Auditor
 from server.test.faults.random_requests import KEY_COUNT, RandomRequests, key_name
 from server.test.faults.watch_fuzzer import WatchFuzzer
 from server.test.faults.watching import Lister, Watcher

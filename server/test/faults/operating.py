@@ -23,7 +23,7 @@ UNDECIDED = "the removal of the only other voter may not be committed"
 
 def wait_for_last_change(cluster: Cluster) -> None:
     """While a member has missed a change, the loss of another member can destroy the quorum."""
-    if any(member.joins for member in cluster.present()):
+    if any(member.url_was_proposed for member in cluster.present()):
         for member in cluster.present():
             cluster.ask_one_of([member], "/v3/kv/range", {"key": WRITE["key"]})
 
@@ -48,14 +48,19 @@ def controlling(*members: Member) -> Iterator[None]:
         yield
 
 
+def excuse_exit(member: Member) -> None:
+    """A member exits by itself if it learns of its removal."""
+    if not member.runs() and EXPELLED in member.output(member.log_offset):
+        member.note_end(0, 1)
+
+
 def expel(cluster: Cluster, member: Member) -> None:
-    """Removes a running member. It may exit by itself, if it learns of that. Raises Stuck."""
+    """Removes a running member. Raises Stuck."""
     try:
         cluster.remove(member)
         time.sleep(0.2)
     finally:
-        if not member.runs() and EXPELLED in member.output(member.log_offset):
-            member.note_end(0, 1)
+        excuse_exit(member)
     member.kill()
 
 
@@ -124,12 +129,30 @@ def expel_last_peer(cluster: Cluster, member: Member, peer: Member) -> None:
         expel(cluster, peer)
 
 
+def leave_as_leader(cluster: Cluster, member: Member, peer: Member) -> None:
+    """The peer commits its own removal, and the member does not learn the commit index."""
+    delay_ms = str(member.options.heartbeat_ms)
+    with (
+        inject.lead(cluster, peer),
+        inject.slow_link(cluster, peer, member, delay_ms),
+        contextlib.suppress(NotSent, NoAnswer),
+    ):
+        peer.ask("/v3/kv/put", WRITE)  # a new leader accepts no change before its first commit
+        peer.ask("/v3/cluster/member/remove", {"ID": peer.member_id()})
+        with inject.refuse(cluster, peer):
+            excuse_exit(peer)
+            peer.kill()
+            time.sleep(0.2)
+
+
 @contextlib.contextmanager
-def remove_peers(cluster: Cluster, member: Member) -> Iterator[None]:
+def remove_peers(cluster: Cluster, member: Member, last_leads: bool = False) -> Iterator[None]:
     with changing_members(cluster), controlling(*cluster.peers_of(member)):
         peers = cluster.peers_of(member)
         for peer in peers[:-1]:
             expel(cluster, peer)
+        if last_leads:
+            leave_as_leader(cluster, member, peers[-1])
         expel_last_peer(cluster, member, peers[-1])
         with member.lock:
             member.lose_power()
@@ -139,6 +162,25 @@ def remove_peers(cluster: Cluster, member: Member) -> Iterator[None]:
             cluster.add(peer, learns=True)
             cluster.join(peer)
             cluster.promote(peer)
+
+
+def remove_leading_peers(cluster: Cluster, member: Member) -> Injection:
+    return remove_peers(cluster, member, last_leads=True)
+
+
+@contextlib.contextmanager
+def move(cluster: Cluster, member: Member) -> Iterator[None]:
+    with changing_members(cluster), controlling(member):
+        if member.url_was_proposed:
+            raise Busy
+        member.url_was_proposed = True
+        member_id = cluster.listed(member)["ID"]
+        member.peer_port += 1
+        request = {"ID": member_id, "peerURLs": [member.peer_url]}
+        cluster.ask_any("/v3/cluster/member/update", request)
+        member.stop()
+        yield
+        cluster.start(member)
 
 
 class Download(Connection):
@@ -156,8 +198,7 @@ class Download(Connection):
         return {"data": b"".join(blobs)}
 
 
-@contextlib.contextmanager
-def backup(cluster: Cluster, member: Member) -> Iterator[None]:
+def save_backup(cluster: Cluster, member: Member) -> None:
     """The member must not restart between the read and the snapshot, or it may be behind."""
     download = Download(member.host.address, 5)
     with contextlib.closing(download), contextlib.suppress(NotSent, NoAnswer):
@@ -166,6 +207,11 @@ def backup(cluster: Cluster, member: Member) -> Iterator[None]:
         data = download.ask("/v3/maintenance/snapshot", {})["data"]
         if member.started == started:
             cluster.backup = Backup(member.name, before, data)
+
+
+@contextlib.contextmanager
+def backup(cluster: Cluster, member: Member) -> Iterator[None]:
+    save_backup(cluster, member)
     yield
 
 
@@ -175,5 +221,7 @@ MAKES: dict[str, Callable[..., Injection]] = {
     "learner": learner,
     "power-joining": power_joining,
     "remove-peers": remove_peers,
+    "remove-leading-peers": remove_leading_peers,
+    "move": move,
     "backup": backup,
 }

@@ -34,6 +34,7 @@ class Options(NamedTuple):
     segment_bytes: int = 300_000  # of the WAL
     progress_ms: int = 100  # between the progress notices of an idle watch
     early_election: bool = True
+    corruption_check_ms: int = 0  # if set, members compare their hashes, also when they start
 
     # For these four, 0 keeps the server's default.
     batch_ms: int = 0  # between commits of the database
@@ -60,7 +61,10 @@ class Options(NamedTuple):
     awaits_expiry: bool = False  # in the end, all leases must expire
     compacts_ahead: bool = False  # of the watches at members that are behind
 
-    # After the run, all members crash. recovery.py then tries these ways back.
+    maintenance_rounds: int = 0  # of maintenance.py, after the run
+    maintenance_keys: int = 200
+
+    # In the end, all members crash. recovery.py then tries these ways back.
     ends_with_restart: bool = False
     ends_with_new_cluster: bool = False  # --force-new-cluster
 
@@ -119,7 +123,7 @@ def draw(seed: int) -> Options:
         heartbeat_ms=heartbeat_ms,
         election_ms=heartbeat_ms * rng.choice((10, 10, 5)),
         pre_vote=rng.random() < 0.7,
-        snapshot_count=rng.choice((5, 20, 100, 10000)),
+        snapshot_count=rng.choice((5, 5, 20, 100, 10000)),
         catchup_entries=rng.choice((1, 5, 30, 5000)),
         segment_bytes=rng.choice((4000, 20_000, 300_000, 4_000_000)),
         progress_ms=rng.choice((300, 1000, 1000, 2000)),
@@ -132,7 +136,7 @@ def draw(seed: int) -> Options:
         think_ms=rng.choice((150, 400, 400, 1000)),
         request_timeout_ms=rng.choice((300, 1000, 2000, 10000)),
         large_values=rng.random() < 0.1,
-        padding_bytes=rng.choice((0, 0, 5000)),
+        padding_bytes=rng.choice((0, 1000, 5000)),
         writers_read=rng.random() < 0.5,
         listers=rng.random() < 0.6,
         holders=rng.choice((0, 0, 1, 2, 3)),
@@ -140,7 +144,10 @@ def draw(seed: int) -> Options:
         compacts_ahead=rng.random() < 0.5,
         preempt_per_mille=preempt_per_mille,
         preempt_max_ms=rng.choice(preempt_limits_ms),
-        ends_with_restart=rng.random() < 0.5,
+        corruption_check_ms=rng.choice((0, 0, 0, 2000)),
+        maintenance_rounds=rng.choice((0, 0, 0, 2, 3)),
+        maintenance_keys=rng.choice((20, 20, 200, 200, 200, 5000)),
+        ends_with_restart=rng.random() < 0.4,
         ends_with_new_cluster=rng.random() < 0.3,
         fuzzers=rng.choice((0, 0, 1, 1, 2)),
         stall_percent=rng.choice((0, 0, 50)),

@@ -4,36 +4,43 @@
 There are three ways: a restart, --force-new-cluster, and a backup."""
 
 import pathlib
-import signal
+import random
 import subprocess
 from typing import Iterator
 
 from server.simulation.simulation import BUILD, ROOT
 from server.test.faults.api import Message, NoAnswer, NotSent, decode, encode, revision
+from server.test.faults.check_membership import check_membership
 from server.test.faults.clock import now
 from server.test.faults.cluster import Backup, Cluster, Member, until
-from server.test.faults.promises import DURABLE, SAME, Violation
+from server.test.faults.promises import DURABLE, Violation
 
 EVERYTHING = {"key": encode("\0"), "range_end": encode("\0")}
 WRITE = {"key": encode("writes"), "value": encode("1")}
 # Where the Makefile puts it, without a sanitizer.
 ETCDUTL = f"{ROOT}/bin/etcdutl" if f"{ROOT}/build" == BUILD else f"{BUILD}/bin/etcdutl"
+BUMP = 1_000_000  # revisions
 OUT_OF_RANGE = 11  # gRPC's status for a compacted or a future revision
 
 
 def recover(cluster: Cluster, seed: int) -> Iterator[Violation]:
-    """Requires: the faults and the clients have ended, and the members are paused. Raises Stuck."""
-    members = cluster.present()
-    survivor = members[seed % len(members)]
-    if survivor.options.ends_with_restart or survivor.options.ends_with_new_cluster:
-        for member in members:
-            member.signal(signal.SIGCONT)
+    """Requires: the faults and the clients have ended. Raises Stuck."""
+    rng = random.Random(f"recovery {seed}")
+    survivor = rng.choice(cluster.present())
     if survivor.options.ends_with_restart:
         yield from restart(cluster, survivor)
     if survivor.options.ends_with_new_cluster:
         yield from force_new_cluster(cluster, survivor)
     if cluster.backup:
-        yield from restore(cluster, cluster.backup)
+        yield from restore(cluster, cluster.backup, rng)
+
+
+def crash(member: Member) -> None:
+    """Cuts the power, if the member's disk can simulate that."""
+    if member.host.simulated.journal:
+        member.lose_power()
+    else:
+        member.kill()
 
 
 def write_and_crash(cluster: Cluster, asked: Member) -> Message:
@@ -42,10 +49,7 @@ def write_and_crash(cluster: Cluster, asked: Member) -> Message:
     request = {**EVERYTHING, "revision": str(revision(written))}
     answer = cluster.ask_one_of([asked], "/v3/kv/range", request)
     for member in cluster.present():
-        if member.host.simulated.journal:
-            member.lose_power()
-        else:
-            member.kill()
+        crash(member)
     return {**answer, "header": written["header"]}
 
 
@@ -78,23 +82,20 @@ def check_data(member: Member, before: Message, way: str) -> Iterator[Violation]
 
 
 def restart(cluster: Cluster, asked: Member) -> Iterator[Violation]:
-    old_lists = cluster.member_lists()
     before = write_and_crash(cluster, asked)
     for member in cluster.present():
         cluster.start(member)
     for member in cluster.present():
         yield from check_data(member, before, "a restart")
-
-    for name, listed in cluster.member_lists().items():
-        if listed != old_lists[name]:
-            what = f"member {name} listed {old_lists[name]}, and after a restart {listed}"
-            yield Violation(SAME, what, now(), name)
+    yield from check_membership(cluster, "a restart")
 
 
 def force_new_cluster(cluster: Cluster, survivor: Member) -> Iterator[Violation]:
     """One member goes on alone, and a second one joins it."""
-    before = write_and_crash(cluster, survivor)
     peers = cluster.peers_of(survivor)
+    cluster.removed_ids += [cluster.listed(peer)["ID"] for peer in peers]
+    cluster.spare = {}
+    before = write_and_crash(cluster, survivor)
     cluster.removed.update(peer.name for peer in peers)
     cluster.start(survivor, "--force-new-cluster")
     yield from check_data(survivor, before, "--force-new-cluster")
@@ -103,34 +104,57 @@ def force_new_cluster(cluster: Cluster, survivor: Member) -> Iterator[Violation]
         cluster.join(peers[0])
         cluster.promote(peers[0])
         yield from check_data(peers[0], before, "--force-new-cluster")
+    yield from check_membership(cluster, "--force-new-cluster")
+    if survivor.options.ends_with_restart:
+        yield from restart(cluster, survivor)
 
 
-def restore(cluster: Cluster, backup: Backup) -> Iterator[Violation]:
-    """The member that sent the backup becomes a cluster of one."""
-    for each in cluster.present():
-        each.kill()
-    member = cluster.members[backup.member]
-    cluster.removed = set(cluster.members) - {member.name}
-    member.host.clear_disk()
+def restore(cluster: Cluster, backup: Backup, rng: random.Random) -> Iterator[Violation]:
+    """Up to three members become a new cluster."""
+    for member in cluster.present():
+        member.kill()
+    size = rng.randint(1, 3)
+    cluster.removed = set(list(cluster.members)[size:])
+    cluster.removed_ids = []
+    cluster.spare = {}
 
     pathlib.Path("backup").write_bytes(backup.data)
+    bump = rng.choice((0, 0, BUMP))
+    wal_folder = rng.choice(("data/member/wal", "wal"))
+    for member in cluster.present():
+        member.host.clear_disk()
+        wal_flag = f"--wal-dir={member.host.disk}/{wal_folder}"
+        flags = [f"--bump-revision={bump}", "--mark-compacted"] if bump else []
+        ran = run_restore(cluster, member, wal_flag, *flags)
+        if ran.returncode:
+            what = f"the backup of member {backup.member} cannot be restored: {ran.stdout.strip()}"
+            yield Violation(DURABLE, what, now(), backup.member)
+            return
+        cluster.start(member, wal_flag)
+
+    least = revision(backup.before) + bump
+    for member in cluster.present():
+        yield from check_data(member, backup.before, "a restore")
+        reached = revision(cluster.ask_one_of([member], "/v3/kv/range", {"key": WRITE["key"]}))
+        if reached < least:
+            what = f"after a restore, member {member.name} is at revision {reached}, below {least}"
+            yield Violation(DURABLE, what, now(), member.name)
+    yield from check_membership(cluster, "a restore")
+
+
+def run_restore(cluster: Cluster, member: Member, *more: str) -> subprocess.CompletedProcess[str]:
+    everybody = ",".join(f"{name}={url}" for name, url in cluster.peer_urls().items())
     flags = [
         f"--name={member.name}",
         f"--data-dir={member.host.disk}/data",
-        f"--initial-cluster={member.name}={member.peer_url}",
+        f"--initial-cluster={everybody}",
         f"--initial-advertise-peer-urls={member.peer_url}",
         "--initial-cluster-token=restored",
     ]
-    ran = subprocess.run(
-        [ETCDUTL, "snapshot", "restore", "backup", *flags],
+    return subprocess.run(
+        [ETCDUTL, "snapshot", "restore", "backup", *flags, *more],
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
         check=False,
     )
-    if ran.returncode:
-        what = f"the backup of member {member.name} cannot be restored: {ran.stdout.strip()}"
-        yield Violation(DURABLE, what, now(), member.name)
-        return
-    cluster.start(member)
-    yield from check_data(member, backup.before, "a restore")

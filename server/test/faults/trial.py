@@ -9,8 +9,10 @@ import time
 from functools import partial
 from typing import Mapping
 
-from server.test.faults import aimed, inject, operating, schedule, wal
+from server.test.faults import aimed, combinations, inject, operating, schedule, wal
 from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
+from server.test.faults.check_members import check_outputs
+from server.test.faults.check_membership import check_membership
 from server.test.faults.client import pair_of
 from server.test.faults.clock import SECOND_US, now, sleep_until
 from server.test.faults.cluster import Cluster, Member, until
@@ -19,6 +21,7 @@ from server.test.faults.inject import Played, Player
 from server.test.faults.judge import judge
 from server.test.faults.load import Load
 from server.test.faults.machine import Machine
+from server.test.faults.maintenance import Maintenance
 from server.test.faults.options import Options, draw
 from server.test.faults.promises import ALIVE, READABLE, RUNS, Violation
 from server.test.faults.recovery import EVERYTHING, WRITE, recover
@@ -48,7 +51,8 @@ class Trial:
 
     @classmethod
     def draw_faults(cls, seed: int, options: Options) -> list[Fault]:
-        return schedule.draw_simulated(seed, options.election_ms, cls.KINDS, options.members)
+        faults = schedule.draw_simulated(seed, options.election_ms, cls.KINDS, options.members)
+        return sorted([*faults, *combinations.draw(seed, options)])
 
     @classmethod
     def describe(cls, options: Options) -> str:
@@ -62,6 +66,8 @@ class Trial:
         self.history = History()
         self.violations: list[Violation] = []
         self.cluster = self.CLUSTER(machines, programs, options)
+        self.options = options
+        self.outputs: dict[str, str] = {}  # of the members, up to the end of the history
         self.seed = seed
         self.load: Load | None = None
 
@@ -94,10 +100,25 @@ class Trial:
 
     def try_recovery(self) -> None:
         """The history is complete by now, because a recovery replaces members and their logs."""
+        options = self.options
+        ways = (options.ends_with_restart, options.ends_with_new_cluster, self.cluster.backup)
+        if not options.maintenance_rounds and not any(ways):
+            return
+        for member in self.cluster.present():
+            member.host.simulated.faults.preempt_max_ns = 0
+            member.signal(signal.SIGCONT)
+        time.sleep(options.preempt_max_ms / 1000)
+
         try:
-            self.violations.extend(recover(self.cluster, self.seed))
+            self.violations += check_membership(self.cluster, "the run")
+            if options.maintenance_rounds and not self.violations:
+                Maintenance(self.cluster, self.seed, self.violations).run()
+            if not self.violations:
+                self.violations += recover(self.cluster, self.seed)
         except Stuck as stuck:
             self.violations.append(Violation(ALIVE, str(stuck), now()))
+        except (NotSent, NoAnswer):
+            pass  # a change is in doubt, so nothing more can be judged
 
     def summarize(self, verdict: str) -> str:
         answered = len([op for op in self.history.ops if op.ret is not None])
@@ -132,7 +153,8 @@ class Trial:
         self.history.watches += load.watches()
 
     def judge(self) -> tuple[str, list[Violation]]:
-        return judge(self.history)
+        verdict, violations = judge(self.history)
+        return verdict, [*violations, *check_outputs(self.outputs)]
 
     def save_history(self, folder: str) -> None:
         with open(f"{folder}/history.json", "w", encoding="utf-8") as file:
@@ -242,6 +264,7 @@ class Trial:
         return {decode(entry["key"]): pair_of(entry) for entry in answer.get("kvs", [])}
 
     def read_disk(self, member: Member) -> None:
+        self.outputs[member.name] = member.output()
         self.history.logs[member.name] = wal.read(f"{member.host.disk}/data/member/wal")
 
     def end(self, member: Member) -> None:
