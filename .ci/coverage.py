@@ -62,8 +62,7 @@ def print_row(name: str, total: int, unreached: int) -> None:
     print(f"{name:28} {total:8} {unreached:9} {1 - unreached / total:8.1%}")
 
 
-def main(folder: Path, programs: list[str]) -> None:
-    counts = branches(export(folder, programs))
+def write_report(folder: Path, counts: Counter[Branch]) -> None:
     unreached = sorted(branch for branch, count in counts.items() if not count)
     report = folder / "unreached.txt"
     report.write_text("".join(map(describe, unreached)), encoding="utf-8")
@@ -75,6 +74,10 @@ def main(folder: Path, programs: list[str]) -> None:
         print_row(name, total[name], missed[name])
     print_row("all", len(counts), len(unreached))
     print(f"{report} lists the branches that no test reached.")
+
+
+def main(folder: Path, programs: list[str]) -> None:
+    write_report(folder, branches(export(folder, programs)))
 
 
 if __name__ == "__main__":
