@@ -4,12 +4,13 @@
 `make sim-coverage` shows which paths need one. The times count from the combination's start."""
 
 import random
-from typing import Iterator
+from typing import Callable, Iterator
 
 from server.test.faults.kinds import NAMES
 from server.test.faults.options import Options
 from server.test.faults.schedule import SECONDS, Fault
 
+Combination = Callable[[random.Random, str], Iterator[Fault]]  # the text names the victim
 LONGEST_SECONDS = 7
 # A member passes these crash points when it gets a leader's snapshot.
 SNAPSHOT_POINTS = (
@@ -75,7 +76,7 @@ def draw(seed: int, options: Options) -> Iterator[Fault]:
     if rng.random() < 0.5:
         return
 
-    possible = [torn_writes, work_on_a_bad_disk]
+    possible: list[Combination] = [torn_writes, work_on_a_bad_disk]
     if options.members > 1:
         possible += [deposed_leader, restarting_learner]
         if options.snapshot_count + options.catchup_entries <= 50:

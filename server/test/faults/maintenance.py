@@ -34,7 +34,7 @@ def key_name(number: int) -> str:
 
 
 class Maintenance:
-    """Its methods raise Stuck. They raise NotSent or NoAnswer if a request is in doubt after all."""
+    """Its methods raise Stuck. They raise NotSent or NoAnswer if a request is in doubt."""
 
     def __init__(self, cluster: Cluster, seed: int, violations: list[Violation]) -> None:
         """violations: an empty list, which gets the findings."""
