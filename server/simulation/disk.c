@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The disks of the hosts. Files are real, since LMDB maps them: they are the page cache. A sync only
  * takes simulated time. Before each change, a journal records how to undo it, and power_cut.py
- * later undoes changes that no sync has covered.
+ * later undoes changes that no sync has covered. The journal also has the new data, and short
+ * messages to other hosts. So a test can tell what was durable when a message was sent.
  *
  * All regular files of a process are on its disk, except its standard output and error. */
 #include <errno.h>
@@ -23,12 +24,25 @@
 #include "server/simulation/simulation.h"
 
 enum { SYNC_MIN_NS = 200000, SYNC_MAX_NS = 2000000, BLOCK_BYTES = 4096, BLOCKS = 1 << 22 };
+enum { SHORT_MESSAGE_BYTES = 1024 };
 
 /* power_cut.py describes the kinds. */
-enum kind { WRITE, CUT_OFF, RESIZE, SYNC, FAILED_SYNC, CREATE, MOVE, REMOVE_DIRECTORY };
+enum kind {
+	WRITE,
+	CUT_OFF,
+	RESIZE,
+	SYNC,
+	FAILED_SYNC,
+	CREATE,
+	MOVE,
+	REMOVE_DIRECTORY,
+	DATA,
+	SEND,
+	START
+};
 
 struct record {
-	uint64_t kind, inode, offset, len, size, payload_len;
+	uint64_t kind, inode, offset, len, size, payload_len, now_ns;
 };
 
 static const char *journal_folder; /* NULL: no power cut will come, so nothing is recorded */
@@ -70,23 +84,42 @@ static void pass_step(void)
 	own_faults()->aim_steps--;
 	if (own_faults()->aim_steps)
 		return;
-	own_faults()->powered_off = true;
+	own_faults()->powered_off = !own_faults()->aim_fails;
 	REAL(kill)(getpid(), SIGKILL);
 }
 
-static void begin_operation(const char *verb, const char *path)
+/* Removes the first pattern of the aim if it matches. */
+static bool match_next_pattern(const char *text)
 {
+	char *patterns = own_faults()->aim_pattern;
+	char first[sizeof own_faults()->aim_pattern] = "";
+	size_t len = strcspn(patterns, ";");
+
+	memcpy(first, patterns, len);
+	if (fnmatch(first, text, 0) != 0)
+		return false;
+
+	const char *rest = patterns[len] ? patterns + len + 1 : "";
+	memmove(patterns, rest, strlen(rest) + 1);
+	return true;
+}
+
+/* Returns: whether the operation matches the last pattern of the aim. */
+static bool begin_operation(const char *verb, const char *path)
+{
+	bool matches = false;
+
 	if (awaits_match()) {
 		char text[2 * PATH_MAX];
 
 		snprintf(text, sizeof text, "%s %s", verb, path);
-		if (fnmatch(own_faults()->aim_pattern, text, 0) == 0)
-			own_faults()->aim_pattern[0] = 0;
+		matches = match_next_pattern(text) && !awaits_match();
 	}
 	pass_step();
+	return matches;
 }
 
-static void begin_sync(int fd, const struct stat *st)
+static bool begin_sync(int fd, const struct stat *st)
 {
 	char path[PATH_MAX] = "";
 
@@ -98,10 +131,21 @@ static void begin_sync(int fd, const struct stat *st)
 		if (len > 0 && S_ISDIR(st->st_mode))
 			path[len] = '/';
 	}
-	begin_operation("sync", path);
+	return begin_operation("sync", path);
 }
 
 /* --- the journal ------------------------------------------------------------------------------ */
+
+static void append(struct record r, const void *payload)
+{
+	const struct iovec parts[] = {{&r, sizeof r}, {(void *)(uintptr_t)payload, r.payload_len}};
+
+	if (!journal_folder)
+		return;
+	r.now_ns = sim->now_ns;
+	if (REAL(writev)(journal, parts, 2) != (ssize_t)(sizeof r + r.payload_len))
+		process_fatal("the journal of a disk cannot be written");
+}
 
 void disk_open_journal(const char *folder)
 {
@@ -112,6 +156,7 @@ void disk_open_journal(const char *folder)
 	if (journal < 0)
 		process_fatal("the journal of a disk cannot be opened");
 	journal_folder = folder;
+	append((struct record){.kind = START}, NULL);
 }
 
 static uint64_t journal_position(void)
@@ -119,13 +164,10 @@ static uint64_t journal_position(void)
 	return journal_folder ? (uint64_t)lseek(journal, 0, SEEK_END) : 0;
 }
 
-static void append(struct record r, void *payload)
+void disk_note_sent(const void *data, size_t len)
 {
-	const struct iovec parts[] = {{&r, sizeof r}, {payload, r.payload_len}};
-
-	if (journal_folder &&
-		REAL(writev)(journal, parts, 2) != (ssize_t)(sizeof r + r.payload_len))
-		process_fatal("the journal of a disk cannot be written");
+	if (len <= SHORT_MESSAGE_BYTES)
+		append((struct record){SEND, .payload_len = len}, data);
 }
 
 /* Opens the file again, because fd may be write-only, and its position must stay. */
@@ -148,7 +190,7 @@ static void record_contents(enum kind kind, int fd, const struct stat *st, off_t
 	if (n < 0)
 		process_fatal("a file cannot be read for the journal");
 	append((struct record){kind, st->st_ino, (uint64_t)offset, len, (uint64_t)st->st_size,
-		       (uint64_t)n},
+		       .payload_len = (uint64_t)n},
 		old);
 	free(old);
 	REAL(close)(reader);
@@ -169,29 +211,37 @@ static void record_resize(int fd, const struct stat *st, off_t size)
 		NULL);
 }
 
-/* The payload has three paths, and the inode is that of the directory of the first one. */
+/* The payload has three paths, and the inode is that of the directory of the first one. The offset is
+ * the inode that the first path has now. */
 static void record_names(enum kind kind, const char *path, const char *from, const char *kept)
 {
 	char text[3 * PATH_MAX];
 	struct stat parent = {0};
+	struct stat named = {0};
 
 	if (!journal_folder)
 		return;
 	snprintf(text, sizeof text, "%s", path);
 	stat(dirname(text), &parent);
+	stat(path, &named);
 
 	int len = snprintf(text, sizeof text, "%s%c%s%c%s", path, 0, from, 0, kept);
-	append((struct record){kind, parent.st_ino, .payload_len = (uint64_t)len}, text);
+	append((struct record){kind, parent.st_ino, named.st_ino, .size = S_ISDIR(named.st_mode),
+		       .payload_len = (uint64_t)len},
+		text);
 }
 
 /* --- contents --------------------------------------------------------------------------------- */
 
-static bool before_write(int fd, off_t offset, size_t len)
+static bool before_write(int fd, off_t offset, const struct iovec *parts, int n)
 {
 	struct stat st;
+	size_t len = 0;
 
 	if (!is_on_disk(fd, &st))
 		return true;
+	for (int i = 0; i < n; i++)
+		len += parts[i].iov_len;
 	if (offset < 0)
 		offset = fcntl(fd, F_GETFL) & O_APPEND ? st.st_size : lseek(fd, 0, SEEK_CUR);
 
@@ -202,26 +252,29 @@ static bool before_write(int fd, off_t offset, size_t len)
 		return false;
 	}
 	record_contents(WRITE, fd, &st, offset, len);
+	for (int i = 0; i < n; i++) {
+		struct record r = {
+			DATA, st.st_ino, (uint64_t)offset, .payload_len = parts[i].iov_len};
+
+		append(r, parts[i].iov_base);
+		offset += (off_t)parts[i].iov_len;
+	}
 	return true;
 }
 
-bool disk_before_write(int fd, size_t len)
+bool disk_before_write(int fd, const void *data, size_t len, off_t offset)
 {
-	return before_write(fd, -1, len);
+	return before_write(fd, offset, &(struct iovec){(void *)(uintptr_t)data, len}, 1);
 }
 
 EXPORT ssize_t pwrite(int fd, const void *data, size_t len, off_t offset)
 {
-	return before_write(fd, offset, len) ? REAL(pwrite)(fd, data, len, offset) : -1;
+	return disk_before_write(fd, data, len, offset) ? REAL(pwrite)(fd, data, len, offset) : -1;
 }
 
 EXPORT ssize_t writev(int fd, const struct iovec *parts, int n)
 {
-	size_t len = 0;
-
-	for (int i = 0; i < n; i++)
-		len += parts[i].iov_len;
-	return before_write(fd, -1, len) ? REAL(writev)(fd, parts, n) : -1;
+	return before_write(fd, -1, parts, n) ? REAL(writev)(fd, parts, n) : -1;
 }
 
 EXPORT int ftruncate(int fd, off_t size)
@@ -256,14 +309,14 @@ EXPORT int fdatasync(int fd)
 		return REAL(fdatasync)(fd);
 	if (fstat(fd, &st) != 0)
 		return -1;
-	begin_sync(fd, &st);
 
+	bool must_fail = begin_sync(fd, &st) && own_faults()->aim_fails;
 	uint64_t began = journal_position(), delay_ns = (uint64_t)own_faults()->sync_delay_ns;
 	clock_sleep(
 		random_between(SYNC_MIN_NS, SYNC_MAX_NS) + random_between(delay_ns / 2, delay_ns));
 
 	bool no_space = refuses_all_changes();
-	bool failed = no_space || percent_chance(own_faults()->disk_error_percent);
+	bool failed = must_fail || no_space || percent_chance(own_faults()->disk_error_percent);
 	append((struct record){failed ? FAILED_SYNC : SYNC, st.st_ino, .offset = began}, NULL);
 	pass_step();
 	if (failed)

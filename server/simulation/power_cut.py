@@ -19,7 +19,7 @@ from typing import BinaryIO
 
 SECTOR = 512
 PAGE = 4096
-HEAD = struct.Struct("6Q")  # struct record
+HEAD = struct.Struct("7Q")  # struct record
 NEVER = 1 << 64  # a position after all records
 
 # The kinds of records.
@@ -28,9 +28,13 @@ CUT_OFF = 1  # the payload was at `offset`, and the next RESIZE cuts it off
 RESIZE = 2  # from `size` to `offset`
 SYNC = 3  # of the records before position `offset`
 FAILED_SYNC = 4
-CREATE = 5  # a file or a directory
+CREATE = 5  # of the inode `offset`; `size` is 1 for a directory
 MOVE = 6  # a rename or an unlink
 REMOVE_DIRECTORY = 7
+# A power cut needs none of these.
+DATA = 8  # follows a WRITE; the payload is the new data at `offset`
+SEND = 9  # the payload went to another host
+START = 10  # of a process
 
 
 @dataclasses.dataclass(slots=True)
@@ -44,6 +48,7 @@ class Record:
     length: int
     size: int
     payload: memoryview
+    now_ns: int = 0
 
     def pieces(self, unit: int) -> Iterator[tuple[int, int, bytes]]:
         """For each sector or page that the change touches: its number, and the offset and old bytes
@@ -112,10 +117,11 @@ def records(journal: bytes) -> Iterator[Record]:
     view = memoryview(journal)
     position = 0
     while position < len(journal):
-        kind, inode, offset, length, size, payload_length = HEAD.unpack_from(journal, position)
+        head = HEAD.unpack_from(journal, position)
+        kind, inode, offset, length, size, payload_length, now_ns = head
         start = position + HEAD.size
         payload = view[start : start + payload_length]
-        yield Record(position, kind, inode, offset, length, size, payload)
+        yield Record(position, kind, inode, offset, length, size, payload, now_ns)
         position = start + payload_length
 
 
@@ -179,7 +185,7 @@ def unsynced_changes(journal_folder: str) -> tuple[dict[int, File], list[Record]
                     sync_names(names, record)
             elif record.kind in (WRITE, CUT_OFF, RESIZE):
                 files[record.inode].unsynced.append(record)
-            else:
+            elif record.kind in (CREATE, MOVE, REMOVE_DIRECTORY):
                 names.append(record)
     return files, names
 

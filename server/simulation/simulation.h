@@ -59,8 +59,9 @@ struct faults {
 	int64_t disk_error_percent; /* of the writes and syncs */
 	int64_t sync_delay_ns;
 	/* An aimed power cut: Host.aim() in simulation.py describes it. */
-	char aim_pattern[64]; /* the disk clears it at the first match */
-	int64_t aim_steps;    /* counts down from that match on; the cut comes when it reaches 0 */
+	char aim_pattern[64]; /* the disk removes each pattern at its match */
+	int64_t aim_steps;    /* counts down from the last match on; the process dies at 0 */
+	int64_t aim_fails;
 	struct link from[HOSTS]; /* by sender */
 };
 
@@ -165,9 +166,12 @@ void clock_sleep(uint64_t duration_ns);
 /* disk_open_journal makes the process record what a power cut would undo. */
 void disk_open_journal(const char *folder);
 
-/* disk_before_write is called before len bytes are written at the position of fd.
+/* disk_before_write is called before len bytes are written at an offset; -1 is the position of fd.
  * Returns: false, and sets errno, if the write fails. */
-bool disk_before_write(int fd, size_t len);
+bool disk_before_write(int fd, const void *data, size_t len, off_t offset);
+
+/* disk_note_sent records data that the process has sent to a host other than the driver. */
+void disk_note_sent(const void *data, size_t len);
 
 /* --- debugger.c ------------------------------------------------------------------------------- */
 

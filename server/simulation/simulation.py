@@ -78,6 +78,7 @@ class Faults(ctypes.Structure):
         ("sync_delay_ns", ctypes.c_int64),
         ("aim_pattern", ctypes.c_char * 64),
         ("aim_steps", ctypes.c_int64),
+        ("aim_fails", ctypes.c_int64),
         ("links", Link * HOSTS),
     ]
 
@@ -106,6 +107,9 @@ class Host:
         self.log = f"{name}.log"
         self.journal = f"{name}.journal" if power_cuts else ""
         self.faults = faults_of(number)
+        # A journal begins with a start, and ends with a power cut or with clear_disk().
+        self.before_journal: Callable[[], None] = lambda: None
+        self.after_journal: Callable[[], None] = lambda: None
         self.clear_disk()
 
     def start(self, command: Sequence[str], env: Mapping[str, str] | None = None) -> None:
@@ -117,6 +121,8 @@ class Host:
         variables["LD_PRELOAD"] = "./libsimulation.so"
         if self.journal:
             variables["SIMULATION_JOURNAL"] = self.journal
+            if not self.has_records():
+                self.before_journal()
         environment = strings([f"{name}={value}" for name, value in variables.items()])
 
         self.faults.powered_off = False
@@ -176,16 +182,24 @@ class Host:
         assert self.journal
         self.faults.powered_off = True
         self.kill()
-        if os.path.exists(f"{self.journal}/journal"):
+        if self.has_records():
+            self.after_journal()
             cut_power(self.disk, self.journal, rng)
 
-    def aim(self, pattern: str, step: int = 0) -> None:
+    def has_records(self) -> bool:
+        return bool(self.journal) and os.path.exists(f"{self.journal}/journal")
+
+    def aim(self, pattern: str, step: int = 0, fails: bool = False) -> None:
         """Watches for an operation that matches a shell pattern. The operations are "sync FILE",
         "sync DIRECTORY/", "rename SOURCE" and "unlink FILE". The pattern "" ends the watch.
+        Patterns that are joined by ";" must match one after the other.
 
         Step 1 is just before that operation. Each start and each end of any operation is a
         further step. At the given one, the process dies as in a power cut: call lose_power()
-        then. With step 0, the process goes on."""
+        then. With step 0, the process goes on.
+
+        With `fails`, the operation must be a sync, and fails with EIO. The host keeps its power."""
+        self.faults.aim_fails = fails
         self.faults.aim_pattern = pattern.encode()
         self.faults.aim_steps = step
 
@@ -193,6 +207,8 @@ class Host:
         return not self.faults.aim_pattern and not self.faults.aim_steps
 
     def clear_disk(self) -> None:
+        if self.has_records():
+            self.after_journal()
         for folder in self.disk, self.journal:
             if folder:
                 shutil.rmtree(folder, ignore_errors=True)

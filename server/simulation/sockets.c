@@ -229,6 +229,8 @@ EXPORT ssize_t send(int fd, const void *data, size_t len, int flags)
 		return fail(ENOTCONN);
 	while ((n = tcp_send(s, data, len)) == -EAGAIN && block_on(fd, flags))
 		continue;
+	if (n > 0 && sim->tcp.sockets[s->peer].host != DRIVER)
+		disk_note_sent(data, (size_t)n);
 	return n < 0 ? fail((int)-n) : n;
 }
 
@@ -262,7 +264,7 @@ EXPORT ssize_t write(int fd, const void *data, size_t len)
 	struct socket *s = socket_of(fd);
 
 	if (!s)
-		return disk_before_write(fd, len) ? REAL(write)(fd, data, len) : -1;
+		return disk_before_write(fd, data, len, -1) ? REAL(write)(fd, data, len) : -1;
 	if (s->kind != SOCKET_EVENTFD)
 		return send(fd, data, len, 0);
 	s->arrived++;

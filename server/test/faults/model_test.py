@@ -20,7 +20,7 @@ from server.test.faults.client import plain, value_base
 from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream
 from server.test.faults.history import FIRST_REVISION, NOTHING, Event, History
 from server.test.faults.holder import Holder
-from server.test.faults.maintenance import AlarmRaiser
+from server.test.faults.maintenance_clients import AlarmRaiser
 from server.test.faults.options import Options
 from server.test.faults.random_requests import RandomRequests
 from server.test.faults.truth import Truth

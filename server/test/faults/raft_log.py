@@ -50,7 +50,7 @@ def records(path: str) -> Iterator[tuple[float, dict[str, Any]]]:
             try:
                 record = json.loads(text)
                 time = datetime.datetime.fromisoformat(record["ts"].replace("Z", "+00:00"))
-            except (ValueError, KeyError, TypeError):
+            except (ValueError, KeyError, TypeError, AttributeError):  # etcdutl's ts is a number
                 continue
             yield time.timestamp(), record
 
