@@ -2,7 +2,6 @@
 """Checks the data and the logs of the members at the end of a run."""
 
 import itertools
-import re
 from typing import Iterator
 
 from server.test.faults.history import NOTHING, State
@@ -75,17 +74,4 @@ def check_votes(name: str, log: Log) -> Iterator[Violation]:
                 f"member {name} has saved that it voted for {vote:x} in term {term}, "
                 f"and then for {next_vote:x} in term {next_term}"
             )
-            yield Violation(VOTE, what, member=name)
-
-
-def check_sent_votes(name: str, member_id: int, log: Log, output: str) -> Iterator[Violation]:
-    """A vote that a candidate has counted is on the voter's disk, or a later term is.
-
-    log: the voter's WAL after a power cut. output: all that the members have logged until then."""
-    last_term = max((term for term, _ in log.votes), default=0)
-    counted = rf"([0-9a-f]+) received MsgVoteResp from {member_id:x} at term (\d+)"
-    for candidate, term in re.findall(counted, output):
-        vote = (int(term), int(candidate, 16))
-        if int(term) >= last_term and vote not in log.votes:
-            what = f"member {name} voted for {candidate} in term {term}, and a power cut undid that"
             yield Violation(VOTE, what, member=name)

@@ -16,6 +16,7 @@ THREE_NAMES = NAMES[:3]
 EVENTS = {
     "wal-sync": "sync *.wal",
     "db-sync": "sync */db",
+    "db-second-sync": "sync */db;sync */db",  # often that of a meta page
     "directory-sync": "sync */",
     "segment-sync": "sync *.tmp",
     "segment-rename": "rename *.tmp",
@@ -23,6 +24,8 @@ EVENTS = {
     "defrag-rename": "rename *.defrag",
     "snapshot-sync": "sync *.db",
     "snapshot-rename": "rename *.db",
+    "snapshot-record": "rename *.db;sync *.wal",
+    "snapshot-install": "rename */received-*.db",
     "election": "sync *.wal",  # the first one after the leader is cut off
     "start": "sync *",  # the first one after a restart
 }
@@ -129,6 +132,10 @@ AIMED_KINDS = {
     "power-at": Kind("m e 0-9", weight=3, seconds=(0.1, 2)),
     # All running members lose power, this many milliseconds after the member's disk event.
     "blackout-after": Kind("m e 0-600", weight=1, seconds=(0.1, 2)),
+    # One sync fails: that of the disk event, or else the next one of a directory.
+    "fail-at": Kind("m e", weight=4, seconds=(0.1, 1)),
+    # Like fail-at, and SIGKILL follows at once. The next process finds data that is not durable.
+    "kill-at": Kind("m e", weight=4, seconds=(0, 0.5)),
 }
 FULL_DISK_KINDS = {
     # Like fill, but other faults may end and start the member meanwhile.
@@ -145,6 +152,8 @@ OPERATOR_KINDS = {
     "learner": Kind("m", weight=4, seconds=(3, 12)),
     # Like replace, and the new member loses power in its first start. power-at has the number.
     "power-joining": Kind("m 0-50", weight=2, seconds=(0.1, 1)),
+    # Like power-joining, but as in kill-at, after this many syncs of directories have succeeded.
+    "kill-joining": Kind("m 0-6", weight=2, seconds=(0.1, 1)),
     # All other members are removed while they run, and the member loses power. Then they return.
     "remove-peers": Kind("m", weight=2, seconds=(0.1, 3)),
     # Like remove-peers, but the last of them leads, and ends as soon as it has removed itself.
@@ -161,7 +170,7 @@ KINDS = {
 }
 
 LOCAL_POWER_CUTS = ("power", "blackout", "crash-power", "crash-back", *AIMED_KINDS)
-POWER_CUTS = (*LOCAL_POWER_CUTS, "power-joining", "remove-peers", "remove-leading-peers")
+POWER_CUTS = (*LOCAL_POWER_CUTS, "power-joining", "kill-joining", "remove-peers", "remove-leading-peers")
 DELAYS = ("slow-from", "slow-to", "slow-link", "slow-streams", "slow-disk", "hang")
 # The faults that a cluster of one member can have.
 WITHOUT_PEERS = (

@@ -116,6 +116,21 @@ def power_joining(cluster: Cluster, member: Member, later: str) -> Iterator[None
         cluster.join(member)
 
 
+@contextlib.contextmanager
+def kill_joining(cluster: Cluster, member: Member, syncs: str) -> Iterator[None]:
+    with changing_members(cluster), controlling(member):
+        member.kill()
+        cluster.replace(member, learns=False)
+        member.host.simulated.aim("sync */;" * int(syncs) + "sync */", step=2, fails=True)
+        cluster.start(member)
+        aimed.wait_for_aim(member, "first-start")
+        if not member.has_started_raft():
+            member.note_end(1)  # it may not have reached the others
+        member.kill()
+        yield
+        cluster.join(member)
+
+
 def expel_last_peer(cluster: Cluster, member: Member, peer: Member) -> None:
     """If the peer led and has exited, the member may be unable to tell whether the removal is
     committed (conf_changes.h). The operator then follows the hint in its log. Raises Stuck."""
@@ -220,6 +235,7 @@ MAKES: dict[str, Callable[..., Injection]] = {
     "remove-starting": remove_starting,
     "learner": learner,
     "power-joining": power_joining,
+    "kill-joining": kill_joining,
     "remove-peers": remove_peers,
     "remove-leading-peers": remove_leading_peers,
     "move": move,

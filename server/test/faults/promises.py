@@ -9,6 +9,7 @@ from server.test.faults.history import Op
 ORDER = "linearizability: each read sees the last write"
 FORWARD = "revisions only grow: an answer has no older one than those before it"
 DURABLE = "durability: what was acknowledged stays"
+SYNCED = "a member relies only on what it has synced"
 ONCE = "a request takes effect at most once, and not at all if it was refused"
 COMPACT = "a revision can be read until it is compacted, and not afterwards"
 TRUE = "reads are true: what was read was there, at the revision that was named"

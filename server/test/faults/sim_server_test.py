@@ -15,8 +15,7 @@ import sys
 import tempfile
 
 from server.test import testlib
-from server.test.faults import promises, schedule, simulate, wal
-from server.test.faults.check_members import check_sent_votes
+from server.test.faults import promises, schedule, simulate
 from server.test.faults.diagnosis import with_lost_write
 from server.test.faults.history import Call
 from server.test.faults.shrink import shrink
@@ -86,6 +85,7 @@ def test_a_server_that_does_not_sync_fails():
     assert any(promise in output for promise in possible), output
     for wanted in (
         "first wrong: ",
+        promises.SYNCED,
         "options: heartbeat_ms=",
         "again: make sim-server SEED=1 SCHEDULE=schedule\n",
         "in gdb: make sim-server SEED=1 SCHEDULE=schedule GDB=",
@@ -109,13 +109,6 @@ def test_an_operator_and_aimed_power_cuts():
         status, output = sim_server(folder, "--schedule=schedule", f"--options={options}")
     equal(0, status, output)
     assert "killed at defrag-rename; killed at first-start" in output, output
-
-
-def test_a_vote_that_was_counted_must_be_on_the_disk():
-    output = "c received MsgVoteResp from a at term 3"
-    for saved, violations in ((3, 0xC), 0), ((4, 0), 0), ((3, 0), 1), ((2, 0xC), 1):
-        found = check_sent_votes("a", 0xA, wal.Log(votes=[saved]), output)
-        equal(violations, len(list(found)), saved)
 
 
 def test_lost_data_comes_before_its_consequences():

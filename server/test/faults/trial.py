@@ -13,6 +13,7 @@ from server.test.faults import aimed, combinations, inject, operating, schedule,
 from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
 from server.test.faults.check_members import check_outputs
 from server.test.faults.check_membership import check_membership
+from server.test.faults.check_disks import DiskChecks
 from server.test.faults.client import pair_of
 from server.test.faults.clock import SECOND_US, now, sleep_until
 from server.test.faults.cluster import Cluster, Member, until
@@ -65,6 +66,7 @@ class Trial:
         self.played: list[Played] = []
         self.history = History()
         self.violations: list[Violation] = []
+        self.disk_checks = DiskChecks(machines)
         self.cluster = self.CLUSTER(machines, programs, options)
         self.options = options
         self.outputs: dict[str, str] = {}  # of the members, up to the end of the history
@@ -95,6 +97,7 @@ class Trial:
 
         verdict, violations = self.judge()
         violations += self.cluster.violations
+        violations += self.disk_checks.finish()
         self.violations = violations + self.violations  # wrong answers come first
         return self.summarize(verdict)
 
