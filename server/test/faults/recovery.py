@@ -5,10 +5,10 @@ There are three ways: a restart, --force-new-cluster, and a backup."""
 
 import pathlib
 import random
-import subprocess
 from typing import Iterator
 
 from server.simulation.simulation import BUILD, ROOT
+from server.test.faults.aimed import run_tool
 from server.test.faults.api import Message, NoAnswer, NotSent, decode, encode, revision
 from server.test.faults.check_membership import check_membership
 from server.test.faults.clock import now
@@ -125,9 +125,9 @@ def restore(cluster: Cluster, backup: Backup, rng: random.Random) -> Iterator[Vi
         member.host.clear_disk()
         wal_flag = f"--wal-dir={member.host.disk}/{wal_folder}"
         flags = [f"--bump-revision={bump}", "--mark-compacted"] if bump else []
-        ran = run_restore(cluster, member, wal_flag, *flags)
-        if ran.returncode:
-            what = f"the backup of member {backup.member} cannot be restored: {ran.stdout.strip()}"
+        error = run_restore(cluster, member, wal_flag, *flags)
+        if error:
+            what = f"the backup of member {backup.member} cannot be restored: {error}"
             yield Violation(DURABLE, what, now(), backup.member)
             return
         cluster.start(member, wal_flag)
@@ -142,7 +142,8 @@ def restore(cluster: Cluster, backup: Backup, rng: random.Random) -> Iterator[Vi
     yield from check_membership(cluster, "a restore")
 
 
-def run_restore(cluster: Cluster, member: Member, *more: str) -> subprocess.CompletedProcess[str]:
+def run_restore(cluster: Cluster, member: Member, *more: str) -> str:
+    """Returns: the error, or nothing."""
     everybody = ",".join(f"{name}={url}" for name, url in cluster.peer_urls().items())
     flags = [
         f"--name={member.name}",
@@ -151,10 +152,4 @@ def run_restore(cluster: Cluster, member: Member, *more: str) -> subprocess.Comp
         f"--initial-advertise-peer-urls={member.peer_url}",
         "--initial-cluster-token=restored",
     ]
-    return subprocess.run(
-        [ETCDUTL, "snapshot", "restore", "backup", *flags, *more],
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        check=False,
-    )
+    return run_tool(member, [ETCDUTL, "snapshot", "restore", "backup", *flags, *more])
