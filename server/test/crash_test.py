@@ -22,6 +22,7 @@ import time
 from server.simulation import simulation
 from server.test import simulated, testlib
 from server.test.crash_points import PLACE, names
+from server.test.faults import aimed
 from server.test.faults.api import NoAnswer, NotSent, WatchStream, encode, revision
 from server.test.faults.cluster import until
 from server.test.faults.options import Options
@@ -38,6 +39,7 @@ OPTIONS = Options(
     writers=2,
     think_ms=200,
     large_values=False,
+    fuzzers=0,
 )
 ENV = {
     "ETCD_MAX_WALS": "1",
@@ -270,6 +272,20 @@ def test_one_of_three(cluster):
         for point in points:
             crash(cluster, follower, point, power_cut)
         recover(cluster, follower)
+
+
+@simulated.test
+def test_a_start_installs_a_snapshot_only_when_its_record_is_durable():
+    cluster = simulated.cluster("abc", OPTIONS)
+    follower = simulated.roles(cluster)[1]
+    aimed.run_to(cluster, follower, "snapshot-record", step=2, fails=True)
+    follower.kill()
+
+    follower.host.aim("rename */received-*.db;sync */", step=2)
+    cluster.start(follower)
+    aimed.wait_for_aim(follower, "snapshot-install")
+    follower.lose_power()
+    recover(cluster, follower)
 
 
 def test_each_place_is_reached():
