@@ -2,6 +2,7 @@
 """Checks the data and the logs of the members at the end of a run."""
 
 import itertools
+import re
 from typing import Iterator
 
 from server.test.faults.history import NOTHING, State

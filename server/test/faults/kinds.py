@@ -170,7 +170,13 @@ KINDS = {
 }
 
 LOCAL_POWER_CUTS = ("power", "blackout", "crash-power", "crash-back", *AIMED_KINDS)
-POWER_CUTS = (*LOCAL_POWER_CUTS, "power-joining", "kill-joining", "remove-peers", "remove-leading-peers")
+POWER_CUTS = (
+    *LOCAL_POWER_CUTS,
+    "power-joining",
+    "kill-joining",
+    "remove-peers",
+    "remove-leading-peers",
+)
 DELAYS = ("slow-from", "slow-to", "slow-link", "slow-streams", "slow-disk", "hang")
 # The faults that a cluster of one member can have.
 WITHOUT_PEERS = (

@@ -11,9 +11,9 @@ from typing import Mapping
 
 from server.test.faults import aimed, combinations, inject, operating, schedule, wal
 from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
+from server.test.faults.check_disks import DiskChecks
 from server.test.faults.check_members import check_outputs
 from server.test.faults.check_membership import check_membership
-from server.test.faults.check_disks import DiskChecks
 from server.test.faults.client import pair_of
 from server.test.faults.clock import SECOND_US, now, sleep_until
 from server.test.faults.cluster import Cluster, Member, until
