@@ -148,6 +148,23 @@ def test_a_member_that_removes_itself_answers_first():
         leader.kill()
 
 
+@simulated.test
+def test_a_refused_change_of_members_extends_no_lease():
+    """Raft replaces the second change with an empty entry, like the first entry of a term."""
+    leader, *followers = roles(simulated.cluster())
+    lease = leader.ask("/v3/lease/grant", {"TTL": "100"})["ID"]
+    time.sleep(3)
+    leader.points.stall("before_apply_one_conf_change", 1000)
+    for member in followers:
+        update = {"ID": id_of(member), "peerURLs": [member.peer_url]}
+        with contextlib.suppress(NoAnswer):
+            member.ask("/v3/cluster/member/update", update, 0.2)
+    leader.ask("/v3/kv/put", WRITE)
+    answer = leader.ask("/v3/lease/timetolive", {"ID": lease})
+    assert "ignoring conf change" in log(leader)
+    assert int(answer["TTL"]) <= 97, answer
+
+
 if __name__ == "__main__":
     simulation.preload()
     testlib.main(globals())

@@ -97,6 +97,10 @@ void lease_apply_leading(struct lease_rounds *l, uint64_t term)
 	assert(this_thread == THREAD_APPLY);
 	if (!etcdserver_leads(l->server))
 		return;
+	/* Raft also turns a refused change of members into an empty entry. A second promotion would
+	 * let a client renew a lease whose revocation is already proposed. */
+	if (lessor_is_primary(l->lessor) && l->term == term)
+		return;
 	l->term = term;
 	lessor_promote(
 		l->lessor, util_mono_ns(), etcdserver_config(l->server)->election_ms * 1000000ull);

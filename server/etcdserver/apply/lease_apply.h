@@ -28,8 +28,8 @@ struct lease_rounds {
 	uint64_t term;    /* in which this member began to check them */
 };
 
-/* lease_apply_leading is called at the first entry of a term, when all earlier entries are applied.
- * The leader then restarts the time of all leases. */
+/* lease_apply_leading is called at each empty entry, when all earlier entries are applied. At the
+ * first one of a term, the leader restarts the time of all leases. */
 void lease_apply_leading(struct lease_rounds *l, uint64_t term);
 
 /* lease_apply_check_leading demotes the lessor if this member no longer leads. The apply thread gets
