@@ -215,9 +215,14 @@ class WatchStream:
     """A Watch call over a websocket. Its methods raise OSError, EOFError or ValueError if the
     connection fails."""
 
-    def __init__(self, address: str, seconds: float, port: int = PORT) -> None:
+    def __init__(
+        self, address: str, seconds: float, port: int = PORT, fields: str = "", token: str = ""
+    ) -> None:
+        """fields: more header lines. token: a user's, in place of root's."""
         self.login = Connection(address, seconds, port)
-        self.socket = WebSocket(port, "/v3/watch", self.login.token_field(), address, seconds)
+        self.login.token = token or self.login.token
+        fields += self.login.token_field()
+        self.socket = WebSocket(port, "/v3/watch", fields, address, seconds)
 
     def send(self, request: Message) -> None:
         self.socket.send(json.dumps(request))

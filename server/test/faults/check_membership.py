@@ -3,15 +3,16 @@
 
 A member has three views: its member list, raft's configuration, and the ids that it refuses."""
 
+import contextlib
 import re
 import time
 from typing import Iterator
 
 from server.test import http1
-from server.test.faults.api import PORT, Message
+from server.test.faults.api import PORT, Message, NoAnswer, NotSent
 from server.test.faults.clock import now
 from server.test.faults.cluster import Cluster, Member
-from server.test.faults.promises import SAME, Violation
+from server.test.faults.promises import DURABLE, SAME, Violation
 
 CONFIGURATION = re.compile(r"switched to configuration voters=\((.*?)\)(?: learners=\((.*?)\))?")
 GONE = 410  # HTTP's status
@@ -38,6 +39,25 @@ def check_membership(cluster: Cluster, event: str) -> Iterator[Violation]:
         for difference in differences:
             what = f"after {event}, member {member.name} {difference}"
             yield Violation(SAME, what, now(), member.name)
+
+
+def check_promotions(cluster: Cluster) -> Iterator[Violation]:
+    """No voter becomes a learner again. This check needs no quorum, so it can explain a hang."""
+    for member in cluster.present():
+        learners = set()
+        with contextlib.suppress(NotSent, NoAnswer):
+            status = member.ask("/v3/maintenance/status", {})
+            if status.get("isLearner"):
+                learners.add(status["header"]["member_id"])
+            listed = member.ask("/v3/cluster/member/list", {}).get("members", [])
+            learners.update(entry["ID"] for entry in listed if entry.get("isLearner"))
+
+        voters = set()
+        for ids, _ in CONFIGURATION.findall(member.output()):
+            voters.update(ids.split())
+        for demoted in sorted(learners & voters):
+            what = f"member {member.name} has lost the promotion of {int(demoted):x}"
+            yield Violation(DURABLE, what, now(), member.name)
 
 
 def entry_of(cluster: Cluster, member: Member) -> Message:

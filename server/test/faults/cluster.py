@@ -35,6 +35,8 @@ from server.test.faults.promises import Violation
 STUCK_SECONDS = 120
 # A member reaches each of its frequent crash points within this time.
 CRASH_POINT_SECONDS = 3
+# A member notices within this time that a peer is silent (READ_TIMEOUT_NS in rafthttp/peer.h).
+DEAD_PEER_SECONDS = 6
 Found = TypeVar("Found")
 PEER_PORT = 2380
 JWT_KEY = os.path.abspath(f"{__file__}/../../../../LICENSE")  # any constant file will do

@@ -15,7 +15,7 @@ from server.test.faults.api import Message, NoAnswer, decode, encode, revision
 from server.test.faults.check_membership import check_membership
 from server.test.faults.client import FAILED_PRECONDITION, INVALID_ARGUMENT, NOT_FOUND, OUT_OF_RANGE
 from server.test.faults.clock import now
-from server.test.faults.cluster import Cluster, Member, until
+from server.test.faults.cluster import DEAD_PEER_SECONDS, Cluster, Member, until
 from server.test.faults.combinations import SNAPSHOT_POINTS
 from server.test.faults.promises import COMPACT, DURABLE, MEMBERS, SAME, Violation
 from server.test.faults.recovery import WRITE, crash
@@ -274,6 +274,8 @@ class Maintenance:
         self.steps.append(f"outage of {member.name}")
         self.running.remove(member)
         with inject.refuse(self.cluster, member):
+            if self.is_strict:  # until then, the others may count the member as connected
+                time.sleep(DEAD_PEER_SECONDS)
             self.settle()
             self.change()
         with self.interruption(member):

@@ -3,11 +3,14 @@
 
 There are three ways: a restart, --force-new-cluster, and a backup."""
 
+import contextlib
 import pathlib
 import random
+import time
 from typing import Iterator
 
 from server.simulation.simulation import BUILD, ROOT
+from server.test.faults import inject
 from server.test.faults.aimed import run_tool
 from server.test.faults.api import Message, NoAnswer, NotSent, decode, encode, revision
 from server.test.faults.check_membership import check_membership
@@ -30,7 +33,7 @@ def recover(cluster: Cluster, seed: int) -> Iterator[Violation]:
     if survivor.options.ends_with_restart:
         yield from restart(cluster, survivor)
     if survivor.options.ends_with_new_cluster:
-        yield from force_new_cluster(cluster, survivor)
+        yield from force_new_cluster(cluster, survivor, rng)
     if cluster.backup:
         yield from restore(cluster, cluster.backup, rng)
 
@@ -43,14 +46,31 @@ def crash(member: Member) -> None:
         member.kill()
 
 
-def write_and_crash(cluster: Cluster, asked: Member) -> Message:
+def write_and_read(cluster: Cluster, asked: Member) -> Message:
     """Returns: a read of all keys, after a last write that this member has acknowledged."""
     written = cluster.ask_one_of([asked], "/v3/kv/put", WRITE)
     request = {**EVERYTHING, "revision": str(revision(written))}
     answer = cluster.ask_one_of([asked], "/v3/kv/range", request)
+    return {**answer, "header": written["header"]}
+
+
+def crash_all(cluster: Cluster) -> None:
     for member in cluster.present():
         crash(member)
-    return {**answer, "header": written["header"]}
+
+
+def leave_change_unapplied(cluster: Cluster, survivor: Member) -> None:
+    """The survivor gets a change of members into its log, and stalls before it applies it."""
+    asked = cluster.leader() or survivor
+    stall = inject.stall(cluster, survivor, "before_apply_one_conf_change", "5000")
+    with stall, contextlib.suppress(NotSent, NoAnswer):
+        if cluster.spare:
+            asked.ask("/v3/cluster/member/remove", {"ID": cluster.spare["ID"]}, 0.3)
+        else:
+            request = {"peerURLs": [f"http://{survivor.host.address}:2998"], "isLearner": True}
+            asked.ask("/v3/cluster/member/add", request, 0.3)
+        asked.ask("/v3/kv/put", WRITE, 0.3)  # its entry takes the commit index to the disk
+        time.sleep(0.1)
 
 
 def check_data(member: Member, before: Message, way: str) -> Iterator[Violation]:
@@ -82,7 +102,8 @@ def check_data(member: Member, before: Message, way: str) -> Iterator[Violation]
 
 
 def restart(cluster: Cluster, asked: Member) -> Iterator[Violation]:
-    before = write_and_crash(cluster, asked)
+    before = write_and_read(cluster, asked)
+    crash_all(cluster)
     for member in cluster.present():
         cluster.start(member)
     for member in cluster.present():
@@ -90,12 +111,17 @@ def restart(cluster: Cluster, asked: Member) -> Iterator[Violation]:
     yield from check_membership(cluster, "a restart")
 
 
-def force_new_cluster(cluster: Cluster, survivor: Member) -> Iterator[Violation]:
+def force_new_cluster(
+    cluster: Cluster, survivor: Member, rng: random.Random
+) -> Iterator[Violation]:
     """One member goes on alone, and a second one joins it."""
     peers = cluster.peers_of(survivor)
     cluster.removed_ids += [cluster.listed(peer)["ID"] for peer in peers]
+    before = write_and_read(cluster, survivor)
+    if rng.random() < 0.5:
+        leave_change_unapplied(cluster, survivor)
+    crash_all(cluster)
     cluster.spare = {}
-    before = write_and_crash(cluster, survivor)
     cluster.removed.update(peer.name for peer in peers)
     cluster.start(survivor, "--force-new-cluster")
     yield from check_data(survivor, before, "--force-new-cluster")

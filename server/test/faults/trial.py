@@ -13,7 +13,7 @@ from server.test.faults import aimed, combinations, inject, operating, schedule,
 from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
 from server.test.faults.check_disks import DiskChecks
 from server.test.faults.check_members import check_outputs
-from server.test.faults.check_membership import check_membership
+from server.test.faults.check_membership import check_membership, check_promotions
 from server.test.faults.client import pair_of
 from server.test.faults.clock import SECOND_US, now, sleep_until
 from server.test.faults.cluster import Cluster, Member, until
@@ -26,6 +26,7 @@ from server.test.faults.maintenance import Maintenance
 from server.test.faults.options import Options, draw
 from server.test.faults.promises import ALIVE, READABLE, RUNS, Violation
 from server.test.faults.recovery import EVERYTHING, WRITE, recover
+from server.test.faults.scenarios import Scenarios
 from server.test.faults.schedule import Fault
 from server.test.faults.watching import Watcher
 from server.test.waiting import Stuck
@@ -71,6 +72,7 @@ class Trial:
         self.options = options
         self.outputs: dict[str, str] = {}  # of the members, up to the end of the history
         self.seed = seed
+        self.doubt = ""  # the error that has ended the checks after the run
         self.load: Load | None = None
 
     def run(self, faults: list[Fault], seconds: float = 0) -> str:
@@ -82,7 +84,7 @@ class Trial:
             self.wait_for_writes()
             self.collect_history()
         except Stuck as stuck:
-            self.violations.append(Violation(ALIVE, str(stuck), now()))
+            self.report_hang(stuck)
         self.stop_clients(faults)
 
         # Freeze all members first, or two would elect a leader after the first one has ended.
@@ -105,7 +107,7 @@ class Trial:
         """The history is complete by now, because a recovery replaces members and their logs."""
         options = self.options
         ways = (options.ends_with_restart, options.ends_with_new_cluster, self.cluster.backup)
-        if not options.maintenance_rounds and not any(ways):
+        if not options.scenarios and not options.maintenance_rounds and not any(ways):
             return
         for member in self.cluster.present():
             member.host.simulated.faults.preempt_max_ns = 0
@@ -114,14 +116,21 @@ class Trial:
 
         try:
             self.violations += check_membership(self.cluster, "the run")
+            if options.scenarios and not self.violations:
+                self.violations += Scenarios(self.cluster, self.seed).run()
             if options.maintenance_rounds and not self.violations:
                 Maintenance(self.cluster, self.seed, self.violations).run()
             if not self.violations:
                 self.violations += recover(self.cluster, self.seed)
         except Stuck as stuck:
-            self.violations.append(Violation(ALIVE, str(stuck), now()))
-        except (NotSent, NoAnswer):
-            pass  # a change is in doubt, so nothing more can be judged
+            self.report_hang(stuck)
+        except (NotSent, NoAnswer) as error:
+            self.doubt = str(error)  # a change is in doubt, so nothing more can be judged
+
+    def report_hang(self, stuck: Stuck) -> None:
+        self.violations.append(Violation(ALIVE, str(stuck), now()))
+        if self.load:  # only bin/etcd has this load
+            self.violations += check_promotions(self.cluster)
 
     def summarize(self, verdict: str) -> str:
         answered = len([op for op in self.history.ops if op.ret is not None])
@@ -130,6 +139,8 @@ class Trial:
         for member in self.cluster.members.values():
             for point in member.died_at:
                 summary += f"; killed at {point}"
+        if self.doubt:
+            summary += f'; last checks skipped after "{self.doubt}"'
         return summary
 
     def start_clients(self) -> None:
