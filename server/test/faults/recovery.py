@@ -93,9 +93,9 @@ def check_data(member: Member, before: Message, way: str) -> Iterator[Violation]
             yield Violation(DURABLE, what, now(), member.name)
         return
 
-    old = before.get("kvs", [])
-    new = after.get("kvs", [])
-    keys = {decode(entry["key"]) for entry in old + new if entry not in old or entry not in new}
+    old = {entry["key"]: entry for entry in before.get("kvs", [])}
+    new = {entry["key"]: entry for entry in after.get("kvs", [])}
+    keys = {decode(key) for key in old | new if old.get(key) != new.get(key)}
     if keys:
         what = f"{subject} has changed {sorted(keys)} at revision {revision(before)}"
         yield Violation(DURABLE, what, now(), member.name)
