@@ -87,7 +87,8 @@ def find(yours: Run, reference: Run, is_copied: IsCopied) -> Finding | None:
     for nth in range(len(yours.exits)):
         wrong = compare(yours, reference, nth).wrong
         if wrong and any(step.nth == nth for step in yours.steps):
-            return _best([_of_value(yours, reference, nth, name, is_copied) for name in wrong])
+            findings = [_of_value(yours, reference, nth, name, is_copied) for name in wrong]
+            return _stray_message(findings, yours, is_copied) or _best(findings)
 
     wrong = _compare_ends(yours, reference).wrong
     if yours.is_cut or not wrong:
@@ -96,6 +97,18 @@ def find(yours: Run, reference: Run, is_copied: IsCopied) -> Finding | None:
         return finding
     findings = [_of_value(yours, reference, None, name, is_copied) for name in wrong]
     return _best([finding for finding in findings if finding and not finding.step])
+
+
+def _stray_message(
+    findings: list[Finding | None], yours: Run, is_copied: IsCopied
+) -> Finding | None:
+    """An unexpected message explains more than values that no line has changed, unless the
+    reference has the line that sent it."""
+    with_line = [finding for finding in findings if finding and finding.step]
+    if [finding.key for finding in with_line] != ["sent"]:
+        return None
+    sent = with_line[0]
+    return None if is_copied(yours.steps[sent.step].line) else sent
 
 
 def _early_exit(yours: Run, reference: Run, wrong: list[str]) -> Finding | None:

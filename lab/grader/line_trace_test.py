@@ -84,7 +84,7 @@ class Lines(unittest.TestCase):
                 "e3": (CANDIDATE + RESET, "no line set the vote to 3: at the end it is nobody"),
                 "e4": (
                     "vote_msg = MSG_VOTE;\nterm = r->term;",
-                    "no line changed the state: it is still follower; expected candidate",
+                    "a call is missing: the state is follower; expected candidate",
                 ),
                 "e1": (
                     "r->election_elapsed++;\nreturn;",

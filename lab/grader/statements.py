@@ -33,7 +33,7 @@ def statements(blank: Blank) -> list[Statement]:
         return []
     tokens = [token for token in ctokens.tokens(blank.text) if token.kind not in QUIET]
     found = []
-    for at in _beginnings(tokens):
+    for at in beginnings(tokens):
         own = _up_to_semicolon(tokens[at:])
         if ACTS.match(" ".join(token.text for token in own)):
             start = own[0].start
@@ -52,7 +52,7 @@ def _on_one_line(tokens: list[ctokens.Token]) -> str:
     return code
 
 
-def _beginnings(tokens: list[ctokens.Token]) -> Iterator[int]:
+def beginnings(tokens: list[ctokens.Token]) -> Iterator[int]:
     """The places at which a statement may begin."""
     # For each open parenthesis: whether it follows a word, as in "if (", and so is not a cast.
     heads: list[bool] = []

@@ -54,6 +54,7 @@ class StepVerdict:
     together: tuple = ()  # ids of the steps that fail only together with this one
     prints: object = None  # of one that passed, a program.Result in which it prints
     trace: object = None  # of one that failed, if it was asked for: line_trace.describe()
+    cause: object = None  # of one that failed by a mistake in C: a causes.code.Cause
     is_out_of_time: bool = False  # its tests exceeded --timeout
 
 

@@ -82,13 +82,19 @@ const struct raft_message *lab_sent(
 
 	if (m)
 		return m;
+
+	const struct raft_message *own = lab_to_itself(r, type);
+	const char *seen = lab_outbox(r);
+
+	if (own)
+		seen = SAY("it sent the message to itself: %s", "它把消息发给了自己：%s",
+			lab_message(own));
 	if (to)
 		lab_fail(file, line,
 			SAY("node %llu sends a %s to node %llu",
 				"节点 %1$llu 向节点 %3$llu 发送 %2$s", r->id, name, to),
-			lab_outbox(r));
-	lab_fail(file, line, SAY("node %llu sends a %s", "节点 %llu 发送 %s", r->id, name),
-		lab_outbox(r));
+			seen);
+	lab_fail(file, line, SAY("node %llu sends a %s", "节点 %llu 发送 %s", r->id, name), seen);
 }
 
 void lab_forget_messages(struct raft *r)

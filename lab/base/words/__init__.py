@@ -5,10 +5,10 @@ import os
 import re
 
 from lab.base.description import TOP, read_all
-from lab.base.words import asking, debugging, gradebook, judging, student, teacher, tracing
+from lab.base.words import asking, causes, debugging, gradebook, judging, student, teacher, tracing
 
 # A course may have messages of its own.
-AREAS = [asking, debugging, gradebook, judging, student, teacher, tracing] + [
+AREAS = [asking, causes, debugging, gradebook, judging, student, teacher, tracing] + [
     course.module("words")
     for course in read_all().values() if os.path.exists(os.path.join(TOP, course.folder, "words.py"))]
 WORDS = {key: texts for area in AREAS for key, texts in area.WORDS.items()}
