@@ -73,6 +73,8 @@ def unknown_function(line: int, name: str) -> Cause:
 def unknown_field(context: Context, line: int, struct: str, name: str) -> Cause | None:
     if context.code.find(rf"(?:->|\.) {name} \("):
         return unknown_function(line, name)
+    if name in context.given_variables():
+        return Cause(line, "variable-as-field", {"name": name})
     fields = headers.structs().get(struct)
     if not fields:
         return None

@@ -29,6 +29,15 @@ def find(context: Context) -> Iterator[Cause]:
             yield code.cause(key, found)
     yield from _bodies(code)
     yield from _reversed_assignments(context)
+    yield from missing_indexes(context)
+
+
+def missing_indexes(context: Context) -> Iterator[Cause]:
+    """An assignment to a field of an array, where the reference chooses an element."""
+    for element in context.reference.statements(r"(\w+) \[ (\w+) \] \. "):
+        assignment = rf"(?P<name>{element[1]}) (?:->|\.) (?P<field>\w+) = "
+        for found in context.code.statements(assignment):
+            yield context.code.cause("no-index", found, index=element[2])
 
 
 def _bodies(code: Code) -> Iterator[Cause]:
