@@ -18,7 +18,7 @@ FORMULA = tuple("=+-@\t\r\n＝＋－＠")
 COLOURS = {"red": "\033[31m", "green": "\033[32m", "yellow": "\033[33m", "bold": "\033[1m"}
 
 
-def columns_of(out):
+def columns_of(out, default=COLUMNS):
     """The width for the stream `out`: COLUMNS if it is set, or else the width of its terminal. If `out` goes to a pager
     or a file, the terminal of another stream counts."""
     asked = os.environ.get("COLUMNS", "")
@@ -31,7 +31,7 @@ def columns_of(out):
             continue
         if found > 0:
             return found
-    return COLUMNS
+    return default
 
 
 def one_line(text):

@@ -11,7 +11,8 @@ CC     ?= cc
 B      := build$(if $(SAN),/$(SAN))
 comma  := ,
 NAME   := $(basename $(firstword $(wildcard *.h)))
-FLAGS  := -std=c11 -D_GNU_SOURCE -g -O1 -Wall -Wextra -I. -DCOURSE_C='"$(NAME).c"' $(patsubst %,-I%,$(wildcard lab/courses/*)) \
+FLAGS  := -std=c11 -D_GNU_SOURCE -g -O1 -Wall -Wextra -Wno-unused-parameter -I. \
+	-DCOURSE_C='"$(NAME).c"' $(patsubst %,-I%,$(wildcard lab/courses/*)) \
 	$(if $(SAN),-fsanitize=$(SAN)$(comma)undefined -fno-sanitize-recover=all)
 PAGE   := lab/timeline
 

@@ -21,6 +21,7 @@ class Options:
     command: str = "test"  # test, gdb-server, gdb-cluster, or a value of COMMANDS
     lang: str = "en"
     help: bool = False
+    verbose: bool = False
     ids: list = field(default_factory=list)  # steps asked for, in the order of the table; none: all
     parts: tuple = ()  # parts among what was asked for
     rest: list = field(default_factory=list)  # arguments of a command in OF_THEIR_OWN
@@ -39,6 +40,8 @@ def parse(argv, table, environ=None):
             options.rest.append(arg)
         elif arg in ("-h", "--help", "help"):
             options.help = True
+        elif arg in ("-v", "--verbose"):
+            options.verbose = True
         elif arg in COMMANDS and options.command == "test" and not names:
             options.command = COMMANDS[arg]
         elif arg in ("server", "cluster") and options.command == "gdb" and not names:

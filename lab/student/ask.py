@@ -13,6 +13,7 @@ import unicodedata
 from pathlib import Path
 from typing import Any
 
+from lab.base import screen
 from lab.base.layout import GLUE, Paint, columns_of, file_name, pad, table, width, wrap
 from lab.base.words import say
 from lab.grader import courses, handed_out, next_commands
@@ -35,7 +36,7 @@ FOLDER = Path(TOP, "build", "ask")
 def main(argv: list[str], lang: str, course: Any) -> int:
     """The exit status: 0 for any answer or none, 1 if there is no question yet."""
     if {"-h", "--help", "help"} & set(argv):
-        print(usage(lang))
+        screen.show_help(usage(lang))
         return 0
     unknown = [arg for arg in argv if arg.startswith("-")]
     if unknown:
@@ -50,10 +51,10 @@ def main(argv: list[str], lang: str, course: Any) -> int:
     try:
         questions = about_step(course, step, terminal) if step else pool()
     except BuildError as error:
-        print(error.say(lang, "    "))
+        screen.show(error.say(lang, "    "))
         return 2
     except (SourceError, NoReference) as error:
-        print(str(error).replace(TOP + os.sep, ""))
+        screen.show(str(error).replace(TOP + os.sep, ""))
         return 2
     if not questions:
         if not step:

@@ -6,6 +6,7 @@ Neither a compiler nor a build is needed."""
 
 import os
 
+from lab.base import screen
 from lab.grader.hints import LEVELS, hints_path, read_hints
 from lab.grader.options import UsageError, no_step
 from lab.grader.steps import read_steps
@@ -34,8 +35,12 @@ def main(argv, lang, table=None):
     """Shows the hint that argv asks for. Returns: the exit status."""
     table = table or read_steps()
     if not argv or argv[0] in ("-h", "--help", "help"):
-        print(usage(table, lang))
+        screen.show_help(usage(table, lang))
         return 0 if argv else 2
+    of_part = [s for s in table if s.part == argv[0].lower()]
+    if of_part:
+        screen.show_help(usage(of_part, lang))
+        return 0
     step, *more = [next((s for s in table if s.is_called(arg)), None) for arg in argv]
     if not step:
         raise no_step(argv[0], table, lang)
@@ -44,5 +49,5 @@ def main(argv, lang, table=None):
     level = argv[1] if more else "1"
     if level not in map(str, step.hints(lang) or LEVELS):
         raise UsageError(say(lang, "hint-no-level", level=level))
-    print(hint_text(step, int(level), lang))
+    screen.show(hint_text(step, int(level), lang))
     return 0

@@ -11,6 +11,7 @@ import sys
 from types import FrameType
 from typing import Any
 
+from lab.base import screen
 from lab.base.words import say
 from lab.grader.blanks import SourceError
 from lab.grader.build import BuildError
@@ -28,9 +29,9 @@ def build(out: str, watched: bool, lang: str, only_raft_c: bool = False, address
         make_page(out, watched, only_raft_c, address)
         return True
     except SourceError as error:
-        print(str(error).replace(TOP + os.sep, ""))
+        screen.show(str(error).replace(TOP + os.sep, ""))
     except BuildError as error:
-        print(error.say(lang, "    "))
+        screen.show(error.say(lang, "    "))
         if watched:
             show_error(out, error.log)
     return False
@@ -54,14 +55,14 @@ def watch(out: str, lang: str, course: Any, address: str) -> None:
     first, *others = (os.path.join(TOP, name) for name in course.files)
     file = SavedFile(first, course.read, others)
     built = False
-    print(say(lang, "watching", file=" ".join(course.files)), flush=True)
+    screen.show(say(lang, "watching", file=" ".join(course.files)))
     while True:
         file.wait()
         if file.text is None:
             continue
         built = build(out, True, lang, only_raft_c=built and not others, address=address)
         if built:
-            print(say(lang, "play-again"), flush=True)
+            screen.show(say(lang, "play-again"))
 
 
 def interrupted(_number: int, _frame: FrameType | None) -> None:
@@ -90,7 +91,7 @@ def parse(argv: list[str], lang: str) -> tuple[str, str]:
 def main(argv: list[str], lang: str, course: Any) -> int:
     """Returns: the exit status."""
     if "-h" in argv or "--help" in argv:
-        print(say(lang, "usage-play"))
+        screen.show_help(say(lang, "usage-play"))
         return 0
 
     watched = "--watch" in argv
@@ -100,12 +101,12 @@ def main(argv: list[str], lang: str, course: Any) -> int:
         raise UsageError(say(lang, "play-in-the-way", file=taken))
 
     if sys.stdout.isatty():
-        print(say(lang, "play-builds"), flush=True)
+        screen.show(say(lang, "play-builds"))
     written = build(out, watched, lang, address=address)
     if written:
         relative = os.path.relpath(out)
         shown = out if relative.startswith("..") else relative
-        print(say(lang, "play-ready", file=shown), flush=True)
+        screen.show(say(lang, "play-ready", file=shown))
         show(out)
 
     if watched:

@@ -7,6 +7,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
+from lab.base import screen
 from lab.base.words import join, say
 from lab.grader import next_commands
 from lab.grader.blanks import SourceError, encode
@@ -35,15 +36,15 @@ def main(ids: Sequence[str], lang: str, course: InRaft) -> int:
         before = course.gather(text, lambda _: "")
         after = course.gather(new_text, lambda _: "")
     except (SourceError, NoReference) as error:
-        print(str(error).replace(TOP + os.sep, ""), file=sys.stderr)
+        screen.show(str(error).replace(TOP + os.sep, ""), file=sys.stderr)
         return 1
 
     markers = [step.marker for step in course.table if step.id in ids]
-    print(say(lang, "reset-done", steps=join(lang, markers)))
+    screen.show(say(lang, "reset-done", steps=join(lang, markers)))
     for name in after:
         if after[name] == before[name]:
             continue
         copy = back_up(name)
         Path(TOP, name).write_bytes(encode(after[name]))
-        print(say(lang, "reset-copy", file=next_commands.path(copy)))
+        screen.show(say(lang, "reset-copy", file=next_commands.path(copy)))
     return 0

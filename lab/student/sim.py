@@ -3,8 +3,10 @@
 build/sim, which is built first and reads its options itself."""
 
 import os
+import subprocess
 import sys
 
+from lab.base import screen
 from lab.grader.blanks import Source, SourceError, read_source
 from lab.grader.build import Build, BuildError, Compiled
 from lab.grader.steps import TOP
@@ -40,19 +42,22 @@ def warn(lang, read=Source, files=(os.path.join("raft", "raft.c"),)):
     except SourceError:
         return
     if steps:
-        print(say(lang, "sim-unfilled", steps=", ".join(steps)))
+        screen.show(say(lang, "sim-unfilled", steps=", ".join(steps)))
 
 
 def main(argv, lang, course):
     """Replaces this process with the simulator. Returns: the exit status, if the simulator cannot be built."""
     program = os.path.relpath(os.path.join(TOP, PROGRAM))
     if sys.stdout.isatty():
-        print(say(lang, "sim-builds"), flush=True)
+        screen.show(say(lang, "sim-builds"))
     try:
         make(Build())
     except BuildError as error:
-        print(error.say(lang, "    "))
+        screen.show(error.say(lang, "    "))
         return 2
+    if argv in (["-h"], ["--help"]):
+        screen.show_help(subprocess.check_output([program, "--lang", lang, *argv], encoding="utf-8").rstrip())
+        return 0
     if "--help" not in argv:
         warn(lang, course.source, course.files)
     sys.stdout.flush()

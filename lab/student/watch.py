@@ -53,7 +53,8 @@ class Watch:
                 changed = self.saved()
             elif self.judge(changed):
                 self.report.ready()
-                self.file.wait()
+                while not self.file.look():
+                    self.report.read_key(INTERVAL)
                 changed = self.saved()
             else:  # saved meanwhile
                 changed = self.saved()
@@ -112,11 +113,11 @@ def _interrupted(_number, _frame):
     sys.exit(0)
 
 
-def main(wanted, lang, course, parts=()):
+def main(wanted, lang, course, parts=(), verbose=False):
     """The command behind --watch. wanted: ids of steps; none: all. Returns the exit status."""
     signal.signal(signal.SIGINT, _interrupted)
     lab = Lab(own=True, course=course)
-    report = WatchReport(sys.stdout, lang, " ".join(course.files), course.report)
+    report = WatchReport(sys.stdout, lang, " ".join(course.files), course.report, verbose)
     scratch = tempfile.mkdtemp(prefix="raftlab-watch.")
     watch = None
     try:

@@ -2,17 +2,27 @@
 """The output of --watch after each save: the progress, the explanation of the first wrong step, and what to do next."""
 
 import os
+import shutil
+import sys
 import time
 
-from lab.base.layout import visible
+from lab.base.layout import columns_of, visible
+from lab.base.screen import fold, show
+from lab.grader.hints import read_hints
 from lab.grader.report import Report
 from lab.base.words import say
+from lab.student.keyboard import Keyboard
 
 CLEAR = "\033[H\033[2J\033[3J"
 
 
 class WatchReport:
-    def __init__(self, out, lang, file, kind=Report):
+    def __init__(self, out, lang, file, kind=Report, verbose=False):
+        self.verbose = verbose
+        self.keyboard = Keyboard()
+        self.report = None  # on the file as it is now
+        self.printed = []  # the output of the changed steps that passed
+        self.hint_levels = {}  # step id -> the last hint that was shown
         self.kind = kind
         self.out = out
         self.lang = lang
@@ -23,7 +33,7 @@ class WatchReport:
         self.print(say(self.lang, key, **values))
 
     def print(self, *lines):
-        print("\n".join(lines), file=self.out, flush=True)
+        show("\n".join(lines), self.out)
 
     def clear(self):
         if self.tty:
@@ -38,6 +48,8 @@ class WatchReport:
 
     def saved(self, changed):
         """changed: the ids of the steps that were changed, or None."""
+        self.report = None
+        self.printed = []
         self.clear()
         key = "saved-step" if changed else "saved"
         said = say(self.lang, key, file=self.file, steps=" ".join(changed or []))
@@ -47,22 +59,80 @@ class WatchReport:
         """Shows the verdicts on the changed steps. The other steps are not checked yet."""
         report = self.kind(verdict, source, self.lang, self.out)
         for step in verdict.table:
-            self.print(*filter(None, [report.headline(step), *report.prints(step)]))
+            printed = report.prints(step)
+            self.printed += printed
+            self.print(*filter(None, [report.headline(step), *printed]))
 
     def whole(self, verdict, source):
-        report = self.kind(verdict, source, self.lang, self.out)
-        after = report.next()
-        gap = [] if after[:1] == [""] else [""]
-        self.print(report.bar(), *report.first_failed(), *report.outside(), *gap, *after)
+        self.report = self.kind(verdict, source, self.lang, self.out)
+        self.draw(self.verbose)
+
+    def draw(self, verbose):
+        report = self.report
+        report.verbose = verbose
+        failure = report.first_failed()
+        lines = [report.bar(), *failure, *report.outside()]
+        if self.tty:
+            lines += self.printed
+        if not failure or not self.has_keys():
+            after = report.more() + report.next()
+            gap = [] if after[:1] == [""] else [""]
+            lines += gap + after
+        if self.has_keys() and not verbose:
+            lines = self.fitted(lines)
+        self.clear()
+        self.print(*lines)
+
+    def fitted(self, lines):
+        """The lines that fit on the screen, above the keys and the cursor."""
+        lines = fold(lines, columns_of(self.out))
+        rows = max(3, shutil.get_terminal_size().lines - 2)
+        if len(lines) > rows:
+            lines = [line for line in lines if line]
+        if len(lines) > rows:
+            lines = lines[:rows - 1] + [say(self.lang, "watch-cut")]
+        return lines
+
+    def has_keys(self):
+        return self.tty and self.keyboard.is_available()
+
+    def read_key(self, seconds):
+        """Waits so long for a key, and answers it."""
+        if not self.tty:
+            time.sleep(seconds)
+            return
+        key = self.keyboard.read(seconds)
+        if key == "q":
+            sys.exit(0)
+        if not self.report or key not in ("h", "v", "\n"):
+            return
+        self.draw(verbose=key == "v")
+        if key == "h":
+            self.next_hint()
+        self.ready()
+
+    def next_hint(self):
+        """Shows the next hint for the step to work on. The first hint follows the last."""
+        step = self.report.first_to_mend()
+        hints = read_hints(step, self.lang) if step else {}
+        if not hints:
+            return
+        shown = self.hint_levels.get(step.id, 0)
+        level = shown + 1 if shown + 1 in hints else 1
+        self.hint_levels[step.id] = level
+        self.print()
+        self.say(step.HEAD, id=step.id, marker=step.marker, title=step.title(self.lang), level=level, last=max(hints))
+        self.print(hints.get(level, ""), "")
 
     def broken(self, why):
         self.say("judge-failed")
         self.print(visible(why))
 
     def ready(self):
-        self.say("ready")
+        self.say("ready-keys" if self.has_keys() else "ready")
 
     def leave(self):
         """Ends the line after the ^C, so that the shell's prompt begins a new line."""
+        self.keyboard.restore()
         if self.tty:
             self.print()
