@@ -75,6 +75,7 @@ class Verdict:
     named: list = field(default_factory=list)  # of program.Result: the tests that this course knows by name
     untried: dict = field(default_factory=dict)  # by part: how many of them can't run until an endless loop is fixed
     is_exhausted: bool = False  # the points may be too low: see exhaustion.py
+    other_version_compiles: bool = True
 
     @property
     def verdict(self):
