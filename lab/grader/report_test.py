@@ -112,6 +112,23 @@ class Lines(unittest.TestCase):
         text = self.text(verdict)
         self.assertTrue("Changed." in text and "does not compile" in text and text.endswith("FAIL"))
 
+    def test_no_pass_if_the_file_does_not_compile(self):
+        verdict = self.verdict()
+        verdict.outside_failure = v.Failure("raft/raft.c", "compile-error", seen="error")
+        verdict.outside_counts = False
+        self.assertTrue(self.text(verdict).endswith("FAIL"))
+
+    def test_details_need_v(self):
+        verdict = self.verdict(e1=v.FAILED)
+        verdict.steps["e1"].proof = "a substitution"
+        self.assertNotIn("a substitution", self.text(verdict))
+        self.assertIn("a substitution", self.text(verdict, verbose=True))
+
+    def test_eighty_columns(self):
+        with mock.patch.dict(os.environ, COLUMNS="80"):
+            lines = self.text(self.verdict(e1=v.EMPTY)).split("\n")
+        self.assertLessEqual(max(map(len, lines)), 80)
+
     def test_chinese(self):
         text = self.text(self.verdict(e1=v.FAILED, e2=v.EMPTY), "zh")
         self.assertTrue("未通过" in text and "未填写" in text and "期望" in text)

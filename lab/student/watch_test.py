@@ -176,6 +176,15 @@ class Runs(Scratch):
         self.assertIn(f"Next: e5, Election Step5, raft/raft.c:{blank.begins}, {blank.function}()", said)
         self.assertIn("./raftLab_test.sh hint e5", said)
 
+    def test_a_key_gives_the_next_hint(self):
+        one = self.watch(put(e3=""))
+        one.report.tty = True
+        one.report.keyboard = mock.Mock(read=lambda _: "h")
+        one.judge(None)
+        one.report.read_key(0)
+        one.report.read_key(0)
+        self.assertRegex(self.out.getvalue(), r"(?s)hint 1 of 3.*hint 2 of 3")
+
     def test_an_empty_step_is_next(self):
         self.watch(put(e3="")).judge(None)
         self.assertIn("Next: e3, Election Step3", self.out.getvalue())
