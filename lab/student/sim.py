@@ -2,9 +2,12 @@
 """`./raftLab_test.sh sim [OPTION...]`: whole clusters of the student's raft.c in the simulator,
 build/sim, which is built first and reads its options itself."""
 
+import codecs
 import os
+import re
 import subprocess
 import sys
+import tty
 
 from lab.base import screen
 from lab.grader.blanks import Source, SourceError, read_source
@@ -45,8 +48,38 @@ def warn(lang, read=Source, files=(os.path.join("raft", "raft.c"),)):
         screen.show(say(lang, "sim-unfilled", steps=", ".join(steps)))
 
 
+def _arriving(output):
+    """Yields lines as they arrive. A line of progress has no end."""
+    for text in codecs.iterdecode(iter(output.read1, b""), "utf-8", "replace"):
+        yield from text.splitlines(keepends=True)
+
+
+def run_wrapped(command):
+    """Runs the simulator, and wraps its lines. It gets a pseudo-terminal, so that it shows its progress."""
+    reader, writer = os.openpty()
+    tty.setraw(writer)
+    with subprocess.Popen(command, stdout=writer) as process, open(reader, "rb") as output:
+        os.close(writer)
+        try:
+            for line in _arriving(output):
+                erase = re.match(r"(\033\[K)*", line)[0]
+                text = line.removeprefix(erase)
+                # Commands stay whole, to be copied. So do links, and the line of progress.
+                if command[0] + " " in text or "\033" in text or not text.endswith("\n"):
+                    print(line, end="", flush=True)
+                else:
+                    print(erase, end="")
+                    screen.show(text.removesuffix("\n"))
+        except OSError:  # EIO: the simulator has ended
+            pass
+        except (KeyboardInterrupt, SystemExit):
+            process.terminate()
+            raise
+    return process.returncode
+
+
 def main(argv, lang, course):
-    """Replaces this process with the simulator. Returns: the exit status, if the simulator cannot be built."""
+    """Runs the simulator, which replaces this process if there is no terminal. Returns: the exit status."""
     program = os.path.relpath(os.path.join(TOP, PROGRAM))
     if sys.stdout.isatty():
         screen.show(say(lang, "sim-builds"))
@@ -62,4 +95,7 @@ def main(argv, lang, course):
         warn(lang, course.source, course.files)
     sys.stdout.flush()
     # Its own name goes into the commands that it prints, so that they work from here.
-    os.execv(program, [program, "--lang", lang, *argv])
+    command = [program, "--lang", lang, *argv]
+    if sys.stdout.isatty():
+        return run_wrapped(command)
+    os.execv(program, command)
