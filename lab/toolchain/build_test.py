@@ -116,6 +116,11 @@ class Flags(Case):
         for setting in ("OPT=-O2", "CFLAGS=-O2"):
             self.assertEqual([], unoptimised("bin/etcd", setting), setting)
 
+    def test_only_the_server_needs_raft_c(self):
+        clients = self.make("-n", f"{self.build}/bin/etcdctl", f"{self.build}/bin/etcdutl")
+        self.assertNotRegex(clients, r"raft/raft\.c|live\.html")
+        self.assertNotIn("/obj/raft/raft.o", self.make("-n", "programs"))
+
     def test_a_warning_stops_only_ci(self):
         warns = "CPPFLAGS=-DTWICE=1 -DTWICE=2"
         self.make(self.object, warns, status=2, WERROR="1")
