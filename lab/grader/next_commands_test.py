@@ -41,7 +41,7 @@ class Commands(unittest.TestCase):
         self.assertEqual(
             [
                 "./build.sh && ./bin/etcd",
-                "./raftLab_test.sh gdb server",
+                "./raftLab_test.sh gdb cluster",
                 "./raftLab_test.sh gdb e6",
                 "./raftLab_test.sh sim",
                 f"./raftLab_test.sh start {courses.ALL[courses.FIRST].next}",
