@@ -17,7 +17,7 @@ import threading
 from collections.abc import Sequence
 from typing import Any
 
-from lab.student.kv_request import Request
+from lab.console.kv_request import Request
 from server.simulation import simulation
 from server.simulation.simulation import Host
 

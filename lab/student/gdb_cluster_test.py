@@ -15,7 +15,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from lab.base import suite, testing
+from lab.base import layout, suite, testing
 
 TOP = Path(testing.TOP)
 SECONDS = 300  # for a command, on a machine that has much else to do
@@ -69,12 +69,12 @@ class Terminal(unittest.TestCase):
         cls.addClassCleanup(shutil.rmtree, cls.top)
         make_tree(cls.top, *cls.change)
 
-    def start(self, *args):
+    def start(self, *args, columns=500):
         self.terminal, other = pty.openpty()
         self.addCleanup(os.close, self.terminal)
         env = os.environ | {
             "TERM": "dumb",
-            "COLUMNS": "500",
+            "COLUMNS": str(columns),
             "LC_ALL": "C.UTF-8",
             "HOME": str(self.top),
         }
@@ -187,6 +187,25 @@ class Commands(Terminal):
         self.type("continue", "The request failed")
         self.type("continue", "Leader")
         self.type("get k", "There is no such key.")
+
+    def test_the_words_of_make_cluster(self):
+        self.start("r2")
+        self.type("put k v")
+        self.type("reverse-next", "raft-back")
+        self.type("delete")
+        self.type("kill a")
+        self.type("put k 2", "OK")
+        self.type("start a", "a is running")
+        self.type("pause a")
+        self.type("status", "(paused)")
+        self.type("continue a", "a is running")
+        self.assertNotIn("did not reach", self.type("raft-back"))
+
+    def test_the_greeting_fits_80_columns(self):
+        for lang in ("en", "zh"):
+            greeting, _, _ = self.start("--lang", lang, "r2", columns=80).partition("Thread")
+            for line in (greeting + self.type("raft-help")).splitlines():
+                self.assertLessEqual(layout.width(line), 80, line)
 
     def test_follow_names_the_obstacle(self):
         self.start("r2")

@@ -84,8 +84,7 @@ def is_up_to_date() -> bool:
 
 
 def build(lang: str) -> bool:
-    """Runs ./build.sh, unless the server is up to date. Returns: whether the server is up to date
-    now."""
+    """Builds the server, unless it is up to date. Returns: whether it is up to date now."""
     if is_up_to_date():
         return True
     print(say(lang, "gdb-server-builds"), flush=True)

@@ -10,6 +10,7 @@ from typing import Any
 
 import gdb
 
+from lab.console.kv_request import Request
 from lab.student.in_gdb.common import (
     SETTINGS,
     Blank,
@@ -22,7 +23,6 @@ from lab.student.in_gdb.common import (
     listed,
     say,
 )
-from lab.student.kv_request import Request
 
 REQUEST_TIMEOUT_NS = 365 * 24 * 3600 * 10**9  # the server's clock runs on while gdb has stopped it
 # After this many ticks without a result, the student gets the prompt back. A stopped node does not

@@ -13,6 +13,7 @@ import subprocess
 import sys
 import tempfile
 
+from lab.base.layout import width
 from server.test import testlib
 from server.test.ports import free_port
 from server.test.testlib import BIN, PATIENCE, ROOT, SANITIZER, equal, until
@@ -33,7 +34,7 @@ def six_ports():
 class Terminal:
     """Runs server/cluster.py in a terminal of its own, and collects its output."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, lang="en"):
         self.port = six_ports()
         self.keyboard, terminal = pty.openpty()
         self.out = os.path.join(folder, "shown")
@@ -45,7 +46,12 @@ class Terminal:
                 stdout=out,
                 stderr=out,
                 start_new_session=True,
-                env={**os.environ, "ETCDCTL_ENDPOINTS": f"127.0.0.1:{self.port}"},
+                env={
+                    **os.environ,
+                    "ETCDCTL_ENDPOINTS": f"127.0.0.1:{self.port}",
+                    "COLUMNS": "80",
+                    "RAFTLAB_LANG": lang,
+                },
             )
         os.close(terminal)
 
@@ -174,6 +180,35 @@ def test_a_pause_leads_to_an_election_timeout():
 
         terminal.type("continue")
         until(lambda: terminal.put_at_each("ab", "2"), "they do not continue")
+
+
+def test_the_old_leader_follows_in_80_columns():
+    check_failover("en", "is paused", "steps down")
+    check_failover("zh", "已暂停", "退位")
+
+
+def check_failover(lang, paused, steps_down):
+    with (
+        tempfile.TemporaryDirectory(prefix="raftlab-") as folder,
+        contextlib.closing(Terminal(folder, lang)) as terminal,
+    ):
+
+        def answers(command, answer):
+            before = len(terminal.text())
+            terminal.type(command)
+            terminal.type("put 'k")  # bad input gets the help, which marks the end of the answer
+            until(lambda: "Ctrl-C" in terminal.text()[before:], "no help is shown")
+            return answer in terminal.text()[before:]
+
+        until(lambda: answers("put k 1", "OK\n"), "nothing can be written")
+        until(lambda: answers("pause", paused), "no leader is paused")
+        old = terminal.text().partition(" | " + paused)[0][-1]
+        until(lambda: answers("put k 'a b'", "OK\n"), "two cannot write")
+        terminal.type("resume")
+        until(lambda: f"{old} | {steps_down}" in terminal.text_after(paused), "it still leads")
+        until(lambda: answers(f"get k {old}", "k\na b\n"), "it does not catch up")
+        lines = terminal.text().replace(BIN, "bin").replace(folder, "").splitlines()
+        equal([], [line for line in lines if width(line) > 80])
 
 
 if __name__ == "__main__":

@@ -111,12 +111,22 @@ class Commands:
         print(say("cluster-starts"))
         self.proceed()
 
+    def start(self, name: str | None = None) -> None:
+        """`start a` is `restart a`, as in `make cluster`. A plain `start` is `run`."""
+        if name:
+            gdb.execute(f"restart {self.member(name).name}")
+        else:
+            self.run()
+
     def remove_crashed(self) -> None:
         """A member that has crashed cannot go on."""
         if self.session.has_crashed() and self.session.event.member:
             self.kill(self.session.event.member.name)
 
     def proceed(self, count: str = "1") -> None:
+        if count in NAMES:  # `continue a` is `resume a`, as in `make cluster`
+            self.pause(False, count)
+            return
         session = self.session
         ignored = count_of(count, "continue [COUNT]") - 1
         if ignored:
@@ -156,6 +166,25 @@ class Commands:
             raise gdb.GdbError(say("cluster-not-sent"))
         session.settle()
 
+    def can_send(self) -> bool:
+        """Whether the last request has ended, and no election is due."""
+        session = self.session
+        if session.waits_for_answer:
+            return False
+        has_majority = len(session.running()) > len(NAMES) // 2
+        return session.leader() is not None or not has_majority
+
+    def finish_failover(self) -> None:
+        """Runs without a stop until can_send(). A follower would forward the request to the old
+        leader, where it is lost."""
+        session = self.session
+        with session.without_breakpoints():
+            reached = session.run(self.can_send, asks=lambda: True)
+        session.arrive(explained=reached)
+        if not reached:
+            raise gdb.GdbError(say("cluster-not-sent"))
+        session.settle()
+
     def put(self, key: str, value: str, name: str | None = None) -> None:
         self.request(key, value, name)
 
@@ -166,13 +195,15 @@ class Commands:
         session = self.session
         if name and self.up(name).paused:
             raise gdb.GdbError(say("cluster-is-paused", member=name))
-        if session.waits_for_answer:
+        if session.waits_for_answer and session.asked:
             raise gdb.GdbError(say("node-busy"))
         self.remove_crashed()
         if not session.running():
             raise gdb.GdbError(say("cluster-none-runs"))
         if not session.ready:
             self.finish_start()
+        if not self.can_send():
+            self.finish_failover()
 
         if name:
             member = self.up(name)
@@ -329,6 +360,10 @@ def refuse_plain_kill() -> None:
     raise gdb.GdbError(say("cluster-usage", usage="kill a | kill b | kill c"))
 
 
+def refuse_reverse(*_args: str) -> None:
+    raise gdb.GdbError(say("cluster-no-reverse"))
+
+
 def set_up_gdb() -> None:
     keep_quiet()
     for setting in (
@@ -359,14 +394,18 @@ def install() -> None:
     add = commands.add
 
     # gdb's own commands would start a member outside the simulation.
-    for name in ("run", "start", "starti"):
+    for name in ("run", "starti"):
         Command(name, say("help-run"), commands.run)
+    for name in ("next", "nexti", "step", "stepi", "continue", "finish"):
+        Command(f"reverse-{name} [COUNT]", say("cluster-no-reverse"), refuse_reverse)
+    Command("start [MEMBER]", say("help-restart"), commands.start)
     Command("raft-help", say("help-help"), lambda: print(SETTINGS["help"]))
     add("continue [COUNT]", "continue", commands.proceed, repeats=True)
     add("put KEY VALUE [MEMBER]", "put", commands.put)
     add("get KEY [MEMBER]", "get", commands.get)
     add("raft-follow [MEMBER]", "follow", commands.follow, repeats=True)
     add("raft-back [COUNT]", "back", commands.back, repeats=True)
+    add("status", "cluster", commands.show_cluster)
     add("raft-cluster", "cluster", commands.show_cluster)
     add("raft-member MEMBER", "member", commands.select)
     add("restart MEMBER", "restart", commands.restart)

@@ -10,13 +10,16 @@ from typing import Any
 
 import gdb
 
+from lab.base.layout import wrap
+
 SETTINGS = json.loads(os.environ["RAFTLAB_GDB"])
 NAMES_SHOWN = 10
 
 
 def say(key: str, **names: Any) -> str:
-    """The message "gdb-" + key of lab/base/words/debugging.py."""
-    return str(SETTINGS["words"][key].format(**names))
+    """The message "gdb-" + key of lab/base/words/debugging.py, wrapped for the terminal."""
+    text = SETTINGS["words"][key].format(**names)
+    return "\n".join(wrap(text, SETTINGS["columns"]))
 
 
 def listed(names: list[str]) -> str:

@@ -70,6 +70,7 @@ class Session:
         self.focus: Callable[[], bool] | None = None  # if set, it decides where blanks may stop
         self.ready = False  # the cluster has finished its start
         self.waits_for_answer = False
+        self.asked = ""  # the member that has the request; "" after it is killed
         self.notes: list[str] = []  # printed at the next stop
         self.deadline_ns = 0
         self.wants_checkpoint: Callable[[], bool] = lambda: False
@@ -176,6 +177,9 @@ class Session:
         self.processes.act(action, self.event.member)
         if kind == "request":
             self.waits_for_answer = True
+            self.asked = name
+        if kind == "kill" and name == self.asked:
+            self.asked = ""
         if kind == "kill" and self.event.member is self.members[name]:
             self.event = Event()
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The client behind `put` and `get` in gdb: one request to a server's JSON gateway."""
+"""The client behind `put` and `get`: one request to a server's JSON gateway."""
 
 import base64
 import http.client

@@ -1,0 +1,3 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The prompt and the output of `make cluster`, for any server with etcd's JSON put and range.
+Of the rest of the tree, this folder needs only lab/base/layout.py."""

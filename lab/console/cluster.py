@@ -1,0 +1,98 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Three members and their events. A subclass knows the server's flags and its log."""
+
+import abc
+import signal
+import subprocess
+import time
+
+from lab.console.member import Member
+from lab.console.terminal import Terminal
+
+ENDS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+# The time that a member gets to shut down.
+GRACE_SECONDS = 10
+EVENT_COLOURS = {
+    "leads": "bold",
+    "steps-down": "bold",
+    "ended": "warn",
+    "is-paused": "warn",
+    "would-vote": "dim",
+    "would-not-vote": "dim",
+    "connected": "dim",
+}
+
+
+class Cluster(abc.ABC):
+    def __init__(self, members: list[Member], terminal: Terminal) -> None:
+        self.members = members
+        self.terminal = terminal
+        self.leaders: dict[Member, int] = {}  # with their terms, until they step down or end
+
+    @abc.abstractmethod
+    def launch(self, member: Member) -> None:
+        """Calls member.start()."""
+
+    @abc.abstractmethod
+    def show_logs(self) -> None:
+        """Calls event() for the new lines of the logs."""
+
+    @abc.abstractmethod
+    def status_of(self, member: Member) -> tuple[str, list[int]] | None:
+        """The key of its role, and [term, committed, applied]. None if it does not answer."""
+
+    def event(self, member: Member, key: str, *values: str) -> None:
+        """Shows a message of words.py. "steps-down" is shown only for a leader."""
+        if key == "steps-down" and member not in self.leaders:
+            return
+        if key == "leads":
+            self.leaders[member] = int(values[0])
+        elif key in ("steps-down", "ended"):
+            self.leaders.pop(member, None)
+        text = self.terminal.text(key, *values)
+        self.terminal.report(member.name, text, EVENT_COLOURS.get(key, ""))
+
+    def active(self) -> list[Member]:
+        return [member for member in self.members if member.is_active()]
+
+    def has_majority(self) -> bool:
+        return len(self.active()) > len(self.members) // 2
+
+    def leader(self) -> Member | None:
+        """The leader with the highest term. It may be paused."""
+        return max(self.leaders, key=lambda member: self.leaders[member], default=None)
+
+    def start(self, member: Member) -> None:
+        self.launch(member)
+        assert member.process
+        self.event(member, "starts", str(member.process.pid))
+
+    def poll(self) -> None:
+        """Shows what has happened since the last call."""
+        ended = [member for member in self.members if not member.runs()]
+        self.show_logs()
+        for member in ended:
+            if member.process:
+                self.on_exit(member, member.process.returncode)
+
+    def on_exit(self, member: Member, status: int) -> None:
+        member.process = None
+        how = signal.Signals(-status).name if status < 0 else f"status {status}"
+        self.event(member, "ended", how, member.name)
+
+    def end(self) -> None:
+        """Stops all members. Further signals are ignored meanwhile."""
+        for number in ENDS:
+            signal.signal(number, signal.SIG_IGN)
+        for member in self.members:
+            member.signal(signal.SIGCONT)
+            member.signal(signal.SIGTERM)
+
+        end = time.monotonic() + GRACE_SECONDS
+        for member in self.members:
+            if member.process:
+                try:
+                    member.process.wait(max(0.0, end - time.monotonic()))
+                except subprocess.TimeoutExpired:
+                    member.process.kill()
+                    member.process.wait()

@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Prints the cluster's messages in one language, with colours, and wrapped between words."""
+
+import os
+import sys
+
+from lab.base.layout import columns_of, wrap
+from lab.console.words import WORDS
+
+COLOURS = {"a": "36", "b": "33", "c": "35", "warn": "31", "dim": "2", "bold": "1"}
+
+
+class Terminal:
+    """The output. The terminal may be closed before the members have stopped."""
+
+    def __init__(self, lang: str) -> None:
+        self.lang = lang
+        self.coloured = sys.stdout.isatty() and "NO_COLOR" not in os.environ
+        self.closed = False
+        self.terminals = [fd for fd in (0, 1) if os.isatty(fd)]
+
+    def is_gone(self) -> bool:
+        """SIGHUP may reach only make, which waits for us."""
+        if not all(os.isatty(fd) for fd in self.terminals):
+            self.closed = True
+        return self.closed
+
+    def paint(self, text: str, colour: str) -> str:
+        if not self.coloured or not colour:
+            return text
+        begin = f"\x1b[{COLOURS[colour]}m"
+        end = "\x1b[0m"
+        return begin + text.replace(end, end + begin) + end
+
+    def write_line(self, text: str = "") -> None:
+        if self.closed:
+            return
+        try:
+            print(text, flush=True)
+        except OSError:
+            self.closed = True
+
+    def text(self, key: str, *values: object) -> str:
+        return WORDS[key][self.lang == "zh"].format(*values)
+
+    def say(self, key: str, *values: object, colour: str = "") -> None:
+        for line in wrap(self.text(key, *values), columns_of(sys.stdout)):
+            self.write_line(self.paint(line, colour))
+
+    def report(self, name: str, text: str, colour: str = "") -> None:
+        """Prints a text after the name of a member."""
+        prefix = f"{name} | "
+        for line in wrap(text, columns_of(sys.stdout) - len(prefix)):
+            self.write_line(self.paint(prefix, name) + self.paint(line, colour))
