@@ -60,7 +60,9 @@ class Cluster(abc.ABC):
 
     def leader(self) -> Member | None:
         """The leader with the highest term. It may be paused."""
-        return max(self.leaders, key=lambda member: self.leaders[member], default=None)
+        if not self.leaders:
+            return None
+        return max(self.leaders, key=lambda member: self.leaders[member])
 
     def start(self, member: Member) -> None:
         self.launch(member)
@@ -84,12 +86,12 @@ class Cluster(abc.ABC):
         """Stops all members. Further signals are ignored meanwhile."""
         for number in ENDS:
             signal.signal(number, signal.SIG_IGN)
-        for member in self.members:
-            member.signal(signal.SIGCONT)
-            member.signal(signal.SIGTERM)
 
         end = time.monotonic() + GRACE_SECONDS
-        for member in self.members:
+        # The leader is last. Otherwise it would wait for a stopping member to take over.
+        for member in sorted(self.members, key=lambda member: member in self.leaders):
+            member.signal(signal.SIGCONT)
+            member.signal(signal.SIGTERM)
             if member.process:
                 try:
                     member.process.wait(max(0.0, end - time.monotonic()))

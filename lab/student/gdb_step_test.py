@@ -2,6 +2,7 @@
 # make test-all
 """Tests the recipe of gdb.md for going backwards, at a failed check of every step."""
 
+import re
 import shutil
 import subprocess
 import tempfile
@@ -10,7 +11,6 @@ from pathlib import Path
 
 from lab.base import suite
 from lab.base.suite import TOP
-from lab.grader.steps import read_steps
 
 MISTAKE = "r->vote += 70;"
 RECIPE = "disable 1\ncontinue\nwatch -l r->vote\nreverse-continue\nquit\n"
@@ -26,15 +26,18 @@ class Backwards(unittest.TestCase):
             (top / name).symlink_to(TOP / name)
 
         text = (TOP / "raft/raft.c").read_text()
-        for step in read_steps():
-            begin = text.index("*/", text.index(f"/* RaftLab {step.name}:"))
-            end = text.index(f"/* RaftLab {step.name} end")
+        names = re.findall(r"RaftLab (\w+ Step\d) end", text)
+        self.assertEqual(10, len(names))
+        for name in names:
+            step = name[0].lower() + name[-1]
+            begin = text.index("*/", text.index(f"/* RaftLab {name}:"))
+            end = text.index(f"/* RaftLab {name} end")
             (top / "raft/raft.c").write_text(f"{text[:begin]}*/\n{MISTAKE}\n{text[end:]}")
-            command = ["sh", "raftLab_test.sh", "gdb", step.id]
+            command = ["sh", "raftLab_test.sh", "gdb", step]
             output = subprocess.check_output(
                 command, cwd=top, input=RECIPE, stderr=subprocess.STDOUT, text=True, timeout=600
             )
-            with self.subTest(step.id):
+            with self.subTest(step):
                 self.assertIn(MISTAKE, output.partition("Old value")[2], output)
 
 
