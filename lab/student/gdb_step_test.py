@@ -13,7 +13,8 @@ from lab.base import suite
 from lab.base.suite import TOP
 
 MISTAKE = "r->vote += 70;"
-RECIPE = "disable 1\ncontinue\nwatch -l r->vote\nreverse-continue\nquit\n"
+# After Election Step5, the given code changes the vote once more.
+RECIPE = "disable 1\ncontinue\nwatch -l r->vote\nreverse-continue\nreverse-continue\nquit\n"
 
 
 class Backwards(unittest.TestCase):
