@@ -4,7 +4,8 @@
  *   grpc.c           the head of a request, and the end of an answer
  *   grpc_message.c   splits the input into messages
  *   grpc_call.c      calls with one answer
- *   grpc_stream.c    streams */
+ *   grpc_stream.c    streams
+ *   peer_port.c      calls that arrive at the peer port */
 #ifndef SERVER_V3RPC_GRPC_INTERNAL_H
 #define SERVER_V3RPC_GRPC_INTERNAL_H
 
@@ -35,6 +36,10 @@ struct grpc_status {
  * closed; the caller then frees st->text. */
 void grpc_finish(struct http_exchange *x, const struct rpc_method *m, struct grpc_status *st,
 	enum rpc_code code, const char *text);
+
+/* grpc_refuse answers with an error, before a call has begun. */
+__attribute__((format(printf, 3, 4))) void grpc_refuse(
+	struct http_exchange *x, enum rpc_code code, const char *format, ...);
 
 /* grpc_respond begins an answer, if grpc_finish has not. */
 void grpc_respond(struct http_exchange *x);
