@@ -233,8 +233,8 @@ NAMED(TestLeaderCommitEntry2AB, leader_commit_entry,
 	"Both followers acknowledge an entry; the leader commits it, and tells them.",
 	"两个跟随者都确认了一个日志条目；领导者提交它，并告诉大家。")
 NAMED(TestLeaderAcknowledgeCommit2AB, leader_acknowledge_commit,
-	"More and more followers acknowledge an entry: a majority commits it.",
-	"确认一个日志条目的跟随者越来越多：过半数确认即提交。")
+	"More and more followers acknowledge a new entry: a majority commits it.",
+	"确认一个新日志条目的跟随者越来越多：过半数确认即提交。")
 NAMED(TestLeaderCommitPrecedingEntries2AB, leader_commit_preceding_entries,
 	"A new leader has entries of earlier terms, and commits them with its own.",
 	"新领导者有更早任期的日志条目，随自己的日志条目一起提交。")

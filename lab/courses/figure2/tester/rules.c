@@ -54,7 +54,7 @@ const struct rule LEADERS_3[] = {{"Leaders 3",
 
 const struct rule LEADERS_3_4[] = {{"Leaders 3, 4",
 	{"matchIndex is the last index that a follower has acknowledged in this term. "
-	 "An entry is committed when a majority has acknowledged it.",
+	 "No entry is committed before a majority has acknowledged it.",
 		"matchIndex 是跟随者在本任期确认的最后一个索引。"
 		"条目得到过半数服务器确认后才算提交。"}}};
 

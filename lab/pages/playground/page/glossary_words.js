@@ -3,11 +3,11 @@
 // first, and its meaning. A phrase comes before the words that it contains.
 
 export const GLOSSARY = [
-	[["Hard state", "持久状态"], ["The state that a node writes to disk before it answers, because it must never forget it: its term, its vote and its commit index.",
-		"节点绝不能忘记、回答之前必须先写入磁盘的状态：它的任期、投票和提交索引。"]],
+	[["Hard state", "持久状态"], ["The state that a node writes to disk before it answers, because it must never forget it: its term and its vote. etcd saves the commit index with them.",
+		"节点绝不能忘记、回答之前必须先写入磁盘的状态：它的任期和投票。etcd 把提交索引也一并保存。"]],
 	[["commit index", "提交索引"], ["All log entries up to this index are committed.", "到这个索引为止的日志条目都已提交。"]],
-	[["committed|commits|commit", "提交"], ["An entry is committed when more than half of the nodes have it on disk. It can’t get lost any more. Only then does the client learn that its write is done.",
-		"过半数的节点把日志条目写入磁盘后，它就提交了，不会再丢失。这时客户端才得知写入完成。"]],
+	[["committed|commits|commit", "提交"], ["An entry is committed when the leader that created it has stored it on more than half of the nodes, in the same term. All entries before it are then committed, too, and none can get lost. Only then does the client learn that its write is done.",
+		"创建日志条目的领导者在同一任期内把它存到过半数的节点上，它就提交了。它之前的条目也随之提交，都不会再丢失。这时客户端才得知写入完成。"]],
 	[["quorum|majority|more than half", "多数派|过半数"], ["More than half of the voters. Two such groups always share a node, so one group can’t decide anything without a node of the other.",
 		"过半数有投票权的节点。任意两组这样的节点总有共同的节点，所以一组节点作任何决定，都有另一组的节点参与。"]],
 	[["term|terms", "任期"], ["The number of an election. Each new election has a higher number. So a node can recognise old messages, and refuses those of a lower term.",

@@ -43,7 +43,7 @@ learnWords({
 	"nodes-effect-accept": ["The followers accept entries. You built that.", "跟随者接受了日志条目。这是你写的。"],
 	"nodes-effect-accept-why": ["Each follower stores them, and tells the leader.", "每个跟随者保存这些条目，并告知领导者。"],
 	"nodes-effect-commit": ["a=1 is committed. You built that.", "a=1 已提交。这是你写的。"],
-	"nodes-effect-commit-why": ["More than half of the nodes have it, so it can’t get lost.", "过半数的节点已拥有它，所以它不会丢失。"],
+	"nodes-effect-commit-why": ["The leader that created it has stored it on more than half of the nodes, so it can’t get lost.", "创建它的领导者已把它存到过半数的节点上，所以它不会丢失。"],
 	"nodes-built": ["{0}. You built that.", "{0}。这是你写的。"],
 	"nodes-built-why": ["Your nodes now run your code for {0}.", "你的节点现在运行你为 {0} 写的代码。"],
 
