@@ -45,9 +45,9 @@ static void e4_expect_requests(struct raft *r, int n, raft_term term)
 		const struct raft_message *m = LAB_SENT(r, MSG_VOTE, (raft_id)to);
 
 		if (m->term != term)
-			lab_think(SAY("In which term does node 1 send its requests? Where does the loop below "
+			lab_think(SAY("In which term does node 1 send its requests? Where does the call below "
 			              "the blank get that term?",
-				"节点 1 在哪个任期发送请求？填空下面的循环从哪里得到这个任期？"));
+				"节点 1 在哪个任期发送请求？填空下面的调用从哪里得到这个任期？"));
 		LAB_EXPECT(m->term == term && m->index == 2 && m->log_term == 3,
 			SAY("the MsgVote to node %d asks for term %llu, and says that the log ends in 3/2 (term/index)",
 				"给节点 %d 的 MsgVote 请求任期 %llu 的票，并说明日志止于 3/2（任期/索引）",
@@ -68,9 +68,9 @@ LAB_TEST(e4_candidate_asks_every_other_node)
 
 	lab_about(SAY("Node 1 of three, in term 5, campaigns.",
 		"三个节点中的节点 1 处在任期 5，开始竞选。"));
-	lab_think(SAY("Which message type asks for a real vote? Where does the loop below the blank get "
+	lab_think(SAY("Which message type asks for a real vote? Where does the call below the blank get "
 	              "it?",
-		"哪种消息请求真正的投票？填空下面的循环从哪里得到它？"));
+		"哪种消息请求真正的投票？填空下面的调用从哪里得到它？"));
 	e4_campaign(r, CAMPAIGN_ELECTION);
 	e4_expect_requests(r, 3, 6);
 }

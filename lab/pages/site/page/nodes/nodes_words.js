@@ -5,7 +5,7 @@ import { learnWords } from "../../../parts/words.js";
 learnWords({
 	"nodes-stage": ["Your five nodes. Press a node to stop it, or to start it again.", "你的五个节点。按下一个节点可以停止它，或再次启动它。"],
 	"nodes-asleep": ["Your five nodes are asleep", "你的五个节点在沉睡"],
-	"nodes-asleep-why": ["Ten steps wake them up. The first one takes a single line.", "十个步骤会唤醒它们。第一步只需一行代码。"],
+	"nodes-asleep-why": ["Your code wakes them up, step by step.", "你的代码会一步一步唤醒它们。"],
 	"nodes-waiting": ["Your code is on its way to the nodes", "你的代码正在送往节点"],
 	"nodes-held": ["Your new code does not run yet", "你的新代码还没有运行"],
 	"nodes-waiting-why": ["They start as soon as it is compiled.", "代码编译完成后，它们就会启动。"],
