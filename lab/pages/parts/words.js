@@ -94,6 +94,13 @@ const WORDS = {
 	"key-applied": ["applied", "已应用"],
 	"key-unstable": ["not on disk yet", "尚未落盘"],
 	"key-compacted": ["in the snapshot", "在快照中"],
+	"key-empty": ["a new leader’s first entry", "新领导者的第一个条目"],
+	"key-empty-why": ["Each new leader begins with an empty entry. When that entry is committed, so are all entries before it.", "每个新领导者先写入一个空日志条目。它提交时，之前的日志条目也随之提交。"],
+	"logs": ["The logs of all nodes, index by index", "所有节点的日志，按索引对齐"],
+	"log-index": ["index", "索引"],
+	"log-empty": ["empty", "空"],
+	"log-comma": [", ", "，"],
+	"log-holds": ["{0}: {1}", "{0}：{1}"],
 
 	"legend": ["Legend: click to hide or show", "图例：点击可隐藏或显示"],
 	"legend-role": ["Roles", "角色"],

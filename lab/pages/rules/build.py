@@ -160,7 +160,7 @@ def recorded() -> list[Json]:
 def page() -> bytes:
     """The whole page. Raises ValueError with the reason if it can't be made."""
     folder = str(HERE / "page")
-    styles = (*bundle.SHARED_STYLES, "logs.css", "rules.css")
+    styles = (*bundle.SHARED_STYLES, "rules.css")
     try:
         style = "\n".join(bundle.read(name, folder) for name in styles)
         template = bundle.read("page.html", folder)

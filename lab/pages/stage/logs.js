@@ -2,52 +2,36 @@
 // All logs in one table, aligned by index. Only the visible part of a long log is in the document.
 // The table follows the newest entries until you scroll back.
 import { el, keep, kept } from "../parts/dom.js";
-import { TERM_COLOURS } from "../parts/kinds.js";
+import { indexesFrom, logLegend, logTable } from "../parts/log_table.js";
 import { lastAtMost } from "../parts/sorted.js";
 import { languageName, say } from "../parts/words.js";
 import "./stage_words.js";
 
 const FIRST_INDEX = 2; // a new cluster's log begins there
-const INDEXES = 20; // pixels of the row of indexes
-const BELOW = 10; // pixels below the last row
-const LOWEST = 26; // the least height of a row, in pixels
-const HIGHEST = 54; // its greatest height
-const IN_LECTURE = 100; // its greatest height in lecture mode
-const BROAD = 11; // the table is at least this many row heights wide
-const TALL_ROW_PX = 36; // pixels of a row that has room for the term above the value
+const INDEX_ROW = 0.45; // the height of the row of indexes, in rows
+const INDEX_ROW_LEAST_PX = 18;
+const BELOW = 4; // pixels below the last row
+const LOWEST = 20; // the least height of a row, in pixels
+const HIGHEST = 60; // its greatest height
+const IN_LECTURE = 120; // its greatest height in lecture mode
+const BROAD = 9; // the table is at least this many row heights wide
+const TALL_ROW_PX = 34; // pixels of a row that has room for the term above the value
 const AROUND = 2; // entries beyond what is in view
 const KEPT_PROGRESS = "raftlab-playground-progress";
 
-function logsLegend() {
-	const key = (names, word) => {
-		const sample = el("i", { class: `entry ${names}`, "aria-hidden": "true" });
-		return el("span", { class: "log-key" }, sample, say(word));
+// Adds the leader's view of a log to its entries: { match, next }.
+function withProgress(log, known) {
+	const entryAt = (index) => {
+		const marks = ["match", "next"].filter((name) => known?.[name] === index);
+		return { ...log.entryAt(index), marks };
 	};
-	const dot = el("b", {}, "·");
-	return el(
-		"div",
-		{},
-		key("", "key-uncommitted"),
-		key("committed", "key-committed"),
-		key("committed applied", "key-applied"),
-		el("span", { class: "log-key", title: say("key-first-why") }, dot, say("key-first")),
-	);
-}
-
-function logsIndexRow(indexes) {
-	return el(
-		"div",
-		{ class: "log-row", role: "row" },
-		el("span", { class: "log-node", role: "columnheader", "aria-label": say("node") }),
-		el("span", { class: "log-before", "aria-hidden": "true" }),
-		indexes.map((i) => el("span", { class: "log-index", role: "columnheader" }, String(i))),
-	);
+	return { ...log, entryAt };
 }
 
 export class Logs {
 	// scrolled() is called when the table must be drawn again.
 	constructor(scrolled) {
-		this.rows = el("div", { class: "log-rows", role: "table", "aria-label": say("logs") });
+		this.rows = el("div", { class: "log-rows" });
 		this.scroll = el(
 			"div",
 			{
@@ -71,7 +55,8 @@ export class Logs {
 			el("span", { class: "next" }, "next"),
 			el("span", { class: "match" }, "match"),
 		);
-		const keys = el("div", { class: "log-keys" }, logsLegend(), this.button);
+		this.legend = el("div", {}, logLegend(["uncommitted", "committed", "empty"]));
+		const keys = el("div", { class: "log-keys" }, this.legend, this.button);
 		this.element = el("section", { class: "logs", id: "logs" }, this.scroll, keys);
 
 		this.follows = true;
@@ -113,7 +98,7 @@ export class Logs {
 			view.first,
 			view.last,
 			view.commit,
-			view.applied,
+			view.stable,
 			lastAtMost(run.before[place].logEvents, event),
 		].join(" ");
 	}
@@ -140,8 +125,8 @@ export class Logs {
 		);
 		const chars = 2 + String(scene.run.ops.length).length;
 		const indexes = this.layOut(nodes.length, last, chars, isLecture);
-		const rows = nodes.map((node) => this.row(scene, node, indexes, known.get(node.id)));
-		this.rows.replaceChildren(logsIndexRow(indexes), ...rows);
+		const logs = nodes.map((node) => withProgress(scene.logOf(node, indexes), known.get(node.id)));
+		this.rows.replaceChildren(logTable(logs, indexes));
 	}
 
 	// Makes the rows as high as the room allows, and the cells wide enough for clients' values.
@@ -149,14 +134,13 @@ export class Logs {
 	layOut(rows, last, chars, isLecture) {
 		const { scroll, element, width } = this;
 		const highest = isLecture ? IN_LECTURE : HIGHEST;
-		const room = Math.min(width / BROAD, (this.height - INDEXES - BELOW) / rows);
-		const high = Math.floor(Math.max(LOWEST, Math.min(highest, room)));
+		const height = this.height - BELOW;
+		const fitting = Math.min(height / (rows + INDEX_ROW), (height - INDEX_ROW_LEAST_PX) / rows);
+		const high = Math.floor(Math.max(LOWEST, Math.min(highest, width / BROAD, fitting)));
 		const isTall = high >= TALL_ROW_PX;
-		const wide = Math.round(isTall ? high * Math.max(0.9, 0.26 * chars) + 12 : 8 * chars + 24);
-		const beside = high + 4;
+		const wide = Math.round(isTall ? high * (0.25 * chars + 0.6) : 8 * chars + 32);
+		const beside = Math.round(Math.max(40, high) + 0.7 * high);
 
-		this.chars = chars;
-		element.classList.toggle("roomy", isTall);
 		element.style.setProperty("--high", `${high}px`);
 		element.style.setProperty("--wide", `${wide}px`);
 		element.style.setProperty("--beside", `${beside}px`);
@@ -168,62 +152,6 @@ export class Logs {
 		const low = Math.max(FIRST_INDEX, FIRST_INDEX + Math.floor(this.left / wide) - AROUND);
 		const end = Math.min(last, low + Math.ceil(width / wide) + 2 * AROUND);
 		element.style.setProperty("--before", `${(low - FIRST_INDEX) * wide}px`);
-		return Array.from({ length: end - low + 1 }, (_, k) => low + k);
-	}
-
-	row(scene, { id, place, view, isUp }, indexes, known) {
-		const cells = scene.run.cellsAt(place, scene.event, indexes[0], indexes.at(-1));
-		const role = isUp ? view.role : "down";
-		const name = el("b", { class: `role-${role}` }, String(id));
-		return el(
-			"div",
-			{ class: isUp ? "log-row" : "log-row is-down", role: "row", "data-log": id },
-			el("span", { class: "log-node", role: "rowheader" }, name),
-			el("span", { class: "log-before", "aria-hidden": "true" }),
-			...indexes.map((i) => this.entry(scene, view, i, cells.get(i), known)),
-		);
-	}
-
-	entry(scene, view, index, cell, known) {
-		let marks = "";
-		if (known?.match === index) marks += " match";
-		if (known?.next === index) marks += " next";
-
-		if (!cell) {
-			// no entry, or the snapshot has replaced it
-			const isCompacted = index < view.first;
-			const kind = isCompacted ? "compacted" : "none";
-			return el("span", {
-				class: `entry ${kind}${marks}`,
-				role: "cell",
-				title: isCompacted && say("key-compacted"),
-			});
-		}
-
-		const [term, label] = cell;
-		const isApplied = index <= view.applied;
-		const isCommitted = isApplied || index <= view.commit || scene.isCommitted(index, term);
-		let names = `entry term-${term % TERM_COLOURS}`;
-		let state = say("key-uncommitted");
-		if (isCommitted) {
-			names += " committed";
-			state = say("key-committed");
-		}
-		if (isApplied) {
-			names += " applied";
-			state = say("key-applied");
-		}
-		if (label.length > this.chars) names += " long";
-
-		return el(
-			"span",
-			{
-				class: names + marks,
-				role: "cell",
-				title: say("cell", index, term, state, label || say("cell-empty")),
-			},
-			el("small", {}, String(term)),
-			el("b", {}, label || "·"),
-		);
+		return indexesFrom(low, end);
 	}
 }

@@ -33,7 +33,7 @@ function logCell({ first, terms, commit = 0 }, index) {
 	return cell;
 }
 
-function logTable(rows) {
+function quizTable(rows) {
 	const lastIndexes = rows.map(({ first, terms }) => first + terms.length - 1);
 	const indexes = Array.from({ length: Math.max(...lastIndexes) }, (_, k) => k + 1);
 	const tableRow = (name, cellAt) =>
@@ -49,7 +49,7 @@ export class QuizLogs {
 
 	#show(rows, caption) {
 		refill(this.element, JSON.stringify(rows), () =>
-			rows.length ? [logTable(rows), el("p", {}, say(caption))] : [],
+			rows.length ? [quizTable(rows), el("p", {}, say(caption))] : [],
 		);
 	}
 

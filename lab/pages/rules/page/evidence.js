@@ -2,17 +2,11 @@
 // The tables beside the stage: the ballots of an election, or the logs and the answers that clients
 // got.
 import { el } from "../../parts/dom.js";
-import { TERM_COLOURS } from "../../parts/kinds.js";
+import { indexesFrom, logHead, logLegend, logTable, looksIn } from "../../parts/log_table.js";
 import { lastAtMost } from "../../parts/sorted.js";
 import { say } from "../../parts/words.js";
 
 const tableRow = (...cells) => el("div", { class: "log-row", role: "row" }, ...cells);
-
-function rowHead({ id, view, isUp }) {
-	const role = isUp ? view.role : "down";
-	const badge = el("b", { class: `role-${role}` }, String(id));
-	return el("span", { class: "log-node", role: "rowheader" }, badge);
-}
 
 // Returns { node, yes, no }: the ids of the nodes that have granted and refused their votes.
 function ballotTally({ run, event }, node) {
@@ -41,14 +35,15 @@ export function ballotsOf(scene) {
 
 	const tallies = rivals.map((node) => ballotTally(scene, node));
 	const isDouble = (id) => tallies.filter(({ yes }) => yes.includes(id)).length > 1;
-	const table = el("div", { class: "ballots", role: "table", "aria-label": say("ballots") });
+	const table = el("div", { class: "ballots log-table", role: "table", "aria-label": say("ballots") });
 	for (const { node, yes, no } of tallies) {
 		const granted = yes.map((id) => ballotCell("yes", id, isDouble(id)));
 		const refused = no.map((id) => ballotCell("no", id));
 		const role = el("b", {}, say(`role-${node.view.role}`));
 		const count = say("ballots-count", yes.length, scene.nodes.length);
 		const result = el("span", { class: "tally", role: "cell" }, role, count);
-		table.append(tableRow(rowHead(node), granted, refused, result));
+		const head = logHead({ name: node.id, role: node.view.role });
+		table.append(tableRow(head, granted, refused, result));
 	}
 	return [heading, table];
 }
@@ -73,33 +68,32 @@ function lostWriteAt({ run, event, harm, recording }, node, index) {
 	return everHadIt || harm.nodes.includes(node.id) ? lost : "";
 }
 
-// One entry of a node. A write that has left the log during this step is named at its place.
-function evidenceCell(scene, node, index) {
-	const { run, event, harm, step } = scene;
-	const { term, label } = entryAfterEvent(run, node, index, event);
-	const before = entryAfterEvent(run, node, index, lastAtMost(run.times, step.from));
-	const replaced = before.label === label ? "" : before.label;
-	const lost = lostWriteAt(scene, node, index);
-	const gone = lost || replaced;
+// Returns a note on the writes that a node's log lacks: the run's lost write, or those that have
+// left the log during this step.
+function goneNote(scene, node, indexes) {
+	const { run, event, step } = scene;
+	const labelAfter = (e, index) => entryAfterEvent(run, node, index, e).label;
+	const goneAt = (index) => {
+		const before = labelAfter(lastAtMost(run.times, step.from), index);
+		const replaced = before === labelAfter(event, index) ? "" : before;
+		return lostWriteAt(scene, node, index) || replaced;
+	};
+	const gone = indexes.filter(goneAt);
+	if (!gone.length) return undefined;
 
-	const cell = el("span", { class: "entry", role: "cell" });
-	if (term) {
-		const isCommitted = index <= node.view.commit || scene.isCommitted(index, term);
-		const state = say(isCommitted ? "key-committed" : "key-uncommitted");
-		cell.title = say("cell", index, term, state, label || say("cell-empty"));
-		cell.classList.add(`term-${term % TERM_COLOURS}`);
-		if (isCommitted) cell.classList.add("committed");
+	const hadIt = (index) => indexesFrom(0, event).some((e) => labelAfter(e, index) === goneAt(index));
+	const word = say(gone.some(hadIt) ? "write-removed" : "write-missing");
+	return el("span", { class: "gone" }, word, el("b", {}, gone.map(goneAt).join(" ")));
+}
 
-		cell.append(el("small", {}, `${say("T")}${term}`));
-		if (label || !gone) cell.append(el("b", {}, label || "·"));
-	} else {
-		cell.classList.add("none");
-	}
-
-	const hasDiverged = harm?.indexes?.includes(index) && harm.nodes[0] === node.id;
-	if (lost || hasDiverged) cell.classList.add("harmed");
-	if (gone) cell.append(el("del", {}, `✗${gone}`));
-	return cell;
+function evidenceLog(scene, node, indexes) {
+	const { harm } = scene;
+	const log = scene.logOf(node, indexes);
+	const entryAt = (index) => {
+		const hasDiverged = harm?.indexes?.includes(index) && harm.nodes[0] === node.id;
+		return { ...log.entryAt(index), marks: hasDiverged ? ["harmed"] : [] };
+	};
+	return { ...log, entryAt, beside: goneNote(scene, node, indexes) };
 }
 
 // Returns { tone, text } for the state of a client's request.
@@ -118,31 +112,18 @@ function opItem(scene, op, number) {
 	return el("li", { class: tone }, request, " ", el("b", {}, text));
 }
 
-function evidenceIndexRow(indexes) {
-	const header = (classes, text) => el("span", { class: classes, role: "columnheader" }, text);
-	const numbers = indexes.map((index) => header("log-index", String(index)));
-	return tableRow(header("log-node log-index", say("logs-index")), numbers);
-}
-
 // The logs, as wide as they will become, and the clients' requests.
 export function logsOf(scene) {
 	const { run, event, nodes } = scene;
 	const { first } = run.viewAt(0, 0);
 	const last = Math.max(...run.after.map((view) => view.last));
-	const indexes = Array.from({ length: last - first + 1 }, (_, i) => first + i);
-
-	const table = el("div", { class: "roomy", role: "table", "aria-label": say("logs") });
-	table.append(evidenceIndexRow(indexes));
-	for (const node of nodes) {
-		const cells = indexes.map((index) => evidenceCell(scene, node, index));
-		const row = tableRow(rowHead(node), cells);
-		row.classList.toggle("is-down", !node.isUp);
-		table.append(row);
-	}
+	const indexes = indexesFrom(first, last);
+	const logs = nodes.map((node) => evidenceLog(scene, node, indexes));
+	const table = logTable(logs, indexes);
 
 	const requests = el("ul", { class: "ops", "aria-label": say("clients") });
 	for (const [number, op] of run.ops.entries()) {
 		if (op.call <= event) requests.append(opItem(scene, op, number));
 	}
-	return [table, el("p", { class: "remark" }, say("logs-key")), requests];
+	return [table, el("div", { class: "remark" }, logLegend(looksIn(table))), requests];
 }
