@@ -2,13 +2,15 @@
 // The list of members, with their logs one below the other, index by index, as in the paper's
 // figures.
 import { el, refill, setText } from "../parts/dom.js";
+import { indexesFrom, logLegend, logTable, looksIn } from "../parts/log_table.js";
 import { say } from "../parts/words.js";
-import { TERM_COLOURS } from "../parts/kinds.js";
-import { entryLines, entryText } from "./entry.js";
+import { commandOf } from "./entry.js";
 import { nameOf } from "./live_words.js";
 
-const ENTRY_WIDTH = 5.8; // the least width of a cell, in units of the font size
-const FEWEST_ENTRIES = 4;
+// Widths, in units of the font size.
+const ENTRY_WIDTH = 6.5; // the least for a cell
+const LOG_HEAD_WIDTH = 5.2;
+const FEWEST_ENTRIES = 3;
 
 // The names without their common prefix: "infra0" becomes 0.
 function shortNames(members) {
@@ -49,40 +51,34 @@ function memberSentence({ member, state }, entries) {
 	const sentence = say("member-says", name, role, term, last, commit, applied ?? "?");
 	const entry = log ? entries.at(last, termAt(log, last)) : null;
 	if (!entry) return sentence;
-	return `${sentence} ${say("last-entry", entryText(entry))}`;
+	const command = commandOf(entry) || say("key-empty");
+	return `${sentence} ${say("last-entry", command)}`;
 }
 
-function entryStateText(index, { applied, commit }) {
-	if (index <= applied) return say("key-applied");
-	return say(index <= commit ? "key-committed" : "key-uncommitted");
-}
-
-function cell(index, state, entries) {
+function memberEntry(state, index, entries) {
+	if (!state?.log || index > state.last) return {};
 	const firstKnown = Math.max(state.first, state.log[0]?.[0] ?? Infinity);
-	if (index > state.last) return el("span", { class: "cell none" });
-	if (index < firstKnown) return el("span", { class: "cell compacted" });
+	if (index < firstKnown) return { isCompacted: true };
 
 	const term = termAt(state.log, index);
-	const classes = ["cell", `term-${term % TERM_COLOURS}`];
-	if (index <= state.commit) classes.push("committed");
-	if (index <= state.applied) classes.push("applied");
+	const line = entries.at(index, term);
+	return { term, command: line && commandOf(line), isCommitted: index <= state.commit };
+}
 
-	const entry = entries.at(index, term);
-	const content = entry ? entryText(entry) : "";
-	const title = say("cell", index, term, entryStateText(index, state), content);
-	return el(
-		"span",
-		{ class: classes.join(" "), title: title.replace(/[:：]\s*$/, "") },
-		el("span", { class: "its-term" }, String(term)),
-		el("span", { class: "entry" }, entry ? entryLines(entry) : []),
-	);
+function memberLog({ state }, name, entries) {
+	return {
+		name,
+		role: state?.role ?? "-",
+		entryAt: (index) => memberEntry(state, index, entries),
+		beside: state?.log && say("committed-to", state.commit),
+	};
 }
 
 export class Board {
 	constructor() {
 		this.lanes = el("ul", { class: "lanes", "aria-label": say("members") });
-		this.indexes = el("div", { class: "indexes", "aria-hidden": "true" });
-		this.logs = el("ul", { class: "logs", "aria-hidden": "true" });
+		this.logs = el("div", { class: "log-side", "aria-hidden": "true" });
+		this.legend = el("div", { class: "looks", "aria-hidden": "true" });
 		this.rows = new Map();
 	}
 
@@ -94,17 +90,9 @@ export class Board {
 				who,
 				words,
 				lane: el("li", { class: "lane" }, words, who),
-				log: el("li", { class: "log" }),
 			});
 		}
 		return this.rows.get(id);
-	}
-
-	// Returns how many entries fit.
-	capacity(unit) {
-		const margin = this.narrow ? 3.9 : 0.8;
-		const room = this.logs.clientWidth - margin * unit;
-		return Math.max(FEWEST_ENTRIES, Math.floor(room / (ENTRY_WIDTH * unit)));
 	}
 
 	update(all, entries, unit) {
@@ -113,20 +101,15 @@ export class Board {
 		if (this.order !== order) {
 			this.order = order;
 			this.lanes.replaceChildren(...rows.map((r) => r.lane));
-			this.logs.replaceChildren(...rows.map((r) => r.log));
 		}
 		this.logs.classList.toggle("many", all.length > 6);
 
-		const high = Math.max(1, ...all.map(({ state }) => state?.last ?? 0));
-		const low = Math.max(1, high - this.capacity(unit) + 1);
-		const indexes = Array.from({ length: high - low + 1 }, (_, k) => low + k);
-		refill(this.indexes, `${low} ${high}`, () => indexes.map((i) => el("span", {}, String(i))));
-
 		const short = shortNames(all.map(({ member }) => member));
-		all.forEach((one, i) => {
-			this.updateWho(rows[i], one, entries, short[i]);
-			this.updateLog(rows[i], one, entries, short[i], indexes);
-		});
+		all.forEach((one, i) => this.updateWho(rows[i], one, entries, short[i]));
+
+		const logs = all.map((one, i) => memberLog(one, short[i], entries));
+		const last = Math.max(1, ...all.map(({ state }) => state?.last ?? 0));
+		this.updateLogs(logs, last, unit);
 	}
 
 	updateWho(row, { member, state }, entries, short) {
@@ -145,24 +128,20 @@ export class Board {
 		setText(row.words, memberSentence({ member, state }, entries));
 	}
 
-	updateLog(row, { state }, entries, short, indexes) {
-		if (!state?.log) {
-			refill(row.log, "", () => []);
-			return;
-		}
-		const { role, last, commit, applied, first, log } = state;
-		row.log.classList.toggle("is-down", role === "-");
+	// Shows as many of the latest entries as fit.
+	updateLogs(logs, last, unit) {
+		const room = this.logs.clientWidth - LOG_HEAD_WIDTH * unit;
+		const columns = Math.max(FEWEST_ENTRIES, Math.floor(room / (ENTRY_WIDTH * unit)));
+		const indexes = indexesFrom(Math.max(1, last - columns + 1), last);
+		const { style } = this.logs;
+		style.setProperty("--beside", `${LOG_HEAD_WIDTH * unit}px`);
+		style.setProperty("--wide", `${Math.floor(room / columns)}px`);
+		style.setProperty("--rows", logs.length);
 
-		const known = indexes.map((i) => (entries.at(i, termAt(log, i)) ? "1" : "0")).join("");
-		const range = [indexes[0], indexes.at(-1)];
-		const key = [role, last, commit, applied, first, log, range, short, known].join();
-		refill(row.log, key, () => {
-			const cells = indexes.map((index) => cell(index, state, entries));
-			return [
-				memberBadge(role, short),
-				el("span", { class: "cells" }, cells),
-				el("span", { class: "numbers" }, say("committed-to", commit)),
-			];
-		});
+		const cells = logs.map((log) => indexes.map(log.entryAt));
+		refill(this.logs, JSON.stringify([indexes, logs, cells]), () => [logTable(logs, indexes)]);
+
+		const looks = [...new Set(["uncommitted", "committed", ...looksIn(this.logs)])];
+		refill(this.legend, looks.join(), () => [logLegend(looks)]);
 	}
 }

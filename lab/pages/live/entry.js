@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the request in a log entry: the key and value of a put, and one word for other requests.
-import { el } from "../parts/dom.js";
 import { say } from "../parts/words.js";
 
 const MOST_ENTRIES = 2000;
@@ -24,28 +23,14 @@ export class Entries {
 }
 
 // For binary data, only the number of bytes is known.
-function part(kind, text) {
-	return typeof text === "number" ? { kind: "word", text: say("bytes", text) } : { kind, text };
-}
+const dataText = (data) => (typeof data === "number" ? `(${say("bytes", data)})` : data);
 
-// Returns one or two { kind, text }. Text that does not come from the entry has the kind "word".
-function partsOf({ does, key, value }) {
-	if (does === "put") return [part("name", key), part("value", value)];
-	if (does === "delete") return [part("name", key), { kind: "word", text: say("deleted") }];
-	if (does === "delete-from") {
-		// The request deletes a range, usually all keys with this prefix.
-		const prefix = typeof key === "string" ? `${key}…` : key;
-		return [part("name", prefix), { kind: "word", text: say("deleted") }];
-	}
-	return [{ kind: "word", text: say(`does-${does}`) }];
-}
-
-export function entryLines(line) {
-	return partsOf(line).map(({ kind, text }) => el("span", { class: kind }, text));
-}
-
-export function entryText(line) {
-	return partsOf(line)
-		.map(({ text }) => text)
-		.join(line.does === "put" ? " = " : " ");
+// Returns "" for a new leader's empty entry.
+export function commandOf({ does, key, value }) {
+	if (does === "leads") return "";
+	if (does === "put") return `${dataText(key)}=${dataText(value)}`;
+	if (does === "delete") return say("deletes", dataText(key));
+	// The request deletes a range, usually all keys with this prefix.
+	if (does === "delete-from") return say("deletes", `${dataText(key)}…`);
+	return say(`does-${does}`);
 }

@@ -60,7 +60,7 @@ learnWords({
 	"member-says": ["{0}: {1}, term {2}. Log up to {3}, committed up to {4}, applied up to {5}.", "{0}：{1}，任期 {2}。日志到 {3}，已提交到 {4}，已应用到 {5}。"],
 	"last-entry": ["Last entry: {0}.", "最后一项：{0}。"],
 
-	"deleted": ["deleted", "已删除"],
+	"deletes": ["del {0}", "删除 {0}"],
 	"does-txn": ["transaction", "事务"],
 	"does-lease": ["lease", "租约"],
 	"does-compact": ["compaction", "压缩"],
@@ -68,7 +68,6 @@ learnWords({
 	"does-cluster": ["cluster", "集群"],
 	"does-users": ["users", "用户"],
 	"does-alarm": ["alarm", "警报"],
-	"does-leads": ["new leader", "新领导者"],
 	"bytes": ["{0} bytes", "{0} 字节"],
 
 	"missing-clock": ["There is no leader, but nobody asks for votes: the timer does not run, or nothing happens when it expires.",

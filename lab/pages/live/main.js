@@ -100,21 +100,20 @@ class Page extends Player {
 		this.playButton = buttons.querySelector("#play");
 		showPlaying(this.playButton, this.playing);
 		this.heldText = el("span", { class: "held" });
-		this.controls = el("div", { class: "controls" }, buttons, this.heldText);
+		this.controls = el("div", { class: "controls" }, buttons, this.heldText, this.board.legend);
 		this.key = el("div", { class: "key", "aria-hidden": "true" });
 	}
 
 	arrangeParts() {
 		const tools = pageTools(() => this.changeLanguage());
 		const stage = el("div", { class: "stage" }, this.board.lanes, this.canvas);
-		const logs = el("div", { class: "log-side" }, this.board.indexes, this.board.logs);
 		const keys = el("p", { class: "keys" }, say("keys"));
 		const page = el(
 			"div",
 			{ class: "page" },
 			pageHeader("live-name", el("div", { class: "tools" }, tools)),
 			this.headline,
-			el("main", {}, stage, logs),
+			el("main", {}, stage, this.board.logs),
 			this.controls,
 			el("footer", {}, this.lines, el("div", { class: "foot" }, this.key, keys)),
 		);
@@ -169,7 +168,6 @@ class Page extends Player {
 	putWords() {
 		const { time } = this;
 		this.unit = parseFloat(getComputedStyle(this.headline).fontSize);
-		this.board.narrow = getComputedStyle(this.board.indexes).display === "none";
 		const { all, gone } = clusterAt(this.playback, time);
 		this.board.update(all, this.playback.entries, this.unit);
 

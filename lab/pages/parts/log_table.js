@@ -74,7 +74,6 @@ export function logHead({ name, role = "F", label }) {
 
 function logTableRow(log, indexes) {
 	const row = el("div", { class: "log-row", role: "row", "data-log": log.name }, logHead(log));
-	row.classList.toggle("is-down", log.role === "-");
 	for (const index of indexes) {
 		const cell = logEntry(index, log.entryAt(index));
 		cell.setAttribute("role", "cell");
@@ -114,7 +113,10 @@ export function logLegend(looks) {
 
 // Returns the looks that occur in the cells below an element.
 export function looksIn(element) {
-	const looks = Object.keys(LOOK_SAMPLES).filter((look) => element.querySelector(`.${look}`));
+	// The stripes of an entry that is not on disk hide its other looks.
+	const selectorOf = (look) => (look === "unstable" ? ".unstable" : `.${look}:not(.unstable)`);
+	const isSeen = (look) => element.querySelector(selectorOf(look));
+	const looks = Object.keys(LOOK_SAMPLES).filter(isSeen);
 	if (element.querySelector(".entry > i")) looks.push("empty");
 	return looks;
 }

@@ -31,9 +31,9 @@ const NAMES = [
 	"role-L",
 	"role-L-ink",
 	"role-down",
-	"term-ink",
+	"on-term",
 	...GROUPS.map((g) => `kind-${g.id}`),
-	...Array.from({ length: TERM_COLOURS }, (_, i) => `term-${i}`),
+	...Array.from({ length: TERM_COLOURS }, (_, i) => `term-${i}-full`),
 ];
 
 const dark = matchMedia("(prefers-color-scheme: dark)");
@@ -93,7 +93,7 @@ export function readColours() {
 		colours[name] = colourInTheme(style.getPropertyValue(`--${name}`).trim());
 	}
 	colours.kinds = GROUPS.map((g) => colours[`kind-${g.id}`]);
-	colours.terms = Array.from({ length: TERM_COLOURS }, (_, i) => colours[`term-${i}`]);
+	colours.terms = Array.from({ length: TERM_COLOURS }, (_, i) => colours[`term-${i}-full`]);
 	colours.sans = style.getPropertyValue("--sans").trim();
 	return colours;
 }

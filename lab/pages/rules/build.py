@@ -49,7 +49,7 @@ class Recorders:
             objects |= Mistake(mistake, self.source).compile(program.with_suffix(".c"))
 
         archives = [native.BUILT / name for name in simulator.ARCHIVES]
-        flags = ["-fno-lto", "-Wl,-S,--wrap=sim_fail"]
+        flags = ["-fno-lto", "-Wl,-S,--wrap=sim_fail,--wrap=sim_trace_node"]
         native.cc(*flags, "-o", program, self.main, *objects.values(), *archives)
         return program
 
@@ -107,6 +107,7 @@ def described(rule: Rule) -> Json:
         "section": head["section"],
         "figure": head.get("figure"),
         "promise": rule.promise,
+        "showsDisks": head.get("shows") == "disks",
     }
 
 

@@ -4,7 +4,7 @@
  * finds a mistake long before data is lost, and the gallery shows the loss.
  *
  * Prints a line for each promise that the judge finds broken, and then the run as one line of JSON
- * (lab/timeline/format.md). Link with --wrap=sim_fail.
+ * (lab/timeline/format.md). Link with --wrap=sim_fail and --wrap=sim_trace_node.
  */
 #include "lab/sim/schedule/schedule.h"
 #include "lab/timeline/trace_json.h"
@@ -19,6 +19,19 @@ void __wrap_sim_fail(struct sim *sim, struct sim_failure f, const char *en, cons
 	(void)zh;
 	if (recording)
 		puts(sim_property_word(f.property));
+}
+
+/* A view counts an entry as on disk once it is written. Here it counts only once it is synced. */
+void __real_sim_trace_node(struct sim_trace *t, const struct sim_node *n);
+void __wrap_sim_trace_node(struct sim_trace *t, const struct sim_node *n);
+void __wrap_sim_trace_node(struct sim_trace *t, const struct sim_node *n)
+{
+	struct sim_view *view = &t->events[t->events_len - 1].view;
+	const struct raft_entries *synced = &n->disk.durable->ents;
+
+	__real_sim_trace_node(t, n);
+	view->stable = RAFT_MIN(view->stable, synced->v[synced->len - 1].index);
+	t->last[n->id] = *view;
 }
 
 int main(void)

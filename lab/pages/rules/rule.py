@@ -6,6 +6,7 @@ mistake breaks, and:
 
     # mistake: vote-given-twice      the wrong version of Raft (lab/mutants/)
     # harm: two-leaders              the visible result (harm.py)
+    # shows: disks                   optional: each log has its disk beside it
     # section: 5.2                   of the paper; `# figure: 8` may follow
     # title en: ...                  and `title zh`, `rule en`, `rule zh`
 

@@ -66,6 +66,26 @@ test(
 	{ viewport: PHONE, touch: true, locale: "zh-CN", colorScheme: "dark" },
 );
 
+test("each card has a picture, and a lost write stands beside the log", async (page) => {
+	await open(page, "rules.html");
+	equal(await page.locator(".card:not(:has(.log-row))").count(), 0, "cards without a picture");
+	await open(page, "rules.html#rule=up-to-date&step=99");
+	await shows(page, "A lost write");
+	equal(await page.locator('[data-log="3"] .entry:has-text("a=1")').count(), 0, "in the log");
+	const notes = await page.locator(".log-beside").allInnerTexts();
+	equal(notes, ["", "lost\na=1", "never had\na=1"], "beside the logs");
+});
+
+test("a disk holds a write only if the node has synced it", async (page) => {
+	const count = (selector) => page.locator(`${selector}:has-text("a=1")`).count();
+	await open(page, "rules.html#rule=log-on-disk&step=2");
+	await shows(page, "Step 2");
+	equal([await count(".unstable"), await count(".disk")], [2, 0], "without the rule");
+	await open(page, "rules.html#rule=log-on-disk&switch=on&step=3");
+	await shows(page, "Step 3");
+	equal([await count(".unstable"), await count(".disk")], [0, 2], "with the rule");
+});
+
 test("a run plays to its harm, the switch mends it, and Back returns", async (page) => {
 	await open(page, "rules.html");
 	await page.click("#card-majority-to-elect");

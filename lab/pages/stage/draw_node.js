@@ -131,14 +131,14 @@ function drawCaption(pen, { words, ring }, { text, tone }, spot, r) {
 // The value that a client would read at the node.
 function drawValue(pen, { words }, { label, term }, { x, y }, r) {
 	const { colours } = pen;
-	const font = centred(colours["term-ink"], Math.max(10.5, Math.round(r * 0.3)), 700);
+	const font = centred(colours["on-term"], Math.max(10.5, Math.round(r * 0.3)), 700);
 	const width = Math.max(r, pen.widthOf(label, font) + 12);
 	const high = Math.max(16, r * 0.5);
 	const top = y + r + 3 - high / 2;
 	words.push({ left: x - width / 2, top, width, height: high });
 	pen.box(x - width / 2, top, width, high, {
 		fill: colours.terms[term % colours.terms.length],
-		stroke: colours.ink,
+		stroke: colours.panel,
 		width: 1.4,
 		corner: 5,
 	});

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // All logs in one table, aligned by index. Only the visible part of a long log is in the document.
 // The table follows the newest entries until you scroll back.
-import { el, keep, kept } from "../parts/dom.js";
-import { indexesFrom, logLegend, logTable } from "../parts/log_table.js";
+import { el, keep, kept, refill } from "../parts/dom.js";
+import { indexesFrom, logLegend, logTable, looksIn } from "../parts/log_table.js";
 import { lastAtMost } from "../parts/sorted.js";
 import { languageName, say } from "../parts/words.js";
 import "./stage_words.js";
 
-const FIRST_INDEX = 2; // a new cluster's log begins there
 const INDEX_ROW = 0.45; // the height of the row of indexes, in rows
 const INDEX_ROW_LEAST_PX = 18;
 const BELOW = 4; // pixels below the last row
 const LOWEST = 20; // the least height of a row, in pixels
 const HIGHEST = 60; // its greatest height
-const IN_LECTURE = 120; // its greatest height in lecture mode
+const IN_LECTURE = 120; // its greatest height in lecture mode and in the tour
 const BROAD = 9; // the table is at least this many row heights wide
+const BROAD_IN_TOUR = 6;
 const TALL_ROW_PX = 34; // pixels of a row that has room for the term above the value
 const AROUND = 2; // entries beyond what is in view
 const KEPT_PROGRESS = "raftlab-playground-progress";
@@ -55,7 +55,8 @@ export class Logs {
 			el("span", { class: "next" }, "next"),
 			el("span", { class: "match" }, "match"),
 		);
-		this.legend = el("div", {}, logLegend(["uncommitted", "committed", "empty"]));
+		this.legend = el("div");
+		this.looks = new Set(); // all that have occurred, so that the legend does not flicker
 		const keys = el("div", { class: "log-keys" }, this.legend, this.button);
 		this.element = el("section", { class: "logs", id: "logs" }, this.scroll, keys);
 
@@ -111,6 +112,7 @@ export class Logs {
 			this.width,
 			this.height,
 			isLecture,
+			scene.hasOnlyWrites,
 			languageName(),
 			...nodes.map((node) => this.cacheKey(scene, node)),
 			...[...known.values()].map(({ match, next }) => `${match} ${next}`),
@@ -118,25 +120,37 @@ export class Logs {
 		if (this.key === key || !this.width) return;
 		this.key = key;
 
-		const last = Math.max(
-			FIRST_INDEX,
-			...nodes.map(({ view }) => view.last),
-			...[...known.values()].map(({ next }) => next),
-		);
+		const range = scene.logRange();
+		for (const { next } of known.values()) range.last = Math.max(range.last, next);
 		const chars = 2 + String(scene.run.ops.length).length;
-		const indexes = this.layOut(nodes.length, last, chars, isLecture);
-		const logs = nodes.map((node) => withProgress(scene.logOf(node, indexes), known.get(node.id)));
+		const highest = this.#highestRow(scene, isLecture);
+		const indexes = this.layOut(nodes.length, range, chars, highest);
+		const logs = nodes.map((node) =>
+			withProgress(scene.logOf(node, indexes), known.get(node.id)),
+		);
 		this.rows.replaceChildren(logTable(logs, indexes));
+		this.#explainLooks(scene);
+	}
+
+	#highestRow(scene, isLecture) {
+		if (scene.hasOnlyWrites) return Math.min(IN_LECTURE, this.width / BROAD_IN_TOUR);
+		return Math.min(isLecture ? IN_LECTURE : HIGHEST, this.width / BROAD);
+	}
+
+	#explainLooks(scene) {
+		const usual = ["uncommitted", "committed"];
+		this.looks = new Set([...usual, "empty", ...this.looks, ...looksIn(this.rows)]);
+		const looks = scene.hasOnlyWrites ? usual : [...this.looks];
+		refill(this.legend, looks.join(), () => [logLegend(looks)]);
 	}
 
 	// Makes the rows as high as the room allows, and the cells wide enough for clients' values.
 	// Returns: the indexes that are in view.
-	layOut(rows, last, chars, isLecture) {
+	layOut(rows, { first, last }, chars, highest) {
 		const { scroll, element, width } = this;
-		const highest = isLecture ? IN_LECTURE : HIGHEST;
 		const height = this.height - BELOW;
 		const fitting = Math.min(height / (rows + INDEX_ROW), (height - INDEX_ROW_LEAST_PX) / rows);
-		const high = Math.floor(Math.max(LOWEST, Math.min(highest, width / BROAD, fitting)));
+		const high = Math.floor(Math.max(LOWEST, Math.min(highest, fitting)));
 		const isTall = high >= TALL_ROW_PX;
 		const wide = Math.round(isTall ? high * (0.25 * chars + 0.6) : 8 * chars + 32);
 		const beside = Math.round(Math.max(40, high) + 0.7 * high);
@@ -145,13 +159,13 @@ export class Logs {
 		element.style.setProperty("--wide", `${wide}px`);
 		element.style.setProperty("--beside", `${beside}px`);
 		element.style.setProperty("--rows", rows);
-		this.rows.style.width = `${beside + (last - FIRST_INDEX + 1) * wide}px`;
+		this.rows.style.width = `${beside + (last - first + 1) * wide}px`;
 
 		if (this.follows) scroll.scrollLeft = scroll.scrollWidth;
 		this.left = scroll.scrollLeft;
-		const low = Math.max(FIRST_INDEX, FIRST_INDEX + Math.floor(this.left / wide) - AROUND);
+		const low = Math.max(first, first + Math.floor(this.left / wide) - AROUND);
 		const end = Math.min(last, low + Math.ceil(width / wide) + 2 * AROUND);
-		element.style.setProperty("--before", `${(low - FIRST_INDEX) * wide}px`);
+		element.style.setProperty("--before", `${(low - first) * wide}px`);
 		return indexesFrom(low, end);
 	}
 }

@@ -83,7 +83,9 @@ function measureLogs() {
 	const isCut = (e) => e.scrollWidth > e.clientWidth + 1 || e.scrollHeight > e.clientHeight + 1;
 	const isInView = (e) => box(e).left >= scroll.left && box(e).right <= scroll.right + 1;
 	const valueOf = (e) => e.querySelector("b")?.textContent;
-	const cut = entries.flat().filter(isCut);
+	const cut = [
+		...document.querySelectorAll("[data-log] :is(.entry, .entry > b, .entry > i)"),
+	].filter(isCut);
 	return {
 		cut: cut.map((e) => e.textContent),
 		seen: entries.map((row) => row.filter(isInView).map(valueOf)),
@@ -218,8 +220,8 @@ test("committed and applied, and what the leader knows", async (player) => {
 	const entry = (node, text) =>
 		player.page.getAttribute(`[data-log="${node}"] .entry:has(b:text-is("${text}"))`, "class");
 	truth(
-		/applied/.test(await entry(3, "a=2")) && !/committed/.test(await entry(3, "a=3")),
-		"what is committed and applied looks like what is not",
+		/ committed/.test(await entry(3, "a=2")) && /uncommitted/.test(await entry(3, "a=3")),
+		"what is committed looks like what is not",
 	);
 	await player.press("n");
 	const progressOf = (id) =>

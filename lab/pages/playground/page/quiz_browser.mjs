@@ -86,7 +86,7 @@ test("a question hides its answer until the choice, plays it, and gives the reas
 	);
 	truth(/Right: it is/.test(after) && /1 of 1 right/.test(after), "the verdict is missing");
 	truth(
-		(await page.locator(".quiz-logs .committed").count()) > 0,
+		(await page.locator(".quiz-logs .log-row .committed").count()) > 0,
 		"the logs don't show what is committed",
 	);
 
@@ -179,7 +179,7 @@ const UNREADABLE = async (questions) => {
 		".quiz-situation p",
 		"h2",
 		":is(.quiz-options, .quiz-more) :is(span, p)",
-		".quiz-logs :is(th, td, p)",
+		".quiz-logs :is(.log-node, .log-index, small, p, .log-key)",
 	].join();
 
 	function isUnreadable(part) {

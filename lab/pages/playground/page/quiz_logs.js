@@ -2,8 +2,8 @@
 // The logs of a question, as the terms of their entries. Before the answer, the table has only what
 // the question gives. Then it follows the run, and also shows how far each node has committed.
 import { el, refill } from "../../parts/dom.js";
-import { TERM_COLOURS } from "../../parts/kinds.js";
-import { inLanguage, say } from "../../parts/words.js";
+import { indexesFrom, logLegend, logTable, looksIn } from "../../parts/log_table.js";
+import { inLanguage, languageName, say } from "../../parts/words.js";
 
 const FOUNDING_TERM = 1; // of the entry at index 1, with which each node begins
 
@@ -13,49 +13,50 @@ export function rowOf({ run, event }, { id, place, view }) {
 	const termBeforeLog = view.first === 2 ? FOUNDING_TERM : 0;
 	const termAt = (index) => cells.get(index)?.[0] ?? termBeforeLog;
 	return {
-		name: say("ask-node", id),
+		name: id,
+		role: view.role,
 		first: 1,
 		terms: Array.from({ length: view.last }, (_, k) => termAt(k + 1)),
 		commit: view.commit,
 	};
 }
 
-function logCell({ first, terms, commit = 0 }, index) {
-	const term = terms[index - first];
-	if (term === 0) return el("td", { class: "compacted", "aria-label": say("key-compacted") });
-	if (!term) return el("td");
+// The row of a log that the question gives. It tells neither the role nor what is committed.
+function givenRow({ label, first, terms }) {
+	const [, name] = label.en.match(/^node (\d+)$/) ?? [];
+	if (name) return { name, first, terms };
+	return { label: inLanguage(label), first, terms };
+}
 
-	const cell = el("td", { class: `term-${term % TERM_COLOURS}` }, String(term));
-	if (index <= commit) {
-		cell.classList.add("committed");
-		cell.append(el("span", { class: "unseen" }, ` ${say("key-committed")}`));
-	}
-	return cell;
+function logOfRow({ first, terms, commit, ...head }) {
+	const entryAt = (index) => {
+		const term = terms[index - first];
+		if (term === 0) return { isCompacted: true };
+		if (commit === undefined) return { term };
+		return { term, isCommitted: index <= commit };
+	};
+	return { ...head, entryAt };
 }
 
 function quizTable(rows) {
-	const lastIndexes = rows.map(({ first, terms }) => first + terms.length - 1);
-	const indexes = Array.from({ length: Math.max(...lastIndexes) }, (_, k) => k + 1);
-	const tableRow = (name, cellAt) =>
-		el("tr", {}, el("th", { scope: "row" }, name), indexes.map(cellAt));
+	const last = Math.max(...rows.map(({ first, terms }) => first + terms.length - 1));
+	const table = logTable(rows.map(logOfRow), indexesFrom(1, last));
+	table.style.setProperty("--columns", last);
 
-	const head = tableRow(say("ask-index"), (index) => el("th", { scope: "col" }, String(index)));
-	const body = rows.map((row) => tableRow(row.name, (index) => logCell(row, index)));
-	return el("table", { "aria-label": say("logs") }, head, body);
+	const looks = looksIn(table);
+	return [table, looks.length ? logLegend(looks) : el("p", {}, say("ask-cells"))];
 }
 
 export class QuizLogs {
 	element = el("div", { class: "quiz-logs" });
 
-	#show(rows, caption) {
-		refill(this.element, JSON.stringify(rows), () =>
-			rows.length ? [quizTable(rows), el("p", {}, say(caption))] : [],
-		);
+	#show(rows) {
+		const key = JSON.stringify([languageName(), rows]);
+		refill(this.element, key, () => (rows.length ? quizTable(rows) : []));
 	}
 
 	showGiven({ logs }) {
-		const toRow = ({ label, first, terms }) => ({ name: inLanguage(label), first, terms });
-		this.#show(logs.map(toRow), "ask-cells");
+		this.#show(logs.map(givenRow));
 	}
 
 	// Shows the nodes whose logs the question gives, and those at which something happens after the
@@ -68,6 +69,6 @@ export class QuizLogs {
 
 		const nodes = scene.nodes.filter((node) => acts(node) || isGiven(node));
 		const rows = nodes.map((node) => rowOf(scene, node));
-		this.#show(rows, "ask-frames");
+		this.#show(rows);
 	}
 }

@@ -141,6 +141,7 @@ export class Tour {
 		this.keep();
 		this.at = -1;
 		this.game.halt = Infinity;
+		this.game.shown = ""; // the same moment is drawn again, with the whole logs
 		if (isNamed) writeAddress();
 		this.build();
 	}

@@ -80,6 +80,16 @@ test(
 	{ viewport: SMALL },
 );
 
+test("the tour's logs begin at index 1 and hold only writes, until you leave it", async (visitor) => {
+	const texts = (selector) => visitor.page.locator(selector).allTextContents();
+	await visitor.open("right", "#tour=20");
+	await visitor.counts("[data-log] .committed", 10);
+	equal(await texts(".log-indexes > *"), ["index", "1", "2", "3"], "the indexes");
+	equal(await texts('[data-log="1"] .entry > :is(b, i)'), ["a=1", "a=3"], "the commands");
+	await visitor.page.keyboard.press("Escape");
+	await visitor.counts('[data-log="1"] .entry > i', 3);
+});
+
 for (const [viewport, locale] of [
 	[SMALL, "en-US"],
 	[PHONE, "en-US"],

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The tables beside the stage: the ballots of an election, or the logs and the answers that clients
 // got.
-import { el } from "../../parts/dom.js";
+import { el, shape } from "../../parts/dom.js";
 import { indexesFrom, logHead, logLegend, logTable, looksIn } from "../../parts/log_table.js";
 import { lastAtMost } from "../../parts/sorted.js";
 import { say } from "../../parts/words.js";
+
+const CARD_COLUMNS = 3; // including a disk and the note on a lost write
 
 const tableRow = (...cells) => el("div", { class: "log-row", role: "row" }, ...cells);
 
@@ -35,7 +37,11 @@ export function ballotsOf(scene) {
 
 	const tallies = rivals.map((node) => ballotTally(scene, node));
 	const isDouble = (id) => tallies.filter(({ yes }) => yes.includes(id)).length > 1;
-	const table = el("div", { class: "ballots log-table", role: "table", "aria-label": say("ballots") });
+	const table = el("div", {
+		class: "ballots log-table",
+		role: "table",
+		"aria-label": say("ballots"),
+	});
 	for (const { node, yes, no } of tallies) {
 		const granted = yes.map((id) => ballotCell("yes", id, isDouble(id)));
 		const refused = no.map((id) => ballotCell("no", id));
@@ -81,19 +87,36 @@ function goneNote(scene, node, indexes) {
 	const gone = indexes.filter(goneAt);
 	if (!gone.length) return undefined;
 
-	const hadIt = (index) => indexesFrom(0, event).some((e) => labelAfter(e, index) === goneAt(index));
+	const hadIt = (index) =>
+		indexesFrom(0, event).some((e) => labelAfter(e, index) === goneAt(index));
 	const word = say(gone.some(hadIt) ? "write-removed" : "write-missing");
 	return el("span", { class: "gone" }, word, el("b", {}, gone.map(goneAt).join(" ")));
 }
 
-function evidenceLog(scene, node, indexes) {
+// A node's disk, with the writes that the node has synced.
+function diskOf({ run, event }, { place, view }) {
+	const cells = run.cellsAt(place, event, view.first, view.stable);
+	const labels = [...cells.values()].map(([, label]) => label);
+	const writes = labels.filter(Boolean).reverse().join(" ");
+	const drawing = shape(
+		"svg",
+		{ viewBox: "0 0 60 44", preserveAspectRatio: "none", "aria-hidden": "true" },
+		shape("path", { d: "M1 9v28a29 6 0 0 0 58 0V9" }),
+		shape("ellipse", { cx: 30, cy: 9, rx: 29, ry: 8 }),
+	);
+	const content = writes ? el("b", {}, writes) : el("i", {}, say("disk-no-write"));
+	return el("span", { class: "disk" }, drawing, el("small", {}, say("disk")), content);
+}
+
+function evidenceLog(scene, node, indexes, showsDisks) {
 	const { harm } = scene;
 	const log = scene.logOf(node, indexes);
 	const entryAt = (index) => {
 		const hasDiverged = harm?.indexes?.includes(index) && harm.nodes[0] === node.id;
 		return { ...log.entryAt(index), marks: hasDiverged ? ["harmed"] : [] };
 	};
-	return { ...log, entryAt, beside: goneNote(scene, node, indexes) };
+	const beside = [showsDisks && diskOf(scene, node), goneNote(scene, node, indexes)];
+	return { ...log, entryAt, beside };
 }
 
 // Returns { tone, text } for the state of a client's request.
@@ -112,14 +135,38 @@ function opItem(scene, op, number) {
 	return el("li", { class: tone }, request, " ", el("b", {}, text));
 }
 
-// The logs, as wide as they will become, and the clients' requests.
-export function logsOf(scene) {
-	const { run, event, nodes } = scene;
-	const { first } = run.viewAt(0, 0);
+// The indexes that the logs will have during the run.
+function indexesOfRun(run) {
 	const last = Math.max(...run.after.map((view) => view.last));
-	const indexes = indexesFrom(first, last);
-	const logs = nodes.map((node) => evidenceLog(scene, node, indexes));
+	return indexesFrom(run.viewAt(0, 0).first, last);
+}
+
+function evidenceTable(scene, indexes, { showsDisks }) {
+	const logs = scene.nodes.map((node) => evidenceLog(scene, node, indexes, showsDisks));
 	const table = logTable(logs, indexes);
+	table.style.setProperty("--columns", indexes.length + Number(showsDisks));
+	return table;
+}
+
+// The picture on a rule's card: the ballots, or the part of the logs where the harm is.
+export function harmPicture(scene, rule) {
+	const { run, harm, recording } = scene;
+	if (!run.ops.length) return [ballotsOf(scene).at(-1)];
+
+	const op = run.ops[harm.op];
+	const isItsWrite = (entry) => entry?.label === opText(op);
+	const harmed = op ? recording.entries.committed.findIndex(isItsWrite) : harm.indexes[0];
+	const all = indexesOfRun(run);
+	const columns = CARD_COLUMNS - Number(harm.kind === "lost") - Number(rule.showsDisks);
+	const indexes = all.filter((index) => index < harmed + columns).slice(-columns);
+	const answer = op && el("ul", { class: "ops" }, opItem(scene, op, harm.op));
+	return [evidenceTable(scene, indexes, rule), answer];
+}
+
+// The logs, as wide as they will become, and the clients' requests.
+export function logsOf(scene, rule) {
+	const { run, event } = scene;
+	const table = evidenceTable(scene, indexesOfRun(run), rule);
 
 	const requests = el("ul", { class: "ops", "aria-label": say("clients") });
 	for (const [number, op] of run.ops.entries()) {

@@ -13,7 +13,10 @@ import {
 import { stillness, themeIsDark, toggleTheme } from "../../parts/theme.js";
 import { brand, pageTools, textButton, Toast, watchKeys } from "../../parts/widgets.js";
 import { inLanguage, languageName, say, speak } from "../../parts/words.js";
+import { harmPicture } from "./evidence.js";
 import { RulePlayer } from "./rule_player.js";
+import { RuleScene } from "./rule_scene.js";
+import { timed } from "./timing.js";
 import "./rules_words.js";
 
 const RULES = JSON.parse(document.getElementById("rules").textContent);
@@ -109,6 +112,14 @@ async function copyFrame() {
 	toast.show(say(isCopied ? "copied" : "not-copied"));
 }
 
+// The end of the run without the rule.
+function cardPicture(rule) {
+	const { steps, recording } = timed(rule.off);
+	const result = steps.at(-1);
+	const scene = new RuleScene(recording, result.to, result, true, rule.off.harm);
+	return el("div", { class: "picture is-off", "aria-hidden": "true" }, harmPicture(scene, rule));
+}
+
 function galleryCard(rule) {
 	return linkTo(
 		rule,
@@ -117,6 +128,7 @@ function galleryCard(rule) {
 		el("i", { class: "lever", title: say("rule-remove") }),
 		el("p", {}, inLanguage(rule.rule), " ", source(rule)),
 		el("small", {}, say("harm-without"), el("b", {}, say(`harm-${rule.off.harm.kind}`))),
+		cardPicture(rule),
 	);
 }
 

@@ -180,7 +180,7 @@ export class RulePlayer extends Player {
 		const { rule, run, step, scene } = this;
 		const key = [rule.name, this.isOn, step, languageName()].join();
 		refill(this.evidence, `${key} ${scene.event}`, () =>
-			run.ops.length ? logsOf(scene) : ballotsOf(scene),
+			run.ops.length ? logsOf(scene, rule) : ballotsOf(scene),
 		);
 		refill(this.caption, key, () => this.#captionParts());
 
