@@ -20,7 +20,7 @@ export const GLOSSARY = [
 	[["heartbeat|heartbeats", "心跳"], ["A short message by which the leader shows that it is alive. It restarts the election timer of the receiver.", "领导者用来表明自己仍在运行的短消息。它会重置接收者的选举计时器。"]],
 	[["snapshot|snapshots", "快照"], ["The data up to some entry. A snapshot replaces the log up to there, so that part of the log can be deleted.", "到某个日志条目为止的数据。快照代替此前的日志，所以那部分日志可以删除。"]],
 	[["entry|entries", "日志条目|日志项"], ["One record in the log: a write, a change of the members, or the empty entry with which each leader begins.", "日志中的一条记录：一次写入、一次成员变更，或每个领导者上任时写下的空条目。"]],
-	[["log|logs", "日志"], ["The sequence of all changes. Each node has a log, and Raft makes all logs the same.", "按顺序排列的全部变更。每个节点都有一份日志，Raft 使它们保持一致。"]],
+	[["log|logs", "日志"], ["The sequence of all changes. Each node has a log, and Raft makes all logs the same. The tour shows only the writes of clients. etcd’s logs have more: they begin with the cluster’s members, and each new leader adds an empty entry, so that it can commit older ones.", "按顺序排列的全部变更。每个节点都有一份日志，Raft 使它们保持一致。导览只显示客户端的写入。etcd 的日志还有别的内容：开头记录集群的成员；每个新领导者还会追加一个空条目，以便提交更早的条目。"]],
 	[["pre-vote", "pre-vote"], ["Before a node starts a new term, it asks whether it could win. So a node that was cut off does not disturb the others when it returns.",
 		"节点开启新任期之前，先询问自己能否获胜。这样，被隔离过的节点回来时不会干扰其他节点。"]],
 	[["check-quorum", "check-quorum"], ["A leader steps down if it has not heard from a majority of the nodes for a while.", "领导者如果一段时间内没有收到过半数节点的消息，就会退位。"]],
