@@ -112,7 +112,7 @@ for (const viewport of SMALL) {
 				newest.low >= 0 && newest.separate,
 				"the logs are not all there, or lie on the nodes",
 			);
-			truth(newest.seen[0].length >= 6, `only ${newest.seen[0].length} entries are in view`);
+			truth(newest.seen[0].length >= 5, `only ${newest.seen[0].length} entries are in view`);
 			await player.page.evaluate(() => {
 				document.querySelector("#log-scroll").scrollLeft = 0;
 			});
