@@ -2,7 +2,7 @@
 // The list of members, with their logs one below the other, index by index, as in the paper's
 // figures.
 import { el, refill, setText } from "../parts/dom.js";
-import { indexesFrom, logLegend, logTable, looksIn } from "../parts/log_table.js";
+import { indexesFrom, logLegend, logTable, stylesIn } from "../parts/log_table.js";
 import { say } from "../parts/words.js";
 import { commandOf } from "./entry.js";
 import { nameOf } from "./live_words.js";
@@ -78,7 +78,7 @@ export class Board {
 	constructor() {
 		this.lanes = el("ul", { class: "lanes", "aria-label": say("members") });
 		this.logs = el("div", { class: "log-side", "aria-hidden": "true" });
-		this.legend = el("div", { class: "looks", "aria-hidden": "true" });
+		this.legend = el("div", { class: "styles", "aria-hidden": "true" });
 		this.rows = new Map();
 	}
 
@@ -141,7 +141,7 @@ export class Board {
 		const cells = logs.map((log) => indexes.map(log.entryAt));
 		refill(this.logs, JSON.stringify([indexes, logs, cells]), () => [logTable(logs, indexes)]);
 
-		const looks = [...new Set(["uncommitted", "committed", ...looksIn(this.logs)])];
-		refill(this.legend, looks.join(), () => [logLegend(looks)]);
+		const styles = [...new Set(["uncommitted", "committed", ...stylesIn(this.logs)])];
+		refill(this.legend, styles.join(), () => [logLegend(styles)]);
 	}
 }

@@ -14,7 +14,7 @@ import { el } from "./dom.js";
 import { TERM_COLOURS } from "./kinds.js";
 import { say } from "./words.js";
 
-const LOOK_SAMPLES = {
+const ENTRY_STYLE_SAMPLES = {
 	uncommitted: "uncommitted",
 	committed: "committed",
 	unstable: "uncommitted unstable",
@@ -26,19 +26,19 @@ export function indexesFrom(first, last) {
 	return Array.from({ length: last - first + 1 }, (_, k) => first + k);
 }
 
-// Returns the names of an entry's looks. Each is a class, and has a word in the legend.
-function looksOfEntry({ isCommitted, isUnstable, isCompacted }) {
+// Returns the names of an entry's styles. Each is a class, and has a word in the legend.
+function stylesOfEntry({ isCommitted, isUnstable, isCompacted }) {
 	if (isCompacted) return ["compacted"];
-	const looks = [];
-	if (isCommitted !== undefined) looks.push(isCommitted ? "committed" : "uncommitted");
-	if (isUnstable) looks.push("unstable");
-	return looks;
+	const styles = [];
+	if (isCommitted !== undefined) styles.push(isCommitted ? "committed" : "uncommitted");
+	if (isUnstable) styles.push("unstable");
+	return styles;
 }
 
 function titleOfEntry(index, entry) {
 	const facts = [`${say("log-index")} ${index}`];
 	if (entry.term !== undefined) facts.push(`${say("term")} ${entry.term}`);
-	facts.push(...looksOfEntry(entry).map((look) => say(`key-${look}`)));
+	facts.push(...stylesOfEntry(entry).map((style) => say(`key-${style}`)));
 	const text = facts.join(say("log-comma"));
 	if (entry.command === undefined) return text;
 	return say("log-holds", text, entry.command || say("key-empty"));
@@ -54,7 +54,7 @@ export function logEntry(index, entry = {}) {
 	}
 
 	cell.title = titleOfEntry(index, entry);
-	cell.classList.add(...looksOfEntry(entry));
+	cell.classList.add(...stylesOfEntry(entry));
 	if (isCompacted) return cell;
 
 	cell.classList.add(`term-${Math.abs(term) % TERM_COLOURS}`);
@@ -97,28 +97,28 @@ export function logTable(logs, indexes) {
 	return el("div", { class: "log-table", role: "table", "aria-label": say("logs") }, head, rows);
 }
 
-function logKey(look) {
+function logKey(style) {
 	const sample =
-		look === "empty"
+		style === "empty"
 			? el("i", {}, say("log-empty"))
-			: el("span", { class: `entry ${LOOK_SAMPLES[look]}` });
-	const title = look === "empty" && say("key-empty-why");
-	return el("span", { class: "log-key", title }, sample, say(`key-${look}`));
+			: el("span", { class: `entry ${ENTRY_STYLE_SAMPLES[style]}` });
+	const title = style === "empty" && say("key-empty-why");
+	return el("span", { class: "log-key", title }, sample, say(`key-${style}`));
 }
 
-// Explains looks: any of "uncommitted", "committed", "unstable", "compacted" and "empty".
-export function logLegend(looks) {
-	return el("div", { class: "log-legend" }, looks.map(logKey));
+// Explains styles: any of "uncommitted", "committed", "unstable", "compacted" and "empty".
+export function logLegend(styles) {
+	return el("div", { class: "log-legend" }, styles.map(logKey));
 }
 
-// Returns the looks that occur in the cells below an element.
-export function looksIn(element) {
-	// The stripes of an entry that is not on disk hide its other looks.
-	const selectorOf = (look) => (look === "unstable" ? ".unstable" : `.${look}:not(.unstable)`);
-	const isSeen = (look) => element.querySelector(selectorOf(look));
-	const looks = Object.keys(LOOK_SAMPLES).filter(isSeen);
-	if (element.querySelector(".entry > i")) looks.push("empty");
-	return looks;
+// Returns the styles that occur in the cells below an element.
+export function stylesIn(element) {
+	// The stripes of an entry that is not on disk hide its other styles.
+	const selectorOf = (style) => (style === "unstable" ? ".unstable" : `.${style}:not(.unstable)`);
+	const isSeen = (style) => element.querySelector(selectorOf(style));
+	const styles = Object.keys(ENTRY_STYLE_SAMPLES).filter(isSeen);
+	if (element.querySelector(".entry > i")) styles.push("empty");
+	return styles;
 }
 
 // Returns the log of a run's node after an event, with the entries at these indexes.

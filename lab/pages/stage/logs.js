@@ -2,7 +2,7 @@
 // All logs in one table, aligned by index. Only the visible part of a long log is in the document.
 // The table follows the newest entries until you scroll back.
 import { el, keep, kept, refill } from "../parts/dom.js";
-import { indexesFrom, logLegend, logTable, looksIn } from "../parts/log_table.js";
+import { indexesFrom, logLegend, logTable, stylesIn } from "../parts/log_table.js";
 import { lastAtMost } from "../parts/sorted.js";
 import { languageName, say } from "../parts/words.js";
 import "./stage_words.js";
@@ -56,7 +56,7 @@ export class Logs {
 			el("span", { class: "match" }, "match"),
 		);
 		this.legend = el("div");
-		this.looks = new Set(); // all that have occurred, so that the legend does not flicker
+		this.styles = new Set(); // all that have occurred, so that the legend does not flicker
 		const keys = el("div", { class: "log-keys" }, this.legend, this.button);
 		this.element = el("section", { class: "logs", id: "logs" }, this.scroll, keys);
 
@@ -129,7 +129,7 @@ export class Logs {
 			withProgress(scene.logOf(node, indexes), known.get(node.id)),
 		);
 		this.rows.replaceChildren(logTable(logs, indexes));
-		this.#explainLooks(scene);
+		this.#explainStyles(scene);
 	}
 
 	#highestRow(scene, isLecture) {
@@ -137,11 +137,11 @@ export class Logs {
 		return Math.min(isLecture ? IN_LECTURE : HIGHEST, this.width / BROAD);
 	}
 
-	#explainLooks(scene) {
+	#explainStyles(scene) {
 		const usual = ["uncommitted", "committed"];
-		this.looks = new Set([...usual, "empty", ...this.looks, ...looksIn(this.rows)]);
-		const looks = scene.hasOnlyWrites ? usual : [...this.looks];
-		refill(this.legend, looks.join(), () => [logLegend(looks)]);
+		this.styles = new Set([...usual, "empty", ...this.styles, ...stylesIn(this.rows)]);
+		const styles = scene.hasOnlyWrites ? usual : [...this.styles];
+		refill(this.legend, styles.join(), () => [logLegend(styles)]);
 	}
 
 	// Makes the rows as high as the room allows, and the cells wide enough for clients' values.

@@ -2,7 +2,7 @@
 // The logs of a question, as the terms of their entries. Before the answer, the table has only what
 // the question gives. Then it follows the run, and also shows how far each node has committed.
 import { el, refill } from "../../parts/dom.js";
-import { indexesFrom, logLegend, logTable, looksIn } from "../../parts/log_table.js";
+import { indexesFrom, logLegend, logTable, stylesIn } from "../../parts/log_table.js";
 import { inLanguage, languageName, say } from "../../parts/words.js";
 
 const FOUNDING_TERM = 1; // of the entry at index 1, with which each node begins
@@ -43,8 +43,8 @@ function quizTable(rows) {
 	const table = logTable(rows.map(logOfRow), indexesFrom(1, last));
 	table.style.setProperty("--columns", last);
 
-	const looks = looksIn(table);
-	return [table, looks.length ? logLegend(looks) : el("p", {}, say("ask-cells"))];
+	const styles = stylesIn(table);
+	return [table, styles.length ? logLegend(styles) : el("p", {}, say("ask-cells"))];
 }
 
 export class QuizLogs {

@@ -2,7 +2,7 @@
 // The tables beside the stage: the ballots of an election, or the logs and the answers that clients
 // got.
 import { el, shape } from "../../parts/dom.js";
-import { indexesFrom, logHead, logLegend, logTable, looksIn } from "../../parts/log_table.js";
+import { indexesFrom, logHead, logLegend, logTable, stylesIn } from "../../parts/log_table.js";
 import { lastAtMost } from "../../parts/sorted.js";
 import { say } from "../../parts/words.js";
 
@@ -172,5 +172,5 @@ export function logsOf(scene, rule) {
 	for (const [number, op] of run.ops.entries()) {
 		if (op.call <= event) requests.append(opItem(scene, op, number));
 	}
-	return [table, el("div", { class: "remark" }, logLegend(looksIn(table))), requests];
+	return [table, el("div", { class: "remark" }, logLegend(stylesIn(table))), requests];
 }
