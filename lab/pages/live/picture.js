@@ -43,12 +43,13 @@ function runUntil(playback, members, now) {
 	const votes = members.flatMap((member, place) =>
 		member.votes
 			.filter(({ x, to }) => x <= now && playback.members.has(to))
-			.map(({ x, to }) => ({ event: x, place, vote: nameOf(playback.member(to)) })),
+			.map(({ x, to }) => ({ event: x, place, vote: to })),
 	);
 	return {
 		ids: members.map(({ id }) => id),
 		bands: members.map(({ bands }) => bands.filter(({ from }) => from <= now)),
 		votes: votes.sort((a, b) => a.event - b.event),
+		nameOf: (id) => nameOf(playback.member(id)),
 		cuts: [],
 		place: [],
 	};
