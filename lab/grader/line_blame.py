@@ -196,7 +196,7 @@ def _changes(steps: list[Step], nth: int | None, name: str) -> list[int]:
 
 
 def _ever_sets(run: Run, nth: int | None, name: str, value: str) -> bool:
-    return any(run.steps[at].values[name] == value for at in _changes(run.steps, nth, name))
+    return any(run.steps[at].values.get(name) == value for at in _changes(run.steps, nth, name))
 
 
 def _best(findings: list[Finding | None]) -> Finding | None:

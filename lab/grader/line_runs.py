@@ -10,6 +10,7 @@ from lab.base import words
 
 OUTBOX = "outbox"
 MORE = "more"  # this value exists if the outbox has more messages than the trace shows
+ELEMENT = -1  # this slot has the value of the given variable i when the blank began
 OUTSIDE = -1  # Step.nth of a step outside the blank
 ROLES = {"0": "follower", "1": "candidate", "2": "leader", "3": "precandidate"}
 
@@ -66,6 +67,8 @@ def read(notes: str, lang: str) -> list[Run]:
         elif kind == "last":
             runs[-1].last = sorted(set(map(int, rest.split())))
         else:
+            if kind == "enter" and not callers:
+                slots[ELEMENT] = _values(slots, lang).get("&i", "i")
             _end_step(runs[-1], kind, rest, _values(slots, lang), callers)
 
         if kind == "end":
@@ -100,9 +103,11 @@ def _values(slots: Mapping[int, str], lang: str) -> Values:
     values: Values = {OUTBOX: []}
     for slot in sorted(slots):
         text = slots[slot]
-        if not text:
+        if not text or slot == ELEMENT:
             continue
         name, _, value = text.partition("\t")
+        # An element keeps the index that it had when the blank began.
+        name = name.replace("[i]", f"[{slots.get(ELEMENT)}]")
         if name == "msgs":
             values[OUTBOX].append(value)
         elif name.startswith("msgs"):

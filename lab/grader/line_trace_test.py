@@ -96,7 +96,7 @@ class Lines(unittest.TestCase):
                 ),
                 "r1": (
                     "es[i].index = li + 1 + i;",
-                    "no line changed the given variable es[i].term; expected 4",
+                    "no line changed the given variable es[0].term; expected 4",
                 ),
             }
         )

@@ -116,13 +116,16 @@ static void put_messages(const struct raft_messages *ms, uint32_t before, const 
 }
 
 /* The compiler fills a variable with a pattern until the code sets it. */
-static bool is_unset(const volatile void *at, size_t size)
+static bool is_unset(const volatile void *at, size_t size, bool is_signed)
 {
 	const volatile unsigned char *p = at;
 
 	for (size_t i = 0; i < size; i++)
 		if (p[i] != p[0])
 			return false;
+	/* With 32-bit pointers, as in WebAssembly, clang fills with 0xff. */
+	if (sizeof(void *) == 4 && p[0] == 0xff)
+		return !is_signed; /* -1 is a common value */
 	return p[0] == 0xfe || p[0] == 0xaa;
 }
 
@@ -134,7 +137,7 @@ static void text_variable(struct lab_text *t, const struct variable *v)
 			       : v->size == 1 ? *(const volatile uint8_t *)v->at
 					      : *(const volatile uint32_t *)v->at;
 
-	if (is_unset(v->at, v->size < 8 ? v->size : 4))
+	if (is_unset(v->at, v->size < 8 ? v->size : 4, v->type == LAB_LINES_SIGNED))
 		lab_text_add(t, "?");
 	else if (v->type == LAB_LINES_MESSAGE)
 		lab_text_add(t, "%s from %llu to %llu term %llu%s", raft_message_type_name(m->type),

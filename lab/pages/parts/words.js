@@ -166,6 +166,13 @@ export function learnWords(more) {
 	Object.assign(WORDS, more);
 }
 
+// Replaces a pattern in all texts that the page has learned.
+export function replaceInWords(pattern, replacement) {
+	for (const [key, texts] of Object.entries(WORDS)) {
+		WORDS[key] = texts.map((one) => one.replace(pattern, replacement));
+	}
+}
+
 // The text of a key. Pass the values in order, or by name in one object.
 export function say(key, ...values) {
 	const words = WORDS[key];

@@ -256,7 +256,7 @@ export class App {
 	switchLanguage() {
 		switchLanguage();
 		this.build();
-		document.getElementById("language").focus();
+		document.getElementById("language")?.focus();
 	}
 
 	openSource() {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the run in the page and shows it, or explains why it can't.
-import { el } from "../parts/dom.js";
-import { learnWords, say } from "../parts/words.js";
+import { el, outerRoot } from "../parts/dom.js";
+import { toggleTheme } from "../parts/theme.js";
+import { learnWords, replaceInWords, say } from "../parts/words.js";
 import { Run, BadRun } from "./run.js";
 import { App } from "./app.js";
 
@@ -18,6 +19,25 @@ const SERVER_WORDS = {
 	"event crash": ["{2}", "成员 {0} 停止运行"],
 	"event restart": ["{2}", "成员 {0} 重启"],
 };
+
+// A course's tester says "server", as the paper does. The page then says so, too.
+function adoptWordForNode({ story, failure }) {
+	if (!/\bservers? \d/i.test(JSON.stringify([story, failure]))) return;
+	replaceInWords(/\bnode(?=s?\b)/g, "server");
+	replaceInWords(/\bNode(?=s?\b)/g, "Server");
+	replaceInWords(/节点/g, "服务器");
+}
+
+// In the site, the site's buttons choose the language and the colours.
+function followOuterPage(app) {
+	const own = document.documentElement;
+	const observer = new MutationObserver(() => {
+		if (own.lang !== outerRoot.lang) app.switchLanguage();
+		if (own.dataset.theme !== outerRoot.dataset.theme) toggleTheme();
+	});
+	observer.observe(outerRoot, { attributeFilter: ["lang", "data-theme"] });
+	addEventListener("pagehide", () => observer.disconnect());
+}
 
 function complain(root, reason) {
 	root.replaceChildren(
@@ -37,9 +57,11 @@ try {
 	const json = JSON.parse(document.getElementById("run").textContent);
 	const run = new Run(json);
 	if (run.names) learnWords(SERVER_WORDS);
+	else adoptWordForNode(json);
 	const app = new App(run, root);
 	app.build();
 	app.begin();
+	if (outerRoot) followOuterPage(app);
 } catch (error) {
 	complain(root, error.message);
 	if (!(error instanceof BadRun || error instanceof SyntaxError)) throw error;

@@ -43,11 +43,12 @@ export function drawVotes(pen, app, x) {
 	const stroke = colours["kind-vote"];
 	eachMark(app, run.votes, x, ({ place, vote }, at, space) => {
 		const y = lanes.y[place] + UNDER;
-		if (space <= 22 || app.crowded) {
+		const width = pen.widthOf(run.nameOf(vote)) + 20;
+		if (space <= width + 2 || app.crowded) {
 			pen.box(at - 1, y, 2, 5, { fill: stroke });
 			return;
 		}
-		pen.box(at - 8, y, pen.widthOf(run.nameOf(vote)) + 20, 15, {
+		pen.box(at - 8, y, width, 15, {
 			fill: colours.panel,
 			stroke,
 			width: 1.3,

@@ -38,17 +38,17 @@ const TESTS = {
 		await open("e3");
 		await keyboard.press("ArrowRight");
 		await keyboard.press("ArrowRight");
-		deepEqual(await row("vote"), ["2 → 3", "as expected"]);
+		deepEqual(await row("r->vote"), ["2 → 3", "as expected"]);
 		await page.getByRole("button", { name: "Step forward" }).click();
-		deepEqual(await row("vote"), ["3 → nobody", "expected 3"]);
-		deepEqual(await row("term"), ["3 → 4", "as expected"]);
+		deepEqual(await row("r->vote"), ["3 → nobody", "expected 3"]);
+		deepEqual(await row("r->term"), ["3 → 4", "as expected"]);
 		match(await page.textContent(".cm-stepped"), /raft_reset/);
 		match(await page.textContent(".stepper-finding"), /changed the vote from 3 to nobody/);
 
 		await keyboard.press("ArrowLeft");
 		match(await page.textContent(".cm-stepped"), /r->vote = r->id/);
 		await page.getByRole("slider", { name: "Step of the call" }).fill("0");
-		deepEqual(await row("vote"), ["2", "expected 3"]);
+		deepEqual(await row("r->vote"), ["2", "expected 3"]);
 	},
 	"a branch, a message, a crash and a loop": async () => {
 		const textAfter = async (id, keys, selector) => {

@@ -22,7 +22,7 @@ NOTES = {
     "e4-term-read-too-early": "This line set term to 5; expected 6",
     "e5-own-term": "This line sent MsgPreVoteResp 3->2 term 4 yes",
     "e6-no-broadcast": "No line sent MsgApp 1->2",
-    "r1-index-too-low": "This line set es[i].index to 3; expected 4",
+    "r1-index-too-low": "This line set es[0].index to 3; expected 4",
     "r2-heartbeat": "This line sent MsgHeartbeat 1->2",
     "r3-crash": "Seen: a crash",
     "r4-negated": "No line sent MsgApp 1->2",

@@ -48,6 +48,10 @@ async function makeJudge(silenceMs) {
 
 const context = await newContext();
 const page = await context.newPage();
+page.on("crash", () => {
+	console.log("the tab has crashed");
+	process.exit(1);
+});
 await page.goto(`${address}LICENSES.txt`); // any page of the site that does nothing
 
 const judge = await page.evaluateHandle(makeJudge, SILENCE_MS);

@@ -13,7 +13,6 @@ export class Lab {
 	#ended = false;
 	#checked = null; // the text of the check that has not ended
 	#serial = 0; // the number of that check
-	#began = 0; // when it began
 	#written = null; // the editor's text
 	// From a check's first result to its end: {part, runs} that are left, or {part, failed}, or {}.
 	rest = null;
@@ -59,7 +58,6 @@ export class Lab {
 		if (data.total) this.percent = Math.floor((100 * data.loaded) / data.total);
 		if (data.ready) {
 			this.ready = true;
-			this.#began = performance.now();
 		}
 		if (data.staged?.text === this.#unstaged) this.#unstaged = null;
 		this.#asking.get(data.ticket)?.resolve(data.questions);
@@ -69,11 +67,6 @@ export class Lab {
 	}
 
 	#followCheck({ verdict, interim, rest, stopped, played, broken }) {
-		const result = verdict ?? interim;
-		if (result && this.#checked !== null) {
-			// The grader's own time leaves out the pauses.
-			result.seconds = (performance.now() - this.#began) / 1000;
-		}
 		if (interim || (rest && this.rest)) this.rest = rest ?? {};
 
 		const hasEnded = verdict || stopped || broken;
@@ -87,7 +80,6 @@ export class Lab {
 	// A course that is checked in parts begins with the part of the step `first`.
 	check(text, lang, first = "") {
 		this.#checked = text;
-		this.#began = performance.now();
 		this.rest = null;
 		this.#serial++;
 		this.#want({ check: text, lang, first, serial: this.#serial });

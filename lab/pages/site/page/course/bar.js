@@ -131,13 +131,12 @@ export class Bar {
 	#scoreText() {
 		const { progress, course } = this.#page;
 		const tests = Object.values(progress.verdict.tests ?? {}).flat();
-		const seconds = progress.verdict.seconds.toFixed(1);
 		if (!tests.length) {
 			const passed = progress.having("passed").length;
-			return say("took", { passed, all: course.steps.length, seconds });
+			return say("took", { passed, all: course.steps.length });
 		}
 		if (!progress.isChecked) return say("old-verdict");
 		const passed = tests.filter(({ result }) => result === "passed").length;
-		return say("took-tests", { passed, all: tests.length, seconds });
+		return say("took-tests", { passed, all: tests.length });
 	}
 }

@@ -182,8 +182,7 @@ export class Progress {
 
 	// The grader's words on a step: {says, failure, story}, each of which may be missing.
 	foundOf({ id }) {
-		const early = this.#early.get(id);
-		if (early) return { says: [["", early]] };
+		if (this.#early.has(id)) return {};
 		return this.verdict?.steps.find((step) => step.id === id) ?? {};
 	}
 

@@ -130,7 +130,7 @@ export class Writing {
 
 	// Sets the editor's name for screen readers.
 	label(text) {
-		const attributes = EditorView.contentAttributes.of({ "aria-label": text });
+		const attributes = EditorView.contentAttributes.of({ "aria-label": text, tabindex: "0" });
 		this.#view.dispatch({ effects: this.#label.reconfigure(attributes) });
 	}
 

@@ -9,6 +9,12 @@
 //	nodes_summary.js  chooses the headline
 //	nodes_steps.js    finds the effect of a passed step in the run
 import { NodesPlayer } from "./nodes_player.js";
+import { keep, kept } from "../../../parts/dom.js";
+import { say } from "../../../parts/words.js";
+
+// A text is stored under this key while it runs. Some browsers end the tab at an access out of
+// bounds. The next visit then finds the text here, and does not run it unasked.
+const RUNNING = `raftlab running ${new URL(".", location.href).pathname}`;
 
 const isWrong = ({ status }) => status !== "passed" && status !== "not-filled";
 
@@ -36,7 +42,12 @@ class Thread {
 	}
 
 	askAgain() {
-		if (this.request) this.ask(this.request, this.#take);
+		if (this.request) {
+			this.ask(this.request, this.#take);
+			return;
+		}
+		this.#worker?.terminate(); // an idle thread has the scripts of the older version
+		this.#worker = null;
 	}
 
 	cancel() {
@@ -64,6 +75,7 @@ export class Nodes {
 	#passed = null;
 	#shown = ""; // the last run that began by itself, as JSON
 	#shownText = null; // the text that it ran
+	#crashed = kept(RUNNING);
 	#shared = null; // { text, run } of a link: that text begins with that run
 
 	// lab is a Lab, and course has the course's texts. goTo(line) shows a line of raft.c, and
@@ -83,6 +95,11 @@ export class Nodes {
 			drop: () => this.#continuing.cancel(),
 		});
 		this.element = this.#player.element;
+		addEventListener("pagehide", () => this.#forgetRunning());
+	}
+
+	#forgetRunning() {
+		keep(RUNNING, this.#crashed ?? "");
 	}
 
 	// Call this with the first text, and after each edit.
@@ -137,6 +154,7 @@ export class Nodes {
 
 	// Ends the threads that still work. Code from a link may be in a loop that counts no steps.
 	end() {
+		this.#forgetRunning();
 		this.#beginning.cancel();
 		this.#continuing.cancel();
 	}
@@ -187,7 +205,14 @@ export class Nodes {
 	// with it.
 	#ask(thread, request, take) {
 		const { text, module, empty, traced } = this.#built;
+		if (text === this.#crashed) {
+			this.#player.know({ error: say("nodes-crashed") });
+			return;
+		}
+		this.#crashed = "";
+		keep(RUNNING, text);
 		thread.ask({ ...request, module, empty }, (playback) => {
+			this.#forgetRunning();
 			this.#player.know({ error: playback.error });
 			const needsLine = playback.fault && !traced;
 			if (needsLine && text === this.#text) this.#lab.stage(text, true);

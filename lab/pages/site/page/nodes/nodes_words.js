@@ -51,6 +51,7 @@ learnWords({
 	"nodes-stale-line": ["Line {0} doesn’t compile yet.", "第 {0} 行还无法编译。"],
 	"nodes-before": ["The pale picture shows your earlier code.", "变淡的画面显示的是你之前的代码。"],
 	"nodes-error": ["The nodes could not be started: {0}", "无法启动节点：{0}"],
+	"nodes-crashed": ["the tab crashed while this code ran. Check your pointers and indexes. The nodes start again after an edit.", "运行这段代码时标签页崩溃了。请检查指针和下标。修改代码后，节点会再次启动。"],
 	"nodes-hidden": ["Check has found a mistake in {0}. This run does not show it.", "检查发现 {0} 有错误，但这次运行没有体现出来。"],
 	"nodes-rivals": ["In this run, two nodes ask for votes at the same time.", "在这次运行中，两个节点同时请求投票。"],
 	"nodes-split": ["In this run, the network splits for a while.", "在这次运行中，网络会暂时分区。"],

@@ -2,6 +2,7 @@
 // Draws the values at one step of a line trace (stepper.js): the node's fields, its outbox, and the
 // local variables. A step is {values, expected, wrong, branch}. `before` has the previous values.
 import { el } from "../../../parts/dom.js";
+import { logTable } from "../../../parts/log_table.js";
 import { say } from "../../../parts/words.js";
 
 const OUTBOX = "outbox";
@@ -9,8 +10,15 @@ const MOST_MESSAGES = 6; // of an outbox that is not wrong
 const VARIABLE_PREFIX = /^[&~]/;
 
 const isVariable = (name) => VARIABLE_PREFIX.test(name);
-const labelOf = (name) => name.replace(VARIABLE_PREFIX, "");
 const shown = (value) => (value === "?" ? say("stepper-unset") : value);
+
+// These values are no direct fields of struct raft.
+const INDIRECT = ["log", "committed", "applied", "votes", "match/next"];
+
+function labelOf(name) {
+	if (isVariable(name)) return name.replace(VARIABLE_PREFIX, "");
+	return INDIRECT.includes(name) ? name : `r->${name}`;
+}
 
 // For each of these messages: whether the others lack it. A message that is sent twice needs two of
 // them.
@@ -33,6 +41,10 @@ export function describeChanges(names, { values, branch, wrong }, before) {
 	for (const name of names) {
 		const isChanged = name in values && values[name] !== before[name];
 		if (name === OUTBOX || !isChanged) continue;
+		if (name === "log") {
+parts.push(say("stepper-log-changed"));
+continue;
+}
 		// Lists are long, so they appear only if they are wrong.
 		const isList = values[name].includes(": ") || before[name]?.includes(": ");
 		if (isList && !wrong.includes(name)) continue;
@@ -50,6 +62,27 @@ function expectedCell(value, expected, isWrong) {
 	}
 	const text = say("stepper-expected-value", { value: shown(expected) });
 	return el("dd", { class: isWrong && "wrong" }, text);
+}
+
+// The terms of a log by index. The trace writes each entry as term/index.
+function termsOf(text) {
+	const entries = [...text.matchAll(/(\d+)\/(\d+)/g)];
+	return new Map(entries.map(([, term, index]) => [Number(index), Number(term)]));
+}
+
+function drawLog({ values, expected, wrong }, before) {
+	const rows = [{ label: "log", terms: termsOf(values.log) }];
+	if (wrong.includes("log")) {
+		rows.push({ label: say("stepper-expected"), terms: termsOf(expected.log) });
+	}
+	const used = new Set(rows.flatMap(({ terms }) => [...terms.keys()]));
+	const indexes = [...used].sort((a, b) => a - b);
+	const logs = rows.map(({ label, terms }) => ({
+		label,
+		entryAt: (index) => ({ term: terms.get(index) }),
+	}));
+	const kind = values.log === before.log ? "stepper-log" : "stepper-log lit";
+	return el("div", { class: kind, tabindex: 0 }, logTable(logs, indexes));
 }
 
 function valueRow(name, { values, expected, wrong }, before) {
@@ -105,13 +138,14 @@ function drawOutbox({ values, expected, wrong }, before) {
 }
 
 export function drawValues(names, step, before) {
-	const fields = names.filter((name) => !isVariable(name) && name !== OUTBOX);
+	const fields = names.filter((name) => !isVariable(name) && name !== OUTBOX && name !== "log");
 	const variables = names.filter((name) => isVariable(name) && name in step.values);
 	return el(
 		"div",
 		{ class: "stepper-card" },
 		valueTable("stepper-value", fields, step, before),
-		drawOutbox(step, before),
+		names.includes("log") && drawLog(step, before),
+		names.includes(OUTBOX) && drawOutbox(step, before),
 		valueTable("stepper-variables", variables, step, before),
 	);
 }

@@ -31,5 +31,6 @@ learnWords({
 	"stepper-variables": ["Variables", "变量"],
 	"stepper-empty": ["no message", "没有消息"],
 	"stepper-unset": ["not set", "未赋值"],
+	"stepper-log-changed": ["the log has changed", "日志已改变"],
 	"stepper-sent": ["outbox: +{n}", "发件箱：+{n}"],
 });

@@ -41,6 +41,9 @@ export function drawVerdict(page, step, fold) {
 
 	const { labels } = page.course;
 	const { says = [], story: explanation } = progress.foundOf(step);
+	const awaitsWords = status === "failed" && !says.length && page.lab.busy;
+	if (awaitsWords && !explanation) return false;
+
 	const question = says.find(([label]) => labels[label] === "think");
 	const folded = says.filter(([label]) => label && !labels[label]);
 	const first = says.filter((row) => row !== question && !folded.includes(row));
