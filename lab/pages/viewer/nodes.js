@@ -4,13 +4,14 @@
 import { el } from "../parts/dom.js";
 import { say } from "../parts/words.js";
 import { confText } from "./describe.js";
-import { TERM_COLOURS } from "../parts/kinds.js";
+import { indexesFrom, logEntry, logLegend, logOfRun } from "../parts/log_table.js";
 
-const CELL = 40; // pixels, as in parts.css
+const CELL = 54; // pixels, as in parts.css
 const BESIDE = 76; // pixels for the labels in front of the cells, and padding
 const FACTS_WIDTH_GUESS = 480; // pixels, until the table has been laid out
-const FEWEST_CELLS = 6;
+const FEWEST_CELLS = 5;
 const MOST_CELLS = 60;
+const LOOKS_EXPLAINED = ["uncommitted", "committed", "unstable", "compacted", "empty"];
 const FACTS = ["term", "vote", "lead", "commit", "applied"];
 
 function isConfMember(view, id) {
@@ -35,34 +36,6 @@ function timerCell(view, id) {
 	);
 }
 
-function stateOf(view, index) {
-	const words = [];
-	if (index <= view.applied) words.push(say("key-applied"));
-	else if (index <= view.commit) words.push(say("key-committed"));
-	else words.push(say("key-uncommitted"));
-
-	if (index > view.stable) words.push(say("key-unstable"));
-	return words.join(", ");
-}
-
-function cellOf(view, index, cell, fresh) {
-	const [term, label] = cell;
-	const colour = ((term % TERM_COLOURS) + TERM_COLOURS) % TERM_COLOURS; // never negative
-	const classes = ["cell", `term-${colour}`];
-	if (index <= view.commit) classes.push("committed");
-	if (index <= view.applied) classes.push("applied");
-	if (index > view.stable) classes.push("unstable");
-	if (fresh) classes.push("fresh");
-
-	const title = say("cell", index, term, stateOf(view, index), label || say("cell-empty"));
-	return el(
-		"span",
-		{ class: classes.join(" "), title },
-		el("span", { class: "cell-term" }, String(term)),
-		el("span", { class: "cell-label" }, label || "·"),
-	);
-}
-
 export class Nodes {
 	constructor(app) {
 		this.app = app;
@@ -82,28 +55,8 @@ export class Nodes {
 		this.element = el(
 			"section",
 			{ class: "nodes" },
-			el("header", {}, el("h2", {}, say("nodes")), this.key()),
+			el("header", {}, el("h2", {}, say("nodes")), logLegend(LOOKS_EXPLAINED)),
 			this.scroll,
-		);
-	}
-
-	// The legend of the cells.
-	key() {
-		const sample = (names, text) =>
-			el(
-				"span",
-				{ class: "key" },
-				el("span", { class: `cell small term-2 ${names}`, "aria-hidden": "true" }, "3"),
-				text,
-			);
-		return el(
-			"div",
-			{ class: "keys" },
-			sample("", say("key-uncommitted")),
-			sample("committed", say("key-committed")),
-			sample("committed applied", say("key-applied")),
-			sample("unstable", say("key-unstable")),
-			sample("compacted", say("key-compacted")),
 		);
 	}
 
@@ -135,10 +88,10 @@ export class Nodes {
 			el("th", { scope: "col", class: `col-${name}` }, say(`col-${name}`)),
 		);
 
-		const indexes = el("span", { class: "cells" });
-		indexes.append(el("span", { class: "cell-before" }, say("col-log")));
+		const indexes = el("span", { class: "cells log-table" });
+		indexes.append(el("span", { class: "cell-before" }, say("log-index")));
 		for (let index = low; index <= high; index++) {
-			indexes.append(el("span", { class: "index" }, String(index)));
+			indexes.append(el("span", { class: "log-index" }, String(index)));
 		}
 		return [...facts, el("th", { scope: "col", class: "log" }, indexes)];
 	}
@@ -201,10 +154,9 @@ export class Nodes {
 
 	log(place, view, { low, high }) {
 		const { run, cursor } = this.app;
-		const cells = run.cellsAt(place, cursor, low, high);
+		const { entryAt } = logOfRun(run, place, cursor, indexesFrom(low, high));
 		const change = run.events[cursor]?.s?.log;
 		const firstFresh = this.hasEvent(place) && change ? change.from : Infinity;
-		const lastCompacted = Math.min(high, view.first - 1);
 
 		const before = el("span", { class: "cell-before" });
 		if (view.first < low) {
@@ -212,17 +164,11 @@ export class Nodes {
 			before.append("…");
 		}
 
-		const log = el("span", { class: "cells" }, before);
+		const log = el("span", { class: "cells log-table" }, before);
 		for (let index = low; index <= high; index++) {
-			if (index < view.first) {
-				const title = say("compacted-title", view.first - 1);
-				const label = index === lastCompacted ? String(index) : "";
-				log.append(el("span", { class: "cell compacted", title }, label));
-			} else if (cells.has(index)) {
-				log.append(cellOf(view, index, cells.get(index), index >= firstFresh));
-			} else {
-				log.append(el("span", { class: "cell none" }));
-			}
+			const isFresh = firstFresh <= index && index <= view.last;
+			const marks = isFresh ? ["changed"] : [];
+			log.append(logEntry(index, { ...entryAt(index), marks }));
 		}
 		return log;
 	}

@@ -457,11 +457,11 @@ test("the nodes are shown as they were", async (v) => {
 			`node 2 after event ${e}`,
 		);
 		equal(
-			await row(2).locator(".cell.committed").count(),
+			await row(2).locator(".entry.committed").count(),
 			Math.max(0, want.commit - want.first + 1),
 			"committed cells",
 		);
-		equal(await row(2).locator(".cell-term").count(), want.last - want.first + 1, "cells");
+		equal(await row(2).locator(".entry small").count(), want.last - want.first + 1, "cells");
 	}
 	equal(await row(1).locator(".role-name").textContent(), "leader", "a leader");
 	equal(await row(2).locator(".role-name").textContent(), "leader", "another leader");

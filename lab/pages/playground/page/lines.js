@@ -74,8 +74,8 @@ export class Lines {
 		const { run } = this;
 		clearTimeout(this.later);
 		this.later = setTimeout(() => {
-if (this.run === run) answer();
-}, PASSING);
+			if (this.run === run) answer();
+		}, PASSING);
 	}
 
 	// ---- requests

@@ -42,9 +42,9 @@ export function describeChanges(names, { values, branch, wrong }, before) {
 		const isChanged = name in values && values[name] !== before[name];
 		if (name === OUTBOX || !isChanged) continue;
 		if (name === "log") {
-parts.push(say("stepper-log-changed"));
-continue;
-}
+			parts.push(say("stepper-log-changed"));
+			continue;
+		}
 		// Lists are long, so they appear only if they are wrong.
 		const isList = values[name].includes(": ") || before[name]?.includes(": ");
 		if (isList && !wrong.includes(name)) continue;
