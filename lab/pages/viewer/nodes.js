@@ -11,7 +11,7 @@ const BESIDE = 76; // pixels for the labels in front of the cells, and padding
 const FACTS_WIDTH_GUESS = 480; // pixels, until the table has been laid out
 const FEWEST_CELLS = 5;
 const MOST_CELLS = 60;
-const LOOKS_EXPLAINED = ["uncommitted", "committed", "unstable", "compacted", "empty"];
+const LOG_LEGEND_KEYS = ["uncommitted", "committed", "unstable", "compacted", "empty"];
 const FACTS = ["term", "vote", "lead", "commit", "applied"];
 
 function isConfMember(view, id) {
@@ -55,7 +55,7 @@ export class Nodes {
 		this.element = el(
 			"section",
 			{ class: "nodes" },
-			el("header", {}, el("h2", {}, say("nodes")), logLegend(LOOKS_EXPLAINED)),
+			el("header", {}, el("h2", {}, say("nodes")), logLegend(LOG_LEGEND_KEYS)),
 			this.scroll,
 		);
 	}
