@@ -90,8 +90,7 @@ def completed(name: str, data: bytes) -> bytes:
     if not name.endswith(".html"):
         return data
     data = data.replace(b"</head>", tags(name) + b"</head>", 1)
-    if name == "index.html":  # browsers keep all other files when only the commit changes
-        data = page_with_version(data)
+    data = page_with_version(data)
     digest = hashlib.sha256(data).hexdigest()[:16]
     stamp = f'<template id="raftlab-page-{digest}"></template>\n'.encode()
     before, end, after = data.rpartition(b"</body>")

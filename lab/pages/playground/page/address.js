@@ -42,11 +42,12 @@ function put(all, mayPush) {
 }
 
 // Records in the address that the page now plays something else: writeAddress("mission=figure-8").
-// A run changes with each action, and Back does not go through these.
+// Back does not go through the actions of a run, or through the pictures of the tour.
 export function writeAddress(...what) {
 	const lecture = parts().filter((part) => LECTURE.test(part));
 	const isRun = what[0]?.startsWith("r=");
-	put([...lecture, ...what], !isRun);
+	const staysInTour = what[0]?.startsWith("tour=") && readAddress().tour !== null;
+	put([...lecture, ...what], !isRun && !staysInTour);
 }
 
 export function writeLecture(is) {

@@ -26,6 +26,8 @@ const quietTourButton = (word, onclick) =>
 	textButton(word, onclick, { id: word, class: "text-button quiet" });
 
 export class Tour {
+	#unwanted = []; // buttons that are hidden while the tour is open
+
 	constructor(game) {
 		this.game = game;
 		this.at = -1;
@@ -161,6 +163,12 @@ export class Tour {
 
 	// ---- drawing
 
+	// The buttons may be in the site's header, which the styles of this page do not reach.
+	hideWhileOpen(buttons) {
+		this.#unwanted = buttons;
+		for (const button of buttons) button.hidden = this.isOpen;
+	}
+
 	build() {
 		const { element, game, isOpen, isWelcome } = this;
 		const hadFocus = element.contains(document.activeElement);
@@ -170,6 +178,7 @@ export class Tour {
 		game.root.classList.toggle("touring", isOpen || isWelcome);
 		game.root.classList.toggle("welcome", isWelcome);
 		game.headline.element.hidden = shown && !isWelcome;
+		this.hideWhileOpen(this.#unwanted);
 		element.replaceChildren(...this.#content());
 
 		const takesFocus = isOpen || (shown && hadFocus);

@@ -11,7 +11,7 @@ import {
 	siteLinks,
 } from "../../parts/site_links.js";
 import { stillness, themeIsDark, toggleTheme } from "../../parts/theme.js";
-import { brand, pageTools, textButton, Toast, watchKeys } from "../../parts/widgets.js";
+import { brand, pageTools, textButton, Toast, versionLabel, watchKeys } from "../../parts/widgets.js";
 import { inLanguage, languageName, say, speak } from "../../parts/words.js";
 import { harmPicture } from "./evidence.js";
 import { RulePlayer } from "./rule_player.js";
@@ -146,6 +146,7 @@ function galleryView() {
 		asked().has("rule") ? unknown : null,
 		el("div", { class: "groups" }, groups),
 		el("p", { class: "remark" }, say("rules-paper"), " ", toLab),
+		versionLabel(),
 	);
 }
 
@@ -159,6 +160,7 @@ function ruleList() {
 			nav.append(link);
 		}
 	}
+	nav.append(versionLabel());
 	return nav;
 }
 

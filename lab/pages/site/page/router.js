@@ -23,6 +23,7 @@ const COURSE = "raftlab course"; // the storage key of the course that was open 
 const OF_COURSE = ["course", "step", "part", "start"];
 const ACTIONS = ["click", "keydown", "change"];
 const MOST_QUOTED = 60; // characters of an unknown address
+const PHONE = matchMedia("(pointer: coarse), (max-width: 700px), (max-height: 450px)");
 
 function shortAddress(address) {
 	return address.length > MOST_QUOTED ? `${address.slice(0, MOST_QUOTED)}…` : address;
@@ -211,8 +212,9 @@ export class Site {
 	}
 
 	// Loads the course and its compiler behind the view, because the visitor will soon want them.
+	// Data may cost money on a phone, so there the download waits until the visitor opens a course.
 	prepare() {
-		if (navigator.connection?.saveData) return;
+		if (PHONE.matches || navigator.connection?.saveData) return;
 		this.pageOf(this.#course).then(
 			(page) => this.#compile(page),
 			() => {}, // opening the course tries again

@@ -57,8 +57,12 @@ const TESTS = {
 		await page.evaluate(() => navigator.serviceWorker.ready);
 		await inner(page).locator("#tour-take").click();
 		await at(page, "#tour=1");
+		await inner(page).locator("#tour-next").click();
+		await at(page, "#tour=2");
+		equal(await page.locator("#new:visible, #share:visible").count(), 0);
 		await back(page, "");
 		await inner(page).locator("#tour-to-code").waitFor();
+		equal(await page.locator(".version:visible").count(), 0);
 		ok(sent < MOST_BYTES && !wantsCompiler, `${sent} bytes`);
 	},
 	"#tour=17 leads on to the code, and a student returns to it": async (page) => {
@@ -75,10 +79,20 @@ const TESTS = {
 		await page.getByRole("link", { name: "See Raft in two minutes" }).waitFor();
 		await back(page, "#tour=20");
 		await picture(page, 20);
-		await back(page, "#tour=19");
-		await picture(page, 19);
 		await page.goto(address);
 		await at(page, "#course=\\w+&step=e1");
+	},
+	"#tour=15 on a phone loads no course until the visitor asks": async (page) => {
+		const asked = [];
+		page.on("request", (request) => asked.push(request.url()));
+		await runs(page);
+		for (const number of [16, 17, 18, 19, 20]) {
+			await inner(page).locator("#tour-next").tap();
+			await picture(page, number);
+		}
+		ok(!asked.some((url) => url.includes("/courses/")), "a course loads");
+		await inner(page).getByRole("button", { name: "Now write it" }).tap();
+		await until(() => wantsCompiler);
 	},
 	"#step=e3 and Back keep the work, without a reload": async (page) => {
 		await at(page, "#course=\\w+&step=e3");
@@ -163,16 +177,19 @@ const TESTS = {
 	"the site works in a frame": async (page) => {
 		await page.goto(new URL("/outer.html", address).href);
 		const framed = page.frameLocator("iframe");
+		const entries = await page.evaluate(() => history.length);
 		await inner(framed).locator("#tour-next").click();
 		await picture(framed, 4);
-		await page.evaluate(() => history.back());
-		await picture(framed, 3);
+		equal(await page.evaluate(() => history.length), entries);
+		await inner(framed).locator("#tour-leave").click();
+		await framed.locator("#share").waitFor();
 	},
 };
 
 async function inNewProfile(body, name) {
 	const reducedMotion = name.includes("first visit") ? "no-preference" : "reduce";
-	const context = await newContext({ serviceWorkers: "allow", reducedMotion });
+	const hasTouch = name.includes("on a phone");
+	const context = await newContext({ serviceWorkers: "allow", reducedMotion, hasTouch });
 	const page = await context.newPage();
 	const errors = [];
 	page.on("pageerror", ({ message }) => errors.push(message));

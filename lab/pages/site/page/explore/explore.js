@@ -87,7 +87,6 @@ export class Explore {
 			home(),
 			navigation,
 			this.#tools,
-			versionLabel(),
 			!NARROW.matches && [write, ...settings],
 		);
 		this.drawAddress();
