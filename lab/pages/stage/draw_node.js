@@ -226,7 +226,8 @@ export function drawNodeWords(pen, stage, node) {
 	const value = !isSmall && !won && scene.valueOf(node);
 	if (role === "L") drawCrown(pen, stage, spot, r + 4);
 	if ((role === "C" || role === "P") && !isSmall) {
-		drawBallots(pen, stage, node, scene.votesFor(node), spot.y - r - 20 - 1.15 * ballotSize(r));
+		const y = spot.y - r - ring.ballotGap - 1.15 * ballotSize(r);
+		drawBallots(pen, stage, node, scene.votesFor(node), y);
 	}
 	if (won) {
 		const votes = { yes: won.yes, twice: twoLeaders.twice };

@@ -3,6 +3,9 @@
 
 const WIDEST = 1.8; // the ring's greatest ratio of width to height
 const TALLEST = 1.3; // its greatest ratio of height to width
+const HALF_CLIENT_PX = 17; // half the height of the client on a low stage
+const LOW_STAGE_PX = 320;
+const LOW_RING_RADIUS_PX = 140; // a low ring is this wide, so that its words stay apart
 const MOVING = 450; // milliseconds that nodes take to make room
 
 // Half the height of a vote above a candidate.
@@ -22,6 +25,7 @@ export class Ring {
 		this.spots = new Map(); // place of the node -> { x, y, from, to, since }
 		this.order = [];
 		this.leastWord = 0; // pixels: the least font size of captions and labels, on a projector
+		this.keepsWords = false;
 	}
 
 	// The font size of the word below a node.
@@ -32,7 +36,7 @@ export class Ring {
 	// places lists the visible nodes, clockwise from the top.
 	// Returns: whether the layout has changed.
 	layOut(width, height, places, still) {
-		const key = [width, height, this.leastWord, ...places].join();
+		const key = [width, height, this.leastWord, this.keepsWords, ...places].join();
 		if (this.key === key) return false;
 		const appears = !this.key || this.width !== width || this.height !== height || still;
 		this.key = key;
@@ -41,13 +45,28 @@ export class Ring {
 		this.order = places;
 
 		const size = Math.min(width, height);
-		this.r = Math.max(21, Math.min(76, size * (places.length > 5 ? 0.082 : 0.1)));
+		const isCrowded = places.length > 5 || (this.keepsWords && size < LOW_STAGE_PX);
+		this.r = Math.max(21, Math.min(76, size * (isCrowded ? 0.082 : 0.1)));
 		const ellipse = this.#ellipse();
 		// The client is in the middle of the ring, or beside a single node.
 		const aside = places.length === 1 ? Math.min(width / 2 - 34, 3.2 * this.r) : 0;
 		this.middle = { x: ellipse.x - aside, y: ellipse.y };
+		if (!aside) {
+			// On a low stage, the client makes room for the word below the top node.
+			this.middle.y += Math.max(0, this.#roomBelow + HALF_CLIENT_PX - ellipse.radiusY);
+		}
 		this.#placeNodes(ellipse, appears);
 		return true;
+	}
+
+	// The distance from a candidate's edge to its votes. On a low stage, they cover its timer.
+	get ballotGap() {
+		return this.keepsWords && this.height < LOW_STAGE_PX ? 4 : 20;
+	}
+
+	// The distance from a node's centre to the end of the word below it.
+	get #roomBelow() {
+		return this.r + captionDrop(this.r) + this.captionSize;
 	}
 
 	#angleOf(position) {
@@ -57,8 +76,8 @@ export class Ring {
 	// The centre and the radii of the ring. It leaves room for the words around the nodes.
 	#ellipse() {
 		const { r, width, height, order } = this;
-		const above = r + 24 + 2.3 * ballotSize(r);
-		const below = r + captionDrop(r) + this.captionSize;
+		const above = r + this.ballotGap + 4 + 2.3 * ballotSize(r);
+		const below = this.#roomBelow;
 		const beside = Math.max(r + 16, 2.8 * this.leastWord);
 		const high = Math.max(40, (height - above - below) / 2);
 
@@ -67,7 +86,8 @@ export class Ring {
 		const depths = order.map((_, i) => -Math.cos(this.#angleOf(i)));
 		const lowest = Math.max(...depths, 0.01);
 		const space = (high * 2) / (1 + lowest);
-		const radiusX = Math.min(width / 2 - beside, space * WIDEST);
+		const widest = Math.max(space * WIDEST, this.keepsWords ? LOW_RING_RADIUS_PX : 0);
+		const radiusX = Math.min(width / 2 - beside, widest);
 		const radiusY = order.length > 1 ? Math.min(space, radiusX * TALLEST) : 0;
 		const y = above + radiusY + ((space - radiusY) * (1 + lowest)) / 2;
 		return { x: width / 2, y, radiusX, radiusY };

@@ -54,7 +54,13 @@ export class Stage {
 	resized() {
 		this.width = this.element.clientWidth;
 		this.height = this.element.clientHeight;
-		this.isSmall = Math.min(this.width, this.height) < SMALL;
+		this.isSmall = !this.ring.keepsWords && Math.min(this.width, this.height) < SMALL;
+	}
+
+	// A stage that a text explains keeps its words, votes and client at every size.
+	keepWords(does) {
+		this.ring.keepsWords = does;
+		this.resized();
 	}
 
 	// The stage's own state. No new drawing is needed while this and the scene stay the same, and
@@ -64,6 +70,7 @@ export class Stage {
 			this.width,
 			this.height,
 			this.ring.leastWord,
+			this.ring.keepsWords,
 			this.pointed,
 			this.chosen,
 			this.hinted,

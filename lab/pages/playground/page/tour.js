@@ -175,9 +175,10 @@ export class Tour {
 		const shown = isOpen || this.isOffered || isWelcome;
 		element.hidden = !shown;
 		element.setAttribute("aria-label", say("tour"));
-		game.root.classList.toggle("touring", isOpen || isWelcome);
+		game.root.classList.toggle("touring", isOpen);
 		game.root.classList.toggle("welcome", isWelcome);
 		game.headline.element.hidden = shown && !isWelcome;
+		game.stage.keepWords(isOpen || isWelcome);
 		this.hideWhileOpen(this.#unwanted);
 		element.replaceChildren(...this.#content());
 

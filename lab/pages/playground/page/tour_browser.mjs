@@ -108,9 +108,8 @@ for (const [viewport, locale] of [
 			for (let count = 1; ; count++) {
 				await done(count);
 				steps.push(await page.textContent("#tour h2"));
-				heights.add(
-					await page.evaluate(() => document.querySelector("#tour").offsetHeight),
-				);
+				const next = await page.locator("#tour-next").boundingBox();
+				heights.add(next.y);
 				equal(await page.evaluate(POOR), [], `${steps.at(-1)}: poor contrast`);
 				if (await page.isVisible("#tour-mission")) break;
 				// The three ways to go on take turns.

@@ -11,14 +11,9 @@ import { ballotsOf, logsOf } from "./evidence.js";
 import { RuleScene } from "./rule_scene.js";
 import { timed } from "./timing.js";
 
-// A stage that is only a picture, and keeps its words at every size.
+// A stage that is only a picture.
 class Picture extends Stage {
 	placeButtons() {}
-
-	resized() {
-		super.resized();
-		this.isSmall = false;
-	}
 }
 
 export class RulePlayer extends Player {
@@ -28,6 +23,7 @@ export class RulePlayer extends Player {
 		super();
 		this.stepped = stepped;
 		this.stage = new Picture("");
+		this.stage.keepWords(true);
 		this.colours = readColours();
 		this.evidence = el("div", { class: "evidence" });
 		this.caption = el("section", { class: "caption", id: "caption", "aria-live": "polite" });
