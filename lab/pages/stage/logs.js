@@ -119,6 +119,7 @@ export class Logs {
 		].join();
 		if (this.key === key || !this.width) return;
 		this.key = key;
+		this.fillsWidth = isLecture;
 
 		const range = scene.logRange();
 		for (const { next } of known.values()) range.last = Math.max(range.last, next);
@@ -166,6 +167,9 @@ export class Logs {
 		const low = Math.max(first, first + Math.floor(this.left / wide) - AROUND);
 		const end = Math.min(last, low + Math.ceil(width / wide) + 2 * AROUND);
 		element.style.setProperty("--before", `${(low - first) * wide}px`);
-		return indexesFrom(low, end);
+
+		// In a lecture, free places fill the rest of the width.
+		const leastColumns = this.fillsWidth ? Math.floor((width - beside) / wide) : 0;
+		return indexesFrom(low, Math.max(end, low + leastColumns - 1));
 	}
 }
