@@ -79,7 +79,7 @@ export class Ring {
 		const above = r + this.ballotGap + 4 + 2.3 * ballotSize(r);
 		const below = this.#roomBelow;
 		const beside = Math.max(r + 16, 2.8 * this.leastWord);
-		const high = Math.max(40, (height - above - below) / 2);
+		const high = Math.max(this.keepsWords ? 30 : 40, (height - above - below) / 2);
 
 		// With an odd number of nodes, no node is at the very bottom. The ring is shifted so that
 		// the nodes are centred.
