@@ -53,7 +53,7 @@ export class Ring {
 		this.middle = { x: ellipse.x - aside, y: ellipse.y };
 		if (!aside) {
 			// On a low stage, the client makes room for the word below the top node.
-			this.middle.y += Math.max(0, this.#roomBelow + HALF_CLIENT_PX - ellipse.radiusY);
+			this.middle.y += Math.max(0, this.#marginBelow + HALF_CLIENT_PX - ellipse.radiusY);
 		}
 		this.#placeNodes(ellipse, appears);
 		return true;
@@ -65,7 +65,7 @@ export class Ring {
 	}
 
 	// The distance from a node's centre to the end of the word below it.
-	get #roomBelow() {
+	get #marginBelow() {
 		return this.r + captionDrop(this.r) + this.captionSize;
 	}
 
@@ -77,7 +77,7 @@ export class Ring {
 	#ellipse() {
 		const { r, width, height, order } = this;
 		const above = r + this.ballotGap + 4 + 2.3 * ballotSize(r);
-		const below = this.#roomBelow;
+		const below = this.#marginBelow;
 		const beside = Math.max(r + 16, 2.8 * this.leastWord);
 		const high = Math.max(this.keepsWords ? 30 : 40, (height - above - below) / 2);
 
