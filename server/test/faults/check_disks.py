@@ -225,7 +225,9 @@ class Replay:
                 yield from self.check_message(kind, message, record.now_ns)
 
     def check_inherited(self) -> Iterator[str]:
-        writes = [write for each in self.inherited for write in each.unsynced + each.dropped]
+        """A start removes the remains of a WAL whose creation was interrupted."""
+        kept = [inode for _, inode in self.root.below(durable=False) if inode in self.inherited]
+        writes = [write for each in kept for write in each.unsynced + each.dropped]
         if any(write.position < self.started for write in writes):
             yield "sent a Raft message before the WAL that it had read at its start was durable"
         self.inherited = []
