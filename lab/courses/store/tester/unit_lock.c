@@ -180,6 +180,19 @@ static void race(struct client *a, struct client *b, bool is_maybe, bool is_brie
 	release(b);
 }
 
+static int maybes_left;
+
+/* The clerk reports MAYBE in place of WRONG_VERSION whenever it has sent a PUT twice. */
+static bool refuses_with_maybe(struct client *client, const struct sent *sent, struct reply *reply)
+{
+	executes(client, sent, reply);
+	if (reply->error == WRONG_VERSION && maybes_left > 0) {
+		maybes_left--;
+		*reply = (struct reply){.error = MAYBE};
+	}
+	return true;
+}
+
 static void maybes(struct client *a, struct client *b)
 {
 	struct sent put;
@@ -199,6 +212,8 @@ static void maybes(struct client *a, struct client *b)
 	executes(a, &put, &reply);
 	acquire(b);
 	mock_reply(a, held_back, (struct reply){.error = MAYBE});
+	maybes_left = 3;
+	mock_to_end(a, refuses_with_maybe, LOCK_2);
 	succeeds(a);
 	wants(a);
 	has_to_wait(a, SECOND);
