@@ -24,6 +24,11 @@ class Outside(unittest.TestCase):
                      TEXT.replace("\n", "\r\n"), TEXT.replace("add one\n\t * to x.", "increase x.")):
             self.assertEqual([], self.lines(text))
 
+    def test_both_forms_of_a_closing_comment_are_the_same(self):
+        text = TEXT.replace("end: return 0;", "end (placeholder: return 0;)")
+        self.assertEqual([], self.lines(text))
+        self.assertEqual("return 0;", blanks.Source(text, TABLE).blanks["r1"].stub)
+
     def test_changed(self):
         self.assertEqual([3], self.lines(TEXT.replace("int first", "/* mine */\nint first")))
         self.assertEqual([15], self.lines(TEXT.replace("return x;", "return x + 1;")))
