@@ -13,6 +13,7 @@ import tempfile
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from lab.base import screen
 from lab.base.words import say
 from lab.grader import options as command_line
 from lab.grader.blanks import Blank, SourceError
@@ -29,12 +30,12 @@ def main(command: str, args: Sequence[str], lang: str, course: Any) -> int:
     """command: "gdb-server" or "gdb-cluster". Returns: the exit status. Raises UsageError."""
     options = command_line.parse(["--lang", lang, *args], course.table)
     if options.help:
-        print(say(lang, "usage-" + command))
+        screen.show_help(say(lang, "usage-" + command))
         return 0
     if options.command != "test":
         raise command_line.no_step(args[0], course.table, lang)
     if not debugger.is_there():
-        print(say(lang, "tools-missing", tools="gdb", packages="gdb"))
+        screen.show(say(lang, "tools-missing", tools="gdb", packages="gdb"))
         return 2
 
     try:
@@ -87,10 +88,10 @@ def build(lang: str) -> bool:
     """Builds the server, unless it is up to date. Returns: whether it is up to date now."""
     if is_up_to_date():
         return True
-    print(say(lang, "gdb-server-builds"), flush=True)
+    screen.show(say(lang, "gdb-server-builds"))
     if succeeds("sh", "build.sh"):
         return True
-    print(say(lang, "gdb-server-not-built"))
+    screen.show(say(lang, "gdb-server-not-built"))
     return False
 
 

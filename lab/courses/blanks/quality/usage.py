@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from lab.base.layout import width
 from lab.courses.blanks.quality.cases import Case, Course, try_case
 from lab.courses.blanks.quality.tally import Tally
 from lab.courses.blanks.quality.tree import Handout, Ran
@@ -17,6 +18,7 @@ ENGLISH = re.compile(r"(?:\b[a-z]{2,}[,:;]? ){3}[a-z]{2,}\b")
 GRADING = 3600  # the time limit for all files, in seconds
 LONG_TIMEOUT = ("--timeout", "600")  # for one file, because the machine may be busy
 MAX_REFUSAL_LINES = 29
+COMMANDS = ("", "hint", "ask", "reset", "update", "gdb server", "gdb cluster", "--grade")
 QUOTED = re.compile(r"^\s*\d+ \||^\S+\.[ch]:\d+|^\s*\||^/\*|git diff")
 
 
@@ -32,6 +34,12 @@ def asking(tally: Tally, course: Course, handout: Handout) -> None:
         tally.check(ran.status == 0 and word in ran.out, f"{command} explains ({word})", ran.out)
         for option in ("hint", "--watch", "--grade", "--lang", "sanitize", "gdb"):
             tally.check(option in ran.out, f"{command} tells of {option}", ran.out)
+
+    for command in COMMANDS:
+        for lang in "en", "zh":
+            ran = handout.lab("--lang", lang, *command.split(), "-h", env={"COLUMNS": "80"})
+            fits = max(map(width, ran.out.splitlines())) <= 80
+            tally.check(fits, f"{command} -h fits 80 columns ({lang})", ran.out)
 
 
 def refusals(tally: Tally, course: Course, handout: Handout) -> None:

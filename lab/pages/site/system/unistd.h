@@ -10,4 +10,6 @@
 int getpid(void);
 int getppid(void);
 
+#define isatty(fd) 0 /* the page has no terminal */
+
 #endif
