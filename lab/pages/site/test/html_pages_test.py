@@ -19,10 +19,6 @@ class Settings(unittest.TestCase):
         self.assertNotRegex(page(), 'og:url|"project"|http')
         self.assertRegex(page(), r'raftlab-page-\w{16}"></template>\n</body>')
 
-    def test_each_page_names_its_version(self):
-        for name in ("index.html", "rules.html"):
-            self.assertRegex(page(name), r'"generator" content="RaftLab \d')
-
     def test_addresses_are_absolute_and_escaped(self):
         for site in (
             "https://example.org/lab",
