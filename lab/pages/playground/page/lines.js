@@ -61,21 +61,22 @@ export class Lines {
 		const on = (name, answer) =>
 			addEventListener(`lines:${name}`, ({ detail }) => this.soon(() => answer(detail)));
 		on("seek", () => this.showTime());
-		on("message", (number) => this.ofMessage(number));
-		on("broken", (steps) => this.ofSteps(steps));
+		// The answer comes a moment later, when another run may have begun.
+		on("message", (number) => {
+			if (this.run.messages[number]) this.ofMessage(number);
+		});
+		on("broken", (steps) => {
+			if (this.run.failure) this.ofSteps(steps);
+		});
 		on("fault", (fault) => this.ofFault(fault));
 
 		const observer = new MutationObserver(() => this.draw());
 		observer.observe(document.documentElement, { attributeFilter: ["lang"] });
 	}
 
-	// A request is dropped if another run has begun meanwhile.
 	soon(answer) {
-		const { run } = this;
 		clearTimeout(this.later);
-		this.later = setTimeout(() => {
-			if (this.run === run) answer();
-		}, PASSING);
+		this.later = setTimeout(answer, PASSING);
 	}
 
 	// ---- requests
