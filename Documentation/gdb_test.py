@@ -49,7 +49,7 @@ MORE = [
     # The loop is too long to record.
     ("./raftLab_test.sh gdb e5", [
         ["", ["..."]],
-        ["continue", ["...", "...too long to record...", "...", "seen: no message", "...",
+        ["continue", ["...", "...too long to record...", "...", "seen: it sent the message to itself: ...", "...",
                       "...is not recorded..."]],
         ["continue", ["...", "...exited with code 01]"]]],
      ".to = ({ for (int i = 0; i < 50000; i++) {} m->to; })"),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the WAL and the database of a member would have after the worst power cut that POSIX allows.
+"""The contents of a member's WAL and database after the worst power cut that POSIX allows.
 
 Data is durable after a sync of its file, and a name after a sync of its directory. Where the model
 is inexact, it takes too much for durable. So it may miss a fault, but does not invent one."""
