@@ -26,7 +26,7 @@ class Member(Server):
 
     def call_peer_port(self, *args, scheme="http"):
         """The output of etcdctl."""
-        endpoints = f"--endpoints={scheme}://localhost:{self.peer_port}"
+        endpoints = f"--endpoints={scheme}://127.0.0.1:{self.peer_port}"
         timeouts = ["--dial-timeout=100s", "--command-timeout=100s"]
         done = subprocess.run(
             [ETCDCTL, endpoints, *timeouts, *args],

@@ -11,7 +11,14 @@ import {
 	siteLinks,
 } from "../../parts/site_links.js";
 import { stillness, themeIsDark, toggleTheme } from "../../parts/theme.js";
-import { brand, pageTools, textButton, Toast, versionLabel, watchKeys } from "../../parts/widgets.js";
+import {
+	brand,
+	pageTools,
+	textButton,
+	Toast,
+	versionLabel,
+	watchKeys,
+} from "../../parts/widgets.js";
 import { inLanguage, languageName, say, speak } from "../../parts/words.js";
 import { harmPicture } from "./evidence.js";
 import { RulePlayer } from "./rule_player.js";
