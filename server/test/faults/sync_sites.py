@@ -171,8 +171,9 @@ def instrument(file: str, text: str, sites: list[Call]) -> str:
 def link_command(program: str) -> list[str]:
     """The Makefile's."""
     target = os.path.relpath(program, ROOT)
-    library = os.path.relpath(f"{BUILD}/libserver.a", ROOT)
-    dry_run = ["make", "--no-print-directory", "--dry-run", f"--what-if={library}", "V=1", target]
+    dry_run = ["make", "--no-print-directory", "--dry-run", "V=1", target]
+    for library in ("libserver.a", "liboffline.a"):
+        dry_run.append("--what-if=" + os.path.relpath(f"{BUILD}/{library}", ROOT))
     output = subprocess.check_output(dry_run, cwd=ROOT, text=True)
     return shlex.split(output.splitlines()[-1])
 
@@ -204,7 +205,8 @@ class Programs:
         shared = {file: path for file, path in objects.items() if "/raftstore/" not in file}
         self.link(f"{POINTS_BIN}/raftstore", runtime, objects)
         self.link(f"{POINTS_BIN}/etcd", runtime, shared)
-        self.link(ETCDUTL, runtime, shared)
+        offline = {file: path for file, path in shared.items() if "/etcdserver/" not in file}
+        self.link(ETCDUTL, runtime, offline)
 
     def compile(self, file: str, text: str) -> str:
         """Returns: the path of the object."""
