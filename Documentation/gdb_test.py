@@ -50,7 +50,7 @@ MORE = [
     ("./raftLab_test.sh gdb e5", [
         ["", ["..."]],
         ["continue", ["...", "...too long to record...", "...", "seen: it sent the message to itself: ...", "...",
-                      "...is not recorded..."]],
+                      "...is not recorded...", "..."]],
         ["continue", ["...", "...exited with code 01]"]]],
      ".to = ({ for (int i = 0; i < 50000; i++) {} m->to; })"),
 ]
