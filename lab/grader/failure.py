@@ -54,6 +54,9 @@ def make_failure(result, source, lang):
         failure.expected, failure.reference, failure.yours = failure.reference, "", ""
     if result.result == "timeout":  # the test's own expectation and question are about something else
         failure.expected, failure.think = words.say(lang, "expect-return"), words.say(lang, "think-loop")
+    if result.result == "crash":
+        recurses = words.say(lang, "stack-full") in failure.seen
+        failure.think = words.say(lang, "think-recursion" if recurses else "think-crash")
     failure.expected = failure.expected or words.say(lang, "expect-end")
     return failure
 

@@ -50,6 +50,11 @@ class Failures(unittest.TestCase):
             result="crash", printed="==1==ERROR: AddressSanitizer: heap-use-after-free on address 0x1 at\n",
             san=True).seen)
 
+    def test_a_crash_gets_a_question_about_c(self):
+        crash = {"result": "crash", "notes": ("think: why?",)}
+        self.assertIn("pointer", self.make(**crash).think)
+        self.assertIn("leads back", self.make(**crash, backtrace=("raft/raft.c:7",) * 9).think)
+
     def test_what_it_printed(self):
         """Only the blank's own output is shown. A blank can't forge the last message of the C library or a
         sanitizer."""

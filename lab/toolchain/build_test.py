@@ -5,6 +5,7 @@ which the lab can't work."""
 
 import os
 import pathlib
+import pty
 import re
 import signal
 import subprocess
@@ -145,6 +146,20 @@ class Help(Case):
         refused.update(re.findall(r'"([\w-]+): this is a handout', makefiles))
         self.assertEqual(set(), refused & listed)
         self.assertNotRegex(output, r"COURSE=|\.sh start")
+
+
+class Progress(Case):
+    def test_a_terminal_keeps_only_errors_and_the_status(self):
+        make = self.folder / "make"
+        make.write_text("#!/bin/sh\necho '  CC a.o'; echo '  CC b.o'; echo oops >&2; exit 3\n")
+        make.chmod(0o755)
+        env = os.environ | {"PATH": f"{self.folder}:{os.environ['PATH']}", "TERM": "xterm"}
+        reader, writer = pty.openpty()
+        with open(reader, "rb") as screen, open(writer, "wb") as terminal:
+            done = subprocess.run(["./build.sh"], cwd=TOP, env=env, stdout=terminal, check=False)
+            self.assertEqual(3, done.returncode)
+            overwritten = screen.readline().split(b"\r\033[K")
+        self.assertEqual([b"", b"[1]  CC a.o", b"[2]  CC b.o", b"oops\r\n"], overwritten)
 
 
 class Systems(Case):

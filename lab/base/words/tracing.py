@@ -38,6 +38,9 @@ WORDS = {
     "loop-line": ("the loop at {place} does not end", "{place} 处的循环不会结束"),
     "loop-lines": ("the loop from {place} to line {last} does not end", "从 {place} 到第 {last} 行的循环不会结束"),
     "expect-return": ("your code returns, so that the test can go on", "你的代码返回，测试才能继续"),
+    "think-crash": ("Which pointer here is NULL, freed or never set? Is each index inside its array?",
+                    "这里哪个指针是 NULL、已被释放或从未赋值？每个下标都在数组范围内吗？"),
+    "think-recursion": ("Which of your calls leads back into this function?", "你的哪个调用又回到了这个函数？"),
     "think-loop": ("Which value must change to end the loop? No tick passes and no message arrives while your code "
                    "runs.",
                    "哪个值改变了，循环才会结束？你的代码运行期间，时钟不走，也不会有消息到达。"),

@@ -60,6 +60,7 @@ def of_failure(context: Context, blank: Blank, log: str) -> Cause | None:
     if notice.returns(blank, blank.first, "en"):
         at, _ = notice.early_return(blank.text)
         causes.append(Cause(blank.ends - blank.text.count("\n", at), "returns"))
+    causes += calls.repeated(context)
     causes += calls.set_by_hand(context)
     return causes[0] if causes else None
 
