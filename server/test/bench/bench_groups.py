@@ -111,13 +111,13 @@ class Cluster:
 def measure_at_rest(cluster: Cluster) -> Metrics:
     cluster.wait_for("awake", 0)
     cpu_before = {node: node.cpu() for node in cluster.nodes}
-    batches_before = cluster.total("parcels_sent_total")
+    batches_before = cluster.total("batches_sent_total")
     messages_before = cluster.total("messages_sent_total")
     time.sleep(REST)
 
     cpu = max(node.cpu() - cpu_before[node] for node in cluster.nodes)
     memory = max(node.memory() for node in cluster.nodes)
-    batches = cluster.total("parcels_sent_total") - batches_before
+    batches = cluster.total("batches_sent_total") - batches_before
     messages = cluster.total("messages_sent_total") - messages_before
     return {
         "at rest: % of a core": 100 * cpu / REST,

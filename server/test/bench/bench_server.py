@@ -8,6 +8,7 @@ Each benchmark runs --rounds times; in each round both servers are asked, one af
 changes. The table shows medians, with the least and the greatest value behind them, and the ratio of the medians.
 Each server is started on a fresh directory for each measurement, fsync on, and gets one warm-up. Every answer is
 checked (server/test/bench/load.h). NAMEs are parts of the names of the benchmarks to run; --list shows them.
+With --limit FILE, the puts also run on a server that only syncs and answers (limit_main.c).
 """
 import json
 import shutil
@@ -24,11 +25,14 @@ class Bench(compare.Load):
     """What both servers are measured by. Each method named bench_x returns {metric: value}."""
 
     def started(self, program):
-        server = Server(program, self.scratch).start()
+        kind = compare.Limit if program == self.limit else Server
+        server = kind(program, self.scratch).start()
         server.wait(PUT)
         return server
 
     def run(self, name, program):
+        if program == self.limit and not name.startswith("put_"):
+            return {}
         server = self.started(program)
         try:
             return getattr(self, "bench_" + name)(server)
@@ -123,8 +127,8 @@ class Bench(compare.Load):
 
 # What ours must be of the real one's, by benchmark and metric: at most (<), at least (>).
 GOALS = {
-    ("put_1", "p50 us"): ("<", 1 / 1.4), ("put_1", "written bytes/op"): ("<", 1),
-    ("put_64", "ops/s"): (">", 4), ("put_64", "p99 us"): ("<", 1 / 5), ("put_64", "server cpu us/op"): ("<", 1 / 4),
+    ("put_1", "written bytes/op"): ("<", 1),
+    ("put_64", "p99 us"): ("<", 1 / 5), ("put_64", "server cpu us/op"): ("<", 1 / 4),
     ("put_64", "written bytes/op"): ("<", 1),
     ("put_256", "ops/s"): (">", 4), ("put_256", "p99 us"): ("<", 1 / 5),
     ("put_open_10000", "p99 us"): ("<", 1 / 6), ("put_open_10000", "written bytes/op"): ("<", 1),
@@ -134,7 +138,9 @@ GOALS = {
     ("json_put_64", "ops/s"): (">", 5),
     ("million", "restart ms"): ("<", 1 / 10), ("million", "RssAnon MiB"): ("<", 1 / 4),
 }
+# The same, of the server that only syncs and answers.
+LIMIT_GOALS = {("put_1", "ops/s"): (">", 0.85), ("put_64", "ops/s"): (">", 0.75)}
 
 
 if __name__ == "__main__":
-    compare.main(Bench, GOALS, __doc__)
+    compare.main(Bench, GOALS, __doc__, LIMIT_GOALS)

@@ -28,7 +28,7 @@ Metrics = dict[str, float]
 Series = dict[str, list[float]]  # from a benchmark that measures more than once in a round
 # By benchmark, metric and program: a summary().
 Results = dict[str, dict[str, dict[str, Any]]]
-# By benchmark and metric: the upper (<) or lower (>) limit for the ratio of ours to the real etcd.
+# By benchmark and metric: the upper (<) or lower (>) bound for the ratio of ours to the other one.
 Goals = Mapping[tuple[str, str], tuple[str, float]]
 
 
@@ -92,7 +92,7 @@ class Server:
             except (OSError, ValueError):
                 time.sleep(0.0005)
 
-    def gateway(self, request: tuple[str, str], timeout: float = 10) -> bytes:
+    def gateway(self, request: tuple[str, str], /, timeout: float = 10) -> bytes:
         with socket.create_connection(("127.0.0.1", self.port), timeout=timeout) as sock:
             sock.sendall(http_post(request))
             answer = b""
@@ -125,12 +125,28 @@ class Server:
         raise ValueError(f"no {field} in {file}")
 
 
+class Limit(Server):
+    """The server that only syncs and answers (limit_main.c)."""
+
+    def start(self, members: Sequence[Server] = (), flags: Sequence[str] = ()) -> Server:
+        assert not members
+        assert not flags
+        self.process = subprocess.Popen([self.program, str(self.port), f"{self.dir}/wal"])
+        return self
+
+    def gateway(self, _request: tuple[str, str], /, timeout: float = 10) -> bytes:
+        """It has no gateway, and is ready when it accepts a connection."""
+        socket.create_connection(("127.0.0.1", self.port), timeout=timeout).close()
+        return b""
+
+
 class Load:
     """The load program (load_main.c), and a directory for the servers that it asks."""
 
     def __init__(self, program: str, scratch: str):
         self.program = program
         self.scratch = scratch
+        self.limit: str | None = None  # the program of Limit, if it takes part
 
     def load(self, server: Server, op: str, **options: float) -> Metrics:
         argv = [self.program]
@@ -174,29 +190,42 @@ def verdict(goal: tuple[str, float] | None, ratio: float) -> str:
     return f"{outcome} ({bound} {limit:.2g})"
 
 
-def table(results: Results, goals: Goals) -> None:
-    print(f"{'benchmark':26} {'':22} {'etcd':>26} {'ours':>26} {'ratio':>7}  goal")
+def ratio_cell(figures: Mapping[str, Any], other: str, goal: tuple[str, float] | None) -> str:
+    """Ours divided by the other program's figure, and whether that reaches the goal."""
+    if "ours" not in figures or other not in figures or not figures[other]["median"]:
+        return ""
+    ratio = figures["ours"]["median"] / figures[other]["median"]
+    return f"{ratio:5.2f} {verdict(goal, ratio)}"
+
+
+def table(results: Results, programs: list[str], goals: Mapping[str, Goals]) -> None:
+    """goals: by the program that ours is compared with."""
+    others = [who for who in programs if who != "ours"]
+    rows = [["benchmark", "", *programs, *(f"ours / {other}" for other in others)]]
     for name, metrics in results.items():
         title = name
-        for metric, pair in metrics.items():
-            real = shown(pair["etcd"]) if "etcd" in pair else "no figures"
-            ours = shown(pair["ours"]) if "ours" in pair else "no figures"
-            row = f"{title:26} {metric:22} {real:>26} {ours:>26}"
-            if len(pair) == 2 and pair["etcd"]["median"]:
-                ratio = pair["ours"]["median"] / pair["etcd"]["median"]
-                goal = goals.get((name, metric))
-                row += f" {ratio:7.2f}  {verdict(goal, ratio)}"
-            print(row.rstrip())
+        for metric, figures in metrics.items():
+            row = [title, metric]
+            row += [shown(figures[who]) if who in figures else "-" for who in programs]
+            row += [ratio_cell(figures, who, goals[who].get((name, metric))) for who in others]
+            rows.append(row)
             title = ""
 
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    for row in rows:
+        print("  ".join(map(str.ljust, row, widths)).rstrip())
 
-def arguments(doc: str | None) -> argparse.Namespace:
+
+def arguments(doc: str | None, has_limit: bool) -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         description=doc, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("--etcd", default=str(ROOT / "bin/etcd"))
     parser.add_argument("--real", default="/usr/bin/etcd")
     parser.add_argument("--load", default=str(ROOT / "build/load"))
+    parser.set_defaults(limit=None)
+    if has_limit:
+        parser.add_argument("--limit", help="also run the puts on build/limit")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--json")
     parser.add_argument("--list", action="store_true")
@@ -233,12 +262,12 @@ def run_rounds(bench: Any, names: list[str], programs: dict[str, str], rounds: i
     return results
 
 
-def main(bench_class: Any, goals: Goals, doc: str | None) -> None:
-    """Runs each method bench_x of bench_class on both programs, and prints the table.
+def main(bench_class: Any, goals: Goals, doc: str | None, limit_goals: Goals | None = None) -> None:
+    """Runs each method bench_x of bench_class on all programs, and prints the table.
 
     bench_class(load program, scratch).run(x, program) returns Metrics or Series."""
     names = [name.removeprefix("bench_") for name in vars(bench_class) if name.startswith("bench_")]
-    args = arguments(doc)
+    args = arguments(doc, has_limit=bool(limit_goals))
     if args.list:
         print("\n".join(names))
         return
@@ -249,10 +278,13 @@ def main(bench_class: Any, goals: Goals, doc: str | None) -> None:
         "etcd": str(pathlib.Path(args.real).absolute()),
         "ours": str(pathlib.Path(args.etcd).absolute()),
     }
+    if args.limit:
+        programs["limit"] = str(pathlib.Path(args.limit).absolute())
     with tempfile.TemporaryDirectory(prefix="bench.") as scratch:
         bench = bench_class(str(pathlib.Path(args.load).absolute()), scratch)
+        bench.limit = programs.get("limit")
         results = run_rounds(bench, names, programs, args.rounds)
 
-    table(results, goals)
+    table(results, list(programs), {"etcd": goals, "limit": limit_goals or {}})
     if args.json:
         pathlib.Path(args.json).write_text(json.dumps(results, indent=1) + "\n", encoding="utf-8")
