@@ -32,7 +32,7 @@ source {top}/lab/labkit/lab-gdb.py
 commands $bpnum
 lab-failure
 end
-break {place} if lab_students_blanks & {bit}
+{stop}
 set args --no-fork ={test}
 """
 
@@ -66,10 +66,8 @@ def build_step(name: str, lang: str) -> str:
 
         test, fails = debugger.choose_test(case, step)
         blank = case.source.blanks[step]
-        line = blank.first if blank.first <= blank.last else blank.ends
-        place = f"{blank.file}:{line}"
-        all_ids = [row.id for row in reference.source.table]
-        commands = COMMANDS.format(top=TOP, place=place, bit=1 << all_ids.index(step), test=test)
+        place, stop = debugger.breakpoint_of(case, step)
+        commands = COMMANDS.format(top=TOP, stop=stop, test=test)
         env = {k: v for k, v in case.program.env.items() if os.environ.get(k) != v}
         env["RAFTLAB_STUDENT"] = step
         install(case.program.path, commands, env)

@@ -6,6 +6,7 @@
 
 #include "raft/raft.h"
 #include "server/etcdserver/msg_queue.h"
+#include "server/etcdserver/wait.h"
 
 struct raft_thread;
 
@@ -22,6 +23,9 @@ struct proposals {
 	struct msg_queue waiting; /* for a leader, or for a disk that hangs */
 	size_t unsaved_bytes;     /* of the entries that the WAL thread has */
 };
+
+/* proposal_fail answers the call that waits for p, if there is one, and frees p. */
+void proposal_fail(struct proposal *p, struct wait *wait, enum rpc_error error);
 
 /* proposals_advance passes the waiting proposals to raft, if raft accepts proposals now.
  * Requires: proposals_expire has removed all expired proposals. */
