@@ -141,6 +141,8 @@ class Commands(Terminal):
             self.type(command)
             if command.split()[0] not in ("cut", "kill", "tbreak"):
                 states.append(self.state())
+        # The last request has waited for an election, whose end is a stop, too.
+        self.type("raft-back", "get k", "Leader")
         for state in reversed(states[:-1]):
             self.type("raft-back")
             self.assertEqual(state, self.state())
