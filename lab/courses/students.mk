@@ -6,6 +6,8 @@
 #
 # with SEED=17      run one seed; SEEDS=1000 runs 1000 seeds instead of 20
 # with SAN=address  use the sanitizers, which find memory errors and undefined behaviour
+#
+# For a file in Python, make runs a quick sample unless you give SEED or SEEDS. SEEDS=20 runs what the grader runs.
 
 CC     ?= cc
 B      := build$(if $(SAN),/$(SAN))
@@ -19,31 +21,54 @@ PAGE   := lab/timeline
 # clang fails if its temporary folder does not exist.
 unexport $(foreach name,TMPDIR TEMP TMP,$(shell [ -w "$$$(name)" ] || echo $(name)))
 
-refusal := $(shell CC='$(CC)' sh lab/requirements.sh c)
+# FILE is the file to test. If the folder has one in C and one in Python, it is the one that the folder was made for.
+GIVEN     := $(or $(shell sed -n 's/^File: //p' lab/HANDOUT 2>/dev/null),$(NAME).c)
+PRESENT   := $(wildcard $(NAME).c $(if $(wildcard python/main.py),$(NAME).py))
+FILE      := $(or $(filter $(GIVEN),$(PRESENT)),$(PRESENT),$(GIVEN))
+OTHER     := $(filter-out $(FILE),$(PRESENT))
+IN_PYTHON := $(filter %.py,$(FILE))
+
+refusal := $(shell CC='$(CC)' sh lab/requirements.sh c $(if $(IN_PYTHON),python))
 $(if $(refusal),$(error $(refusal)))
 
 # Your file, and the file of the course that this course builds on, if any.
 WRITTEN := $(addsuffix .c,$(NAME) $(notdir $(wildcard lab/courses/*)))
 # The order matters: see lab/tester/statics.h.
-SOURCES := lab/tester/edges/first.c $(WRITTEN) lab/tester/edges/last.c \
+OWN     := lab/tester/edges/first.c $(WRITTEN) lab/tester/edges/last.c
+ifneq ($(IN_PYTHON),)
+B     := build/python
+FLAGS += -fPIC -fno-semantic-interposition -g0
+OWN   := $(wildcard python/*.c)
+QUICK := $(if $(SEED)$(SEEDS),,--quick)
+endif
+SOURCES := $(OWN) \
 	$(wildcard tester/*.c lab/courses/*/tester/*.c lab/tester/*.c lab/process/*.c lab/labkit/*.c lab/judge/*.c \
 	raft/*.c raft/simulation/*.c $(PAGE)/*.c $(PAGE)/*.S)
 OBJECTS := $(addprefix $(B)/,$(addsuffix .o,$(basename $(SOURCES))))
-ARGS   := $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS))
+ARGS   := $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(if $(IN_PYTHON),$(QUICK))
 # Every other goal is the name of a part or a test.
 ASKED  := $(filter-out test clean $(B)/%,$(MAKECMDGOALS))
 
 LOG    := $(B)/sanitized.log
 ifeq ($(filter zh%,$(or $(RAFTLAB_LANG),$(LC_ALL),$(LC_MESSAGES),$(LANG))),)
 UNCHECKED := note: the sanitizers do not work here, so memory errors were not checked: see $(LOG)
+TWO_FILES := note: this tests $(FILE). For the other file, type make FILE=$(OTHER). Hand in only one.
+NO_FILE   := can't test $(FILE): your file must be in this folder, and be called $(or $(firstword $(PRESENT)),$(GIVEN))
+ONLY_C    := SAN finds the memory errors of C. Leave it out for $(FILE)
 else
 UNCHECKED := 注意：sanitizer 在这里无法工作，因此没有检查内存错误：见 $(LOG)
+TWO_FILES := 注意：现在测试的是 $(FILE)。要测试另一个文件，请输入 make FILE=$(OTHER)。只提交其中一个。
+NO_FILE   := 无法测试 $(FILE)：你的文件必须在这个目录中，并且名为 $(or $(firstword $(PRESENT)),$(GIVEN))
+ONLY_C    := SAN 用于查找 C 的内存错误。测试 $(FILE) 时请去掉它
 endif
+$(if $(filter $(FILE),$(PRESENT))$(filter clean,$(MAKECMDGOALS)),,$(error $(NO_FILE)))
+$(if $(and $(SAN),$(IN_PYTHON)),$(error $(ONLY_C)))
 
 .PHONY: test clean $(ASKED)
 test $(ASKED): $(B)/$(NAME)
+	@$(if $(OTHER),echo '$(TWO_FILES)' >&2)
 	@$< $(filter-out test,$@) $(ARGS)
-ifeq ($(SAN),)
+ifeq ($(SAN)$(IN_PYTHON),)
 	@$(MAKE) -s --no-print-directory $(LOG)
 	@[ -x $(B)/sanitized ] && ASAN_OPTIONS="$$ASAN_OPTIONS:detect_leaks=0" \
 		$(B)/sanitized --memory $(filter-out test,$@) $(ARGS) 2>$(LOG) || echo '$(UNCHECKED)' >&2
@@ -51,14 +76,19 @@ endif
 
 # After the tests have passed, one seed runs with sanitizers in your code, if the compiler has them.
 # The log is the target, so a build that fails is repeated only after a change.
-OWN := lab/tester/edges/first.c $(WRITTEN) lab/tester/edges/last.c
 $(LOG): $(B)/$(NAME)
 	@rm -f $(B)/sanitized
 	@$(CC) $(FLAGS) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) -O0 -fsanitize=address,undefined -fno-sanitize-recover=all \
 		-o $(B)/sanitized $(OWN) $(filter-out $(OWN:%.c=$(B)/%.o),$(OBJECTS)) >$@ 2>&1 || true
 
 $(B)/$(NAME): $(OBJECTS)
+ifeq ($(IN_PYTHON),)
 	@$(CC) $(FLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $^
+else
+	@$(CC) $(FLAGS) $(CFLAGS) $(LDFLAGS) -shared -Wl,--version-script=python/exports.map -o $@.so $^
+	@printf '#!/bin/sh\nCDPATH= cd "$${0%%/*}/../.." && exec sh python/run.sh $@.so $(FILE) $@ "$$@"\n' >$@
+	@chmod +x $@
+endif
 
 # Everything is compiled again when the compiler or its flags change.
 flags := $(strip $(CC) $(CPPFLAGS) $(CFLAGS) / $(LDFLAGS))
@@ -70,7 +100,7 @@ $(B)/flags:
 	@mkdir -p $(@D)
 	@printf '%s\n' '$(subst ','\'',$(flags))' >$@
 
-$(B)/%.o: %.c $(B)/flags $(wildcard *.h tester/*.h lab/courses/*/*.h lab/courses/*/tester/*.h)
+$(B)/%.o: %.c $(B)/flags $(wildcard *.h tester/*.h python/*.h lab/tester/*.h lab/courses/*/*.h lab/courses/*/tester/*.h)
 	@mkdir -p $(@D)
 	@$(CC) $(FLAGS) $(CPPFLAGS) $(CFLAGS) -c -o $@ $<
 

@@ -28,7 +28,11 @@ RESULTS = {
     "missing": "fail",
     "forbidden": "forbidden",
 }
-TOP_COMMENT = re.compile(r"\A\ufeff?\s*/\*.*?\*/", re.S)
+TOP_COMMENT = re.compile(r'\A\ufeff?\s*(?:/\*.*?\*/|""".*?""")', re.S)
+# A student's file in Python has both of these.
+IMPORTS_INTERFACE = re.compile(r"^\ufeff?[ \t]*(?:from +|import [\w ,.]*)\braftlab\b", re.M)
+DEFINES_RAFT = re.compile(r"^(?:class +Raft\b|Raft *=)", re.M)
+PYTHON_TIME_FACTOR = 5  # a file in Python gets this many times the processor time of one in C
 
 
 @dataclass(frozen=True)
@@ -55,6 +59,16 @@ class Part(Step):
         return ending[0] == self.marker if ending else self.is_first
 
 
+def is_python(text: str) -> bool:
+    return bool(IMPORTS_INTERFACE.search(text) and DEFINES_RAFT.search(text))
+
+
+def seconds_for(files: dict[str, str], seconds: float) -> float:
+    """The time limit for a submission, given the limit for one in C."""
+    in_python = any(name.endswith(".py") for name in files)
+    return seconds * PYTHON_TIME_FACTOR if in_python else seconds
+
+
 def is_untouched(text: str, empty: str) -> bool:
     """Whether a text equals the file `empty`. The comment at the top does not count: it differs
     between releases."""
@@ -78,12 +92,22 @@ class Tested(Course):
     def course(self) -> "Tested":
         return self
 
+    def recognises(self, text: str) -> bool:
+        return self.sign.is_in(text) or self._is_python(text)
+
+    def _is_python(self, text: str) -> bool:
+        return bool(self.python) and is_python(text)
+
     def worked(self, text: str) -> bool:
         """Whether somebody has begun to write it."""
+        if self._is_python(text):
+            return not is_untouched(text, str(self.tester.course / "python/empty.py"))
         return not is_untouched(text, self.empty)
 
     def gather(self, text: str, others: Callable[[str], str]) -> dict[str, str]:
         """A submission: its file, and that of the course below if the student has written one."""
+        if self._is_python(text):
+            return {self.python: text}
         files = {self.files[0]: text}
         if self.tester.below:
             name = f"{self.tester.below.name}.c"
@@ -95,8 +119,9 @@ class Tested(Course):
     def prepare(self, _lang: str, waiting: Callable[[], None] = lambda: None) -> None:
         """Builds the tester."""
         del waiting
+        libraries = [self.tester.library] if self.python else []
         try:
-            native.make(self.name)
+            native.make(self.name, *libraries)
         except native.NotBuilt as error:
             raise BuildError("base-failed", str(error)) from error
 
@@ -124,7 +149,10 @@ class Tested(Course):
     ) -> dict[str, v.StepVerdict]:
         program = folder / "test"
         try:
-            tester.link(folder / self.files[0], program, self.tester)
+            if (folder / self.python).is_file():
+                tester.link_python(folder / self.python, program, self.tester, lang)
+            else:
+                tester.link(folder / self.files[0], program, self.tester)
             return {part.id: judge_in_time(part, program, lang, seconds) for part in self.table}
         except tester.Early as error:
             reason = say(lang, "tested-early", name=str(error))

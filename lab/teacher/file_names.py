@@ -20,6 +20,7 @@ if os.path.isdir(f"{TOP}/lab/hunts"):
 COURSES = [*courses.ALL.values(), *HUNTS]
 PATHS: set[str] = set(chain.from_iterable(course.files for course in COURSES))
 FIRST_FILES = {os.path.basename(course.files[0]) for course in COURSES}
+PYTHON_FILES = {course.python for course in courses.ALL.values() if course.python}
 # {"raft": "raft.c", ...}
 ROLES = {os.path.splitext(os.path.basename(path))[0]: os.path.basename(path) for path in PATHS}
 FOLDERS = set(chain.from_iterable(path.split("/")[:-1] for path in PATHS))
@@ -28,7 +29,7 @@ ANY_FOLDER = "|".join(FOLDERS)
 ANY_ROLE = "|".join(sorted(ROLES, key=len, reverse=True))
 # A course's file in a name. Its folders may precede it, as in li_raft_log.c.
 ROLE = re.compile(rf"(?<![a-z])(?:(?:{ANY_FOLDER})[-_ ])*({ANY_ROLE})(?![a-z])(-\d\d?$)?")
-EXTENSIONS = re.compile(r"(?:\.(?:c|tar|txt))?\.[a-z0-9]{1,4}~?$")
+EXTENSIONS = re.compile(r"(?:\.(?:c|py|tar|txt))?\.[a-z0-9]{1,4}~?$")
 # Marks of a copy or a version, such as "(1)", "Copy of" and "final".
 COPY = re.compile(
     r"\(\d+\)|副本|"

@@ -9,12 +9,13 @@ from typing import Any, NamedTuple
 
 from lab.grader import courses
 from lab.grader.course import InRaft
+from lab.grader.tested import is_python
 from lab.teacher.file_names import FOLDERS, HUNTS, Name, parse
 from lab.teacher.files import File, Folder
 from lab.teacher.students import is_worked, student_of
 
 # The names under which students hand in source files.
-SOURCE = re.compile(r".*\.(?:c|txt|text|cpp|cc|sim)|[^.]*", re.I | re.S)
+SOURCE = re.compile(r".*\.(?:c|py|txt|text|cpp|cc|sim)|[^.]*", re.I | re.S)
 
 
 class Placed(NamedTuple):
@@ -98,6 +99,8 @@ def _candidates(first: Placed, files: list[Placed], is_student: bool) -> list[Pl
 
 def _is_usable(candidate: Placed, first: Placed) -> bool:
     """A file without the sign of a course must be a text, and its name must fit closely."""
+    if is_python(candidate.file.text):
+        return False  # C can't be linked to it
     if candidate.file.course:
         return True
     extension = os.path.splitext(candidate.name.role)[1]

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/tester/play.h"
 
+#include "lab/tester/binding.h"
 #include "lab/tester/process.h"
 #include "lab/tester/statics.h"
 #include "raft/memory.h"
@@ -59,7 +60,7 @@ static void open_timeline(const struct play *play)
 
 	timeline.play = play;
 	timeline_file = process_file(timeline_path, "w"); /* first, so that it gets descriptor 3 */
-	source = process_file(course.path, "r");
+	source = process_file(binding_path(), "r");
 	if (source) {
 		char *text = raft_malloc(MAX_SOURCE_BYTES);
 

@@ -5,6 +5,7 @@
 
 struct running running;
 unsigned long debug_number;
+bool is_debugging;
 
 __attribute__((noinline)) void debug_moment(void)
 {

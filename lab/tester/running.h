@@ -47,4 +47,7 @@ void running_leave(void);
 extern unsigned long debug_number;
 void debug_moment(void);
 
+/* Whether the test runs with --debug: in the tester's own process, and not confined. */
+extern bool is_debugging;
+
 #endif

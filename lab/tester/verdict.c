@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "lab/labkit/language.h"
+#include "lab/tester/binding.h"
 #include "lab/tester/play.h"
 #include "lab/tester/running.h"
 
@@ -26,6 +28,9 @@ _Noreturn void verdict_end(enum ending ending)
 		course.ops->measure(verdict);
 	if (ending != PASSED && verdict_list_events)
 		verdict_list_events();
+	binding_translate(verdict->events, sizeof(verdict->events));
+	if (binding && is_debugging && ending != PASSED)
+		puts(verdict->text[lab_chinese()]);
 	play_show();
 	fflush(stdout); /* the student's output */
 	fflush(stderr);
@@ -42,9 +47,11 @@ static void make_texts(char text[2][VERDICT_TEXT_BYTES], const char *en, const c
 	vsnprintf(text[0], VERDICT_TEXT_BYTES, en, ap);
 	vsnprintf(text[1], VERDICT_TEXT_BYTES, zh, again);
 	va_end(again);
-	for (int i = 0; i < 2; i++)
+	for (int i = 0; i < 2; i++) {
+		binding_translate(text[i], VERDICT_TEXT_BYTES);
 		for (char *c = text[i]; (c = strpbrk(c, "\t\n\r")) != NULL;)
 			*c = '?';
+	}
 }
 
 _Noreturn void fail(const char *en, const char *zh, ...)
@@ -106,8 +113,10 @@ _Noreturn void verdict_stopped(enum ending ending, const char *what)
 	};
 	static const char *const whose[][2] = {{"client", "客户端"}, {"server", "服务器"}};
 
-	for (int i = 0; i < 2; i++)
+	for (int i = 0; i < 2; i++) {
 		snprintf(verdict->text[i], VERDICT_TEXT_BYTES, text[ending][i], running.function,
 			whose[running.server != NULL][i], running.id, what);
+		binding_translate(verdict->text[i], VERDICT_TEXT_BYTES);
+	}
 	verdict_end(ending);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Detects signals and endless loops in the process of a test. */
+#include "lab/tester/binding.h"
 #include "lab/tester/running.h"
 #include "lab/tester/verdict.h"
 
@@ -46,7 +47,10 @@ static void check_time(int sig, siginfo_t *info, void *context)
 		processor++;
 	else
 		wall++;
-	if (processor >= PROCESSOR_SECONDS || wall >= WALL_SECONDS)
+	/* An interpreter gets one more second to end the run itself, with a traceback. */
+	if (binding && processor == PROCESSOR_SECONDS && sig == SIGPROF)
+		binding->interrupt();
+	if (processor >= PROCESSOR_SECONDS + (binding ? 1 : 0) || wall >= WALL_SECONDS)
 		verdict_stopped(HANGS, "");
 }
 

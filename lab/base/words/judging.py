@@ -53,8 +53,8 @@ WORDS = {
                    "这个文件里全是零字节：它在保存或复制时损坏了"),
     "kind-binary": ("this is not a text file: it contains zero bytes", "这不是文本文件：其中有零字节"),
     "kind-other": ("this is another file, or it has lost the lines that identify it: the comments that mark blanks, "
-                   "or the #include of its course's header",
-                   "这是别的文件，或者用来识别它的那几行被删掉了：标记填空的注释，或课程头文件的 #include"),
+                   "or the #include of its course's header (in Python: the import of raftlab, and class Raft)",
+                   "这是别的文件，或者用来识别它的那几行被删掉了：标记填空的注释，或课程头文件的 #include（Python 中是对 raftlab 的 import 和 class Raft）"),
     "kind-pdf": ("this is a PDF", "这是 PDF"),
     "kind-office": ("this is an office document (docx, odt, ...)", "这是办公文档（docx、odt……）"),
     "kind-zip": ("this is a zip archive", "这是 zip 压缩包"),

@@ -4,6 +4,7 @@
  * a trace of the nodes and messages of raft/raft.h.
  */
 #include "checks.h"
+#include "lab/tester/binding.h"
 #include "lab/tester/play.h"
 #include "lab/tester/running.h"
 #include "lab/timeline/page.h"
@@ -90,8 +91,13 @@ void timeline_event(struct record *record)
 		json_number_at(j, "p", (uint64_t)e->peer);
 	if (e->op >= 0)
 		json_number_at(j, "o", (uint64_t)e->op);
-	if (e->function)
-		json_text_at(j, "x", e->function);
+	if (e->function) {
+		char name[VERDICT_TEXT_BYTES];
+
+		snprintf(name, sizeof(name), "%s", e->function);
+		binding_translate(name, sizeof(name));
+		json_text_at(j, "x", name);
+	}
 	view(j, e, &record->seen[e->server->id].view);
 	if (record->notes.len > 0)
 		json_begin_at(j, "l", '[');
@@ -251,7 +257,7 @@ static void left(struct json *j, int broken_in)
 static void source(struct json *j, const struct timeline *page)
 {
 	json_begin_at(j, "source", '{');
-	json_text_at(j, "path", course.path);
+	json_text_at(j, "path", binding_path());
 	json_key(j, "text");
 	json_bytes(j, page->source, page->source_len);
 	json_end(j, '}');

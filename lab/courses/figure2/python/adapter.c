@@ -1,0 +1,276 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A figure2.c whose functions call the methods of the student's class Raft. */
+#include "adapter.h"
+
+#include "../tester/tests_cases.h"
+#include "lab/tester/binding.h"
+
+#include <signal.h>
+#include <string.h>
+
+PyObject *python_host, *python_none;
+
+/* ---- Exceptions ---- */
+
+_Noreturn void python_raised(void)
+{
+	static bool is_reporting;
+	PyObject *type, *error, *traceback;
+
+	PyErr_Fetch(&type, &error, &traceback);
+	if (type && !is_reporting) {
+		is_reporting = true;
+		PyErr_NormalizeException(&type, &error, &traceback);
+		PyObject_CallMethod(
+			python_host, "raised", "OO", error, traceback ? traceback : python_none);
+		PyErr_Clear();
+	}
+	verdict_stopped(CRASHED, "Exception"); /* the report has failed, too */
+}
+
+PyObject *python_checked(PyObject *result)
+{
+	if (!result)
+		python_raised();
+	return result;
+}
+
+/* ---- Methods ---- */
+
+struct method {
+	const char *name;
+	PyObject *key; /* the name, as a str; NULL before the first call */
+};
+
+/* is_debug_point reports, once, that the call of --debug has come. */
+static bool is_debug_point(void)
+{
+	static bool has_stopped;
+
+	if (running.number != debug_number || has_stopped)
+		return false;
+	has_stopped = true;
+	return true;
+}
+
+/* A pointer to struct raft is the student's object. */
+static PyObject *bound_method(struct raft *r, struct method *method)
+{
+	PyObject *bound;
+
+	if (!method->key)
+		method->key = python_checked(PyUnicode_InternFromString(method->name));
+	bound = PyObject_GetAttr((PyObject *)r, method->key);
+	if (bound && PyCallable_Check(bound))
+		return bound;
+	PyErr_Clear();
+	Py_DecRef(bound);
+	return python_checked(
+		PyObject_CallMethod(python_host, "hidden_method", "OO", r, method->key));
+}
+
+/* call calls a method, and releases its arguments. Unused arguments are NULL. */
+static PyObject *call(struct raft *r, struct method *method, PyObject *a, PyObject *b, PyObject *c)
+{
+	PyObject *bound = bound_method(r, method);
+	PyObject *result;
+
+	if (is_debug_point())
+		bound = python_checked(PyObject_CallMethod(python_host, "debugged", "(N)", bound));
+	result = python_checked(PyObject_CallFunctionObjArgs(bound, a, b, c, NULL));
+	Py_DecRef(bound);
+	if (a) {
+		Py_DecRef(a);
+		Py_DecRef(b);
+		Py_DecRef(c);
+	}
+	return result;
+}
+
+/* as_pair turns a method's result into a tuple of two items, and releases the result. */
+static PyObject *as_pair(PyObject *result, const struct method *method)
+{
+	PyObject *pair = PySequence_Tuple(result);
+
+	if (!pair || PyTuple_Size(pair) != 2)
+		convert_refuse(result, "", method->name);
+	Py_DecRef(result);
+	return pair;
+}
+
+/* ---- The functions of figure2.h ---- */
+
+struct raft *raft_make(
+	struct peers *peers, int me, struct persister *persister, struct apply_ch *apply_ch)
+{
+	static bool has_begun;
+
+	(void)persister; /* natives.c finds both through running.server */
+	(void)apply_ch;
+	if (!has_begun) {
+		has_begun = true;
+		Py_DecRef(python_checked(PyObject_CallMethod(python_host, "begin_run", "kii",
+			run_seed, running.cluster->is.by_hand, is_debugging)));
+	}
+	return (struct raft *)python_checked(PyObject_CallMethod(
+		python_host, "make", "iii", me, peers->count, is_debug_point()));
+}
+
+void raft_kill(struct raft *r)
+{
+	Py_DecRef((PyObject *)r);
+}
+
+void raft_tick(struct raft *r)
+{
+	static struct method method = {.name = "tick"};
+
+	Py_DecRef(call(r, &method, NULL, NULL, NULL));
+}
+
+/* The tester asks for the state around each event. The debugger must not stop for that. */
+bool raft_get_state(struct raft *r, int *term)
+{
+	static struct method method = {.name = "get_state"};
+	PyObject *bound = bound_method(r, &method);
+	PyObject *result = python_checked(PyObject_CallFunctionObjArgs(bound, NULL));
+	PyObject *pair = as_pair(result, &method);
+	bool leads = bool_from_python(PyTuple_GetItem(pair, 1), "is_leader");
+
+	*term = int_from_python(PyTuple_GetItem(pair, 0), "term");
+	Py_DecRef(pair);
+	Py_DecRef(bound);
+	return leads;
+}
+
+bool raft_start(struct raft *r, const struct command *command, int *index, int *term)
+{
+	static struct method method = {.name = "start"};
+	PyObject *result = call(r, &method, command_to_python(command), NULL, NULL);
+	bool leads = result != python_none;
+
+	if (leads) {
+		result = as_pair(result, &method);
+		*index = int_from_python(PyTuple_GetItem(result, 0), "index");
+		*term = int_from_python(PyTuple_GetItem(result, 1), "term");
+	}
+	Py_DecRef(result);
+	return leads;
+}
+
+void raft_snapshot(struct raft *r, int index, const struct snapshot *snapshot)
+{
+	static struct method method = {.name = "snapshot"};
+
+	Py_DecRef(call(r, &method, int_to_python(index), snapshot_to_python(snapshot), NULL));
+}
+
+struct rpc {
+	struct method handler, answered;
+	enum dataclass args, reply;
+};
+
+static struct rpc request_vote = {
+	{.name = "request_vote"}, {.name = "request_vote_answered"}, VOTE_ARGS, VOTE_REPLY};
+static struct rpc append_entries = {
+	{.name = "append_entries"}, {.name = "append_entries_answered"}, APPEND_ARGS, APPEND_REPLY};
+static struct rpc install_snapshot = {{.name = "install_snapshot"},
+	{.name = "install_snapshot_answered"}, INSTALL_ARGS, INSTALL_REPLY};
+
+static void handle(struct raft *r, struct rpc *rpc, const void *args, void *reply)
+{
+	PyObject *result = call(r, &rpc->handler, struct_to_python(rpc->args, args), NULL, NULL);
+
+	struct_from_python(rpc->reply, result, "", reply);
+	Py_DecRef(result);
+}
+
+static void answer(struct raft *r, struct rpc *rpc, int peer, const void *args, const void *reply)
+{
+	PyObject *sent = struct_to_python(rpc->args, args);
+	PyObject *received = struct_to_python(rpc->reply, reply);
+
+	Py_DecRef(call(r, &rpc->answered, int_to_python(peer), sent, received));
+}
+
+void raft_request_vote(
+	struct raft *r, const struct request_vote_args *args, struct request_vote_reply *reply)
+{
+	handle(r, &request_vote, args, reply);
+}
+
+void raft_append_entries(
+	struct raft *r, const struct append_entries_args *args, struct append_entries_reply *reply)
+{
+	handle(r, &append_entries, args, reply);
+}
+
+void raft_install_snapshot(struct raft *r, const struct install_snapshot_args *args,
+	struct install_snapshot_reply *reply)
+{
+	handle(r, &install_snapshot, args, reply);
+}
+
+void raft_request_vote_answered(struct raft *r, int peer, const struct request_vote_args *args,
+	const struct request_vote_reply *reply)
+{
+	answer(r, &request_vote, peer, args, reply);
+}
+
+void raft_append_entries_answered(struct raft *r, int peer, const struct append_entries_args *args,
+	const struct append_entries_reply *reply)
+{
+	answer(r, &append_entries, peer, args, reply);
+}
+
+void raft_install_snapshot_answered(struct raft *r, int peer,
+	const struct install_snapshot_args *args, const struct install_snapshot_reply *reply)
+{
+	answer(r, &install_snapshot, peer, args, reply);
+}
+
+/* ---- The binding ---- */
+
+static const struct translation translations[] = {
+	{"raft_make", "__init__"},
+	{"raft_", ""},
+	{"persister_read()->log_length", "len(persister.read().log)"},
+	{"persister_", "persister."},
+	{"n_entries", "len(entries)"},
+	{"->", "."},
+	{"NULL", "None"},
+	{" true", " True"},
+	{" false", " False"},
+	{"votedFor 0", "votedFor None"},
+	{"votedFor 为 0", "votedFor 为 None"},
+	{0},
+};
+
+static unsigned long shorten(const struct part *part)
+{
+	if (strcmp(part->name, "3A") == 0)
+		return 10;
+	cases_one_in = 30;
+	return strcmp(part->name, "3C") == 0 ? 2 : 4;
+}
+
+static void interrupt(void)
+{
+	PyErr_SetInterruptEx(SIGUSR1); /* host.py has its handler */
+}
+
+int main(int argc, char **argv);
+
+int python_main(PyObject *host, PyObject *interface, const char *path, int argc, char **argv)
+{
+	static struct binding python = {
+		.translations = translations, .shorten = shorten, .interrupt = interrupt};
+
+	python.path = path;
+	binding = &python;
+	python_host = host;
+	python_none = Py_BuildValue("");
+	convert_begin(interface);
+	natives_add(PyObject_GetAttrString(host, "natives"));
+	return main(argc, argv);
+}

@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Describes the failures that only Python code can have: exceptions and values of a wrong type."""
+
+import dataclasses
+import reprlib
+import traceback
+from collections.abc import Iterable
+from types import CodeType, FrameType
+from typing import NamedTuple
+
+import words
+from environment import Refused
+
+# enum ending of lab/tester/verdict.h
+FAILED = 2
+MISSING = 3
+CRASHED = 4
+FORBIDDEN = 5
+HANGS = 6
+
+# A verdict has a fixed size.
+MAX_ERROR_BYTES = 300
+MAX_TRACEBACK_ENTRIES = 12
+
+
+class Failure(NamedTuple):
+    ending: int
+    key: str  # of its message in words.py
+    detail: words.Text = ("", "")
+
+    def texts(self, method: str, server: int, lines: list[traceback.FrameSummary]) -> words.Text:
+        place = words.both("at-line", line=lines[-1].lineno) if lines else ""
+        return words.both(self.key, method=method, server=server, place=place, detail=self.detail)
+
+
+ENDLESS = Failure(HANGS, "hangs")
+
+
+def missing(name: str) -> Failure:
+    return Failure(MISSING, "missing", (name, name))
+
+
+def not_plain(name: str) -> Failure:
+    return Failure(FAILED, "not-plain", (name, name))
+
+
+def wrong_value(value: object, name: str, expected: str) -> Failure:
+    """The arguments are those of convert_refuse() in adapter.h."""
+    if f"expected-{expected}" in words.WORDS:
+        wanted = words.both(f"expected-{expected}")
+    else:
+        wanted = words.both("expected-class", name=expected)
+    short = reprlib.Repr()
+    short.maxother = 70
+    key = "wrong-value" if name else "wrong-result"
+    detail = words.both(key, name=name, value=_one_line(short.repr(value)), expected=wanted)
+    return Failure(FAILED, "stopped", detail)
+
+
+def of_exception(error: BaseException) -> Failure:
+    if isinstance(error, Refused):
+        return Failure(FORBIDDEN, "stopped", error.advice)
+    if isinstance(error, SystemExit):
+        return Failure(FORBIDDEN, "stopped", words.both("no-exit"))
+    text = _one_line("".join(traceback.format_exception_only(error)))
+    if isinstance(error, dataclasses.FrozenInstanceError):
+        return Failure(CRASHED, "raises", words.both("frozen", error=text))
+    return Failure(CRASHED, "raises", (text, text))
+
+
+def _one_line(text: str) -> str:
+    data = " ".join(text.split()).encode(errors="replace")
+    return data[:MAX_ERROR_BYTES].decode(errors="ignore")
+
+
+def own_lines(
+    frames: Iterable[tuple[FrameType, int]], code: CodeType
+) -> list[traceback.FrameSummary]:
+    """The frames that belong to the file of this code."""
+    lines = []
+    for frame, number in frames:
+        if frame.f_code.co_filename == code.co_filename:
+            known_number = number or frame.f_code.co_firstlineno  # a jump may have no line
+            lines.append(
+                traceback.FrameSummary(code.co_filename, known_number, frame.f_code.co_name)
+            )
+    return lines
+
+
+def format_lines(lines: list[traceback.FrameSummary]) -> str:
+    if not lines:
+        return ""
+    entries = traceback.format_list(lines)[-MAX_TRACEBACK_ENTRIES:]
+    text = "Traceback (most recent call last):\n" + "".join(entries)
+    return text.encode(errors="replace").decode()

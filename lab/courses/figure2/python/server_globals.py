@@ -1,0 +1,156 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The global variables of one server: a module of its own, in which the student's file has run.
+
+In a cluster, each start of a server runs the file again. But the tests of one server start more
+than a million servers, and defining one dataclass takes longer than a whole case. So these tests
+put the initial values back instead, as lab/tester/statics.h does for C."""
+
+import copy
+import functools
+import gc
+import sys
+from collections import deque
+from types import CellType, CodeType, FunctionType, MappingProxyType, MethodType, ModuleType
+from typing import Any
+
+NAME = "figure2"
+CONTAINERS = (dict, list, set, deque, bytearray)
+# These never change, but may refer to objects that do.
+WRAPPERS = (tuple, frozenset, property, staticmethod, classmethod, MethodType, MappingProxyType)
+CACHED_FUNCTION = type(functools.cache(len))
+# Objects of the classes of these modules hold no state of a server, except for the kinds above.
+STATELESS = {
+    *("builtins", "__future__", "_abc", "_collections", "collections", "collections.abc"),
+    *("dataclasses", "enum", "host", "logging", "operator", "random", "re", "typing", "_thread"),
+}
+
+
+class Globals:
+    """Runs the file, and notes the values of all mutable objects that it leaves behind."""
+
+    def __init__(self, code: CodeType, builtins: dict[str, Any]) -> None:
+        module = ModuleType(NAME)
+        self.names = vars(module)
+        self.names.update(__builtins__=builtins, __file__=code.co_filename)
+        sys.modules[NAME] = module  # dataclasses and enum look for it
+        exec(code, self.names)
+
+        self.can_reset = True  # False: an object has a state that we can't copy
+        self.classes: list[type] = []
+        self.instances: list[object] = []
+        self.caches: list[Any] = []
+        # Invariant: these three lists are parallel. The state of a class is its vars().
+        self.owners: list[Any] = []
+        self.states: list[Any] = []
+        self.initial: list[Any] = []
+
+        seen: dict[int, object] = {id(builtins): builtins}
+        waiting: list[object] = [self.names]
+        while waiting:
+            value = waiting.pop()
+            if id(value) not in seen:
+                seen[id(value)] = value
+                waiting += self._visit(value)
+
+        for own in self.classes:
+            self._make_hash_repeatable(own)
+            self._note(own, vars(own), dict(vars(own)))
+
+    def reset(self) -> None:
+        """Puts the initial values back. Requires: can_reset."""
+        for cache in self.caches:
+            cache.cache_clear()
+        if self.states == self.initial:
+            return
+        for owner, state, initial in zip(self.owners, self.states, self.initial, strict=True):
+            if state != initial:
+                _restore(owner, initial)
+
+    def _note(self, owner: object, state: object, initial: object) -> None:
+        self.owners.append(owner)
+        self.states.append(state)
+        self.initial.append(initial)
+
+    def _visit(self, value: Any) -> list[Any]:
+        """Notes the state of an object. Returns: the objects that it refers to."""
+        if isinstance(value, FunctionType):
+            return self._visit_function(value)
+        if isinstance(value, type):
+            if value.__module__ != NAME:
+                return []
+            self.classes.append(value)
+            return [*vars(value).values(), *value.__bases__, type(value)]
+        if isinstance(value, CellType):
+            content = gc.get_referents(value)
+            self._note(value, value, CellType(*content))
+            return content
+        if isinstance(value, CACHED_FUNCTION):
+            self.caches.append(value)
+            return [value.__wrapped__]
+        return self._visit_instance(value)
+
+    def _visit_function(self, function: FunctionType) -> list[Any]:
+        if function.__module__ != NAME:
+            return []
+        defaults = [function.__defaults__, function.__kwdefaults__]
+        return [vars(function), function.__closure__, *defaults]
+
+    def _visit_instance(self, value: Any) -> list[Any]:
+        kind = type(value)
+        if isinstance(value, CONTAINERS):
+            if kind.__module__ == NAME:
+                self.can_reset = False  # its methods may do anything
+            else:
+                self._note(value, value, copy.copy(value))
+            return gc.get_referents(value)
+        if hasattr(kind, "__next__"):
+            self.can_reset = False
+        if kind.__module__ in STATELESS and not isinstance(value, WRAPPERS):
+            return []
+
+        self.instances.append(value)
+        parameters = getattr(kind, "__dataclass_params__", None)
+        is_frozen = isinstance(value, WRAPPERS) or getattr(parameters, "frozen", False)
+        attributes = getattr(value, "__dict__", None)
+        has_slots = attributes is None or getattr(kind, "__slots__", ())
+        is_annotation = kind.__name__ in ("GenericAlias", "UnionType")
+        if is_annotation:
+            return []
+        if has_slots and not is_frozen:
+            self.can_reset = False
+        return [attributes, *gc.get_referents(value)]
+
+    def _make_hash_repeatable(self, own: Any) -> None:
+        """The default hash is an address, so the order of a set would differ between runs."""
+        may_be_hashed = any(own in type(value).__mro__ for value in self.instances)
+        # A mixin must not hide the hash of another base class.
+        is_mixin = any(
+            len(other.__bases__) > 1 and own in other.__mro__[1:] for other in self.classes
+        )
+        if own.__hash__ is object.__hash__ and not (
+            may_be_hashed or is_mixin or issubclass(own, type)
+        ):
+            own.__hash__ = _same_hash
+
+
+def _same_hash(_self: object) -> int:
+    return 0
+
+
+def _restore(owner: Any, initial: Any) -> None:
+    if isinstance(owner, type):
+        for name in vars(owner).keys() - initial.keys():
+            type.__delattr__(owner, name)
+        for name, value in initial.items():
+            if name not in vars(owner) or vars(owner)[name] is not value:
+                type.__setattr__(owner, name, value)
+    elif isinstance(owner, CellType):
+        del owner.cell_contents
+        for content in gc.get_referents(initial):
+            owner.cell_contents = content
+    elif isinstance(owner, dict | set):
+        owner.clear()
+        owner.update(initial)
+    else:
+        owner.clear()
+        owner.extend(initial)

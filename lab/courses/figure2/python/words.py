@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The messages of the binding, in English and Chinese."""
+
+import os
+
+Text = tuple[str, str]
+
+WORDS: dict[str, Text] = {
+    "not-compiled": ("Python can't compile {file}:", "Python 无法编译 {file}："),
+    "missing": ("figure2.py has no {detail} yet: raftlab.py describes it",
+                "figure2.py 中还没有 {detail}：raftlab.py 说明了它要做什么"),
+    "at-line": (" at line {line}", "在第 {line} 行"),
+    "raises": ("{method}() of server {server} has crashed{place}: {detail}",
+               "服务器 {server} 的 {method}() {place}崩溃：{detail}"),
+    "stopped": ("{method}() of server {server} was stopped{place}: {detail}",
+                "服务器 {server} 的 {method}() {place}被终止：{detail}"),
+    "hangs": ("{method}() of server {server} does not return, and was stopped{place}",
+              "服务器 {server} 的 {method}() 没有返回，{place}被终止"),
+    "not-plain": ("{detail}() must be a plain method, without async or yield: it handles one event, and returns",
+                  "{detail}() 必须是普通方法，不能用 async 或 yield：它处理一个事件，然后返回"),
+    "frozen": ("{error}. Make a new object, for example with dataclasses.replace()",
+               "{error}。请创建新对象，例如用 dataclasses.replace()"),
+    # --- wrong values
+    "wrong-value": ("{name} is {value}, but must be {expected}", "{name} 是 {value}，但必须是{expected}"),
+    "wrong-result": ("it returns {value}, but must return {expected}", "它返回了 {value}，但必须返回{expected}"),
+    "expected-class": ("a raftlab.{name}", " raftlab.{name}"),
+    "expected-int": ("an int that fits into 32 bits", " 32 位以内的 int"),
+    "expected-bool": ("True or False", " True 或 False"),
+    "expected-vote": ("the id of a server, or None for nobody", "服务器的编号；没有投票时用 None"),
+    "expected-list": ("a list of raftlab.Entry", " raftlab.Entry 的列表"),
+    "expected-command": ("a Command that a client has passed to start(). The tests need no no-op entry",
+                         "客户端传给 start() 的 Command。测试不需要 no-op 条目"),
+    "expected-snapshot": ("a Snapshot that the service has passed to snapshot()", "服务传给 snapshot() 的 Snapshot"),
+    "expected-get_state": ("(term, is_leader)", " (term, is_leader)"),
+    "expected-start": ("(index, term), or None if the server is not the leader",
+                       " (index, term)；不是领导者时返回 None"),
+    # --- the limits of a test
+    "no-threads": ("{name} is not allowed in a test. Only one method runs at a time, so you need no threads or locks. "
+                   "Do periodic work in tick()",
+                   "测试中不允许 {name}。同一时刻只有一个方法在运行，所以不需要线程和锁。周期性的工作请放在 tick() 中"),
+    "no-clock": ("{name} is not allowed in a test. Count the calls of tick() instead: one comes every 10 ms",
+                 "测试中不允许 {name}。请改为统计 tick() 的调用次数：每 10 毫秒一次"),
+    "no-files": ("{name} is not allowed in a test. Use persister.save() for state, and print() or annotate() for notes",
+                 "测试中不允许 {name}。状态请用 persister.save() 保存，记录信息请用 print() 或 annotate()"),
+    "no-network": ("{name} is not allowed in a test. Call other servers with the methods of peers",
+                   "测试中不允许 {name}。请用 peers 的方法调用其他服务器"),
+    "no-debugger": ("{name} needs a terminal, and a test has none. Run the command after `debug:`, which starts pdb. "
+                    "breakpoint() works there",
+                    "{name} 需要终端，而测试没有终端。请运行“调试：”后面的命令，它会启动 pdb，在那里可以使用 breakpoint()"),
+    "no-module": ("{name} is not allowed in a test. Keep all your code in figure2.py, and use only the modules that "
+                  "raftlab.py lists",
+                  "测试中不允许 {name}。请把所有代码放在 figure2.py 中，并且只使用 raftlab.py 列出的模块"),
+    "no-exit": ("exit() is not allowed in a test. Return from the method, or use assert for a state that must not occur",
+                "测试中不允许 exit()。请从方法返回；对于不应出现的状态，请用 assert"),
+}
+
+
+def _format(key: str, language: int, names: dict[str, object]) -> str:
+    chosen = {}
+    for name, value in names.items():
+        chosen[name] = value[language] if isinstance(value, tuple) else value
+    return WORDS[key][language].format(**chosen)
+
+
+def both(key: str, **names: object) -> Text:
+    """A message in both languages. A value may be a Text itself."""
+    return _format(key, 0, names), _format(key, 1, names)
+
+
+def say(key: str, **names: object) -> str:
+    """A message in the user's language."""
+    english, chinese = both(key, **names)
+    for variable in ("RAFTLAB_LANG", "LC_ALL", "LC_MESSAGES", "LANG"):
+        if os.environ.get(variable):
+            return chinese if os.environ[variable].startswith("zh") else english
+    return english
