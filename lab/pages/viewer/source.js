@@ -68,11 +68,12 @@ function handlerNames(run, e) {
 }
 
 // Returns the line of a function's definition (from 1), or 0. In a definition, the name is in a
-// line that is not indented, and "{" comes before any ";".
+// line that is not indented, and "{" comes before any ";". In Python, the name follows "def".
 function lineOf(lines, name) {
 	for (const [i, line] of lines.entries()) {
 		const at = line.indexOf(`${name}(`);
 		if (at < 0) continue;
+		if (line.slice(0, at).trim() === "def") return i + 1;
 		const isTopLevelCode = !/^[\s/#*]/.test(line);
 		const endsLongerName = at > 0 && /\w/.test(line[at - 1]);
 		if (!isTopLevelCode || endsLongerName) continue;
@@ -86,13 +87,26 @@ function lineOf(lines, name) {
 const C_KEYWORDS =
 	"if|else|for|while|do|switch|case|default|break|continue|return|goto|static|const|struct|" +
 	"enum|union|void|bool|int|unsigned|long|char|sizeof|true|false|NULL";
+const STRING_TOKEN = /(?<string>"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')/;
 const C_TOKENS = [
 	/(?<comment>\/\*.*?(?:\*\/|$)|\/\/.*$)/,
-	/(?<string>"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')/,
+	STRING_TOKEN,
 	new RegExp(`\\b(?:${C_KEYWORDS})\\b`),
 	/^#\w+/,
 ];
-const C_TOKEN = new RegExp(C_TOKENS.map((token) => token.source).join("|"), "g");
+const PYTHON_KEYWORDS =
+	"if|elif|else|for|while|break|continue|return|def|class|import|from|as|in|is|not|and|or|" +
+	"assert|del|pass|raise|try|except|with|lambda|True|False|None";
+const PYTHON_TOKENS = [
+	/(?<comment>""".*?(?:"""|$)|#.*$)/,
+	STRING_TOKEN,
+	new RegExp(`\\b(?:${PYTHON_KEYWORDS})\\b`),
+];
+
+// A language's tokens, and the marks around a comment that may have several lines.
+const anyToken = (tokens) => new RegExp(tokens.map((token) => token.source).join("|"), "g");
+const C_SYNTAX = { pattern: anyToken(C_TOKENS), opening: "/*", closing: "*/" };
+const PYTHON_SYNTAX = { pattern: anyToken(PYTHON_TOKENS), opening: '"""', closing: '"""' };
 
 function tokenTag({ comment, string }) {
 	if (comment) return "i";
@@ -101,23 +115,23 @@ function tokenTag({ comment, string }) {
 
 // Highlights the comments, strings and keywords of one line. Returns { parts, open }; open is true
 // if the line ends inside a comment.
-function paint(text, beginsInComment) {
+function paint(text, beginsInComment, { pattern, opening, closing }) {
 	const parts = [];
 	let at = 0;
 	if (beginsInComment) {
-		const end = text.indexOf("*/");
-		at = end < 0 ? text.length : end + 2;
+		const end = text.indexOf(closing);
+		at = end < 0 ? text.length : end + closing.length;
 		parts.push(el("i", {}, text.slice(0, at)));
 		if (end < 0) return { parts, open: true };
 	}
 
 	let open = false;
-	C_TOKEN.lastIndex = at;
-	for (let found = C_TOKEN.exec(text); found; found = C_TOKEN.exec(text)) {
+	pattern.lastIndex = at;
+	for (let found = pattern.exec(text); found; found = pattern.exec(text)) {
 		const [token] = found;
 		parts.push(text.slice(at, found.index));
 		parts.push(el(tokenTag(found.groups), {}, token));
-		open = token.startsWith("/*") && !token.endsWith("*/");
+		open = token.startsWith(opening) && !token.slice(opening.length).endsWith(closing);
 		at = found.index + token.length;
 	}
 	parts.push(text.slice(at));
@@ -198,9 +212,10 @@ export class Source {
 	}
 
 	fill() {
+		const syntax = /\.py$/.test(this.app.run.source.path) ? PYTHON_SYNTAX : C_SYNTAX;
 		let isInComment = false;
 		for (const [i, text] of this.lines.entries()) {
-			const { parts, open } = paint(text, isInComment);
+			const { parts, open } = paint(text, isInComment, syntax);
 			isInComment = open;
 
 			const number = el("span", { class: "number" }, String(i + 1));
