@@ -264,8 +264,9 @@ class Raft(Server):
             if not self.has_entry(index, entry.term):
                 self.truncate_after(index - 1)
                 self.log.extend(args.entries[position:])
-                self.persist()
                 break
+        if args.entries:
+            self.persist()
 
         # [AppendEntries 5] We know that our log matches the leader's only up to last_new.
         last_new = args.prev_log_index + len(args.entries)

@@ -35,7 +35,8 @@ calls, two leaders at the same time, and logs that disagree.
 Servers and log entries are numbered from 1. Numbers that you send or save must fit into 32 bits.
 
 Lists: a list that you receive is yours to keep and to change. A list that you send or save is
-copied at once, so later changes don't reach the network or the disk.
+copied at once, so later changes don't reach the network or the disk. Keep the Entry objects
+themselves in your log: making them again for each save is too slow for the long logs of part 3C.
 
 Global variables: each server runs your file anew, as a real program would. So it has its own
 globals and classes, and loses them in a crash.
@@ -149,7 +150,7 @@ class PersistentState:
     voted_for: int | None = None
     """None: nobody."""
     log: list[Entry] = field(default_factory=list)
-    """The entries from last_included_index + 1 on."""
+    """The entries from last_included_index + 1 on, without a placeholder for entry 0."""
     last_included_index: int = 0
     """The last entry that the snapshot replaces."""
     last_included_term: int = 0
@@ -223,6 +224,10 @@ class Server:
         """Starts server number `me` of a cluster of peers.count servers.
 
         If this is a restart, persister.read() returns the state that the server saved last."""
+        self.peers = peers
+        self.me = me
+        self.persister = persister
+        self.apply_ch = apply_ch
 
     def tick(self) -> None:
         """Is called every 10 ms. It is your only clock."""

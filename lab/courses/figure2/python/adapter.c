@@ -235,6 +235,7 @@ static const struct translation translations[] = {
 	{"raft_make", "__init__"},
 	{"raft_", ""},
 	{"persister_read()->log_length", "len(persister.read().log)"},
+	{"persister_read()->voted_for", "(persister.read().voted_for or 0)"},
 	{"persister_", "persister."},
 	{"n_entries", "len(entries)"},
 	{"->", "."},

@@ -123,10 +123,16 @@ def _load_modules() -> None:
     for name in [*sorted(ALLOWED), *INDIRECT.split()]:
         with contextlib.suppress(ImportError):
             builtins.__import__(name)
-    logging.Logger.addHandler = _replace_handler  # type: ignore[method-assign]
+
+
+def _adapt_logging() -> None:
+    module: Any = logging
+    module.Logger.addHandler = _replace_handler
+    module.FileHandler.__init__ = _refusing("no-files", "logging.FileHandler")
 
 
 _load_modules()
+_adapt_logging()
 TIME = _time_without_clocks()
 BUILTINS = vars(builtins) | {
     "__import__": _import,

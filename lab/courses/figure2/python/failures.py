@@ -50,10 +50,8 @@ def wrong_value(value: object, name: str, expected: str) -> Failure:
         wanted = words.both(f"expected-{expected}")
     else:
         wanted = words.both("expected-class", name=expected)
-    short = reprlib.Repr()
-    short.maxother = 70
     key = "wrong-value" if name else "wrong-result"
-    detail = words.both(key, name=name, value=_one_line(short.repr(value)), expected=wanted)
+    detail = words.both(key, name=name, value=_short_repr(value), expected=wanted)
     return Failure(FAILED, "stopped", detail)
 
 
@@ -66,6 +64,14 @@ def of_exception(error: BaseException) -> Failure:
     if isinstance(error, dataclasses.FrozenInstanceError):
         return Failure(CRASHED, "raises", words.both("frozen", error=text))
     return Failure(CRASHED, "raises", (text, text))
+
+
+def _short_repr(value: object) -> str:
+    if isinstance(value, int) and value.bit_length() > 64:
+        return f"~2**{value.bit_length() - 1}"  # repr() refuses a huge int
+    short = reprlib.Repr()
+    short.maxother = 70
+    return _one_line(short.repr(value))
 
 
 def _one_line(text: str) -> str:

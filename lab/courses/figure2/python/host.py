@@ -169,9 +169,10 @@ class Tester(raftlab.Host):
     def raised(self, error: BaseException, trace: TracebackType | None) -> None:
         """Ends the run after an exception."""
         self.reserve.close()
-        frames = list(traceback.walk_tb(trace))
-        if isinstance(error, NotImplementedError) and frames:
-            innermost, _ = frames[-1]
+        callers = list(traceback.walk_stack(sys._getframe()))
+        frames = [*reversed(callers), *traceback.walk_tb(trace)]
+        innermost, _ = frames[-1]
+        if isinstance(error, NotImplementedError) and innermost.f_code.co_name in METHODS:
             self.stop(failures.missing(f"{innermost.f_code.co_name}()"))
         if self.debugger and trace:
             self.debugger.post_mortem(error, trace)

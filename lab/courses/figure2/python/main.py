@@ -52,7 +52,7 @@ def main(library: str, path: str, *command: str) -> int:
     try:
         code = compiled(path)
     except (SyntaxError, ValueError, OSError, RecursionError, MemoryError) as error:
-        print(words.say("not-compiled", file=path), file=sys.stderr)
+        print(words.say("not-compiled", file=path, error=error), file=sys.stderr)
         sys.stderr.writelines(traceback.format_exception_only(error))
         return 2
 

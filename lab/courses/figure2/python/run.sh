@@ -10,4 +10,9 @@ for name in $(env | sed -n 's/^\(PYTHON[A-Z0-9_]*\)=.*/\1/p'); do
 done
 # The order of a set of strings must repeat. And logging can't read a time zone's file in a test.
 export PYTHONHASHSEED=0 TZ=UTC0
-exec python3 -B -S -X utf8 "${0%/*}/main.py" "$@"
+set -- python3 -B -S -X utf8 "${0%/*}/main.py" "$@"
+# Before Python 3.12, hash(None) is an address. Containers may not allow fixed addresses.
+if setarch -R true 2>/dev/null; then
+	exec setarch -R "$@"
+fi
+exec "$@"

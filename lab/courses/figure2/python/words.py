@@ -6,7 +6,7 @@ import os
 Text = tuple[str, str]
 
 WORDS: dict[str, Text] = {
-    "not-compiled": ("Python can't compile {file}:", "Python 无法编译 {file}："),
+    "not-compiled": ("Python can't compile {file}: {error}", "Python 无法编译 {file}：{error}"),
     "missing": ("figure2.py has no {detail} yet: raftlab.py describes it",
                 "figure2.py 中还没有 {detail}：raftlab.py 说明了它要做什么"),
     "at-line": (" at line {line}", "在第 {line} 行"),
