@@ -20,6 +20,9 @@ struct binding {
 	/* shorten prepares a part for --quick. Returns: the number of seeds to run. */
 	unsigned long (*shorten)(const struct part *part);
 
+	/* warn_if_slow runs after each test. It warns if the part may exceed the grader's time. */
+	void (*warn_if_slow)(const struct part *part, bool is_quick);
+
 	/* interrupt asks the interpreter to end the run as HANGS. It runs in a signal handler. */
 	void (*interrupt)(void);
 };

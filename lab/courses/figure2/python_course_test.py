@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 # needs: figure2 figure2.so
-"""Tests of the course with figure2.py: wrong and right answers, the student's folder, and grades."""
+"""Tests of the course with figure2.py: answers, the student's folder, and grades."""
 
 import json
 import os
@@ -22,6 +22,7 @@ from lab.teacher.submissions import Collector
 from lab.toolchain import native
 
 ANSWERS = TESTER.course / "answers/python"
+ABOVE = next(course for course in courses.ALL.values() if course.below == "figure2")
 SCRIPT = native.TOP / "raftLab_test.sh"
 IN_C = (TESTER.course / "figure2.c").read_text(encoding="utf-8")
 
@@ -92,8 +93,17 @@ class Student(InFolder):
         self.watch()
 
     def watch(self):
-        command = ["timeout", "300", self.top / SCRIPT.name, "--watch", "TestOneVote3A", "CFLAGS=-O0"]
-        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=native.ENV) as watching:
+        command = [
+            "timeout",
+            "300",
+            self.top / SCRIPT.name,
+            "--watch",
+            "TestOneVote3A",
+            "CFLAGS=-O0",
+        ]
+        with subprocess.Popen(
+            command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=native.ENV
+        ) as watching:
             try:
                 self.assertTrue(any("1 passed" in line for line in watching.stdout))
                 self.put("figure2.py", "(")
@@ -120,8 +130,8 @@ class Student(InFolder):
     @suite.thorough("it makes another handout")
     def test_the_course_above_has_no_python(self):
         with self.assertRaisesRegex(native.NotBuilt, "only in C"):
-            self.start("store", "--python")
-        self.start("store")
+            self.start(ABOVE.name, "--python")
+        self.start(ABOVE.name)
         self.assert_no_solution()
 
 
@@ -131,10 +141,10 @@ class Teacher(InFolder):
         self.put("ada/figure2.py", EMPTY)
         self.put("bo/figure2.c", (TESTER.course / "empty.c").read_text())
         self.put("bo/figure2 (1).py", SOLUTION)
-        self.put("cy/store.c", '#include "store.h"\n')
+        self.put(f"cy/{ABOVE.files[0]}", f'#include "{ABOVE.name}.h"\n')
         self.put("cy/figure2.py", SOLUTION)
         graded, left_out = self.collected()
-        self.assertEqual([["figure2.c"], ["figure2.py"], ["store.c"]], graded)
+        self.assertEqual([["figure2.c"], ["figure2.py"], [*ABOVE.files]], graded)
         self.assertEqual(["ada/figure2.py", "bo/figure2.c", "cy/figure2.py"], left_out)
 
     def grade(self, *options):

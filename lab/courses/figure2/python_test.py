@@ -126,7 +126,9 @@ class Verdicts(Program):
 
     @suite.thorough("it spins for seconds")
     def test_an_endless_loop_can_t_catch_its_end(self):
-        code = "while True:\n  try:\n    while True: self.last_index()\n  except BaseException: pass"
+        code = (
+            "while True:\n  try:\n    while True: self.last_index()\n  except BaseException: pass"
+        )
         self.fails(in_tick(code), r"tick\(\) of server 1 does not return, .* at line \d+")
         self.fails(in_tick("sum(range(10**15))"), r": tick\(\) of server 1 does not return")
 
@@ -154,7 +156,9 @@ class Verdicts(Program):
         )
         text = in_tick(code) + "class Thing: pass\n"
         first = self.fails(text, "ValueError")
-        self.assertEqual(first, self.fails(text + "[Thing() for _ in 'abc']", "ValueError", PYTHONHASHSEED="5"))
+        self.assertEqual(
+            first, self.fails(text + "[Thing() for _ in 'abc']", "ValueError", PYTHONHASHSEED="5")
+        )
         other = self.fails(text, "ValueError", ELECTION[0], "--seed", "2")
         self.assertNotIn(re.search(r"ValueError: .*", first)[0], other)
 
@@ -212,6 +216,8 @@ class OwnGlobals(Program):
             ("x = collections.defaultdict(list)", "x[1]", "x"),
             ("x = collections.Counter('aa')", "x['a'] += 1", "x"),
             ("x = collections.deque([1])", "x.pop()", "x"),
+            ("x = collections.ChainMap()", "x[1] = 1", "x"),
+            ("from sys import stderr as x", "x = 1", "x"),
             ("class A: log = []", "A().log.append(1)", "A.log"),
             ("class A: n = 0", "A.n = 1; A.m = 1", "A.n, hasattr(A, 'm')"),
             ("@dataclasses.dataclass\nclass A: n: int | None\nx = A(0)", "x.n = 1", "x"),

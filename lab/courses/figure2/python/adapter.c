@@ -3,10 +3,13 @@
 #include "adapter.h"
 
 #include "../tester/tests_cases.h"
+#include "lab/labkit/language.h"
 #include "lab/tester/binding.h"
+#include "lab/tester/wrap.h"
 
 #include <signal.h>
 #include <string.h>
+#include <sys/resource.h>
 
 PyObject *python_host, *python_none;
 
@@ -247,12 +250,40 @@ static const struct translation translations[] = {
 	{0},
 };
 
+/* With these numbers, the solution needs at most three seconds for a part. */
 static unsigned long shorten(const struct part *part)
 {
 	if (strcmp(part->name, "3A") == 0)
 		return 10;
 	cases_one_in = 30;
 	return strcmp(part->name, "3C") == 0 ? 2 : 4;
+}
+
+#define GRADER_SECONDS 300 /* for a part, by default: lab/grader/tested.py */
+#define QUICK_SECONDS 20   /* the same speed in a quick run */
+
+static void warn_if_slow(const struct part *part, bool is_quick)
+{
+	static const char *current = "";
+	static long part_began, spent; /* processor seconds of all runs */
+	static bool has_warned;
+	struct rusage usage;
+
+	if (strcmp(current, part->name) != 0)
+		part_began = spent;
+	current = part->name;
+	getrusage(RUSAGE_CHILDREN, &usage);
+	spent = usage.ru_utime.tv_sec + usage.ru_stime.tv_sec;
+	if (has_warned || spent - part_began < (is_quick ? QUICK_SECONDS : GRADER_SECONDS))
+		return;
+	has_warned = true;
+	wrap_printf(
+		WORDS("  note: at this speed, all of %s may take more than the grader's %d seconds. "
+		      "Do you rebuild or search the whole log in each event, print a lot, or keep "
+		      "an iterator in a global variable?\n",
+			"  注意：按这个速度，完整的 %s 可能超过评分时的 %d 秒。是否在每个事件中重建或遍历整个日志、"
+			"输出过多，或者把迭代器放在了全局变量中？\n"),
+		part->name, GRADER_SECONDS);
 }
 
 static void interrupt(void)
@@ -264,8 +295,10 @@ int main(int argc, char **argv);
 
 int python_main(PyObject *host, PyObject *interface, const char *path, int argc, char **argv)
 {
-	static struct binding python = {
-		.translations = translations, .shorten = shorten, .interrupt = interrupt};
+	static struct binding python = {.translations = translations,
+		.shorten = shorten,
+		.warn_if_slow = warn_if_slow,
+		.interrupt = interrupt};
 
 	python.path = path;
 	binding = &python;

@@ -142,7 +142,7 @@ static struct handles commands = {.name = "command"};
 static struct handles snapshots = {.name = "snapshot"};
 
 /* Returns: a borrowed reference, or NULL. */
-static PyObject *look_up(PyObject *dict, const void *address)
+static PyObject *find(PyObject *dict, const void *address)
 {
 	PyObject *key = python_checked(PyLong_FromVoidPtr(address));
 	PyObject *value = PyDict_GetItem(dict, key);
@@ -164,7 +164,7 @@ static void insert(PyObject *dict, const void *address, PyObject *value)
 
 static PyObject *handle_to_python(struct handles *h, const void *pointer, long label)
 {
-	PyObject *object = look_up(h->objects, pointer);
+	PyObject *object = find(h->objects, pointer);
 
 	if (!object) {
 		object = PyObject_CallMethod(python_host, h->name, "l", label);
@@ -180,7 +180,7 @@ static const void *handle_from_python(struct handles *h, PyObject *object)
 
 	if (object == python_none)
 		return NULL;
-	pointer = look_up(h->pointers, object);
+	pointer = find(h->pointers, object);
 	if (!pointer)
 		convert_refuse(object, h->name, h->name);
 	return PyLong_AsVoidPtr(pointer);

@@ -40,7 +40,7 @@ class Debugger(pdb.Pdb):
 
     def post_mortem(self, error: BaseException, trace: TracebackType) -> None:
         sys.settrace(None)
-        sys.stdout.writelines(traceback.format_exception_only(error))
+        sys.stdout.writelines(traceback.format_exception_only(type(error), error))
         self.reset()
         self.interaction(None, trace)
 

@@ -5,7 +5,6 @@ This module explains the limits of a test, and makes runs repeat. It is no secur
 seccomp filter of lab/process/ confines the process."""
 
 import builtins
-import contextlib
 import logging
 import random
 import sys
@@ -14,20 +13,9 @@ from collections.abc import Callable
 from types import ModuleType
 from typing import Any, NoReturn
 
+import modules
 import words
 
-# A run can't read files, so all modules are loaded before it. raftlab.py has the same list.
-MODULES = (
-    "abc array bisect collections contextlib copy dataclasses enum functools heapq itertools json "
-    "logging math operator pprint random re statistics string sys textwrap traceback types typing "
-    "warnings"
-)
-ALLOWED = {*MODULES.split(), "__future__", "collections.abc", "raftlab"}
-# Those modules import these on first use, in some versions of Python.
-INDIRECT = (
-    "_colorize _suggestions annotationlib ast difflib encodings.ascii encodings.latin_1 "
-    "encodings.unicode_escape tokenize unicodedata weakref"
-)
 # The advice for a module that a student may well try.
 ADVICE = {
     "no-threads": ("threading", "_thread", "asyncio", "concurrent", "multiprocessing", "queue"),
@@ -75,12 +63,15 @@ def _import(
     name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0
 ) -> ModuleType:
     is_from_c = fromlist == []  # a built-in function needs the module: PyImport_Import()
-    if level == 0 and (name in ALLOWED or is_from_c):
-        return builtins.__import__(name, globals, locals, fromlist)
+    package = name.partition(".")[0]
+    if is_from_c and name in sys.modules:
+        return sys.modules[name]
+    if level == 0 and name in modules.ALLOWED:
+        return sys.modules[name if fromlist else package]
     if name == "time":
         return TIME
     for key, packages in ADVICE.items():
-        if name.partition(".")[0] in packages:
+        if package in packages:
             _refuse(RefusedImport, key, f"import {name}")
     _refuse(RefusedImport, "no-module", "import " + "." * level + name)
 
@@ -119,19 +110,13 @@ def _replace_handler(self: logging.Logger, hdlr: logging.Handler) -> None:
     self.handlers = [*others, hdlr]
 
 
-def _load_modules() -> None:
-    for name in [*sorted(ALLOWED), *INDIRECT.split()]:
-        with contextlib.suppress(ImportError):
-            builtins.__import__(name)
-
-
 def _adapt_logging() -> None:
     module: Any = logging
     module.Logger.addHandler = _replace_handler
     module.FileHandler.__init__ = _refusing("no-files", "logging.FileHandler")
 
 
-_load_modules()
+modules.load_indirect()
 _adapt_logging()
 TIME = _time_without_clocks()
 BUILTINS = vars(builtins) | {

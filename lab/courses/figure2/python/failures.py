@@ -60,7 +60,7 @@ def of_exception(error: BaseException) -> Failure:
         return Failure(FORBIDDEN, "stopped", error.advice)
     if isinstance(error, SystemExit):
         return Failure(FORBIDDEN, "stopped", words.both("no-exit"))
-    text = _one_line("".join(traceback.format_exception_only(error)))
+    text = _one_line("".join(traceback.format_exception_only(type(error), error)))
     if isinstance(error, dataclasses.FrozenInstanceError):
         return Failure(CRASHED, "raises", words.both("frozen", error=text))
     return Failure(CRASHED, "raises", (text, text))

@@ -10,7 +10,7 @@ import sys
 import traceback
 from collections.abc import Callable
 from types import CodeType, FrameType, ModuleType, TracebackType
-from typing import Any
+from typing import Any, TextIO, cast
 
 import environment
 import failures
@@ -126,7 +126,7 @@ class Tester(raftlab.Host):
             self.debugger = debugger.Debugger()
             environment.BUILTINS["breakpoint"] = self.debugger.set_trace
         else:
-            sys.stdout = Output()
+            sys.stdout = cast(TextIO, Output())
             sys.stderr = sys.stdout
             environment.restrict()
         environment.seed_random(seed)

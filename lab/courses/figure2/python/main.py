@@ -53,7 +53,7 @@ def main(library: str, path: str, *command: str) -> int:
         code = compiled(path)
     except (SyntaxError, ValueError, OSError, RecursionError, MemoryError) as error:
         print(words.say("not-compiled", file=path, error=error), file=sys.stderr)
-        sys.stderr.writelines(traceback.format_exception_only(error))
+        sys.stderr.writelines(traceback.format_exception_only(type(error), error))
         return 2
 
     interface = load_interface()

@@ -19,10 +19,12 @@ CONTAINERS = (dict, list, set, deque, bytearray)
 WRAPPERS = (tuple, frozenset, property, staticmethod, classmethod, MethodType, MappingProxyType)
 CACHED_FUNCTION = type(functools.cache(len))
 # Objects of the classes of these modules hold no state of a server, except for the kinds above.
-STATELESS = {
-    *("builtins", "__future__", "_abc", "_collections", "collections", "collections.abc"),
-    *("dataclasses", "enum", "host", "logging", "operator", "random", "re", "typing", "_thread"),
-}
+STATELESS_MODULES = (
+    "__future__ _abc _thread builtins collections.abc dataclasses enum host logging operator "
+    "random re typing"
+)
+STATELESS = set(STATELESS_MODULES.split())
+STATELESS_CLASSES = ("GenericAlias", "UnionType", "_tuplegetter")
 
 
 class Globals:
@@ -44,13 +46,13 @@ class Globals:
         self.states: list[Any] = []
         self.initial: list[Any] = []
 
-        seen: dict[int, object] = {id(builtins): builtins}
+        seen: dict[int, object] = {id(one): one for one in (builtins, sys.stdout, sys.stderr)}
         waiting: list[object] = [self.names]
         while waiting:
             value = waiting.pop()
             if id(value) not in seen:
                 seen[id(value)] = value
-                waiting += self._visit(value)
+                waiting += self._scan(value)
 
         for own in self.classes:
             self._make_hash_repeatable(own)
@@ -71,10 +73,10 @@ class Globals:
         self.states.append(state)
         self.initial.append(initial)
 
-    def _visit(self, value: Any) -> list[Any]:
+    def _scan(self, value: Any) -> list[Any]:
         """Notes the state of an object. Returns: the objects that it refers to."""
         if isinstance(value, FunctionType):
-            return self._visit_function(value)
+            return self._scan_function(value)
         if isinstance(value, type):
             if value.__module__ != NAME:
                 return []
@@ -87,15 +89,15 @@ class Globals:
         if isinstance(value, CACHED_FUNCTION):
             self.caches.append(value)
             return [value.__wrapped__]
-        return self._visit_instance(value)
+        return self._scan_instance(value)
 
-    def _visit_function(self, function: FunctionType) -> list[Any]:
+    def _scan_function(self, function: FunctionType) -> list[Any]:
         if function.__module__ != NAME:
             return []
         defaults = [function.__defaults__, function.__kwdefaults__]
         return [vars(function), function.__closure__, *defaults]
 
-    def _visit_instance(self, value: Any) -> list[Any]:
+    def _scan_instance(self, value: Any) -> list[Any]:
         kind = type(value)
         if isinstance(value, CONTAINERS):
             if kind.__module__ == NAME:
@@ -105,32 +107,30 @@ class Globals:
             return gc.get_referents(value)
         if hasattr(kind, "__next__"):
             self.can_reset = False
-        if kind.__module__ in STATELESS and not isinstance(value, WRAPPERS):
+        is_stateless = kind.__module__ in STATELESS or kind.__name__ in STATELESS_CLASSES
+        if is_stateless and not isinstance(value, WRAPPERS):
             return []
 
         self.instances.append(value)
         parameters = getattr(kind, "__dataclass_params__", None)
         is_frozen = isinstance(value, WRAPPERS) or getattr(parameters, "frozen", False)
         attributes = getattr(value, "__dict__", None)
-        has_slots = attributes is None or getattr(kind, "__slots__", ())
-        is_annotation = kind.__name__ in ("GenericAlias", "UnionType")
-        if is_annotation:
-            return []
+        slots = getattr(kind, "__slots__", ())
+        has_slots = attributes is None or bool(slots)
         if has_slots and not is_frozen:
             self.can_reset = False
         return [attributes, *gc.get_referents(value)]
 
     def _make_hash_repeatable(self, own: Any) -> None:
         """The default hash is an address, so the order of a set would differ between runs."""
-        may_be_hashed = any(own in type(value).__mro__ for value in self.instances)
-        # A mixin must not hide the hash of another base class.
-        is_mixin = any(
-            len(other.__bases__) > 1 and own in other.__mro__[1:] for other in self.classes
-        )
-        if own.__hash__ is object.__hash__ and not (
-            may_be_hashed or is_mixin or issubclass(own, type)
-        ):
-            own.__hash__ = _same_hash
+        if own.__hash__ is not object.__hash__ or issubclass(own, type):
+            return
+        if any(own in type(value).__mro__ for value in self.instances):
+            return  # that object may be in a set already
+        for other in self.classes:
+            if len(other.__bases__) > 1 and own in other.__mro__[1:]:
+                return  # a mixin must not hide the hash of another base class
+        own.__hash__ = _same_hash
 
 
 def _same_hash(_self: object) -> int:

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The functions of CPython's stable ABI (PEP 384) that the binding uses. They are the same in all
- * versions from 3.10 on. Declaring them here spares students the package with Python.h. The
+ * versions from 3.10 on. Declaring them here spares students the package python3-dev. The
  * interpreter that loads the library defines them.
  */
 #ifndef FIGURE2_STABLE_ABI_H

@@ -82,7 +82,9 @@ class Raft:
 
     def _save(self) -> None:
         first, *rest = self.log.entries
-        self.disk.save(rl.PersistentState(self.term, self.vote, rest, self.log.base, first.term, self.image))
+        self.disk.save(
+            rl.PersistentState(self.term, self.vote, rest, self.log.base, first.term, self.image)
+        )
         rest.clear()
 
     def _is_current(self, term: int) -> bool:
