@@ -16,6 +16,8 @@ EVENT_COLOURS = {
     "leads": "bold",
     "steps-down": "bold",
     "ended": "warn",
+    "too-old": "warn",
+    "logs-error": "warn",
     "is-paused": "warn",
     "would-vote": "dim",
     "would-not-vote": "dim",
@@ -24,14 +26,20 @@ EVENT_COLOURS = {
 
 
 class Cluster(abc.ABC):
+    quits_after_input = False  # whether Ctrl-D, or the end of piped commands, means `quit`
+
     def __init__(self, members: list[Member], terminal: Terminal) -> None:
         self.members = members
         self.terminal = terminal
         self.leaders: dict[Member, int] = {}  # with their terms, until they step down or end
 
     @abc.abstractmethod
+    def introduce(self) -> None:
+        """Shows how to use the cluster from another terminal."""
+
+    @abc.abstractmethod
     def launch(self, member: Member) -> None:
-        """Calls member.start()."""
+        """Calls member.start(), or shows the reason why the member can't start."""
 
     @abc.abstractmethod
     def show_logs(self) -> None:
@@ -66,8 +74,8 @@ class Cluster(abc.ABC):
 
     def start(self, member: Member) -> None:
         self.launch(member)
-        assert member.process
-        self.event(member, "starts", str(member.process.pid))
+        if member.process:
+            self.event(member, "starts", str(member.process.pid))
 
     def poll(self) -> None:
         """Shows what has happened since the last call."""
@@ -79,7 +87,10 @@ class Cluster(abc.ABC):
 
     def on_exit(self, member: Member, status: int) -> None:
         member.process = None
-        how = signal.Signals(-status).name if status < 0 else f"status {status}"
+        if -status in list(signal.Signals):
+            how = signal.Signals(-status).name
+        else:
+            how = self.terminal.text("exit-status", status)
         self.event(member, "ended", how, member.name)
 
     def end(self) -> None:

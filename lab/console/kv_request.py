@@ -47,7 +47,7 @@ class Request:
         self.connection.close()
 
         if "error" in answer:
-            return {"error": answer["error"]}
+            return {"error": answer.get("hint", answer["error"])}
         if self.is_put:
             return {"lines": ["OK"]}
         lines = []

@@ -4,6 +4,7 @@
 import ctypes
 import pathlib
 import signal
+import socket
 import subprocess
 
 NAMES = "abc"
@@ -29,7 +30,7 @@ class Member:
     def start(self, command: list[str], env: dict[str, str]) -> None:
         libc = ctypes.CDLL(None)  # before the fork
         # A separate session keeps Ctrl-C from the member. PR_SET_PDEATHSIG stops it when this
-        # program ends.
+        # program is killed. Only SIGKILL ends a paused member.
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(
                 command,
@@ -38,7 +39,7 @@ class Member:
                 stderr=log,
                 env=env,
                 start_new_session=True,
-                preexec_fn=lambda: libc.prctl(PR_SET_PDEATHSIG, signal.SIGTERM),
+                preexec_fn=lambda: libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL),
             )
         self.paused = False
 
@@ -47,6 +48,11 @@ class Member:
 
     def is_active(self) -> bool:
         return self.runs() and not self.paused
+
+    def listens(self) -> bool:
+        with socket.socket() as probe:
+            probe.settimeout(1)
+            return probe.connect_ex(("127.0.0.1", self.port)) == 0
 
     def signal(self, number: signal.Signals) -> None:
         if self.process and self.runs():

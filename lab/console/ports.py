@@ -1,16 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
 """Chooses the members' ports on 127.0.0.1."""
 
+import contextlib
 import os
 import pathlib
 import socket
 import sys
+from collections.abc import Iterator
 
 from lab.console.member import NAMES
 from lab.console.terminal import Terminal
 
 DEFAULT_PORT = 2379
 PORT_COUNT = 2 * len(NAMES)  # each member has one for clients and one for peers
+FIRST_PORTS = range(1, 65537 - PORT_COUNT)
 
 
 def is_free(port: int) -> bool:
@@ -23,23 +26,43 @@ def is_free(port: int) -> bool:
     return True
 
 
-def choose_port(folder: pathlib.Path, wanted: int, terminal: Terminal) -> int:
+def reserve(port: int, locks: contextlib.ExitStack) -> bool:
+    """Keeps other clusters from a free port, also while its member is down. The lock is the name of
+    an abstract Unix socket, so it ends with this process."""
+    lock = locks.enter_context(socket.socket(socket.AF_UNIX))
+    try:
+        lock.bind(f"\0raftlab-cluster-{port}")
+    except OSError:
+        return False
+    return is_free(port)
+
+
+@contextlib.contextmanager
+def reserved_ports(folder: pathlib.Path, wanted: int, terminal: Terminal) -> Iterator[int]:
     """The first of six ports. In order of preference: the ports of the existing data, the requested
     ports, etcd's default ports, any free ports."""
     kept = folder / "port"
-    known = int(kept.read_text(encoding="ascii")) if kept.exists() else wanted
-    if known:
-        candidates = [known]
-    else:
-        # The process id keeps clusters apart that start at the same time.
+    known = str(wanted or "")
+    if kept.exists():
+        known = kept.read_text(encoding="ascii", errors="replace").strip()
+    if not known:
+        # Clusters that start at the same time begin their search at different ports.
         lowest = 20000 + os.getpid() % 10000
         candidates = [DEFAULT_PORT, *range(lowest, 32000, PORT_COUNT)]
+    elif known.isdecimal() and int(known) in FIRST_PORTS:
+        candidates = [int(known)]
+    else:
+        sys.exit(terminal.text("bad-port", known, FIRST_PORTS[-1]))
 
     for port in candidates:
-        taken = [each for each in range(port, port + PORT_COUNT) if not is_free(each)]
-        if not taken:
-            kept.write_text(f"{port}\n", encoding="ascii")
-            return port
+        with contextlib.ExitStack() as locks:
+            for each in range(port, port + PORT_COUNT):
+                if not reserve(each, locks):
+                    break
+            else:
+                kept.write_text(f"{port}\n", encoding="ascii")
+                yield port
+                return
         if known:
-            sys.exit(terminal.text("port-taken", taken[0]))
+            sys.exit(terminal.text("port-taken", each))
     sys.exit(terminal.text("no-ports"))

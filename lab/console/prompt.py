@@ -1,17 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """The commands that you can type. They have the same names as in `gdb cluster`."""
 
-import os
-import select
 import shlex
 import signal
-import sys
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 from lab.base.layout import pad, pad_left, visible
-from lab.console.cluster import ENDS, GRACE_SECONDS, Cluster
+from lab.console.cluster import GRACE_SECONDS, Cluster
 from lab.console.kv_request import TIMEOUT_SECONDS, Request
 from lab.console.member import Member
 
@@ -115,6 +112,7 @@ class Prompt:
 
     def control(self, member: Member, command: str) -> None:
         if command == "restart" and not member.runs():
+            self.cluster.poll()  # shows how it has ended
             self.cluster.start(member)
         elif command == "restart" or not member.runs():
             self.show_state(member)
@@ -128,11 +126,15 @@ class Prompt:
             member.signal(signal.SIGSTOP if member.paused else signal.SIGCONT)
             self.show_state(member)
 
+    def is_election_over(self) -> bool:
+        cluster = self.cluster
+        return cluster.leader() in cluster.active() or not cluster.has_majority()
+
     def request(self, key: str, value: str | None, name: str = "") -> None:
         cluster = self.cluster
         if not name and cluster.has_majority():
             # During an election, a follower would forward the request to the old leader.
-            self.wait_for(lambda: cluster.leader() in cluster.active(), TIMEOUT_SECONDS)
+            self.wait_for(self.is_election_over, TIMEOUT_SECONDS)
         for member in self.choose_members("request", name):
             if member.is_active():
                 self.send(member, key, value)
@@ -140,10 +142,11 @@ class Prompt:
                 self.show_state(member)
 
     def send(self, member: Member, key: str, value: str | None) -> None:
+        self.wait_for(lambda: member.listens() or not member.runs(), TIMEOUT_SECONDS)
         try:
             request = Request("127.0.0.1", member.port, key, value)
         except OSError as error:
-            self.terminal.say("failed", error)
+            self.terminal.say("failed", self.terminal.translated(str(error)))
             return
         self.wait_for(request.is_answered, TIMEOUT_SECONDS)
         if not request.is_answered():
@@ -153,42 +156,8 @@ class Prompt:
 
         answer = request.answer()
         if "error" in answer:
-            self.terminal.say("failed", answer["error"])
+            self.terminal.say("failed", self.terminal.translated(answer["error"]))
         elif answer["lines"]:
             self.terminal.write_line(visible("\n".join(answer["lines"])))
         else:
             self.terminal.say("no-key")
-
-
-def run(cluster: Cluster) -> None:
-    prompt = Prompt(cluster)
-    cluster.terminal.say("help")
-    keyboard = [sys.stdin]
-    for member in cluster.members:
-        cluster.start(member)
-    while not cluster.terminal.is_gone():
-        ready, _, _ = select.select(keyboard, [], [], POLL_SECONDS)
-        cluster.poll()
-        if ready:
-            try:
-                # Read without a buffer, which would hide lines from select().
-                typed = os.read(sys.stdin.fileno(), 4096).decode("utf-8", "replace")
-            except OSError:  # in the background of a terminal
-                typed = ""
-            if not typed:
-                keyboard = []
-            for line in typed.splitlines():
-                prompt.obey(line)
-
-
-def interrupt(number: int, frame: object) -> None:
-    for each in ENDS:
-        signal.signal(each, signal.SIG_IGN)
-    raise KeyboardInterrupt
-
-
-def catch_signals() -> None:
-    """Makes each signal that ends the program raise KeyboardInterrupt."""
-    for number in ENDS:
-        signal.signal(number, interrupt)
-    signal.signal(signal.SIGTTIN, signal.SIG_IGN)

@@ -5,7 +5,7 @@ import os
 import sys
 
 from lab.base.layout import columns_of, wrap
-from lab.console.words import WORDS
+from lab.console.words import TRANSLATIONS, WORDS
 
 COLOURS = {"a": "36", "b": "33", "c": "35", "warn": "31", "dim": "2", "bold": "1"}
 
@@ -13,8 +13,9 @@ COLOURS = {"a": "36", "b": "33", "c": "35", "warn": "31", "dim": "2", "bold": "1
 class Terminal:
     """The output. The terminal may be closed before the members have stopped."""
 
-    def __init__(self, lang: str) -> None:
+    def __init__(self, lang: str, words: dict[str, tuple[str, str]] = WORDS) -> None:
         self.lang = lang
+        self.words = words
         self.coloured = sys.stdout.isatty() and "NO_COLOR" not in os.environ
         self.closed = False
         self.terminals = [fd for fd in (0, 1) if os.isatty(fd)]
@@ -41,7 +42,15 @@ class Terminal:
             self.closed = True
 
     def text(self, key: str, *values: object) -> str:
-        return WORDS[key][self.lang == "zh"].format(*values)
+        return self.words[key][self.lang == "zh"].format(*values)
+
+    def translated(self, message: str) -> str:
+        """An English message of a server or of the system, in Chinese if it is a known one."""
+        if self.lang == "zh":
+            for english, chinese in TRANSLATIONS.items():
+                if english in message:
+                    return chinese
+        return message
 
     def say(self, key: str, *values: object, colour: str = "") -> None:
         for line in wrap(self.text(key, *values), columns_of(sys.stdout)):

@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: Apache-2.0
+"""One run of `make cluster`: its folder, its input and its end."""
+
+import contextlib
+import os
+import pathlib
+import select
+import signal
+import sys
+import tempfile
+from collections.abc import Iterator
+
+from lab.console.cluster import ENDS, Cluster
+from lab.console.member import NAMES, Member
+from lab.console.ports import reserved_ports
+from lab.console.prompt import POLL_SECONDS, Prompt
+from lab.console.terminal import Terminal
+
+
+def interrupt(number: int, frame: object) -> None:
+    for each in ENDS:
+        signal.signal(each, signal.SIG_IGN)
+    raise KeyboardInterrupt
+
+
+@contextlib.contextmanager
+def members(
+    programs: list[str], data: str | None, wanted_port: int, terminal: Terminal
+) -> Iterator[list[Member]]:
+    """Members that have ports and a folder, which is temporary without `data`. A signal that ends
+    the program leaves the block."""
+    for number in ENDS:
+        signal.signal(number, interrupt)
+    signal.signal(signal.SIGTTIN, signal.SIG_IGN)
+
+    with contextlib.suppress(KeyboardInterrupt), contextlib.ExitStack() as stack:
+        if not data:
+            data = stack.enter_context(tempfile.TemporaryDirectory(prefix="raftlab-cluster-"))
+        folder = pathlib.Path(os.path.expanduser(data)).absolute()
+        try:
+            folder.mkdir(parents=True, exist_ok=True)
+            port = stack.enter_context(reserved_ports(folder, wanted_port, terminal))
+        except OSError as error:
+            sys.exit(terminal.text("bad-folder", folder, error.strerror))
+        yield [Member(name, programs[i], port + 2 * i, folder) for i, name in enumerate(NAMES)]
+
+
+def obey_input(cluster: Cluster) -> bool:
+    """Runs commands until the input ends. Returns: whether there was any input, even Ctrl-D."""
+    prompt = Prompt(cluster)
+    has_input = sys.stdin.isatty()
+    rest = b""  # an incomplete last line
+    while not cluster.terminal.is_gone():
+        ready, _, _ = select.select([sys.stdin], [], [], POLL_SECONDS)
+        cluster.poll()
+        if not ready:
+            continue
+        try:
+            # Read without a buffer, which would hide lines from select().
+            typed = os.read(sys.stdin.fileno(), 1 << 16)
+        except OSError:  # in the background of a terminal
+            return False
+        if not typed:
+            prompt.obey(os.fsdecode(rest))
+            break
+        has_input = True
+        *lines, rest = (rest + typed).split(b"\n")
+        for line in lines:
+            prompt.obey(os.fsdecode(line))
+    return has_input
+
+
+def run(cluster: Cluster) -> None:
+    """Starts the members, runs the user's commands, and stops the members."""
+    terminal = cluster.terminal
+    try:
+        terminal.say("folder", cluster.members[0].data.parent)
+        cluster.introduce()
+        terminal.say("help")
+        for member in cluster.members:
+            cluster.start(member)
+
+        has_input = obey_input(cluster)
+        if has_input and cluster.quits_after_input:
+            return
+        terminal.say("no-input", os.getpid())
+        Prompt(cluster).wait_for(terminal.is_gone, sys.maxsize)
+    finally:
+        cluster.end()
+        terminal.write_line()
+        terminal.say("all-ended")
