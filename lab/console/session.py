@@ -46,9 +46,8 @@ def members(
 
 
 def obey_input(cluster: Cluster) -> bool:
-    """Runs commands until the input ends. Returns: whether there was any input, even Ctrl-D."""
+    """Runs commands until the input ends. Returns: False if there is no input, as with nohup."""
     prompt = Prompt(cluster)
-    has_input = sys.stdin.isatty()
     rest = b""  # an incomplete last line
     while not cluster.terminal.is_gone():
         ready, _, _ = select.select([sys.stdin], [], [], POLL_SECONDS)
@@ -63,11 +62,10 @@ def obey_input(cluster: Cluster) -> bool:
         if not typed:
             prompt.obey(os.fsdecode(rest))
             break
-        has_input = True
         *lines, rest = (rest + typed).split(b"\n")
         for line in lines:
             prompt.obey(os.fsdecode(line))
-    return has_input
+    return not os.path.samestat(os.fstat(sys.stdin.fileno()), os.stat(os.devnull))
 
 
 def run(cluster: Cluster) -> None:

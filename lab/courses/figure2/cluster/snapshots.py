@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Snapshots: copies of the store that share its values, each with a file INDEX.snap.
+
+A thread writes the file, so heartbeats continue. The Raft sees a snapshot only when its file is
+durable, so saving a snapshot costs nothing."""
+
+import asyncio
+import os
+from pathlib import Path
+
+from . import records
+from .events import Fault
+from .store import Chunk, Store
+
+
+class Snapshots:
+    def __init__(self, folder: Path, saved_index: int) -> None:
+        self.folder = folder
+        self.stores: dict[int, Store] = {}  # by index
+        if saved_index:
+            self._load(saved_index)
+        for path in folder.glob("*.snap"):
+            if path != self.path(saved_index):
+                path.unlink()
+
+    def path(self, index: int) -> Path:
+        return self.folder / f"{index}.snap"
+
+    def _load(self, index: int) -> None:
+        store = Store()
+        for chunk in records.read(self.path(index)):
+            store.add_chunk(chunk)
+        if store.index != index:
+            raise Fault("damaged", self.path(index))
+        self.stores[index] = store
+
+    def release(self, index: int) -> list[Path]:
+        """Forgets the snapshots before an index. Returns: the files to delete."""
+        older = [each for each in self.stores if each < index]
+        for each in older:
+            del self.stores[each]
+        return [self.path(each) for each in older]
+
+
+class Writer:
+    """Turns chunks into snapshots, one snapshot after the other."""
+
+    def __init__(self, snapshots: Snapshots) -> None:
+        self.snapshots = snapshots
+        self.path = snapshots.folder / f"incomplete-{os.urandom(8).hex()}.snap"
+        self.store = Store()
+
+    async def add(self, chunk: Chunk) -> None:
+        # Each chunk is synced: one large fsync would stall the fsync of the log.
+        await asyncio.to_thread(records.append, self.path, chunk)
+        self.store.add_chunk(chunk)
+        index = self.store.index
+        if index:
+            await asyncio.to_thread(records.rename, self.path, self.snapshots.path(index))
+            self.snapshots.stores[index] = self.store
+            self.store = Store()
+
+    def close(self) -> None:
+        self.path.unlink(missing_ok=True)

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The state machine: keys with etcd's revisions, and the latest puts, to detect duplicates."""
+
+import dataclasses
+from collections.abc import Iterator
+from typing import Any, TypedDict
+
+REMEMBERED_PUTS = 10_000
+CHUNK_BYTES = 1 << 20
+ROW_BYTES = 512  # a row of a snapshot takes as much time as this many bytes of a value
+
+# The "revision", with the "kv" that a get has found. Or an "error", which is a key of words.py.
+Result = dict[str, Any]
+Chunk = dict[str, Any]  # a part of a snapshot
+
+
+class Request(TypedDict):
+    id: bytes  # the same in each retry
+    since: int  # a revision from before the first attempt
+    key: bytes
+    value: bytes | None  # None in a get
+
+
+class KeyValue(TypedDict):
+    """Never changed, so that snapshots can share it."""
+
+    create_revision: int
+    mod_revision: int
+    version: int
+    value: bytes
+
+
+def size_of(request: Request) -> int:
+    return len(request["key"]) + len(request["value"] or b"")
+
+
+@dataclasses.dataclass
+class Store:
+    index: int = 0  # of the last applied entry
+    revision: int = 1
+    size_bytes: int = 0  # of the keys and values, and ROW_BYTES for each pair
+    keys: dict[bytes, KeyValue] = dataclasses.field(default_factory=dict)
+    puts: dict[bytes, int] = dataclasses.field(default_factory=dict)  # id: revision; oldest first
+
+    def apply(self, request: Request) -> Result:
+        self.index += 1
+        if request["value"] is None:
+            return {"revision": self.revision, "kv": self.keys.get(request["key"])}
+        if request["id"] in self.puts:
+            return {"revision": self.puts[request["id"]]}
+        if self.revision - request["since"] > REMEMBERED_PUTS:
+            return {"error": "timed-out"}  # it may be a duplicate of a forgotten put
+
+        self._put(request["key"], request["value"])
+        self.puts[request["id"]] = self.revision
+        if len(self.puts) > REMEMBERED_PUTS:
+            del self.puts[next(iter(self.puts))]
+        return {"revision": self.revision}
+
+    def _put(self, key: bytes, value: bytes) -> None:
+        self.revision += 1
+        old = self.keys.get(key)
+        if not old:
+            old = KeyValue(create_revision=self.revision, mod_revision=0, version=0, value=b"")
+            self.size_bytes += ROW_BYTES + len(key)
+        self.size_bytes += len(value) - len(old["value"])
+        self.keys[key] = KeyValue(
+            create_revision=old["create_revision"],
+            mod_revision=self.revision,
+            version=old["version"] + 1,
+            value=value,
+        )
+
+    def copy(self) -> "Store":
+        return dataclasses.replace(self, keys=self.keys.copy(), puts=self.puts.copy())
+
+    def chunks(self) -> Iterator[Chunk]:
+        """The store in parts that each take little time. Only the last has more than "keys"."""
+        keys = {}
+        size = 0
+        for key, kv in self.keys.items():
+            keys[key] = kv
+            size += ROW_BYTES + len(key) + len(kv["value"])
+            if size >= CHUNK_BYTES:
+                yield {"keys": keys}
+                keys = {}
+                size = 0
+        yield vars(self) | {"keys": keys}
+
+    def add_chunk(self, chunk: Chunk) -> None:
+        """Fills an empty store. Its index is 0 until the last chunk."""
+        self.keys.update(chunk["keys"])
+        if "index" in chunk:
+            self.index = chunk["index"]
+            self.revision = chunk["revision"]
+            self.size_bytes = chunk["size_bytes"]
+            self.puts = chunk["puts"]
