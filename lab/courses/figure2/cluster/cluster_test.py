@@ -150,6 +150,39 @@ class Mistakes(InFolder):
             self.assertEqual(b"249", console.get("b", b"x"))
 
 
+class Handouts(InFolder):
+    def make(self, solution, *flags):
+        """Starts the course and solves it. Returns: the command for make."""
+        work = self.folder / "我的 raft's"
+        command = ["sh", "raftLab_test.sh", "start", "figure2", work, *flags]
+        subprocess.run(command, cwd=suite.TOP, capture_output=True, check=True)
+        shutil.copy(solution, work)
+        return ["make", "-s", "-C", str(work)]
+
+    def check_failover(self, make, other, lang, leads):
+        port = six_ports()
+        command = [*make, "cluster", f"PORT={port}", f"WITH={other}", f"RAFTLAB_LANG={lang}"]
+        with Console([*command, "DATA=it's $a folder"], port, self.folder) as console:
+            console.type_until("put x 'one 一'", "OK\n")
+            console.type_until("kill", "SIGKILL")
+            console.type_until("get x", "x\none 一\n")
+            console.wait_for(f"(?s){leads}.*{leads}")
+            self.assertRegex(console.type("status"), r"\n[abc] .* - +- +-\n")
+        self.assertEqual(0, console.process.returncode)
+        self.assertTrue(os.path.isdir(make[-1] + "/it's $a folder/a"))
+
+    def test_python(self):
+        self.check_failover(self.make(IN_PYTHON, "--python"), IN_C, "en", "LEADS")
+
+    @slow
+    def test_c_in_chinese(self):
+        make = self.make(IN_C)
+        self.check_failover(make, IN_PYTHON, "zh", "的领导者")
+        for part in ("3A", "3D"):
+            output = subprocess.check_output([*make, part, "SEED=2"], stderr=subprocess.STDOUT)
+            self.assertEqual(part == "3D", b"make cluster" in output)
+
+
 @slow
 class Clusters(InFolder):
     def test_two_students_with_different_hints(self):

@@ -77,7 +77,7 @@ class StudentCluster(Cluster):
             token=self.token,
             lang=self.terminal.lang,
         )
-        command = [sys.executable, "-Bu", "-m", f"{__package__}.server"]
+        command = [sys.executable, "-BSu", "-Xutf8", "-m", f"{__package__}.server"]
         member.start(command, os.environ | {SETTINGS_VARIABLE: json.dumps(vars(settings))})
 
     def status_of(self, member: Member) -> tuple[str, list[int]] | None:
