@@ -47,7 +47,7 @@ SOURCES := $(OWN) \
 OBJECTS := $(addprefix $(B)/,$(addsuffix .o,$(basename $(SOURCES))))
 ARGS   := $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(if $(IN_PYTHON),$(QUICK))
 # Every other goal is the name of a part or a test.
-ASKED  := $(filter-out test clean $(B)/%,$(MAKECMDGOALS))
+ASKED  := $(filter-out test clean $(wildcard cluster) $(B)/%,$(MAKECMDGOALS))
 
 LOG    := $(B)/sanitized.log
 ifeq ($(filter zh%,$(or $(RAFTLAB_LANG),$(LC_ALL),$(LC_MESSAGES),$(LANG))),)
@@ -73,6 +73,9 @@ ifeq ($(SAN)$(IN_PYTHON),)
 	@[ -x $(B)/sanitized ] && ASAN_OPTIONS="$$ASAN_OPTIONS:detect_leaks=0" \
 		$(B)/sanitized --memory $(filter-out test,$@) $(ARGS) 2>$(LOG) || echo '$(UNCHECKED)' >&2
 endif
+	@$(if $(NEXT_STEP),echo '$(NEXT_STEP)' >&2)
+
+include $(wildcard cluster/cluster.mk)
 
 # After the tests have passed, one seed runs with sanitizers in your code, if the compiler has them.
 # The log is the target, so a build that fails is repeated only after a change.
