@@ -38,7 +38,7 @@ def reserve(port: int, locks: contextlib.ExitStack) -> bool:
 
 
 @contextlib.contextmanager
-def reserved_ports(folder: pathlib.Path, wanted: int, terminal: Terminal) -> Iterator[int]:
+def reserved_ports(folder: pathlib.Path, wanted: int | str, terminal: Terminal) -> Iterator[int]:
     """The first of six ports. In order of preference: the ports of the existing data, the requested
     ports, etcd's default ports, any free ports."""
     kept = folder / "port"

@@ -25,7 +25,7 @@ def interrupt(number: int, frame: object) -> None:
 
 @contextlib.contextmanager
 def members(
-    programs: list[str], data: str | None, wanted_port: int, terminal: Terminal
+    programs: list[str], data: str | None, wanted_port: int | str, terminal: Terminal
 ) -> Iterator[list[Member]]:
     """Members that have ports and a folder, which is temporary without `data`. A signal that ends
     the program leaves the block."""

@@ -207,6 +207,8 @@ def check_failover(lang, paused, steps_down):
         terminal.type("resume")
         until(lambda: f"{old} | {steps_down}" in terminal.text_after(paused), "it still leads")
         until(lambda: answers(f"get k {old}", "k\na b\n"), "it does not catch up")
+        if lang == "zh":
+            until(lambda: answers("put '' 1", "键不能为空"), "etcd's error is not translated")
         lines = terminal.text().replace(BIN, "bin").replace(folder, "").splitlines()
         equal([], [line for line in lines if width(line) > 80])
 

@@ -6,7 +6,6 @@
 #include "../figure2.h"
 
 #include <dlfcn.h>
-#include <execinfo.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -14,9 +13,9 @@
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
+#include <unwind.h>
 
 #define FRAMES_MAX 64
-#define HANDLER_FRAMES 3 /* report_stack(), on_signal() and the signal's trampoline */
 
 _Static_assert(sizeof(void *) == 8, "make cluster needs a 64-bit system");
 
@@ -44,7 +43,7 @@ static size_t saved_cap;
 /* report writes an event with one value: see events.py. It does not use the heap. */
 static void report(const char *key, const char *value)
 {
-	char line[FRAMES_MAX * 24];
+	char line[128];
 	struct timespec now;
 
 	clock_gettime(CLOCK_MONOTONIC, &now);
@@ -55,37 +54,50 @@ static void report(const char *key, const char *value)
 		_exit(1);
 }
 
-/* report_stack reports the frames in this library as offsets, for addr2line. All frames but the
- * interrupted one hold a return address, which may belong to the next line. */
-static void report_stack(int interrupted)
+/* report_frame reports a frame in this library as an offset, for addr2line. It does so at once,
+ * because the unwinder may crash at the next frame of an overwritten stack. */
+static _Unwind_Reason_Code report_frame(struct _Unwind_Context *context, void *counter)
 {
-	void *frames[FRAMES_MAX];
-	char offsets[FRAMES_MAX * 20] = "";
-	int count = backtrace(frames, FRAMES_MAX);
+	int *frames = counter;
+	int is_interrupted;
+	char *address = (char *)_Unwind_GetIPInfo(context, &is_interrupted);
 	Dl_info library;
+	Dl_info frame;
 
+	if (address && !is_interrupted)
+		address--; /* a return address may belong to the next line */
 	dladdr(&host, &library);
-	for (int i = 0; i < count; i++) {
-		Dl_info frame;
+	if (dladdr(address, &frame) && frame.dli_fbase == library.dli_fbase) {
+		char offset[20];
 
-		if (!dladdr(frames[i], &frame) || frame.dli_fbase != library.dli_fbase)
-			continue;
-		size_t offset = (size_t)((char *)frames[i] - (char *)library.dli_fbase);
-		size_t used = strlen(offsets);
-
-		if (i != interrupted)
-			offset--;
-		snprintf(offsets + used, sizeof(offsets) - used, "%zx ", offset);
+		snprintf(offset, sizeof(offset), "%tx", address - (char *)library.dli_fbase);
+		report("offset", offset);
 	}
-	report("stack", offsets);
+	(*frames)++;
+	return *frames < FRAMES_MAX ? _URC_NO_REASON : _URC_END_OF_STACK;
 }
 
 void adapter_report_stack(void)
 {
-	report_stack(-1);
+	int frames = 0;
+
+	_Unwind_Backtrace(report_frame, &frames);
 }
 
-static void on_signal(int number)
+/* undo_bad_call returns from a call through a bad function pointer, which has no frame to unwind. */
+static void undo_bad_call(const siginfo_t *info, ucontext_t *context)
+{
+#ifdef __x86_64__
+	greg_t *registers = context->uc_mcontext.gregs;
+
+	if (registers[REG_RIP] == (greg_t)info->si_addr) {
+		registers[REG_RIP] = *(greg_t *)registers[REG_RSP] - 1;
+		registers[REG_RSP] += (greg_t)sizeof(greg_t);
+	}
+#endif
+}
+
+static void on_signal(int number, siginfo_t *info, void *context)
 {
 	if (number == SIGALRM) {
 		adapter_seconds_left--;
@@ -95,7 +107,9 @@ static void on_signal(int number)
 	} else {
 		report("crashes-in-c", sigabbrev_np(number));
 	}
-	report_stack(HANDLER_FRAMES);
+	if (number == SIGSEGV)
+		undo_bad_call(info, context);
+	adapter_report_stack();
 	signal(number, SIG_DFL);
 	raise(number);
 }
@@ -105,10 +119,9 @@ static void catch_crashes(void)
 	static const int signals[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGABRT, SIGALRM};
 	static char memory[1 << 17]; /* the handler's stack, for endless recursion */
 	stack_t stack = {.ss_sp = memory, .ss_size = sizeof(memory)};
-	struct sigaction action = {.sa_handler = on_signal, .sa_flags = SA_ONSTACK};
-	void *frame;
+	struct sigaction action = {.sa_sigaction = on_signal, .sa_flags = SA_SIGINFO | SA_ONSTACK};
 
-	backtrace(&frame, 1); /* the first call loads a library, which a handler must not do */
+	sigfillset(&action.sa_mask); /* a crash in the handler ends the process */
 	sigaltstack(&stack, NULL);
 	for (size_t i = 0; i < sizeof(signals) / sizeof(*signals); i++)
 		sigaction(signals[i], &action, NULL);

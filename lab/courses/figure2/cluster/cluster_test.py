@@ -124,6 +124,13 @@ class Mistakes(InFolder):
             self.check_line(IN_C, "r->votes = 1;", new, message)
 
     @slow
+    def test_an_overwritten_stack(self):
+        with self.start(
+            IN_C, {"r->votes = 1;": "char a[8]; memset(a, 1, 200 + r->me);"}
+        ) as console:
+            self.assertIn("in start_election()", console.wait_for("has ended"))
+
+    @slow
     def test_in_python(self):
         for new, message in (
             ("self.log[5]", "IndexError"),

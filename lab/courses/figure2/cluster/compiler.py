@@ -48,13 +48,14 @@ class Compiler:
         return self.libraries[version]
 
 
-def places_of(library: str, offsets: list[str]) -> list[tuple[str, str, str]]:
-    """(file, line, function) of the offsets in the student's code. addr2line is installed together
+def place_of(library: str, offset: str) -> tuple[str, str, str] | None:
+    """(file, line, function) of an offset in the student's code. addr2line is installed together
     with the linker."""
-    command = ["addr2line", "-f", "-e", library, *offsets]
     try:
-        output = subprocess.check_output(command, stdin=subprocess.DEVNULL)
+        output = subprocess.check_output(["addr2line", "-f", "-e", library, offset])
     except (OSError, subprocess.CalledProcessError):
-        return []
-    found = re.findall(r"^(\w+)\n(.*):([1-9]\d*)", os.fsdecode(output), re.M)
-    return [(file, line, name) for name, file, line in found if Path(file).name != ADAPTER.name]
+        return None
+    found = re.match(r"(\w+)\n(.*):([1-9]\d*)", os.fsdecode(output))
+    if not found or Path(found[2]).name == ADAPTER.name:
+        return None
+    return found[2], found[3], found[1]

@@ -64,3 +64,16 @@ def translate(raft: Raft, peer: int, args: Fields, reply: Fields) -> None:
     own = _ask_copy(raft, peer, json.dumps(heartbeat), state, log)
     if own and not own["success"]:
         reply.update({name: own[name] for name in HINTS})
+
+
+def skip_snapshot(args: Fields, state: State) -> Fields:
+    """The call without the entries in the follower's snapshot, which are committed. Some Rafts
+    refuse such entries, and a Raft that accepts them has no hint for that refusal."""
+    covered = state.last_included_index - args["prev_log_index"]
+    if covered <= 0 or not state.snapshot:
+        return args
+    return args | {
+        "prev_log_index": state.last_included_index,
+        "prev_log_term": state.last_included_term,
+        "entries": args["entries"][covered:],
+    }

@@ -19,7 +19,7 @@ from lab.console.cluster import Cluster
 from lab.console.member import PR_SET_PDEATHSIG, Member
 from lab.console.terminal import Terminal
 
-from .compiler import Compiler, places_of
+from .compiler import Compiler, place_of
 from .events import SETTINGS_VARIABLE, Fault, Settings, parse
 from .words import WARNINGS, WORDS
 
@@ -134,9 +134,8 @@ class StudentCluster(Cluster):
             self.event(member, "prints-more", str(member.log))
 
     def show_event(self, member: Member, key: str, *values: str) -> None:
-        if key == "stack":
-            for place in places_of(self.rafts[member], values[0].split()):
-                self.show_frame(member, *place)
+        if key == "offset":
+            self.show_offset(member, *values)
         elif key == "frame":
             self.show_frame(member, *values)
         elif key in WARNINGS:
@@ -152,6 +151,12 @@ class StudentCluster(Cluster):
             self.lone_candidate = member
             self.event(member, "candidate", term)
             self.event(member, "no-majority")
+
+    def show_offset(self, member: Member, offset: str) -> None:
+        if self.frames[member] < FRAMES_MAX:
+            place = place_of(self.rafts[member], offset)
+            if place:
+                self.show_frame(member, *place)
 
     def show_frame(self, member: Member, file: str, line: str, function: str) -> None:
         self.frames[member] += 1
@@ -176,7 +181,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("raft", help="your figure2.c or figure2.py")
     parser.add_argument("--other", help="another such file, for the third member")
     parser.add_argument("--data", help="keep the data in this folder, and reuse it")
-    parser.add_argument("--port", type=int, default=0, help="the first of six ports")
+    parser.add_argument("--port", default="", help="the first of six ports")
     parser.add_argument("--lang", choices=("en", "zh"), default="en")
     parser.add_argument("--build", default="build", help="the folder for compiled files")
     return parser.parse_args()

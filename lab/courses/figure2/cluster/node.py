@@ -108,6 +108,9 @@ class Node:
         self.receiving_until = 0.0
         if self._lacks_data(args, self.released_index):
             return None  # the caller has released the data before it could send it
+        is_foreign_append = kind == "append_entries" and peer in self.foreign_peers
+        if is_foreign_append:
+            args = hints.skip_snapshot(args, self.wal.state)
         reply = self.raft.handle(kind, args)
         self._after_event()
         if kind == "request_vote":
@@ -117,8 +120,7 @@ class Node:
             events.report("follows", name_of(peer), self.term)
             self._set_leader(peer)
 
-        has_hints = kind == "append_entries" and args["term"] == self.term and not reply["success"]
-        if has_hints and peer in self.foreign_peers:
+        if is_foreign_append and args["term"] == self.term and not reply["success"]:
             reply["saved"] = (vars(self.wal.state), tuple(self.wal.log))
         return reply
 

@@ -13,7 +13,7 @@ from lab.base import suite
 from lab.base.testing import enter
 from lab.console.terminal import Terminal
 
-from . import events, records, store
+from . import events, hints, records, store
 from .events import Fault
 from .interface import State
 from .node import Node
@@ -181,6 +181,14 @@ class Leader(unittest.IsolatedAsyncioTestCase):
         await settle()
         kinds = [each.kind for each in self.link.unanswered.values()]
         self.assertEqual(["install_snapshot", "append_entries"], kinds)
+
+
+class Hints(unittest.TestCase):
+    def test_a_foreign_call_begins_after_the_snapshot(self):
+        args = {"prev_log_index": 3, "prev_log_term": 1, "entries": [(2, 44), (3, 55)]}
+        rest = {"prev_log_index": 4, "prev_log_term": 2, "entries": [(3, 55)]}
+        self.assertEqual(rest, hints.skip_snapshot(args, State(3, 0, 4, 2, 4)))
+        self.assertEqual(args, hints.skip_snapshot(args, State(3, 0, 2, 1, 2)))
 
 
 class Words(unittest.TestCase):
