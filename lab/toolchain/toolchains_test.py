@@ -137,7 +137,7 @@ class Toolchains(unittest.TestCase):
         self.run_in(TOP, "make", "handout", f"COURSE={course.name}", f"OUT={folder}")
         if course.has_tester:
             shutil.copy(TOP / course.folder / course.files[0], folder)
-            self.assertRegex(self.run_in(folder, *MAKE, "SEEDS=1"), r"\d passed, 0 failed$")
+            self.assertRegex(self.run_in(folder, *MAKE, "SEEDS=1"), r"(?m)\d passed, 0 failed$")
             return
 
         for file in course.files:
