@@ -124,6 +124,11 @@ class Verdicts(Program):
             with self.subTest(code):
                 self.fails(in_tick(code), pattern)
 
+    @more
+    def test_a_saved_entry_0_is_named(self):
+        text = changed("log=self.log,", "log=[Entry(0), *self.log],")
+        self.fails(text, "saves its placeholder", "TestPersist13C")
+
     @suite.thorough("it spins for seconds")
     def test_an_endless_loop_can_t_catch_its_end(self):
         code = (

@@ -61,12 +61,23 @@ static PyObject *native_call_install_snapshot(PyObject *self, PyObject *const *a
 	return Py_NewRef(python_none);
 }
 
+/* From 3C on, a saved entry 0 fails the tests anyway, but as a log that is shifted by one. */
+static void refuse_placeholder(const struct persistent_state *state)
+{
+	if (!running.cluster->is.saves || state->log_length == 0)
+		return;
+	if (state->log[0].term == 0 && !state->log[0].command)
+		fail("server %d saves its placeholder for entry 0. Save only real entries: log[1:]",
+			"服务器 %d 保存了条目 0 的占位符。请只保存真正的条目：log[1:]", running.id);
+}
+
 static PyObject *native_save(PyObject *self, PyObject *const *args, ssize_t count)
 {
 	struct persistent_state state = {0};
 
 	expect_arguments(count, 1);
 	struct_from_python(SAVED_STATE, args[0], "state", &state);
+	refuse_placeholder(&state);
 	persister_save(&running.server->disk, &state);
 	free((void *)state.log);
 	return Py_NewRef(python_none);
