@@ -215,12 +215,9 @@ class WatchStream:
     """A Watch call over a websocket. Its methods raise OSError, EOFError or ValueError if the
     connection fails."""
 
-    def __init__(
-        self, address: str, seconds: float, port: int = PORT, fields: str = "", token: str = ""
-    ) -> None:
-        """fields: more header lines. token: a user's, in place of root's."""
+    def __init__(self, address: str, seconds: float, port: int = PORT, fields: str = "") -> None:
+        """fields: more header lines."""
         self.login = Connection(address, seconds, port)
-        self.login.token = token or self.login.token
         fields += self.login.token_field()
         self.socket = WebSocket(port, "/v3/watch", fields, address, seconds)
 

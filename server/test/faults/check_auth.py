@@ -166,11 +166,12 @@ class Checker:
             if token.is_jwt and is_deleted and call.kind not in auth_model.FOR_ROOT:
                 yield OLD_TOKEN if needs else PASSES
 
-            # Simple tokens live in memory, so a restart or a snapshot may lose them.
             is_old = token.revision < table.revision
             if token.is_jwt and is_old:
                 yield OLD_TOKEN
-            if not token.is_jwt and (is_old or not self.is_at_issuer(call)):
+            # Simple tokens live in memory, so a restart or a snapshot may lose them.
+            may_be_lost = is_old or not self.is_at_issuer(call)
+            if not token.is_jwt and may_be_lost:
                 yield INVALID_TOKEN
 
     def is_at_issuer(self, call: Call) -> bool:

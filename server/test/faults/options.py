@@ -61,7 +61,7 @@ class Options(NamedTuple):
     awaits_expiry: bool = False  # in the end, all leases must expire
     compacts_ahead: bool = False  # of the watches at members that are behind
 
-    scenarios: int = 0  # how many of scenarios.py, after the run
+    scenarios: int = 0  # how many of scenarios/, after the run
     maintenance_rounds: int = 0  # of maintenance.py, after the run
     maintenance_keys: int = 200
 
@@ -157,5 +157,5 @@ def draw(seed: int) -> Options:
         jwt=rng.random() < 0.25,
         alarms=rng.random() < 0.2,
         audits=rng.random() < 0.4,
-        scenarios=rng.choice((0, 1, 2, 3)),
+        scenarios=5,
     )

@@ -58,6 +58,9 @@ class RandomRequests:
             return kind, self.delete_range(self.free_blocks.pop())
         return "range", self.read()
 
+    def key(self, number: int) -> str:
+        return encode(key_name(number))
+
     def flags(self, **chances: float) -> Message:
         return {name: True for name, chance in chances.items() if self.rng.random() < chance}
 
@@ -70,10 +73,10 @@ class RandomRequests:
         start = self.number_in(self.rng.randrange(BLOCKS))
         width = self.rng.choice(widths)
         if width == 1:
-            return {"key": encode(key_name(start))}
+            return {"key": self.key(start)}
         if width == KEY_COUNT:
-            return {"key": encode(key_name(start // BLOCKS)), "range_end": encode("\0")}
-        return {"key": encode(key_name(start)), "range_end": encode(key_name(start + width))}
+            return {"key": self.key(start // BLOCKS), "range_end": encode("\0")}
+        return {"key": self.key(start), "range_end": self.key(start + width)}
 
     def near_revision(self, max_age: int) -> str:
         age = self.rng.randint(-1, self.rng.choice((3, max_age)))
@@ -81,7 +84,7 @@ class RandomRequests:
 
     def write(self, number: int, padding: int = 0) -> Message:
         self.value += 1
-        return {"key": encode(key_name(number)), "value": encode(str(self.value) + " " * padding)}
+        return {"key": self.key(number), "value": encode(str(self.value) + " " * padding)}
 
     def fill(self, block: int) -> Message:
         """Writes some keys of each block. Calls for all blocks write all keys."""
@@ -99,10 +102,10 @@ class RandomRequests:
 
     def delete_range(self, block: int) -> Message:
         start = self.number_in(block)
-        request = {"key": encode(key_name(start)), **self.flags(prev_kv=0.5)}
+        request = {"key": self.key(start), **self.flags(prev_kv=0.5)}
         if self.rng.random() < 0.5:
             end = self.rng.randint(start + 1, (block + 1) * self.block_keys)
-            request["range_end"] = encode(key_name(end))
+            request["range_end"] = self.key(end)
         return request
 
     def read(self) -> Message:

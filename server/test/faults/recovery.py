@@ -14,6 +14,7 @@ from server.test.faults import inject
 from server.test.faults.aimed import run_tool
 from server.test.faults.api import Message, NoAnswer, NotSent, decode, encode, revision
 from server.test.faults.check_membership import check_membership
+from server.test.faults.client import OUT_OF_RANGE
 from server.test.faults.clock import now
 from server.test.faults.cluster import Backup, Cluster, Member, until
 from server.test.faults.promises import DURABLE, Violation
@@ -23,7 +24,6 @@ WRITE = {"key": encode("writes"), "value": encode("1")}
 # Where the Makefile puts it, without a sanitizer.
 ETCDUTL = f"{ROOT}/bin/etcdutl" if f"{ROOT}/build" == BUILD else f"{BUILD}/bin/etcdutl"
 BUMP = 1_000_000  # revisions
-OUT_OF_RANGE = 11  # gRPC's status for a compacted or a future revision
 
 
 def recover(cluster: Cluster, seed: int) -> Iterator[Violation]:

@@ -26,7 +26,7 @@ from server.test.faults.maintenance import Maintenance
 from server.test.faults.options import Options, draw
 from server.test.faults.promises import ALIVE, READABLE, RUNS, Violation
 from server.test.faults.recovery import EVERYTHING, WRITE, recover
-from server.test.faults.scenarios import Scenarios
+from server.test.faults.scenarios.play import play_scenarios
 from server.test.faults.schedule import Fault
 from server.test.faults.watching import Watcher
 from server.test.waiting import Stuck
@@ -117,7 +117,7 @@ class Trial:
         try:
             self.violations += check_membership(self.cluster, "the run")
             if options.scenarios and not self.violations:
-                self.violations += Scenarios(self.cluster, self.seed).run()
+                self.violations += play_scenarios(self.cluster, self.seed)
             if options.maintenance_rounds and not self.violations:
                 Maintenance(self.cluster, self.seed, self.violations).run()
             if not self.violations:
