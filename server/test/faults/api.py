@@ -28,6 +28,7 @@ INVALID_TOKEN = "etcdserver: invalid auth token"
 OLD_TOKEN = "etcdserver: revision of auth store is old"
 TOKEN_ERRORS = (NO_TOKEN, INVALID_TOKEN, OLD_TOKEN)
 LOGIN_ATTEMPTS = 3
+NO_VALID_TOKEN = "the member refuses each token of root"
 
 # By the address of each member. Only a run with auth has entries.
 root_tokens: dict[str, str] = {}
@@ -72,7 +73,7 @@ class Transport:
                 if str(err) not in TOKEN_ERRORS or err.code == UNKNOWN:
                     raise
             self.log_in()
-        raise NotSent("the member refuses each token of root")
+        raise NotSent(NO_VALID_TOKEN)
 
     def log_in(self) -> None:
         """Replaces the token that the member has refused. Raises NotSent."""

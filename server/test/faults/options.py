@@ -157,5 +157,5 @@ def draw(seed: int) -> Options:
         jwt=rng.random() < 0.25,
         alarms=rng.random() < 0.2,
         audits=rng.random() < 0.4,
-        scenarios=5,
+        scenarios=6,
     )

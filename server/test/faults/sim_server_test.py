@@ -7,6 +7,7 @@ understand it.
     python3 -B -m server.test.faults.sim_server_test [NAME...]"""
 
 import contextlib
+import glob
 import os
 import re
 import shutil
@@ -54,21 +55,23 @@ def folder_with(files):
 
 def test_seeds_pass_and_repeat():
     """The second run of a seed is alone, in another folder, and writes a timeline."""
-    seeds = 2 if testlib.GATE else 8
+    seeds = 2 if testlib.GATE else 9
     programs = ["etcd"] if testlib.GATE and testlib.SANITIZED else simulate.PROGRAMS
     for program in programs:
+        flags = [f"--program={program}"]
+        if testlib.GATE and program == "etcd":
+            flags.append("--options=scenarios=1")
         with folder_with({}) as first, folder_with({}) as second:
-            status, output = sim_server(
-                first, f"--program={program}", f"--seed={SEED}", f"--seeds={seeds}"
-            )
+            status, output = sim_server(first, *flags, f"--seed={SEED}", f"--seeds={seeds}")
             expected = digests(output)
             equal(0, status, output)
             equal(seeds, len(set(expected)), output)
 
             for seed in range(SEED + 1, SEED + seeds):
-                _, repeated = sim_server(second, f"--program={program}", f"--seed={seed}")
+                _, repeated = sim_server(second, *flags, f"--seed={seed}")
                 equal([expected[seed - SEED]], digests(repeated), f"{program} {seed}")
-                assert os.path.getsize(f"{second}/build/sim-server/{program}-{seed}/timeline.html")
+                [page] = glob.glob(f"build/sim-server/{program}-{seed}*/*.html", root_dir=second)
+                assert os.path.getsize(f"{second}/{page}")
 
 
 @unsanitized

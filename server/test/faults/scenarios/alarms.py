@@ -8,6 +8,7 @@ from server.test.faults.check_services import NO_SPACE
 from server.test.faults.cluster import until
 from server.test.faults.promises import ALARM
 from server.test.faults.recovery import WRITE
+from server.test.faults.scenarios.compactions import defragmented_size
 from server.test.faults.scenarios.context import (
     LARGE_BYTES,
     LONG_LOG,
@@ -21,7 +22,6 @@ from server.test.faults.scenarios.context import (
     refusal_of,
 )
 from server.test.faults.scenarios.disks import MARKER, damaged
-from server.test.faults.scenarios.keys import defragmented_size
 
 CORRUPT = "etcdserver: corrupt cluster"
 
@@ -41,6 +41,7 @@ def exceed_quota(c: Context) -> None:
         time.sleep(0.2)
     c.settle()
     until(c.alarms, lambda: "an exceeded quota raises no alarm")
+    expect(ALARM, c.member, "a write", refusal_of(c.member, path, request), NO_SPACE)
 
     c.restart([c.member])
     c.settle()
@@ -100,9 +101,10 @@ def damage_database(c: Context) -> None:
         c.cluster.start(c.member, *flags)
         c.settle()
         if by_compaction:
+            c.lead(c.rng.choice((c.member, c.other)))
             c.compact()
         found = until(c.alarms, lambda: f"member {c.member.name} is damaged, and has no alarm")
-        if c.cluster.leader() is c.other:
+        if by_compaction or c.cluster.leader() is c.other:
             expect(ALARM, c.other, "the alarms", found, wanted)
     c.cluster.start(c.member)
     c.restart(c.peers)

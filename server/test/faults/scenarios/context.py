@@ -8,18 +8,26 @@ from typing import Any, Iterator
 
 from server.test.differential import protobuf
 from server.test.faults import inject
-from server.test.faults.api import Message, NoAnswer, decode, encode, revision
+from server.test.faults.api import (
+    NO_VALID_TOKEN,
+    Message,
+    NoAnswer,
+    NotSent,
+    decode,
+    encode,
+    revision,
+)
 from server.test.faults.check_calls import shorten
 from server.test.faults.client import DEADLINE_EXCEEDED, REFUSALS
 from server.test.faults.clock import now
 from server.test.faults.cluster import Cluster, Member, until
 from server.test.faults.grpc_api import GrpcConnection
-from server.test.faults.promises import VALID, WAKES, Violation
+from server.test.faults.promises import ACCESS, VALID, WAKES, Violation
 from server.test.faults.recovery import WRITE, crash
 from server.test.faults.watching import span
 
 OWN_KEYS = span(("q/", "q0"))
-NO_KEY = {"key": encode("q/none")}
+NO_KEY: Message = {"key": encode("q/none")}
 TIMEOUT_SECONDS = 30
 LARGE_BYTES = 100_000
 MANY_CHANGES = 1200
@@ -54,6 +62,10 @@ def ask(member: Member, path: str, request: Message) -> Message:
     """Sends a valid request. path: without "/v3/". Raises Broken, NotSent, NoAnswer."""
     try:
         return member.ask(f"/v3/{path}", request, TIMEOUT_SECONDS)
+    except NotSent as error:
+        if str(error) == NO_VALID_TOKEN:
+            raise Broken(ACCESS, member, f"refuses each token of root for {path}") from error
+        raise
     except NoAnswer as error:
         if is_refusal(error):
             raise Broken(VALID, member, f"refuses {path} {shorten(request)}: {error}") from error
@@ -261,6 +273,18 @@ class Context:
         with self.falling_behind():
             yield
         self.settle()
+
+    @contextlib.contextmanager
+    def busy_applying(self) -> Iterator[None]:
+        """Reads and writes queue up for the tested member's apply thread. So a write can come
+        between the first two steps of a call."""
+        self.settle([self.member])
+        with inject.stall(self.cluster, self.member, "apply_before_index", "200"):
+            call = self.call("DeleteRange", NO_KEY)
+            time.sleep(0.05)
+            yield
+            time.sleep(0.05)
+        call.next()
 
     @contextlib.contextmanager
     def preemption(self) -> Iterator[None]:

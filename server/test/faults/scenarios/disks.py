@@ -12,9 +12,11 @@ from server.test.faults import aimed, inject
 from server.test.faults.check_members import ELECTED
 from server.test.faults.cluster import DEAD_PEER_SECONDS, Member, until
 from server.test.faults.combinations import SNAPSHOT_POINTS
+from server.test.faults.kinds import EVENTS
 from server.test.faults.promises import DURABLE, ONCE
 from server.test.faults.recovery import WRITE, crash
 from server.test.faults.scenarios.context import (
+    LARGE_BYTES,
     LONG_LOG,
     SHORT_LOG,
     Broken,
@@ -101,8 +103,11 @@ def purge_wal(c: Context) -> None:
 def fail_syncs(c: Context) -> None:
     """Syncs of rare kinds fail, and the member goes on or is killed."""
     c.configure({**SHORT_LOG, "segment_bytes": SMALL_SEGMENT_BYTES})
-    others = ("db-second-sync", "segment-sync", "segment-rename", "directory-sync")
-    for event in "defrag-rename", "db-sync", "wal-sync", c.rng.choice(others):
+    others = ("db-sync", "segment-sync", "segment-rename", "directory-sync")
+    events = ["defrag-rename", "db-second-sync", "wal-sync", c.rng.choice(others)]
+    if c.peers:
+        events.insert(0, c.rng.choice([name for name in EVENTS if name.startswith("snapshot")]))
+    for event in events:
         c.write(1)
         with aimed.fail_at(c.cluster, c.member, event):
             pass
@@ -121,7 +126,7 @@ def fail_syncs(c: Context) -> None:
         c.settle()
 
 
-def append_alone(c: Context, leader: Member, count: int) -> None:
+def append_uncommitted(c: Context, leader: Member, count: int) -> None:
     """Kills the followers, lets the leader append entries, and kills it, too."""
     for follower in c.cluster.peers_of(leader):
         follower.kill()
@@ -136,7 +141,7 @@ def overwrite_log(c: Context) -> None:
     c.configure(LONG_LOG)
     c.put("q/committed")
     c.lead(c.member)
-    append_alone(c, c.member, c.rng.randint(1, 4))
+    append_uncommitted(c, c.member, c.rng.randint(1, 4))
 
     with contextlib.ExitStack() as stack:
         for peer in c.peers:
@@ -147,7 +152,7 @@ def overwrite_log(c: Context) -> None:
             return [peer for peer in c.peers if ELECTED.search(peer.output(peer.log_offset))]
 
         second, *_ = until(elected, lambda: "nobody leads")
-        append_alone(c, second, 0)
+        append_uncommitted(c, second, 0)
 
     rest = c.cluster.peers_of(second)
     for member in rest:
@@ -164,7 +169,7 @@ def replace_long_log(c: Context) -> None:
     """A snapshot ends in the middle of a former leader's uncommitted entries."""
     c.configure(SHORT_LOG)
     c.lead(c.member)
-    append_alone(c, c.member, 40)
+    append_uncommitted(c, c.member, 40)
     for peer in c.peers:
         c.cluster.start(peer)
     c.settle(c.peers)
@@ -224,3 +229,17 @@ def stall_installation(c: Context) -> None:
                 c.write(6)
         c.settle()
         c.cluster.ask_one_of([c.member], "/v3/kv/put", WRITE)
+
+
+def write_large_entries(c: Context) -> None:
+    """The entries exceed a message, and together they exceed the buffers of the WAL."""
+    c.configure({**LONG_LOG, "segment_bytes": c.rng.choice((SMALL_SEGMENT_BYTES, 8_000_000))})
+    c.lead(c.other)
+    keys = [f"q/{number}" for number in range(4)]
+    with inject.stall(c.cluster, c.member, "raft_after_save", "500"):
+        c.put(keys[0])
+        for key in keys:
+            c.put(key, "1" * 11 * LARGE_BYTES)
+    c.settle()
+    c.restart_all()
+    expect(DURABLE, c.member, "the keys", own_keys(c.member), keys)

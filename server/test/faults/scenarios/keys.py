@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Scenarios for the KV service: unusual keys, long ranges, compactions and invalid requests."""
+"""Scenarios for the KV service: unusual keys, long ranges and invalid requests."""
 
-import contextlib
 import random
 import time
 
@@ -10,9 +9,8 @@ from server.test.faults.api import Message, encode, revision
 from server.test.faults.check_calls import shorten
 from server.test.faults.client import PATHS, plain
 from server.test.faults.history import Event
-from server.test.faults.maintenance import is_compacted
 from server.test.faults.model import Model, keys_of
-from server.test.faults.promises import COMPACT, ONCE, TRUE, VALID
+from server.test.faults.promises import ONCE, TRUE, VALID
 from server.test.faults.random_requests import KEY_COUNT, RandomRequests
 from server.test.faults.scenarios.context import (
     LARGE_BYTES,
@@ -32,7 +30,6 @@ from server.test.faults.watching import span
 
 KEY_PARTS = ("\0", "\1", "a", "b", "/", "é", "12345678", "x" * 270)
 LAST_KEYS = ("~", "\0")
-REVISION_INTERVAL_SECONDS = 300  # etcdserver/compactor.c
 
 
 class UnusualRequests(RandomRequests):
@@ -47,6 +44,11 @@ class UnusualRequests(RandomRequests):
 
     def key(self, number: int) -> str:
         return encode(self.names[number])
+
+    def guarded_read(self) -> Message:
+        """The server reads an operand that is left out as 0."""
+        compare = {name: value for name, value in self.compare().items() if value != "0"}
+        return {"compare": [compare], "success": [{"request_range": self.keys((1,))}]}
 
 
 def use_unusual_keys(c: Context) -> None:
@@ -79,7 +81,8 @@ def use_unusual_keys(c: Context) -> None:
         streams = {keys: watch(c, span(keys)) for keys in ranges}
         for _ in range(25):
             send(*requests.draw())
-        send("delete_range", span((max(starts), "\0")))
+        send("txn", {"success": [{"request_txn": requests.guarded_read()} for _ in range(70)]})
+        send("txn", {"success": [{"request_delete_range": span((max(starts), "\0"))}]})
         for keys, stream in streams.items():
             changes = Truth(events).changes(keys_of(plain(span(keys))), first)
             expect_events(stream, [(at, encode(key)) for at, state in changes for key in state])
@@ -102,13 +105,16 @@ def stream_range(c: Context) -> None:
     total = 17 * count
     request = {**OWN_KEYS, "limit": c.rng.choice((0, total - 1, total))}
     request["revision"] = c.rng.choice((0, 0, written - 1))
+    request["keys_only"] = c.rng.random() < 0.2
 
-    with c.preemption():
+    with c.busy_applying():
         stream = c.call("RangeStream", request)
-        for _ in range(3):
-            c.write(2, first=total - 1)
+        time.sleep(0.02)
+        write = c.call("Put", pair(f"q/{total - 2:05}"))
+    write.next()
+    with c.preemption():
         page: Message = {}
-        pairs = []
+        pairs: list[Message] = []
         while "header" not in page and len(pairs) <= 2 * total:
             page = stream.next().get("range_response", {})
             pairs += page.get("kvs", [])
@@ -124,21 +130,36 @@ def stream_range(c: Context) -> None:
 
 def page_through_changes(c: Context) -> None:
     """Counts and pages of a deep index stay right while keys come and go."""
-    numbers = set()
+    numbers: dict[int, int] = {}  # of the keys, with their revisions
     for first in c.rng.sample(range(0, 4480, 128), 35):
-        c.write(128, first=first)
-        numbers.update(range(first, first + 128))
+        [(written, _), *_] = c.write(128, first=first)
+        numbers.update(dict.fromkeys(range(first, first + 128), written))
     for _ in range(8):
         low = c.rng.randrange(4480)
         high = low + c.rng.choice((2, 70, 1500))
         before = sorted(numbers)
         deleted = ask(c.other, "kv/deleterange", span((f"q/{low:05}", f"q/{high:05}")))
-        numbers.difference_update(range(low, high))
+        numbers = {number: at for number, at in numbers.items() if not low <= number < high}
         if "deleted" in deleted:
             check_pages(c, revision(deleted) - 1, before)
         if c.rng.random() < 0.5:
             c.compact()
+        numbers[low] = c.put(f"q/{low:05}")
         check_pages(c, 0, sorted(numbers))
+        check_extremes(c, sorted(numbers.values()))
+
+
+def check_extremes(c: Context, revisions: list[int]) -> None:
+    """Asks for the oldest and the newest keys up to a revision, as a lock does."""
+    target = c.rng.choice(("create", "mod"))
+    highest = c.rng.choice((revisions[-1], c.rng.choice(revisions)))
+    request = {**OWN_KEYS, "limit": 3, "sort_target": target.upper()}
+    request[f"max_{target}_revision"] = highest
+    passed = [at for at in revisions if at <= highest]
+    for order, wanted in ("ASCEND", passed), ("DESCEND", passed[::-1]):
+        answer = ask(c.member, "kv/range", {**request, "sort_order": order})
+        found = [int(entry["mod_revision"]) for entry in answer.get("kvs", [])]
+        expect(TRUE, c.member, f"the first revisions in the order {order}", found, wanted[:3])
 
 
 def check_pages(c: Context, at: int, numbers: list[int]) -> None:
@@ -188,6 +209,8 @@ def send_invalid_requests(c: Context) -> None:
         ("kv/compaction", {"revision": last}),
         ("kv/compaction", {"revision": last + 1}),
         ("maintenance/hashkv", {"revision": last + 1}),
+        ("auth/role/add", {}),
+        ("maintenance/downgrade", {"action": "ENABLE", "version": "2.0.0"}),
         ("lease/grant", {"TTL": "9000000001"}),
         ("lease/grant", {"TTL": "5", "ID": lease}),
         ("cluster/member/update", {"ID": c.member.member_id(), "peerURLs": ["no URL"]}),
@@ -212,61 +235,18 @@ def send_invalid_requests(c: Context) -> None:
     expect(TRUE, c.member, "the keys", own_keys(c.member), ["q/b"])
 
 
-def defragmented_size(c: Context) -> int:
+def load_long_history(c: Context) -> None:
+    """A start reads more revisions than fit into one chunk (mvcc/kvstore_restore.c)."""
+    count = 6000
+    c.restart([c.other], f"--max-txn-ops={count}")
+    for _ in range(11):
+        [(old, _), *_] = c.write(count)
+        ask(c.other, "kv/deleterange", OWN_KEYS)
+    c.write(3)
     c.settle()
-    ask(c.member, "maintenance/defragment", {})
-    return int(ask(c.member, "maintenance/status", {})["dbSize"])
-
-
-def interrupt_compaction(c: Context) -> None:
-    """A compaction frees its revisions, even if it meets another one, or a restart."""
-    before = defragmented_size(c)
-    first, _ = c.write_many()[-1]
-    c.inflate(6)
-    [(second, _)] = c.write(1)
-    with inject.stall(c.cluster, c.member, "compact_before_commit_batch", "20"):
-        ask(c.other, "kv/compaction", {"revision": str(first)})
-        time.sleep(c.rng.uniform(0, 0.02))
-        ask(c.member, "kv/compaction", {"revision": str(second), "physical": True})
-    expect_freed(c, before)
-
-    c.restart([c.member], "--compaction-batch-limit=10", "--backend-batch-interval=1ms")
+    with inject.stop(c.cluster, c.member):
+        pass
     c.settle()
-    c.write(100)
-    c.inflate(6)
-    third = revision(ask(c.other, "kv/deleterange", OWN_KEYS))
-    with inject.stall(c.cluster, c.member, "compact_before_commit_batch", "20"):
-        ask(c.member, "kv/compaction", {"revision": str(third)})
-        time.sleep(c.rng.uniform(0, 0.2))
-        c.restart([c.member])
-    time.sleep(1)
-    if not is_compacted(c.member, third - 1):
-        raise Broken(COMPACT, c.member, f"has lost the compaction at {third}")
-    ask(c.member, "maintenance/hash", {})  # waits for a commit of the database
-    expect_freed(c, before)
-
-
-def expect_freed(c: Context, size_before: int) -> None:
-    growth = defragmented_size(c) - size_before
-    if growth > 4 * LARGE_BYTES:
-        raise Broken(COMPACT, c.member, f"keeps {growth} bytes of compacted revisions")
-
-
-def compact_by_revision(c: Context) -> None:
-    """The members are paused between the automatic compactions, which saves their heartbeats."""
-    kept = c.rng.randint(1, 5)
-    c.restart_all("--auto-compaction-mode=revision", f"--auto-compaction-retention={kept}")
-    for _ in range(2):
-        oldest, *_ = [c.put("q/a") for _ in range(kept + 1)]
-        for _ in range(5):  # an election may lose a compaction
-            with contextlib.ExitStack() as stack:
-                for member in c.members:
-                    stack.enter_context(inject.pause(c.cluster, member))
-                time.sleep(REVISION_INTERVAL_SECONDS)
-            time.sleep(1)
-            c.settle()
-            if is_compacted(c.member, oldest - 1):
-                break
-        found = [is_compacted(c.member, at) for at in (oldest - 1, oldest)]
-        expect(COMPACT, c.member, f"the compaction before and at {oldest}", found, [True, False])
-    c.restart_all()
+    check_pages(c, old, list(range(count)))
+    check_pages(c, 0, list(range(3)))
+    c.restart([c.other])

@@ -7,8 +7,8 @@ import time
 
 from server.test.faults import inject
 from server.test.faults.api import Connection
-from server.test.faults.cluster import Member, until
-from server.test.faults.promises import EXPIRES, KEYS, LEASE
+from server.test.faults.cluster import DEAD_PEER_SECONDS, Member, until
+from server.test.faults.promises import EXPIRES, KEYS, LEASE, WAKES
 from server.test.faults.scenarios.context import (
     LONG_LOG,
     TIMEOUT_SECONDS,
@@ -66,7 +66,7 @@ def expire_on_time(c: Context) -> None:
     """Leases end neither early nor late, whichever way their leader has learned of them."""
     ttls = {str(lease): c.rng.randint(3, 8) for lease in range(1, 17)}
     earliest = {}
-    with c.rng.choice((c.outage, contextlib.nullcontext))():
+    with c.outage() if c.rng.random() < 0.5 else contextlib.nullcontext():
         for lease, ttl in ttls.items():
             earliest[lease] = time.monotonic() + ttl
             c.put(f"q/{lease}", lease=c.grant(ttl, int(lease)))
@@ -121,7 +121,9 @@ def renew_on_one_stream(c: Context) -> None:
     lease = c.grant(2)
     c.put("q/late", lease=lease)
     time.sleep(1.9)
-    with inject.stall(c.cluster, c.member, "raft_before_save", "400"):
+    with contextlib.ExitStack() as stack:
+        for member in c.members:
+            stack.enter_context(inject.stall(c.cluster, member, "raft_before_save", "400"))
         time.sleep(c.rng.uniform(0.1, 0.4))
         asked = time.monotonic()
         exists = renew(c.rng.choice((c.member, c.other)), lease)
@@ -132,18 +134,19 @@ def renew_on_one_stream(c: Context) -> None:
 
 
 def depose_expiring_leader(c: Context) -> None:
-    """A lease expires at a leader that is cut off, and is renewed at the next leader."""
+    """A lease expires at a leader that is paused, and is renewed at the next leader."""
+    time.sleep(DEAD_PEER_SECONDS)  # no connection from before a power cut is left
     c.lead(c.member)
     lease = c.grant(TTL_SECONDS)
     c.put("q/kept", lease=lease)
     c.settle()
-    with inject.refuse(c.cluster, c.member):
-        c.member.signal(signal.SIGSTOP)
-        forwarded = c.call("LeaseKeepAlive", {"ID": lease}, c.other)
-        time.sleep(TTL_SECONDS)
-        forwarded.error()
-        c.settle(c.peers)
-    time.sleep(0.2)
+    c.member.signal(signal.SIGSTOP)
+    forwarded = c.call("LeaseKeepAlive", {"ID": lease}, c.other)
+    time.sleep(TTL_SECONDS)
+    has_leader = c.cluster.leader() is not None
+    if "timed out" in forwarded.error() and has_leader:
+        raise Broken(WAKES, c.other, "does not pass a renewal on to the next leader")
+    c.settle(c.peers)
     asked = time.monotonic()
     exists = renew(c.other, lease)
     with c.preemption():

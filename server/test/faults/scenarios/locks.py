@@ -5,10 +5,19 @@ import contextlib
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+from server.test import waiting
 from server.test.faults.api import decode, encode, revision
-from server.test.faults.cluster import Member, until
+from server.test.faults.cluster import Member
 from server.test.faults.promises import LOCK
-from server.test.faults.scenarios.context import Broken, Context, Stream, ask, expect, own_keys
+from server.test.faults.scenarios.context import (
+    TIMEOUT_SECONDS,
+    Broken,
+    Context,
+    Stream,
+    ask,
+    expect,
+    own_keys,
+)
 
 NAME = {"name": encode("q/lock")}
 
@@ -33,7 +42,7 @@ def contend_for_lock(c: Context) -> None:
 
 def wait_for_keys(c: Context, count: int) -> None:
     what = f"member {c.member.name} does not have {count} keys for the owners and waiters"
-    until(lambda: len(own_keys(c.member)) == count, lambda: what)
+    waiting.until(lambda: len(own_keys(c.member)) == count, what, TIMEOUT_SECONDS, pause=0.05)
 
 
 def queue_for_lock(c: Context) -> None:
@@ -69,18 +78,22 @@ def queue_for_lock(c: Context) -> None:
 
 def observe_election(c: Context) -> None:
     """Observers see each leader and its proclamations, and no candidate that waits."""
-    observers = [c.call("Observe", NAME)]
+    leases = [c.grant() for _ in range(2)]
 
     def campaign(value: str) -> Stream:
-        return c.call("Campaign", {**NAME, "lease": c.grant(), "value": encode(value)}, c.other)
+        lease = leases[int(value) % 2]
+        return c.call("Campaign", {**NAME, "lease": lease, "value": encode(value)}, c.other)
 
     def expect_value(value: str) -> None:
         for observer in observers:
             found = decode(observer.next()["kv"].get("value", ""))
             expect(LOCK, c.member, "the value of an election", found, value)
 
-    with c.preemption():
+    with c.busy_applying():
+        observers = [c.call("Observe", NAME)]
+        time.sleep(0.02)
         candidate = campaign("0")
+    with c.preemption():
         for number in range(8):
             leader = candidate.next()["leader"]
             if number == 1:

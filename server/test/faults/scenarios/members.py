@@ -1,31 +1,30 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Scenarios for members that lag, stop, move, leave or learn."""
+"""Scenarios for members that lag, are busy, or stop."""
 
 import contextlib
 import os
 import time
 
-from server.test.faults import inject, operating
+from server.test.faults import inject
 from server.test.faults.api import Message, NoAnswer, decode, encode, revision
 from server.test.faults.client import plain
-from server.test.faults.cluster import DEAD_PEER_SECONDS, Member, until
+from server.test.faults.cluster import DEAD_PEER_SECONDS
 from server.test.faults.history import EMPTY, Pair
-from server.test.faults.promises import MEMBERS, ONCE, ORDER, PEERS, STABLE, VALID
-from server.test.faults.recovery import WRITE
+from server.test.faults.promises import DURABLE, LEASE, ONCE, ORDER, PEERS, STABLE, VALID
+from server.test.faults.recovery import WRITE, crash
 from server.test.faults.scenarios.context import (
     NO_KEY,
     OWN_KEYS,
     Broken,
     Context,
+    Stream,
     ask,
     expect,
     pair,
-    refusal_of,
     term_of,
 )
 from server.test.faults.scenarios.watches import watch
 
-FOR_VOTERS = "etcdserver: rpc not supported for learner"
 BURST_CALLS = 70  # more than a member forwards at once
 
 
@@ -145,102 +144,60 @@ def stop_while_busy(c: Context) -> None:
                 raise Broken(STABLE, c.member, "shuts down without a transfer of its leadership")
 
 
-def set_urls(c: Context, member: Member, urls: list[str]) -> None:
-    ask(c.other, "cluster/member/update", {"ID": member.member_id(), "peerURLs": urls})
-    time.sleep(1)
-    c.settle()
+def expect_fresh(reads: list[tuple[int, Stream]]) -> None:
+    """reads: each with the revision of an earlier write. They may fail."""
+    for written, read in reads:
+        with contextlib.suppress(NoAnswer):
+            if revision(read.receive()) < written:
+                raise Broken(ORDER, read.member, f"answers a read without revision {written}")
 
 
-def change_urls(c: Context) -> None:
-    """For a while, a running member also has peer URLs at which nobody listens."""
-    ports = c.rng.sample((2001, 2002, 2999), c.rng.randint(1, 3))
-    dead = [f"http://{c.member.host.address}:{port}" for port in ports]
-    set_urls(c, c.member, [*dead, c.member.peer_url])
-    with c.outage():  # only a snapshot needs a connection to the member
-        pass
-    set_urls(c, c.member, [c.member.peer_url])
+def confirm_reads_late(c: Context) -> None:
+    """Late answers to a repeated ReadIndex confirm no newer read, at a follower or a leader."""
 
+    def write_and_read() -> None:
+        reads = []
+        for _ in range(12):
+            reads.append((c.put("q/a"), c.call("Range", NO_KEY)))
+            time.sleep(c.rng.uniform(0, 0.3))
+        expect_fresh(reads)
 
-def miss_move(c: Context) -> None:
-    """A member learns its leader's new URL from the log or a snapshot, and forwards a call."""
-    lease = {"ID": c.grant()}
-    with c.rng.choice((c.outage, contextlib.nullcontext))():
-        c.other.peer_port += 1
-        request = {"ID": c.other.member_id(), "peerURLs": [c.other.peer_url]}
-        ask(c.other, "cluster/member/update", request)
-    c.settle()
-    c.restart([c.other])
     c.lead(c.other)
-    c.cluster.ask_one_of([c.member], "/v3/lease/timetolive", lease)
+    with inject.slow_link(c.cluster, c.other, c.member, "750"):
+        write_and_read()
+    c.lead(c.member)
+    with inject.slow_to(c.cluster, c.member, "3000"):
+        c.call("Range", NO_KEY, c.other)
+        time.sleep(c.rng.uniform(5, 5.8))
+        with inject.cut_from(c.cluster, c.member):
+            c.settle(c.peers)
+            write_and_read()
+    time.sleep(DEAD_PEER_SECONDS)
 
 
-def guard_quorum(c: Context) -> None:
-    """While only a bare majority runs, no voter can be added, and no running one removed."""
-    running = c.rng.sample(c.members, len(c.members) // 2 + 1)
-    asked = running[0]
-    c.lead(c.rng.choice(running))
-    with contextlib.ExitStack() as stack:
-        for member in c.members:
-            if member not in running:
-                stack.enter_context(inject.kill(c.cluster, member))
-        time.sleep(DEAD_PEER_SECONDS)
-        changes: list[tuple[str, Message]] = [
-            ("MemberAdd", {"peerURLs": [f"http://{asked.host.address}:2997"]}),
-            *[("MemberRemove", {"ID": member.member_id()}) for member in running],
-        ]
-        for method, request in changes:
-            if not c.call(method, request, asked).error():
-                raise Broken(MEMBERS, asked, f"gives up its quorum for {method} {request}")
+def read_while_behind(c: Context) -> None:
+    """A member that applies slowly shows each acknowledged change, also just after its start."""
+    for point in "raft_before_save", "apply_before_index":
+        c.lead(c.rng.choice((c.member, c.other)))
+        with inject.stall(c.cluster, c.member, point, "100"):
+            lease = {"ID": c.grant()}
+            renewal = c.call("LeaseKeepAlive", lease)
+            lookup = c.call("LeaseTimeToLive", lease)
+            reads = [(c.put("q/a"), c.call("Range", OWN_KEYS)) for _ in range(3)]
+            expect_fresh(reads)
+            if "TTL" not in renewal.next() or "grantedTTL" not in lookup.next():
+                raise Broken(LEASE, c.member, "does not know a lease that was just granted")
 
-
-def return_as_learner(c: Context) -> None:
-    """A member ends if it was removed, or has lost its data. A learner has no voter's rights."""
-    member = c.member
-    c.lead(c.rng.choice((member, c.other)))
-    way = c.rng.choice(("running", "stopped", "empty"))
-    if way != "running":
-        member.kill()
-    if way == "empty":
-        member.host.clear_disk()
-        c.cluster.start(member, f"--initial-cluster-state={c.rng.choice(('new', 'existing'))}")
-        c.expect_exit("it has lost its data")
-    time.sleep(DEAD_PEER_SECONDS)  # a change needs peers that have been connected for so long
-    c.cluster.remove(member)
-    if way == "stopped":
-        c.cluster.start(member)
-    c.expect_exit("it was removed")
-
-    c.cluster.add(member, learns=True)
-    if c.rng.random() < 0.5:  # as for a disk that is mounted there
-        os.makedirs(f"{member.host.disk}/data/member/wal", mode=0o700)
-    c.cluster.join(member)
-    local = {**NO_KEY, "serializable": True}
-    c.cluster.ask_one_of([member], "/v3/kv/range", local)
-    for path in "kv/put", "kv/range":
-        expect(MEMBERS, member, f"a learner's {path}", refusal_of(member, path, NO_KEY), FOR_VOTERS)
-    leader = until(c.cluster.leader, lambda: "nobody leads")
-    if not refusal_of(leader, "maintenance/transfer-leadership", {"targetID": member.member_id()}):
-        raise Broken(MEMBERS, leader, "hands its leadership to a learner")
-
-    c.cluster.promote(member)
+    c.restart([c.member])  # the next start replays the entry that publishes this one
     c.settle()
-    for each in c.members:
-        ask(each, "maintenance/hash", {})  # waits for a commit of the database
-    c.restart([c.other])
-
-
-def remain_alone(c: Context) -> None:
-    """The leader of two voters removes itself, and the other one does not hear of the commit."""
-    c.restart_all("--strict-reconfig-check=false")
-    for peer in c.peers:
-        if peer is not c.other:
-            operating.expel(c.cluster, peer)
-    c.settle([c.member, c.other])
-    operating.leave_as_leader(c.cluster, c.member, c.other)
-    operating.expel_last_peer(c.cluster, c.member, c.other)
-    for peer in c.peers:
-        c.cluster.add(peer, learns=True)
-        c.cluster.join(peer)
-        c.cluster.promote(peer)
-    c.settle()
-    c.restart([c.member])
+    written = c.put("q/a")
+    with inject.stall(c.cluster, c.member, "raft_before_save", "1500"):
+        crash(c.member)
+        if c.peers:
+            c.settle(c.peers)
+            written = c.put("q/a")
+        c.cluster.start(c.member)
+        time.sleep(0.5)
+    first = c.cluster.ask_one_of([c.member], "/v3/kv/range", {**NO_KEY, "serializable": True})
+    if revision(first) < written:
+        raise Broken(DURABLE, c.member, f"admits clients before it has revision {written}")

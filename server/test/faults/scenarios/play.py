@@ -9,18 +9,20 @@ import math
 import random
 from typing import Callable
 
-from server.test.faults.api import NoAnswer, revision
+from server.test.faults.api import NoAnswer, NotSent, revision
 from server.test.faults.check_membership import check_membership
 from server.test.faults.cluster import Cluster
 from server.test.faults.promises import SAME, Violation
-from server.test.faults.recovery import WRITE
+from server.test.faults.recovery import WRITE, restart
 from server.test.faults.scenarios import (
     alarms,
+    compactions,
     disks,
     keys,
     leases,
     locks,
     members,
+    membership,
     state,
     users,
     watches,
@@ -32,12 +34,13 @@ Scenario = Callable[[Context], None]
 FOR_ANY_CLUSTER: list[Scenario] = [
     alarms.exceed_quota,
     alarms.raise_alarms,
+    compactions.compact_by_revision,
+    compactions.interrupt_compaction,
+    compactions.read_during_compaction,
     disks.damage_wal,
     disks.fail_syncs,
     disks.purge_wal,
     disks.tear_writes,
-    keys.compact_by_revision,
-    keys.interrupt_compaction,
     keys.page_through_changes,
     keys.send_invalid_requests,
     keys.stream_range,
@@ -48,8 +51,10 @@ FOR_ANY_CLUSTER: list[Scenario] = [
     locks.contend_for_lock,
     locks.observe_election,
     locks.queue_for_lock,
+    members.read_while_behind,
     members.send_burst,
     members.stop_while_busy,
+    membership.add_at_once,
     state.keep_state,
     state.restore_state,
     users.end_tokens,
@@ -66,19 +71,28 @@ WITH_PEERS: list[Scenario] = [
     disks.replace_long_log,
     disks.stall_installation,
     leases.depose_expiring_leader,
-    members.change_urls,
-    members.guard_quorum,
+    members.confirm_reads_late,
     members.keep_leader,
-    members.miss_move,
     members.read_without_quorum,
-    members.remain_alone,
-    members.return_as_learner,
+    membership.change_urls,
+    membership.force_cluster,
+    membership.guard_quorum,
+    membership.miss_move,
+    membership.remove_leader_of_two,
+    membership.return_as_learner,
+    membership.set_majority_back,
+    membership.use_tls,
     users.revoke_during_call,
     watches.lose_leader,
     watches.watch_across_compaction,
 ]
 # A journal would make these too slow.
-WITHOUT_POWER_CUTS: list[Scenario] = [leases.expire_many, watches.overflow_feed]
+WITHOUT_POWER_CUTS: list[Scenario] = [
+    disks.write_large_entries,
+    keys.load_long_history,
+    leases.expire_many,
+    watches.overflow_feed,
+]
 # With these options, an election is rare, and many keys are cheap.
 CALM = {
     "heartbeat_ms": 100,
@@ -133,7 +147,10 @@ def play_scenarios(cluster: Cluster, seed: int) -> list[Violation]:
     rng = random.Random(f"scenarios {seed}")
     c = Context(cluster, rng)
     options = c.member.options
-    c.configure(CALM)
+    c.set_options(CALM)
+    violations = list(restart(cluster, c.member))
+    if violations:
+        return violations
     for scenario in clean_up, *draw(cluster, seed):
         note = f", in the scenario {scenario.__name__}"
         try:
@@ -142,7 +159,7 @@ def play_scenarios(cluster: Cluster, seed: int) -> list[Violation]:
             violations = [broken.violation]
         except Stuck as stuck:
             raise Stuck(f"{stuck}{note}") from stuck
-        except (NoAnswer, OSError, EOFError) as error:
+        except (NotSent, NoAnswer, OSError, EOFError) as error:
             raise NoAnswer(f"{error}{note}") from error
         if violations:
             return [each._replace(what=each.what + note) for each in violations]

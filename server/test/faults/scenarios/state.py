@@ -85,6 +85,7 @@ def state_of(c: Context, member: Member) -> Message:
         return answer
 
     read("kv/range", OWN_KEYS)
+    state["the revision of its status"] = revision(ask(member, "maintenance/status", {}))
     read("maintenance/hashkv", {})
     read("maintenance/alarm", {}).get("alarms", []).sort(key=str)
     state["a write"] = refusal_of(member, "kv/put", {**NO_KEY, "ignore_value": True})
@@ -142,7 +143,7 @@ def keep_state(c: Context) -> None:
 
 def restore_state(c: Context) -> None:
     """A backup has the state at its beginning, whatever happens while the client reads it."""
-    c.inflate(c.rng.choice((1, 25)))
+    c.inflate(c.rng.choice((1, 1, 25)))
     change(c)
     c.clear_alarms()
     wanted = state_of(c, c.member)

@@ -24,7 +24,7 @@ from server.test.faults.watching import span
 
 LOGIN = {"name": "viewer", "password": "blue"}
 GRANTED = span(("q/2", "q/6"))
-READ = {"key": encode("q/3")}
+READ: Message = {"key": encode("q/3")}
 TOKEN_SECONDS = 4
 # Each of these takes the permission from the user.
 REVOCATIONS: list[tuple[str, Message]] = [
@@ -153,7 +153,8 @@ def exceed_permissions(c: Context) -> None:
     for method in "Put", "DeleteRange":
         expect_access(c, token, method, READ, "")
         expect_access(c, token, method, {**READ, "prev_kv": True}, DENIED)
-    for path, request in ("delete", {}), ("revoke", {"role": "root"}):
+    removals: dict[str, Message] = {"delete": {}, "revoke": {"role": "root"}}
+    for path, request in removals.items():
         error = refusal_of(c.member, f"auth/user/{path}", {"name": "root", **request})
         expect(USERS, c.member, f"the error of root's {path}", error, ROOT_STAYS)
 
@@ -161,8 +162,11 @@ def exceed_permissions(c: Context) -> None:
 def revoke_during_call(c: Context) -> None:
     """A member that is behind waits for a new token, and does not rely on an old permission."""
     add_user(c)
+    ask(c.other, "auth/user/changepw", {**LOGIN, "password": "old"})
     c.lead(c.other)
     with inject.slow_link(c.cluster, c.other, c.member, "100"):
+        ask(c.other, "auth/user/changepw", LOGIN)
+        log_in(c)
         token = log_in(c, c.other)
         expect_access(c, token, "Range", READ, "")
 

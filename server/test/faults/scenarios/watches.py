@@ -52,7 +52,8 @@ def expect_events(stream: Stream, wanted: list[Change]) -> None:
 def watch_backlog(c: Context) -> None:
     """A watch begins far behind, in changes or in bytes. Its client reads only at the end."""
     wanted = c.inflate(c.rng.choice((1, 10, 10)))
-    wanted += c.write_many()
+    for _ in range(c.rng.randint(1, 2)):
+        wanted += c.write_many()
     c.settle()
 
     request = {**OWN_KEYS, "start_revision": str(wanted[0][0]), "prev_kv": True}
