@@ -216,6 +216,16 @@ def test_a_keep_alive_probe_reveals_a_power_cut():
 
 @unsanitized
 @simulated.test
+def test_a_keep_alive_probe_reveals_a_reset_of_the_other_end():
+    host, connection = echo()
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 30)
+    host.link_to_driver().refused = 1
+    raises(ConnectionResetError, round_trip, connection)
+
+
+@unsanitized
+@simulated.test
 def test_a_paused_process_answers_later():
     host, connection = echo()
     host.pause()

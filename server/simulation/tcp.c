@@ -242,16 +242,19 @@ void tcp_shutdown(struct socket *s)
 
 static void close_stream(struct socket *s)
 {
+	bool powered_off = sim->hosts[s->host].faults.powered_off;
+	bool is_silent = powered_off || s->rst_received; /* the peer gets no FIN */
+
 	s->open = false;
 	s->epoll = s->listener = -1;
-	if (!sim->hosts[s->host].faults.powered_off) {
+	if (!powered_off) {
 		if (s->resets_at_close || s->read < s->arrived || !s->connected)
 			send_rst(s);
 		else
 			tcp_shutdown(s);
-	} else if (tcp_peer(s)->keep_idle_ns && !s->packets_len) {
-		send_packet(s, PACKET_PROBE, 0); /* the host answers by RST when it is back */
 	}
+	if (is_silent && tcp_peer(s)->keep_idle_ns && !s->packets_len)
+		send_packet(s, PACKET_PROBE, 0); /* the host answers by RST when it runs */
 	release(s);
 }
 
