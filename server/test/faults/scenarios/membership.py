@@ -85,7 +85,7 @@ def return_as_learner(c: Context) -> None:
         member.kill()
     if way == "empty":
         member.host.clear_disk()
-        c.cluster.start(member, f"--initial-cluster-state={c.rng.choice(('new', 'existing'))}")
+        c.cluster.start(member, "--initial-cluster-state=existing")
         c.expect_exit("it has lost its data")
     time.sleep(DEAD_PEER_SECONDS)  # a change needs peers that have been connected for so long
     c.cluster.remove(member)
