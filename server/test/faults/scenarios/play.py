@@ -106,7 +106,7 @@ CALM = {
 
 
 def draw(cluster: Cluster, seed: int) -> list[Scenario]:
-    """Consecutive seeds take turns, so a few of them play all scenarios."""
+    """Consecutive seeds take turns, so each scenario comes up at regular intervals."""
     member, *peers = cluster.present()
     count = member.options.scenarios
     scenarios = FOR_ANY_CLUSTER + WITH_PEERS

@@ -23,47 +23,47 @@ from server.test.faults.scenarios.context import (
 from server.test.faults.scenarios.users import enable_auth
 from server.test.faults.watching import span
 
-NAMES = ("x", "xy", "z")  # of users and roles
+NAMES = ["x" * length for length in range(1, 10)]  # of users, roles and keys; one for each removal
 PASSWORDS = ("red", "green")
-KEY_NAMES = ("q/1", "q/2", "q/3", "q/4")
 
 
-def draw_changes(rng: random.Random) -> Iterator[tuple[str, Message]]:
-    """Requests that create something of each kind, and some that remove it. Some are invalid."""
-    user = rng.choice(NAMES)
-    role = rng.choice(NAMES)
-    key = rng.choice(KEY_NAMES)
-    lease = rng.randint(1, 3)
-    keys = span((key, rng.choice((key + "\0", "q/5", "\0"))))
-    login = {"name": user, "password": rng.choice(PASSWORDS)}
+def draw_changes(rng: random.Random, name: str, removal: int) -> Iterator[tuple[str, Message]]:
+    """Requests that create something of each kind, and one that removes something. Some are
+    invalid. A later change of the same name would hide that the removal was not saved."""
+    key = f"q/{name}"
+    lease = len(name)
+    keys = span((key, rng.choice((key + "\0", "q/y", "\0"))))
+    login = {"name": name, "password": rng.choice(PASSWORDS)}
     permission = {**keys, "permType": rng.choice(("READ", "WRITE", "READWRITE"))}
     yield "lease/grant", {"ID": lease, "TTL": rng.randint(5000, 9000)}
     yield "kv/put", {**pair(key, rng.choice(("", "1"))), "lease": lease}
     yield "auth/user/add", {**login, "options": {"no_password": rng.random() < 0.2}}
-    yield "auth/role/add", {"name": role}
-    yield "auth/role/grant", {"name": role, "perm": permission}
-    yield "auth/user/grant", {"user": user, "role": role}
+    yield "auth/role/add", {"name": name}
+    yield "auth/role/grant", {"name": name, "perm": permission}
+    for granted in name, rng.choice(NAMES):
+        yield "auth/user/grant", {"user": name, "role": granted}
 
     removals: list[tuple[str, Message]] = [
-        ("kv/put", pair(rng.choice(KEY_NAMES))),
-        ("kv/deleterange", {"key": encode(rng.choice(KEY_NAMES))}),
+        ("kv/put", pair(key)),
+        ("kv/deleterange", {"key": encode(key)}),
         ("lease/revoke", {"ID": lease}),
         ("auth/user/changepw", {**login, "password": rng.choice(PASSWORDS)}),
-        ("auth/user/revoke", {"name": user, "role": role}),
-        ("auth/user/delete", {"name": user}),
-        ("auth/role/grant", {"name": role, "perm": keys}),
-        ("auth/role/revoke", {"role": role, **keys}),
-        ("auth/role/delete", {"role": role}),
+        ("auth/user/revoke", {"name": name, "role": name}),
+        ("auth/user/delete", {"name": name}),
+        ("auth/role/grant", {"name": name, "perm": keys}),
+        ("auth/role/revoke", {"role": name, **keys}),
+        ("auth/role/delete", {"role": name}),
     ]
-    yield from rng.sample(removals, 3)
+    assert len(removals) == len(NAMES)
+    yield removals[removal]
 
 
 def change(c: Context) -> None:
     c.clear_alarms()
-    for _ in range(3):
-        if c.rng.random() < 0.2:
+    for removal, name in enumerate(c.rng.sample(NAMES, len(NAMES))):
+        if c.rng.random() < 0.1:
             c.compact()
-        for path, request in draw_changes(c.rng):
+        for path, request in draw_changes(c.rng, name, removal):
             refusal_of(c.other, path, request)
     enable_auth(c)
     if c.rng.random() < 0.3:
@@ -115,7 +115,7 @@ def access_of(c: Context, member: Member, user: str) -> list[str]:
                 raise
             errors.append(str(error))
             continue
-        for key in KEY_NAMES:
+        for key in f"q/{user}", "q/z":
             request = {"key": encode(key), "serializable": True}
             errors.append(c.call("Range", request, member, answer["token"]).error())
     return errors
