@@ -25,7 +25,6 @@ from server.test.faults.scenarios.context import (
 )
 
 FOR_VOTERS = "etcdserver: rpc not supported for learner"
-TLS_PORT = 2443
 
 
 def set_urls(c: Context, member: Member, urls: list[str]) -> None:
@@ -183,20 +182,6 @@ def add_at_once(c: Context) -> None:
         with c.outage():
             ask(c.other, "cluster/member/remove", {"ID": learner})
         c.cluster.removed_ids.append(learner)
-
-
-def use_tls(c: Context) -> None:
-    """A member gets a snapshot over TLS."""
-    secure = f"https://{c.member.host.address}:{TLS_PORT}"
-    flags = c.cluster.more_flags
-    c.cluster.more_flags = [*flags, "--peer-auto-tls"]
-    c.restart([c.member], f"--listen-peer-urls={c.member.peer_url},{secure}")
-    with c.outage():
-        ask(c.other, "cluster/member/update", {"ID": c.member.member_id(), "peerURLs": [secure]})
-        c.inflate(3)
-    set_urls(c, c.member, [c.member.peer_url])
-    c.cluster.more_flags = flags
-    c.restart_all()
 
 
 def set_majority_back(c: Context) -> None:

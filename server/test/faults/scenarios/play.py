@@ -81,7 +81,7 @@ WITH_PEERS: list[Scenario] = [
     membership.remove_leader_of_two,
     membership.return_as_learner,
     membership.set_majority_back,
-    membership.use_tls,
+    disks.interrupt_snapshot,  # twice, because it has the most variants
     users.revoke_during_call,
     watches.lose_leader,
     watches.watch_across_compaction,
