@@ -33,28 +33,42 @@ TYPES = {
     "unsigned long long": "UNSIGNED",
 }
 ANY_TYPE = "|".join(TYPES)
-DECLARATION = re.compile(rf"(?:(?:const|static) )*({ANY_TYPE}) (\w+) [=;,]")
+DECLARATION = re.compile(rf"(?:(?:const|static) )*({ANY_TYPE}) (\w+) ([=;,])")
 LOOKAHEAD = 8  # tokens that are enough to recognise a DECLARATION
 OWN = "~"  # begins the name of a variable that the blank declares
 GIVEN = "&"  # begins the name of a variable of the given code
+EARLIER_ELEMENTS = 2  # of a given array, besides the element [i]
 CLOSE = "\n\n;} lab_is_complete = true;\n"
 
 Variables = Sequence[tuple[str, str]]  # (type, expression)
 
 
-def _variable(number: int, type_: str, name: str, sign: str) -> str:
-    kind = f"LAB_LINES_{TYPES[type_]}"
-    return f'lab_lines_variable({number}, "{sign}{name}", &({name}), sizeof({name}), {kind})'
+def _variable(number: int, kind: str, name: str, sign: str, exists: str = "1") -> str:
+    """exists is a condition in C."""
+    place = f"{exists} ? &({name}) : NULL, sizeof({name})"
+    return f'lab_lines_variable({number}, "{sign}{name}", {place}, LAB_LINES_{kind})'
+
+
+def _given_calls(given: Variables) -> list[str]:
+    """The calls that add the given variables. A loop's earlier elements stay in the trace."""
+    calls: list[str] = []
+    for type_, name in given:
+        calls.append(_variable(len(calls), TYPES[type_], name, GIVEN))
+        if "[i]" not in name:
+            continue
+        for index in range(EARLIER_ELEMENTS):
+            element = name.replace("[i]", f"[{index}]")
+            calls.append(_variable(len(calls), TYPES[type_], element, GIVEN, f"i > {index}"))
+    return calls
 
 
 def _open(given: Variables) -> str:
     """The code before a blank's text. The cleanup also runs after return, break and goto."""
-    added = ""
-    for number, (type_, name) in enumerate(given):
-        added += _variable(number, type_, name, GIVEN) + "; "
+    calls = _given_calls(given)
+    added = "".join(f"{call}; " for call in calls)
     return (
         "bool lab_is_complete __attribute__((cleanup(lab_lines_leave))) = lab_lines_enter();\n"
-        f"{added}lab_lines_start({len(given)}); {{\n"
+        f"{added}lab_lines_start({len(calls)}); {{\n"
     )
 
 
@@ -62,7 +76,7 @@ def traced(blank: Blank, given: Variables, by_line: bool = True) -> Blank:
     """The blank with the calls. If macros hide its statements, it reports only the values at its
     end."""
     try:
-        text = _Statements(blank, len(given)).text() if by_line else blank.text
+        text = _Statements(blank, len(_given_calls(given))).text() if by_line else blank.text
     except (IndexError, RecursionError):
         text = blank.text
     return replace(blank, macros=blank.macros + _open(given), text=text + CLOSE)
@@ -126,8 +140,11 @@ class _Statements:
         found = DECLARATION.match(" ".join(self.word(ahead) for ahead in range(LOOKAHEAD)))
         if not found:
             return ""
-        type_, name = found.groups()
-        call = _variable(self.variables, type_, name, OWN)
+        type_, name, after_name = found.groups()
+        kind = TYPES[type_]
+        if kind == "SIGNED" and after_name != "=":
+            kind = "SIGNED_UNSET"
+        call = _variable(self.variables, kind, name, OWN)
         self.variables += 1
         return call
 

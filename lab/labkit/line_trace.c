@@ -11,7 +11,7 @@
 #include <string.h>
 
 #define MOST_STATEMENTS 200
-#define MOST_VARIABLES 12
+#define MOST_VARIABLES 16
 #define MOST_MESSAGES 12 /* of each queue */
 #define MOST_HASHES 4096
 #define LAST_LINES 32
@@ -129,19 +129,40 @@ static bool is_unset(const volatile void *at, size_t size, bool is_signed)
 	return p[0] == 0xfe || p[0] == 0xaa;
 }
 
-/* A message in a variable may be half filled, so its pointers are not followed. */
-static void text_variable(struct lab_text *t, const struct variable *v)
+static void text_field(struct lab_text *t, const char *name, unsigned long long value)
 {
-	const volatile struct raft_message *m = v->at;
+	if (is_unset(&value, sizeof(value), false))
+		lab_text_add(t, " %s ?", name);
+	else
+		lab_text_add(t, " %s %llu", name, value);
+}
+
+/* A message in a variable may be half filled, so its pointers are not followed. */
+static void text_message(struct lab_text *t, const volatile struct raft_message *m)
+{
+	lab_text_add(t, "%s", raft_message_type_name(m->type));
+	text_field(t, "from", m->from);
+	text_field(t, "to", m->to);
+	text_field(t, "term", m->term);
+	if (is_unset(&m->reject, sizeof(m->reject), false))
+		lab_text_add(t, " reject ?");
+	else if (m->reject)
+		lab_text_add(t, " reject");
+}
+
+static void text_variable(struct lab_text *t, struct variable *v)
+{
 	unsigned long long n = v->size == 8   ? *(const volatile uint64_t *)v->at
 			       : v->size == 1 ? *(const volatile uint8_t *)v->at
 					      : *(const volatile uint32_t *)v->at;
 
+	if (v->type == LAB_LINES_SIGNED_UNSET && !is_unset(v->at, v->size, false))
+		v->type = LAB_LINES_SIGNED;
+
 	if (is_unset(v->at, v->size < 8 ? v->size : 4, v->type == LAB_LINES_SIGNED))
 		lab_text_add(t, "?");
 	else if (v->type == LAB_LINES_MESSAGE)
-		lab_text_add(t, "%s from %llu to %llu term %llu%s", raft_message_type_name(m->type),
-			m->from, m->to, m->term, m->reject ? " reject" : "");
+		text_message(t, v->at);
 	else if (v->type == LAB_LINES_MESSAGE_TYPE)
 		lab_text_add(t, "%s", raft_message_type_name((enum raft_message_type)n));
 	else if (v->type == LAB_LINES_BOOL)
@@ -199,7 +220,7 @@ static void put_values(void)
 	put_messages(&r->msgs, now.msgs, "msgs");
 	put_messages(&r->msgs_after_append, now.msgs_after_append, "msgs_after_append");
 	for (int i = 0; i < MOST_VARIABLES; i++) {
-		const struct variable *v = &now.variables[i];
+		struct variable *v = &now.variables[i];
 		bool is_there = i < now.in_scope && v->at;
 
 		if (is_there)

@@ -32,6 +32,7 @@ enum lab_lines_type {
 	LAB_LINES_BOOL,
 	LAB_LINES_MESSAGE_TYPE,
 	LAB_LINES_MESSAGE,
+	LAB_LINES_SIGNED_UNSET, /* has no initialiser; becomes LAB_LINES_SIGNED when it changes */
 };
 
 /* lab_lines_is_traced reports whether the student's text runs in the blank with this bit of the mask,
