@@ -214,7 +214,7 @@ export function drawNode(pen, stage, node) {
 }
 
 // Draws a node's crown, ballots, role and value. This comes after the messages, which would hide
-// them. If a term has had two leaders, each has its ballots in place of its role.
+// them. Ballots replace the role if a term has had two leaders, or if they have no other room.
 export function drawNodeWords(pen, stage, node) {
 	const { ring, scene, isSmall, twoLeaders } = stage;
 	const { r } = ring;
@@ -225,13 +225,16 @@ export function drawNodeWords(pen, stage, node) {
 	const won = twoLeaders?.winners.find((one) => one.node === node);
 	const value = !isSmall && !won && scene.valueOf(node);
 	if (role === "L") drawCrown(pen, stage, spot, r + 4);
-	if ((role === "C" || role === "P") && !isSmall) {
-		const y = spot.y - r - ring.ballotGap - 1.15 * ballotSize(r);
-		drawBallots(pen, stage, node, scene.votesFor(node), y);
-	}
+
+	const hasBallots = (role === "C" || role === "P") && !isSmall;
+	const areAbove = hasBallots && ring.hasRoomAbove(spot);
+	const above = spot.y - r - ring.ballotGap - 1.15 * ballotSize(r);
+	const below = spot.y + r + captionDrop(r) - 2;
+	if (areAbove) drawBallots(pen, stage, node, scene.votesFor(node), above);
 	if (won) {
-		const votes = { yes: won.yes, twice: twoLeaders.twice };
-		drawBallots(pen, stage, node, votes, spot.y + r + captionDrop(r) - 2);
+		drawBallots(pen, stage, node, { yes: won.yes, twice: twoLeaders.twice }, below);
+	} else if (hasBallots && !areAbove) {
+		drawBallots(pen, stage, node, scene.votesFor(node), below);
 	} else if (!isSmall) {
 		drawCaption(pen, stage, scene.caption(node), spot, r);
 	}

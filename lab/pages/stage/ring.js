@@ -6,6 +6,7 @@ const TALLEST = 1.3; // its greatest ratio of height to width
 const HALF_CLIENT_PX = 17; // half the height of the client on a low stage
 const LOW_STAGE_PX = 320;
 const LOW_RING_RADIUS_PX = 140; // a low ring is this wide, so that its words stay apart
+const VOTES_AND_WORD_PX = 72; // half the width of three votes, plus half the width of a role
 const MOVING = 450; // milliseconds that nodes take to make room
 
 // Half the height of a vote above a candidate.
@@ -59,9 +60,24 @@ export class Ring {
 		return true;
 	}
 
+	get #isLow() {
+		return this.keepsWords && this.height < LOW_STAGE_PX;
+	}
+
+	// Whether a candidate's votes fit above it. On a low stage, a neighbour's word may be there.
+	hasRoomAbove(spot) {
+		const { r } = this;
+		const needed = this.#marginBelow + 2.3 * ballotSize(r) + this.ballotGap + r;
+		const isInTheWay = ({ x, y }) => {
+			const isAbove = y < spot.y - r && y > spot.y - needed;
+			return isAbove && Math.abs(x - spot.x) < VOTES_AND_WORD_PX;
+		};
+		return !this.#isLow || ![...this.spots.values()].some(isInTheWay);
+	}
+
 	// The distance from a candidate's edge to its votes. On a low stage, they cover its timer.
 	get ballotGap() {
-		return this.keepsWords && this.height < LOW_STAGE_PX ? 4 : 20;
+		return this.#isLow ? 4 : 20;
 	}
 
 	// The distance from a node's centre to the end of the word below it.
