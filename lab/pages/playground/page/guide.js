@@ -77,8 +77,8 @@ const EXPLAINED = [
 		"跟随者周围的圆环是它的选举计时器。领导者的每条消息都会重置它。计时器到时，节点就开启新的任期，请求其他节点投票。得到过半数的选票，它就成为领导者。",
 	],
 	[
-		"An entry with a dashed frame may still be lost. When a leader knows that more than half of the nodes have an entry of its own term, that entry and all earlier ones are committed. Their cells become solid.",
-		"虚线框的日志条目仍可能丢失。当领导者得知过半数的节点拥有它自己任期的某个条目时，该条目及之前的所有条目就提交了，方格变为实心。",
+		"An entry has a dashed frame until a leader knows that it is committed. When a leader knows that more than half of the nodes have an entry of its own term, that entry and all earlier ones are committed. Their cells become solid.",
+		"领导者得知某个日志条目已提交之前，该条目的边框是虚线。当领导者得知过半数的节点拥有它自己任期的某个条目时，该条目及之前的所有条目就提交了，方格变为实心。",
 	],
 	[
 		"Drag a line across the picture to cut all links that it crosses.",

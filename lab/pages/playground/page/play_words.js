@@ -15,7 +15,6 @@ learnWords({
 	"how-many": ["How many nodes?", "几个节点？"],
 	"option-pre-vote": ["Ask before starting a new term (pre-vote)", "新任期开始前先询问（pre-vote）"],
 	"option-check-quorum": ["A leader without a majority steps down (check-quorum)", "联系不到过半数节点的领导者退位（check-quorum）"],
-	"or": [" or ", "或"],
 
 	"play": ["Continue (space)", "继续 (空格)"],
 	"pause": ["Stop time (space)", "暂停 (空格)"],

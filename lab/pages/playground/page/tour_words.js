@@ -46,7 +46,7 @@ export const TOUR_WORDS = {
 	"tour-beats": ["The leader’s heartbeats prevent new elections", "领导者用心跳阻止新的选举"],
 	"tour-beats-why": ["Each heartbeat restarts a timer. If they stop, a node will ask for votes.", "每次心跳都会重置计时器。心跳一停，就会有节点请求投票。"],
 	"tour-write": ["A client writes a=1, and the leader sends it to the others", "客户端写入 a=1，领导者把它发给其他节点"],
-	"tour-write-why": ["The entry is in the leader’s log. Its dashed frame means that it may still get lost.", "这个日志条目已在领导者的日志里。虚线框表示它还可能丢失。"],
+	"tour-write-why": ["The entry is in the leader’s log. Its frame is dashed: it is not committed, and may still get lost.", "这个日志条目已在领导者的日志里。它的边框是虚线：它尚未提交，还可能丢失。"],
 	"tour-copies": ["The others append the entry, and answer", "其他节点追加这个日志条目，并作出回答"],
 	"tour-copies-why": ["The leader counts the answers. It waits until more than half have the entry, itself included.", "领导者统计回答，直到得知过半数的节点（包括自己）拥有它。"],
 	"tour-committed": ["More than half have the leader’s new entry: it is committed", "过半数的节点拥有领导者的新条目：它提交了"],

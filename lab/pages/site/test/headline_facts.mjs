@@ -119,7 +119,7 @@ const CONDITIONS = [
 	[/nobody accepts|^It repeats them/, (f) => !f.sent("MsgAppResp").length],
 	[/^The followers accept/, (f) => f.sent("MsgAppResp").some((m) => !m.x.reject)],
 	[
-		/^More than half have an entry, but node (\d)/,
+		/^More than half have the leader’s new entry, but node (\d)/,
 		(f, id) => f.majority(({ last }) => last > f.node(id).commit),
 	],
 

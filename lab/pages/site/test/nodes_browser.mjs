@@ -196,7 +196,7 @@ const TESTS = {
 		await solveUpTo("r2", "Node \\d sends entries, but nobody accepts", "Replication Step3");
 	},
 	"r3: the write is acknowledged": async () => {
-		await solveUpTo("r3", "More than half have an entry", "Replication Step4");
+		await solveUpTo("r3", "More than half have the leader’s new entry", "Replication Step4");
 		equal(await count(/holds/), 0);
 	},
 	"r4: all nodes hold the write": async () => {
@@ -258,7 +258,11 @@ const TESTS = {
 		await tryWrong("e6-prints-for-ever", "An endless loop", "Election Step6");
 	},
 	"wrong: a write that nobody commits": async () => {
-		await tryWrong("r4-no-try", "More than half have an entry", "Replication Step4");
+		await tryWrong(
+			"r4-no-try",
+			"More than half have the leader’s new entry",
+			"Replication Step4",
+		);
 	},
 	"ten of ten, and no old mistake beside it": async () => {
 		await write("e3-vote-before-reset");
