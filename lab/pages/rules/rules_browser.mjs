@@ -7,7 +7,7 @@ import { equal, PHONE, POOR, runTests, test, truth } from "../browser/harness.mj
 
 const [, , module, chromiumPath, folder] = process.argv;
 const open = (page, address) => page.goto(`${pathToFileURL(folder)}/${address}`);
-const shows = (page, text) => page.locator("#caption h3", { hasText: text }).waitFor();
+const shows = (page, text) => page.locator("#caption h2", { hasText: text }).waitFor();
 const hash = (page) => page.evaluate(() => location.hash);
 
 // Runs in the page, and goes through every step of every run. Returns: the steps that need

@@ -193,7 +193,6 @@ export class QuizPlayer extends ClusterPlayer {
 		for (const button of this.stage.buttons.values()) {
 			// a node can be read here, but not pressed
 			button.disabled = true;
-			button.role = "img";
 			button.ariaHasPopup = null;
 		}
 		this.stage.element.toggleAttribute("data-rests", !this.playing);

@@ -31,7 +31,7 @@ function ballotCell(kind, id, isDouble = false) {
 
 // Each candidate and leader with its votes. A vote that two of them count is marked.
 export function ballotsOf(scene) {
-	const heading = el("h3", {}, say("ballots"));
+	const heading = el("h2", {}, say("ballots"));
 	const rivals = scene.nodes.filter(({ view }) => view.role === "C" || view.role === "L");
 	if (!rivals.length) return [heading, el("p", { class: "remark" }, say("ballots-none"))];
 

@@ -159,12 +159,12 @@ export class RulePlayer extends Player {
 		const { rule, run, step } = this;
 		const text = el("p", {}, inLanguage(run.captions[step]));
 		if (!this.isAtResult) {
-			return [el("h3", {}, say("rule-step", step + 1, this.steps.length)), text];
+			return [el("h2", {}, say("rule-step", step + 1, this.steps.length)), text];
 		}
-		if (!run.harm) return [el("h3", {}, say("harm-none")), text];
+		if (!run.harm) return [el("h2", {}, say("harm-none")), text];
 
 		text.append(" ", el("span", { class: "promise" }, say("breaks", say(rule.promise))));
-		return [el("h3", {}, say(`harm-${run.harm.kind}`)), text];
+		return [el("h2", {}, say(`harm-${run.harm.kind}`)), text];
 	}
 
 	get #tone() {

@@ -63,6 +63,7 @@ export class Site {
 			this.#view.skip();
 		},
 	});
+	#skipRegion = el("nav", {}, this.#skip);
 
 	constructor() {
 		this.watch(window);
@@ -154,6 +155,7 @@ export class Site {
 		document.body.classList.toggle("bare", isBare);
 		this.#explore.drawAddress();
 		this.#skip.textContent = say(skipWord);
+		this.#skipRegion.ariaLabel = say(skipWord);
 		document.title = `RaftLab: ${this.#view.title}`;
 	}
 
@@ -168,7 +170,7 @@ export class Site {
 			before?.leave();
 			before?.elements.forEach((element) => element.remove());
 			this.#view = view;
-			document.body.prepend(this.#skip, ...view.elements);
+			document.body.prepend(this.#skipRegion, ...view.elements);
 			if (this.#update.isConnected) main.before(this.#update);
 			view.speak();
 			main.tabIndex = -1;

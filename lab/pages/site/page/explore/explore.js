@@ -41,7 +41,8 @@ export class Explore {
 	#frame = null;
 	#header = el("header", { class: "top" });
 	#tools = el("div", { class: "frame-tools" });
-	#main = el("main", { class: "playground" });
+	#heading = el("h1", { class: "unseen" });
+	#main = el("main", { class: "playground" }, this.#heading);
 	elements = [this.#header, this.#main];
 
 	constructor(site) {
@@ -95,6 +96,7 @@ export class Explore {
 
 	drawAddress() {
 		const place = placeOfAddress(this.#site.words);
+		this.#heading.textContent = `RaftLab: ${this.title}`;
 		this.#header.classList.toggle("of-welcome", !place);
 		for (const link of this.#header.querySelectorAll("[data-place]")) {
 			link.ariaCurrent = link.dataset.place === place ? "page" : null;

@@ -123,10 +123,11 @@ export class Header {
 		const title = inLanguage(step.title);
 		const isOld = progress.isOld(step) && progress.shapeOf(step) !== "open";
 		const status = say(isOld ? "edited-since" : progress.statusOf(step));
-		const name = `${title}: ${status}`;
+		const name = `${number} ${title}: ${status}`;
 		return this.#key(
 			{ id: step.id, name, isCurrent: step === progress.step, step },
 			sign(progress.shapeOf(step), { isOld, number }),
+			" ",
 			el("span", { class: "name" }, title),
 		);
 	}
@@ -138,15 +139,17 @@ export class Header {
 		const step = wrong ?? open ?? steps[0];
 		const kind = progress.shapeOf(step);
 		const title = inLanguage(part.name);
-		const name = `${part.label} ${title}: ${say(progress.statusOf(step))}`;
 		const isOld = steps.some((one) => progress.isOld(one));
 		const passed = progress.having("passed", steps);
+		const count = steps.length > 1 ? ` ${passed.length}/${steps.length}` : "";
+		const name = `${part.label} ${title}${count}: ${say(progress.statusOf(step))}`;
 		return this.#key(
 			{ id: part.id, name, isCurrent: steps.includes(progress.step), step },
 			kind !== "open" && sign(kind, { isOld }),
 			el("b", {}, part.label),
+			" ",
 			el("span", { class: "name" }, title),
-			steps.length > 1 && el("small", {}, `${passed.length}/${steps.length}`),
+			count && el("small", {}, count),
 		);
 	}
 }
