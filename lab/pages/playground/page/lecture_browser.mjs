@@ -50,6 +50,7 @@ test("addresses that one can read", async (player) => {
 		location.hash = "#mission=figure-8";
 	});
 	await player.shows("#missions-panel h2", /Figure 8/);
+	await player.settle();
 	equal(await nodes(), 5, "nodes of the mission");
 	await player.page.evaluate(() => {
 		location.hash = "#lecture&bug=3";
