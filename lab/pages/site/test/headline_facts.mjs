@@ -130,15 +130,15 @@ const CONDITIONS = [
 		(f, a, b) => f.write(a ?? b).call <= f.event && f.leader.commit < f.leader.last,
 	],
 	[/^The client still waits/, (f) => f.leader.commit < f.leader.last],
-	[
-		/is committed (?:as soon as|together)/,
-		(f) => f.ever(({ commit }) => commit >= f.leader.last),
-	],
+	[/is committed (?:once|together)/, (f) => f.ever(({ commit }) => commit >= f.leader.last)],
 	[
 		/^(a=\d) is committed/,
 		(f, label) => f.write(label).ret >= 0 && f.write(label).ret <= f.event,
 	],
-	[/^More than half of the/, (f) => f.majority(({ last }) => last >= f.leader.commit)],
+	[
+		/^The leader that created it|^The entry can’t get lost/,
+		(f) => f.majority(({ last }) => last >= f.leader.commit),
+	],
 
 	// These describe Raft or the picture, and not the moment.
 	[
