@@ -227,7 +227,7 @@ export function drawNodeWords(pen, stage, node) {
 	if (role === "L") drawCrown(pen, stage, spot, r + 4);
 
 	const hasBallots = (role === "C" || role === "P") && !isSmall;
-	const areAbove = hasBallots && ring.hasRoomAbove(spot);
+	const areAbove = hasBallots && ring.fitsVotesAbove(spot);
 	const above = spot.y - r - ring.ballotGap - 1.15 * ballotSize(r);
 	const below = spot.y + r + captionDrop(r) - 2;
 	if (areAbove) drawBallots(pen, stage, node, scene.votesFor(node), above);

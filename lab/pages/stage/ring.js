@@ -65,7 +65,7 @@ export class Ring {
 	}
 
 	// Whether a candidate's votes fit above it. On a low stage, a neighbour's word may be there.
-	hasRoomAbove(spot) {
+	fitsVotesAbove(spot) {
 		const { r } = this;
 		const needed = this.#marginBelow + 2.3 * ballotSize(r) + this.ballotGap + r;
 		const isInTheWay = ({ x, y }) => {
