@@ -74,8 +74,8 @@ export function logHead({ name, role = "F", label }) {
 
 function logTableRow(log, indexes) {
 	const row = el("div", { class: "log-row", role: "row", "data-log": log.name }, logHead(log));
-	for (const index of indexes) {
-		const cell = logEntry(index, log.entryAt(index));
+	for (const [column, index] of indexes.entries()) {
+		const cell = logEntry(index, log.entryAt(index, column));
 		cell.setAttribute("role", "cell");
 		row.append(cell);
 	}
@@ -83,8 +83,8 @@ function logTableRow(log, indexes) {
 	return row;
 }
 
-// Draws logs at these indexes. A log is { name, role, label, entryAt(index), beside }. The role of
-// a node that is down is "-". beside is a text or an element that stands after the log.
+// Draws logs at these indexes. A log is { name, role, label, entryAt(index, column), beside }. The
+// role of a node that is down is "-". beside is a text or an element that stands after the log.
 export function logTable(logs, indexes) {
 	const heading = (name, text) => el("span", { class: name, role: "columnheader" }, text);
 	const head = el(

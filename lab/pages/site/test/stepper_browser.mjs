@@ -62,6 +62,11 @@ const TESTS = {
 		match(await textAfter("r3", ["End"], ".stepper-caption"), /stops in line/);
 		match(await textAfter("e2", ["End"], ".stepper-finding"), /does not end/);
 	},
+	"the entries of a message are drawn as a log": async () => {
+		await open("e6");
+		await keyboard.press("End");
+		match(await page.getAttribute(".stepper-outbox .entry", "title"), /^index 3, term 4/);
+	},
 	"an edit makes it stale, and Escape closes it": async () => {
 		await page.click(".cm-stepped");
 		await keyboard.press("End");
@@ -77,6 +82,38 @@ const TESTS = {
 		await choose("e1");
 		const note = await page.getAttribute(".cm-note.wrong", "data-note");
 		match(note, /^move line \d+ up into the blank/);
+	},
+	"unset variables, earlier elements, and code in a sentence": async () => {
+		const blanks = {
+			"Election Step1": "r->election_elapsed =+ 1;",
+			"Election Step4": "raft_become_candidate(r);\nvote_msg = MSG_VOTE;",
+			"Replication Step1":
+				"int k;\nint j = -1;\nk = -j;\nes[i].term = r->term;\nes[i].index = li + k;",
+		};
+		let code = empty;
+		for (const [marker, lines] of Object.entries(blanks)) {
+			const end = new RegExp(`(?:return;)?(\\s*/\\* RaftLab ${marker} end)`);
+			code = code.replace(end, `\n${lines}$1`);
+		}
+		await check(code);
+		await page.locator(".next-bar:not(.busy)").waitFor();
+
+		await choose("e1");
+		deepEqual(await page.textContent(".question code"), "=+");
+		match(await page.getAttribute(".cm-note.wrong", "data-note"), /“=\+”/);
+
+		await open("e4");
+		await keyboard.press("End");
+		match(await page.textContent(".stepper li.wrong"), /term \(not set\)/);
+		match(await page.textContent(".step-verdict"), /term \(not set\)/);
+
+		await open("r1");
+		const slider = page.getByRole("slider", { name: "Step of the call" });
+		await slider.fill("3");
+		deepEqual([await row("k"), await row("j")], [["not set"], ["-1"]]);
+		await slider.fill("12");
+		deepEqual(await row("es[0].index"), ["4"]);
+		deepEqual(await row("es[1].index"), ["0 → 4", "expected 5"]);
 	},
 };
 

@@ -6,6 +6,7 @@ import { Decoration, EditorView, StateEffect, StateField } from "./editor.js";
 import { redraw } from "../redraw.js";
 import { describeChanges, drawValues } from "./stepper_values.js";
 import "./stepper_words.js";
+import { drawSentence } from "../task/sentence.js";
 import { el, icon, iconButton } from "../../../parts/dom.js";
 import { hasModifier } from "../../../parts/widgets.js";
 import { say } from "../../../parts/words.js";
@@ -146,9 +147,9 @@ class Stepper {
 		if (isStale) this.#caption.replaceChildren(say("stepper-stale"));
 		else this.#caption.replaceChildren(caption, el("span", { class: "unseen" }, changes));
 
-		const heading = el("p", { class: "stepper-event" }, event);
+		const heading = el("p", { class: "stepper-event" }, drawSentence(event));
 		redraw(this.#body, heading, drawValues(names, now, before));
-		this.#finding.textContent = this.#findingText ?? "";
+		this.#finding.replaceChildren(...drawSentence(this.#findingText ?? ""));
 
 		const marked = isStale ? null : { line: now.line, text: changes };
 		this.#view.dispatch({ effects: putMark.of(marked) });

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws the values at one step of a line trace (stepper.js): the node's fields, its outbox, and the
 // local variables. A step is {values, expected, wrong, branch}. `before` has the previous values.
+import { drawEntries, drawSentence, entriesIn } from "../task/sentence.js";
 import { el } from "../../../parts/dom.js";
-import { logTable } from "../../../parts/log_table.js";
 import { say } from "../../../parts/words.js";
 
 const OUTBOX = "outbox";
@@ -10,7 +10,7 @@ const MOST_MESSAGES = 6; // of an outbox that is not wrong
 const VARIABLE_PREFIX = /^[&~]/;
 
 const isVariable = (name) => VARIABLE_PREFIX.test(name);
-const shown = (value) => (value === "?" ? say("stepper-unset") : value);
+const shown = (value) => value.replaceAll("?", say("stepper-unset"));
 
 // These values are no direct fields of struct raft.
 const INDIRECT = ["log", "committed", "applied", "votes", "match/next"];
@@ -64,25 +64,12 @@ function expectedCell(value, expected, isWrong) {
 	return el("dd", { class: isWrong && "wrong" }, text);
 }
 
-// The terms of a log by index. The trace writes each entry as term/index.
-function termsOf(text) {
-	const entries = [...text.matchAll(/(\d+)\/(\d+)/g)];
-	return new Map(entries.map(([, term, index]) => [Number(index), Number(term)]));
-}
-
 function drawLog({ values, expected, wrong }, before) {
-	const rows = [{ label: "log", terms: termsOf(values.log) }];
+	const logs = [drawEntries(entriesIn(values.log), say("stepper-log"))];
 	if (wrong.includes("log")) {
-		rows.push({ label: say("stepper-expected"), terms: termsOf(expected.log) });
+		logs.push(drawEntries(entriesIn(expected.log), say("stepper-expected")));
 	}
-	const used = new Set(rows.flatMap(({ terms }) => [...terms.keys()]));
-	const indexes = [...used].sort((a, b) => a - b);
-	const logs = rows.map(({ label, terms }) => ({
-		label,
-		entryAt: (index) => ({ term: terms.get(index) }),
-	}));
-	const kind = values.log === before.log ? "stepper-log" : "stepper-log lit";
-	return el("div", { class: kind, tabindex: 0 }, logTable(logs, indexes));
+	return el("div", { class: values.log !== before.log && "lit" }, logs);
 }
 
 function valueRow(name, { values, expected, wrong }, before) {
@@ -107,7 +94,7 @@ function valueTable(word, names, step, before) {
 }
 
 function messageList(messages, classOf) {
-	const items = messages.map((text, i) => el("li", { class: classOf(i) }, text));
+	const items = messages.map((text, i) => el("li", { class: classOf(i) }, drawSentence(text)));
 	if (!items.length) items.push(el("li", { class: "none" }, say("stepper-empty")));
 	return el("ul", {}, items);
 }

@@ -27,6 +27,7 @@ learnWords({
 	"stepper-expected": ["Expected", "期望"],
 	"stepper-expected-value": ["expected {value}", "期望 {value}"],
 	"stepper-as-expected": ["as expected", "符合期望"],
+	"stepper-log": ["Log", "日志"],
 	"stepper-outbox": ["outbox", "发件箱"],
 	"stepper-variables": ["Variables", "变量"],
 	"stepper-empty": ["no message", "没有消息"],

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the messages of the grader and the compiler into notes on lines of the editor.
+import { plainSentence } from "./sentence.js";
 import { say } from "../../../parts/words.js";
 
 // A message such as "raft.c:12:5: error: text". The groups are the file, the line and the text.
@@ -75,7 +76,7 @@ export function notesOf({ progress, workspace }) {
 
 	const red = mistakes.filter(Boolean).map((note) => {
 		const [firstLine] = note.text.split("\n");
-		return { ...note, text: firstLine, isWrong: true };
+		return { ...note, text: plainSentence(firstLine), isWrong: true };
 	});
 	return firstOfEachLine([...red, ...compilerWarnings(verdict)]);
 }
