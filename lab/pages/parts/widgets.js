@@ -148,8 +148,8 @@ export const hasModifier = (event) => event.ctrlKey || event.metaKey || event.al
 
 // Calls actions[key](event) when a key is pressed, unless isTaken(event) says that the element in
 // focus needs it.
-export function watchKeys(actions, isTaken) {
-	document.addEventListener("keydown", (event) => {
+export function watchKeys(actions, isTaken, target = document) {
+	target.addEventListener("keydown", (event) => {
 		if (hasModifier(event) || event.defaultPrevented || isTaken(event)) return;
 		if (!Object.hasOwn(actions, event.key)) return;
 		event.preventDefault();

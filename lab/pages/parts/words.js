@@ -81,17 +81,12 @@ const WORDS = {
 	"col-commit": ["Commit", "提交"],
 	"col-applied": ["Applied", "应用"],
 	"col-clock": ["Clock", "时钟"],
-	"col-log": ["Log", "日志"],
 	"clock-title": ["Election clock: {0} of {1} ticks", "选举时钟：{0} / {1}"],
-	"compacted-title": ["Up to index {0} only the snapshot is left", "索引 {0} 及以前只剩快照"],
 	"earlier": ["earlier entries are not shown", "更早的日志条目未显示"],
 	"outside": ["no member", "非成员"],
 	"learner": ["learner", "learner"],
-	"cell": ["index {0}, term {1}, {2}: {3}", "索引 {0}，任期 {1}，{2}：{3}"],
-	"cell-empty": ["empty entry", "空日志条目"],
-	"key-uncommitted": ["not committed", "未提交"],
+	"key-uncommitted": ["not known to be committed", "尚不知是否提交"],
 	"key-committed": ["committed", "已提交"],
-	"key-applied": ["applied", "已应用"],
 	"key-unstable": ["not on disk yet", "尚未落盘"],
 	"key-compacted": ["in the snapshot", "在快照中"],
 	"key-empty": ["a new leader’s first entry", "新领导者的第一个条目"],
@@ -146,6 +141,7 @@ const WORDS = {
 const LANGUAGES = ["en", "zh"];
 const TAGS = ["en", "zh-CN"];
 let language = /^zh\b/i.test(outerRoot?.lang || navigator.language || "") ? 1 : 0;
+let areNodesServers = false;
 
 export function languageName() {
 	return LANGUAGES[language];
@@ -166,11 +162,17 @@ export function learnWords(more) {
 	Object.assign(WORDS, more);
 }
 
-// Replaces a pattern in all texts that the page has learned.
-export function replaceInWords(pattern, replacement) {
-	for (const [key, texts] of Object.entries(WORDS)) {
-		WORDS[key] = texts.map((one) => one.replace(pattern, replacement));
-	}
+// Makes all texts say "server" for "node", or ends that.
+export function callNodesServers(does) {
+	areNodesServers = does;
+}
+
+function withWordForNode(text) {
+	if (!areNodesServers) return text;
+	return text
+		.replace(/\bnode(?=s?\b)/g, "server")
+		.replace(/\bNode(?=s?\b)/g, "Server")
+		.replaceAll("节点", "服务器");
 }
 
 // The text of a key. Pass the values in order, or by name in one object.
@@ -179,10 +181,11 @@ export function say(key, ...values) {
 	const [first] = values;
 	const named = first?.constructor === Object ? first : values;
 	if (!words) return key;
-	return words[language].replace(/\{(\w+)\}/g, (_, k) => String(named[k]));
+	return withWordForNode(words[language]).replace(/\{(\w+)\}/g, (_, k) => String(named[k]));
 }
 
 // Picks the page's language from { en, zh }, as a run has it, or from [en, zh].
 export function inLanguage(texts) {
-	return texts[language] || texts[LANGUAGES[language]] || texts.en;
+	const text = texts[language] || texts[LANGUAGES[language]] || texts.en;
+	return typeof text === "string" ? withWordForNode(text) : text;
 }

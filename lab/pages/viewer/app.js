@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The viewer: the run, the current view of it, and the parts that show it. All changes go through
 // here, and the parts are redrawn once before the next frame.
+//
+// A subclass puts the parts into a page: main.js, and the site's run_timeline.js. It has
+// arrangeParts(), switchLanguage(), and scroller, the element that scrolls the parts.
 import { el } from "../parts/dom.js";
-import { say, speak, inLanguage, languageName, switchLanguage } from "../parts/words.js";
-import { readColours, watchTheme, watchPrinting, stillness } from "../parts/theme.js";
+import { say, languageName } from "../parts/words.js";
+import { readColours, stillness } from "../parts/theme.js";
 import { Axis } from "./axis.js";
 import { View } from "./view.js";
 import { Clients } from "./lanes.js";
@@ -17,24 +20,21 @@ import { Legend } from "./legend.js";
 import { Source } from "./source.js";
 import { Help } from "./help.js";
 import { Callout } from "./callout.js";
-import { Toolbar, viewerHeader } from "./toolbar.js";
+import { Toolbar } from "./toolbar.js";
 import { watchPointer } from "./pointer.js";
-import { listenToKeys } from "./keys.js";
 import { Toast } from "../parts/widgets.js";
-import { readHash, writeHash } from "./hash.js";
 import { eventText, changeTexts, messageText, brokeText, leaderChanges } from "./describe.js";
 
 const NEAR = { event: 18, time: 60 }; // pixels per position at which a moment can be read
 const PLAY_MS = 350;
 const TOAST_MS = 1800;
-const HASH_DELAY_MS = 400; // the address is written when the view has not changed for this long
 const SMALL_RUN_EVENTS = 400;
 const ROOMY_WIDTH = 600; // pixels; enough to explain the failure in the picture
 const CALLOUT_SPACE = 290; // pixels
 const TIP_SPACE = 300; // pixels
 
 export class App {
-	constructor(run, root) {
+	constructor(run, root, axisMode = run.open.a) {
 		this.run = run;
 		this.root = root;
 		this.cursor = 0; // the current event
@@ -46,20 +46,13 @@ export class App {
 		this.unexplained = !run.explanation.en.length;
 		if (this.unexplained) run.explanation = leaderChanges(run);
 		this.ofPlace = run.ids.map(() => null);
-		this.useAxis(readHash().a ?? run.open.a);
-
-		watchTheme(() => this.recolour());
-		watchPrinting(() => this.show());
-		listenToKeys(this);
+		this.useAxis(axisMode);
 		this.sizes = new ResizeObserver(() => this.resized());
-		addEventListener("hashchange", () => this.obeyHash());
 	}
 
 	// ---- building
 
 	build() {
-		speak();
-		document.title = inLanguage(this.run.title) || say("viewer");
 		this.makeParts();
 		this.arrangeParts();
 
@@ -101,27 +94,6 @@ export class App {
 		this.help = new Help();
 	}
 
-	arrangeParts() {
-		const left = el("div", { class: "left" }, this.explanation.element, this.now.element);
-		const stage = el(
-			"section",
-			{ class: "stage", "aria-label": say("diagram") },
-			this.toolbar.element,
-			this.frame,
-			this.overview.element,
-		);
-
-		this.root.classList.toggle("many", this.run.ids.length > 5);
-		this.root.replaceChildren(
-			viewerHeader(this),
-			el("main", {}, left, stage, this.legend.element, this.nodes.element),
-			this.source.element,
-			this.help.element,
-			this.readOut,
-			this.toast.element,
-		);
-	}
-
 	// ---- the current view
 
 	useAxis(mode) {
@@ -132,28 +104,11 @@ export class App {
 		this.overview?.layOut();
 	}
 
-	// Shows the place that the address names, or else the run's own starting place. A large run
-	// without a failure is shown whole.
+	// Shows the run's starting place. A large run without a failure is shown whole.
 	begin() {
 		const { run, view } = this;
-		const asked = readHash();
 		view.fit();
-		if (Number.isInteger(asked.e) && asked.e >= 0) {
-			this.obeyHash();
-			return;
-		}
 		this.go(run.open.e, { near: Boolean(run.failure) || run.count < SMALL_RUN_EVENTS });
-	}
-
-	obeyHash() {
-		const asked = readHash();
-		if (asked.a && asked.a !== this.axis.mode) this.switchAxis();
-		if (asked.z) this.view.scale = asked.z;
-		if ("p" in asked) this.view.left = asked.p;
-		this.view.clamp();
-		if ("e" in asked) {
-			this.go(Math.round(asked.e), { still: "p" in asked, near: !("z" in asked) });
-		}
 	}
 
 	// Moves the cursor to event e. near: zoom in until the event is readable. still: don't scroll.
@@ -253,18 +208,17 @@ export class App {
 		this.changed();
 	}
 
-	switchLanguage() {
-		switchLanguage();
-		this.build();
-		document.getElementById("language")?.focus();
-	}
-
 	openSource() {
 		const isInSource = (logged) => logged[0] > 0 && logged[0] <= this.source.lines.length;
 		const logged = this.run.events[this.cursor]?.l?.find?.(isInSource);
 		const line = logged ? logged[0] : this.source.handlerOf(this.cursor)?.line;
-		if (line) this.source.open(line, document.activeElement);
+		if (line) this.showLine(line, document.activeElement);
 		else this.toast.show(say("no-source"));
+	}
+
+	// from is the element that gets the focus back afterwards.
+	showLine(line, from) {
+		this.source.open(line, from);
 	}
 
 	escape() {
@@ -332,13 +286,6 @@ export class App {
 			this.stale = false;
 			this.update();
 		}
-
-		clearTimeout(this.hashLater);
-		document.documentElement.dataset.address = "behind";
-		this.hashLater = setTimeout(() => {
-			writeHash(this);
-			delete document.documentElement.dataset.address;
-		}, HASH_DELAY_MS);
 	}
 
 	update() {

@@ -67,12 +67,6 @@ const READING = [
 			"reach the node, by kind. Bars below it count lost messages.",
 		"缩小后改为计数：行上方的柱是到达该节点的消息（按种类），下方是丢失的消息。",
 	],
-	[
-		"In the logs, each cell is an entry. Its number and colour show its term. A dashed " +
-			"frame means not committed, a solid frame committed, and a bar below applied. A " +
-			"dotted, pale entry is not on disk yet. A hatched entry is only in the snapshot.",
-		"日志中每格是一个日志条目及其任期，颜色随任期变化。虚线框：未提交；实线框：已提交；下方有粗线：已应用；浅色点线框：尚未落盘；斜线：只在快照中。",
-	],
 ];
 
 export class Help {

@@ -15,7 +15,7 @@ function takesKey({ target, key }) {
 	return (key === " " || key === "Enter") && Boolean(target.closest?.("button, a, summary"));
 }
 
-export function listenToKeys(app) {
+export function listenToKeys(app, target) {
 	const zoomIn = () => app.zoom(KEY_ZOOM);
 	const zoomOut = () => app.zoom(1 / KEY_ZOOM);
 	const jumpTo = (mark) => {
@@ -48,5 +48,5 @@ export function listenToKeys(app) {
 		"?": () => app.help.toggle(),
 		Escape: () => app.escape(),
 	};
-	watchKeys(actions, takesKey);
+	watchKeys(actions, takesKey, target);
 }

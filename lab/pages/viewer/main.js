@@ -1,10 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the run in the page and shows it, or explains why it can't.
-import { el, outerRoot } from "../parts/dom.js";
-import { toggleTheme } from "../parts/theme.js";
-import { learnWords, replaceInWords, say } from "../parts/words.js";
+import { el } from "../parts/dom.js";
+import { watchPrinting, watchTheme } from "../parts/theme.js";
+import {
+	callNodesServers,
+	inLanguage,
+	learnWords,
+	say,
+	speak,
+	switchLanguage,
+} from "../parts/words.js";
 import { Run, BadRun } from "./run.js";
 import { App } from "./app.js";
+import { readHash, writeHash } from "./hash.js";
+import { listenToKeys } from "./keys.js";
+import { viewerHeader } from "./toolbar.js";
+
+const HASH_DELAY_MS = 400; // the address is written when the view has not changed for this long
 
 // A run of real servers uses the words of its report.
 const SERVER_WORDS = {
@@ -20,23 +32,84 @@ const SERVER_WORDS = {
 	"event restart": ["{2}", "成员 {0} 重启"],
 };
 
-// A course's tester says "server", as the paper does. The page then says so, too.
-function adoptWordForNode({ story, failure }) {
-	if (!/\bservers? \d/i.test(JSON.stringify([story, failure]))) return;
-	replaceInWords(/\bnode(?=s?\b)/g, "server");
-	replaceInWords(/\bNode(?=s?\b)/g, "Server");
-	replaceInWords(/节点/g, "服务器");
-}
+// A course's tester says "server", as the paper does.
+const saysServer = ({ story, failure }) => /\bservers? \d/i.test(JSON.stringify([story, failure]));
 
-// In the site, the site's buttons choose the language and the colours.
-function followOuterPage(app) {
-	const own = document.documentElement;
-	const observer = new MutationObserver(() => {
-		if (own.lang !== outerRoot.lang) app.switchLanguage();
-		if (own.dataset.theme !== outerRoot.dataset.theme) toggleTheme();
-	});
-	observer.observe(outerRoot, { attributeFilter: ["lang", "data-theme"] });
-	addEventListener("pagehide", () => observer.disconnect());
+// The viewer as a page of its own, with a header and an address.
+class TimelinePage extends App {
+	scroller = document.documentElement;
+
+	constructor(run, element) {
+		super(run, element, readHash().a);
+		watchTheme(() => this.recolour());
+		watchPrinting(() => this.show());
+		listenToKeys(this, document);
+		addEventListener("hashchange", () => this.obeyHash());
+	}
+
+	build() {
+		speak();
+		document.title = inLanguage(this.run.title) || say("viewer");
+		super.build();
+	}
+
+	arrangeParts() {
+		const left = el("div", { class: "left" }, this.explanation.element, this.now.element);
+		const stage = el(
+			"section",
+			{ class: "stage", "aria-label": say("diagram") },
+			this.toolbar.element,
+			this.frame,
+			this.overview.element,
+		);
+
+		this.root.classList.toggle("many", this.run.ids.length > 5);
+		this.root.replaceChildren(
+			viewerHeader(this),
+			el("main", {}, left, stage, this.legend.element, this.nodes.element),
+			this.source.element,
+			this.help.element,
+			this.readOut,
+			this.toast.element,
+		);
+	}
+
+	begin() {
+		const asked = readHash();
+		if (Number.isInteger(asked.e) && asked.e >= 0) {
+			this.view.fit();
+			this.obeyHash();
+		} else {
+			super.begin();
+		}
+	}
+
+	obeyHash() {
+		const asked = readHash();
+		if (asked.a && asked.a !== this.axis.mode) this.switchAxis();
+		if (asked.z) this.view.scale = asked.z;
+		if ("p" in asked) this.view.left = asked.p;
+		this.view.clamp();
+		if ("e" in asked) {
+			this.go(Math.round(asked.e), { still: "p" in asked, near: !("z" in asked) });
+		}
+	}
+
+	switchLanguage() {
+		switchLanguage();
+		this.build();
+		document.getElementById("language").focus();
+	}
+
+	show() {
+		super.show();
+		clearTimeout(this.hashLater);
+		document.documentElement.dataset.address = "behind";
+		this.hashLater = setTimeout(() => {
+			writeHash(this);
+			delete document.documentElement.dataset.address;
+		}, HASH_DELAY_MS);
+	}
 }
 
 function complain(root, reason) {
@@ -57,11 +130,10 @@ try {
 	const json = JSON.parse(document.getElementById("run").textContent);
 	const run = new Run(json);
 	if (run.names) learnWords(SERVER_WORDS);
-	else adoptWordForNode(json);
-	const app = new App(run, root);
+	else callNodesServers(saysServer(json));
+	const app = new TimelinePage(run, root);
 	app.build();
 	app.begin();
-	if (outerRoot) followOuterPage(app);
 } catch (error) {
 	complain(root, error.message);
 	if (!(error instanceof BadRun || error instanceof SyntaxError)) throw error;

@@ -163,7 +163,7 @@ class DiagramGestures {
 
 	canScroll() {
 		const overflows = (element) => element.scrollHeight > element.clientHeight + 1;
-		return overflows(this.canvas.parentElement) || overflows(document.documentElement);
+		return overflows(this.canvas.parentElement) || overflows(this.app.scroller);
 	}
 
 	wheel(event) {

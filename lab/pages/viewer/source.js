@@ -193,7 +193,7 @@ export class Source {
 		if (!source || line < 1 || line > this.lines.length) {
 			return line > 0 ? el("code", {}, text) : null;
 		}
-		const onclick = (event) => this.open(line, event.currentTarget);
+		const onclick = (event) => this.app.showLine(line, event.currentTarget);
 		return el("button", { type: "button", class: "source-link", onclick }, text);
 	}
 

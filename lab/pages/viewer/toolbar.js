@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The two bars above the diagram: the page's header, and the buttons that move through the run.
-import { el, icon, iconButton, outerRoot } from "../parts/dom.js";
+import { el, icon, iconButton } from "../parts/dom.js";
 import { pageTools } from "../parts/widgets.js";
 import { inLanguage, say } from "../parts/words.js";
 import { timeText } from "./diagram.js";
@@ -36,8 +36,6 @@ function runFacts(run) {
 
 export function viewerHeader(app) {
 	const title = inLanguage(app.run.title);
-	if (outerRoot) return el("h1", { class: "unseen" }, title); // the site has a header
-
 	const heading = el("h1", { title }, title || say("viewer"));
 	const tools = pageTools(
 		() => app.switchLanguage(),

@@ -2,7 +2,6 @@
 """The page tells a part that is not written yet from a part that fails, and checks the student's
 part first."""
 
-import json
 import sys
 import unittest
 from importlib import import_module
@@ -42,20 +41,6 @@ class Verdict(unittest.TestCase):
             (v.FAILED, [], "TestNumber1of3B"), self.told("passed", "failed", "missing")
         )
         self.assertEqual((v.PASSED, [], "TestNumber0of3B"), self.told("passed", "passed"))
-
-
-class Timeline(unittest.TestCase):
-    def test_a_run_that_the_student_has_forged_adds_no_markup(self):
-        forged = '{"title": "</script><img src=x onerror=alert(1)><!--"}'
-        with mock.patch.multiple(
-            in_page,
-            run=lambda *_, **__: mock.Mock(stdout=""),
-            host=mock.Mock(timeline=lambda: forged),
-            bundle=mock.Mock(page=lambda: ("[", "]")),
-        ):
-            page = in_page.explanation(rows("failed")[0], "en")["timeline"]
-        self.assertNotIn("<", page)
-        self.assertEqual([json.loads(forged)], json.loads(page))
 
 
 class InParts(unittest.TestCase):

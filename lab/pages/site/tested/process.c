@@ -93,7 +93,7 @@ EXPORT("tester") int export_tester(char *arguments)
 	return status;
 }
 
-/* The page already has the HTML that surrounds a run in its timeline. */
+/* The page draws the run itself (run_timeline.js), so no HTML surrounds it. */
 void timeline_page_begin(FILE *out)
 {
 	(void)out;

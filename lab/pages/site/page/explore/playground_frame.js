@@ -20,7 +20,7 @@ function playgroundAddressParts() {
 }
 
 // A frame that shows a page of ours.
-export function frameOf(html, title) {
+function frameOf(html, title) {
 	const src = URL.createObjectURL(new Blob([html], { type: "text/html" }));
 	return el("iframe", { title, src, onload: () => URL.revokeObjectURL(src) });
 }

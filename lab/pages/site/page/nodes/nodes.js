@@ -9,12 +9,8 @@
 //	nodes_summary.js  chooses the headline
 //	nodes_steps.js    finds the effect of a passed step in the run
 import { NodesPlayer } from "./nodes_player.js";
-import { keep, kept } from "../../../parts/dom.js";
+import { CrashGuard } from "../saving/crash_guard.js";
 import { say } from "../../../parts/words.js";
-
-// A text is stored under this key while it runs. Some browsers end the tab at an access out of
-// bounds. The next visit then finds the text here, and does not run it unasked.
-const RUNNING = `raftlab running ${new URL(".", location.href).pathname}`;
 
 const isWrong = ({ status }) => status !== "passed" && status !== "not-filled";
 
@@ -75,7 +71,7 @@ export class Nodes {
 	#passed = null;
 	#shown = ""; // the last run that began by itself, as JSON
 	#shownText = null; // the text that it ran
-	#crashed = kept(RUNNING);
+	#guard = new CrashGuard("localStorage");
 	#shared = null; // { text, run } of a link: that text begins with that run
 
 	// lab is a Lab, and course has the course's texts. goTo(line) shows a line of raft.c, and
@@ -92,14 +88,23 @@ export class Nodes {
 			},
 			act: (run, line) => this.#act(run, line),
 			extend: (run) => this.#extend(run),
-			drop: () => this.#continuing.cancel(),
+			drop: () => this.#cancelContinuing(),
 		});
 		this.element = this.#player.element;
-		addEventListener("pagehide", () => this.#forgetRunning());
 	}
 
-	#forgetRunning() {
-		keep(RUNNING, this.#crashed ?? "");
+	// Whether an earlier visit has ended while the nodes ran this text.
+	hasCrashed(text) {
+		return this.#guard.hasCrashed(text);
+	}
+
+	#endGuardIfIdle() {
+		if (!this.#beginning.request && !this.#continuing.request) this.#guard.end();
+	}
+
+	#cancelContinuing() {
+		this.#continuing.cancel();
+		this.#endGuardIfIdle();
 	}
 
 	// Call this with the first text, and after each edit.
@@ -154,9 +159,8 @@ export class Nodes {
 
 	// Ends the threads that still work. Code from a link may be in a loop that counts no steps.
 	end() {
-		this.#forgetRunning();
 		this.#beginning.cancel();
-		this.#continuing.cancel();
+		this.#cancelContinuing();
 	}
 
 	// As Lab.loadAgain().
@@ -205,14 +209,13 @@ export class Nodes {
 	// with it.
 	#ask(thread, request, take) {
 		const { text, module, empty, traced } = this.#built;
-		if (text === this.#crashed) {
+		if (this.hasCrashed(text)) {
 			this.#player.know({ error: say("nodes-crashed") });
 			return;
 		}
-		this.#crashed = "";
-		keep(RUNNING, text);
+		this.#guard.begin(text);
 		thread.ask({ ...request, module, empty }, (playback) => {
-			this.#forgetRunning();
+			this.#endGuardIfIdle();
 			this.#player.know({ error: playback.error });
 			const needsLine = playback.fault && !traced;
 			if (needsLine && text === this.#text) this.#lab.stage(text, true);
@@ -232,7 +235,7 @@ export class Nodes {
 			// An edit that changes nothing does not restart the nodes.
 			const shown = JSON.stringify(playback);
 			if (shown !== this.#shown) {
-				this.#continuing.cancel();
+				this.#cancelContinuing();
 				if (shared) this.#player.begin(playback, { isStill: true, at: shared.time });
 				else this.#player.begin(playback, this.#passed ?? {});
 			}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws the verdict on a step, in the grader's words.
 import { quietButton } from "../redraw.js";
+import { drawSentence } from "./sentence.js";
 import { sign } from "./signs.js";
 import { stepperButton } from "../stepper/stepper.js";
 import { el } from "../../../parts/dom.js";
@@ -12,7 +13,8 @@ function rows(pairs, labels) {
 	if (!pairs.length) return null;
 	const items = pairs.map(([label, text]) => {
 		if (!label) return el("pre", {}, text);
-		return el("div", { class: labels[label] }, el("dt", {}, label), el("dd", {}, text));
+		const content = labels[label] === "printed" ? text : drawSentence(text);
+		return el("div", { class: labels[label] }, el("dt", {}, label), el("dd", {}, content));
 	});
 	return el("dl", {}, items);
 }
@@ -22,8 +24,8 @@ function drawRunReport(page, { text, timeline }, isFailure, fold) {
 	const report = el("pre", { class: "run-report", tabindex: 0 }, text);
 	const content = [isFailure ? report : fold("run", [say("one-run")], report)];
 	if (timeline) {
-		const title = say("run-timeline");
-		content.push(quietButton("timeline", title, () => page.showPage(timeline, title)));
+		const show = () => page.showTimeline(timeline);
+		content.push(quietButton("timeline", say("run-timeline"), show));
 	}
 	return content;
 }
@@ -56,7 +58,7 @@ export function drawVerdict(page, step, fold) {
 		el("h2", {}, sign(kind, { isOld }), el("span", {}, title)),
 		isOld && el("p", { class: "since" }, say("old-verdict")),
 		rows(first, labels),
-		question && el("p", { class: "question" }, question[1]),
+		question && el("p", { class: "question" }, drawSentence(question[1])),
 		stepThrough,
 	);
 	if (isOld) card.classList.add("old");
