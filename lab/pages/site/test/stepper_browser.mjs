@@ -50,6 +50,11 @@ const TESTS = {
 		await page.getByRole("slider", { name: "Step of the call" }).fill("0");
 		deepEqual(await row("r->vote"), ["2", "expected 3"]);
 	},
+	"the entries of a message are drawn as a log": async () => {
+		await open("e6");
+		await keyboard.press("End");
+		match(await page.getAttribute(".stepper-outbox .entry", "title"), /^index 3, term 4/);
+	},
 	"a branch, a message, a crash and a loop": async () => {
 		const textAfter = async (id, keys, selector) => {
 			await open(id);
@@ -61,11 +66,6 @@ const TESTS = {
 		match(await textAfter("e5", ["End"], ".stepper li.wrong"), /term 4 yes/);
 		match(await textAfter("r3", ["End"], ".stepper-caption"), /stops in line/);
 		match(await textAfter("e2", ["End"], ".stepper-finding"), /does not end/);
-	},
-	"the entries of a message are drawn as a log": async () => {
-		await open("e6");
-		await keyboard.press("End");
-		match(await page.getAttribute(".stepper-outbox .entry", "title"), /^index 3, term 4/);
 	},
 	"an edit makes it stale, and Escape closes it": async () => {
 		await page.click(".cm-stepped");
@@ -100,7 +100,7 @@ const TESTS = {
 
 		await choose("e1");
 		deepEqual(await page.textContent(".question code"), "=+");
-		match(await page.getAttribute(".cm-note.wrong", "data-note"), /“=\+”/);
+		await page.waitForSelector('.cm-note.wrong[data-note*="“=+”"]');
 
 		await open("e4");
 		await keyboard.press("End");
