@@ -13,10 +13,12 @@ import subprocess
 import sys
 import tempfile
 
-from lab.base.layout import width
 from server.test import testlib
 from server.test.ports import free_port
 from server.test.testlib import BIN, PATIENCE, ROOT, SANITIZER, equal, until
+
+# isort: split
+from lab.base.layout import width
 
 STATUS_TABLE = re.compile(
     r"^member +role +term +committed +applied\n(a .*)\n(b .*)\n(c .*)\n", re.M
