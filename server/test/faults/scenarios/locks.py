@@ -4,6 +4,7 @@
 import contextlib
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 
 from server.test import waiting
 from server.test.faults.api import decode, encode, revision
@@ -33,8 +34,13 @@ def contend_for_lock(c: Context) -> None:
             ask(member, "lock/unlock", {"key": key})
 
     members = [c.member, *c.rng.choices(c.members, k=c.rng.randint(1, 2))]
-    with c.preemption(), ThreadPoolExecutor(len(members)) as pool:
-        turns = [pool.submit(take_turns, member) for member in members]
+    # Each thread has its own pool. A pool joins its threads in the order of their addresses, and
+    # then a seed would not repeat.
+    with c.preemption(), ExitStack() as pools:
+        turns = []
+        for member in members:
+            pool = pools.enter_context(ThreadPoolExecutor(1))
+            turns.append(pool.submit(take_turns, member))
     # A request in doubt comes first, because its key may block the others.
     for turn in sorted(turns, key=lambda turn: isinstance(turn.exception(), Broken)):
         turn.result()
