@@ -94,8 +94,7 @@ class Links:
         dropped, because they would delay the live ones."""
         try:
             head = read_head(conn)
-            found = DIALER.search(head)
-            dialer = found.group(1).decode() if found else ""
+            dialer = dialer_of(head)
             self.await_way(dialer, member)
             if self.closed or is_given_up(conn):
                 raise OSError
@@ -119,6 +118,8 @@ class Links:
         with contextlib.suppress(OSError):
             data = data or source.recv(READ_BYTES)
             while data:
+                # etcd's probes name no sender, and it uses their connection for messages later.
+                sender = sender or dialer_of(data)
                 self.await_way(sender, receiver)
                 if self.delay:
                     time.sleep(self.delay)
@@ -126,6 +127,12 @@ class Links:
                 data = source.recv(READ_BYTES)
         shut(source)
         shut(sink)
+
+
+def dialer_of(request: bytes) -> str:
+    """The id of the member that has sent a request, or ""."""
+    found = DIALER.search(request)
+    return found.group(1).decode() if found else ""
 
 
 def read_head(conn: socket.socket) -> bytes:
