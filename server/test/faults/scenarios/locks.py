@@ -4,7 +4,6 @@
 import contextlib
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
 
 from server.test import waiting
 from server.test.faults.api import decode, encode, revision
@@ -36,7 +35,7 @@ def contend_for_lock(c: Context) -> None:
     members = [c.member, *c.rng.choices(c.members, k=c.rng.randint(1, 2))]
     # Each thread has its own pool. A pool joins its threads in the order of their addresses, and
     # then a seed would not repeat.
-    with c.preemption(), ExitStack() as pools:
+    with c.preemption(), contextlib.ExitStack() as pools:
         turns = []
         for member in members:
             pool = pools.enter_context(ThreadPoolExecutor(1))
