@@ -61,7 +61,7 @@ class Tree(unittest.TestCase):
 
         # build.files() adds these.
         made = {"editor.js", "clang/clang.js", "python/pyodide.js", "viewer/event_words.js"}
-        self.assertEqual(made, wanted - set(shipped))
+        self.assertEqual(made | {"theme.css"}, wanted - set(shipped))
         self.assertLessEqual({"stage/engine.js", "stage/logs.css", "parts/words.js"}, wanted)
 
 
