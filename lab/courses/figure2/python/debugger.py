@@ -11,7 +11,7 @@ from types import FrameType, TracebackType
 from typing import Any, NoReturn
 
 # `step` and `where` leave out these modules.
-OUR_MODULES = ("__main__", "bdb", "environment", "host", "raftlab", "server_globals", "debugger")
+OUR_MODULES = ("__main__", "bdb", "restrictions", "host", "raftlab", "server_globals", "debugger")
 
 
 class Debugger(pdb.Pdb):

@@ -9,7 +9,7 @@ from types import CodeType, FrameType
 from typing import NamedTuple
 
 import words
-from environment import Refused
+from restrictions import Refused
 
 # enum ending of lab/tester/verdict.h
 FAILED = 2

@@ -12,9 +12,9 @@ from collections.abc import Callable
 from types import CodeType, FrameType, ModuleType, TracebackType
 from typing import Any, TextIO, cast
 
-import environment
 import failures
 import raftlab
+import restrictions
 from server_globals import Globals
 
 RESERVE_BYTES = 8 << 20  # of address space, for the report about a MemoryError
@@ -124,12 +124,12 @@ class Tester(raftlab.Host):
             import debugger  # importing pdb takes long
 
             self.debugger = debugger.Debugger()
-            environment.BUILTINS["breakpoint"] = self.debugger.set_trace
+            restrictions.BUILTINS["breakpoint"] = self.debugger.set_trace
         else:
             sys.stdout = cast(TextIO, Output())
             sys.stderr = sys.stdout
-            environment.restrict()
-        environment.seed_random(seed)
+            restrictions.restrict()
+        restrictions.seed_random(seed)
 
     def make(self, me: int, count: int, is_debug_point: bool) -> object:
         """Starts a server with fresh globals."""
@@ -137,7 +137,7 @@ class Tester(raftlab.Host):
         if old and old.can_reset and self.has_many_servers:
             old.reset()
         else:
-            self.globals[me] = Globals(self.code, environment.BUILTINS)
+            self.globals[me] = Globals(self.code, restrictions.BUILTINS)
             self.check_class(self.globals[me].names.get("Raft"))
 
         make = self.globals[me].names["Raft"]
