@@ -64,7 +64,8 @@ class InFolder(unittest.TestCase):
         native.checked(SCRIPT, "start", *arguments, self.top)
 
     def make(self, *arguments):
-        return native.run("make", "-s", "-C", self.top, "CFLAGS=-O0", *arguments).stdout
+        # `make test` exports SEED, which would turn off the quick sample.
+        return native.run("make", "-s", "-C", self.top, "CFLAGS=-O0", "SEED=", *arguments).stdout
 
     def collected(self):
         """The names of the files of each submission, and the files that are left out."""
