@@ -61,6 +61,20 @@ def expect_freed(c: Context, size_before: int) -> None:
         raise Broken(COMPACT, c.member, f"keeps {growth} bytes of compacted revisions")
 
 
+def install_during_compaction(c: Context) -> None:
+    """A snapshot includes a compaction that its sender has not finished."""
+    c.set_options({"compaction_batch": 1})
+    with contextlib.ExitStack() as stalls, c.outage():
+        c.write(100)
+        at = revision(ask(c.other, "kv/deleterange", OWN_KEYS))
+        for peer in c.peers:
+            stalls.enter_context(inject.stall(c.cluster, peer, "compact_before_commit_batch", "50"))
+        ask(c.other, "kv/compaction", {"revision": str(at)})
+    if not is_compacted(c.member, at - 1):
+        raise Broken(COMPACT, c.member, f"has lost the compaction at {at}")
+    c.configure({"compaction_batch": 0})
+
+
 def compact_by_revision(c: Context) -> None:
     """The members are paused between the automatic compactions, which saves their heartbeats."""
     kept = c.rng.randint(1, 5)

@@ -66,6 +66,7 @@ FOR_ANY_CLUSTER: list[Scenario] = [
 ]
 WITH_PEERS: list[Scenario] = [
     alarms.damage_database,
+    compactions.install_during_compaction,
     disks.interrupt_snapshot,
     disks.overwrite_log,
     disks.replace_long_log,
