@@ -92,7 +92,7 @@ async function tryWrong(page, name, headline, title) {
 
 // Each test continues in the page that the previous one left.
 const TESTS = {
-	"a first visit offers the tour, and Back follows it": async (page, server) => {
+	"a first visit offers the tour, and Back leaves it": async (page, server) => {
 		await page.go(server.address);
 		for (const [button, hash] of [
 			["#tour-take", "#tour=1"],
@@ -103,7 +103,7 @@ const TESTS = {
 			await page.until((wanted) => location.hash === wanted, hash);
 		}
 		await page.run(() => history.back());
-		await page.until(frameShows, "iframe", "#tour-back:disabled");
+		await page.until(frameShows, "iframe", "#tour-take");
 	},
 	"the link opens, and the nodes sleep": async (page, server) => {
 		await page.go(`${server.address}#start`);

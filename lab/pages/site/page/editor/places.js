@@ -11,6 +11,10 @@ export const indented = (text) =>
 // The comments that begin and end a blank.
 export const MARKER = /\/\* RaftLab \w+ Step\d+(?::| end)[^]*?\*\//g;
 
+// The statement that lets an empty blank compile: "end (placeholder: return;)", or "end: return;"
+// in older files.
+const STUB = / end(?: \(placeholder)?: (.*?)\)? \*\//;
+
 // The position of a blank's comment, or null unless the text has it exactly once.
 function onlyComment(text, words) {
 	const found = [...text.matchAll(new RegExp(`/\\*[\\s*]*RaftLab ${words}`, "g"))];
@@ -105,7 +109,7 @@ export function blankIn(text, marker) {
 		begin,
 		end: text.lastIndexOf("/*", last),
 		to,
-		stub: / end: (.*?) \*\//.exec(text.slice(last, to))?.[1],
+		stub: STUB.exec(text.slice(last, to))?.[1],
 	});
 }
 
