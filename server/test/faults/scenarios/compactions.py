@@ -49,10 +49,14 @@ def interrupt_compaction(c: Context) -> None:
         time.sleep(c.rng.uniform(0, 0.2))
         c.restart([c.member])
     time.sleep(1)
-    if not is_compacted(c.member, third - 1):
-        raise Broken(COMPACT, c.member, f"has lost the compaction at {third}")
+    expect_compaction(c, third)
     ask(c.member, "maintenance/hash", {})  # waits for a commit of the database
     expect_freed(c, before)
+
+
+def expect_compaction(c: Context, at: int) -> None:
+    if not is_compacted(c.member, at - 1):
+        raise Broken(COMPACT, c.member, f"has lost the compaction at {at}")
 
 
 def expect_freed(c: Context, size_before: int) -> None:
@@ -70,8 +74,7 @@ def install_during_compaction(c: Context) -> None:
         for peer in c.peers:
             stalls.enter_context(inject.stall(c.cluster, peer, "compact_before_commit_batch", "50"))
         ask(c.other, "kv/compaction", {"revision": str(at)})
-    if not is_compacted(c.member, at - 1):
-        raise Broken(COMPACT, c.member, f"has lost the compaction at {at}")
+    expect_compaction(c, at)
     c.configure({"compaction_batch": 0})
 
 
