@@ -186,6 +186,16 @@ static inline bool pb_read_next(struct pb_reader *r, struct pb_field *f)
 	return pb_read_any(r, f) && f->tag >= PB_VARINT(1);
 }
 
+/* pb_find reads up to the next field with this tag. Returns: false if the message ends, or is
+ * malformed, before such a field. */
+static inline bool pb_find(struct pb_reader *r, uint64_t tag, struct pb_field *f)
+{
+	while (r->p < r->end && pb_read_next(r, f))
+		if (f->tag == tag)
+			return true;
+	return false;
+}
+
 /* pb_read_from makes a reader of len bytes at data. data may be NULL if len is 0. */
 static inline struct pb_reader pb_read_from(const void *data, size_t len)
 {

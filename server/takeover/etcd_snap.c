@@ -31,15 +31,6 @@ static bool read_file(const char *path, struct strbuf *out)
 	return ok;
 }
 
-/* Finds a length-delimited field of a message. */
-static bool find_bytes(struct pb_reader r, unsigned number, struct pb_field *found)
-{
-	while (r.p < r.end && pb_read_next(&r, found))
-		if (found->tag == PB_BYTES(number))
-			return true;
-	return false;
-}
-
 /* A node of the v2 store: {"Path":...,"Value":...,"Children":{name: node, ...}}. */
 static json_t *child(const json_t *node, const char *name)
 {
@@ -62,9 +53,12 @@ static bool parse(const struct strbuf *file, struct etcd_snap *snap)
 	struct pb_reader r = pb_read_from(file->data, file->len);
 	struct pb_field crc, snapshot, data;
 
-	if (!pb_read_next(&r, &crc) || crc.tag != PB_VARINT(1) || !find_bytes(r, 2, &snapshot) ||
-		crc32c(0, snapshot.data, snapshot.v) != crc.v ||
-		!find_bytes(pb_read_sub(&snapshot), 1, &data))
+	if (!pb_read_next(&r, &crc) || crc.tag != PB_VARINT(1))
+		return false;
+	if (!pb_find(&r, PB_BYTES(2), &snapshot) || crc32c(0, snapshot.data, snapshot.v) != crc.v)
+		return false;
+	r = pb_read_sub(&snapshot);
+	if (!pb_find(&r, PB_BYTES(1), &data))
 		return false;
 	return etcd_snap_read(data.data, data.v, snap);
 }

@@ -23,11 +23,10 @@ static bool last_field(const uint8_t *data, size_t len, unsigned number, struct 
 	struct pb_field f;
 	bool found = false;
 
-	while (r.p < r.end && pb_read_next(&r, &f))
-		if (f.tag == PB_BYTES(number)) {
-			*out = f;
-			found = true;
-		}
+	while (pb_find(&r, PB_BYTES(number), &f)) {
+		*out = f;
+		found = true;
+	}
 	return found;
 }
 

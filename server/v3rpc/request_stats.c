@@ -32,10 +32,7 @@ static int64_t response_field(const struct rpc_call *call, unsigned number)
 	struct pb_reader r = pb_read_from(call->response, call->response_len);
 	struct pb_field f;
 
-	while (r.p < r.end && pb_read_next(&r, &f))
-		if (f.tag == PB_VARINT(number))
-			return (int64_t)f.v;
-	return 0;
+	return pb_find(&r, PB_VARINT(number), &f) ? (int64_t)f.v : 0;
 }
 
 static bool asks(const struct slow_call *t, const ProtobufCMessageDescriptor *type)
