@@ -7,6 +7,7 @@
 #	check NAME COMMAND...      a check: it counts in $passed or $failed, which shows what it said
 #	this_tree                  the files of this tree, committed or not, as a tar
 #	$use_installed BIN         a command for a machine in which add_checks DIR has put installed.sh
+#	$courses, $unwritten       the names of the courses, and a pattern for the verdict in a new folder of each
 #	root=$(debian RELEASE)     a root, kept in $CACHE; with the word `minimal` after it, a root without systemd
 #	machine DIR ROOT[:ROOT...] a machine in DIR/root that starts as these are, or as it was left
 #	boot DIR, halt DIR         switch it on, and off; reboot DIR
@@ -54,6 +55,9 @@ add_checks() {
 	cp server/test/installed.sh raft/example/counter_main.c "$1/root/opt"
 }
 use_installed="sh /opt/installed.sh $(sed -n '1s/.*(\(.*\)).*/\1/p' server/debian/changelog) /opt/counter_main.c"
+
+courses=$(python3 -B -c 'from lab.grader import courses; print(*courses.ALL)')
+unwritten='not filled in yet|not written yet|Write that function first'
 
 debian() {
 	kept=$CACHE/$1/${2:-base}

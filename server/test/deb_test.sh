@@ -121,6 +121,10 @@ install_and_remove() {
 		cd /home/student; runuser -u student raftlab-lab; cd my-blanks
 		runuser -u student ./raftLab_test.sh | grep "not filled in yet"
 		cp /src/raft/raft.c raft; runuser -u student ./raftLab_test.sh'
+	for course in $courses; do
+		does "the course $course" "cd /home/student; runuser -u student -- raftlab-lab --course $course new-$course
+			cd new-$course; runuser -u student ./raftLab_test.sh | grep -E '$unwritten'"
+	done
 	does "purge leaves nothing" 'apt-get purge -y "raftlab-*" "libraftlab*"; rests; not getent passwd raftlab-etcd
 		[ -z "$(find /etc /usr /var/lib -path /var/lib/dpkg -prune -o -path /var/lib/apt -prune -o -name "*raftlab*" -print)" ]'
 	does "make uninstall stops the service, and leaves only the data" 'find /usr/local /etc/systemd >/tmp/before

@@ -59,6 +59,11 @@ typed() { # typed COMMAND
 	return $status
 }
 
+start() { # start COURSE
+	as_user "./raftLab_test.sh start $1 ~$user/my-$1" &&
+		as "$user" "~$user/my-$1" ./raftLab_test.sh | grep -E "$unwritten"
+}
+
 webassembly() {
 	outside "$m" '/src/build.sh --deps playground' && as_user 'make site-parts' && as_user './raftLab_test.sh play'
 }
@@ -86,6 +91,9 @@ for release in ${RELEASE:-bookworm trixie}; do
 	if [ $failed = $failed_before ]; then
 		check "make demo" typed 'make demo'
 		check "make test" typed "make test${only:+ ONLY='$only'}"
+		for course in $courses; do
+			check "start $course" start "$course"
+		done
 		check "the lab as WebAssembly" webassembly
 		check "make install" install_and_delete_the_tree
 		check "root's installation works" as student / "$use_installed /usr/local/bin"
