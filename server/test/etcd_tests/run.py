@@ -118,6 +118,11 @@ def execute(test: str, whose: str, log: str) -> None:
             "HOME": scratch,
             "TMPDIR": scratch,
             "ETCD_BCRYPT_COST": "4",
+            # The log gets the output of the programs, which a test that hangs would not show.
+            "EXPECT_DEBUG": "1",
+            # The tests' pty library passes a stack address as a number. If Go moves the stack
+            # then, a program gets the wrong terminal, and the test never sees its output.
+            "GODEBUG": "gcshrinkstackoff=1",
         }
 
         with subprocess.Popen(
@@ -134,7 +139,8 @@ def execute(test: str, whose: str, log: str) -> None:
 
 
 def verdict_in(output: str, test: str) -> str:
-    found = re.search(rf"^--- (PASS|FAIL|SKIP): {test} ", output, re.M)
+    # The verdict may follow a program's output on the same line.
+    found = re.search(rf"--- (PASS|FAIL|SKIP): {test} ", output)
     if not found:
         return "FAIL"
     subtests = set(re.findall(rf"--- (\w+): {test}/", output))
