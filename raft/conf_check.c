@@ -11,8 +11,6 @@
 #include "raft/raft_internal.h"
 #include "raft/raftpb/raftpb.h"
 
-enum { PAGE_BYTES = 1 << 20 };
-
 bool raft_conf_change_is_valid(
 	const struct raft *r, const struct raft_conf_change_v2 *cc, struct confchange_error *err)
 {
@@ -48,31 +46,17 @@ static void log_refusal(struct raft *r, const char *what, const struct confchang
 		raft_text_config(r), err->text);
 }
 
-static bool count_changes(void *arg, const struct raft_entry *ents, size_t n)
-{
-	size_t *changes = arg;
-
-	for (size_t i = 0; i < n; i++)
-		if (ents[i].type != RAFT_ENTRY_NORMAL)
-			*changes += 1;
-	return true;
-}
-
 /* config_is_outdated tells whether a change that is proposed now may be applied to another
  * configuration than the node's, as far as the node knows. */
 static bool config_is_outdated(struct raft *r)
 {
 	struct raft_log *log = &r->raft_log;
-	raft_index first = RAFT_MAX(log->applied + 1, raft_log_first_index(log));
-	size_t changes = 0;
 
 	if (r->trk.progress.len == 0) /* the node is joining */
 		return true;
 	if (r->state == RAFT_STATE_LEADER && !r->disable_conf_change_validation)
 		return false; /* it appends no change while another one is in progress */
-	raft_log_scan(
-		log, first, raft_log_last_index(log) + 1, PAGE_BYTES, count_changes, &changes);
-	return changes > 0;
+	return raft_conf_changes_in(log, log->applied, raft_log_last_index(log)).count > 0;
 }
 
 /* leader_ignores tells whether raft.c, on a leader with this configuration, replaces cc by an

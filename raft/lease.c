@@ -33,11 +33,19 @@ static bool has_promised(const void *raft, raft_id id, bool *granted)
 	return true;
 }
 
+/* A node that a change makes the only voter may campaign at once: see raft_lease_forbids_election(). */
+static bool may_be_leaving(const struct raft *r)
+{
+	const struct progress *self = tracker_get(&r->trk, r->id);
+
+	return !self || self->is_learner || r->pending_conf_index > r->raft_log.applied;
+}
+
 bool raft_lease_holds(const struct raft *r)
 {
 	struct quorum_votes promises = {has_promised, r};
 
-	if (r->lease.revoked_term == r->term || r->raft_log.committed <= 1)
+	if (r->lease.revoked_term == r->term || r->raft_log.committed <= 1 || may_be_leaving(r))
 		return false;
 	/* The quorum that has acknowledged the leader's first entry promised after the election. */
 	return r->ticks - r->lease.elected < duration(r) ||
@@ -106,9 +114,18 @@ void raft_lease_promise(struct raft *r)
 		r->lease.promised_until = r->ticks + (uint64_t)r->election_timeout;
 }
 
+static bool is_promising(const struct raft *r)
+{
+	return r->ticks < r->lease.promised_until;
+}
+
+/* The only voter need not wait after a restart. But its configuration may be one change old. Then
+ * another node can lead, though only with this node's vote. */
 bool raft_lease_forbids_election(const struct raft *r)
 {
-	return r->ticks < r->lease.promised_until && !tracker_is_singleton(&r->trk);
+	bool is_only_leader = tracker_is_only_voter(&r->trk, r->id) && r->vote == r->id;
+
+	return is_promising(r) && !is_only_leader;
 }
 
 bool raft_lease_before_step(struct raft *r, struct raft_message *m)
@@ -129,7 +146,7 @@ bool raft_lease_before_step(struct raft *r, struct raft_message *m)
 	case MSG_PRE_VOTE:
 		/* raft_step() keeps the promise only while the node knows its leader. A restart
 		 * or a higher term makes the node forget the leader. */
-		return raft_has_leader(r) || !raft_lease_forbids_election(r) ||
+		return raft_has_leader(r) || !is_promising(r) ||
 		       raft_context_equal(&m->context, CAMPAIGN_TRANSFER_CONTEXT,
 			       strlen(CAMPAIGN_TRANSFER_CONTEXT));
 	default:

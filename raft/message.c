@@ -75,7 +75,7 @@ void raft_message_free(struct raft_message *m)
 /* Every message passes through a handful of arrays, so little is done each time: it
  * is copied once, and of what stays behind only the fields that own something are
  * cleared. */
-void raft_messages_push(struct raft_messages *ms, struct raft_message *m)
+void raft_messages_move_in(struct raft_messages *ms, struct raft_message *m)
 {
 	ms->v = raft_grow(ms->v, &ms->cap, ms->len + 1, sizeof(*ms->v));
 	ms->v[ms->len++] = *m;
@@ -83,6 +83,12 @@ void raft_messages_push(struct raft_messages *ms, struct raft_message *m)
 	m->snapshot = NULL;
 	m->context.len = 0;
 	m->responses = (struct raft_messages){0};
+}
+
+void raft_messages_push(struct raft_messages *ms, struct raft_message *m)
+{
+	raft_messages_move_in(ms, m);
+	memset(m, 0, sizeof(*m));
 }
 
 void raft_messages_clear(struct raft_messages *ms)

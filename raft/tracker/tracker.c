@@ -50,6 +50,13 @@ void tracker_conf_state(const struct progress_tracker *p, struct raft_conf_state
 	};
 }
 
+bool tracker_is_only_voter(const struct progress_tracker *p, raft_id id)
+{
+	raft_id voters[2 * RAFT_MAX_MEMBERS];
+
+	return p->config.voters.v[0].len == 1 && tracker_voter_nodes(p, voters) == 1 && voters[0] == id;
+}
+
 bool tracker_is_singleton(const struct progress_tracker *p)
 {
 	return p->config.voters.v[0].len == 1 && p->config.voters.v[1].len == 0;

@@ -115,6 +115,8 @@ void tracker_conf_state(const struct progress_tracker *p, struct raft_conf_state
 
 /* tracker_is_singleton: there is one voter, and no joint configuration. */
 bool tracker_is_singleton(const struct progress_tracker *p);
+/* tracker_is_only_voter: id is a quorum by itself, also if the configuration is joint. */
+bool tracker_is_only_voter(const struct progress_tracker *p, raft_id id);
 
 /* tracker_committed is the largest index that the voters' matches commit. */
 raft_index tracker_committed(const struct progress_tracker *p);

@@ -81,7 +81,8 @@ static void sync_commit(unsigned id, raft_index index)
 		struct event *write = events_first(FROM_DISK, id);
 
 		if (!write)
-			run_fail("node %u must apply a change whose commit is in no hard state", id);
+			run_fail(
+				"node %u must apply a change whose commit is in no hard state", id);
 		events_deliver(write);
 	}
 	raft_disk_sync(disk);
@@ -177,12 +178,11 @@ static void handle_ready(unsigned id)
 static void send_after_writes(unsigned id, struct raft_message *m)
 {
 	struct event *write = events_last(FROM_DISK, id);
-	struct raft_message moved = raft_message_move(m);
 
 	if (write)
-		raft_messages_push(&write->m.responses, &moved);
+		raft_messages_push(&write->m.responses, m);
 	else
-		send(id, &moved);
+		send(id, m);
 }
 
 static void handle_async_ready(unsigned id)
@@ -316,6 +316,8 @@ static void start(unsigned id)
 	enum raft_error err = raft_rawnode_new(&config, &n->rn);
 	if (err)
 		run_fail("node %u cannot start: %s", id, raft_strerror(err));
+	if (setup.commit_in_votes & BIT(id))
+		raft_rawnode_enable_commit_in_votes(n->rn);
 	if (setup.begin == BEGIN_BOOTSTRAP)
 		bootstrap(id);
 	app_poll(id);

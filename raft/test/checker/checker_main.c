@@ -43,7 +43,8 @@ static void print_usage(FILE *out)
 {
 	fprintf(out, "usage: raft_checker [OPTION...]\n");
 	for (const struct option *o = options; o < options + OPTIONS; o++)
-		fprintf(out, "  %s%u\n\t%s (%u to %u)\n", o->prefix, o->value, o->help, o->min, o->max);
+		fprintf(out, "  %s%u\n\t%s (%u to %u)\n", o->prefix, o->value, o->help, o->min,
+			o->max);
 }
 
 static void run_search(void)

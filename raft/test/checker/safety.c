@@ -101,15 +101,18 @@ static void check_new_leader(unsigned id)
 	if (term > TERM_MAX)
 		state_exceeds("TERM_MAX");
 	if (state.leader[term])
-		run_fail("node %u wins term %llu, which node %u has won", id, term, state.leader[term]);
+		run_fail("node %u wins term %llu, which node %u has won", id, term,
+			state.leader[term]);
 	state.leader[term] = (uint8_t)id;
 	state.node[id].won_term = term;
 
 	for (raft_index i = first_index_of(id); i <= state.committed; i++) {
-		bool has_entry = i <= last_index_of(id) && entry_of(id, i)->term == state.log[i].term;
+		bool has_entry =
+			i <= last_index_of(id) && entry_of(id, i)->term == state.log[i].term;
 
 		if (!has_entry && state.log[i].leader_term < term)
-			run_fail("node %u wins term %llu without the committed index %llu", id, term, i);
+			run_fail("node %u wins term %llu without the committed index %llu", id,
+				term, i);
 	}
 }
 
@@ -157,8 +160,8 @@ void safety_check_read(unsigned id, raft_index index)
 	if (!n->is_reading)
 		run_fail("node %u gets the answer to a read that does not wait", id);
 	if (index < n->read_floor)
-		run_fail("node %u reads at index %llu, but index %llu was applied before", id, index,
-			n->read_floor);
+		run_fail("node %u reads at index %llu, but index %llu was applied before", id,
+			index, n->read_floor);
 	if (index > state.committed)
 		run_fail("node %u reads at index %llu, which is not committed", id, index);
 }

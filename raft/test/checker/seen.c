@@ -14,7 +14,7 @@ static void mix(uint64_t *hash, const uint64_t *values, size_t len)
 		*hash = splitmix_spread(*hash + values[i] + 1);
 }
 
-#define MIX(hash, ...) \
+#define MIX(hash, ...)                                                                             \
 	mix(hash, (uint64_t[]){__VA_ARGS__}, sizeof((uint64_t[]){__VA_ARGS__}) / sizeof(uint64_t))
 
 static void mix_bytes(uint64_t *hash, const unsigned char *bytes, size_t len)
@@ -74,6 +74,8 @@ static void mix_node(uint64_t *hash, unsigned id)
 	}
 	for (uint32_t i = 0; i < r->trk.votes.len; i++)
 		MIX(hash, r->trk.votes.v[i].id, r->trk.votes.v[i].granted);
+	MIX(hash, n->rn->has_recovered);
+	mix_messages(hash, &n->rn->held_snapshot, 1);
 	mix_messages(hash, r->msgs.v, r->msgs.len);
 	mix_messages(hash, r->msgs_after_append.v, r->msgs_after_append.len);
 	mix_messages(hash, n->rn->steps_on_advance.v, n->rn->steps_on_advance.len);

@@ -107,8 +107,8 @@ struct state {
 	uint64_t entropy;
 
 	struct raft_safety *safety;
-	raft_index committed; /* the highest index on any node so far */
-	raft_index applied;   /* likewise */
+	raft_index committed;     /* the highest index on any node so far */
+	raft_index applied;       /* likewise */
 	uint32_t committed_write; /* the highest number */
 	struct committed_entry log[INDEX_MAX + 1];
 	uint8_t leader[TERM_MAX + 1];
