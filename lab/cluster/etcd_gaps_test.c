@@ -44,3 +44,8 @@ TEST(sim_found_lone_voter_reads_too_early)
 {
 	expect_found(FOUND "lone-voter-reads-too-early.sim", SIM_NO_PROPERTY);
 }
+
+TEST(sim_found_leader_leaves_for_good)
+{
+	expect_found(FOUND "leader-leaves-for-good.sim", SIM_NO_PROPERTY);
+}

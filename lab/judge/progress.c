@@ -16,6 +16,7 @@ struct calm {
 	unsigned asked_at;           /* in which tick */
 	size_t op;                   /* its place in sim->ops */
 	bool out[SIM_MAX_NODES + 1]; /* these stay down */
+	bool commit_in_votes;
 };
 
 /* do_now performs an action of the calm, like any other action. */
@@ -223,10 +224,10 @@ static bool majority_would_vote(const struct sim *sim, const struct raft_ids *vo
 	return voters->len == 0 || n > voters->len / 2;
 }
 
-/* somebody_can_win tells whether the rules allow the election of any node. After a leader was
+/* somebody_can_win tells whether etcd's rules allow the election of any node. After a leader was
  * removed or demoted, there may never be such a node. That leader steps down at once, often before
  * it has told the voters. So some of them still need its vote, which it refuses if its log is
- * longer. Raft has no way out of this (Documentation/simulator.md). */
+ * longer. */
 static bool somebody_can_win(const struct sim *sim)
 {
 	for (raft_id id = 1; id <= sim->nodes; id++) {
@@ -250,6 +251,19 @@ static bool somebody_is_estranged(const struct sim *sim, raft_id lead)
 	return false;
 }
 
+/* libraft promises no progress without pre-vote and check-quorum (lab/cluster/etcd_gaps/). */
+static bool progress_is_promised(const struct sim *sim)
+{
+	return sim->options.pre_vote && sim->options.check_quorum;
+}
+
+static bool may_stay_stuck(const struct sim *sim, raft_id lead)
+{
+	if (progress_is_promised(sim))
+		return false;
+	return lead ? somebody_is_estranged(sim, lead) : !somebody_can_win(sim);
+}
+
 static void complain(struct sim *sim, unsigned ticks, bool majority)
 {
 	const char *how =
@@ -258,7 +272,7 @@ static void complain(struct sim *sim, unsigned ticks, bool majority)
 	raft_id lead = sim_leader(sim);
 	struct sim_failure f = {.property = SIM_PROGRESS, .node = lead};
 
-	if (lead ? somebody_is_estranged(sim, lead) : !somebody_can_win(sim))
+	if (may_stay_stuck(sim, lead))
 		return;
 	if (!lead) {
 		sim_fail(sim, f, "after %u ticks %s%.0s there is no leader",
@@ -309,6 +323,9 @@ static void one_tick(struct calm *c)
 	report_lost_snapshots(sim);
 	run_members(c);
 	for (raft_id id = 1; id <= sim->nodes; id++)
+		if (c->commit_in_votes && sim->node[id].rn)
+			raft_rawnode_enable_commit_in_votes(sim->node[id].rn);
+	for (raft_id id = 1; id <= sim->nodes; id++)
 		do_now(sim, SIM_ACTION(SIM_TICK_CLOCK, .node = id, .times = 1));
 	for (unsigned i = 1; i <= ROUNDS && !sim->failure.property; i++) {
 		sim->now = began + i * SIM_TICK / (ROUNDS + 1);
@@ -350,29 +367,47 @@ static void left_alone(struct calm *c)
 /* The calm may last longer while the backlog shrinks, but not forever. */
 #define PATIENCE 8
 
-void sim_calm(struct sim *sim, unsigned ticks, bool majority)
+/* stays_stuck returns false if the cluster recovers, or if it breaks another property. */
+static bool stays_stuck(struct calm *c, unsigned ticks)
 {
-	struct calm c = {.sim = sim};
+	struct sim *sim = c->sim;
 	struct backlog best = {.lag = UINT64_MAX};
 
-	if (majority)
-		leave_out(&c);
-	repair(&c);
 	for (unsigned t = 1, since = 0; since < ticks && t <= PATIENCE * ticks; t++, since++) {
 		struct backlog now;
 
-		one_tick(&c);
+		one_tick(c);
 		if (sim->failure.property)
-			return;
-		if (all_well(&c, t)) {
-			left_alone(&c);
-			return;
+			return false;
+		if (all_well(c, t)) {
+			left_alone(c);
+			return false;
 		}
 		now = backlog_of(sim);
 		if (now.applied > best.applied || now.lag < best.lag)
 			since = 0;
 		best.applied = RAFT_MAX(best.applied, now.applied);
 		best.lag = RAFT_MIN(best.lag, now.lag);
+	}
+	return true;
+}
+
+/* The nodes send etcd's messages as long as those can elect a leader. So the commit index in votes
+ * hides no mistake of a student, and the seeds of hunts keep their runs. */
+void sim_calm(struct sim *sim, unsigned ticks, bool majority)
+{
+	struct calm c = {.sim = sim};
+
+	if (majority)
+		leave_out(&c);
+	repair(&c);
+	if (!stays_stuck(&c, ticks))
+		return;
+	if (progress_is_promised(sim) && !sim_leader(sim) && !somebody_can_win(sim)) {
+		c.commit_in_votes = true;
+		c.value = 0;
+		if (!stays_stuck(&c, ticks))
+			return;
 	}
 	complain(sim, ticks, majority);
 }
