@@ -46,6 +46,17 @@ static bool is_torn(struct raft *r, raft_index last, const struct raft_peer *pee
 	return true;
 }
 
+/* make_unstable lets the next Ready save the log again, so that no entry is applied before the hard
+ * state is saved. */
+static void make_unstable(struct raft_log *l, raft_index last)
+{
+	struct raft_entries saved = {0};
+
+	raft_log_slice(l, 1, last + 1, RAFT_NO_LIMIT, &saved);
+	raft_log_append(l, saved.v, saved.len);
+	raft_entries_free(&saved);
+}
+
 enum raft_error raft_rawnode_bootstrap(
 	struct raft_rawnode *rn, const struct raft_peer *peers, size_t len)
 {
@@ -66,6 +77,8 @@ enum raft_error raft_rawnode_bootstrap(
 	rn->prev_hard_st = (struct raft_hard_state){0};
 
 	raft_become_follower(r, 1, RAFT_NONE);
+	if (last > 0)
+		make_unstable(&r->raft_log, last);
 	for (raft_index i = last; i < len; i++) {
 		struct raft_message m = entry_for(&peers[i], i + 1);
 		raft_log_append(&r->raft_log, m.entries.v, 1);

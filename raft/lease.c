@@ -47,9 +47,12 @@ bool raft_lease_holds(const struct raft *r)
 
 	if (r->lease.revoked_term == r->term || r->raft_log.committed <= 1 || may_be_leaving(r))
 		return false;
-	/* The quorum that has acknowledged the leader's first entry promised after the election. */
-	return r->ticks - r->lease.elected < duration(r) ||
-	       quorum_joint_vote_result(&r->trk.config.voters, promises) == QUORUM_VOTE_WON;
+	/* The quorum that has acknowledged the leader's first entry promised after the election. In
+	 * term 1, a committed entry of the leader's term may also be the first snapshot. */
+	bool has_committed = r->raft_log.committed > r->pending_conf_index;
+	if (has_committed && r->ticks - r->lease.elected < duration(r))
+		return true;
+	return quorum_joint_vote_result(&r->trk.config.voters, promises) == QUORUM_VOTE_WON;
 }
 
 void raft_lease_tick(struct raft *r)

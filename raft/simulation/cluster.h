@@ -93,7 +93,7 @@ struct raft_cluster_options {
 	                  * are */
 	/* The configuration of the nodes. The cluster sets id, storage, applied and seed. NULL: an
 	 * election timeout of 10 ticks, pre_vote, check_quorum and step_down_on_removal, and no log
-	 * lines.
+	 * lines. The nodes always have raft_rawnode_enable_commit_in_votes().
 	 * Requires: async_storage_writes is false. */
 	const struct raft_config *config;
 

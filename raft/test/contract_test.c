@@ -404,6 +404,23 @@ TEST(lone_voter_reads_what_it_has_acknowledged)
 	EXPECT(node[1].read_index >= written);
 }
 
+TEST(lone_voter_reads_in_a_joint_configuration)
+{
+	struct raft_conf_change_single learner = {RAFT_CONF_CHANGE_ADD_LEARNER_NODE, 2};
+	struct raft_conf_change_v2 cc = {
+		.transition = RAFT_CONF_CHANGE_TRANSITION_JOINT_EXPLICIT,
+		.changes = &learner,
+		.changes_len = 1,
+	};
+
+	cluster(1, RAFT_READ_ONLY_SAFE);
+	isolate(2);
+	EXPECT_EQ(RAFT_OK, raft_rawnode_propose_conf_change_v2(node[1].rn, &cc));
+	settle();
+	get(1, "a");
+	EXPECT_EQ(1, node[1].answers);
+}
+
 TEST(lone_voter_skips_its_committed_removal)
 {
 	struct raft_conf_change cc = {.type = RAFT_CONF_CHANGE_REMOVE_NODE, .node_id = 1};
@@ -475,6 +492,30 @@ TEST(lease_counts_from_the_heartbeat)
 	tick(7);
 	deliver(2, 1, 1);
 	EXPECT(leads(1) && !has_lease(1));
+}
+
+TEST(lease_ends_when_another_node_is_the_only_voter)
+{
+	cluster(2, RAFT_READ_ONLY_LEASE_BASED);
+	change(1, RAFT_CONF_CHANGE_REMOVE_NODE, 1);
+	isolate(1);
+	node[2].rn->raft->vote = 2; /* it has lost the election of this term */
+	campaign(2);
+	put(2, 2);
+	EXPECT(leads(1) && leads(2));
+	get(1, "a");
+	EXPECT_EQ(0, node[1].answers);
+}
+
+TEST(lease_lets_the_only_voter_campaign_unless_it_has_elected_another)
+{
+	for (raft_id vote = 1; vote <= 2; vote++) {
+		cluster(1, RAFT_READ_ONLY_LEASE_BASED);
+		node[1].synced.vote = vote;
+		EXPECT_EQ(RAFT_OK, power_cut(1));
+		campaign(1);
+		EXPECT_EQ(vote == 1, leads(1));
+	}
 }
 
 TEST(lease_ends_with_a_transfer)

@@ -152,3 +152,48 @@ TEST(must_sync)
 	EXPECT(raft_must_sync((struct raft_hard_state){2, 2, 3}, prev, 0));
 	EXPECT(!raft_must_sync((struct raft_hard_state){2, 1, 4}, prev, 0));
 }
+
+TEST(rawnode_timers_do_not_overflow)
+{
+	for (int i = 0; i < 100; i++) {
+		int timeout = INT32_MAX - i * (INT32_MAX / 150);
+		struct raft_memory_storage *s = new_test_memory_storage(with_peers(1, 2));
+		struct raft_rawnode *rn = new_test_rawnode(1, timeout, 1, s);
+
+		EXPECT(rn->raft->randomized_election_timeout >= timeout);
+		rn->raft->election_elapsed = INT32_MAX;
+		raft_rawnode_tick_quiesced(rn);
+		EXPECT_EQ(INT32_MAX, rn->raft->election_elapsed);
+		raft_rawnode_tick(rn);
+		EXPECT_EQ(RAFT_STATE_CANDIDATE, rn->raft->state);
+	}
+}
+
+TEST(rawnode_step_and_push_leave_zeros)
+{
+	static const struct raft_message zeros;
+	struct raft_memory_storage *s = new_test_memory_storage(with_peers(1, 2));
+	struct raft_message m = {.type = MSG_HEARTBEAT, .from = 2, .to = 1, .term = 1};
+	struct raft_messages list = {0};
+
+	raft_messages_push(&list, &m);
+	EXPECT(memcmp(&m, &zeros, sizeof(m)) == 0);
+	EXPECT_EQ(RAFT_OK, raft_rawnode_step(new_test_rawnode(1, 10, 1, s), list.v));
+	EXPECT(memcmp(list.v, &zeros, sizeof(m)) == 0);
+	raft_messages_free(&list);
+}
+
+TEST(lease_does_not_begin_with_a_first_snapshot)
+{
+	struct raft_memory_storage *s = new_empty_memory_storage();
+	struct raft_config c = new_test_config(1, 10, 1, s);
+
+	c.check_quorum = true;
+	c.read_only_option = RAFT_READ_ONLY_LEASE_BASED;
+	raft_memory_storage_apply_snapshot(s, new_test_snapshot(10, 1, with_peers(1, 2, 3)));
+	struct raft_rawnode *rn = new_rawnode(&c);
+	raft_become_candidate(rn->raft);
+	raft_become_leader(rn->raft);
+	raft_rawnode_read_index(rn, "a", 1);
+	EXPECT_EQ(0, raft_rawnode_ready(rn)->read_states_len);
+}

@@ -137,6 +137,7 @@ static void apply(unsigned id, const struct raft_entry *ents, size_t len)
 
 static void send(unsigned id, struct raft_message *m)
 {
+	safety_check_sent(id, m);
 	events_push(id, (unsigned)m->to, m);
 }
 
@@ -247,6 +248,8 @@ void app_handle(unsigned from, unsigned id, struct raft_message *m)
 	else
 		apply_and_advance(id);
 	app_poll(id);
+	if (setup.compacts_at_once)
+		app_compact(id);
 }
 
 /* ---- Starts and crashes ---------------------------------------------------- */
@@ -285,6 +288,8 @@ static void bootstrap(unsigned id)
 	struct raft_peer peers[NODES_MAX] = {0};
 
 	if (id > setup.voters || !raft_hard_state_empty(n->disk.cached->hard_state))
+		return;
+	if (!raft_snapshot_empty(n->disk.cached->snapshot))
 		return;
 	for (unsigned i = 0; i < setup.voters; i++)
 		peers[i].id = i + 1;
@@ -332,19 +337,25 @@ static bool begins_with_snapshot(unsigned id)
 
 void app_begin(void)
 {
+	static const struct entry_id starts[BEGINS] = {
+		[BEGIN_SNAPSHOT_1] = {.term = 1, .index = 1},
+		[BEGIN_SNAPSHOT_2] = {.term = 1, .index = 2},
+		[BEGIN_BACKUP] = {.term = 3, .index = 4},
+	};
 	struct members first = {.voters = BIT(setup.voters + 1) - BIT(1)};
-	unsigned index = setup.begin == BEGIN_SNAPSHOT_1 ? 1 : 0;
+	raft_index index = starts[setup.begin].index;
+	uint16_t term = (uint16_t)starts[setup.begin].term;
 	struct raft_snapshot_metadata metadata = {
 		.conf_state = members_conf_state(first),
 		.index = index,
-		.term = index,
+		.term = term,
 	};
 
 	state_clear();
 	state.safety = raft_safety_new();
 	state.committed = index;
 	if (setup.begin != BEGIN_BOOTSTRAP)
-		state.log[index] = (struct committed_entry){.term = index, .members = first};
+		state.log[index] = (struct committed_entry){.term = term, .members = first};
 
 	struct raft_snapshot *snapshot = raft_snapshot_new(&metadata, NULL);
 	node_for_each(id) {
@@ -453,7 +464,10 @@ bool app_propose_change(unsigned id, struct change change)
 		singles[cc.changes_len] = (struct raft_conf_change_single){types[role], other};
 		cc.changes_len++;
 	}
-	if (raft_rawnode_propose_conf_change_v2(state.node[id].rn, &cc) != RAFT_OK)
+	enum raft_error err = raft_rawnode_propose_conf_change_v2(state.node[id].rn, &cc);
+	if (err == RAFT_ERR_CONF_CHANGE_INVALID)
+		progress_check_refusal(id, &cc);
+	if (err)
 		return false;
 	app_poll(id);
 	return true;

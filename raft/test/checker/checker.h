@@ -51,10 +51,14 @@ void app_read(unsigned id);
 void safety_check_commit(unsigned id);
 void safety_check_node(unsigned id);
 void safety_check_saved(unsigned id, const struct raft_entry *ents, size_t len);
+void safety_check_sent(unsigned id, const struct raft_message *m);
 void safety_check_read(unsigned id, raft_index index);
+bool safety_holds_lease(unsigned id);
 /* safety_is_stale_leader: the node leads, but another node has applied more than it knows of. */
 bool safety_is_stale_leader(unsigned id);
 
+/* progress_check_refusal: the node has called cc invalid. */
+void progress_check_refusal(unsigned id, const struct raft_conf_change_v2 *cc);
 /* progress_can_spare tells whether id is a voter without which the cluster must recover. */
 bool progress_can_spare(unsigned id);
 /* progress_check stops the node `down`, unless that is 0. It loses all messages, ends all faults,
@@ -81,6 +85,7 @@ enum move_kind {
 	MOVE_COMPACT,
 	MOVE_TRANSFER,
 	MOVE_PARTITION,
+	MOVE_CHALLENGE_LEASE,
 	MOVE_CHANGE,
 	/* of the cluster */
 	MOVE_WAIT,

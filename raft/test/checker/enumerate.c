@@ -92,6 +92,8 @@ static void explore_start(const struct enumeration *en)
 {
 	for (unsigned number = 0; number < APPLICATIONS; number++) {
 		choose_application(number);
+		if (setup.stops_removed) /* no node is removed here */
+			continue;
 		if (run_begin())
 			explore(en->faults);
 	}

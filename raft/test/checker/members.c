@@ -36,7 +36,7 @@ static void set_role(struct members *m, struct raft_conf_change_single single)
 		m->learners |= node;
 }
 
-static struct members after_change(struct members old, const struct raft_conf_change_v2 *cc)
+struct members members_after_change(struct members old, const struct raft_conf_change_v2 *cc)
 {
 	struct members m = {.voters = old.voters, .learners = old.learners | old.learners_next};
 
@@ -59,7 +59,7 @@ struct members members_after(struct members old, const struct raft_entry *e)
 
 	if (e->type == RAFT_ENTRY_NORMAL || raftpb_entry_conf_change_decode(e, &cc) != RAFT_OK)
 		return old;
-	struct members m = after_change(old, &cc);
+	struct members m = members_after_change(old, &cc);
 	raftpb_conf_change_v2_free(&cc);
 	return m;
 }

@@ -31,8 +31,9 @@ static inline unsigned members_all(struct members m)
 bool members_equal(struct members a, struct members b);
 bool members_is_quorum(struct members m, unsigned nodes);
 
-/* members_after returns the members after the entry e. An invalid change has no effect. */
+/* These return the members after an entry or a change. An invalid change has no effect. */
 struct members members_after(struct members old, const struct raft_entry *e);
+struct members members_after_change(struct members old, const struct raft_conf_change_v2 *cc);
 
 unsigned members_set_of(const struct raft_ids *ids);
 struct members members_of(const struct raft_conf_state *cs);

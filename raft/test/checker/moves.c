@@ -45,6 +45,23 @@ static bool time_out(unsigned id)
 	return true;
 }
 
+static bool challenge_lease(unsigned leader)
+{
+	unsigned ticks = setup.nodes * (unsigned)setup_election_tick();
+
+	if (!safety_holds_lease(leader))
+		return false;
+	state.partition = BIT(leader);
+	for (unsigned tick = 0; tick < ticks && safety_holds_lease(leader); tick++) {
+		unsigned id = events_tick();
+
+		if (!is_stopped(id))
+			time_out(id);
+		events_settle();
+	}
+	return true;
+}
+
 static unsigned nodes_with(struct change change, enum role role)
 {
 	unsigned nodes = 0;
@@ -105,6 +122,8 @@ static bool move_node(struct move move)
 	case MOVE_PARTITION:
 		state.partition ^= BIT(id);
 		return true;
+	case MOVE_CHALLENGE_LEASE:
+		return challenge_lease(id);
 	default:
 		return change_members(id, move.change);
 	}

@@ -29,6 +29,8 @@ void print_setup(void)
 	static const char *const begins[] = {
 		[BEGIN_BOOTSTRAP] = "a bootstrap",
 		[BEGIN_SNAPSHOT_1] = "a snapshot at index 1",
+		[BEGIN_SNAPSHOT_2] = "a snapshot at index 2",
+		[BEGIN_BACKUP] = "a snapshot of term 3",
 		[BEGIN_SNAPSHOT_0] = "a snapshot at index 0",
 		[BEGIN_SNAPSHOT_0_ON_ALL] = "a snapshot at index 0 on all nodes",
 	};
@@ -51,6 +53,7 @@ void print_setup(void)
 	print_flag("step_down_on_removal", setup.step_down_on_removal);
 	print_flag("leases", setup.lease_reads);
 	print_flag("single entries", setup.single_entries);
+	print_flag("nodes compact at once", setup.compacts_at_once);
 	print_flag("removed nodes stop", setup.stops_removed);
 	print_set("commit in votes on", setup.commit_in_votes);
 	print_set("fast clocks on", setup.fast_clocks);
@@ -111,6 +114,7 @@ static const char *verb_of(struct move move)
 		[MOVE_COMPACT] = "compacts",
 		[MOVE_TRANSFER] = "asks for the leadership",
 		[MOVE_PARTITION] = "moves to the other side of a partition",
+		[MOVE_CHALLENGE_LEASE] = "is cut off, and the others campaign until its lease ends",
 		[MOVE_CHANGE] = "proposes a change",
 		[MOVE_WAIT] = "up to two election timeouts pass",
 		[MOVE_HEAL] = "the partition ends",

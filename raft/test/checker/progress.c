@@ -5,6 +5,14 @@
 /* Timeouts of few ticks split the votes often. */
 enum { RECOVERY_ELECTIONS_MAX = 100 };
 
+void progress_check_refusal(unsigned id, const struct raft_conf_change_v2 *cc)
+{
+	struct members members = members_in_force(id);
+
+	if (!members_equal(members, members_after_change(members, cc)))
+		run_fail("node %u refuses a valid change", id);
+}
+
 static struct members present_members(void)
 {
 	return state.log[state.committed].members;

@@ -82,8 +82,8 @@ static void check_members(unsigned id)
 	if (index == 0 && !members_all(seen)) /* the node has not joined yet */
 		return;
 	/* A bootstrap takes effect before it is applied. */
-	if (is_bootstrap_entry(index) && members_equal(seen, state.log[setup.voters].members))
-		return;
+	if (is_bootstrap_entry(index) && seen.voters == state.log[setup.voters].members.voters)
+		expected = state.log[setup.voters].members;
 	/* A snapshot may name a later member as a learner (raft/snapshot.c). */
 	for (raft_index i = index + 1; i <= state.committed; i++) {
 		unsigned added = members_all(state.log[i].members) & ~members_all(expected);
@@ -92,6 +92,13 @@ static void check_members(unsigned id)
 	}
 	if (!members_equal(seen, expected))
 		run_fail("node %u has other members than those of index %llu", id, index);
+}
+
+bool safety_holds_lease(unsigned id)
+{
+	if (!setup.lease_reads || is_stopped(id) || !is_leader(id))
+		return false;
+	return raft_committed_entry_in_current_term(raft_of(id)) && raft_lease_holds(raft_of(id));
 }
 
 static void check_new_leader(unsigned id)
@@ -105,6 +112,11 @@ static void check_new_leader(unsigned id)
 			state.leader[term]);
 	state.leader[term] = (uint8_t)id;
 	state.node[id].won_term = term;
+
+	node_for_each(old)
+		if (raft_of(old)->term < term && safety_holds_lease(old))
+			run_fail("node %u wins term %llu during the lease of node %u", id, term,
+				old);
 
 	for (raft_index i = first_index_of(id); i <= state.committed; i++) {
 		bool has_entry =
@@ -128,10 +140,25 @@ static void check_candidate(unsigned id)
 		run_fail("candidate %u is %u changes behind its own log", id, changes);
 }
 
+static void check_term_and_vote(unsigned id)
+{
+	struct node *n = &state.node[id];
+	const struct raft *r = raft_of(id);
+	bool has_voted = r->term == n->checked_term && n->checked_vote != RAFT_NONE;
+
+	if (r->term < n->checked_term)
+		run_fail("the term of node %u falls to %llu", id, r->term);
+	if (has_voted && r->vote != n->checked_vote)
+		run_fail("node %u changes its vote in term %llu", id, r->term);
+	n->checked_term = r->term;
+	n->checked_vote = r->vote;
+}
+
 void safety_check_node(unsigned id)
 {
 	const struct raft *r = raft_of(id);
 
+	check_term_and_vote(id);
 	if (is_leader(id) && state.node[id].won_term != r->term)
 		check_new_leader(id);
 	if (r->state == RAFT_STATE_CANDIDATE)
@@ -150,6 +177,18 @@ void safety_check_saved(unsigned id, const struct raft_entry *ents, size_t len)
 		if (log->ops->term(log, ents[i].index - 1, &prev_term) == RAFT_OK)
 			raft_safety_check_saved(state.safety, id, &ents[i], prev_term);
 	}
+}
+
+void safety_check_sent(unsigned id, const struct raft_message *m)
+{
+	bool is_from_leader = m->type == MSG_APP || m->type == MSG_HEARTBEAT;
+
+	if (m->commit == 0)
+		return;
+	if (m->commit > state.committed)
+		run_fail("node %u announces index %llu, which is not committed", id, m->commit);
+	if (!is_from_leader && m->reject_hint != state.log[m->commit].term)
+		run_fail("node %u announces index %llu with a wrong term", id, m->commit);
 }
 
 void safety_check_read(unsigned id, raft_index index)

@@ -17,6 +17,8 @@ enum { INDEX_MAX = 255, TERM_MAX = 1023 };
 enum begin {
 	BEGIN_BOOTSTRAP,
 	BEGIN_SNAPSHOT_1,
+	BEGIN_SNAPSHOT_2,
+	BEGIN_BACKUP, /* a snapshot of a later term */
 	BEGIN_SNAPSHOT_0,
 	BEGIN_SNAPSHOT_0_ON_ALL, /* also on the nodes that join later */
 	BEGINS,
@@ -48,6 +50,7 @@ struct setup {
 	bool lease_reads;
 	bool single_entries; /* in each MsgApp, and to apply at a time */
 	bool stops_removed;  /* a removed node stops as early as raft.h allows */
+	bool compacts_at_once;
 	bool demands_progress;
 };
 
@@ -76,6 +79,8 @@ struct node {
 
 	/* For safety.c. A restart resets them. */
 	raft_index checked_commit;
+	raft_term checked_term;
+	raft_id checked_vote;
 	raft_term won_term;
 };
 

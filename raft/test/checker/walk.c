@@ -53,6 +53,7 @@ static void draw_setup(struct search search)
 	setup.io = below(IOS);
 	setup.restart = below(RESTARTS);
 	setup.stops_removed = one_in(3);
+	setup.compacts_at_once = one_in(4);
 	setup.fast_clocks = draw_set();
 	draw_options(search);
 }
@@ -137,6 +138,8 @@ static struct move draw_move(const struct mixture *mixture)
 	bool is_proposal = move.kind == MOVE_WRITE || move.kind == MOVE_CHANGE;
 	if (is_proposal && !one_in(4))
 		move.id = find_leader(move.id);
+	if (move.kind == MOVE_CHALLENGE_LEASE)
+		move.id = find_leader(move.id);
 	if (move.kind == MOVE_CHANGE)
 		move.change = draw_change(members_in_force(move.id));
 	return move;
@@ -165,6 +168,8 @@ void walk_run(struct search search, uint64_t seed)
 		return;
 	if (!has_faults_at_start && !run_elect())
 		return;
+	if (one_in(3))
+		run_try((struct move){.kind = MOVE_STALL, .id = draw_node(), .from = FROM_APPLY});
 	for (unsigned step = 0; step < STEPS && !is_too_large(); step++) {
 		enum outcome outcome = run_try(draw_move(&mixture));
 

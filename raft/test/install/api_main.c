@@ -357,6 +357,7 @@ static void start(raft_id id)
 	c.logger = id == 1 ? &logger : &raft_default_logger;
 	c.seed = 1;
 	EXPECT(raft_rawnode_new(&c, &n->rn) == RAFT_OK);
+	raft_rawnode_enable_commit_in_votes(n->rn);
 	for (int i = 0; i < NODES; i++) {
 		peers[i].id = (raft_id)i + 1;
 		peers[i].context = "host";
