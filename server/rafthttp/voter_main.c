@@ -283,8 +283,10 @@ static void open_raft(struct voter *v)
 		.max_size_per_msg = 1 << 20,
 		.max_inflight_msgs = 512,
 		.check_quorum = true};
-	if (raft_rawnode_new(&c, &v->node) != RAFT_OK ||
-		raft_rawnode_bootstrap(v->node, v->peers, v->cluster.n) != RAFT_OK)
+	if (raft_rawnode_new(&c, &v->node) != RAFT_OK)
+		die("cannot start raft");
+	raft_rawnode_enable_commit_in_votes(v->node);
+	if (raft_rawnode_bootstrap(v->node, v->peers, v->cluster.n) != RAFT_OK)
 		die("cannot start raft");
 }
 

@@ -187,6 +187,7 @@ void replica_start(struct replica *r)
 	enum raft_error err = raft_rawnode_new(&c, &r->group.app.rn);
 	assert(err == RAFT_OK);
 	(void)err;
+	raft_rawnode_enable_commit_in_votes(r->group.app.rn);
 	raft_multi_start(&r->group);
 }
 
