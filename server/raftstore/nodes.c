@@ -110,6 +110,9 @@ void nodes_post(struct raft_multi *m, raft_id to, struct raft_envelope *envelope
 
 	for (size_t j = 0; j < len; j++) {
 		struct raft_envelope *e = &envelopes[j];
+		/* A MsgVote names the candidate's term and last entry, so both must be durable. */
+		if (e->m.type == MSG_VOTE && s->log.must_sync)
+			store_sync(m);
 		msg_batch_add_raft(e->m.type == MSG_SNAP ? &n->bulk : &n->items, e->group,
 			e->rest ? ITEM_SLEEP : ITEM_RAFT, &e->m);
 		raft_message_free(&e->m);
