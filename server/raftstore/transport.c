@@ -92,7 +92,7 @@ static void stop_as_replaced(struct transport *t)
 	if (t->expelled)
 		return;
 	t->expelled = true;
-	log_warn(t->replaced
+	log_warn(t->replaced[t->options.self]
 			 ? "this node has been replaced, and all ranges have left it. It stops; "
 			   "you can remove its directory"
 			 : "this node has been replaced, as a majority of the nodes reports. It "
@@ -101,22 +101,35 @@ static void stop_as_replaced(struct transport *t)
 	kill(getpid(), SIGTERM);
 }
 
-/* The report of one node is not enough, because that node may have the directory of an earlier
- * cluster. */
+/* A replaced node runs until a remaining node has applied its removal from all ranges. Until then,
+ * it may be the only one that knows that a removal is committed.
+ *
+ * If this node has not seen all ranges leave, the report of one node is not enough, because that
+ * node may have the directory of an earlier cluster. */
+static bool may_stop(const struct transport *t)
+{
+	size_t reports = 0;
+
+	for (raft_id id = 1; id <= NODE_ID_MAX; id++)
+		if (t->reports_removal[id] && !t->replaced[id])
+			reports++;
+	if (t->removed[t->options.self])
+		return reports > 0;
+	return reports > t->size / 2;
+}
+
 static void on_expelled(void *arg, raft_id by)
 {
 	struct transport *t = arg;
-	size_t reports = 0;
 
 	notify_store(t, STORE_FOREIGN, (struct raft_message){0});
-	if (by > NODE_ID_MAX || t->reports_removal[by] || !t->size)
+	if (by > NODE_ID_MAX || !t->size)
 		return; /* the report is repeated, so it can wait until t->size is known */
+	bool is_new = !t->reports_removal[by];
 	t->reports_removal[by] = true;
-	for (raft_id id = 1; id <= NODE_ID_MAX; id++)
-		reports += t->reports_removal[id];
-	if (reports > t->size / 2)
+	if (may_stop(t))
 		stop_as_replaced(t);
-	else if (!t->replaced)
+	else if (is_new && !t->replaced[t->options.self])
 		log_warn(
 			"one node reports that this node was replaced. This node goes on until a "
 			"majority agrees. If you have not replaced it, check that node's --data-dir",
@@ -167,6 +180,7 @@ static void set_peers(void *arg)
 	for (raft_id id = 1; id <= t->table->n; id++) {
 		struct config_urls urls;
 		find_urls(t, id, &urls);
+		t->replaced[id] = node_table_is_replaced(t->table, id);
 		t->removed[id] = node_table_is_removed(t->table, id);
 		if (t->removed[id] || has_lost_address(t, id, &urls))
 			rafthttp_remove_peer(t->peers, id);
@@ -175,9 +189,6 @@ static void set_peers(void *arg)
 		config_urls_free(&urls);
 	}
 	t->size = t->table->size;
-	t->replaced = node_table_is_replaced(t->table, t->options.self);
-	if (t->removed[t->options.self])
-		stop_as_replaced(t);
 }
 
 void transport_update_peers(void *arg, const struct node_table *table)

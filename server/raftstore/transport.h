@@ -19,10 +19,10 @@ struct transport {
 	/* Only net's thread changes these. */
 	struct rafthttp *peers;         /* NULL: it is not open */
 	const struct node_table *table; /* during transport_update_peers */
+	bool replaced[NODE_ID_MAX + 1];
 	bool removed[NODE_ID_MAX + 1];
 	bool reports_removal[NODE_ID_MAX + 1]; /* that node has refused this node as removed */
 	size_t size;                           /* of the cluster; 0: not known yet */
-	bool replaced;                         /* the node table says that this node is replaced */
 	bool expelled;                         /* this node has sent itself SIGTERM */
 };
 
