@@ -51,6 +51,7 @@ void deadlines_expire(struct raft_thread *t, uint64_t now)
 		*due_ns = UINT64_MAX;
 		proposals_expire(t, now, due_ns);
 		reads_expire(&t->reads, now, due_ns);
+		rpc_calls_expire(&t->own_removal.answers, now, due_ns);
 	}
 	assert(*due_ns > now); /* otherwise the raft thread would spin */
 	/* Raft has accepted the proposals of these calls, so they may still be applied. */
@@ -69,6 +70,7 @@ void deadlines_fail_all(struct raft_thread *t)
 		rpc_call_fail(call, RPC_STOPPED);
 	rpc_calls_fail(&t->reads.confirming, RPC_STOPPED);
 	rpc_calls_fail(&t->reads.next, RPC_STOPPED);
+	rpc_calls_fail(&t->own_removal.answers, RPC_STOPPED);
 	proposals_expire(t, UINT64_MAX, &t->deadlines.due_ns);
 	assert(!t->proposals.waiting.first);
 }

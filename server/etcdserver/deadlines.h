@@ -11,7 +11,7 @@ struct raft_thread;
 struct rpc_call;
 
 struct deadlines {
-	/* No proposal or read in the raft thread's lists expires before this time. */
+	/* No proposal or call in the raft thread's lists expires before this time. */
 	uint64_t due_ns;
 	uint64_t elected_ns; /* when a leader was last elected */
 };

@@ -36,7 +36,6 @@ struct peers {
 	char *urls; /* of this member */
 	struct net_task update;
 	atomic_bool update_queued;        /* the task `update` is queued */
-	struct net_timer removal_timer;   /* this member has been removed, and stops soon */
 	struct raft_messages outbox;      /* raft thread only: sent at the end of its turn */
 	bool silent;                      /* raft thread only: the outbox stays empty from now on */
 	LIST_HEAD(, receiving) receiving; /* net's thread only: incoming snapshots */
@@ -63,6 +62,7 @@ struct peer_event {
 		PEERS_UNREACHABLE,
 		PEERS_ENDED, /* the member's process has ended */
 		PEERS_BACK,  /* it runs again, or had not ended */
+		PEERS_EXPELLED, /* it has applied the removal of this member */
 		PEERS_HAS_SNAPSHOT,
 		PEERS_LACKS_SNAPSHOT
 	} what;
