@@ -62,7 +62,7 @@ struct storage_msg {
 	struct mail mail;
 	struct raft_message m;
 	bool sync; /* it must be on disk before any response is sent */
-	/* Later messages are held back until it is on disk (conf_changes.h). */
+	/* Later messages are held back until it is on disk (raft_thread.h). */
 	bool is_barrier;
 	/* Calls whose membership change is applied by this message. They are answered when raft has
 	 * applied the change too, and accepts the next one. */

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "server/etcdserver/stuck_removal.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "raft/raftpb/raftpb.h"
+#include "server/base/log.h"
+#include "server/etcdserver/etcdserver.h"
+#include "server/etcdserver/raft_thread.h"
+#include "server/membership/membership.h"
+
+/* Returns: the change after `commit`; NULL if there is none, or more than one. */
+static const struct raft_entry *only_change_after(const struct raft_entries *ents, raft_index commit)
+{
+	const struct raft_entry *found = NULL;
+
+	for (uint32_t i = 0; i < ents->len; i++) {
+		const struct raft_entry *e = &ents->v[i];
+		if (e->index <= commit || e->type == RAFT_ENTRY_NORMAL)
+			continue;
+		if (found)
+			return NULL;
+		found = e;
+	}
+	return found;
+}
+
+struct stuck_removal stuck_removal_find(
+	const struct raft_entries *ents, struct raft_hard_state saved)
+{
+	const struct raft_entry *e = only_change_after(ents, saved.commit);
+	const struct stuck_removal none = {0};
+	struct raft_conf_change cc;
+
+	if (!e || e->type != RAFT_ENTRY_CONF_CHANGE)
+		return none;
+	if (e->term > saved.term) /* the write was torn, so it was never acknowledged */
+		return none;
+	if (raftpb_conf_change_decode(e->data, e->len, &cc) != RAFT_OK)
+		return none;
+	if (cc.type != RAFT_CONF_CHANGE_REMOVE_NODE)
+		return none;
+	return (struct stuck_removal){
+		.pending = true,
+		.index = e->index,
+		.term = e->term,
+		.member = cc.node_id,
+		.saved = saved,
+	};
+}
+
+static bool is_voter(struct membership *members, raft_id id)
+{
+	return membership_has(members, id) && !membership_is_learner(members, id);
+}
+
+static bool is_only_other_voter(struct membership *members, raft_id self, raft_id other)
+{
+	if (other == self || membership_voters(members) != 2)
+		return false;
+	return is_voter(members, self) && is_voter(members, other);
+}
+
+/* Reports whether no leader can replace the removal. A leader of the two voters needs this member's
+ * vote, and so this entry. The exception is a quorum of the other voter and a former member, if both
+ * have missed the commit of that member's removal. */
+static bool is_final(const struct stuck_removal *r, struct membership *members, raft_id self)
+{
+	bool other_was_leader = r->term == r->saved.term && r->saved.vote != self;
+	size_t former_members;
+
+	assert(is_only_other_voter(members, self, r->member));
+	/* A leader appends a change only after it has applied the earlier ones. This relies on the
+	 * leader's duty to sync their commit index first. */
+	if (other_was_leader)
+		return true;
+	free(membership_removed(members, &former_members));
+	return former_members == 0;
+}
+
+/* Steps the heartbeat that would have brought the commit index. */
+static void commit_removal(struct raft_thread *t, const struct raft_basic_status *st)
+{
+	const struct stuck_removal *r = &t->stuck_removal;
+	struct raft_message heartbeat = {
+		.type = MSG_HEARTBEAT,
+		.from = r->member,
+		.to = st->id,
+		.term = r->saved.term,
+		.commit = r->index,
+	};
+
+	assert(raft_hard_state_equal(st->hard_state, r->saved));
+	assert(st->soft_state.lead == RAFT_NONE);
+	assert(st->applied == r->saved.commit);
+	assert(st->applied < r->index);
+	log_info("completing the removal of the only other voter",
+		LOG_ID("removed-member-id", r->member), LOG_U64("index", r->index));
+	raft_rawnode_step(t->node, &heartbeat);
+	raft_rawnode_forget_leader(t->node);
+	t->first_commit = r->index;
+}
+
+void stuck_removal_advance(struct raft_thread *t)
+{
+	struct stuck_removal *r = &t->stuck_removal;
+
+	if (!r->pending)
+		return;
+	struct membership *members = etcdserver_membership(t->server);
+	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
+	if (st.applied < r->saved.commit)
+		return;
+	r->pending = false;
+	if (!is_only_other_voter(members, st.id, r->member))
+		return;
+	if (is_final(r, members, st.id)) {
+		commit_removal(t, &st);
+		return;
+	}
+	log_warn(
+		"the removal of the only other voter may not be committed; waiting for that member",
+		LOG_ID("remote-peer-id", r->member),
+		LOG_STR("hint", "if it is gone for good, start once with --force-new-cluster"));
+}
