@@ -22,7 +22,8 @@ void own_removal_answer(struct raft_thread *t, struct msg_queue *calls)
 	assert(!t->own_removal.confirmed || !t->own_removal.answers.first);
 	if (!calls->first)
 		return;
-	if (!awaits_confirmation(t)) {
+	bool one_voter_remains = membership_voters(etcdserver_membership(t->server)) == 1;
+	if (!one_voter_remains || !awaits_confirmation(t)) {
 		rpc_calls_finish(calls);
 		return;
 	}

@@ -6,8 +6,11 @@
  * running until a remaining voter confirms the removal. A voter does that by refusing the member's
  * connections, after it has synced the commit index and applied the change.
  *
- * The answer to a client waits for the confirmation, too, because the client may then destroy this
- * member. All functions run in the raft thread. */
+ * A client may destroy this member as soon as it has the answer. Two or more remaining voters are a
+ * quorum of the old members, so together they can do without it. A single one is not. In that case
+ * the answer waits for the confirmation, too.
+ *
+ * All functions run in the raft thread. */
 #ifndef SERVER_ETCDSERVER_OWN_REMOVAL_H
 #define SERVER_ETCDSERVER_OWN_REMOVAL_H
 
@@ -23,7 +26,7 @@ struct own_removal {
 };
 
 /* own_removal_answer answers calls whose changes of members are applied. If this member is removed,
- * they wait for the confirmation. Ownership: `calls` is empty afterwards. */
+ * they may wait for the confirmation. Ownership: `calls` is empty afterwards. */
 void own_removal_answer(struct raft_thread *t, struct msg_queue *calls);
 
 /* own_removal_reported handles a peer's report that this member is removed. A confirmation ends the

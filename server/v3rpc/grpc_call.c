@@ -47,6 +47,7 @@ static void on_answer(struct net_task *t)
 	assert(g->started && !g->answered);
 	g->answered = true;
 	if (call->error != RPC_OK) {
+		free(call->response);
 		fail(g, call->error);
 	} else if (call->response_len > UINT32_MAX) {
 		free(call->response);
