@@ -10,7 +10,7 @@
  * quorum of the old members, so together they can do without it. A single one is not. In that case
  * the answer waits for the confirmation, too.
  *
- * All functions run in the raft thread. */
+ * Call these functions in the raft thread, or after it has ended. */
 #ifndef SERVER_ETCDSERVER_OWN_REMOVAL_H
 #define SERVER_ETCDSERVER_OWN_REMOVAL_H
 

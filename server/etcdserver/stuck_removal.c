@@ -11,7 +11,8 @@
 #include "server/membership/membership.h"
 
 /* Returns: the change after `commit`; NULL if there is none, or more than one. */
-static const struct raft_entry *only_change_after(const struct raft_entries *ents, raft_index commit)
+static const struct raft_entry *only_change_after(
+	const struct raft_entries *ents, raft_index commit)
 {
 	const struct raft_entry *found = NULL;
 

@@ -60,8 +60,8 @@ struct peer_event {
 	enum {
 		PEERS_MESSAGE,
 		PEERS_UNREACHABLE,
-		PEERS_ENDED, /* the member's process has ended */
-		PEERS_BACK,  /* it runs again, or had not ended */
+		PEERS_ENDED,    /* the member's process has ended */
+		PEERS_BACK,     /* it runs again, or had not ended */
 		PEERS_EXPELLED, /* it has applied the removal of this member */
 		PEERS_HAS_SNAPSHOT,
 		PEERS_LACKS_SNAPSHOT
