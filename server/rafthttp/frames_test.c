@@ -56,6 +56,7 @@ static size_t pass(
 	EXPECT_EQ(m.log_term, back->log_term);
 	EXPECT_EQ(m.index, back->index);
 	EXPECT_EQ(m.commit, back->commit);
+	EXPECT_EQ(m.reject_hint, back->reject_hint);
 	EXPECT_EQ(m.entries.len, back->entries.len);
 	for (uint32_t i = 0; i < m.entries.len; i++) {
 		EXPECT_EQ(m.entries.v[i].index, back->entries.v[i].index);
@@ -67,6 +68,18 @@ static size_t pass(
 	raft_message_free(&m);
 	strbuf_free(&out);
 	return len;
+}
+
+TEST(frames_carry_the_commit_index_of_votes)
+{
+	struct frames_writer w = {.kind = FRAMES_MESSAGE};
+	struct frames_reader r = {.kind = FRAMES_MESSAGE};
+	const struct raft_message vote = {
+		.type = MSG_VOTE, .from = 1, .to = 2, .term = 4, .commit = 9, .reject_hint = 3};
+
+	pass(&w, &r, vote, 1);
+	frames_reader_free(&r);
+	raft_messages_free(&got);
 }
 
 TEST(frames_carry_messages_whole_or_in_pieces)

@@ -377,6 +377,41 @@ TEST(store_takes_each_answer_for_its_own_subrequest)
 	cluster_free(c);
 }
 
+/* --- votes ---------------------------------------------------------------------------- */
+
+static const struct cluster *voting;
+static int vote_requests;
+
+static void check_vote_requests(struct raft_message *batch)
+{
+	const struct store *s = voting->nodes[batch->from - 1].s;
+
+	for (uint32_t i = 0; i < batch->entries.len; i++) {
+		struct raft_message m;
+		if (item_kind(&batch->entries.v[i]) != ITEM_RAFT)
+			continue;
+		EXPECT(item_decode_raft(&batch->entries.v[i], &m));
+		if (m.type == MSG_VOTE) {
+			vote_requests++;
+			EXPECT(!s->log.must_sync);
+			EXPECT_EQ(s->replicas[0]->applied, m.commit);
+			EXPECT_EQ(s->replicas[0]->applied_term, m.reject_hint);
+		}
+		raft_message_free(&m);
+	}
+}
+
+TEST(store_asks_for_votes_after_the_sync_and_with_its_commit_index)
+{
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
+
+	voting = c;
+	c->intercept = check_vote_requests;
+	cluster_until(c, cluster_led);
+	EXPECT(vote_requests > 0);
+	cluster_free(c);
+}
+
 /* --- late answers --------------------------------------------------------------------- */
 
 static struct strbuf contexts; /* of reads, quoted */

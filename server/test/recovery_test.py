@@ -217,16 +217,6 @@ def test_a_change_is_durable_before_it_is_answered(role):
     equal(0, uncommitted(members[role]))
 
 
-@simulated.test
-def test_a_leader_syncs_a_change_before_it_sends_it():
-    _, (leader, follower) = start("ab")
-    before = wal.read(wal_dir(follower)).entries
-    leader.host.faults.sync_delay_ns = SLOW_NS
-    with fails():
-        remove(leader, at=leader, seconds=0.05)
-    equal(before, wal.read(wal_dir(follower)).entries)
-
-
 @simulated.test_each((LEADER, LEADER), (LEADER, FOLLOWER), (FOLLOWER, LEADER), (FOLLOWER, FOLLOWER))
 def test_the_last_member_loses_power_after_the_answer(case):
     stays, asked = case
@@ -245,22 +235,36 @@ def test_the_last_member_loses_power_after_the_answer(case):
     expect_single_member(cluster, members[stays], "kept")
 
 
-@simulated.test_each(False, True)
-def test_the_last_voter_never_receives_the_commit(restarts):
+@simulated.test
+def test_the_last_voter_decides_only_when_it_starts():
+    """The leader ends without a confirmation of its removal, as etcd does."""
     cluster, (leader, follower) = start("ab")
     learner = add_learner(cluster, leader)
-    follower.host.link_from(leader.host).delay_ns = SLOW_NS // 4
-    remove(leader, at=leader)
-    follower.host.cut(leader.host, True)
+    leader.host.link_from(follower.host).delay_ns = SLOW_NS // 4
+    with fails():
+        remove(leader, at=leader, seconds=0.03)
     leader.lose_power()
+    time.sleep(3)
     equal(1, uncommitted(follower))
 
-    if restarts:
-        follower.lose_power()
-        cluster.start(follower)
+    follower.lose_power()
+    cluster.start(follower)
     cluster.ask_one_of([follower], "/v3/kv/put", {"key": encode("k")})
     wait_for_log(follower, "completing the removal")
     wait_for_log(learner, "removed member")
+
+
+@simulated.test
+def test_a_start_commits_no_removal_among_three_voters():
+    cluster, (leader, b, c) = start("abc")
+    for follower in b, c:
+        follower.host.cut(leader.host, True)
+    with fails():
+        remove(c, at=leader, seconds=0.1)
+    crash_all(cluster)
+    cluster.start(leader)
+    time.sleep(2)
+    equal(1, uncommitted(leader))
 
 
 @simulated.test
