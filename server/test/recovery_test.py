@@ -157,6 +157,25 @@ def test_force_keeps_a_write_after_an_uncommitted_change(change):
     expect_recovery_by_force(cluster, leader, "kept")
 
 
+@simulated.test_each(1, 2, 3)
+def test_force_is_repeated_after_a_torn_write(kept_removals):
+    cluster, (member, *_) = start("abcd")
+    put(member, "kept")
+    crash_all(cluster)
+    last_index = max(wal.read(wal_dir(member)).entries)
+    start_by_force(cluster, member)
+    expect_single_member(cluster, member, "kept")
+    member.lose_power()
+
+    def is_torn():
+        log = wal.read(wal_dir(member))
+        return log.commit <= last_index and max(log.entries) == last_index + kept_removals
+
+    while not is_torn():
+        erase_last_record(member)
+    expect_recovery_by_force(cluster, member, "kept")
+
+
 @simulated.test
 def test_force_ignores_the_refused_removal_of_the_last_voter():
     cluster, (member,) = start("a")
