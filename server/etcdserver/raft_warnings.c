@@ -122,11 +122,17 @@ static _Noreturn void end_without_entries(const struct etcdserver *s, const char
 		LOG_STR("error", raft_error), LOG_STR("hint", hint));
 }
 
+/* With several saves under way, each one reports the last entry as saved. Raft logs this for every
+ * repetition, which is normal under load. */
+#define REPEATED_SAVE "missing from unstable log; ignoring"
+
 static void put_line(struct raft_logger *logger, enum raft_log_level level, const char *msg)
 {
 	const struct raft_thread *t = container_of(logger, struct raft_thread, logger);
 	struct log_field hint = {0};
 
+	if (level == RAFT_LOG_INFO && strstr(msg, REPEATED_SAVE))
+		return;
 	if (level == RAFT_LOG_PANIC) {
 		if (strstr(msg, LOST) && !blanks_of_student())
 			end_without_entries(t->server, msg);
