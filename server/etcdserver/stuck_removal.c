@@ -63,20 +63,18 @@ static bool is_only_other_voter(struct membership *members, raft_id self, raft_i
 	return is_voter(members, self) && is_voter(members, other);
 }
 
-/* Reports whether no leader can replace the removal. A leader of the two voters needs this member's
+/* A leader of the two voters needs this member's
  * vote, and so this entry. The exception is a quorum of the other voter and a former member, if both
  * have missed the commit of that member's removal. */
-static bool is_final(const struct stuck_removal *r, struct membership *members, raft_id self)
+bool stuck_removal_is_final(const struct stuck_removal *r, raft_id self, size_t former_members)
 {
 	bool other_was_leader = r->term == r->saved.term && r->saved.vote != self;
-	size_t former_members;
 
-	assert(is_only_other_voter(members, self, r->member));
+	assert(r->member != self);
 	/* A leader appends a change only after it has applied the earlier ones. This relies on the
 	 * leader's duty to sync their commit index first. */
 	if (other_was_leader)
 		return true;
-	free(membership_removed(members, &former_members));
 	return former_members == 0;
 }
 
@@ -116,7 +114,9 @@ void stuck_removal_advance(struct raft_thread *t)
 	r->pending = false;
 	if (!is_only_other_voter(members, st.id, r->member))
 		return;
-	if (is_final(r, members, st.id)) {
+	size_t former_members;
+	free(membership_removed(members, &former_members));
+	if (stuck_removal_is_final(r, st.id, former_members)) {
 		commit_removal(t, &st);
 		return;
 	}

@@ -29,6 +29,10 @@ struct stuck_removal {
 struct stuck_removal stuck_removal_find(
 	const struct raft_entries *ents, struct raft_hard_state saved);
 
+/* stuck_removal_is_final reports whether no leader can replace the removal.
+ * Requires: self and r->member are the only voters as of the saved commit index. */
+bool stuck_removal_is_final(const struct stuck_removal *r, raft_id self, size_t former_members);
+
 /* stuck_removal_advance makes a pending decision as soon as it can. Raft thread. */
 void stuck_removal_advance(struct raft_thread *t);
 

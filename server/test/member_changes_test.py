@@ -74,6 +74,15 @@ def before_commit(leader, followers, fault):
         link.delay_ns = 0
 
 
+@simulated.test
+def test_a_forwarded_write_waits_for_a_leadership_transfer():
+    _, (leader, transferee, follower) = start("abc")
+    transferee.host.link_from(leader.host).delay_ns = ACK_DELAY_NS
+    with fails():
+        leader.ask("/v3/maintenance/transfer-leadership", {"targetID": id_of(transferee)}, 0.01)
+    put(follower, "v", 1)
+
+
 # --- full and slow disks ------------------------------------------------------------------------
 
 
@@ -146,6 +155,7 @@ def test_a_removed_leader_stays_for_the_others(restarts):
     down.kill()
     with before_commit(leader, others, lambda: cut([leader], others, True)):
         remove(leader, at=leader)
+    assert "leader" not in leader.ask("/v3/maintenance/status", {})
     if restarts:
         leader.lose_power()
         cluster.start(leader)
@@ -175,7 +185,6 @@ def test_the_last_voter_learns_the_commit_from_a_refused_vote():
             raise AssertionError("the answer has come before the confirmation")
     wait_for_log(learner, "removed member")
     assert leader.runs()
-    assert "leader" not in leader.ask("/v3/maintenance/status", {})
 
     leader.lose_power()  # this discards the messages that wait in its sockets
     cut([leader], [follower], False)

@@ -120,6 +120,19 @@ def forget_last_commit(member):
         erase_last_record(member)
 
 
+@simulated.test
+def test_a_sole_voter_serves_no_read_before_it_has_applied_its_log():
+    cluster, (member,) = start("a")
+    put(member, "kept")
+    member.lose_power()
+    equal(1, uncommitted(member))
+    cluster.start(member)
+    member.host.faults.sync_delay_ns = 5_000_000_000
+    until(member.has_started_raft, lambda: "raft does not start")
+    with fails():
+        member.ask("/v3/kv/range", {"key": encode("k"), "serializable": True}, 3)
+
+
 # --- --force-new-cluster ------------------------------------------------------------------------
 
 
@@ -257,7 +270,12 @@ def test_the_last_member_loses_power_after_the_answer(case):
 @simulated.test
 def test_the_last_voter_decides_only_when_it_starts():
     """The leader ends without a confirmation of its removal, as etcd does."""
-    cluster, (leader, follower) = start("ab")
+    cluster, (first, leader, follower) = start("abc")
+    # In the new term, the follower has certainly not voted for itself.
+    first.ask("/v3/maintenance/transfer-leadership", {"targetID": id_of(leader)})
+    put(leader, "first")
+    remove(first, at=leader)
+    cluster.removed.add(first.name)
     learner = add_learner(cluster, leader)
     leader.host.link_from(follower.host).delay_ns = SLOW_NS // 4
     with fails():
