@@ -174,9 +174,32 @@ static bool has_majority(const struct store *s)
 	return old_alive > r->size / 2 && new_alive > r->size / 2;
 }
 
+static bool has_live_quorum(const struct replica *r)
+{
+	size_t alive = 0;
+
+	for (size_t i = 0; i < r->members.n; i++)
+		if (nodes_is_alive(r->store, r->members.voters[i]))
+			alive++;
+	return alive > r->members.n / 2;
+}
+
+/* The others may still receive this node's batches, so their sleeping replicas keep their leader. A
+ * leader without a quorum must tick until check_quorum deposes it. Its messages wake the others. */
+static void wake_leaders_without_quorum(struct store *s)
+{
+	for (size_t i = 0; i < s->n_replicas; i++) {
+		struct replica *r = s->replicas[i];
+		if (replica_leads(r) && !has_live_quorum(r))
+			raft_multi_wake(&r->group);
+	}
+}
+
 static void check_majority(struct store *s)
 {
 	s->nodes.minority_ticks = has_majority(s) ? 0 : s->nodes.minority_ticks + 1;
+	if (s->nodes.minority_ticks > 0)
+		wake_leaders_without_quorum(s);
 	s->counts.no_majority = s->nodes.minority_ticks >= s->o->election_ticks;
 	if (s->nodes.minority_ticks == s->o->election_ticks && !identity_is_shut_out(s))
 		log_warn("this node has no majority. Start the nodes that /nodes shows as down, "

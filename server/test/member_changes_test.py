@@ -83,6 +83,20 @@ def test_a_forwarded_write_waits_for_a_leadership_transfer():
     put(follower, "v", 1)
 
 
+@simulated.test
+def test_a_sleeping_leader_that_receives_nothing_is_replaced():
+    programs = dict.fromkeys("abc", RAFTSTORE)
+    cluster = StoreCluster(simulated.new_machines("abc"), programs, STORE_OPTIONS)
+    expect_write(cluster, cluster.nodes)
+    time.sleep(3)
+    leader = cluster.leader()
+    assert leader.fetch_view().ranges[0].asleep
+    others = cluster.peers_of(leader)
+    cut(others, [leader], True)
+    time.sleep(4)
+    put(others[0], "v", 0.5)
+
+
 # --- full and slow disks ------------------------------------------------------------------------
 
 
