@@ -85,7 +85,8 @@ struct raft_group {
 struct raft_multi_ops {
 	/* sync makes everything durable that the groups have saved (raft_app_ops.save). */
 	void (*sync)(struct raft_multi *m);
-	/* post sends the envelopes to a node, in one message. It takes over their contents. */
+	/* post sends the envelopes to a node, in one message. It takes over their contents. If
+	 * one of them is a MsgVote, it syncs first: the candidate's last entry may be of this round. */
 	void (*post)(struct raft_multi *m, raft_id to, struct raft_envelope *envelopes, size_t len);
 	/* before and after are called around a group's Ready. They may be NULL. */
 	void (*before)(struct raft_group *g);
