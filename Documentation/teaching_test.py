@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Follows the teachers' pages in a copy of the tree. It adds the step of the worked example in
 lab/courses/blanks/README.md, file by file and command by command, and compares the output with the page, where "..."
-matches anything. It makes the archive for Gradescope as teaching.md says, and grades with it. It also checks that the
+matches anything. It makes the archive for Gradescope as grading.md says, and grades with it. It also checks that the
 Chinese pages have the same blocks.
 
 With GATE=1 in the environment, commands that build and grade are left out. The test then checks only that the example's
@@ -24,7 +24,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, ROOT)
 
 from lab.handout import tracked  # noqa: E402 (the path comes first) pylint: disable=wrong-import-position
-TEACHING, COURSE = "Documentation/teaching", "lab/courses/blanks/README"
+GRADING, COURSE = "Documentation/grading", "lab/courses/blanks/README"
 EXAMPLE = {"en": "## A worked example", "zh": "## 完整的例子"}
 SECONDS = 3600  # for one command; make check-lab takes the longest
 GATE = os.environ.get("GATE") == "1"
@@ -183,10 +183,10 @@ def unpack(archive, folder):
 def check_gradescope(tree, scratch, tally):
     """The archive is made as told, unpacked as Gradescope does, and given a submission."""
     there = os.path.join(scratch, "autograder")
-    for block in blocks(read_page(TEACHING, "en"), "en"):
+    for block in blocks(read_page(GRADING, "en"), "en"):
         if block.name in ("setup.sh", "run_autograder"):
             tree.write(block)
-        elif block.kind == "console" and not run_block(tree, TEACHING, block, tally):
+        elif block.kind == "console" and not run_block(tree, GRADING, block, tally):
             return
     os.makedirs(os.path.join(there, "submission"))
     os.makedirs(os.path.join(there, "results"))
@@ -215,7 +215,7 @@ def check_gradescope(tree, scratch, tally):
 def main():
     tally = Tally("python3 Documentation/teaching_test.py")
     tally.chosen(["teaching.md"])  # one test: each part builds on the one before
-    check_languages(tally, TEACHING)
+    check_languages(tally, GRADING)
     check_languages(tally, COURSE)
     with tempfile.TemporaryDirectory(prefix="raftlab-teaching.") as scratch:
         tree = Tree(os.path.join(scratch, "raftlab"))
