@@ -12,7 +12,7 @@ Wanted = tuple[str, int]  # the kind and the seed of a question
 Kinds = dict[str, list[str]]  # the kinds of each topic
 
 SEEDS = range(100_000, 1_000_000)  # far from the small seeds of the questions for practice
-# The ten misconceptions that courses, quizzes and bug reports name most often, as wrong versions.
+# Ten misconceptions that we expect to be common, as wrong versions. NOTICE names our sources.
 # The one about reads has two forms.
 COMMON = {
     "votes": ["longest-log-wins", "vote-log-check-term-only", "log-not-compared"],
