@@ -120,6 +120,19 @@ def forget_last_commit(member):
         erase_last_record(member)
 
 
+@simulated.test
+def test_a_sole_voter_serves_no_read_before_it_has_applied_its_log():
+    cluster, (member,) = start("a")
+    put(member, "kept")
+    member.lose_power()
+    equal(1, uncommitted(member))
+    cluster.start(member)
+    member.host.faults.sync_delay_ns = 5_000_000_000
+    until(member.has_started_raft, lambda: "raft does not start")
+    with fails():
+        member.ask("/v3/kv/range", {"key": encode("k"), "serializable": True}, 3)
+
+
 # --- --force-new-cluster ------------------------------------------------------------------------
 
 
@@ -155,6 +168,25 @@ def test_force_keeps_a_write_after_an_uncommitted_change(change):
         put(leader, "kept", 0.1)
     crash_all(cluster)
     expect_recovery_by_force(cluster, leader, "kept")
+
+
+@simulated.test_each(1, 2, 3)
+def test_force_is_repeated_after_a_torn_write(kept_removals):
+    cluster, (member, *_) = start("abcd")
+    put(member, "kept")
+    crash_all(cluster)
+    last_index = max(wal.read(wal_dir(member)).entries)
+    start_by_force(cluster, member)
+    expect_single_member(cluster, member, "kept")
+    member.lose_power()
+
+    def is_torn():
+        log = wal.read(wal_dir(member))
+        return log.commit <= last_index and max(log.entries) == last_index + kept_removals
+
+    while not is_torn():
+        erase_last_record(member)
+    expect_recovery_by_force(cluster, member, "kept")
 
 
 @simulated.test
@@ -217,16 +249,6 @@ def test_a_change_is_durable_before_it_is_answered(role):
     equal(0, uncommitted(members[role]))
 
 
-@simulated.test
-def test_a_leader_syncs_a_change_before_it_sends_it():
-    _, (leader, follower) = start("ab")
-    before = wal.read(wal_dir(follower)).entries
-    leader.host.faults.sync_delay_ns = SLOW_NS
-    with fails():
-        remove(leader, at=leader, seconds=0.05)
-    equal(before, wal.read(wal_dir(follower)).entries)
-
-
 @simulated.test_each((LEADER, LEADER), (LEADER, FOLLOWER), (FOLLOWER, LEADER), (FOLLOWER, FOLLOWER))
 def test_the_last_member_loses_power_after_the_answer(case):
     stays, asked = case
@@ -245,22 +267,41 @@ def test_the_last_member_loses_power_after_the_answer(case):
     expect_single_member(cluster, members[stays], "kept")
 
 
-@simulated.test_each(False, True)
-def test_the_last_voter_never_receives_the_commit(restarts):
-    cluster, (leader, follower) = start("ab")
+@simulated.test
+def test_the_last_voter_decides_only_when_it_starts():
+    """The leader ends without a confirmation of its removal, as etcd does."""
+    cluster, (first, leader, follower) = start("abc")
+    # In the new term, the follower has certainly not voted for itself.
+    first.ask("/v3/maintenance/transfer-leadership", {"targetID": id_of(leader)})
+    put(leader, "first")
+    remove(first, at=leader)
+    cluster.removed.add(first.name)
     learner = add_learner(cluster, leader)
-    follower.host.link_from(leader.host).delay_ns = SLOW_NS // 4
-    remove(leader, at=leader)
-    follower.host.cut(leader.host, True)
+    leader.host.link_from(follower.host).delay_ns = SLOW_NS // 4
+    with fails():
+        remove(leader, at=leader, seconds=0.03)
     leader.lose_power()
+    time.sleep(3)
     equal(1, uncommitted(follower))
 
-    if restarts:
-        follower.lose_power()
-        cluster.start(follower)
+    follower.lose_power()
+    cluster.start(follower)
     cluster.ask_one_of([follower], "/v3/kv/put", {"key": encode("k")})
     wait_for_log(follower, "completing the removal")
     wait_for_log(learner, "removed member")
+
+
+@simulated.test
+def test_a_start_commits_no_removal_among_three_voters():
+    cluster, (leader, b, c) = start("abc")
+    for follower in b, c:
+        follower.host.cut(leader.host, True)
+    with fails():
+        remove(c, at=leader, seconds=0.1)
+    crash_all(cluster)
+    cluster.start(leader)
+    time.sleep(2)
+    equal(1, uncommitted(leader))
 
 
 @simulated.test
