@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <netdb.h>
 #include <openssl/err.h>
-#include <openssl/x509v3.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -13,6 +12,7 @@
 #include <unistd.h>
 
 #include "client/endpoint.h"
+#include "server/net/tls_context.h"
 
 enum { PROBE_BYTES = 4096 };
 
@@ -184,19 +184,14 @@ static int probe_read(SSL *ssl)
 bool probe_tls(struct probe *b, SSL_CTX *ctx, const char *host)
 {
 	static const uint8_t h2[] = "\2h2";
-	X509_VERIFY_PARAM *expect;
 	int reason;
 
 	b->ssl = SSL_new(ctx);
-	expect = SSL_get0_param(b->ssl);
 	SSL_set_connect_state(b->ssl);
 	SSL_set_bio(b->ssl, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
 	SSL_set_alpn_protos(b->ssl, h2, sizeof(h2) - 1);
 	SSL_set_cert_cb(b->ssl, probe_wanted, &b->asked);
-	if (!X509_VERIFY_PARAM_set1_ip_asc(expect, host)) {
-		X509_VERIFY_PARAM_set1_host(expect, host, 0);
-		SSL_set_tlsext_host_name(b->ssl, host);
-	}
+	tls_expect_host(b->ssl, host);
 	if (probe_step(b, SSL_do_handshake) && probe_step(b, probe_read))
 		return true;
 	reason = ERR_GET_REASON(ERR_peek_last_error());

@@ -8,6 +8,7 @@
 #include "client/endpoint.h"
 #include "client/rpc_internal.h"
 #include "client/system_roots.h"
+#include "client/tls_verifier.h"
 
 /* --- TLS --------------------------------------------------------------------------- */
 
@@ -40,16 +41,16 @@ static grpc_channel_credentials *rpc_credentials(struct pool *p, const struct rp
 {
 	const char *root = tls->root || tls->skip_verify ? tls->root : system_roots(p);
 	grpc_tls_credentials_options *options = grpc_tls_credentials_options_create();
-	grpc_tls_certificate_verifier *any;
+	grpc_tls_certificate_verifier *verifier =
+		tls->skip_verify ? grpc_tls_certificate_verifier_no_op_create()
+				 : tls_verifier_new(root);
 
 	rpc_tls_certificates(options, tls, root);
-	if (tls->skip_verify) {
-		any = grpc_tls_certificate_verifier_no_op_create();
-		grpc_tls_credentials_options_set_certificate_verifier(options, any);
-		grpc_tls_certificate_verifier_release(any);
-		grpc_tls_credentials_options_set_verify_server_cert(options, 0);
-		grpc_tls_credentials_options_set_check_call_host(options, 0);
-	}
+	/* The verifier replaces gRPC's checks of the chain and of the host. */
+	grpc_tls_credentials_options_set_certificate_verifier(options, verifier);
+	grpc_tls_certificate_verifier_release(verifier);
+	grpc_tls_credentials_options_set_verify_server_cert(options, 0);
+	grpc_tls_credentials_options_set_check_call_host(options, 0);
 	return grpc_tls_credentials_create(options);
 }
 

@@ -8,6 +8,7 @@
 
 #include "client/rpc_internal.h"
 #include "client/tls_diagnose.h"
+#include "client/tls_verifier.h"
 
 enum { RPC_PROBE_TIMEOUT_MS = 20 }; /* a channel that is still connecting has no reason yet */
 
@@ -53,13 +54,13 @@ const char *rpc_connect_error_text(struct pool *p, const char *text)
 {
 	const char *reason, *address = rpc_failed_address(p, text, &reason), *network = "tcp";
 
+	if (strstr(text, TLS_VERIFIER_REFUSAL))
+		return "transport: authentication handshake failed: " TLS_VERIFIER_REFUSAL;
 	if (!address)
 		return pool_printf(p, "transport: Error while dialing: dial tcp: lookup: %s",
 			rpc_lower(p, rpc_last(text, ": ")));
 	if (strstr(reason, "SSL")) {
 		reason = rpc_last(rpc_last(reason, ": "), "::");
-		if (strcmp(reason, "certificate verify failed") == 0)
-			reason = "failed to verify certificate";
 		return pool_printf(
 			p, "transport: authentication handshake failed: tls: %s", reason);
 	}

@@ -13,9 +13,9 @@ TEST(connect_errors_have_the_wording_of_etcd)
 		 "file or directory",
 			"transport: Error while dialing: dial unix /tmp/none: connect: no such "
 			"file or directory"},
-		{"failed to connect to all addresses; last error: UNKNOWN: ipv6:%5B::1%5D:1: Ssl "
-		 "handshake failed: SSL_ERROR_SSL: error:0A000086:SSL routines::certificate verify "
-		 "failed",
+		{"failed to connect to all addresses; last error: UNKNOWN: ipv6:%5B::1%5D:1: "
+		 "Custom verification check failed with error: UNAUTHENTICATED: tls: failed to "
+		 "verify certificate",
 			"transport: authentication handshake failed: tls: failed to verify "
 			"certificate"},
 		{"DNS resolution failed for a:1: C-ares status: Domain name not found",

@@ -8,6 +8,7 @@
 #include "client/probe.h"
 #include "client/system_roots.h"
 #include "server/net/tls_context.h"
+#include "server/net/tls_rules.h"
 
 /* --- certificates as text ------------------------------------------------------------- */
 
@@ -99,8 +100,8 @@ static const char *diagnose_server_cert(
 			"%scacert.",
 			cert_issuer(p, cert), attempt->tls->flags);
 	default:
-		return pool_printf(p, "the server's certificate is refused: %s.",
-			X509_verify_cert_error_string(error));
+		return pool_printf(
+			p, "the server's certificate is refused: %s.", tls_rules_text(error));
 	}
 }
 
@@ -140,27 +141,15 @@ static const char *diagnose_handshake(
 
 /* --- the attempt --------------------------------------------------------------------------- */
 
-/* attempt_context makes a context with the user's authorities and certificate, if TLS was tried. */
-static SSL_CTX *attempt_context(struct pool *p, const struct tls_attempt *attempt)
+/* use_credentials sets the user's authorities and certificate. Returns: NULL, or the problem. */
+static const char *use_credentials(struct pool *p, SSL_CTX *ctx, const struct rpc_tls *tls)
 {
-	SSL_CTX *ctx = tls_context(TLS_client_method(), "", "");
-	const struct rpc_tls *tls = attempt->tls;
 	const struct tls_files own = {
 		.cert.text = (char *)(uintptr_t)tls->cert, .key.text = (char *)(uintptr_t)tls->key};
-	const char *root;
+	const char *fault = tls->cert ? tls_use_certificate(ctx, &own) : NULL;
 
-	/* gRPC's library tries only the first chain to an authority */
-	SSL_CTX_set_cert_verify_callback(ctx, NULL, NULL);
-	if (!attempt->secure)
-		return ctx;
-	root = tls->root ? tls->root : system_roots(p);
-	if (root)
-		tls_trust(ctx, root);
-	else
-		SSL_CTX_set_default_verify_paths(ctx);
-	if (tls->cert)
-		tls_use_certificate(ctx, &own);
-	return ctx;
+	tls_trust(ctx, tls->root ? tls->root : system_roots(p));
+	return fault ? pool_printf(p, "your certificate cannot be used: %s.", fault) : NULL;
 }
 
 static bool server_is_plaintext(struct pool *p, const struct tls_attempt *attempt)
@@ -189,8 +178,14 @@ static const char *diagnose_scheme(struct pool *p, const struct tls_attempt *att
 
 const char *tls_diagnose(struct pool *p, const struct tls_attempt *attempt)
 {
-	const char *port, *host = endpoint_host(p, attempt->server, &port), *reason = NULL;
-	SSL_CTX *ctx = attempt_context(p, attempt);
+	const char *port, *host = endpoint_host(p, attempt->server, &port);
+	SSL_CTX *ctx = tls_context(TLS_client_method(), "", "");
+	const char *reason = attempt->secure ? use_credentials(p, ctx, attempt->tls) : NULL;
+
+	if (reason) {
+		SSL_CTX_free(ctx);
+		return reason;
+	}
 	struct probe b;
 	const char *error = probe_open(&b, p, attempt->address, attempt->proxy, attempt->server);
 

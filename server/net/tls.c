@@ -26,7 +26,7 @@ static const char id[] = "etcd"; /* the session id context, for resumption */
 char *tls_user(const SSL *s)
 {
 	const X509 *cert = SSL_get0_peer_certificate(s);
-	bool whole; /* tls_verify has checked that */
+	bool whole; /* the handshake has checked that */
 
 	if (!cert)
 		return NULL;
@@ -55,7 +55,7 @@ static int choose_protocol(SSL *s, const unsigned char **out, unsigned char *len
 static void ask_for_certificates(SSL_CTX *ctx, const char *authorities)
 {
 	tls_trust(ctx, authorities);
-	SSL_CTX_set_verify(ctx, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, tls_verify);
+	SSL_CTX_set_verify(ctx, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
 	/* no session resumption, so each connection's certificate is verified */
 	SSL_CTX_set_session_cache_mode(ctx, SSL_SESS_CACHE_OFF);
 	SSL_CTX_set_options(ctx, SSL_OP_NO_TICKET);
@@ -71,9 +71,7 @@ static SSL_CTX *make_context(struct tls_setup *setup, char *error, size_t size)
 	SSL_CTX_set_session_id_context(ctx, (const unsigned char *)id, sizeof id - 1);
 	SSL_CTX_set_alpn_select_cb(ctx, choose_protocol, t);
 	SSL_CTX_set_options(ctx, SSL_OP_IGNORE_UNEXPECTED_EOF | SSL_OP_CIPHER_SERVER_PREFERENCE);
-	snprintf(error, size, "cannot use the certificate %s", setup->files.cert.path);
-	if (!tls_use_certificate(ctx, &setup->files) ||
-		!tls_use_ciphers(ctx, &c->cipher_suites, error, size)) {
+	if (!tls_use_ciphers(ctx, &c->cipher_suites, error, size)) {
 		SSL_CTX_free(ctx);
 		return NULL;
 	}

@@ -12,6 +12,7 @@
 #include "server/base/util.h"
 #include "server/net/remote.h"
 #include "server/net/tls_context.h"
+#include "server/net/tls_rules.h"
 
 struct tls_lookup {
 	struct work_pool_job job;
@@ -34,7 +35,7 @@ enum tls_address tls_address_check(const SSL *s, int fd)
 	remote_host(fd, from);
 	tls_names_read(s, &names);
 	bool is = !*from || !(names.n_addresses || names.n_hosts) ||
-		  X509_check_ip_asc(SSL_get0_peer_certificate(s), from, 0) == 1;
+		  tls_rules_is_for(SSL_get0_peer_certificate(s), from);
 	tls_names_free(&names);
 	return is ? TLS_ADDRESS_GOOD : names.n_hosts ? TLS_ADDRESS_NAMED : TLS_ADDRESS_WRONG;
 }

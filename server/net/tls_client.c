@@ -25,14 +25,9 @@ static SSL_CTX *make_context(struct tls_setup *setup, char *error, size_t size)
 	const char *least = t->o.min_version, *most = t->o.max_version;
 	SSL_CTX *ctx = tls_context(TLS_client_method(), least ? least : "", most ? most : "");
 
-	SSL_CTX_set_verify(ctx, t->o.anybody ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, tls_verify);
-	if (setup->files.ca.text)
-		tls_trust(ctx, setup->files.ca.text);
-	else
-		SSL_CTX_set_default_verify_paths(ctx);
-	snprintf(error, size, "cannot use the certificate %s", t->o.cert_file);
-	if ((!setup->files.cert.text || tls_use_certificate(ctx, &setup->files)) &&
-		(!t->o.cipher_suites || tls_use_ciphers(ctx, t->o.cipher_suites, error, size)))
+	SSL_CTX_set_verify(ctx, t->o.anybody ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, NULL);
+	tls_trust(ctx, setup->files.ca.text);
+	if (!t->o.cipher_suites || tls_use_ciphers(ctx, t->o.cipher_suites, error, size))
 		return ctx;
 	SSL_CTX_free(ctx);
 	return NULL;
@@ -78,12 +73,6 @@ SSL *tls_connect(struct tls_client *t, int fd, const char *host)
 	SSL *s = tls_setup_begin(&t->setup, fd);
 
 	SSL_set_connect_state(s);
-	SSL_set_hostflags(s, TLS_HOST_FLAGS);
-	if (tls_is_address(name)) {
-		X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(s), name);
-	} else {
-		SSL_set1_host(s, name);
-		SSL_set_tlsext_host_name(s, name);
-	}
+	tls_expect_host(s, name);
 	return s;
 }

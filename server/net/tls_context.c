@@ -2,6 +2,7 @@
 /* Set-up that both sides of TLS share: versions, suites, our certificate, trusted authorities, and
  * the names in certificates. */
 #include <arpa/inet.h>
+#include <assert.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <stdio.h>
@@ -10,11 +11,26 @@
 
 #include "server/base/log.h"
 #include "server/base/util.h"
+#include "server/net/tls_chain.h"
 #include "server/net/tls_context.h"
 
 /* --- the files ------------------------------------------------------------------------------- */
 
-bool tls_use_certificate(SSL_CTX *ctx, const struct tls_files *files)
+static const char *own_certificate_fault(unsigned long error)
+{
+	switch (ERR_GET_REASON(error)) {
+	case SSL_R_EE_KEY_TOO_SMALL:
+		return tls_rules_text(X509_V_ERR_EE_KEY_TOO_SMALL);
+	case SSL_R_CA_KEY_TOO_SMALL:
+		return tls_rules_text(X509_V_ERR_CA_KEY_TOO_SMALL);
+	case SSL_R_CA_MD_TOO_WEAK:
+		return tls_rules_text(TLS_ERR_SIGNATURE);
+	}
+	const char *reason = ERR_reason_error_string(error);
+	return reason ? reason : "OpenSSL refuses it";
+}
+
+const char *tls_use_certificate(SSL_CTX *ctx, const struct tls_files *files)
 {
 	BIO *cert = BIO_new_mem_buf(files->cert.text, -1);
 	X509 *own = PEM_read_bio_X509(cert, NULL, NULL, NULL), *next;
@@ -22,16 +38,22 @@ bool tls_use_certificate(SSL_CTX *ctx, const struct tls_files *files)
 	bool good =
 		SSL_CTX_use_certificate(ctx, own) == 1 && SSL_CTX_use_PrivateKey(ctx, pkey) == 1;
 
-	while (good && (next = PEM_read_bio_X509(cert, NULL, NULL, NULL)))
-		good = SSL_CTX_add0_chain_cert(ctx, next) == 1;
+	while (good && (next = PEM_read_bio_X509(cert, NULL, NULL, NULL))) {
+		good = SSL_CTX_add1_chain_cert(ctx, next) == 1;
+		X509_free(next);
+	}
 	EVP_PKEY_free(pkey);
 	X509_free(own);
 	BIO_free(cert);
-	return good;
+	return good ? NULL : own_certificate_fault(ERR_peek_last_error());
 }
 
 void tls_trust(SSL_CTX *ctx, const char *authorities)
 {
+	if (!authorities) {
+		SSL_CTX_set_default_verify_paths(ctx);
+		return;
+	}
 	BIO *ca = BIO_new_mem_buf(authorities, -1);
 
 	for (X509 *cert; (cert = PEM_read_bio_X509(ca, NULL, NULL, NULL)); X509_free(cert)) {
@@ -42,15 +64,6 @@ void tls_trust(SSL_CTX *ctx, const char *authorities)
 }
 
 /* --- names ----------------------------------------------------------------------------------- */
-
-/* A name with a NUL is refused: we would read a different name than the authority has signed. */
-static char *host_text(const ASN1_STRING *s)
-{
-	size_t len = (size_t)ASN1_STRING_length(s);
-	const void *data = ASN1_STRING_get0_data(s);
-
-	return xmemdup(data, memchr(data, 0, len) ? 0 : len);
-}
 
 static char *address_text(const ASN1_STRING *s)
 {
@@ -74,7 +87,7 @@ void tls_names_read(const SSL *s, struct tls_names *n)
 		int kind;
 		const void *text = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(all, i), &kind);
 		if (kind == GEN_DNS)
-			n->hosts[n->n_hosts++] = host_text(text);
+			n->hosts[n->n_hosts++] = tls_rules_name_text(text);
 		else if (kind == GEN_IPADD)
 			n->addresses[n->n_addresses++] = address_text(text);
 	}
@@ -132,12 +145,8 @@ static bool is_for_host(X509 *cert, const struct config_list *allowed)
 {
 	bool is = !allowed || allowed->n == 0;
 
-	for (size_t i = 0; !is && i < allowed->n; i++) {
-		const char *host = allowed->v[i];
-		is = tls_is_address(host)
-			     ? X509_check_ip_asc(cert, host, 0) == 1
-			     : X509_check_host(cert, host, 0, TLS_HOST_FLAGS, NULL) == 1;
-	}
+	for (size_t i = 0; !is && i < allowed->n; i++)
+		is = tls_rules_is_for(cert, allowed->v[i]);
 	return is;
 }
 
@@ -153,73 +162,35 @@ static bool is_allowed(const struct tls_setup *t, X509 *cert, bool of_client)
 	return named && (whole || !of_client) && is_for_host(cert, t->allowed_hostnames);
 }
 
-static bool is_revoked(const STACK_OF(X509_CRL) * lists, X509 *cert)
+void tls_expect_host(SSL *s, const char *host)
 {
-	X509_REVOKED *entry;
-
-	for (int i = 0; i < sk_X509_CRL_num(lists); i++)
-		if (X509_CRL_get0_by_cert(sk_X509_CRL_value(lists, i), &entry, cert) == 1)
-			return true;
-	return false;
+	/* Only verify_peer reads this parameter, so it can hold an address, too. */
+	X509_VERIFY_PARAM_set1_host(SSL_get0_param(s), host, 0);
+	if (!tls_is_address(host))
+		SSL_set_tlsext_host_name(s, host);
 }
 
-int tls_verify(int good, X509_STORE_CTX *store)
+static int verify_peer(X509_STORE_CTX *store, void *arg)
 {
 	SSL *s = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
-	const struct tls_setup *t = SSL_CTX_get_app_data(SSL_get_SSL_CTX(s));
-	X509 *cert = X509_STORE_CTX_get_current_cert(store);
-
-	if (!good)
-		return 0;
-	if (is_revoked(t->revoked, cert))
-		X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_REVOKED);
-	else if (X509_STORE_CTX_get_error_depth(store) == 0 &&
-		 !is_allowed(t, cert, SSL_is_server(s)))
-		X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_REJECTED);
-	else
-		return 1;
-	return 0;
-}
-
-/* --- the chain to an authority ---------------------------------------------------------------- */
-
-enum { CHAIN_RETRIES_MAX = 10 };
-
-/* Is the failure caused by an intermediate certificate that leads to no trusted authority? A
- * revoked certificate is always fatal. */
-static bool leads_nowhere(X509_STORE_CTX *store)
-{
-	return X509_STORE_CTX_get_error_depth(store) > 0 &&
-	       X509_STORE_CTX_get_current_cert(store) &&
-	       X509_STORE_CTX_get_error(store) != X509_V_ERR_CERT_REVOKED;
-}
-
-/* With cross-signing, an authority has several certificates, and only some lead to an authority
- * that we trust. OpenSSL follows the first that fits, and does not backtrack among those that the
- * other side has sent. So we retry without the certificate at which it failed. */
-static int verify_chain(X509_STORE_CTX *store, void *arg)
-{
-	STACK_OF(X509) *sent = X509_STORE_CTX_get0_untrusted(store);
-	STACK_OF(X509) *left = sent ? sk_X509_dup(sent) : NULL;
-	int rc = X509_verify_cert(store);
+	const SSL_CTX *ctx = SSL_get_SSL_CTX(s);
+	const struct tls_setup *t = SSL_CTX_get_app_data(ctx); /* NULL in etcdctl */
+	struct tls_peer peer = {.sent = X509_STORE_CTX_get0_untrusted(store)};
+	X509 *leaf = X509_STORE_CTX_get0_cert(store);
 
 	(void)arg;
-	for (int i = 0; left && rc <= 0 && i < CHAIN_RETRIES_MAX && leads_nowhere(store); i++) {
-		const X509 *lost = X509_STORE_CTX_get_current_cert(store);
-		int at = 0;
-		while (at < sk_X509_num(left) && X509_cmp(sk_X509_value(left, at), lost) != 0)
-			at++;
-		if (at == sk_X509_num(left)) /* it is from our trust store */
-			break;
-		sk_X509_delete(left, at);
-		X509_STORE_CTX_set0_untrusted(store, left);
-		X509_STORE_CTX_set0_verified_chain(store, NULL);
-		X509_STORE_CTX_set_error(store, X509_V_OK);
-		rc = X509_verify_cert(store);
+	assert(leaf == sk_X509_value(peer.sent, 0));
+	if (!SSL_is_server(s)) {
+		const char *host = X509_VERIFY_PARAM_get0_host(SSL_get0_param(s), 0);
+		peer.host = host ? host : "";
 	}
-	X509_STORE_CTX_set0_untrusted(store, sent);
-	sk_X509_free(left);
-	return rc;
+	int fault = tls_chain_verify(ctx, peer, t ? t->revoked : NULL);
+	if (fault == X509_V_ERR_HOSTNAME_MISMATCH && peer.host && tls_is_address(peer.host))
+		fault = X509_V_ERR_IP_ADDRESS_MISMATCH;
+	if (!fault && t && !is_allowed(t, leaf, SSL_is_server(s)))
+		fault = X509_V_ERR_CERT_REJECTED;
+	X509_STORE_CTX_set_error(store, fault);
+	return fault == X509_V_OK;
 }
 
 /* --- versions and suites ---------------------------------------------------------------------- */
@@ -293,10 +264,7 @@ SSL_CTX *tls_context(const SSL_METHOD *method, const char *min_version, const ch
 	SSL_CTX_set_mode(ctx, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ENABLE_PARTIAL_WRITE |
 				      SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
 	SSL_CTX_set_options(ctx, SSL_OP_NO_RENEGOTIATION);
-	/* A trusted authority need not be a root: Vault, cert-manager and step-ca hand out the one
-	 * that has signed, and not those above it. */
-	X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ctx), X509_V_FLAG_PARTIAL_CHAIN);
-	SSL_CTX_set_cert_verify_callback(ctx, verify_chain, NULL);
+	SSL_CTX_set_cert_verify_callback(ctx, verify_peer, NULL);
 	return ctx;
 }
 
@@ -305,8 +273,15 @@ SSL_CTX *tls_context(const SSL_METHOD *method, const char *min_version, const ch
 bool tls_setup_renew(struct tls_setup *t, char *error, size_t size)
 {
 	SSL_CTX *ctx = t->make(t, error, size);
+	const char *fault = ctx && t->files.cert.text ? tls_use_certificate(ctx, &t->files) : NULL;
 
 	ERR_clear_error();
+	if (fault) {
+		snprintf(error, size, "cannot use the certificate %s: %s", t->files.cert.path,
+			fault);
+		SSL_CTX_free(ctx);
+		return false;
+	}
 	if (!ctx)
 		return false;
 	SSL_CTX_set_app_data(ctx, t);

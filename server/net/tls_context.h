@@ -15,7 +15,7 @@ struct tls_setup {
 	struct tls_files files;
 	/* The other side's certificate must be for one of these; NULL or empty: for any. */
 	const struct config_list *allowed_cns, *allowed_hostnames;
-	/* Makes a new ctx. Returns: NULL on failure, with the reason in error. */
+	/* Makes a ctx without our certificate. On failure: NULL, with the reason in error. */
 	SSL_CTX *(*make)(struct tls_setup *t, char *error, size_t size);
 	SSL_CTX *ctx; /* its app data points to this struct */
 	STACK_OF(X509_CRL) * revoked;
@@ -30,18 +30,19 @@ void tls_setup_free(struct tls_setup *t);
 SSL *tls_setup_begin(struct tls_setup *t, int fd);
 
 /* tls_context makes a context for connections of conn.h. A version is "TLS1.2" or "TLS1.3". Any
- * other text selects OpenSSL's default, but the minimum is never below TLS1.2. */
+ * other text selects OpenSSL's default, but the minimum is never below TLS1.2. It verifies the
+ * other side by tls_chain.h, and by the allowed names of its tls_setup. */
 SSL_CTX *tls_context(const SSL_METHOD *method, const char *min_version, const char *max_version);
 
 /* tls_read_key reads a private key, in PEM. Returns: for EVP_PKEY_free; NULL if there is none. */
 EVP_PKEY *tls_read_key(const char *text);
 
 /* tls_use_certificate sets our certificate and its intermediate certificates.
- * Returns: false if it cannot be used. */
-bool tls_use_certificate(SSL_CTX *ctx, const struct tls_files *files);
+ * Returns: NULL, or the reason why it cannot be used. */
+const char *tls_use_certificate(SSL_CTX *ctx, const struct tls_files *files);
 
 /* tls_trust trusts the certificates that these authorities (PEM) have signed. They need not be
- * roots. */
+ * roots. NULL selects the authorities of the system. */
 void tls_trust(SSL_CTX *ctx, const char *authorities);
 
 /* tls_use_ciphers allows the named suites, by their standard names or Go's. An empty list selects
@@ -72,18 +73,13 @@ void tls_names_free(struct tls_names *n);
  * Returns: malloc'd; NULL if there is none, or if it is not such text. */
 char *tls_common_name(const X509 *cert, bool *all_whole);
 
-/* As in Go, host names are checked against the DNS names only, not the common name. */
-enum {
-	TLS_HOST_FLAGS = X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS
-};
 bool tls_is_address(const char *host);
 
 /* tls_read_revoked reads lists of revoked certificates, in PEM, or one in DER.
  * Returns: NULL if there is none; free it with sk_X509_CRL_pop_free. */
 STACK_OF(X509_CRL) * tls_read_revoked(const struct tls_file *file);
 
-/* tls_verify is the callback for SSL_CTX_set_verify, on both sides. It refuses revoked certificates,
- * and certificates for names that the tls_setup does not allow. */
-int tls_verify(int good, X509_STORE_CTX *store);
+/* tls_expect_host sets the name or address that the server's certificate must be for. */
+void tls_expect_host(SSL *s, const char *host);
 
 #endif

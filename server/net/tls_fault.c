@@ -11,6 +11,7 @@
 #include "server/net/tls.h"
 #include "server/net/tls_client.h"
 #include "server/net/tls_context.h"
+#include "server/net/tls_rules.h"
 
 /* The text of an alert by its number (RFC 8446, section 6). */
 static const char *const alerts[UINT8_MAX + 1] = {
@@ -58,7 +59,7 @@ static const char *certificate_text(long fault, bool of_client)
 		return of_client ? "client certificate authentication failed"
 				 : "the certificate is for a name that is not allowed";
 	}
-	return X509_verify_cert_error_string(fault);
+	return tls_rules_text(fault);
 }
 
 static const char *reason_text(int reason)
@@ -79,6 +80,17 @@ static const char *reason_text(int reason)
 	return alert >= 0 && alert <= UINT8_MAX ? alerts[alert] : NULL;
 }
 
+/* In TLS 1.2, OpenSSL has no suite for an ECDSA certificate whose key usage forbids signatures. */
+static bool may_not_sign(const SSL *s)
+{
+	X509 *own = SSL_get_certificate(s);
+
+	if (!own || SSL_version(s) != TLS1_2_VERSION)
+		return false;
+	bool is_ecdsa = EVP_PKEY_is_a(X509_get0_pubkey(own), "EC");
+	return is_ecdsa && !(X509_get_key_usage(own) & KU_DIGITAL_SIGNATURE);
+}
+
 const char *tls_fault(const SSL *s)
 {
 	long rejected = SSL_get_verify_result(s);
@@ -88,6 +100,9 @@ const char *tls_fault(const SSL *s)
 		return certificate_text(rejected, SSL_is_server(s));
 	if (!error)
 		return SSL_is_server(s) ? "EOF" : "the server has closed the connection";
+	if (ERR_GET_REASON(error) == SSL_R_NO_SHARED_CIPHER && may_not_sign(s))
+		return "ecc cert not for signing: use TLS 1.3, or add digitalSignature to the key "
+		       "usage of this server's certificate";
 	const char *text =
 		ERR_GET_LIB(error) == ERR_LIB_SSL ? reason_text(ERR_GET_REASON(error)) : NULL;
 	return text ? text : ERR_reason_error_string(error);
