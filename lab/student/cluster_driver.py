@@ -107,6 +107,7 @@ class Driver:
             f"--name={host.name}",
             f"--data-dir={host.disk}",
             "--log-level=error",
+            "--log-format=console",
             "--pre-vote=false",
             f"--listen-client-urls={client_url}",
             f"--advertise-client-urls={client_url}",

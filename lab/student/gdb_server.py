@@ -141,6 +141,7 @@ def debug_node(lang: str, blanks: dict[str, Any]) -> None:
             PROGRAM,
             f"--data-dir={data}",
             "--log-level=error",
+            "--log-format=console",
             f"--listen-client-urls={url}",
             f"--advertise-client-urls={url}",
             f"--listen-peer-urls={peer_url}",

@@ -65,7 +65,7 @@ bool log_journal_send(enum log_level level, const char *caller, const char *line
 		"\nPRIORITY=%d\nSYSLOG_IDENTIFIER=%.60s\nPACKAGE=%.*s\n", priority(level),
 		program_invocation_short_name, slash ? (int)(slash - caller) : 1,
 		slash ? caller : ".");
-	/* JSON has no newline in it, and a line is far shorter than the longest datagram. */
+	/* A line has no newline in it, and is far shorter than the longest datagram. */
 	struct iovec parts[] = {{(char *)"MESSAGE=", 8}, {(char *)line, len}, {rest, (size_t)n}};
 	struct msghdr message = {
 		.msg_name = &to, .msg_namelen = sizeof to, .msg_iov = parts, .msg_iovlen = 3};

@@ -7,10 +7,13 @@
 #include <string.h>
 #include <strings.h>
 
+#include "raft/json.h"
 #include "server/base/json_text.h"
 
 /* The length of a line without its closing "}\n". */
 enum { CONTENT_MAX_BYTES = LOG_LINE_MAX - 2 };
+
+enum log_format log_format = LOG_JSON;
 
 static const char *const level_names[] = {"debug", "info", "warn", "error", "panic", "fatal"};
 
@@ -85,14 +88,63 @@ static void put_size(struct strbuf *t, uint64_t bytes)
 	strbuf_printf(t, "\"%.*f %s\"", unit > 0 && v < 10, v, units[unit]);
 }
 
+/* The code point of a character of n bytes, if a terminal may treat it as a command or as the end
+ * of a line. Otherwise -1. */
+static int control_code(const unsigned char *c, size_t n)
+{
+	if (n == 1 && (c[0] < ' ' || c[0] == 0x7f))
+		return c[0];
+	if (n == 2 && c[0] == 0xc2 && c[1] < 0xa0) /* the C1 controls */
+		return c[1];
+	if (n == 3 && memcmp(c, "\u2028", n) == 0)
+		return 0x2028;
+	if (n == 3 && memcmp(c, "\u2029", n) == 0)
+		return 0x2029;
+	return -1;
+}
+
+/* Writes text for a terminal, with JSON's escapes for control characters and invalid UTF-8. */
+static void put_printable(struct strbuf *t, const char *s, size_t len)
+{
+	for (size_t i = 0; i < len;) {
+		size_t n = json_utf8_len(s + i, len - i);
+		int code = n ? control_code((const unsigned char *)s + i, n) : 0xfffd;
+		if (code < 0)
+			strbuf_printf(t, "%.*s", (int)n, s + i);
+		else if (code == '\n')
+			strbuf_puts(t, "\\n");
+		else
+			strbuf_printf(t, "\\u%04x", (unsigned)code);
+		i += n ? n : 1;
+	}
+}
+
+static void put_string(struct strbuf *t, const char *s, size_t len)
+{
+	if (log_format == LOG_JSON) {
+		json_text_string(t, s, len);
+		return;
+	}
+	struct strbuf quoted = {0};
+	json_text_string(&quoted, s, len);
+	put_printable(t, quoted.data, quoted.len);
+	strbuf_free(&quoted);
+}
+
+static void put_separator(struct strbuf *t, char separator)
+{
+	strbuf_putc(t, separator);
+	if (log_format == LOG_CONSOLE)
+		strbuf_putc(t, ' ');
+}
+
 static void put_field(struct strbuf *t, const struct log_field *f)
 {
-	strbuf_putc(t, ',');
-	json_text_string(t, f->key, strlen(f->key));
-	strbuf_putc(t, ':');
+	put_string(t, f->key, strlen(f->key));
+	put_separator(t, ':');
 	switch (f->kind) {
 	case LOG_FIELD_STR:
-		json_text_string(t, f->str ? f->str : "", f->str ? strlen(f->str) : 0);
+		put_string(t, f->str ? f->str : "", f->str ? strlen(f->str) : 0);
 		break;
 	case LOG_FIELD_I64:
 		strbuf_printf(t, "%" PRId64, (int64_t)f->num);
@@ -116,8 +168,8 @@ static void put_field(struct strbuf *t, const struct log_field *f)
 		strbuf_putc(t, '[');
 		for (const char *const *s = f->list; s && *s; s++) {
 			if (s != f->list)
-				strbuf_putc(t, ',');
-			json_text_string(t, *s, strlen(*s));
+				put_separator(t, ',');
+			put_string(t, *s, strlen(*s));
 		}
 		strbuf_putc(t, ']');
 		break;
@@ -129,27 +181,40 @@ void log_line_make(struct strbuf *t, char caller[LOG_CALLER_MAX], enum log_level
 {
 	char stamp[JSON_TEXT_TIME];
 	size_t start = t->len, head;
+	bool in_object = log_format == LOG_JSON;
 
 	snprintf(caller, LOG_CALLER_MAX, line ? "%.60s:%d" : "%.60s", short_file(file), line);
 	strbuf_reserve(t, LOG_LINE_MAX);
-	strbuf_printf(t,
-		"{\"level\":\"%s\",\"ts\":\"%s\",\"caller\":\"%s\",\"msg\":", level_names[level],
-		json_text_time(stamp, util_real_ns(), 3), caller);
+	json_text_time(stamp, util_real_ns(), 3);
+	if (log_format == LOG_CONSOLE)
+		strbuf_printf(t, "%s\t%s\t%s\t", stamp, level_names[level], caller);
+	else
+		strbuf_printf(t, "{\"level\":\"%s\",\"ts\":\"%s\",\"caller\":\"%s\",\"msg\":",
+			level_names[level], stamp, caller);
 	head = t->len;
 	/* A message too long for a line is halved until it fits, ... */
 	for (size_t len = strlen(msg);; len /= 2) {
 		t->len = head;
-		json_text_string(t, msg, len);
+		if (log_format == LOG_CONSOLE)
+			put_printable(t, msg, len);
+		else
+			put_string(t, msg, len);
 		if (t->len - start <= CONTENT_MAX_BYTES)
 			break;
 	}
 	/* ... and a field is added whole or not at all, so a truncated line is still JSON. */
 	for (; fields->key; fields++) {
 		size_t before = t->len;
+		if (in_object)
+			put_separator(t, ',');
+		else
+			strbuf_puts(t, "\t{");
 		put_field(t, fields);
 		if (t->len - start > CONTENT_MAX_BYTES)
 			t->len = before;
+		else
+			in_object = true;
 	}
-	strbuf_puts(t, "}\n");
+	strbuf_puts(t, in_object ? "}\n" : "\n");
 	assert(t->len - start <= LOG_LINE_MAX); /* log_queue relies on this limit */
 }

@@ -11,7 +11,12 @@ enum {
 	LOG_CALLER_MAX = 80, /* with its NUL */
 };
 
-/* log_line_make appends a line, JSON and a newline, to text, and writes its file:number to caller.
+/* LOG_CONSOLE is zap's layout for people: the time, the level, the caller, the message, and the
+ * fields as JSON, with tabs between them. Set log_format before other threads log. */
+enum log_format { LOG_JSON, LOG_CONSOLE };
+extern enum log_format log_format;
+
+/* log_line_make appends one line with its newline to text, and writes its file:number to caller.
  * The other arguments are those of log_emit. */
 void log_line_make(struct strbuf *text, char caller[LOG_CALLER_MAX], enum log_level level,
 	const char *file, int line, const char *msg, const struct log_field *fields);

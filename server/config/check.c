@@ -293,9 +293,10 @@ static bool check_logging(struct config *c)
 {
 	if (strcmp(c->logger, "zap") != 0)
 		return config_fail(c, "--logger=%s is not supported, only zap is", c->logger);
-	if (strcmp(c->log_format, "json") != 0)
+	if (*c->log_format && strcmp(c->log_format, "json") != 0 &&
+		strcmp(c->log_format, "console") != 0)
 		return config_fail(
-			c, "--log-format=%s is not supported, only json is", c->log_format);
+			c, "unknown log format: %s, supported values json, console", c->log_format);
 	if (c->debug)
 		c->log_level = LOG_DEBUG;
 	if (strcmp(c->log_output, "default") != 0 && strcmp(c->log_outputs, "default") == 0) {

@@ -307,8 +307,8 @@ TEST(config_errors_name_the_flag)
 		{{"etcd", "--feature-gates=CompactHashCheck=maybe"},
 			"invalid boolean value \"maybe\" for --feature-gates: CompactHashCheck: "
 			"parse error"},
-		{{"etcd", "--log-format=console"},
-			"--log-format=console is not supported, only json is"},
+		{{"etcd", "--log-format=text"},
+			"unknown log format: text, supported values json, console"},
 		{{"etcd", "--proxy-failure-wait=x"},
 			"invalid value \"x\" for flag -proxy-failure-wait: parse error"},
 		{{"etcd", "--cert-file=x"},

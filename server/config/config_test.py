@@ -92,6 +92,14 @@ def test_proxies_of_the_environment():
         assert "secret" not in s.log_text()
 
 
+def test_console_log():
+    with Server(args=["--log-format", "console"], env={"ETCD_A\n\x1b[2J": "1"}) as s:
+        lines = [line.split("\t") for line in s.log_text().splitlines()]
+        assert all(len(line) in (4, 5) for line in lines), lines
+        assert any(line[3].endswith("became leader at term 2") for line in lines), lines
+        assert r"ETCD_A\n\u001b[2J" in s.log_text(), lines
+
+
 def test_slow_requests_are_told_of():
     with Server(args=["--experimental-warning-apply-duration", "1ns"]) as s:
         equal(200, s.put("a", "b")[0])

@@ -175,7 +175,7 @@ static const struct config_flag flags[] = {
 	SECTION("Logging"),
 	FLAG("logger", FLAG_STRING, logger, "zap", "The logger. Only 'zap' is supported."),
 	FLAG("log-format", FLAG_STRING, log_format, "json",
-		"The format of log lines. Only 'json' is supported."),
+		"The format of log lines: 'json', or 'console' for people."),
 	FLAG("log-outputs", FLAG_STRING, log_outputs, "default",
 		"'stdout', 'stderr', 'systemd/journal', a file, or several of them with commas."),
 	FLAG("log-level", FLAG_LEVEL, log_level, "info",
