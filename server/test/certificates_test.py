@@ -59,9 +59,8 @@ def test_table():
     ours = Programs(OURS, FILES)
     for case in compare(CASES):
         # Both programs can also use the certificate as their own.
-        url = ours.client_url.replace("127.0.0.1", case.host)
         with ours.serving(case.trusted, own=case):
-            command = ours.etcdctl_command(url, case.trusted, own=case)
+            command = ours.etcdctl_command(ours.client_url, case.trusted, own=case)
             result = subprocess.run(command, capture_output=True, check=False)
             equal(0, result.returncode, f"{case.name}: {result.stderr}")
 
