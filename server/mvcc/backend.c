@@ -181,6 +181,8 @@ void *backend_reserve(struct backend *b, enum backend_bucket bucket, const void 
 void backend_delete(struct backend *b, enum backend_bucket bucket, const void *key, size_t key_len)
 {
 	batch_delete(b->current, bucket, key, key_len);
+	if (bucket == BACKEND_KEY)
+		b->late = false;
 }
 
 void backend_set_batch(struct backend *b, int interval_ms, size_t limit)
@@ -211,7 +213,8 @@ size_t backend_pending(const struct backend *b)
 int backend_commit_due(const struct backend *b, uint64_t now_ns)
 {
 	const struct batch *batch = b->current;
-	int most_ms = b->late ? BACKEND_LATE_INTERVAL_MS : b->batch_ms;
+	bool is_small = batch->bytes < BACKEND_SMALL_BATCH_BYTES;
+	int most_ms = b->late && is_small ? BACKEND_LATE_INTERVAL_MS : b->batch_ms;
 	uint64_t age_ms;
 	int left;
 

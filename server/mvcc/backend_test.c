@@ -91,6 +91,23 @@ TEST(backend_commits_come_late_far_from_the_limit)
 	testdb_free(&e);
 }
 
+TEST(backend_commits_that_change_the_size_are_not_late)
+{
+	struct testdb e = testdb_make(0);
+	char big[BACKEND_SMALL_BATCH_BYTES] = {0};
+
+	backend_set_late(e.b, 1ull << 30);
+	backend_put(e.b, BACKEND_KEY, "b", 1, big, sizeof big);
+	EXPECT(backend_commit_due(e.b, 0) <= 100);
+	EXPECT(backend_sync(e.b));
+	backend_delete(e.b, BACKEND_KEY, "b", 1);
+	EXPECT(backend_commit_due(e.b, 0) <= 100);
+	EXPECT(backend_sync(e.b));
+	put(e.b, "a", "1");
+	EXPECT(backend_commit_due(e.b, 0) > 9000);
+	testdb_free(&e);
+}
+
 TEST(backend_commit_due)
 {
 	struct testdb e = testdb_make(0);

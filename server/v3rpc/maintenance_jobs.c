@@ -114,9 +114,13 @@ RPC_HANDLER(maintenance_hash_kv)
 static enum rpc_error run_defragment(struct task *t)
 {
 	Etcdserverpb__DefragmentResponse resp = ETCDSERVERPB__DEFRAGMENT_RESPONSE__INIT;
-	char *error;
+	struct etcdserver_view view;
+	char *error, ignored[256];
 
 	log_info("starting defragment");
+	/* Taking a view commits the pending writes. If that fails, defragmenting may make room. */
+	if (etcdserver_view_take(t->s, &view, ignored))
+		etcdserver_view_release(&view);
 	if (!backend_defragment(etcdserver_backend(t->s), &error)) {
 		log_warn("failed to defragment", LOG_STR("error", error));
 		free(error);

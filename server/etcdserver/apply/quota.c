@@ -13,10 +13,6 @@ enum { KV_OVERHEAD = 256 }; /* etcd's estimate of what is kept beside key and va
 #define DEFAULT_QUOTA (2ll << 30)
 #define MAX_QUOTA (8ll << 30)
 
-/* An empty LMDB database is this much larger than etcd's, counting the pages kept for readers. The
- * quota is raised by it, so that a quota of a few pages holds as much data as in etcd. */
-#define EXTRA_OVERHEAD_BYTES (40u << 10)
-
 uint64_t quota_cost_put(const Etcdserverpb__PutRequest *r)
 {
 	return KV_OVERHEAD + r->key.len + r->value.len;
@@ -57,7 +53,8 @@ uint64_t quota_limit(const struct config *cfg)
 static bool fits(struct etcdserver *s, uint64_t cost)
 {
 	uint64_t quota = quota_limit(etcdserver_config(s));
-	uint64_t more = quota < EXTRA_OVERHEAD_BYTES ? quota : EXTRA_OVERHEAD_BYTES;
+	/* So a quota of a few pages holds as much data as in etcd. */
+	uint64_t more = quota < BACKEND_OVERHEAD_BYTES ? quota : BACKEND_OVERHEAD_BYTES;
 
 	return cost == 0 || quota == UINT64_MAX ||
 	       backend_size(etcdserver_backend(s)) + cost < quota + more;
