@@ -144,8 +144,7 @@ int backend_env_lock_anew(const char *path)
 	return rc;
 }
 
-/* LMDB has met a page that cannot be where it is, and would abort. */
-static void on_assertion(MDB_env *env, const char *text)
+void backend_env_on_assertion(MDB_env *env, const char *text)
 {
 	const char *path = "";
 
@@ -160,7 +159,7 @@ static int open_with(const char *path, size_t map_size, unsigned flags, MDB_env 
 	if (rc)
 		return rc;
 	mdb_env_set_userctx(*env, xcalloc(1, sizeof(struct backend_users)));
-	mdb_env_set_assert(*env, on_assertion);
+	mdb_env_set_assert(*env, backend_env_on_assertion);
 	mdb_env_set_maxdbs(*env, BACKEND_N_BUCKETS);
 	mdb_env_set_maxreaders(*env, MAX_READERS);
 	mdb_env_set_mapsize(*env, map_size);

@@ -103,6 +103,9 @@ int backend_env_open(
 	const char *path, size_t map_size, size_t least, unsigned flags, MDB_env **env);
 void backend_env_close(MDB_env *env);
 
+/* For mdb_env_set_assert: reports a damaged database, where LMDB would abort. */
+void backend_env_on_assertion(MDB_env *env, const char *text);
+
 /* backend_env_buckets opens, and creates, all buckets. */
 int backend_env_buckets(MDB_env *env, unsigned flags, MDB_dbi dbi[BACKEND_N_BUCKETS]);
 

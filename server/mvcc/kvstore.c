@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include <assert.h>
+#include <endian.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -31,12 +32,38 @@ void kvstore_put_meta_rev(struct backend *b, const char *name, int64_t main)
 	backend_put(b, BACKEND_META, name, strlen(name), bytes, len);
 }
 
+void kvstore_set_last_entry(struct kvstore *s, struct kvstore_last_entry e)
+{
+	assert(e.index <= s->consistent_index);
+	s->last_entry = e;
+}
+
+void kvstore_put_last_entry(struct backend *b, struct kvstore_last_entry e)
+{
+	const uint64_t be[] = {
+		htobe64(e.cluster_id), htobe64(e.member_id), htobe64(e.index), htobe64(e.crc)};
+
+	backend_put(b, BACKEND_META, KVSTORE_LAST_ENTRY, strlen(KVSTORE_LAST_ENTRY), be, sizeof be);
+}
+
+struct kvstore_last_entry kvstore_decode_last_entry(struct backend_value v)
+{
+	uint64_t be[4] = {0};
+
+	if (v.len == sizeof be)
+		memcpy(be, v.data, sizeof be);
+	return (struct kvstore_last_entry){
+		be64toh(be[0]), be64toh(be[1]), be64toh(be[2]), be64toh(be[3])};
+}
+
 void kvstore_save_index(struct kvstore *s)
 {
 	if (!s->index_changed)
 		return;
 	backend_put_number(s->b, BACKEND_META, KVSTORE_CONSISTENT_INDEX, s->consistent_index);
 	backend_put_number(s->b, BACKEND_META, KVSTORE_TERM, s->consistent_term);
+	if (s->last_entry.index)
+		kvstore_put_last_entry(s->b, s->last_entry);
 	s->index_changed = false;
 }
 
@@ -108,6 +135,7 @@ static bool load(struct kvstore *s, char **error)
 	s->compact_rev = s->whole_from = -1;
 	s->consistent_index = backend_get_number(s->b, BACKEND_META, KVSTORE_CONSISTENT_INDEX);
 	s->consistent_term = backend_get_number(s->b, BACKEND_META, KVSTORE_TERM);
+	s->last_entry = (struct kvstore_last_entry){0};
 	s->index_changed = false;
 	if (!kvstore_restore(s, error))
 		return false;

@@ -108,7 +108,23 @@ void kvstore_put_origin(struct backend *b, int64_t rev);
  * these entries. Call it between transactions. [write] */
 void kvstore_set_consistent_index(struct kvstore *s, uint64_t index, uint64_t term);
 
-/* kvstore_save_index writes that index into the batch that holds the entries' effects. [write] */
+/* The last applied entry that has a payload, and the member whose WAL holds it. It ties the
+ * database to that WAL (takeover/wal_match.h). Releases up to 1.2.0 don't update it, so it may be
+ * an earlier entry. */
+struct kvstore_last_entry {
+	uint64_t cluster_id, member_id;
+	uint64_t index; /* 0: unknown */
+	uint64_t crc;   /* CRC-32C of the payload */
+};
+
+/* kvstore_set_last_entry records e, which is written with the consistent index. [write]
+ * kvstore_put_last_entry writes it to a database without a store. kvstore_decode_last_entry decodes
+ * the stored value, and returns zeros for any other. */
+void kvstore_set_last_entry(struct kvstore *s, struct kvstore_last_entry e);
+void kvstore_put_last_entry(struct backend *b, struct kvstore_last_entry e);
+struct kvstore_last_entry kvstore_decode_last_entry(struct backend_value v);
+
+/* kvstore_save_index writes both into the batch that holds the entries' effects. [write] */
 void kvstore_save_index(struct kvstore *s);
 
 /* kvstore_consistent_index returns the last index set, and its term in *term (which may be NULL).

@@ -64,10 +64,8 @@ static bool hash_pair(void *arg, struct backend_value key, struct backend_value 
 {
 	struct hashing *h = arg;
 
-	/* term and origin stand beside the index here, and are as much its own */
-	if (h->bucket != BACKEND_META || (!backend_value_is(key, KVSTORE_CONSISTENT_INDEX) &&
-						 !backend_value_is(key, KVSTORE_TERM) &&
-						 !backend_value_is(key, KVSTORE_ORIGIN)))
+	if (h->bucket != BACKEND_META ||
+		(!backend_value_is(key, KVSTORE_CONSISTENT_INDEX) && !kvstore_is_local(key)))
 		add_pair(&h->crc, key, value);
 	return true;
 }

@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <endian.h>
+#include <inttypes.h>
 #include <string.h>
 
 #include "server/mvcc/kv_codec.h"
@@ -139,6 +140,23 @@ char *import_db_run(const struct import_db *i)
 	if (!ok && !c.error)
 		c.error = xstrdup(stored_db_damage(i->from));
 	return c.error;
+}
+
+char *import_db_check_quota(uint64_t quota, uint64_t before, uint64_t after)
+{
+	if (before >= quota || after <= before + BACKEND_OVERHEAD_BYTES)
+		return NULL;
+	uint64_t free_before = quota - before;
+	uint64_t free_after = after < quota ? quota - after : 0;
+	if (free_after > quota / 20 || free_after > free_before / 2)
+		return NULL;
+	/* With this quota, the same share is free as before. */
+	double needed = (double)quota * (double)after / (double)before;
+	uint64_t needed_mib = ((uint64_t)needed >> 20) + 1;
+	return xasprintf("the data takes %" PRIu64 " bytes in etcd's format and %" PRIu64
+			 " in this server's, so the quota of %" PRIu64 " bytes leaves too little "
+			 "room for writes: start with --quota-backend-bytes=%" PRIu64,
+		before, after, quota, needed_mib << 20);
 }
 
 void import_db_put_index(struct backend *b, uint64_t index, uint64_t term)

@@ -24,6 +24,12 @@ struct import_db {
  * Returns: NULL, or an error message, which the caller frees. */
 char *import_db_run(const struct import_db *i);
 
+/* import_db_check_quota checks data that took `before` bytes in etcd's format, and takes `after`
+ * bytes in ours. It must leave 5% of the quota free, or half of what was free before.
+ * Returns: NULL if it does, or if the data was beyond the quota already. Otherwise a message with
+ *          the quota that is needed, which the caller frees. */
+char *import_db_check_quota(uint64_t quota, uint64_t before, uint64_t after);
+
 /* import_db_put_index records the last log entry that the database has applied. */
 void import_db_put_index(struct backend *b, uint64_t index, uint64_t term);
 

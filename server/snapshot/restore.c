@@ -18,6 +18,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "server/base/crc32c.h"
 #include "server/base/dirs.h"
 #include "server/base/data_paths.h"
 #include "server/membership/membership.h"
@@ -71,14 +72,20 @@ static char *bump_revision(const struct import_db *i, int64_t by)
 	return NULL;
 }
 
-static char *make_database(
-	struct import_db *i, const char *path, const struct restore_cluster *cluster, int64_t bump)
+static char *make_database(struct import_db *i, const char *path,
+	const struct restore_cluster *cluster, const struct raft_entry *last, int64_t bump)
 {
+	const struct kvstore_last_entry applied = {.cluster_id = cluster->id,
+		.member_id = cluster->self,
+		.index = last->index,
+		.crc = crc32c(0, last->data, last->len)};
 	char text[256], *error = NULL;
 
 	if (!backend_open(path, 0, &i->to, &error))
 		return error;
 	put_members(i->to, cluster);
+	kvstore_put_last_entry(i->to, applied);
+	backend_put_number(i->to, BACKEND_META, KVSTORE_RESTORED_BYTES, stored_db_size(i->from));
 	error = import_db_run(i);
 	if (!error && bump)
 		error = bump_revision(i, bump);
@@ -91,35 +98,36 @@ static char *make_database(
 
 /* --- the WAL ------------------------------------------------------------------------ */
 
-static enum wal_error save_entries(
-	struct wal *w, const struct restore_cluster *cluster, struct wal_fault *fault)
+/* The time serves as the id of the changes. So the WAL of another restore has other entries, even
+ * with the same snapshot and flags. */
+static struct raft_entries first_entries(const struct restore_cluster *cluster)
 {
 	struct raft_entries ents = {0};
-	struct raft_hard_state hs = {
-		.term = FIRST_TERM, .vote = cluster->v[0].id, .commit = cluster->n};
 
 	for (size_t i = 0; i < cluster->n; i++) {
 		const struct restore_member *m = &cluster->v[i];
 		struct raft_conf_change cc = {.type = RAFT_CONF_CHANGE_ADD_NODE,
+			.id = util_real_ns(),
 			.node_id = m->id,
 			.context = m->json,
 			.context_len = (uint32_t)strlen(m->json)};
 		membership_push_change(&ents, i + 1, FIRST_TERM, &cc);
 	}
-	enum wal_error err = wal_save(w, &hs, ents.v, ents.len, true, fault);
-	raft_entries_free(&ents);
-	return err;
+	return ents;
 }
 
-static char *make_wal(const char *dir, const struct restore_cluster *cluster)
+static char *make_wal(
+	const char *dir, const struct restore_cluster *cluster, const struct raft_entries *ents)
 {
+	struct raft_hard_state hs = {
+		.term = FIRST_TERM, .vote = cluster->v[0].id, .commit = cluster->n};
 	struct wal_metadata md = {cluster->self, cluster->id};
 	struct wal_fault fault, ignored;
 	struct wal *w;
 	enum wal_error err = wal_create(dir, &md, &w, &fault);
 
 	if (err == WAL_OK) {
-		err = save_entries(w, cluster, &fault);
+		err = wal_save(w, &hs, ents->v, ents->len, true, &fault);
 		if (err == WAL_OK)
 			err = wal_save_snapshot(
 				w, (struct wal_snapshot){cluster->n, FIRST_TERM}, &fault);
@@ -164,12 +172,15 @@ static char *begin(const struct data_paths *p, int *mark)
 static char *fill(struct import_db *i, const struct data_paths *p,
 	const struct restore_cluster *cluster, int64_t bump)
 {
-	char *error = make_database(i, p->db, cluster, bump), *above = dirs_parent(p->wal);
+	struct raft_entries ents = first_entries(cluster);
+	char *error = make_database(i, p->db, cluster, &ents.v[ents.len - 1], bump);
+	char *above = dirs_parent(p->wal);
 
 	if (!error)
 		error = make_dirs(above);
 	if (!error)
-		error = make_wal(p->wal, cluster);
+		error = make_wal(p->wal, cluster, &ents);
+	raft_entries_free(&ents);
 	free(above);
 	return error;
 }

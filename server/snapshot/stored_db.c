@@ -115,6 +115,8 @@ static int open_env(struct stored_db *db, const char *path, size_t map_size)
 	int rc = mdb_env_create(&db->env);
 
 	if (!rc)
+		rc = mdb_env_set_assert(db->env, backend_env_on_assertion);
+	if (!rc)
 		rc = mdb_env_set_maxdbs(db->env, BACKEND_N_BUCKETS);
 	if (!rc)
 		rc = mdb_env_set_mapsize(db->env, map_size);
@@ -140,6 +142,8 @@ static char *open_ours(struct stored_db *db, const char *path)
 		rc = mdb_env_info(db->env, &info);
 	if (!rc)
 		rc = mdb_env_stat(db->env, &stat);
+	if (!rc && info.me_last_pgno >= info.me_mapsize / stat.ms_psize)
+		rc = MDB_CORRUPTED;
 	if (rc)
 		return xasprintf("cannot read the database %s: %s", path,
 			rc > 0 ? disk_error(path, rc, reason) : mdb_strerror(rc));
@@ -259,10 +263,15 @@ bool stored_db_get(struct stored_db *db, enum backend_bucket bucket, const char 
 	return g.found;
 }
 
-uint64_t stored_db_applied(struct stored_db *db)
+uint64_t stored_db_number(struct stored_db *db, const char *key)
 {
 	struct backend_value value = {0};
 
-	stored_db_get(db, BACKEND_META, KVSTORE_CONSISTENT_INDEX, &value);
+	stored_db_get(db, BACKEND_META, key, &value);
 	return backend_number(value);
+}
+
+uint64_t stored_db_applied(struct stored_db *db)
+{
+	return stored_db_number(db, KVSTORE_CONSISTENT_INDEX);
 }

@@ -48,6 +48,9 @@ const char *stored_db_damage(const struct stored_db *db);
 bool stored_db_get(struct stored_db *db, enum backend_bucket bucket, const char *key,
 	struct backend_value *value);
 
+/* stored_db_number returns a number of the bucket meta, or 0 if it is missing. */
+uint64_t stored_db_number(struct stored_db *db, const char *key);
+
 /* stored_db_applied returns the index of the last log entry that the database has applied. It is 0
  * if the database records none. */
 uint64_t stored_db_applied(struct stored_db *db);

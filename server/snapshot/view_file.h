@@ -7,12 +7,10 @@
 #include "server/mvcc/kvstore_internal.h"
 #include "server/snapshot/stored_db.h"
 
-/* snapshot_has reports whether a pair of this server's database belongs in a snapshot. etcd 3.4
- * stores neither the term of the last entry nor the origin of the log. */
+/* snapshot_has reports whether a pair of this server's database belongs in a snapshot. */
 static inline bool snapshot_has(enum backend_bucket bucket, struct backend_value key)
 {
-	return bucket != BACKEND_META ||
-	       (!backend_value_is(key, KVSTORE_TERM) && !backend_value_is(key, KVSTORE_ORIGIN));
+	return bucket != BACKEND_META || !kvstore_is_local(key);
 }
 
 struct view_file {

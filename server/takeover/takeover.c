@@ -16,6 +16,7 @@
 #include "server/base/log.h"
 #include "server/takeover/data_dir.h"
 #include "server/takeover/takeover_make.h"
+#include "server/takeover/wal_match.h"
 #include "server/base/util.h"
 
 /* --- reading etcd's files ---------------------------------------------------------- */
@@ -71,6 +72,21 @@ static char *read_source(const struct takeover_places *p, struct takeover_source
 		"%llu: it has lost entries that were acknowledged",
 		applied, p->old.wal, s->log.last_index);
 	return explain_wal(p, &fault);
+}
+
+static char *check_match(const struct takeover_places *p, struct stored_db *db)
+{
+	struct wal_probe log;
+	char *reason = wal_match_check(db, p->old.db, p->old.wal, &log);
+
+	if (!reason)
+		return NULL;
+	char *error = xasprintf("%s: put the right files back, or make a new member from the "
+				"database, with an empty --wal-dir if you use one: `etcdctl "
+				"snapshot restore %s --skip-hash-check --data-dir=NEW`",
+		reason, p->old.db);
+	free(reason);
+	return error;
 }
 
 /* Fails early, rather than after minutes of copying. */
@@ -132,14 +148,17 @@ static char *make_and_switch(
 	return switch_over(p);
 }
 
-static char *take_over(const struct config *cfg, const struct takeover_places *p)
+static char *take_over(
+	const struct config *cfg, uint64_t quota_bytes, const struct takeover_places *p)
 {
-	struct takeover_source s = {0};
+	struct takeover_source s = {.quota_bytes = quota_bytes};
 	int lock;
 	char *reason = lock_database(p->old.db, &lock), *error = NULL;
 
 	if (!reason)
 		reason = read_source(p, &s);
+	if (!reason)
+		reason = check_match(p, s.db);
 	if (!reason)
 		reason = make_and_switch(cfg, p, &s);
 	wal_scan_free(&s.log);
@@ -155,7 +174,7 @@ static char *take_over(const struct config *cfg, const struct takeover_places *p
 	return error;
 }
 
-char *takeover_run(const struct config *cfg)
+char *takeover_run(const struct config *cfg, uint64_t quota_bytes)
 {
 	struct takeover_places p = takeover_places_of(cfg->data_dir, cfg->wal_dir);
 	char *error = NULL;
@@ -164,7 +183,7 @@ char *takeover_run(const struct config *cfg)
 		log_info("continuing to take over the data of etcd");
 		error = switch_over(&p);
 	} else if (stored_db_kind_of(p.old.db) == STORED_DB_ETCD) {
-		error = take_over(cfg, &p);
+		error = take_over(cfg, quota_bytes, &p);
 	}
 	takeover_places_free(&p);
 	return error;

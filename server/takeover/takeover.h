@@ -19,10 +19,11 @@
 
 /* takeover_run takes over etcd's data in cfg->data_dir, if there is any, and completes an
  * interrupted takeover. SIGINT and SIGTERM end the process meanwhile; the next start begins again.
+ * It refuses data that no longer fits quota_bytes after the conversion (UINT64_MAX: no quota).
  *
  * Requires: the caller holds the lock of the data directory.
  * Returns:  NULL, or why no server can start there; then etcd's files are unchanged. The caller
  *           frees the text. */
-char *takeover_run(const struct config *cfg);
+char *takeover_run(const struct config *cfg, uint64_t quota_bytes);
 
 #endif

@@ -10,7 +10,8 @@
 
 struct takeover_source {
 	struct stored_db *db;
-	struct wal_scan log; /* read for stored_db_applied(db) */
+	struct wal_scan log;  /* read for stored_db_applied(db) */
+	uint64_t quota_bytes; /* UINT64_MAX: none */
 };
 
 /* takeover_make builds the member's files at places->made, and makes them durable.

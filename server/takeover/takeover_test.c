@@ -55,7 +55,7 @@ static bool die_at(int n)
 
 	if (pid == 0) {
 		steps_left = n;
-		char *error = takeover_run(&config);
+		char *error = takeover_run(&config, UINT64_MAX);
 		_exit(error ? 1 : 0);
 	}
 	EXPECT_EQ(pid, waitpid(pid, &status, 0));
@@ -318,7 +318,7 @@ TEST(takeover_of_one_of_several)
 	setup_etcd();
 	add_member(5, RAFT_CONF_CHANGE_ADD_NODE);
 	scan_wal(&was, 0);
-	EXPECT_STR_EQ(NULL, takeover_run(&config));
+	EXPECT_STR_EQ(NULL, takeover_run(&config, UINT64_MAX));
 	scan_wal(&is, was.last_index - ENTRIES_BEHIND - 1);
 	expect_same_log(&was, &is);
 	wal_scan_free(&was);
