@@ -19,6 +19,7 @@ import struct
 import subprocess
 import tempfile
 import threading
+from http.client import HTTPException
 
 import h2
 import testlib
@@ -425,7 +426,7 @@ def test_stop_in_the_middle():
                         if status != 200:
                             return
                         acked["h%d" % n] = int(body["header"]["revision"])
-                except (OSError, testlib.http.client.HTTPException):
+                except (OSError, HTTPException):
                     pass
 
             def grpc(n):
