@@ -38,7 +38,8 @@ enum kind {
 	REMOVE_DIRECTORY,
 	DATA,
 	SEND,
-	START
+	START,
+	NOTE
 };
 
 struct record {
@@ -168,6 +169,12 @@ void disk_note_sent(const void *data, size_t len)
 {
 	if (len <= SHORT_MESSAGE_BYTES)
 		append((struct record){SEND, .payload_len = len}, data);
+}
+
+/* A program may add notes of its own to the journal. */
+EXPORT void simulation_note(const void *data, size_t len)
+{
+	append((struct record){NOTE, .payload_len = len}, data);
 }
 
 /* Opens the file again, because fd may be write-only, and its position must stay. */

@@ -9,6 +9,7 @@
   change again."""
 
 import dataclasses
+import functools
 import os
 import random
 import shutil
@@ -35,6 +36,7 @@ REMOVE_DIRECTORY = 7
 DATA = 8  # follows a WRITE; the payload is the new data at `offset`
 SEND = 9  # the payload went to another host
 START = 10  # of a process
+NOTE = 11  # the payload is from simulation_note()
 
 
 @dataclasses.dataclass(slots=True)
@@ -139,9 +141,12 @@ def undo_name(change: Record) -> None:
         os.rename(kept, path)
 
 
-def chooser(changes: list[Record], rng: random.Random) -> Callable[[], int]:
+def chooser(changes: list[Record], rng: random.Random | None) -> Callable[[], int]:
     """How a file or the names lose their changes: all of them, all from one point on, or each
     sector differently."""
+    if not rng:
+        return lambda: 0
+
     # A truncation is one change, however many records the holes of the real file have made of it.
     positions = []
     in_truncation = False
@@ -154,7 +159,7 @@ def chooser(changes: list[Record], rng: random.Random) -> Callable[[], int]:
     everything = [0]
     one_point = [rng.choice(positions)]
     choices = rng.choice((everything, one_point, positions))
-    return lambda: rng.choice(choices)
+    return functools.partial(rng.choice, choices)
 
 
 def sync_names(names: list[Record], sync: Record) -> None:
@@ -190,8 +195,10 @@ def unsynced_changes(journal_folder: str) -> tuple[dict[int, File], list[Record]
     return files, names
 
 
-def cut_power(disk: str, journal_folder: str, rng: random.Random) -> None:
-    """Requires: no process uses the files below `disk`. Afterwards the journal is empty."""
+def cut_power(disk: str, journal_folder: str, rng: random.Random | None) -> None:
+    """Without rng, all unsynced changes are lost.
+
+    Requires: no process uses the files below `disk`. Afterwards the journal is empty."""
     files, names = unsynced_changes(journal_folder)
 
     first_lost = chooser(names, rng)

@@ -176,7 +176,7 @@ class Host:
         """Makes the host's clocks run fast by `ppm` millionths, or slow if it is negative."""
         native.simulation_set_drift(self.number, ppm)
 
-    def lose_power(self) -> None:
+    def lose_power(self, loses_all: bool = False) -> None:
         """The process ends without sending FIN or RST, and unsynced data is lost or torn. Until
         the next start(), packets to the host are lost."""
         assert self.journal
@@ -184,7 +184,7 @@ class Host:
         self.kill()
         if self.has_records():
             self.after_journal()
-            cut_power(self.disk, self.journal, rng)
+            cut_power(self.disk, self.journal, None if loses_all else rng)
 
     def has_records(self) -> bool:
         return bool(self.journal) and os.path.exists(f"{self.journal}/journal")
