@@ -6,14 +6,15 @@ moment, and are checked on the journals of the simulated disks:
 
 1. A file or directory is durable before it is renamed, and a segment before the next one is named.
 2. The pages of a transaction, and the last commit, are durable before the database commits.
-3. A vote, a term and an entry are durable before the member acknowledges them.
+3. A vote, a term and an entry are durable before the member acknowledges them, or asks for votes.
 4. The WAL that a process has found is durable before that process sends a Raft message.
 5. A leader announces a commit only if the entry is durable on its own disk, or on two others.
 6. An entry is durable in the WAL before the database has it.
 7. A database is durable up to a snapshot before the WAL has its record, and it stays.
 8. That record is durable before the segments in front of it are removed.
 
-bin/raftstore has other messages and another database, so only rules 1, 2 and 8 apply to it."""
+bin/raftstore has other messages and another database, so only rules 1, 2 and 8 apply to it.
+check_duties.py checks rule 3 for each of its groups."""
 
 import os
 import pathlib
@@ -26,6 +27,7 @@ from server.simulation.simulation import Host, Observer
 from server.test.faults import durable, wal
 from server.test.faults.clock import now
 from server.test.faults.durable import Facts, Inode
+from server.test.faults.notes import NoteReader
 from server.test.faults.promises import SYNCED, Violation
 
 ETCD_DATABASE = "data/member/snap/db"
@@ -36,9 +38,12 @@ VARINT = rb"[\x80-\xff]*[\x00-\x7f]"
 FRAME = re.compile(rb"\0{7}(.)(?=\x08(.)\x10%b\x18%b\x20)" % (VARINT, VARINT), re.S)
 # Types and fields of raftpb.Message.
 MSG_APP_RESP = 4
+MSG_VOTE = 5
 MSG_VOTE_RESP = 6
 MSG_HEARTBEAT = 8
+CHECKED_TYPES = (MSG_APP_RESP, MSG_VOTE, MSG_VOTE_RESP, MSG_HEARTBEAT)
 TO = 2
+FROM = 3
 TERM = 4
 INDEX = 6
 COMMIT = 8
@@ -50,6 +55,11 @@ class TimedIndex(NamedTuple):
 
     now_ns: int
     entry: int
+
+
+def time_of(now_ns: int) -> int:
+    """Converts a time of the simulation to one of the run."""
+    return now() - (Observer(".").now_ns() - now_ns) // 1000
 
 
 def first_index(segment: str) -> int:
@@ -64,6 +74,7 @@ class Replay:
         self.inodes: dict[int, Inode] = {}
         self.root = durable.load(pathlib.Path(disk), self.inodes)
         self.log = Facts()  # all that has been durable in the WAL
+        self.reader = NoteReader(self.log)
         self.segments: set[Inode] = set()  # those with a durable path
         self.growth: list[TimedIndex] = []  # of log.index
         self.early_commits: list[TimedIndex] = []  # announced, but not durable on this disk
@@ -80,6 +91,8 @@ class Replay:
             yield from self.send(record)
         elif record.kind == power_cut.START:
             self.start(record)
+        elif record.kind == power_cut.NOTE:
+            self.reader.read(record)
         elif not inode:  # it is not below the disk's folder
             return
         elif record.kind == power_cut.DATA:
@@ -131,6 +144,8 @@ class Replay:
 
     def add_to_log(self, segment: Inode, now_ns: int) -> None:
         self.log.add(segment.durable)
+        segment.durable.batches.clear()
+        self.reader.synced(now_ns)
         self.growth.append(TimedIndex(now_ns, self.log.index))
 
     def write(self, inode: Inode, record: Record) -> Iterator[str]:
@@ -220,7 +235,7 @@ class Replay:
                 yield from self.check_inherited()
             kind = ord(frame[2])
             end = frame.end() + ord(frame[1])
-            if kind in (MSG_APP_RESP, MSG_VOTE_RESP, MSG_HEARTBEAT) and end <= len(record.payload):
+            if kind in CHECKED_TYPES and end <= len(record.payload):
                 message = wal.decode(bytes(record.payload[frame.end() : end]))
                 yield from self.check_message(kind, message, record.now_ns)
 
@@ -240,6 +255,9 @@ class Replay:
             commit = wal.number(message, COMMIT)
             if commit > self.log.index:
                 self.early_commits.append(TimedIndex(now_ns, commit))
+        elif kind == MSG_VOTE:
+            if term >= self.log.term and (term, wal.number(message, FROM)) not in self.log.votes:
+                yield f"asked for votes in term {term} before its vote was durable"
         elif kind == MSG_VOTE_RESP:
             candidate = wal.number(message, TO)
             if term >= self.log.term and (term, candidate) not in self.log.votes:
@@ -288,6 +306,12 @@ class DiskChecks:
     def __init__(self, machines: Mapping[str, object]) -> None:
         self.checks = [DiskCheck(host) for host in machines.values() if isinstance(host, Host)]
 
+    def add(self, host: Host) -> None:
+        self.checks.append(DiskCheck(host))
+
+    def of(self, host: Host) -> DiskCheck:
+        return next(check for check in self.checks if check.host is host)
+
     def finish(self) -> list[Violation]:
         """Returns: the first violation of each member. Requires: all processes have ended."""
         for check in self.checks:
@@ -299,7 +323,7 @@ class DiskChecks:
             check.check_commits(self.checks)
             if check.findings:
                 now_ns, what = min(check.findings, key=lambda finding: finding[0])
-                at = now() - (Observer(".").now_ns() - now_ns) // 1000
+                at = time_of(now_ns)
                 name = check.host.name
                 violations.append(Violation(SYNCED, f"member {name} {what}", at, name))
         return sorted(violations, key=lambda violation: violation.at)

@@ -17,6 +17,7 @@ from server.test.faults import wal
 
 SEGMENT = re.compile(r".*\.wal|0\.tmp")
 DATABASE = re.compile(r"(.*\.)?db(\.\w+)?")
+BATCH = b"\x08\x13\x10\x00\x18\x00"  # a MsgStorageAppend without receiver and sender
 
 # LMDB's format. A write to one of the first two pages commits a transaction.
 PAGE_BYTES = min(os.sysconf("SC_PAGE_SIZE"), 32768)
@@ -32,28 +33,37 @@ class Facts:
 
     index: int = 0  # of an entry or a snapshot record
     term: int = 0
+    commit: int = 0
     snapshot: int = 0
     applied: int = 0  # the consistent index of a database
     votes: set[tuple[int, int]] = dataclasses.field(default_factory=set)  # term and candidate
+    batches: list[bytes] = dataclasses.field(default_factory=list)  # the entries of bin/raftstore
 
     def add(self, other: "Facts") -> None:
         self.index = max(self.index, other.index)
         self.term = max(self.term, other.term)
+        self.commit = max(self.commit, other.commit)
         self.snapshot = max(self.snapshot, other.snapshot)
         self.applied = max(self.applied, other.applied)
         self.votes |= other.votes
+        self.batches += other.batches
 
     def add_record(self, kind: int, fields: wal.Message) -> None:
         if kind == wal.STATE:
             term = wal.number(fields, 1)
             self.votes.add((term, wal.number(fields, 2)))
+            self.commit = max(self.commit, wal.number(fields, 3))
         elif kind == wal.ENTRY:
             term = wal.number(fields, 2)
             self.index = max(self.index, wal.number(fields, 3))
+            data = fields.get(4)
+            if isinstance(data, bytes) and data.startswith(BATCH):
+                self.batches.append(data)
         else:
             term = wal.number(fields, 2)
             self.snapshot = max(self.snapshot, wal.number(fields, 1))
             self.index = max(self.index, self.snapshot)
+            self.commit = max(self.commit, self.snapshot)
         self.term = max(self.term, term)
 
 

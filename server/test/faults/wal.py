@@ -103,6 +103,11 @@ def number(message: Message, field: int) -> int:
 
 def records(segment: bytes) -> Iterator[Message]:
     """The records of a segment, up to its unused space or to a torn record."""
+    return (record for record, _ in frames(segment))
+
+
+def frames(segment: bytes) -> Iterator[tuple[Message, int]]:
+    """Like records(), with the offset at which each frame ends."""
     at = 0
     while at + HEADER.size <= len(segment):
         (header,) = HEADER.unpack_from(segment, at)
@@ -113,18 +118,23 @@ def records(segment: bytes) -> Iterator[Message]:
             return
 
         try:
-            yield decode(segment[start:end])
+            record = decode(segment[start:end])
         except (IndexError, ValueError):
             return
 
         at = end
         if top_byte & IS_PADDED:
             at += top_byte & PADDING_MASK
+        yield record, at
 
 
 def decode(data: bytes) -> Message:
     """The numbers and the byte strings of a message. Raises IndexError, ValueError."""
-    message: Message = {}
+    return dict(fields(data))
+
+
+def fields(data: bytes) -> Iterator[tuple[int, int | bytes]]:
+    """Like decode(), with all values of a repeated field."""
     at = 0
     while at < len(data):
         tag, at = varint(data, at)
@@ -133,10 +143,9 @@ def decode(data: bytes) -> Message:
         if wire_type == BYTES:
             if at + value > len(data):
                 raise ValueError("a field is longer than its message")
-            message[field] = data[at : at + value]
+            yield field, data[at : at + value]
             at += value
         elif wire_type == VARINT:
-            message[field] = value
+            yield field, value
         else:
             raise ValueError(f"a log has no fields of wire type {wire_type}")
-    return message
