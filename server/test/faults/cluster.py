@@ -4,6 +4,7 @@
 import contextlib
 import functools
 import os
+import pathlib
 import re
 import signal
 import subprocess
@@ -30,6 +31,7 @@ from server.test.faults.grpc_api import GrpcConnection
 from server.test.faults.machine import Machine
 from server.test.faults.options import Options
 from server.test.faults.promises import Violation
+from server.test.faults.simulated_machine import Process
 
 # Nothing takes this long, even on a busy machine, unless it hangs.
 STUCK_SECONDS = 120
@@ -57,6 +59,7 @@ class Member:
     """One member. A thread that changes its process or its disk holds its lock."""
 
     TRANSPORT: type[Transport] = Connection
+    REMOVED = "permanently removed from the cluster"  # it logs this when it exits for that reason
 
     def __init__(self, name: str, host: Machine, program: str, options: Options) -> None:
         self.name = name
@@ -72,6 +75,9 @@ class Member:
         self.peer_port = PEER_PORT
         self.url_was_proposed = False  # a late copy of that request would undo a change of the URL
         self.joins = False  # whether it joins an existing cluster
+        self.is_vacant = False  # no fault may start it
+        self.is_joining = False  # its start may fail before Raft runs
+        self.is_leaving = False  # it may exit because it is removed
         self.started: int | None = None  # when its process started; None after we have ended it
         self.log_offset = 0  # where the output of its last process begins
         self.ended: list[tuple[int, int]] = []  # start time and status of each unexpected exit
@@ -102,6 +108,10 @@ class Member:
             log.seek(offset)
             return log.read()
 
+    def output_of(self, process: Process) -> str:
+        with open(self.host.log, "rb") as log:
+            return log.read()[process.log_begin : process.log_end].decode(errors="replace")
+
     def has_started_raft(self) -> bool:
         """False after we have ended its process."""
         return self.started is not None and "newRaft" in self.output(self.log_offset)
@@ -117,6 +127,10 @@ class Member:
         status = self.host.status
         if status == 1 and self.failing_disks and self.disk_excuses_exit():
             expected += (1,)
+        if self.is_joining and not self.has_started_raft():
+            expected += (1,)
+        if self.is_leaving and self.REMOVED in self.output(self.log_offset):
+            expected += (0, 1)
         if self.started is not None and status is not None and status not in expected:
             self.ended.append((self.started, status))
         self.started = None
@@ -182,6 +196,12 @@ class Member:
         finally:
             connection.close()
 
+    def try_to_ask(self, path: str, message: Message, seconds: float = 1) -> Message | None:
+        try:
+            return self.ask(path, message, seconds)
+        except (NotSent, NoAnswer):
+            return None
+
 
 class Cluster:
     """Starts the members, sends them requests, and changes the membership."""
@@ -207,11 +227,20 @@ class Cluster:
             name: self.MEMBER(name, machines[name], programs[name], options) for name in machines
         }
         self.alike = len(set(programs.values())) == 1  # all members run the same program
+        for member in self.present()[len(machines) - options.vacancies :]:
+            member.is_vacant = True
+            self.removed.add(member.name)
+            pathlib.Path(member.host.log).touch()
         for member in self.members.values():
             self.start(member)
 
     def start(self, member: Member, *flags: str) -> None:
-        member.start([*self.flags(member), *self.more_flags, *flags])
+        if not member.is_vacant:
+            member.start([*self.flags(member), *self.more_flags, *flags])
+
+    def with_retired(self) -> list[Member]:
+        """The members, and their predecessors on other machines."""
+        return list(self.members.values())
 
     def present(self) -> list[Member]:
         """The members that are not removed."""
@@ -242,6 +271,8 @@ class Cluster:
         ]
         if not options.pre_vote:
             flags.append("--pre-vote=false")
+        if options.rounds:
+            flags.append("--strict-reconfig-check=false")
         if options.auth:
             flags += ["--bcrypt-cost=4", "--auth-token-ttl=1000000"]
         if options.auth and options.jwt:
@@ -279,6 +310,8 @@ class Cluster:
         leader = None
         highest_term = -1
         for member in self.members.values():
+            if member.options.rounds and member.lock.locked():
+                continue  # a timeout would make the fault miss its change
             try:
                 status = member.ask("/v3/maintenance/status", {}, seconds=0.5)
             except (NotSent, NoAnswer):
@@ -332,11 +365,11 @@ class Cluster:
             lists[name] = sorted(describe_listed(entry) for entry in answer["members"])
         return lists
 
-    def listed(self, member: Member) -> Message:
+    def listed(self, member: Member, asked: Sequence[Member] = ()) -> Message:
         """The entry of the member list that has this member's peer URL, or {}. Raises Stuck."""
 
         def members() -> list[Message] | None:
-            for other in self.present():
+            for other in asked or self.present():
                 try:
                     # After a linearizable read, the member's list is up to date.
                     other.ask("/v3/kv/range", {"key": encode("writes")})
@@ -356,13 +389,13 @@ class Cluster:
         self.add(member, learns)
 
     def remove(self, member: Member) -> None:
-        """Raises Stuck.
+        """Returns when a remaining voter has applied the removal. Raises Stuck.
 
         A request can take effect without an answer, so only the member list shows the progress."""
         old = self.listed(member).get("ID")
 
         def is_removed() -> bool:
-            if not self.listed(member):
+            if not self.listed(member, self.peers_of(member)):
                 return True
             self.try_all("/v3/cluster/member/remove", {"ID": old})
             return False

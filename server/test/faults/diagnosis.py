@@ -105,9 +105,7 @@ def explain_exit(violation: Violation, member: Member) -> Iterator[Violation]:
         yield violation._replace(since=violation.at)
         return
 
-    with open(member.host.log, "rb") as log:
-        output = log.read()[process.log_begin : process.log_end]
-    reason = exit_reason(output.decode(errors="replace"))[:MAX_REASON_CHARS]
+    reason = exit_reason(member.output_of(process))[:MAX_REASON_CHARS]
     what = f"{describe_crash(member.name, process)}: {reason or 'its log has no reason'}"
 
     crash = last_crash(processes, process.started)

@@ -10,7 +10,7 @@ from typing import Callable, Iterator
 
 from server.test.faults.api import NoAnswer, NotSent
 from server.test.faults.clock import SECOND_US, now, sleep_until
-from server.test.faults.cluster import Cluster, Member
+from server.test.faults.cluster import CRASH_POINT_SECONDS, Cluster, Member
 from server.test.faults.schedule import Fault
 
 Injection = contextlib.AbstractContextManager[None]
@@ -51,7 +51,7 @@ def with_each_peer(
     cluster: Cluster, member: Member, make: Callable[[Member], Injection]
 ) -> Iterator[None]:
     with contextlib.ExitStack() as stack:
-        for other in cluster.members.values():
+        for other in cluster.with_retired():
             if other is not member:
                 stack.enter_context(make(other))
         yield
@@ -267,6 +267,25 @@ def stall(_: Cluster, member: Member, point: str, milliseconds: str = "200") -> 
     member.points.stall(point, 0)
 
 
+def wait_for_point(member: Member, point: str) -> None:
+    """Returns when the member reaches a crash point, or has not done so in time."""
+    before = member.points.passed()[point]
+    end = time.monotonic() + CRASH_POINT_SECONDS
+    while member.points.passed()[point] == before and time.monotonic() < end:
+        time.sleep(0.004)
+
+
+def cut_at(cluster: Cluster, member: Member, point: str) -> Injection:
+    wait_for_point(member, point)
+    return cut(cluster, member)
+
+
+def refuse_at(cluster: Cluster, member: Member, point: str, milliseconds: str = "0") -> Injection:
+    with stall(cluster, member, point, milliseconds):
+        wait_for_point(member, point)
+    return refuse(cluster, member)
+
+
 @contextlib.contextmanager
 def defragment(_: Cluster, member: Member) -> Iterator[None]:
     with contextlib.suppress(NotSent, NoAnswer):
@@ -307,6 +326,10 @@ def bad_disk(cluster: Cluster, member: Member, **amounts: int) -> Iterator[None]
                 stack.enter_context(raised(member.host.simulated.faults, name, amount))
             yield
         time.sleep(EXIT_SECONDS)
+        while member.options.rounds and member.lock.locked():
+            if member.started is None:
+                return  # another fault keeps it down, perhaps until this one has ended
+            time.sleep(0.05)
         with member.lock:
             restart_if_it_gave_up(cluster, member)
 
@@ -323,6 +346,15 @@ def full_disk(cluster: Cluster, member: Member, copy_on_write: bool = False) -> 
 
 def full_cow_disk(cluster: Cluster, member: Member) -> Injection:
     return full_disk(cluster, member, copy_on_write=True)
+
+
+@contextlib.contextmanager
+def full_disks(cluster: Cluster) -> Iterator[None]:
+    with contextlib.ExitStack() as stack:
+        for member in cluster.present():
+            with contextlib.suppress(Busy):
+                stack.enter_context(full_cow_disk(cluster, member))
+        yield
 
 
 @contextlib.contextmanager
@@ -388,6 +420,7 @@ MAKES: dict[str, Callable[..., Injection]] = {
     "failing-disk": failing_disk,
     "full-disk": full_disk,
     "full-cow-disk": full_cow_disk,
+    "full-disks": full_disks,
     "fast-clock": fast_clock,
     "slow-clock": slow_clock,
     "cut-from": cut_from,
@@ -395,6 +428,9 @@ MAKES: dict[str, Callable[..., Injection]] = {
     "slow-from": slow_from,
     "slow-to": slow_to,
     "hang": stall,
+    "cut-at": cut_at,
+    "refuse-at": refuse_at,
+    "hang-refuse": refuse_at,
     "defragment": defragment,
 }
 
@@ -424,6 +460,10 @@ class Player(threading.Thread):
     def wait_until(self, second: float) -> None:
         sleep_until(self.begins + second * SECOND_US)
 
+    def wait_for_end(self, members: list[Member]) -> None:
+        """members: those that the fault names."""
+        self.wait_until(self.fault.at + self.fault.lasts)
+
     def play(self) -> None:
         began = now()
         members = self.members()
@@ -434,15 +474,19 @@ class Player(threading.Thread):
         took_place = True
         try:
             with self.make(self.cluster, *words):
-                self.wait_until(self.fault.at + self.fault.lasts)
+                self.wait_for_end(list(members.values()))
         except Busy:
             took_place = False
         self.played = Played(began=began, ended=now(), text=text, took_place=took_place)
 
     def members(self) -> dict[str, Member]:
         """The members that the fault names. Another member stands in for "leader" if there is no
-        leader, or if the fault names it already."""
-        members = self.cluster.members
+        leader, or if the fault names it already. A vacant place has a stand-in, too."""
+        members = dict(self.cluster.members)
+        present = self.cluster.present()
+        for place, (name, member) in enumerate(members.items()):
+            if member.is_vacant:
+                members[name] = present[place % len(present)]
         found = {word: members[word] for word in self.fault.words if word in members}
         if "leader" in self.fault.words:
             others = [member for name, member in members.items() if name not in found]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The kinds of faults that a schedule can have.
 
-inject.py, aimed.py and operating.py implement them."""
+inject.py, aimed.py, tearing.py, operating.py and resizing.py implement them."""
 
 import dataclasses
 from typing import Sequence
@@ -9,7 +9,7 @@ from typing import Sequence
 from server.test import crash_points
 
 POINTS = crash_points.names()
-NAMES = "abcde"  # a cluster has the first one, three or five
+NAMES = "abcde"  # a cluster has the first few
 THREE_NAMES = NAMES[:3]
 
 # The disk events at which a power cut can aim, with their patterns for Host.aim().
@@ -39,8 +39,8 @@ class Kind:
     5-40 is a number."""
 
     words: str
-    weight: int
-    seconds: tuple[float, float]  # at least, and at most
+    weight: int = 0
+    seconds: tuple[float, float] = (0, 0)  # at least, and at most
     points: Sequence[str] = tuple(POINTS)
     events: Sequence[str] = tuple(EVENTS)
     names: str = THREE_NAMES
@@ -168,6 +168,48 @@ KINDS = {
     name: dataclasses.replace(kind, names=NAMES)
     for name, kind in (REAL_KINDS | SIMULATED_KINDS | SIDE_KINDS).items()
 }
+
+# Only a run in rounds has the next two groups. draw_rounds.py decides on weights and times.
+ROUND_KINDS = {
+    # The round ends, and the cluster must make progress.
+    "progress": Kind(""),
+    # The member loses power in a write to its WAL, after this many syncs. Some records survive.
+    "tear": Kind("m 0-3", names=NAMES),
+    # Like tear, when the member restarts after an outage.
+    "tear-back": Kind("m 0-3", names=NAMES),
+    # Like cut, from the moment at which the member passes this crash point.
+    "cut-at": Kind("m p", names=NAMES),
+    # Like cut-at, with refuse. So the messages in flight are lost.
+    "refuse-at": Kind("m p", names=NAMES),
+    # Like refuse-at, and the thread sleeps there for this many milliseconds.
+    "hang-refuse": Kind("m p 2000-6000", names=NAMES),
+}
+ETCD_ROUND_KINDS = {
+    # A new voter or learner takes the first vacant place.
+    "add": Kind(""),
+    "add-learner": Kind(""),
+    # The learner becomes a voter.
+    "promote": Kind(""),
+    # The member is removed. If it still runs at the end of the fault, it is killed.
+    "remove": Kind("m", names=NAMES),
+    # Like full-cow-disk, at all members at once.
+    "full-disks": Kind(""),
+}
+# These faults can stay while a round demands progress. The numbers are their weights.
+LASTING = {
+    "kill": 2,
+    "power": 1,
+    "cut": 2,
+    "refuse": 1,
+    "tear-back": 6,
+    "cut-from": 1,
+    "cut-to": 1,
+    "full-disk": 1,
+    "full-cow-disk": 3,
+    "full-disks": 2,
+}
+# The victim of these faults receives no message.
+OUTAGES = ("kill", "power", "cut", "refuse", "tear-back", "cut-to")
 
 LOCAL_POWER_CUTS = ("power", "blackout", "crash-power", "crash-back", *AIMED_KINDS)
 POWER_CUTS = (

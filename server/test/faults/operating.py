@@ -12,13 +12,9 @@ from server.test.faults.api import Connection, Message, NoAnswer, NotSent
 from server.test.faults.cluster import Backup, Cluster, Member
 from server.test.faults.inject import Busy, Injection, held
 from server.test.faults.recovery import EVERYTHING, WRITE
-from server.test.waiting import Stuck
 
 LOCK_SECONDS = 5  # the operator waits this long for another fault to release a member
 SLOW_LINK_MS = "20"  # so that a removal and the requests of a start overlap
-# Lines of the server's log.
-EXPELLED = "permanently removed from the cluster"
-UNDECIDED = "the removal of the only other voter may not be committed"
 
 
 def wait_for_last_change(cluster: Cluster) -> None:
@@ -50,7 +46,7 @@ def controlling(*members: Member) -> Iterator[None]:
 
 def excuse_exit(member: Member) -> None:
     """A member exits by itself if it learns of its removal."""
-    if not member.runs() and EXPELLED in member.output(member.log_offset):
+    if not member.runs() and member.REMOVED in member.output(member.log_offset):
         member.note_end(0, 1)
 
 
@@ -131,19 +127,6 @@ def kill_joining(cluster: Cluster, member: Member, syncs: str) -> Iterator[None]
         cluster.join(member)
 
 
-def expel_last_peer(cluster: Cluster, member: Member, peer: Member) -> None:
-    """If the peer led and has exited, the member may be unable to tell whether the removal is
-    committed (conf_changes.h). The operator then follows the hint in its log. Raises Stuck."""
-    try:
-        expel(cluster, peer)
-    except Stuck:
-        if peer.runs() or UNDECIDED not in member.output(member.log_offset):
-            raise
-        member.kill()
-        cluster.start(member, "--force-new-cluster")
-        expel(cluster, peer)
-
-
 def leave_as_leader(cluster: Cluster, member: Member, peer: Member) -> None:
     """The peer commits its own removal, and the member does not learn the commit index."""
     delay_ms = str(member.options.heartbeat_ms)
@@ -168,7 +151,7 @@ def remove_peers(cluster: Cluster, member: Member, last_leads: bool = False) -> 
             expel(cluster, peer)
         if last_leads:
             leave_as_leader(cluster, member, peers[-1])
-        expel_last_peer(cluster, member, peers[-1])
+        expel(cluster, peers[-1])
         with member.lock:
             member.lose_power()
             cluster.start(member)

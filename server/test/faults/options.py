@@ -61,6 +61,12 @@ class Options(NamedTuple):
     awaits_expiry: bool = False  # in the end, all leases must expire
     compacts_ahead: bool = False  # of the watches at members that are behind
 
+    checks_duties: bool = False  # check_duties.py
+    rounds: bool = False  # the members change all the time (rounds.py)
+    vacancies: int = 0  # with rounds: so many of the members are not in the first cluster
+    tears_first_start: bool = False
+    peer_latency_ms: int = 0  # of all links between members of bin/etcd
+
     scenarios: int = 0  # how many of scenarios/, after the run
     maintenance_rounds: int = 0  # of maintenance.py, after the run
     maintenance_keys: int = 200
@@ -105,8 +111,8 @@ def change(options: Options, text: str) -> Options:
         if name not in values:
             raise ValueError(f"there is no option {name}; there are {', '.join(values)}")
         values[name] = parse_value(word, is_boolean=isinstance(values[name], bool))
-    if values["members"] not in (1, 3, 5):
-        raise ValueError("write members=1, members=3 or members=5")
+    if not 1 <= values["members"] <= 5:
+        raise ValueError("write a number from 1 to 5 for members")
 
     store = {name: values[name] for name in StoreOptions._fields}
     common = {name: value for name, value in values.items() if name not in store}
@@ -158,4 +164,5 @@ def draw(seed: int) -> Options:
         alarms=rng.random() < 0.2,
         audits=rng.random() < 0.4,
         scenarios=6,
+        checks_duties=True,
     )

@@ -204,6 +204,12 @@ def aim(words: list[str], victim: str, place: int) -> None:
     words[place] = victim
 
 
+def members_named(faults: list[Fault]) -> int:
+    """The number of the last member that a fault names."""
+    words = {word for fault in faults for word in fault.words}
+    return max((number for number, name in enumerate(NAMES, 1) if name in words), default=1)
+
+
 def members_needed(faults: list[Fault]) -> int:
     """The size of the smallest cluster that can have these faults."""
     words = {word for fault in faults for word in fault.words}

@@ -18,7 +18,7 @@ from multiprocessing.connection import Connection
 from typing import Generator
 
 from server.simulation import simulation
-from server.test.faults import options, schedule
+from server.test.faults import draw_rounds, options, schedule
 from server.test.faults.clock import SECOND_US
 from server.test.faults.debugger import Debugger
 from server.test.faults.promises import Violation, describe
@@ -32,13 +32,31 @@ MOST_REPORTS = 3  # later failures get one line each
 MAX_COUNT = (1 << 63) - 1
 
 
+def has_rounds(args: argparse.Namespace, seed: int) -> bool:
+    """The options decide, or else a written schedule, or else the seed."""
+    program = PROGRAMS[args.program]
+    kinds = {fault.kind for fault in args.faults or ()}
+    rounds = draw_rounds.has_rounds(seed) and kinds <= program.ROUND_KINDS.keys()
+    rounds |= not kinds <= program.KINDS.keys()
+    return options.change(options.Options(rounds=rounds), args.options).rounds
+
+
 def plan_of(args: argparse.Namespace, seed: int) -> Plan:
     program = PROGRAMS[args.program]
-    chosen = options.change(program.draw_options(seed), args.options)
     faults = args.faults
-    if faults is None:
-        faults = program.draw_faults(seed, chosen)
-    chosen = chosen._replace(members=max(chosen.members, schedule.members_needed(faults)))
+    if has_rounds(args, seed):
+        chosen = options.change(program.draw_round_options(seed), args.options)
+        if faults is None:
+            faults = draw_rounds.draw_faults(seed, chosen, program.ROUND_KINDS, program.CHANGES)
+        members = max(chosen.members, schedule.members_named(faults))
+        vacancies = min(chosen.vacancies, members - 1)
+    else:
+        chosen = options.change(program.draw_options(seed), args.options)
+        if faults is None:
+            faults = program.draw_faults(seed, chosen)
+        members = max(chosen.members, schedule.members_needed(faults))
+        vacancies = 0
+    chosen = chosen._replace(members=members, vacancies=vacancies)
 
     path = os.path.abspath(os.path.join(args.bin, args.program))
     return Plan(program=args.program, path=path, seed=seed, options=chosen, faults=faults)
@@ -254,12 +272,16 @@ def arguments() -> argparse.Namespace:
 
     try:
         chosen = options.change(options.Options(), args.options)
-        if args.program == "raftstore" and chosen.members > 3:
-            parser.error("raftstore runs with members=3")
+        if args.program == "raftstore" and chosen.vacancies:
+            parser.error("raftstore runs with vacancies=0")
         args.debugger = Debugger(args.gdb) if args.gdb else None
         args.faults = None
         if args.schedule:
-            args.faults = schedule.load(args.schedule, PROGRAMS[args.program].KINDS)
+            program = PROGRAMS[args.program]
+            args.faults = schedule.load(args.schedule, program.KINDS | program.ROUND_KINDS)
+            # One run can't have kinds of both sets.
+            kinds = program.ROUND_KINDS if has_rounds(args, args.seed) else program.KINDS
+            args.faults = schedule.load(args.schedule, kinds)
     except (ValueError, schedule.Wrong) as error:
         parser.error(str(error))
 

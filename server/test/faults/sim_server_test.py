@@ -114,6 +114,19 @@ def test_an_operator_and_aimed_power_cuts():
     assert "killed at defrag-rename; killed at first-start" in output, output
 
 
+@unsanitized
+@thorough("it runs eight seeds")
+def test_rounds_pass_and_repeat():
+    for program in simulate.PROGRAMS:
+        flags = [f"--program={program}", "--options=rounds=True", f"--seed={SEED}", "--seeds=2"]
+        with folder_with({}) as folder:
+            status, output = sim_server(folder, *flags)
+            _, repeated = sim_server(folder, *flags)
+        equal(0, status, output)
+        equal(digests(output), digests(repeated))
+        assert "; changes: " in output and "NOT checked" not in output, output
+
+
 def test_lost_data_comes_before_its_consequences():
     hang = promises.Violation(promises.ALIVE, "no answer", at=5)
     first = Call("a0", "a", "put", {}, began=10, ended=20, answer={"revision": 7})

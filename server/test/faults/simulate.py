@@ -14,6 +14,7 @@ from server.test.faults.debugger import Debugger
 from server.test.faults.diagnosis import diagnose
 from server.test.faults.inject import MS_NS
 from server.test.faults.kinds import POWER_CUTS
+from server.test.faults.notes import RECORDING
 from server.test.faults.options import Options
 from server.test.faults.promises import Violation
 from server.test.faults.raftstore.trial import StoreTrial
@@ -60,12 +61,19 @@ def simulate(plan: Plan, report: Report | None = None, debugger: Debugger | None
 
 def machines_for(plan: Plan) -> dict[str, SimulatedMachine]:
     power_cuts = any(fault.kind in POWER_CUTS for fault in plan.faults)
+    power_cuts |= plan.options.rounds or plan.options.tears_first_start
+    # Some scenarios of bin/etcd need a run without journals.
+    power_cuts |= plan.options.checks_duties and plan.program != "etcd"
     names = NAMES[: plan.options.members]
     machines = {}
     for number, name in enumerate(names, 1):
         machine = SimulatedMachine(name, number, power_cuts)
         machine.faults.preempt_per_mille = plan.options.preempt_per_mille
         machine.faults.preempt_max_ns = plan.options.preempt_max_ms * MS_NS
+        for link in machine.faults.links[1:]:
+            link.delay_ns = plan.options.peer_latency_ms * MS_NS
+        if plan.options.checks_duties:
+            machine.env = dict(RECORDING)
         machines[name] = machine
     return machines
 

@@ -22,6 +22,7 @@ class Process:
     ended: int = 0  # 0: it still runs
     status: int = 0
     lost_power: bool = False
+    was_signaled: bool = False  # the test has sent it SIGTERM or SIGKILL
 
     def was_injected(self) -> bool:
         """Whether the test has caused its end."""
@@ -55,6 +56,11 @@ class SimulatedMachine(Host):
         self.record_end()
         self.processes.append(Process(now(), self.log_size()))
         super().start(command, {**self.env, **(env or {})})
+
+    def signal(self, number: int) -> None:
+        if self.runs() and number in (signal.SIGTERM, signal.SIGKILL):
+            self.processes[-1].was_signaled = True
+        super().signal(number)
 
     def log_size(self) -> int:
         return os.path.getsize(self.log) if os.path.exists(self.log) else 0

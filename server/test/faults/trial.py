@@ -4,14 +4,26 @@
 import dataclasses
 import itertools
 import json
+import random
 import signal
 import time
 from functools import partial
 from typing import Mapping
 
-from server.test.faults import aimed, combinations, inject, operating, schedule, wal
+from server.test.faults import (
+    aimed,
+    combinations,
+    draw_rounds,
+    inject,
+    kinds,
+    operating,
+    schedule,
+    tearing,
+    wal,
+)
 from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
 from server.test.faults.check_disks import DiskChecks
+from server.test.faults.check_duties import Duties
 from server.test.faults.check_members import check_outputs
 from server.test.faults.check_membership import check_membership, check_promotions
 from server.test.faults.client import pair_of
@@ -24,8 +36,10 @@ from server.test.faults.load import Load
 from server.test.faults.machine import Machine
 from server.test.faults.maintenance import Maintenance
 from server.test.faults.options import Options, draw
-from server.test.faults.promises import ALIVE, READABLE, RUNS, Violation
+from server.test.faults.promises import ALIVE, READABLE, RUNS, WAKES, Violation
 from server.test.faults.recovery import EVERYTHING, WRITE, recover
+from server.test.faults.resizing import Resizer
+from server.test.faults.rounds import Operator, Rounds
 from server.test.faults.scenarios.play import play_scenarios
 from server.test.faults.schedule import Fault
 from server.test.faults.watching import Watcher
@@ -45,11 +59,22 @@ class Trial:
 
     CLUSTER = Cluster
     KINDS = schedule.KINDS  # the faults that its program can go through
-    MAKES = inject.MAKES | aimed.MAKES | operating.MAKES
+    MAKES = inject.MAKES | aimed.MAKES | operating.MAKES | tearing.MAKES
+    # For a run in rounds: all its kinds, and the weights of its changes.
+    ROUND_KINDS = {
+        name: kind
+        for name, kind in (KINDS | kinds.ROUND_KINDS | kinds.ETCD_ROUND_KINDS).items()
+        if name not in ("replace", "relearn", *kinds.OPERATOR_KINDS)
+    }
+    CHANGES = {"add": 3, "add-learner": 2, "promote": 2, "remove": 5}
 
     @classmethod
     def draw_options(cls, seed: int) -> Options:
         return draw(seed)
+
+    @classmethod
+    def draw_round_options(cls, seed: int) -> Options:
+        return draw_rounds.draw_options(seed, draw(seed))
 
     @classmethod
     def draw_faults(cls, seed: int, options: Options) -> list[Fault]:
@@ -72,15 +97,22 @@ class Trial:
         self.options = options
         self.outputs: dict[str, str] = {}  # of the members, up to the end of the history
         self.seed = seed
-        self.doubt = ""  # the error that has ended the checks after the run
         self.load: Load | None = None
+        self.rounds: Rounds | None = None
+        self.lacks_notes = False
 
     def run(self, faults: list[Fault], seconds: float = 0) -> str:
         """The clients work for at least `seconds`. Returns: a summary of one line."""
+        if self.options.tears_first_start:
+            tearing.tear_first_start(self.cluster, random.Random(f"first start {self.seed}"))
         try:
             self.wait_for_writes()
             self.start_clients()
-            self.play(faults, seconds)
+            if self.options.rounds:
+                self.rounds = Rounds(self.new_operator(), self.MAKES, self.played)
+                self.rounds.play(faults)
+            else:
+                self.play(faults, seconds)
             self.wait_for_writes()
             self.collect_history()
         except Stuck as stuck:
@@ -92,6 +124,7 @@ class Trial:
             member.signal(signal.SIGSTOP)
         for member in self.cluster.members.values():
             self.read_disk(member)
+        history_ends = now()
         if not self.violations:
             self.try_recovery()
         for member in self.cluster.members.values():
@@ -100,8 +133,19 @@ class Trial:
         verdict, violations = self.judge()
         violations += self.cluster.violations
         violations += self.disk_checks.finish()
+        if self.options.checks_duties:
+            violations += self.check_duties(history_ends)
         self.violations = violations + self.violations  # wrong answers come first
         return self.summarize(verdict)
+
+    def new_operator(self) -> Operator:
+        return Resizer(self.cluster)
+
+    def check_duties(self, end: int) -> list[Violation]:
+        members = self.cluster.with_retired()
+        duties = Duties({each: self.disk_checks.of(each.host.simulated) for each in members}, end)
+        self.lacks_notes = not duties.notes
+        return duties.check()
 
     def try_recovery(self) -> None:
         """The history is complete by now, because a recovery replaces members and their logs."""
@@ -125,7 +169,8 @@ class Trial:
         except Stuck as stuck:
             self.report_hang(stuck)
         except (NotSent, NoAnswer) as error:
-            self.doubt = str(error)  # a change is in doubt, so nothing more can be judged
+            what = f"a request failed after all faults had ended: {error}"
+            self.violations.append(Violation(WAKES, what, now()))
 
     def report_hang(self, stuck: Stuck) -> None:
         self.violations.append(Violation(ALIVE, str(stuck), now()))
@@ -139,8 +184,11 @@ class Trial:
         for member in self.cluster.members.values():
             for point in member.died_at:
                 summary += f"; killed at {point}"
-        if self.doubt:
-            summary += f'; last checks skipped after "{self.doubt}"'
+        if self.rounds:
+            summary += f"; changes: {self.rounds.changes}"
+            summary += f"; progress with broken voters: {self.rounds.demands}"
+        if self.lacks_notes:
+            summary += "; duties NOT checked: no journal, or no recorder"
         return summary
 
     def start_clients(self) -> None:
@@ -210,7 +258,7 @@ class Trial:
                 errors[member.name] = str(err)
                 return False
 
-        for member in self.cluster.members.values():
+        for member in self.cluster.present():
             until(partial(writes, member), lambda: f"these members do not write: {errors}")
 
     def wait_for_expiry(self) -> None:

@@ -111,8 +111,8 @@ def check_once(requests: list[Request]) -> Iterator[Violation]:
             yield Violation.of(put, ONCE, what, at=at)
 
 
-def check_ranges(sightings: Iterable[Sighting]) -> Iterator[Violation]:
-    """A node that has skipped a split lacks the right part for a while, but two nodes never lack a
+def check_ranges(sightings: Iterable[Sighting], nodes: int = 3) -> Iterator[Violation]:
+    """A node that has skipped a split lacks the right part for a while, but only a minority lacks a
     key together. A gap that has closed does not open again, so it lasts from its first sighting to
     its last."""
     gaps: dict[tuple[str, str, str], Sighting] = {}
@@ -128,16 +128,16 @@ def check_ranges(sightings: Iterable[Sighting]) -> Iterator[Violation]:
         # A gap keeps the time of its first answer, and of its last call.
         gaps[place] = gaps.get(place, each)._replace(call=each.call)
 
-    for one, other in itertools.combinations(gaps.values(), 2):
-        start = max(one.start, other.start)
-        end = min(one.end, other.end)
-        at_same_time = one.ret < other.call and other.ret < one.call
-        if one.node != other.node and start < end and at_same_time:
-            later = max(one, other, key=lambda gap: gap.ret)
-            what = (
-                f"at {format_time(later.ret)}, both member {one.member} and member {other.member} "
-                f"lack the keys from {start!r} to {end!r}"
-            )
+    too_many = max(2, (nodes + 1) // 2)
+    for some in itertools.combinations(gaps.values(), too_many):
+        start = max(gap.start for gap in some)
+        end = min(gap.end for gap in some)
+        pairs = itertools.permutations(some, 2)
+        at_same_time = all(one.node != other.node and one.ret < other.call for one, other in pairs)
+        if start < end and at_same_time:
+            later = max(some, key=lambda gap: gap.ret)
+            members = " and ".join(f"member {gap.member}" for gap in some)
+            what = f"at {format_time(later.ret)}, {members} lack the keys from {start!r} to {end!r}"
             yield Violation(MAJORITY, what, later.ret, later.member)
 
 

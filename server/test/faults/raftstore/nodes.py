@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Three nodes of bin/raftstore, and how one is replaced.
+"""The nodes of bin/raftstore, and how one is replaced.
 
 A member keeps its letter for the whole run. The nodes that take its place one after the other are
 a, a2, a3, ..."""
 
 import contextlib
 import json
-from typing import Iterator, Mapping, NamedTuple, Sequence
+from typing import Callable, Iterator, Mapping, NamedTuple, Sequence
 
 from server.simulation.simulation import HOSTS, faults_of
 from server.test import crash_points
@@ -16,6 +16,7 @@ from server.test.faults.cluster import Cluster, Member
 from server.test.faults.grpc_api import GrpcConnection
 from server.test.faults.inject import MS_NS, Busy, held
 from server.test.faults.machine import Machine
+from server.test.faults.notes import RECORDING
 from server.test.faults.options import Options
 from server.test.faults.schedule import SECONDS
 from server.test.faults.simulated_machine import SimulatedMachine
@@ -102,6 +103,7 @@ class Node(Member):
     """A member of bin/raftstore."""
 
     TRANSPORT = GrpcConnection
+    REMOVED = "this node has been replaced"
 
     def __init__(self, name: str, host: Machine, program: str, options: Options) -> None:
         super().__init__(name, host, program, options)
@@ -150,6 +152,7 @@ class StoreCluster(Cluster):
         self.replaced: list[str] = []  # names of nodes
         self.newest: Node | None = None  # the latest successor
         self.retired: list[Node] = []  # nodes that were replaced while they ran
+        self.on_new_machine: Callable[[SimulatedMachine], None] = lambda _: None
 
         for faults in map(faults_of, range(1, HOSTS)):  # of the spare machines, too
             faults.preempt_per_mille = options.preempt_per_mille
@@ -163,8 +166,15 @@ class StoreCluster(Cluster):
     def nodes(self) -> list[Node]:
         return [member for member in self.members.values() if isinstance(member, Node)]
 
+    def with_retired(self) -> list[Member]:
+        return [*self.nodes, *self.retired]
+
     def everybody(self) -> str:
-        return ",".join(f"{node.node_name}={node.peer_url}" for node in self.nodes)
+        """The successor of a single node must name that node."""
+        nodes = self.nodes
+        if len(nodes) == 1:
+            nodes += self.retired[-1:]
+        return ",".join(f"{node.node_name}={node.peer_url}" for node in nodes)
 
     def flags(self, member: Member) -> list[str]:
         assert isinstance(member, Node)
@@ -209,7 +219,7 @@ class StoreCluster(Cluster):
 
         peers = [other for other in self.nodes if other is not node]
         is_known = all(node.node_name in peer.view.states for peer in peers)
-        if node is not self.newest or not is_known:
+        if node is not self.newest or not is_known or not peers:
             raise Busy
 
     def name_successor(self, node: Node, old: str) -> None:
@@ -223,6 +233,8 @@ class StoreCluster(Cluster):
 
 @contextlib.contextmanager
 def replace(cluster: StoreCluster, node: Node) -> Iterator[None]:
+    if len(cluster.nodes) < 3:  # the others would have no majority
+        raise Busy
     with held(node.lock):
         cluster.check_can_lose(node)
         node.kill()
@@ -245,6 +257,8 @@ def retire(cluster: StoreCluster, old: Node) -> Iterator[None]:
     power_cuts = bool(old.host.simulated.journal)
     machine = SimulatedMachine(f"spare{number}", number, power_cuts)
     machine.log = old.host.log
+    machine.env = dict(RECORDING) if old.options.checks_duties else {}
+    cluster.on_new_machine(machine)
     new = Node(old.name, machine, old.program, old.options)
     new.died_at = old.died_at
 

@@ -12,6 +12,7 @@ from server.test.faults.options import Options
 from server.test.faults.promises import Violation
 from server.test.faults.raftstore import checks, database, draw, nodes
 from server.test.faults.raftstore.clients import RangeWatcher, Request, Writer, mismatches
+from server.test.faults.raftstore.moving import Mover
 from server.test.faults.raftstore.nodes import Range, StoreCluster
 from server.test.faults.schedule import Fault
 from server.test.faults.trial import Trial
@@ -23,7 +24,10 @@ class StoreTrial(Trial):
     CLUSTER = StoreCluster
     KINDS = draw.KINDS
     MAKES = Trial.MAKES | {"replace": nodes.replace, "retire": nodes.retire}
+    ROUND_KINDS = draw.ROUND_KINDS
+    CHANGES = {"replace": 1, "retire": 2}
     cluster: StoreCluster
+    draw_round_options = staticmethod(draw.draw_round_options)
     draw_options = staticmethod(draw.draw_options)
     draw_faults = staticmethod(draw.draw_faults)
     describe = staticmethod(draw.describe)
@@ -32,6 +36,7 @@ class StoreTrial(Trial):
         self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options, seed: int
     ) -> None:
         super().__init__(machines, programs, options, seed)
+        self.cluster.on_new_machine = self.disk_checks.add
         self.writers: list[Writer] = []
         self.watchers: list[RangeWatcher] = []
         self.ranges: list[Range] = []  # in the end
@@ -40,6 +45,9 @@ class StoreTrial(Trial):
     def run(self, faults: list[Fault], seconds: float = 0) -> str:
         summary = super().run(faults, seconds)
         return f"{summary}; ranges: {len(self.ranges)}; replaced: {len(self.cluster.replaced)}"
+
+    def new_operator(self) -> Mover:
+        return Mover(self.cluster)
 
     def start_clients(self) -> None:
         for node in self.cluster.nodes:
@@ -123,6 +131,6 @@ class StoreTrial(Trial):
         for request in requests:
             violations += checks.check_scan(request)
         violations += wrong_order
-        violations += checks.check_ranges(sightings)
+        violations += checks.check_ranges(sightings, self.options.members)
         violations += checks.check_databases(self.databases, self.ranges)
         return verdict, violations

@@ -124,7 +124,7 @@ def remove_leader_of_two(c: Context) -> None:
             operating.expel(c.cluster, peer)
     c.settle([c.member, c.other])
     operating.leave_as_leader(c.cluster, c.member, c.other)
-    operating.expel_last_peer(c.cluster, c.member, c.other)
+    operating.expel(c.cluster, c.other)
     rejoin_peers(c)
 
 
