@@ -318,7 +318,8 @@ def fill(cluster: Cluster, member: Member) -> Iterator[None]:
 def bad_disk(cluster: Cluster, member: Member, **amounts: int) -> Iterator[None]:
     """Adds to fields of the simulation's faults. Other faults may end and start the member
     meanwhile. A replacement may not: it waits for running members."""
-    if cluster.replacing.locked():
+    is_retired = member not in cluster.members.values()  # its lock is never released
+    if is_retired or cluster.replacing.locked():
         raise Busy
     with raised(member, "failing_disks", 1):
         with contextlib.ExitStack() as stack:
