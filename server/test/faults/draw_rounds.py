@@ -120,7 +120,8 @@ class Round:
         for _ in range(rng.choice((0, 1, 2, 2, 3, 4))):
             name = self.choose(PASSING)
             at = rng.choice((min(times), rng.choice(times)))
-            if name in WAITING:
+            # A move takes several changes, and the new node exists only after it has begun.
+            if name in WAITING and "retire" not in changes:
                 at -= 0.1
             else:
                 at += rng.uniform(0, rng.choice((self.commit_time, self.commit_time, 1)))

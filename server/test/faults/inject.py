@@ -10,7 +10,7 @@ from typing import Callable, Iterator
 
 from server.test.faults.api import NoAnswer, NotSent
 from server.test.faults.clock import SECOND_US, now, sleep_until
-from server.test.faults.cluster import CRASH_POINT_SECONDS, Cluster, Member
+from server.test.faults.cluster import CRASH_POINT_SECONDS, Cluster, Member, until
 from server.test.faults.schedule import Fault
 
 Injection = contextlib.AbstractContextManager[None]
@@ -314,6 +314,15 @@ def fill(cluster: Cluster, member: Member) -> Iterator[None]:
         restart_if_it_gave_up(cluster, member)
 
 
+def is_kept_down(member: Member) -> bool:
+    """Whether another fault will start the member, perhaps only after the round. Raises Stuck."""
+    until(
+        lambda: not member.lock.locked() or member.started is None,
+        lambda: f"no fault releases member {member.name}",
+    )
+    return member.lock.locked()
+
+
 @contextlib.contextmanager
 def bad_disk(cluster: Cluster, member: Member, **amounts: int) -> Iterator[None]:
     """Adds to fields of the simulation's faults. Other faults may end and start the member
@@ -327,10 +336,8 @@ def bad_disk(cluster: Cluster, member: Member, **amounts: int) -> Iterator[None]
                 stack.enter_context(raised(member.host.simulated.faults, name, amount))
             yield
         time.sleep(EXIT_SECONDS)
-        while member.options.rounds and member.lock.locked():
-            if member.started is None:
-                return  # another fault keeps it down, perhaps until this one has ended
-            time.sleep(0.05)
+        if member.options.rounds and is_kept_down(member):
+            return
         with member.lock:
             restart_if_it_gave_up(cluster, member)
 
