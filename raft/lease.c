@@ -34,14 +34,16 @@ static bool has_promised(const void *raft, raft_id id, bool *granted)
 }
 
 /* A node that a change makes the only voter may campaign at once: see raft_lease_forbids_election(). */
-static bool may_be_leaving(const struct raft *r)
+static bool may_be_leaving(struct raft *r)
 {
 	const struct progress *self = tracker_get(&r->trk, r->id);
 
-	return !self || self->is_learner || r->pending_conf_index > r->raft_log.applied;
+	if (!self || self->is_learner)
+		return true;
+	return r->pending_conf_index > r->raft_log.applied && raft_has_unapplied_conf_changes(r);
 }
 
-bool raft_lease_holds(const struct raft *r)
+bool raft_lease_holds(struct raft *r)
 {
 	struct quorum_votes promises = {has_promised, r};
 
@@ -49,7 +51,7 @@ bool raft_lease_holds(const struct raft *r)
 		return false;
 	/* The quorum that has acknowledged the leader's first entry promised after the election. In
 	 * term 1, a committed entry of the leader's term may also be the first snapshot. */
-	bool has_committed = r->raft_log.committed > r->pending_conf_index;
+	bool has_committed = r->term > 1 || r->raft_log.committed > r->pending_conf_index;
 	if (has_committed && r->ticks - r->lease.elected < duration(r))
 		return true;
 	return quorum_joint_vote_result(&r->trk.config.voters, promises) == QUORUM_VOTE_WON;
