@@ -46,11 +46,24 @@ class Broken(Exception):
     """The page can't be built."""
 
 
+def files_of(folder):
+    """Returns {name: path} for the scripts and styles of a page, also for those in its subfolders."""
+    found = {}
+    for here, _, names in os.walk(folder):
+        for name in names:
+            if name in found:
+                raise Broken(f"{found[name]} and {os.path.join(here, name)} have the same name: rename one")
+            if name.endswith((".js", ".css")):
+                found[name] = os.path.join(here, name)
+    return found
+
+
 def read(name, folder=None):
     """Returns a file of the page, or else the shared file of that name, without its licence line."""
     if name == f"{WORDS}.js":
         return words()
     paths = [os.path.join(place, name) for place in (folder or VIEWER, STAGE, VIEWER, PARTS)]
+    paths[0] = files_of(folder or VIEWER).get(name, paths[0])
     with open(next(filter(os.path.exists, paths), paths[0]), encoding="utf-8") as file:
         return SPDX.sub("", file.read(), count=1)
 
@@ -78,8 +91,9 @@ def script(folder=None):
         text = read(name, folder)
         for names, other in IMPORT.findall(text):
             add(other)
+            offered = exports(read(other, folder))
             for wanted in re.findall(r"\w+", names):
-                if wanted not in exports(read(other, folder)):
+                if wanted not in offered:
                     raise Broken(f"{name}: {other} has no {wanted}")
         for several, one in TOP.findall(text):
             for top in re.findall(r"\w+", several) or [one]:
@@ -93,7 +107,7 @@ def script(folder=None):
         parts[name] = f"// ---- {name}\n{text.strip()}\n"
 
     add(MAIN)
-    left_over = {n for n in os.listdir(folder or VIEWER) if n.endswith(".js")} - set(parts)
+    left_over = {n for n in files_of(folder or VIEWER) if n.endswith(".js")} - set(parts)
     if left_over:
         raise Broken(f"nobody imports {', '.join(sorted(left_over))}")
     return '(() => {\n"use strict";\n' + "\n".join(parts.values()) + "})();\n"
@@ -146,7 +160,7 @@ def blanks():
 
 def live_page(folder):
     """Returns the page in a FOLDER, and its policy."""
-    styles = sorted(n for n in os.listdir(folder) if n.endswith(".css"))
+    styles = sorted(n for n in files_of(folder) if n.endswith(".css"))
     style, code = "\n".join(read(name, folder) for name in (*SHARED_STYLES, *styles)), script(folder)
     policy = (f"default-src 'none'; script-src {digest(code)}; style-src {digest(style)}; "
               "base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
