@@ -61,12 +61,12 @@ class Term(unittest.TestCase):
         self.assertEqual(commands("term.md"), commands("term.zh.md"))
 
     def test_the_playground_understands_each_link(self):
-        keys = find_all(r'words\.(?:get|has)\("(\w+)"\)', f"{PLAYGROUND}/address.js")
+        keys = find_all(r'words\.(?:get|has)\("(\w+)"\)', f"{PLAYGROUND}/sharing/address.js")
         values = {
             "mission": ORDER,
             "ask": compute.TOPICS,
             "nodes": ("3", "5"),
-            "show": find_all(r'name: "([\w-]+)",\s+key:', f"{PLAYGROUND}/demos.js"),
+            "show": find_all(r'name: "([\w-]+)",\s+key:', f"{PLAYGROUND}/input/demos.js"),
         }
         for link in links("term.md"):
             with self.subTest(link):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Patches between similar modules. page/bugs.js applies them.
+"""Patches between similar modules. page/code/bugs.js applies them.
 
 A patch is a sequence of steps. Each has three 32-bit little-endian numbers: how many bytes to copy,
 from where in the base, and how many new bytes follow. Then come the new bytes."""
@@ -62,7 +62,7 @@ class Base:
 
 
 def apply_patch(base: bytes, patch: bytes) -> bytes:
-    """Applies a patch, as page/bugs.js does."""
+    """Applies a patch, as page/code/bugs.js does."""
     new = bytearray()
     at = 0
     while at < len(patch):

@@ -4,7 +4,7 @@
 import { outerRoot } from "../../parts/dom.js";
 import { toggleTheme } from "../../parts/theme.js";
 import { languageName } from "../../parts/words.js";
-import { outerSite } from "./address.js";
+import { outerSite } from "./sharing/address.js";
 
 // follow() shows what the address names.
 export function joinSite(game, follow) {

@@ -11,11 +11,11 @@ globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, "lab/pages", name)));
 const { Engine } = await load("stage/engine.js");
 const { Scene } = await load("stage/scene.js");
-const { playbackOf } = await load("playground/page/quiz_playback.js");
-const { rowOf } = await load("playground/page/quiz_logs.js");
+const { playbackOf } = await load("playground/page/quiz/quiz_playback.js");
+const { rowOf } = await load("playground/page/quiz/quiz_logs.js");
 const { say, speak } = await load("parts/words.js");
-const { labText, situationText, subjectOf } = await load("playground/page/quiz_text.js");
-await load("playground/page/quiz_words.js");
+const { labText, situationText, subjectOf } = await load("playground/page/quiz/quiz_text.js");
+await load("playground/page/quiz/quiz_words.js");
 
 const engine = await Engine.load(readFileSync(module));
 const questions = JSON.parse(readFileSync(file, "utf8"));

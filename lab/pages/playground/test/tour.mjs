@@ -15,8 +15,8 @@ const load = (name) => import(pathToFileURL(join(folder, "lab/pages", name)));
 const { Engine } = await load("stage/engine.js");
 const { Recording } = await load("stage/recording.js");
 const { ARRIVED } = await load("parts/kinds.js");
-const { STEPS, TourPlan } = await load("playground/page/tour_plan.js");
-const { TOUR_WORDS } = await load("playground/page/tour_words.js");
+const { STEPS, TourPlan } = await load("playground/page/tour/tour_plan.js");
+const { TOUR_WORDS } = await load("playground/page/tour/tour_words.js");
 
 const SAMPLES = 40; // in each step
 

@@ -122,7 +122,7 @@ export const lineMarks = [
 	}),
 ];
 
-// Marks the lines that the playground reports (lab/pages/playground/page/beside.js). Without a
+// Marks the lines that the playground reports (lab/pages/playground/page/code/beside.js). Without a
 // report, clears them.
 export function markRan(view, { ran: lines = [], wrong = [], show = 0 } = {}) {
 	const { doc } = view.state;

@@ -1,0 +1,294 @@
+// SPDX-License-Identifier: Apache-2.0
+// The tour for beginners. It replaces the headline, and leads through a run step by step. Between
+// the steps the cluster runs as usual. A player who acts on the cluster leaves the tour, and plays
+// on from there.
+import { el, iconButton, keep, kept } from "../../../parts/dom.js";
+import { hasModifier, textButton } from "../../../parts/widgets.js";
+import { say } from "../../../parts/words.js";
+import { outerSite, readAddress, writeAddress } from "../sharing/address.js";
+import { SINGLE_NODE, STEPS, TourPlan } from "./tour_plan.js";
+import "./tour_words.js";
+
+const KEPT_TOUR = "raftlab-playground-tour"; // records that the tour was offered
+// a visitor of the site who comes this near to the end may soon want the compiler
+const LAST_STEPS = 5;
+// These elements handle keys themselves.
+const FOR_OTHERS = "dialog[open], .menu, input, select, textarea, [data-place], .link-focus, .word";
+
+// The parts of the tour: { part, steps: their indexes }.
+const TOUR_PARTS = [];
+for (const [index, { part }] of STEPS.entries()) {
+	if (part) TOUR_PARTS.push({ part, steps: [] });
+	TOUR_PARTS.at(-1).steps.push(index);
+}
+
+const quietTourButton = (word, onclick) =>
+	textButton(word, onclick, { id: word, class: "text-button quiet" });
+
+export class Tour {
+	#unwanted = []; // buttons that are hidden while the tour is open
+
+	constructor(game) {
+		this.game = game;
+		this.at = -1;
+		this.isOffered = false;
+		this.isWelcome = false;
+		this.began = 0;
+		this.element = el("section", { class: "tour", id: "tour", hidden: true });
+		document.addEventListener("keydown", (event) => this.keyDown(event), true);
+	}
+
+	get isOpen() {
+		return this.at >= 0;
+	}
+
+	// Offers the tour to a first-time visitor before anything moves. An embedded page does not,
+	// because the outer page has its own reason to show it.
+	offer() {
+		if (parent !== window || !this.game.rafts.canTour || kept(KEPT_TOUR)) return;
+		this.isOffered = true;
+		this.began = this.game.now;
+		this.game.playing = false;
+		this.build();
+	}
+
+	// The first picture of the site: the offer, beside a cluster that runs. It stays while the
+	// visitor acts.
+	welcome() {
+		this.at = -1;
+		this.isWelcome = true;
+		this.recording = this.game.recording;
+		this.build();
+	}
+
+	// Whether the tour leads on to the course.
+	get leadsOn() {
+		return Boolean(outerSite) && outerSite.text === undefined && !this.game.isLecture;
+	}
+
+	keep() {
+		this.isOffered = false;
+		this.isWelcome = false;
+		keep(KEPT_TOUR, "1");
+	}
+
+	// Opens the tour at a step, counted from 1. Returns whether there is a raft.c that can run it.
+	async open(number = 1) {
+		if (!this.game.rafts.canTour) {
+			this.game.toast.show(say("tour-stuck"));
+			return false;
+		}
+		this.keep();
+		await this.game.rafts.useFor(SINGLE_NODE);
+		this.plan = new TourPlan(this.game.rafts.engine);
+
+		const index = number - 1;
+		const exists = index in STEPS;
+		if (!exists) this.game.toast.show(say("tour-no-step", STEPS.length));
+		await this.show(exists ? index : 0);
+		return true;
+	}
+
+	// Shows a step from its beginning.
+	async show(at) {
+		const { game } = this;
+		const step = this.find(at);
+		if (!step) {
+			await game.begin(this.plan.steps.at(-1)?.text ?? game.guide.text());
+			this.leave();
+			game.toast.show(say("tour-stuck"));
+			return;
+		}
+
+		this.at = at;
+		await game.begin(step.text);
+		game.halt = step.ends;
+		this.recording = game.recording;
+		game.announce(`tour=${at + 1}`);
+		this.build();
+	}
+
+	// Finds a step, if this raft.c reaches it without a crash.
+	find(at) {
+		try {
+			return this.plan.stepAt(at);
+		} catch {
+			return undefined;
+		}
+	}
+
+	next() {
+		const next = this.at + 1;
+		const isNearEnd = next >= STEPS.length - LAST_STEPS;
+		if (this.leadsOn && isNearEnd) outerSite.prepare();
+
+		if (next < STEPS.length) this.show(next);
+		else if (this.leadsOn) outerSite.openCourse();
+		else this.leave();
+	}
+
+	back() {
+		if (this.at > 0) this.show(this.at - 1);
+	}
+
+	// Leaves the tour. The cluster keeps running from here.
+	leave() {
+		this.game.playing = true;
+		this.close();
+	}
+
+	close() {
+		const isWelcomeAddress = this.isWelcome && outerSite.isWelcome && !outerSite.parts().length;
+		const isNamed = readAddress().tour !== null || isWelcomeAddress;
+		this.keep();
+		this.at = -1;
+		this.game.halt = Infinity;
+		this.game.shown = ""; // the same moment is drawn again, with the whole logs
+		if (isNamed) writeAddress();
+		this.build();
+	}
+
+	// Checks at each moment whether the player has done something else.
+	update() {
+		if (this.isOpen && this.game.done.length) this.leave();
+		else if (this.#isOutdated()) this.close();
+	}
+
+	#isOutdated() {
+		const { game } = this;
+		if (this.isWelcome && game.isLecture) return true;
+		if (this.isOpen || this.isWelcome) return game.recording !== this.recording;
+		return this.isOffered && (game.playing || game.now > this.began);
+	}
+
+	// ---- drawing
+
+	// The buttons may be in the site's header, which the styles of this page do not reach.
+	hideWhileOpen(buttons) {
+		this.#unwanted = buttons;
+		for (const button of buttons) button.hidden = this.isOpen;
+	}
+
+	build() {
+		const { element, game, isOpen, isWelcome } = this;
+		const hadFocus = element.contains(document.activeElement);
+		const shown = isOpen || this.isOffered || isWelcome;
+		element.hidden = !shown;
+		element.setAttribute("aria-label", say("tour"));
+		game.root.classList.toggle("touring", isOpen);
+		game.root.classList.toggle("welcome", isWelcome);
+		game.headline.element.hidden = shown && !isWelcome;
+		game.stage.keepWords(isOpen || isWelcome);
+		this.hideWhileOpen(this.#unwanted);
+		element.replaceChildren(...this.#content());
+
+		const takesFocus = isOpen || (shown && hadFocus);
+		if (takesFocus) element.querySelector(".main").focus({ preventScroll: true });
+		if (isOpen) this.#centreCurrentStep();
+	}
+
+	#content() {
+		if (this.isOpen) return this.step();
+		if (this.isWelcome) return this.invitation();
+		if (this.isOffered) return this.question();
+		return [];
+	}
+
+	#centreCurrentStep() {
+		const way = this.element.querySelector(".tour-where");
+		const current = way.querySelector("[aria-current]");
+		way.scrollTo(current.offsetLeft + (current.offsetWidth - way.clientWidth) / 2, 0);
+	}
+
+	text(key, values = [], more = key) {
+		return el(
+			"div",
+			{ class: "tour-text", "aria-live": "polite" },
+			el("h2", {}, say(`tour-${key}`, ...values)),
+			el("p", {}, say(`tour-${more}-why`, ...values)),
+		);
+	}
+
+	#startButton(word) {
+		return textButton(word, () => this.open(), { id: "tour-take", class: "text-button main" });
+	}
+
+	question() {
+		const play = quietTourButton("tour-play", () => this.leave());
+		const keys = el("div", { class: "tour-keys" }, play, this.#startButton("tour-take"));
+		return [this.text("offer"), keys];
+	}
+
+	invitation() {
+		const toCode = quietTourButton("tour-to-code", () => outerSite.openCourse());
+		const keys = el("div", { class: "tour-keys" }, this.#startButton("tour-see"), toCode);
+		return [this.text("offer", [], "welcome"), keys];
+	}
+
+	#stepButton(index) {
+		const props = {
+			type: "button",
+			class: index <= this.at && "done",
+			"aria-current": index === this.at && "step",
+			"aria-label": say("tour-step", index + 1, STEPS.length),
+			onclick: () => this.show(index),
+		};
+		return el("button", props, el("span", {}, String(index + 1)));
+	}
+
+	// All steps, by part, with a button for each.
+	way() {
+		const groups = TOUR_PARTS.map(({ part, steps }) => {
+			const name = say(`tour-part-${part}`);
+			const label = el("small", { "aria-hidden": "true" }, name);
+			const buttons = steps.map((index) => this.#stepButton(index));
+			return el("div", { role: "group", "aria-label": name }, label, buttons);
+		});
+		return el("nav", { class: "tour-where", "aria-label": say("tour-steps") }, groups);
+	}
+
+	step() {
+		const { at, game } = this;
+		const { name, values } = this.plan.steps[at];
+		const isLast = at + 1 === STEPS.length;
+		const leadsOn = isLast && this.leadsOn;
+
+		const backProps = { id: "tour-back", title: "←", disabled: at === 0 };
+		const keys = [textButton("tour-back", () => this.back(), backProps)];
+		if (leadsOn) keys.push(quietTourButton("tour-rules", () => outerSite.openRules()));
+		if (isLast) {
+			const beginMission = () => game.beginMission(game.missions.first);
+			keys.push(quietTourButton("tour-mission", beginMission));
+		}
+
+		let nextWord = "tour-next";
+		if (leadsOn) nextWord = "tour-now-write";
+		else if (isLast) nextWord = "tour-play-on";
+		const nextProps = { id: "tour-next", class: "text-button main", title: "→" };
+		keys.push(textButton(nextWord, () => this.next(), nextProps));
+
+		return [
+			this.way(),
+			iconButton("close", say("tour-leave"), () => this.leave(), { id: "tour-leave" }),
+			this.text(leadsOn ? "end" : name, values),
+			el("div", { class: "tour-keys" }, keys),
+		];
+	}
+
+	keyDown(event) {
+		const { key, target } = event;
+		const action = {
+			ArrowRight: () => this.next(),
+			Enter: () => this.next(),
+			ArrowLeft: () => this.back(),
+			Escape: () => this.leave(),
+		}[key];
+		if (!this.isOpen || !action || hasModifier(event)) return;
+		const pressesButton = key === "Enter" && target.closest?.("button, a");
+		if (pressesButton || target.closest?.(FOR_OTHERS)) return;
+
+		event.preventDefault();
+		event.stopPropagation();
+		action();
+	}
+}
