@@ -57,7 +57,6 @@ CLEAN = "build/lint/clean"  # a line for each clean check: the digest of its inp
 FLAGS = os.environ.get("FLAGS", "").split()
 
 JAVASCRIPT = (".js", ".mjs", ".cjs")
-RELATIVE_IMPORT = re.compile(r"""^(?:import|})[^"';]*["'](\.[^"']*)["']""", re.M)
 C = (".c", ".h")
 KINDS = (*C, ".py", *JAVASCRIPT)
 # as .gitignore has it
@@ -188,8 +187,7 @@ def with_includes(path: str) -> list[str]:
 
 def with_imports(path: str) -> list[str]:
     """A JavaScript file, and the files that it imports directly. ESLint reads their exports."""
-    names = RELATIVE_IMPORT.findall(content(path).decode(errors="replace"))
-    imported = [os.path.join(os.path.dirname(path), name) for name in names]
+    imported = layers.javascript_imports(path, content(path).decode(errors="replace"))
     return [path, *filter(os.path.isfile, imported)]
 
 

@@ -297,6 +297,22 @@ class Layers(Case):
                 self.write({"lab/grader/low.py": text + "\n"})
                 self.assertIn(f"lab/grader/low.py imports {message}", self.lint(fails={UP}))
 
+    def test_the_rooms_of_a_folder_have_an_order(self):
+        page = "lab/pages/playground/page"
+        good = {
+            f"{page}/main.js": 'import "./game.js";\nimport "./tour/high.js";\n',
+            f"{page}/tour/high.js": 'import "../help/low.js";\nimport "../dialog.js";\n',
+        }
+        bad = {
+            f"{page}/help/low.js": 'import {\n\ta,\n} from "../tour/high.js";\n',
+            f"{page}/help/late.js": 'await import("../main.js");\n',
+            f"{page}/help/tool.py": "from ..tour import plan\n",
+            f"{page}/unlisted/new.js": "",
+        }
+        self.write(good | bad)
+        self.write({LIST: "\n".join([self.read(LIST), *good, *bad])})
+        self.assertCountEqual(bad, re.findall(rf"^ +({page}\S+)", self.lint(fails={UP}), re.M))
+
 
 class English(Case):
     def setUp(self):
