@@ -254,10 +254,15 @@ class Garbage(unittest.TestCase):
 
     def test_truncated_anywhere(self):
         for n in range(0, len(TEXT), 7):
-            source(TEXT[:n])
+            s = source(TEXT[:n], pristine=None)
+            whole = {id_: b.text for id_, b in PRISTINE.blanks.items() if PRISTINE.span(id_).stop <= n}
+            self.assertEqual(whole, {id_: b.text for id_, b in s.blanks.items()}, n)
+            self.assertEqual(set(PRISTINE.blanks) - set(whole), {p.id for p in s.problems}, n)
+            self.assertLessEqual(set(source(TEXT[:n]).blanks), set(whole), n)
 
-    def test_long_lines_and_comments_are_soon_read(self):
-        source(TEXT + "/* " * 20000 + "*" * 50000 + "\"" * 1000)
+    def test_long_lines_and_comments_hide_no_blank(self):
+        s = source(TEXT + "/* " * 20000 + "*" * 50000 + "\"" * 1000)
+        self.assertEqual(([], PRISTINE.blanks), (s.problems, s.blanks))
 
     def test_files(self):
         with tempfile.TemporaryDirectory() as folder:
