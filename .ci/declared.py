@@ -121,6 +121,15 @@ def chosen_by_user(groups: list[str]) -> list[str]:
     return [word for word in words if "/" not in word]
 
 
+def users_node() -> str:
+    """The user's Node.js; "" if there is none that runs the pages' scripts."""
+    if not shutil.which("node"):
+        return ""
+    script = "parseInt(process.versions.node) >= 18 ? process.execPath : ''"
+    ran = subprocess.run(["node", "-p", script], capture_output=True, check=False)
+    return os.fsdecode(ran.stdout).strip() if ran.returncode == 0 else ""
+
+
 def make_path(folder: str, groups: list[str]) -> bool:
     """Fills a folder with links to the programs. Returns: False on a system without dpkg, where
     nothing is known."""
@@ -129,6 +138,9 @@ def make_path(folder: str, groups: list[str]) -> bool:
     found = programs(groups)
     # The user's Python. Its name in the PATH may be a wrapper that needs the rest of that PATH.
     found["python3"] = sys.executable
+    node = users_node()  # optional: without it, tests of JavaScript are skipped
+    if node:
+        found["node"] = node
     for name in chosen_by_user(groups):
         path = shutil.which(name)
         if path:

@@ -3,7 +3,8 @@
 // instead. A file whose given code differs from the handout's stays unlocked, so that the student
 // can mend it.
 import { EditorState, EditorView, StateEffect, StateField, Transaction } from "./editor.js";
-import { blankIn, insidesOf, MARKER, outsideOf } from "./places.js";
+import { blankIn, insidesOf, outsideOf } from "./places.js";
+import { withoutMarkers } from "../../../parts/markers.js";
 
 const NEAR = 4; // lines between an edit and the blank that it was probably meant for
 // The user events of typing, pasting and deleting, but not of moving, copying or indenting lines.
@@ -135,7 +136,7 @@ export class Lock {
 	#redirected(transaction, change, blank) {
 		const state = transaction.startState;
 		const { from, to, text } = change;
-		const insert = text.replace(MARKER, "");
+		const insert = withoutMarkers(text);
 		const hadMarkers = insert !== text;
 		const behind = hadMarkers ? 0 : lengthBehindCursor(transaction, change);
 

@@ -3,6 +3,7 @@
 // line.
 import { Decoration, EditorView, StateEffect, StateField, WidgetType } from "./editor.js";
 import { el } from "../../../parts/dom.js";
+import { markersIn } from "../../../parts/markers.js";
 
 const MISTAKE = Decoration.line({ class: "cm-mistake" });
 const depthOf = (line) => /^\t*/.exec(line.text)[0].length;
@@ -139,12 +140,16 @@ class Space extends WidgetType {
 }
 
 const COMMENT = /\/\*[^]*?\*\//g;
-const TASK = /^\/\* (?:RaftLab \w+ Step\d+:|Your code here)/;
 const BREAK = /\n\t* \* /g;
 const SPACE = Decoration.replace({ widget: new Space() });
 const TABLE_GAP = /\S {2}|\*\t/;
 const ITEM_OR_LABEL = /^(?:[-\s]|\d+\. |[A-Z]\w+:)/;
 const SHORT_LINE = 55; // characters; such a line was broken on purpose
+
+function isTask(comment) {
+	if (comment.startsWith("/* Your code here")) return true;
+	return markersIn(comment).some(({ start, ends }) => start === 0 && !ends);
+}
 
 // The line breaks of a comment that are only due to its width. Those next to a table, a list or a
 // label such as "Returns:" stay.
@@ -155,7 +160,7 @@ function breaksIn(comment) {
 		const isTable = TABLE_GAP.test(above) || TABLE_GAP.test(below);
 		return above.length > SHORT_LINE && !isTable && !ITEM_OR_LABEL.test(below);
 	};
-	return [...comment.matchAll(BREAK)].filter((gap) => TASK.test(comment) || isProse(gap));
+	return [...comment.matchAll(BREAK)].filter((gap) => isTask(comment) || isProse(gap));
 }
 
 // Draws the comments of the given text as paragraphs that fit each width. The file keeps its line
@@ -164,7 +169,7 @@ export function paragraphs(given) {
 	const known = new Map(given.match(COMMENT)?.map((comment) => [comment, breaksIn(comment)]));
 	const gapsOf = (comment) => {
 		if (known.has(comment)) return known.get(comment);
-		return TASK.test(comment) ? breaksIn(comment) : [];
+		return isTask(comment) ? breaksIn(comment) : [];
 	};
 	const join = (doc) => {
 		const ranges = [];

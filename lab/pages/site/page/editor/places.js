@@ -1,35 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds steps and names in the text of a C file. All positions are offsets into that text.
+import { markerPair, markersIn, openingMarker, withoutMarkers } from "../../../parts/markers.js";
 
 const lineStart = (text, at) => text.lastIndexOf("\n", at - 1) + 1;
 const lineEnd = (text, at) => (text.includes("\n", at) ? text.indexOf("\n", at) : text.length);
 
 // Indents the line of each empty blank, so that the cursor stands where the code belongs.
-export const indented = (text) =>
-	text.replace(/(\*\/\n)(\n(\t+)\/\* RaftLab \w+ Step\d+ end)/g, "$1$3$2");
-
-// The comments that begin and end a blank.
-export const MARKER = /\/\* RaftLab \w+ Step\d+(?::| end)[^]*?\*\//g;
-
-// The statement that lets an empty blank compile: "end (placeholder: return;)", or "end: return;"
-// in older files.
-const STUB = / end(?: \(placeholder)?: (.*?)\)? \*\//;
-
-// The position of a blank's comment, or null unless the text has it exactly once.
-function onlyComment(text, words) {
-	const found = [...text.matchAll(new RegExp(`/\\*[\\s*]*RaftLab ${words}`, "g"))];
-	return found.length === 1 ? found[0].index : null;
+export function indented(text) {
+	const closings = markersIn(text).filter(({ ends }) => ends);
+	return text.replace(/\*\/\n\n(\t+)/g, (gap, indent, at) => {
+		const isBlank = closings.some(({ start }) => start === at + gap.length);
+		return isBlank ? `*/\n${indent}\n${indent}` : gap;
+	});
 }
 
 // The part of a blank that a student writes, without the line breaks next to its comments.
 // Returns: {from, to, indent}, or null if one of the comments is lost, damaged or repeated.
 export function insideOf(text, marker) {
-	const opening = onlyComment(text, `${marker}:`);
-	const closing = onlyComment(text, `${marker} end`);
-	if (opening === null || closing === null) return null;
-	const openingEnd = text.indexOf("*/", opening);
-	const begin = openingEnd + "*/".length;
-	if (openingEnd < 0 || begin > closing) return null;
+	const pair = markerPair(text, marker);
+	if (!pair) return null;
+	const begin = pair.opening.stop;
+	const closing = pair.closing.start;
 
 	const body = text.slice(begin, closing);
 	const [leading] = /^[ \t]*\n/.exec(body) ?? [""];
@@ -70,7 +61,7 @@ export function grafted(given, text, markers) {
 	for (const marker of markers) {
 		const source = insideOf(text, marker);
 		if (!source) continue;
-		const code = text.slice(source.from, source.to).replace(MARKER, "");
+		const code = withoutMarkers(text.slice(source.from, source.to));
 		const target = insideOf(result, marker);
 		result = result.slice(0, target.from) + code + result.slice(target.to);
 	}
@@ -98,18 +89,17 @@ function place(text, { from, begin, end, to, stub }) {
 
 // The place of a blank, or null if its comments are lost.
 export function blankIn(text, marker) {
-	const first = text.indexOf(`RaftLab ${marker}:`);
-	const last = text.indexOf(`RaftLab ${marker} end`, first);
-	if (first < 0 || last < 0) return null;
-	const to = lineEnd(text, last);
-	const after = text.indexOf("*/", first) + "*/".length;
-	const begin = text[after] === "\n" ? after + 1 : after;
+	const opening = openingMarker(text, marker);
+	if (!opening) return null;
+	const closes = ({ name, ends, start }) => name === marker && ends && start > opening.start;
+	const closing = markersIn(text).find(closes);
+	if (!closing) return null;
 	return place(text, {
-		from: lineStart(text, first),
-		begin,
-		end: text.lastIndexOf("/*", last),
-		to,
-		stub: STUB.exec(text.slice(last, to))?.[1],
+		from: lineStart(text, opening.start),
+		begin: text[opening.stop] === "\n" ? opening.stop + 1 : opening.stop,
+		end: closing.start,
+		to: lineEnd(text, closing.stop),
+		stub: closing.stub,
 	});
 }
 

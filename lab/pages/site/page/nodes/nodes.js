@@ -10,6 +10,7 @@
 //	nodes_steps.js    finds the effect of a passed step in the run
 import { NodesPlayer } from "./nodes_player.js";
 import { CrashGuard } from "../saving/crash_guard.js";
+import { lineOfOffset, openingMarker } from "../../../parts/markers.js";
 import { say } from "../../../parts/words.js";
 
 const isWrong = ({ status }) => status !== "passed" && status !== "not-filled";
@@ -199,10 +200,8 @@ export class Nodes {
 	// step is used.
 	#lineOf({ step, line, isCurrent }) {
 		if (line && (isCurrent || !step || this.#built.text === this.#text)) return line;
-		const lines = this.#text.split("\n");
-		const begin = lines.findIndex((text) => text.includes(`RaftLab ${step}:`));
-		const commentEnd = lines.findIndex((text, i) => i >= begin && text.includes("*/"));
-		return commentEnd + 2; // the next line, counted from 1
+		const opening = openingMarker(this.#text, step);
+		return opening ? lineOfOffset(this.#text, opening.stop) + 1 : 1;
 	}
 
 	// Asks a thread for a playback of the last text that compiled, and calls take(playback, text)
