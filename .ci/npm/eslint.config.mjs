@@ -27,7 +27,7 @@ const BROWSER = globals(`
 const NODE = globals("Buffer process");
 
 // The build writes these modules: lab/pages/bundle.py and lab/pages/site/build.py.
-const GENERATED = ["event_words.js", "editor.js", "clang.js", "pyodide.js"];
+const GENERATED = ["event_words.js", "step_table.js", "editor.js", "clang.js", "pyodide.js"];
 
 function namesOf({ declaration, specifiers }) {
 	if (!declaration) return specifiers.map(({ exported }) => exported.name);

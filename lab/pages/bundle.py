@@ -23,8 +23,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
 sys.path.append(ROOT)
 
-from lab.grader.blanks import Source, read_source  # noqa: E402 (the path comes first)
-from lab.grader.steps import TABLE  # noqa: E402
+from lab.grader import tree_blanks  # noqa: E402 (the path comes first)
 
 VIEWER = os.path.join(HERE, "viewer")
 TIMELINE = os.path.join(ROOT, "lab", "timeline")
@@ -34,12 +33,13 @@ SHARED_STYLES = ("theme.css", "widgets.css", "log_table.css")  # every page begi
 STYLES = (*SHARED_STYLES, "layout.css", "parts.css")  # the viewer's styles
 MAIN = "main.js"
 WORDS = "event_words"  # an include file of C programs, converted to a module here
+STEP_TABLE = "step_table.js"  # the course's steps.tsv, as a module of PARTS
 
 IMPORT = re.compile(r'^import\s*(?:\{([^}]*)\}\s*from\s*)?"\.[./\w-]*/([\w-]+\.js)";\n', re.M)
 EXPORT = re.compile(r"^export (?=(?:async )?(?:function|class|const|let)\b)", re.M)
 TOP = re.compile(r"^(?:export )?(?:async )?(?:function\*?|class|const|let)\s+(?:\{([^}]*)\}|(\w+))", re.M)
 SENTENCE = re.compile(r'^\{("[^"]+"), (.*)\},$', re.M)
-SPDX = re.compile(r"^\s*(?://|/\*) SPDX-License-Identifier: Apache-2.0(?: \*/)?\n")
+SPDX = re.compile(r"^(?:// @ts-check)?\s*(?://|/\*) SPDX-License-Identifier: Apache-2.0(?: \*/)?\n")
 
 
 class Broken(Exception):
@@ -62,6 +62,8 @@ def read(name, folder=None):
     """Returns a file of the page, or else the shared file of that name, without its licence line."""
     if name == f"{WORDS}.js":
         return words()
+    if name == STEP_TABLE:
+        return tree_blanks.as_javascript()
     paths = [os.path.join(place, name) for place in (folder or VIEWER, STAGE, VIEWER, PARTS)]
     paths[0] = files_of(folder or VIEWER).get(name, paths[0])
     with open(next(filter(os.path.exists, paths), paths[0]), encoding="utf-8") as file:
@@ -140,22 +142,10 @@ def page():
     return head, tail
 
 
-def is_handout():
-    """Reports whether this is a handout of the ten blanks. Handouts of other courses name their course."""
-    path = os.path.join(ROOT, "lab", "HANDOUT")
-    if not os.path.exists(path):
-        return False
-    with open(path, encoding="utf-8") as file:
-        return "\nCourse:" not in file.read()
-
-
 def blanks():
     """Returns JSON: whether this is a handout, and which steps are still empty. Other courses have no such steps."""
-    if not os.path.exists(TABLE):
-        return json.dumps({"student": False, "empty": []})
-    source = Source(read_source(os.path.join(ROOT, "raft", "raft.c")))
-    empty = sorted(blank.name for blank in source.blanks.values() if not blank.filled)
-    return json.dumps({"student": bool(empty) or is_handout(), "empty": empty})
+    student, empty = tree_blanks.state()
+    return json.dumps({"student": student, "empty": empty})
 
 
 def live_page(folder):

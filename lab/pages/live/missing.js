@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // In a handout, finds the step of the lab that may keep the cluster from electing a leader or from
 // committing. The clue is which message never arrives.
+import { stepsThatHandle, stepsWithEffect } from "../parts/steps.js";
 import { sayWith, named } from "./live_words.js";
 
 const WINDOW_MS = 12000;
@@ -37,31 +38,39 @@ function diagnoseElection(playback, cluster, x) {
 
 	const requests = sent("MsgPreVote", "MsgVote");
 	if (!requests.length) {
-		return { word: "missing-clock", steps: ["Election Step1", "Election Step2"] };
+		return { word: "missing-clock", steps: stepsWithEffect("clock", "timeout") };
 	}
 
 	const answers = sent("MsgPreVoteResp", "MsgVoteResp");
 	if (!answers.length && heard("MsgPreVote", "MsgVote").length) {
-		return { word: "missing-grant", member: senderOf(requests), steps: ["Election Step5"] };
+		return {
+			word: "missing-grant",
+			member: senderOf(requests),
+			steps: stepsThatHandle("MsgVote"),
+		};
 	}
 
 	const voteRequests = sent("MsgVote");
 	if (!voteRequests.length && heard("MsgPreVoteResp").length) {
-		return { word: "missing-request", member: senderOf(requests), steps: ["Election Step4"] };
+		return {
+			word: "missing-request",
+			member: senderOf(requests),
+			steps: stepsWithEffect("request"),
+		};
 	}
 
 	const bands = members.flatMap((member) => member.bands);
 	const hasCandidate = bands.some(({ role, from }) => role === "C" && from > x - WINDOW_MS);
 	if (voteRequests.length && !hasCandidate) {
 		const member = senderOf(voteRequests);
-		return { word: "missing-candidate", member, steps: ["Election Step3"] };
+		return { word: "missing-candidate", member, steps: stepsWithEffect("candidate") };
 	}
 
 	const granted = heard("MsgVoteResp").filter((m) => !m.line.reject);
 	const votes = 1 + new Set(granted.map((m) => m.from)).size;
 	if (granted.length && votes >= cluster.needed) {
 		const member = playback.member(granted.at(-1).to);
-		return { word: "missing-win", member, steps: ["Election Step6"] };
+		return { word: "missing-win", member, steps: stepsWithEffect("win") };
 	}
 	return null;
 }
@@ -72,12 +81,12 @@ function diagnoseCommit(playback, leader, x) {
 
 	const accepted = heard("MsgAppResp").filter((m) => m.to === member.id && !m.line.reject);
 	if (accepted.some((m) => m.line.index > state.commit)) {
-		return { word: "missing-commit", member, steps: ["Replication Step4"] };
+		return { word: "missing-commit", member, steps: stepsThatHandle("MsgAppResp") };
 	}
 
 	const sendsEntries = sent("MsgApp").some((m) => m.from === member.id && m.line.entries);
-	if (!sendsEntries) return { word: "missing-send", member, steps: ["Replication Step2"] };
-	return { word: "missing-follow", member, steps: ["Replication Step3"] };
+	if (!sendsEntries) return { word: "missing-send", member, steps: stepsWithEffect("send") };
+	return { word: "missing-follow", member, steps: stepsThatHandle("MsgApp") };
 }
 
 // Measures the period in which the leader has had an uncommitted entry.
@@ -102,7 +111,7 @@ function diagnoseCluster(playback, cluster, x) {
 export function whatIsMissing(playback, cluster, x) {
 	if (!blanks.student || cluster.votersThere < cluster.needed) return null;
 	const diagnosis = diagnoseCluster(playback, cluster, x);
-	if (!diagnosis) return null;
+	if (!diagnosis?.steps.length) return null;
 
 	const { word, member, steps } = diagnosis;
 	const symptom = member ? sayWith(word, named(member)) : sayWith(word);

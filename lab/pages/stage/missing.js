@@ -2,6 +2,8 @@
 // In a handout, finds the step of the lab that keeps the cluster from electing a leader or from
 // committing. The clue is which expected event does not happen.
 import { ARRIVED } from "../parts/kinds.js";
+import { lineOfOffset, openingMarker } from "../parts/markers.js";
+import { idOfStep, stepsThatHandle, stepsWithEffect } from "../parts/steps.js";
 import { say } from "../parts/words.js";
 
 const STILL = 2.2; // ticks after which an unmoved clock counts as stopped
@@ -14,11 +16,12 @@ export const blanks = { student: false, empty: [], atWork: true, path: "raft/raf
 
 // The location of a step or function, such as "raft/raft.c:489", or "" if it is not in that file.
 export function lineOfStep(step) {
-	const lines = blanks.text.split("\n");
-	const beginsStep = (line) => line.includes(`RaftLab ${step}:`);
+	const opening = openingMarker(blanks.text, step);
+	if (opening) return `${blanks.path}:${lineOfOffset(blanks.text, opening.start)}`;
+
 	const beginsFunction = (line) =>
 		/^\w/.test(line) && line.includes(`${step}(`) && !line.endsWith(";");
-	const at = lines.findIndex((line) => beginsStep(line) || beginsFunction(line));
+	const at = blanks.text.split("\n").findIndex(beginsFunction);
 	return at < 0 ? "" : `${blanks.path}:${at + 1}`;
 }
 
@@ -54,7 +57,7 @@ function ranOut({ run, event }, { place, view }) {
 	return view.e > view.et ? event : -1;
 }
 
-// Each diagnosis is [the title's key, the node that it names, ...the suspected steps], or null.
+// Each diagnosis is [the title's key, the node that it names, the suspected steps], or null.
 function diagnoseElection(scene, since) {
 	const { run, needed } = scene;
 	const able = scene.voters.filter((node) => node.isUp && !node.isPaused);
@@ -62,7 +65,7 @@ function diagnoseElection(scene, since) {
 		const hasMajority = scene.votesFor(node).yes.length >= needed;
 		return hasMajority && scene.ticksSince(scene.since(node)) > SOON;
 	});
-	if (winner) return ["missing-win", winner, "Election Step6"];
+	if (winner) return ["missing-win", winner, stepsWithEffect("win")];
 
 	const asked = ended(scene, since, "MsgVote");
 	const unanswered = asked.filter(
@@ -70,7 +73,11 @@ function diagnoseElection(scene, since) {
 	);
 	const asker = asked.find((m) => run.after[m.sentEvent].role !== "C");
 	if (asker) {
-		return ["missing-candidate", scene.nodes[asker.from], "Election Step3", "Election Step4"];
+		return [
+			"missing-candidate",
+			scene.nodes[asker.from],
+			stepsWithEffect("candidate", "request"),
+		];
 	}
 
 	const ignored = scene.candidates.find((node) => {
@@ -78,25 +85,25 @@ function diagnoseElection(scene, since) {
 		const { yes, no, coming } = scene.votesFor(node);
 		return hasAsked && [...yes, ...no, ...coming].every((id) => id === node.id);
 	});
-	if (ignored) return ["missing-grant", ignored, "Election Step5"];
+	if (ignored) return ["missing-grant", ignored, stepsThatHandle("MsgVote")];
 	if (unanswered.length) return null; // the candidate of those requests has given up
 
 	const idle = able.find((node) => ranOut(scene, node) >= since);
-	if (idle) return ["missing-hup", idle, "Election Step2", "Election Step3", "Election Step4"];
+	if (idle) return ["missing-hup", idle, stepsWithEffect("timeout", "candidate", "request")];
 
 	const stopped = able.every(({ place, view }) => {
 		const lastEvent = run.before[place].events.findLast((e) => e <= scene.event);
 		return view.role === "F" && scene.ticksSince(lastEvent) > STILL;
 	});
-	return stopped ? ["missing-clock", able[0], "Election Step1"] : null;
+	return stopped ? ["missing-clock", able[0], stepsWithEffect("clock")] : null;
 }
 
 function diagnoseCommit(scene, since) {
 	const { leader, run } = scene;
 	const entries = ended(scene, since, "MsgApp").filter((m) => m.x.n && m.from === leader.place);
-	if (!entries.length) return ["missing-send", leader, "Replication Step1", "Replication Step2"];
+	if (!entries.length) return ["missing-send", leader, stepsThatHandle("MsgProp")];
 	if (!entries.some((m) => sentBy(run, m.end, "MsgAppResp").length)) {
-		return ["missing-follow", leader, "Replication Step3"];
+		return ["missing-follow", leader, stepsThatHandle("MsgApp")];
 	}
 
 	const have = new Set(
@@ -108,22 +115,21 @@ function diagnoseCommit(scene, since) {
 		return [
 			"missing-few",
 			leader,
-			"Replication Step1",
-			"Replication Step2",
-			"Replication Step3",
+			[...stepsThatHandle("MsgProp"), ...stepsThatHandle("MsgApp")],
 		];
 	}
-	return ["missing-commit", leader, "Replication Step4"];
+	return ["missing-commit", leader, stepsThatHandle("MsgAppResp")];
 }
 
 // A client's last write is in the leader's log, and waits there for a heartbeat.
 function diagnoseUnsent(scene, empty) {
 	const { run, event, leader } = scene;
-	if (!leader || !empty.includes("Replication Step2")) return null;
+	const steps = stepsWithEffect("send");
+	if (!leader || !steps.some((step) => empty.includes(step))) return null;
 	const put = run.ops.findLast((op) => op.kind === "put" && op.call <= event);
 	if (!put || put.node !== leader.id || put.refused) return null;
 	const isIdle = !sentBy(run, put.call, "MsgApp").length;
-	return isIdle && scene.waiting() ? ["missing-late", leader, "Replication Step2"] : null;
+	return isIdle && scene.waiting() ? ["missing-late", leader, steps] : null;
 }
 
 // The event since which there has been no leader, or the leader has had an uncommitted entry. -1 if
@@ -146,10 +152,6 @@ function diagnoseStuck(scene) {
 	return scene.ticksSince(since) > COMMITS ? diagnoseCommit(scene, since) : null;
 }
 
-// "Election Step3" is e3 for raftLab_test.sh.
-const shortName = (step) =>
-	step.replace(/^(\w)\w* Step(\d+)$/, (_, kind, number) => kind.toLowerCase() + number);
-
 // A headline that replaces the usual one, or null: { tone, title, reason, step }. It also has the
 // title's key, the node that the title names, and all steps that could be the cause. code is like
 // the object blanks.
@@ -161,10 +163,11 @@ export function whatIsMissing(scene, code = blanks) {
 	const found = diagnoseUnsent(scene, code.empty) ?? diagnoseStuck(scene);
 	if (!found) return null;
 
-	const [key, node, ...steps] = found;
+	const [key, node, steps] = found;
+	if (!steps.length) return null; // the course's table has no such step
 	const empty = steps.find((step) => code.empty.includes(step));
 	const step = empty ?? steps[0];
 	const reasonKey = empty ? "missing-empty" : "missing-wrong";
-	const reason = say(reasonKey, step, whereIs(step), shortName(step));
+	const reason = say(reasonKey, step, whereIs(step), idOfStep(step));
 	return { tone: "bad", title: say(key, node.id), reason, step, key, node, steps };
 }

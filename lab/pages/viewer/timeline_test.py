@@ -135,11 +135,11 @@ class Page(unittest.TestCase):
             self.assertEqual(set(re.findall(r"\{\d\}", en)), set(re.findall(r"\{\d\}", zh)), name)
 
     def test_a_course_without_blanks_has_none_that_are_empty(self):
-        before, bundle.TABLE = bundle.TABLE, "/nowhere/steps.tsv"
+        before, bundle.tree_blanks.TABLE = bundle.tree_blanks.TABLE, "/nowhere/steps.tsv"
         try:
             self.assertEqual({"student": False, "empty": []}, json.loads(bundle.blanks()))
         finally:
-            bundle.TABLE = before
+            bundle.tree_blanks.TABLE = before
 
     def test_the_program_writes_the_same_page(self):
         subprocess.run(["make", "-s", "-C", TOP, f"BUILD={BUILD}", "timeline-page"], check=True,

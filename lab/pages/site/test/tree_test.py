@@ -60,7 +60,13 @@ class Tree(unittest.TestCase):
                 wanted.add(posixpath.normpath(posixpath.join(folder, other)))
 
         # build.files() adds these.
-        made = {"editor.js", "clang/clang.js", "python/pyodide.js", "viewer/event_words.js"}
+        made = {
+            "editor.js",
+            "clang/clang.js",
+            "python/pyodide.js",
+            "viewer/event_words.js",
+            "parts/step_table.js",
+        }
         self.assertEqual(made | {"theme.css"}, wanted - set(shipped))
         self.assertLessEqual({"stage/engine.js", "stage/logs.css", "parts/words.js"}, wanted)
 

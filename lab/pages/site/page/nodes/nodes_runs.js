@@ -12,6 +12,7 @@
 //	missing      the first event that is overdue: { time, key, steps }, or null
 //	settled      the moment by which the run has shown its outcome; an extension goes on after it
 //	trial        the name of the harder run, or ""
+import { stepsWithEffect } from "../../../parts/steps.js";
 import { Cluster } from "../../../stage/cluster.js";
 import { whatIsMissing } from "../../../stage/missing.js";
 import { Scene } from "../../../stage/scene.js";
@@ -25,7 +26,7 @@ const SEEDS = [1, 2, 3, 4, 5, 6]; // of each trial
 const NODE_IDS = [1, 2, 3, 4, 5];
 const TICKS_BEFORE_WRITES = [4, 9]; // in the usual run
 // The steps that can keep all nodes from winning, the most likely first.
-const NO_WINNER_CAUSES = ["Election Step5", "Election Step3", "Election Step4", "Election Step6"];
+const NO_WINNER_CAUSES = stepsWithEffect("grant", "candidate", "request", "win");
 
 export const textOfRun = (seed = 132) =>
 	`set voters 5\nset election-tick 6\nset heartbeat-tick 2\nset seed ${seed}\nlive\n`;
