@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Formats C, Python and JavaScript files, and sorts Python's imports: make format [ARGS="path..."]
 
-The files in .ci/unlinted.txt stay as they are, even if you name them."""
+The files in .ci/unlinted.txt stay as they are, even if you name them. In a clone, this also writes
+lab/files.txt, the list of the files that git tracks."""
 
 import os
 import subprocess
@@ -30,6 +31,8 @@ def main(named: list[str]) -> int:
         status |= subprocess.call([lint.CLANG_FORMAT, "-i", *c_files])
     if scripts:
         status |= subprocess.call([sys.executable, lint.NPM, "format", *scripts])
+    if os.path.exists(".git") and os.path.exists("lab/files.txt"):
+        status |= subprocess.call([sys.executable, "-B", "-m", "lab.base.tree_files", "--write"])
     return status
 
 

@@ -5,6 +5,7 @@
 It checks all files except those in .ci/unlinted.txt. A file that you name is checked even if
 it is listed there. The tools' rules are in .clang-format, .clang-tidy, pyproject.toml, .prettierrc
 and .ci/npm/eslint.config.mjs. The compiler's flags come from the Makefile, in $FLAGS.
+tsc checks the JavaScript that begins with `// @ts-check`: all but tests and .ci/untyped.txt must.
 build/lint/ remembers which checks were clean, and they are not repeated until their inputs change.
 The last line is "N passed, M failed"; a check is one file looked at by one tool."""
 
@@ -25,22 +26,26 @@ import vocabulary
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 LIST = ".ci/unlinted.txt"
+UNTYPED = ".ci/untyped.txt"
+TS_CHECK = "// @ts-check"
 HANDOUT = "lab/HANDOUT"  # stands in what students get
 
 CLANG_FORMAT = "clang-format-19"
 CLANG_TIDY = "clang-tidy-19"
 MYPY = "mypy"
 TOOLS = (CLANG_FORMAT, CLANG_TIDY, MYPY)  # Debian's packages have the same names
-NPM = ".ci/npm/run.py"  # installs and runs the other three
+NPM = ".ci/npm/run.py"  # installs and runs the other four
 ESLINT = "eslint"
 PRETTIER = "prettier"
 RUFF = "ruff"
+TSC = "tsc"
 # The tools that take all files at once, the quickest first.
 COMMANDS = {
     RUFF: [sys.executable, NPM, RUFF],
     CLANG_FORMAT: [CLANG_FORMAT, "--dry-run", "--Werror"],
     PRETTIER: [sys.executable, NPM, PRETTIER],
     ESLINT: [sys.executable, NPM, ESLINT],
+    TSC: [sys.executable, NPM, TSC],
     MYPY: [MYPY, "--no-error-summary"],
 }
 SETTINGS = (
@@ -59,6 +64,7 @@ FLAGS = os.environ.get("FLAGS", "").split()
 JAVASCRIPT = (".js", ".mjs", ".cjs")
 C = (".c", ".h")
 KINDS = (*C, ".py", *JAVASCRIPT)
+MODULES = {MYPY: (".py",), TSC: (*JAVASCRIPT, ".d.ts")}  # what a type checker may import
 # as .gitignore has it
 NOT_OURS = {"./.git", "./build", "./bin", "./handout", "./data", "./default.etcd"}
 # No tool can judge these: texts of blanks, which are no whole C files.
@@ -127,25 +133,44 @@ def git(*args: str) -> str:
         return ""
 
 
-def check_list(tally: Tally, old: set[str]) -> None:
+def check_list(tally: Tally, path: str, old: set[str]) -> None:
     """The list only shrinks. A file that moves may stand there under its new name, so it is
     the number of entries that must never be greater than in an earlier commit."""
     if os.path.exists(HANDOUT):
-        print(f"skip {LIST}: students have not all of its files")
+        print(f"skip {path}: students have not all of its files")
         return
     gone = sorted(f for f in old if not os.path.isfile(f))
     tally.check(
-        f"{LIST} has only files that are there", [f"take it out of the list: {f}" for f in gone]
+        f"{path} has only files that are there", [f"take it out of the list: {f}" for f in gone]
     )
 
-    commits = git("log", "--format=%H", "--", LIST).split()
+    commits = git("log", "--format=%H", "--", path).split()
     if not commits or git("rev-parse", "--is-shallow-repository").strip() == "true":
-        print(f"skip whether {LIST} has grown: git does not have its history here")
+        print(f"skip whether {path} has grown: git does not have its history here")
         return
-    shortest = min((entries(git("show", f"{commit}:{LIST}")) for commit in commits), key=len)
+    shortest = min((entries(git("show", f"{commit}:{path}")) for commit in commits), key=len)
     added = sorted(old - shortest) if len(old) > len(shortest) else []
     advice = "mend these files, and take them out of the list"
-    tally.check(f"{LIST} has not grown", added, advice=advice)
+    tally.check(f"{path} has not grown", added, advice=advice)
+
+
+def has_ts_check(path: str) -> bool:
+    code = re.sub(rb"\A#!.*\n", b"", content(path))
+    return code.splitlines()[:1] == [TS_CHECK.encode()]
+
+
+def is_javascript_source(path: str) -> bool:
+    is_test = layers.TEST.search(path) or path.endswith("_browser.mjs")
+    return path.endswith(JAVASCRIPT) and not is_test
+
+
+def check_typed(tally: Tally, files: list[str], untyped: set[str]) -> None:
+    new = [path for path in files if is_javascript_source(path) and path not in untyped]
+    tally.check(
+        f"new JavaScript begins with {TS_CHECK}",
+        [path for path in new if not has_ts_check(path)],
+        advice=f"add that line and JSDoc types; if the file has only moved, rename it in {UNTYPED}",
+    )
 
 
 # --- English --------------------------------------------------------------------------------
@@ -200,11 +225,12 @@ def digest(paths: Iterable[str], *more: object) -> str:
 
 @functools.cache
 def digest_of_tool(tool: str) -> str:
-    """Covers the inputs that all checks of a tool share. To mypy, any module may matter."""
+    """Covers the inputs that all checks of a tool share. To mypy and tsc, any module may
+    matter."""
     path = shutil.which(tool) if tool in TOOLS else NPM
     assert path, "main() has checked that the tools are installed"
     program = os.stat(path)
-    modules = files_of((".py",)) if tool == MYPY else []
+    modules = files_of(MODULES[tool]) if tool in MODULES else []
     return digest([__file__, *SETTINGS, *modules], tool, program.st_size, program.st_mtime, FLAGS)
 
 
@@ -222,7 +248,7 @@ def tools_for(path: str) -> list[str]:
     if path.endswith(C):
         return [CLANG_FORMAT, CLANG_TIDY]
     if path.endswith(JAVASCRIPT):
-        return [PRETTIER, ESLINT]
+        return [PRETTIER, ESLINT, TSC] if has_ts_check(path) else [PRETTIER, ESLINT]
     if path.endswith("_test.py"):
         return [RUFF]
     return [RUFF, MYPY]
@@ -290,8 +316,11 @@ def run_tools(tally: Tally, files: list[str]) -> None:
 def lint(tally: Tally, named: list[str]) -> None:
     """Looks at the files that are named, or at the list and all files that it does not have."""
     old = unlinted()
+    untyped = entries(content(UNTYPED).decode())
+    files = named or [f for f in sources() if f not in old]
     if not named:
-        check_list(tally, old)
+        check_list(tally, LIST, old)
+        check_list(tally, UNTYPED, untyped)
         check_english(tally)
     wrong = layers.findings(named or sources())
     tally.check(
@@ -299,7 +328,8 @@ def lint(tally: Tally, named: list[str]) -> None:
     )
     retired = [line for path in named or sources() for line in vocabulary.findings(path)]
     tally.check("no name has a retired word", retired, ".ci/vocabulary.py")
-    run_tools(tally, named or [f for f in sources() if f not in old])
+    check_typed(tally, files, untyped)
+    run_tools(tally, files)
 
 
 def main(named: list[str]) -> int:

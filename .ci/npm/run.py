@@ -3,7 +3,7 @@
 """Runs the tools of `make lint` and `make format` that come from npm, in the top of the tree.
 
     .ci/npm/run.py install
-    .ci/npm/run.py eslint|prettier|ruff FILE...     print a line for each finding
+    .ci/npm/run.py eslint|prettier|ruff|tsc FILE... print a line for each finding
     .ci/npm/run.py format FILE...                   rewrite Python and JavaScript files
 
 npm installs them into build/lint/npm at the first run, and when package-lock.json changes."""
@@ -12,6 +12,7 @@ import fcntl
 import filecmp
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -21,6 +22,18 @@ HERE = Path(__file__).resolve().parent
 INSTALLED = Path("build/lint/npm")
 ESLINT = INSTALLED / "node_modules/eslint/bin/eslint.js"
 PRETTIER = INSTALLED / "node_modules/prettier/bin/prettier.cjs"
+TSC = INSTALLED / "node_modules/typescript/bin/tsc"
+# Without --checkJs, tsc reports only on the files that begin with `// @ts-check`.
+TSC_FLAGS = (
+    "--allowJs",
+    "--noEmit",
+    "--strict",
+    "--skipLibCheck",
+    *("--target", "es2023"),
+    *("--module", "preserve"),
+    *("--moduleDetection", "force"),
+    *("--typeRoots", str(INSTALLED / "node_modules/@types")),
+)
 # These two scripts import packages, so they run from copies next to node_modules.
 ESLINT_CONFIG = INSTALLED / "eslint.config.mjs"
 RUFF = INSTALLED / "ruff.mjs"
@@ -54,7 +67,7 @@ def install_packages() -> None:
 
 def install() -> None:
     if not shutil.which("node") or not shutil.which("npm"):
-        sys.exit("ESLint, Prettier and ruff need node and npm: ./build.sh --deps lint")
+        sys.exit("ESLint, Prettier, ruff and tsc need node and npm: ./build.sh --deps lint")
     INSTALLED.mkdir(parents=True, exist_ok=True)
     with open(INSTALLED / "lock", "wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # the tools start side by side
@@ -96,6 +109,12 @@ def ruff(files: list[str]) -> int:
     return subprocess.call(["node", RUFF, "--check", *files])
 
 
+def tsc(files: list[str]) -> int:
+    ran = node(TSC, *TSC_FLAGS, *files)
+    print(re.sub(r"^(.+?)\((\d+),\d+\):", r"\1:\2:", ran.stdout, flags=re.M), end="")
+    return ran.returncode
+
+
 def format_files(files: list[str]) -> int:
     python = [file for file in files if file.endswith(".py")]
     javascript = [file for file in files if not file.endswith(".py")]
@@ -105,7 +124,13 @@ def format_files(files: list[str]) -> int:
     return status
 
 
-COMMANDS = {"eslint": eslint, "prettier": prettier, "ruff": ruff, "format": format_files}
+COMMANDS = {
+    "eslint": eslint,
+    "prettier": prettier,
+    "ruff": ruff,
+    "tsc": tsc,
+    "format": format_files,
+}
 
 
 def main(args: list[str]) -> int:

@@ -17,6 +17,7 @@ from lab.base.suite import TOP
 
 LINT = ".ci/lint.py"
 LIST = ".ci/unlinted.txt"
+OLD_SCRIPTS = ".ci/untyped.txt"
 NPM_PACKAGES = "build/lint/npm"  # all trees share this installation
 SCRIPTS = (LINT, ".ci/format.py", ".ci/english.py", ".ci/layers.py", ".ci/vocabulary.py")
 SETTINGS = (".clang-format", ".clang-tidy", ".prettierignore", ".prettierrc", "pyproject.toml")
@@ -41,7 +42,7 @@ BAD = {
     "broken.c": "int broken(void)\n{\n\treturn nothing;\n}\n",
     "layout.c": "int  layout;\n",
     "layout.py": "layout  = 1\n",
-    "layout.js": "export const layout  = 1;\n",
+    "layout.js": "// @ts-check\nexport const layout  = 1;\n",
     "unused_test.py": "import os\n",
     "untyped.py": UNTYPED,
     "wrong.py": 'def number() -> int:\n    return "1"\n',
@@ -81,6 +82,7 @@ class Case(unittest.TestCase):
         (TOP / NPM_PACKAGES).mkdir(parents=True, exist_ok=True)
         (self.tree / NPM_PACKAGES).parent.mkdir(parents=True)
         (self.tree / NPM_PACKAGES).symlink_to(TOP / NPM_PACKAGES)
+        self.write({OLD_SCRIPTS: ""})
         self.set_unlinted()
 
     def read(self, name):
@@ -152,6 +154,14 @@ class Format(Case):
         self.lint(*untidy)
         self.assertEqual(exempt, {name: self.read(name) for name in exempt})
 
+    def test_it_lists_the_files_of_a_clone(self):
+        self.write({"lab/files.txt": "gone.c\n", "new.c": "int x;\n", "private.md": ""})
+        self.env["PYTHONPATH"] = str(TOP)
+        self.run_in_tree("git", "init")
+        self.run_in_tree("git", "add", "new.c")
+        self.run_in_tree(sys.executable, "-B", ".ci/format.py", "new.c")
+        self.assertEqual("new.c\n", self.read("lab/files.txt"))
+
 
 class Cache(Case):
     def record_clang_tidy(self):
@@ -184,10 +194,25 @@ class Cache(Case):
 
 
 class JavaScript(Case):
+    def test_only_new_sources_need_types(self):
+        script = "export const same = (x) => x;\n"
+        self.write(dict.fromkeys(("old.js", "new.js", "page_browser.mjs"), script))
+        self.write({OLD_SCRIPTS: "old.js"})
+        output = self.lint(fails={"new JavaScript begins with // @ts-check"})
+        self.assertEqual(["new.js"], re.findall(r"\w+\.m?js", output))
+
+    def test_types_are_checked_again_if_an_import_changes(self):
+        typed = '// @ts-check\nimport { title } from "./old.js";\ndocument.title = title;\n'
+        old = 'export const title = "a";\nexport const same = (x) => x;\n'
+        self.write({"new.js": typed, "old.js": old, OLD_SCRIPTS: "old.js"})
+        self.lint("new.js")
+        self.write({"old.js": "export const title = 1;\n"})
+        self.assertIn("new.js:3: error", self.lint("new.js", fails={"tsc new.js"}))
+
     def test_mistakes_and_imports_of_renamed_exports_are_found(self):
         exporter = "export class A {\n\t#x = null;\n\tx() {\n\t\treturn this.#x?.y ?? 1;\n\t}\n}\n"
         importer = 'import { A } from "./a.js";\ndocument.title = new A().x();\n'
-        self.write({"a.js": exporter, "b.js": importer})
+        self.write({"a.js": exporter, "b.js": importer, OLD_SCRIPTS: "a.js\nb.js"})
         self.lint()
 
         bad = {
@@ -199,6 +224,7 @@ class JavaScript(Case):
             "no_file.js": 'import "./none.js";\n',
         }
         self.write({**bad, "a.js": "export class Renamed {}\n"})
+        self.write({OLD_SCRIPTS: "\n".join(["a.js", "b.js", *bad])})
         failures = {f"eslint {name}" for name in bad} | {"eslint b.js", "prettier syntax.js"}
         self.assertIn("b.js:1: ./a.js does not export A.", self.lint(fails=failures))
 
