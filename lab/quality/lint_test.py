@@ -323,7 +323,7 @@ class Layers(Case):
                 self.write({"lab/grader/low.py": text + "\n"})
                 self.assertIn(f"lab/grader/low.py imports {message}", self.lint(fails={UP}))
 
-    def test_the_rooms_of_a_folder_have_an_order(self):
+    def test_the_sublayers_of_a_folder_have_an_order(self):
         page = "lab/pages/playground/page"
         good = {
             f"{page}/main.js": 'import "./game.js";\nimport "./tour/high.js";\n',
