@@ -346,12 +346,16 @@ class English(Case):
         # The samples have their own file, because the linter would find them in this one.
         self.samples = json.loads((TOP / "lab/quality/lint_english.json").read_bytes())
 
+    def write_samples(self, kind):
+        self.write(self.samples[kind])
+        self.write({OLD_SCRIPTS: "\n".join(self.samples[kind])})
+
     def test_questions_code_chinese_and_scripts_outside_the_lab_pass(self):
-        self.write(self.samples["good"])
+        self.write_samples("good")
         self.lint()
 
     def test_pages_comments_messages_and_chinese_majorities_are_checked(self):
-        self.write(self.samples["bad"])
+        self.write_samples("bad")
         output = self.lint(fails={f"English {name}" for name in self.samples["bad"]})
         for sentence in self.samples["quoted"]:
             self.assertIn(sentence, output)
