@@ -21,7 +21,7 @@ from server.test.faults.promises import (
     TICKS,
     Violation,
 )
-from server.test.faults.simulated_machine import processes_of
+from server.test.faults.simulated_machine import Process, processes_of
 
 # A late tick and a fast clock shorten the time between two notes, but never to this.
 MIN_HEARTBEATS_PER_NOTE = 0.7 * TICKS_PER_NOTE
@@ -158,6 +158,10 @@ class Group:
             yield Finding(TICKS, f"ticked {TICKS_PER_NOTE} times in {passed_ms} ms")
         node.ticked_ns = note.now_ns
 
+    def check_stop(self, *_: object) -> Iterator[Finding]:
+        """Duties.check_exit() checks it, for all groups."""
+        yield from ()
+
     def removal_of(self, voter: int) -> Note | None:
         """The first configuration without a node that has been a voter."""
         was_voter = False
@@ -213,13 +217,17 @@ class Duties:
                     continue
                 is_own_exit = process.status == 0 and not process.was_signaled
                 if is_own_exit and member.REMOVED in member.output_of(process):
-                    yield from self.check_exit(member, process.ended)
+                    yield from self.check_exit(member, process)
 
-    def check_exit(self, member: Member, at: int) -> Iterator[Violation]:
+    def check_exit(self, member: Member, process: Process) -> Iterator[Violation]:
+        """The start of the shutdown counts, since nothing can cancel it."""
+        at = process.ended
         node = 0
         for owner, note in self.notes:
             if owner is member and self.time_of(note.now_ns) <= at:
                 node = note.node
+                if note.event == "stop" and self.time_of(note.now_ns) > process.started:
+                    at = self.time_of(note.now_ns)
 
         for number, group in self.groups.items():
             removal = group.removal_of(node)

@@ -26,6 +26,7 @@ PASSING = {
     "crash-power": 3,
     "tear": 3,
     "slow-disk": 4,
+    "slow-changes": 15,
     "full-disk": 1,
     "full-cow-disk": 3,
     "hang": 2,

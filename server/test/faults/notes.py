@@ -11,6 +11,7 @@
 | snapshot              | steps a MsgSnap                      | index                   |
 | vote                  | sends its vote, or asks for votes    | term, vote              |
 | acknowledge           | acknowledges entries                 | term, index             |
+| stop                  | begins to shut down by itself        |                         |
 | ticks                 | has had TICKS_PER_NOTE more ticks    |                         |
 """
 

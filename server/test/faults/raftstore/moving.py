@@ -2,16 +2,43 @@
 """The operator of rounds.py for bin/raftstore: it replaces nodes, and the ranges move."""
 
 import contextlib
+import threading
+import time
 from typing import Iterator
 
 from server.test.faults.api import encode
 from server.test.faults.clock import now
 from server.test.faults.cluster import Member, until
-from server.test.faults.inject import Busy
+from server.test.faults.inject import Busy, stall
 from server.test.faults.raftstore import nodes
 from server.test.faults.raftstore.clients import mismatches
 from server.test.faults.raftstore.nodes import Node, StoreCluster
 from server.test.faults.rounds import Operator
+
+CHANGE_POINT = "store_before_conf_change"
+POLL_MS = 5
+
+
+@contextlib.contextmanager
+def slow_changes(cluster: StoreCluster, node: Node, milliseconds: str) -> Iterator[None]:
+    """A disk that is slow all the time would stop the move before its last change."""
+    ends = threading.Event()
+
+    def delay_syncs() -> None:
+        seen = node.points.passed()[CHANGE_POINT]
+        while not ends.wait(POLL_MS / 1000):
+            passes = node.points.passed()[CHANGE_POINT]
+            if passes > seen:
+                seen = passes
+                with stall(cluster, node, "wal_before_sync", milliseconds):
+                    time.sleep(int(milliseconds) / 1000)
+
+    thread = threading.Thread(target=delay_syncs, daemon=True)
+    with stall(cluster, node, CHANGE_POINT, str(2 * POLL_MS)):
+        thread.start()
+        yield
+        ends.set()
+        thread.join()
 
 
 class Mover(Operator):

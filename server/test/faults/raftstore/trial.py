@@ -12,7 +12,7 @@ from server.test.faults.options import Options
 from server.test.faults.promises import Violation
 from server.test.faults.raftstore import checks, database, draw, nodes
 from server.test.faults.raftstore.clients import RangeWatcher, Request, Writer, mismatches
-from server.test.faults.raftstore.moving import Mover
+from server.test.faults.raftstore.moving import Mover, slow_changes
 from server.test.faults.raftstore.nodes import Range, StoreCluster
 from server.test.faults.schedule import Fault
 from server.test.faults.trial import Trial
@@ -24,6 +24,7 @@ class StoreTrial(Trial):
     CLUSTER = StoreCluster
     KINDS = draw.KINDS
     MAKES = Trial.MAKES | {"replace": nodes.replace, "retire": nodes.retire}
+    MAKES["slow-changes"] = slow_changes
     ROUND_KINDS = draw.ROUND_KINDS
     CHANGES = {"replace": 1, "retire": 2}
     cluster: StoreCluster

@@ -2,6 +2,7 @@
 #include "server/test/faults/recorder/recorder.h"
 
 #include <assert.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/queue.h>
 
@@ -291,6 +292,18 @@ void wrap_raft_rawnode_apply_conf_change(
 		return;
 	n->last_change = changes_after(log, RAFT_MAX(log->applied, n->last_change), cc).first;
 	note_members(n, "change", n->last_change);
+}
+
+WRAPPER(kill);
+int wrap_kill(pid_t pid, int number)
+{
+	const struct node *n = LIST_FIRST(&nodes);
+
+	if (n && number == SIGTERM) {
+		struct strbuf b = begin_note("stop", n->group, n->rn->raft->id);
+		end_note(&b);
+	}
+	return real_kill(pid, number);
 }
 
 WRAPPER(rafthttp_send);
