@@ -9,7 +9,6 @@
   change again."""
 
 import dataclasses
-import functools
 import os
 import random
 import shutil
@@ -159,7 +158,8 @@ def chooser(changes: list[Record], rng: random.Random | None) -> Callable[[], in
     everything = [0]
     one_point = [rng.choice(positions)]
     choices = rng.choice((everything, one_point, positions))
-    return functools.partial(rng.choice, choices)
+    choose = rng.choice
+    return lambda: choose(choices)
 
 
 def sync_names(names: list[Record], sync: Record) -> None:
