@@ -17,6 +17,7 @@ from server.test.faults.promises import (
     ELECTION,
     LEAVES,
     QUORUM,
+    SUCCESSOR,
     SYNCED,
     TICKS,
     Violation,
@@ -82,6 +83,10 @@ class Group:
             yield Finding(DURABLE, f"started without the committed entry {node.acknowledged}")
 
     def check_resume(self, note: Note, node: Node) -> Iterator[Finding]:
+        if not note.commit_in_votes:
+            yield Finding(SUCCESSOR, "ran without raft_rawnode_enable_commit_in_votes()")
+        if not note.step_down_on_removal:
+            yield Finding(SUCCESSOR, "ran without step_down_on_removal")
         if note.can_campaign:
             yield from self.check_campaign(note, node)
 

@@ -53,6 +53,8 @@ class Note:
     commit: int = 0
     uncommitted_changes: int = 0
     can_campaign: bool = False
+    commit_in_votes: bool = False
+    step_down_on_removal: bool = False
     voters: Sequence[int] = ()
     learners: Sequence[int] = ()
 

@@ -135,6 +135,8 @@ static void note_state(const struct node *n, const char *event)
 	add_number(&b, "commit", log->committed);
 	add_number(&b, "uncommitted_changes", changes_after(log, log->committed, NULL).count);
 	add_number(&b, "can_campaign", raft_promotable(r));
+	add_number(&b, "commit_in_votes", n->rn->commit_in_votes);
+	add_number(&b, "step_down_on_removal", r->step_down_on_removal);
 	end_note(&b);
 }
 
