@@ -79,7 +79,7 @@ next_stands_beside() {
 		! cmp "$lib/libraft.so.$abi" "$lib/libraft.so.$((abi + 1))"
 }
 
-# The first example, as its page says. Documentation/libraft_test.py runs the second one.
+# The first example, as its page says. Documentation/test/libraft_test.py runs the second one.
 example() {
 	mkdir "$scratch/home" &&
 		sed -n '/^## A server/q; s/^    //p' Documentation/libraft.md | HOME="$scratch/home" sh -e >"$scratch/said" &&

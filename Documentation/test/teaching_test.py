@@ -20,7 +20,7 @@ import zipfile
 
 from transcript import Tally, matches  # beside this file
 
-ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, ROOT)
 
 from lab.handout import tracked  # noqa: E402 (the path comes first) pylint: disable=wrong-import-position
@@ -213,7 +213,7 @@ def check_gradescope(tree, scratch, tally):
 
 
 def main():
-    tally = Tally("python3 Documentation/teaching_test.py")
+    tally = Tally("python3 Documentation/test/teaching_test.py")
     tally.chosen(["teaching.md"])  # one test: each part builds on the one before
     check_languages(tally, GRADING)
     check_languages(tally, COURSE)

@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from Documentation.transcript import blocks
+from Documentation.test.transcript import blocks
 from lab.base import suite
 from lab.base.suite import TOP
 from lab.handout import read_course

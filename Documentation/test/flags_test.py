@@ -9,7 +9,7 @@ import re
 import subprocess
 import unittest
 
-from Documentation.transcript import blocks, commands
+from Documentation.test.transcript import blocks, commands
 from lab.base import suite
 from lab.base.suite import TOP
 

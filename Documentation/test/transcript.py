@@ -12,9 +12,9 @@ Block = collections.namedtuple("Block", "line file note text")
 
 
 def blocks(name):
-    """The fenced blocks of a page beside this file."""
+    """The fenced blocks of a page in Documentation/."""
     found, file, note, text, first = [], "", "", None, 0
-    page = pathlib.Path(__file__).resolve().parent / name
+    page = pathlib.Path(__file__).resolve().parent.parent / name
     for number, line in enumerate(page.read_text(encoding="utf-8").splitlines(), 1):
         if line.startswith("```") and text is None:
             text, first = [], number + 1

@@ -6,7 +6,7 @@ backquotes exists in the tree. The sources send their readers on as well: the pa
 programs name, and the files that comments in C name, are there. The last line is "N passed,
 M failed".
 
-    python3 Documentation/names_test.py [PAGE...]
+    python3 Documentation/test/names_test.py [PAGE...]
 """
 
 import glob
@@ -16,7 +16,7 @@ import sys
 
 from transcript import Tally  # beside this file
 
-TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 SOURCES = ("raft", "server", "client", "lab", "Documentation", ".ci")
 PAGES = """README*.md CONTRIBUTING.md Documentation/*.md server/*/README.md lab/*/README*.md lab/pages/site/README.md
     raft/README.md server/README.md client/README.md lab/README.md
@@ -205,11 +205,11 @@ def main():
         page.run()
         if not page.checked:
             page.wrong.append("nothing to check was found in it")
-        tally.again = f"python3 Documentation/names_test.py {path}"
+        tally.again = f"python3 Documentation/test/names_test.py {path}"
         if tally.check(not page.wrong, f"{path} speaks of what there is", *page.wrong):
             print(f"{path}: {page.checked} names and links")
     if not sys.argv[1:]:
-        tally.again = "python3 Documentation/names_test.py"
+        tally.again = "python3 Documentation/test/names_test.py"
         lost = set(PUBLISHED) - anchors("Documentation/server.md")
         tally.check(not lost, "old links to server.md lead on", *sorted(lost))
         if "lab/HANDOUT" not in files:

@@ -6,7 +6,7 @@
 print with what stands there ("..." is anything), also those of a raft.c with the mistake that the page
 makes. The Chinese pages have the same blocks. The last line is "N passed, M failed".
 
-    python3 Documentation/simulator_test.py [LINE]    (only the commands at that line of a page)
+    python3 Documentation/test/simulator_test.py [LINE]    (only the commands at that line of a page)
 """
 
 import os
@@ -19,7 +19,7 @@ import tempfile
 
 from transcript import Tally, blocks, commands, matches  # beside this file
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.insert(0, str(ROOT))
 
 from lab.sim.test import wrong_raft  # noqa: E402 (the path comes first) pylint: disable=wrong-import-position
@@ -73,7 +73,7 @@ def check_tables(tally, name):
 
 
 def main():
-    tally = Tally("python3 Documentation/simulator_test.py")
+    tally = Tally("python3 Documentation/test/simulator_test.py")
     page = []
     for name in ("simulator", "playground"):
         page += (english := blocks(name + ".md"))
@@ -93,7 +93,7 @@ def main():
                 continue
             if str(line) not in chosen:
                 continue
-            tally.again = f"python3 Documentation/simulator_test.py {line}"
+            tally.again = f"python3 Documentation/test/simulator_test.py {line}"
             for command, expected in commands(text):
                 seen = run(command, wrong if note == WITH_MISTAKE else right)
                 tally.check(matches(expected, seen), f"simulator.md:{line}: $ {command}", "the page says:", *expected,

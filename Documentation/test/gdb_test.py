@@ -14,13 +14,13 @@ import tempfile
 
 from transcript import Tally, blocks, matches  # beside this file
 
-ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, "server", "test"))
 from ports import free_port  # noqa: E402 (the path comes first)
 BIN = os.path.abspath(os.environ.get("BIN_DIR", os.path.join(ROOT, "bin")))
 MARK = "@@command %d@@"
 PROMPT = re.compile(r"\(gdb( \S+)?\) ")
-AGAIN = "     again: python3 Documentation/gdb_test.py"
+AGAIN = "     again: python3 Documentation/test/gdb_test.py"
 SECONDS = 600  # for a session, on a machine that has much else to do
 QUIET = ["set pagination off", "set confirm off", "set width 0", "set debuginfod enabled off",
          "set print thread-events off"]
