@@ -11,13 +11,13 @@ import time
 
 from server.simulation import simulation
 from server.test import simulated
-from server.test.faults.api import NoAnswer, NotSent, decode, encode
-from server.test.faults.cluster import until
-from server.test.faults.options import Options, StoreOptions
-from server.test.faults.promises import describe
+from server.test.faults.api.json_api import NoAnswer, NotSent, decode, encode
+from server.test.faults.machines.cluster import until
+from server.test.faults.machines.simulated_machine import SimulatedMachine
+from server.test.faults.model.promises import describe
+from server.test.faults.plan.options import Options, StoreOptions
+from server.test.faults.plan.schedule import SECONDS, THREE_NAMES
 from server.test.faults.raftstore.nodes import Node, StoreCluster, retire
-from server.test.faults.schedule import SECONDS, THREE_NAMES
-from server.test.faults.simulated_machine import SimulatedMachine
 from server.test.testlib import ROOT, equal, main
 
 PROGRAM = os.path.join(simulated.POINTS_BIN, "raftstore")

@@ -10,8 +10,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 from server.simulation import simulation
 from server.test import simulated, testlib
-from server.test.faults.api import PORT, NoAnswer, NotSent, decode, encode
-from server.test.faults.cluster import until
+from server.test.faults.api.json_api import PORT, NoAnswer, NotSent, decode, encode
+from server.test.faults.machines.cluster import until
 from server.test.simulated import http_request, log, put, roles
 from server.test.testlib import equal
 

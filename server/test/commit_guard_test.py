@@ -18,7 +18,7 @@ import time
 from server.simulation import simulation
 from server.test import simulated, testlib
 from server.test.blanks_test import copy_tree
-from server.test.faults.api import NoAnswer, NotSent
+from server.test.faults.api.json_api import NoAnswer, NotSent
 from server.test.faults.trial import WRITE
 from server.test.testlib import equal
 

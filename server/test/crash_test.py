@@ -22,10 +22,10 @@ import time
 from server.simulation import simulation
 from server.test import simulated, testlib
 from server.test.crash_points import PLACE, names
-from server.test.faults import aimed
-from server.test.faults.api import NoAnswer, NotSent, WatchStream, encode, revision
-from server.test.faults.cluster import until
-from server.test.faults.options import Options
+from server.test.faults.api.json_api import NoAnswer, NotSent, WatchStream, encode, revision
+from server.test.faults.inject import syscall_faults
+from server.test.faults.machines.cluster import until
+from server.test.faults.plan.options import Options
 from server.test.faults.trial import EVERYTHING, WRITE
 from server.test.testlib import ROOT, equal, thorough, unsanitized
 
@@ -278,12 +278,12 @@ def test_one_of_three(cluster):
 def test_a_start_installs_a_snapshot_only_when_its_record_is_durable():
     cluster = simulated.cluster("abc", OPTIONS)
     follower = simulated.roles(cluster)[1]
-    aimed.run_to(cluster, follower, "snapshot-record", step=2, fails=True)
+    syscall_faults.run_to(cluster, follower, "snapshot-record", step=2, fails=True)
     follower.kill()
 
     follower.host.aim("rename */received-*.db;sync */", step=2)
     cluster.start(follower)
-    aimed.wait_for_aim(follower, "snapshot-install")
+    syscall_faults.wait_for_aim(follower, "snapshot-install")
     follower.lose_power()
     recover(cluster, follower)
 

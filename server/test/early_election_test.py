@@ -11,9 +11,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 from server.simulation import simulation
 from server.test import simulated, testlib
-from server.test.faults import schedule
-from server.test.faults.options import Options
-from server.test.faults.simulated_machine import SimulatedMachine
+from server.test.faults.machines.simulated_machine import SimulatedMachine
+from server.test.faults.plan import schedule
+from server.test.faults.plan.options import Options
 from server.test.faults.trial import Trial
 from server.test.simulated_server import elected, error, members, ok, takes, until
 from server.test.testlib import equal

@@ -13,17 +13,10 @@ import sys
 import tempfile
 
 from server.test import testlib
-from server.test.faults import (
-    check_leases,
-    check_members,
-    check_requests,
-    judge,
-    promises,
-    schedule,
-    wal,
-)
-from server.test.faults.check_watches import check_watch
-from server.test.faults.history import (
+from server.test.faults.check import check_leases, check_members, check_requests, judge
+from server.test.faults.check.check_watches import check_watch
+from server.test.faults.model import promises
+from server.test.faults.model.history import (
     NOTHING,
     Compaction,
     Event,
@@ -34,8 +27,10 @@ from server.test.faults.history import (
     Pair,
     Watch,
 )
+from server.test.faults.model.store_history import Truth
+from server.test.faults.plan import schedule
 from server.test.faults.run import skip_reason
-from server.test.faults.truth import Truth
+from server.test.faults.storage import wal
 from server.test.h2 import field
 from server.test.testlib import ROOT, equal, thorough, unsanitized, until
 

@@ -17,10 +17,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 from server.simulation import simulation
 from server.test import crash_points, simulated, testlib
-from server.test.faults import inject
-from server.test.faults.api import NoAnswer, NotSent, encode, revision
-from server.test.faults.cluster import until
-from server.test.faults.options import Options
+from server.test.faults.api.json_api import NoAnswer, NotSent, encode, revision
+from server.test.faults.inject import inject
+from server.test.faults.machines.cluster import until
+from server.test.faults.plan.options import Options
 from server.test.testlib import equal, thorough
 
 OPTIONS = Options(snapshot_count=5, catchup_entries=1, segment_bytes=4000, max_wals=1)

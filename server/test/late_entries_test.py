@@ -11,9 +11,9 @@ import time
 
 from server.simulation import simulation
 from server.test import simulated, testlib
-from server.test.faults import inject
-from server.test.faults.api import PORT, NoAnswer
-from server.test.faults.options import Options
+from server.test.faults.api.json_api import PORT, NoAnswer
+from server.test.faults.inject import inject
+from server.test.faults.plan.options import Options
 from server.test.faults.trial import WRITE
 from server.test.simulated import http_request, log, roles
 from server.test.testlib import equal

@@ -14,12 +14,12 @@ import time
 
 from server.simulation import simulation
 from server.test import simulated, testlib
-from server.test.faults import wal
-from server.test.faults.api import NoAnswer, encode
-from server.test.faults.cluster import Cluster, Member, until
-from server.test.faults.options import Options, StoreOptions
+from server.test.faults.api.json_api import NoAnswer, encode
+from server.test.faults.machines.cluster import Cluster, Member, until
+from server.test.faults.machines.simulated_machine import SimulatedMachine
+from server.test.faults.plan.options import Options, StoreOptions
 from server.test.faults.raftstore.nodes import StoreCluster, retire
-from server.test.faults.simulated_machine import SimulatedMachine
+from server.test.faults.storage import wal
 from server.test.recovery_test import (
     OPTIONS,
     add_learner,

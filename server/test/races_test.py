@@ -13,10 +13,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 from server.simulation import simulation
 from server.test import simulated, testlib
-from server.test.faults import inject
-from server.test.faults.api import PORT, NoAnswer, decode, encode
-from server.test.faults.inject import MS_NS
-from server.test.faults.options import Options
+from server.test.faults.api.json_api import PORT, NoAnswer, decode, encode
+from server.test.faults.inject import inject
+from server.test.faults.inject.inject import MS_NS
+from server.test.faults.plan.options import Options
 from server.test.faults.trial import WRITE
 from server.test.simulated import http_request, log, put, roles
 from server.test.testlib import equal

@@ -11,11 +11,11 @@ import time
 
 from server.simulation import simulation
 from server.test import simulated, testlib
-from server.test.faults import wal
-from server.test.faults.api import NoAnswer, NotSent, decode, encode
-from server.test.faults.cluster import Member, until
-from server.test.faults.options import Options
-from server.test.faults.simulated_machine import SimulatedMachine
+from server.test.faults.api.json_api import NoAnswer, NotSent, decode, encode
+from server.test.faults.machines.cluster import Member, until
+from server.test.faults.machines.simulated_machine import SimulatedMachine
+from server.test.faults.plan.options import Options
+from server.test.faults.storage import wal
 from server.test.testlib import equal
 
 LEADER = 0

@@ -13,12 +13,13 @@ from typing import Any
 
 from server.simulation import simulation
 from server.test import http1
-from server.test.faults import clock, schedule
-from server.test.faults.api import encode
-from server.test.faults.cluster import Cluster, Member, until
-from server.test.faults.options import Options
+from server.test.faults import clock
+from server.test.faults.api.json_api import encode
+from server.test.faults.machines.cluster import Cluster, Member, until
+from server.test.faults.machines.simulated_machine import SimulatedMachine
+from server.test.faults.plan import schedule
+from server.test.faults.plan.options import Options
 from server.test.faults.simulate import PROGRAMS, Outcome, Plan, simulate
-from server.test.faults.simulated_machine import SimulatedMachine
 from server.test.faults.trial import WRITE, Trial
 
 SEED = int(os.environ.get("SEED", "1"))

@@ -14,8 +14,8 @@ from typing import Any
 from server.simulation import simulation
 from server.test import h2, http1, waiting
 from server.test.command_line import etcd_flags
-from server.test.faults.api import PORT, Message, decode, encode
-from server.test.faults.cluster import PEER_PORT
+from server.test.faults.api.json_api import PORT, Message, decode, encode
+from server.test.faults.machines.cluster import PEER_PORT
 from server.test.simulated import ETCD
 
 Answer = tuple[int, Message]  # the HTTP status and the body

@@ -11,8 +11,8 @@ from server.simulation import simulation
 from server.test import simulated, testlib
 from server.test.differential import protobuf
 from server.test.faults import clock
-from server.test.faults.api import decode
-from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream
+from server.test.faults.api.grpc_api import GrpcConnection, GrpcWatchStream
+from server.test.faults.api.json_api import decode
 from server.test.h2 import field, message
 from server.test.simulated_server import Server, error, ok, takes
 from server.test.testlib import b64, equal

@@ -8,8 +8,8 @@ import contextlib
 import socket
 
 from server.test import h2, testlib
-from server.test.faults.api import Connection, NoAnswer, NotSent, WatchStream, encode
-from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream
+from server.test.faults.api.grpc_api import GrpcConnection, GrpcWatchStream
+from server.test.faults.api.json_api import Connection, NoAnswer, NotSent, WatchStream, encode
 from server.test.testlib import PATIENCE, Server, equal, free_port
 
 HOST = "127.0.0.1"

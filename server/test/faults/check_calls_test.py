@@ -5,10 +5,11 @@
 python3 -B -m server.test.faults.check_calls_test [NAME...]"""
 
 from server.test import testlib
-from server.test.faults import check_calls, model
-from server.test.faults.history import NOTHING, Call, Compaction, Event, Pair
-from server.test.faults.promises import COMPACT, DURABLE, FORWARD, KEYS, ONCE, TRUE
-from server.test.faults.truth import Truth
+from server.test.faults.check import check_calls
+from server.test.faults.model import kv_model
+from server.test.faults.model.history import NOTHING, Call, Compaction, Event, Pair
+from server.test.faults.model.promises import COMPACT, DURABLE, FORWARD, KEYS, ONCE, TRUE
+from server.test.faults.model.store_history import Truth
 from server.test.testlib import equal
 
 
@@ -99,11 +100,11 @@ def test_a_nested_comparison_sees_the_store_before_the_request():
 def test_an_error_is_right_at_some_revision_of_its_call():
     earlier = call("range", {"key": "none"}, revision=4)
     for promises, at, began, error in (
-        ([], 3, 11, model.COMPACTED),
-        ([COMPACT], 3, 5, model.COMPACTED),
-        ([COMPACT], 4, 30, model.COMPACTED),
-        ([], 4, 1, model.FUTURE),
-        ([FORWARD], 4, 5, model.FUTURE),
+        ([], 3, 11, kv_model.COMPACTED),
+        ([COMPACT], 3, 5, kv_model.COMPACTED),
+        ([COMPACT], 4, 30, kv_model.COMPACTED),
+        ([], 4, 1, kv_model.FUTURE),
+        ([FORWARD], 4, 5, kv_model.FUTURE),
     ):
         refused = call("range", K | {"revision": at}, began, error)
         expect(promises, check_calls.check_calls([earlier, refused], TRUTH))

@@ -7,13 +7,13 @@ python3 -B -m server.test.faults.check_services_test [NAME...]"""
 import dataclasses
 
 from server.test import testlib
-from server.test.faults.api import INVALID_TOKEN, encode
-from server.test.faults.auth_clients import ENABLE
-from server.test.faults.auth_model import DENIED
+from server.test.faults.api.json_api import INVALID_TOKEN, encode
+from server.test.faults.check.check_services import check_services
 from server.test.faults.check_calls_test import expect, truth_of
-from server.test.faults.check_services import check_services
-from server.test.faults.history import NOTHING, Call, History, Lease, Pair
-from server.test.faults.promises import ACCESS, ALARM, KEYS, LEASE, LOCK, SAME, USERS
+from server.test.faults.clients.auth_clients import ENABLE
+from server.test.faults.model.auth_model import DENIED
+from server.test.faults.model.history import NOTHING, Call, History, Lease, Pair
+from server.test.faults.model.promises import ACCESS, ALARM, KEYS, LEASE, LOCK, SAME, USERS
 
 NINE = Pair(1, lease=9)
 TRUTH = truth_of(

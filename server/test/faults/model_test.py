@@ -12,18 +12,19 @@ import threading
 from types import SimpleNamespace
 
 from server.test import releases, testlib
-from server.test.faults import api, auth_model, model, promises
-from server.test.faults.auth_clients import Administrator, User
-from server.test.faults.check_calls import check_calls, check_revisions
-from server.test.faults.check_services import check_services
-from server.test.faults.client import plain, value_base
-from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream
-from server.test.faults.history import FIRST_REVISION, NOTHING, Event, History
-from server.test.faults.holder import Holder
-from server.test.faults.maintenance_clients import AlarmRaiser
-from server.test.faults.options import Options
-from server.test.faults.random_requests import RandomRequests
-from server.test.faults.truth import Truth
+from server.test.faults.api import json_api
+from server.test.faults.api.grpc_api import GrpcConnection, GrpcWatchStream
+from server.test.faults.check.check_calls import check_calls, check_revisions
+from server.test.faults.check.check_services import check_services
+from server.test.faults.clients.auth_clients import Administrator, User
+from server.test.faults.clients.client import plain, value_base
+from server.test.faults.clients.lease_client import Holder
+from server.test.faults.clients.maintenance_clients import AlarmRaiser
+from server.test.faults.clients.random_requests import RandomRequests
+from server.test.faults.model import auth_model, kv_model, promises
+from server.test.faults.model.history import FIRST_REVISION, NOTHING, Event, History
+from server.test.faults.model.store_history import Truth
+from server.test.faults.plan.options import Options
 from server.test.testlib import PATIENCE, Server
 
 HOST = "127.0.0.1"
@@ -35,7 +36,7 @@ FLAGS = [
     "--backend-batch-limit=1",  # until its next commit, etcd checks the passwords of deleted users
 ]
 SEED = int(os.environ.get("SEED", "1"))
-EVERYTHING = {"key": api.encode("\0"), "range_end": api.encode("\0")}
+EVERYTHING = {"key": json_api.encode("\0"), "range_end": json_api.encode("\0")}
 # The clients treat it as one of ours, so they leave no request out.
 MEMBER = SimpleNamespace(
     name="a",
@@ -99,7 +100,9 @@ def run_without_auth(program, alarms=()):
         def send_some(has_alarm=False):
             for _ in range(10):
                 kind, request = requests.draw()
-                if has_alarm and any("request_txn" in each for each in model.operations(request)):
+                if has_alarm and any(
+                    "request_txn" in each for each in kv_model.operations(request)
+                ):
                     continue  # etcd's NOSPACE overlooks the puts of nested transactions
                 answer = holder.attempt(kind, request)
                 requests.revision = answer.get("revision", requests.revision)
@@ -116,11 +119,11 @@ def run_without_auth(program, alarms=()):
             send_some(number in alarms)
             if number in alarms:
                 raiser.finish()
-        judge(server, holder, raiser, ("put", model.NO_LEASE), ("lock", ""), ("proclaim", ""))
+        judge(server, holder, raiser, ("put", kv_model.NO_LEASE), ("lock", ""), ("proclaim", ""))
 
 
 def run_with_auth(*flags):
-    api.root_tokens[HOST] = ""
+    json_api.root_tokens[HOST] = ""
     with Server(recent_release(), [*FLAGS, *flags]) as server:
         administrator = connected(Administrator([MEMBER], SEED), server)
         user = connected(User(MEMBER, SEED, administrator), server)

@@ -19,14 +19,15 @@ import time
 from typing import Any
 
 from server.test import wrong_clock
-from server.test.faults import schedule, timeline
 from server.test.faults.clock import SECOND_US, now
-from server.test.faults.diagnosis import diagnose
-from server.test.faults.network import connect
-from server.test.faults.options import Options
-from server.test.faults.promises import describe
-from server.test.faults.real_machine import CLOCK, RealMachine
-from server.test.faults.schedule import THREE_NAMES, Fault
+from server.test.faults.machines.network import connect
+from server.test.faults.machines.real_machine import CLOCK, RealMachine
+from server.test.faults.model.promises import describe
+from server.test.faults.plan import schedule
+from server.test.faults.plan.options import Options
+from server.test.faults.plan.schedule import THREE_NAMES, Fault
+from server.test.faults.report import timeline
+from server.test.faults.report.diagnosis import diagnose
 from server.test.faults.trial import Trial
 
 FOLDER = "build/faults"

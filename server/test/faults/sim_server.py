@@ -18,12 +18,12 @@ from multiprocessing.connection import Connection
 from typing import Generator
 
 from server.simulation import simulation
-from server.test.faults import draw_rounds, options, schedule
 from server.test.faults.clock import SECOND_US
-from server.test.faults.debugger import Debugger
-from server.test.faults.promises import Violation, describe
-from server.test.faults.schedule import NAMES, Fault
-from server.test.faults.shrink import shrink
+from server.test.faults.machines.debugger import Debugger
+from server.test.faults.model.promises import Violation, describe
+from server.test.faults.plan import draw_rounds, options, schedule
+from server.test.faults.plan.schedule import NAMES, Fault
+from server.test.faults.plan.shrink import shrink
 from server.test.faults.simulate import PROGRAMS, Outcome, Plan, Report, empty_folder, simulate
 
 FOLDER = "build/sim-server"

@@ -16,10 +16,12 @@ import sys
 import tempfile
 
 from server.test import testlib
-from server.test.faults import promises, schedule, simulate
-from server.test.faults.diagnosis import with_lost_write
-from server.test.faults.history import Call
-from server.test.faults.shrink import shrink
+from server.test.faults import simulate
+from server.test.faults.model import promises
+from server.test.faults.model.history import Call
+from server.test.faults.plan import schedule
+from server.test.faults.plan.shrink import shrink
+from server.test.faults.report.diagnosis import with_lost_write
 from server.test.simulated import ETCD, POINTS_BIN, SEED
 from server.test.testlib import ROOT, equal, thorough, unsanitized
 

@@ -9,17 +9,18 @@ import time
 from typing import NamedTuple
 
 from server.simulation import simulation
-from server.test.faults import clock, timeline
-from server.test.faults.debugger import Debugger
-from server.test.faults.diagnosis import diagnose
-from server.test.faults.inject import MS_NS
-from server.test.faults.kinds import POWER_CUTS
-from server.test.faults.notes import RECORDING
-from server.test.faults.options import Options
-from server.test.faults.promises import Violation
+from server.test.faults import clock
+from server.test.faults.inject.inject import MS_NS
+from server.test.faults.machines.debugger import Debugger
+from server.test.faults.machines.simulated_machine import SimulatedMachine
+from server.test.faults.model.promises import Violation
+from server.test.faults.plan.kinds import POWER_CUTS
+from server.test.faults.plan.options import Options
+from server.test.faults.plan.schedule import NAMES, SECONDS, Fault
 from server.test.faults.raftstore.trial import StoreTrial
-from server.test.faults.schedule import NAMES, SECONDS, Fault
-from server.test.faults.simulated_machine import SimulatedMachine
+from server.test.faults.report import timeline
+from server.test.faults.report.diagnosis import diagnose
+from server.test.faults.storage.recorder_notes import RECORDING
 from server.test.faults.trial import Trial
 
 PROGRAMS: dict[str, type[Trial]] = {"etcd": Trial, "raftstore": StoreTrial}

@@ -14,7 +14,7 @@ import subprocess
 from typing import Iterator
 
 from server.simulation.simulation import BUILD, ROOT
-from server.test.faults.recovery import ETCDUTL
+from server.test.faults.inject.recovery import ETCDUTL
 from server.test.simulated import POINTS_BIN
 
 # These wait for a sync in another thread, so the whole call is left out.

@@ -20,8 +20,10 @@ from unittest import mock
 
 from server.simulation import simulation
 from server.test import testlib
-from server.test.faults import recovery, schedule, sync_sites
-from server.test.faults.options import Options
+from server.test.faults import sync_sites
+from server.test.faults.inject import recovery
+from server.test.faults.plan import schedule
+from server.test.faults.plan.options import Options
 from server.test.faults.simulate import PROGRAMS, Plan, simulate
 from server.test.simulated import SEED
 from server.test.testlib import equal, unsanitized

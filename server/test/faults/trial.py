@@ -10,39 +10,31 @@ import time
 from functools import partial
 from typing import Mapping
 
-from server.test.faults import (
-    aimed,
-    combinations,
-    draw_rounds,
-    inject,
-    kinds,
-    operating,
-    schedule,
-    tearing,
-    wal,
-)
-from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
-from server.test.faults.check_disks import DiskChecks
-from server.test.faults.check_duties import Duties
-from server.test.faults.check_members import check_outputs
-from server.test.faults.check_membership import check_membership, check_promotions
-from server.test.faults.client import pair_of
+from server.test.faults.api.json_api import NoAnswer, NotSent, decode, encode, revision
+from server.test.faults.check.check_disks import DiskChecks
+from server.test.faults.check.check_duties import Duties
+from server.test.faults.check.check_members import check_outputs
+from server.test.faults.check.check_membership import check_membership, check_promotions
+from server.test.faults.check.judge import judge
+from server.test.faults.clients.client import pair_of
+from server.test.faults.clients.watch_clients import Watcher
+from server.test.faults.clients.workload import Load
 from server.test.faults.clock import SECOND_US, now, sleep_until
-from server.test.faults.cluster import Cluster, Member, until
-from server.test.faults.history import History, State, Watch
-from server.test.faults.inject import Played, Player
-from server.test.faults.judge import judge
-from server.test.faults.load import Load
-from server.test.faults.machine import Machine
-from server.test.faults.maintenance import Maintenance
-from server.test.faults.options import Options, draw
-from server.test.faults.promises import ALIVE, READABLE, RUNS, WAKES, Violation
-from server.test.faults.recovery import EVERYTHING, WRITE, recover
-from server.test.faults.resizing import Resizer
-from server.test.faults.rounds import Operator, Rounds
+from server.test.faults.inject import inject, operator_actions, syscall_faults, torn_writes
+from server.test.faults.inject.inject import Played, Player
+from server.test.faults.inject.maintenance import Maintenance
+from server.test.faults.inject.member_changes import Resizer
+from server.test.faults.inject.recovery import EVERYTHING, WRITE, recover
+from server.test.faults.inject.rounds import Operator, Rounds
+from server.test.faults.machines.cluster import Cluster, Member, until
+from server.test.faults.machines.machine import Machine
+from server.test.faults.model.history import History, State, Watch
+from server.test.faults.model.promises import ALIVE, READABLE, RUNS, WAKES, Violation
+from server.test.faults.plan import combinations, draw_rounds, kinds, schedule
+from server.test.faults.plan.options import Options, draw
+from server.test.faults.plan.schedule import Fault
 from server.test.faults.scenarios.play import play_scenarios
-from server.test.faults.schedule import Fault
-from server.test.faults.watching import Watcher
+from server.test.faults.storage import wal
 from server.test.waiting import Stuck
 
 LEASED = {"key": encode("lease/"), "range_end": encode("lock0")}  # and the keys of the lock
@@ -59,7 +51,7 @@ class Trial:
 
     CLUSTER = Cluster
     KINDS = schedule.KINDS  # the faults that its program can go through
-    MAKES = inject.MAKES | aimed.MAKES | operating.MAKES | tearing.MAKES
+    MAKES = inject.MAKES | syscall_faults.MAKES | operator_actions.MAKES | torn_writes.MAKES
     # For a run in rounds: all its kinds, and the weights of its changes.
     ROUND_KINDS = {
         name: kind
@@ -104,7 +96,7 @@ class Trial:
     def run(self, faults: list[Fault], seconds: float = 0) -> str:
         """The clients work for at least `seconds`. Returns: a summary of one line."""
         if self.options.tears_first_start:
-            tearing.tear_first_start(self.cluster, random.Random(f"first start {self.seed}"))
+            torn_writes.tear_first_start(self.cluster, random.Random(f"first start {self.seed}"))
         try:
             self.wait_for_writes()
             self.start_clients()

@@ -5,10 +5,10 @@ answers are evidence."""
 import itertools
 from typing import Iterable, Iterator, Mapping, Sequence
 
-from server.test.faults.check_requests import describe
+from server.test.faults.check.check_requests import describe
 from server.test.faults.clock import format_time
-from server.test.faults.history import NOTHING, Op, Pair
-from server.test.faults.promises import ONCE, SAME, Violation
+from server.test.faults.model.history import NOTHING, Op, Pair
+from server.test.faults.model.promises import ONCE, SAME, Violation
 from server.test.faults.raftstore.clients import Request, Sighting
 from server.test.faults.raftstore.nodes import AFTER_ALL_KEYS, Range
 

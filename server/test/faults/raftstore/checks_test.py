@@ -5,9 +5,9 @@
 
 import dataclasses
 
-from server.test.faults.check_requests import check_order
-from server.test.faults.history import Pair
-from server.test.faults.promises import ONCE, ORDER, SAME
+from server.test.faults.check.check_requests import check_order
+from server.test.faults.model.history import Pair
+from server.test.faults.model.promises import ONCE, ORDER, SAME
 from server.test.faults.raftstore import checks
 from server.test.faults.raftstore.clients import Request, Sighting, mismatches
 from server.test.faults.raftstore.nodes import Range

@@ -5,12 +5,12 @@ import dataclasses
 from typing import NamedTuple
 
 from server.test.differential import protobuf
-from server.test.faults.api import Message, NoAnswer, NotSent, Transport, decode, encode
-from server.test.faults.client import Client, pair_of, value_base
+from server.test.faults.api.grpc_api import GrpcConnection
+from server.test.faults.api.json_api import Message, NoAnswer, NotSent, Transport, decode, encode
+from server.test.faults.clients.client import Client, pair_of, value_base
 from server.test.faults.clock import now
-from server.test.faults.cluster import STUCK_SECONDS
-from server.test.faults.grpc_api import GrpcConnection
-from server.test.faults.history import Op, Pair
+from server.test.faults.machines.cluster import STUCK_SECONDS
+from server.test.faults.model.history import Op, Pair
 from server.test.faults.raftstore.nodes import (
     AFTER_ALL_KEYS,
     Node,

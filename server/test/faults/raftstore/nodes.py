@@ -10,16 +10,16 @@ from typing import Callable, Iterator, Mapping, NamedTuple, Sequence
 
 from server.simulation.simulation import HOSTS, faults_of
 from server.test import crash_points
-from server.test.faults.api import PORT, Connection, Message, NoAnswer, NotSent, decode
+from server.test.faults.api.grpc_api import GrpcConnection
+from server.test.faults.api.json_api import PORT, Connection, Message, NoAnswer, NotSent, decode
 from server.test.faults.clock import SECOND_US, now
-from server.test.faults.cluster import Cluster, Member
-from server.test.faults.grpc_api import GrpcConnection
-from server.test.faults.inject import MS_NS, Busy, held
-from server.test.faults.machine import Machine
-from server.test.faults.notes import RECORDING
-from server.test.faults.options import Options
-from server.test.faults.schedule import SECONDS
-from server.test.faults.simulated_machine import SimulatedMachine
+from server.test.faults.inject.inject import MS_NS, Busy, held
+from server.test.faults.machines.cluster import Cluster, Member
+from server.test.faults.machines.machine import Machine
+from server.test.faults.machines.simulated_machine import SimulatedMachine
+from server.test.faults.plan.options import Options
+from server.test.faults.plan.schedule import SECONDS
+from server.test.faults.storage.recorder_notes import RECORDING
 
 OWN_POINTS = crash_points.names(raftstore=True)
 AFTER_ALL_KEYS = "~"

@@ -5,16 +5,16 @@ import signal
 from itertools import chain
 from typing import Mapping
 
-from server.test.faults.check_requests import check_order
-from server.test.faults.cluster import Member, until
-from server.test.faults.machine import Machine
-from server.test.faults.options import Options
-from server.test.faults.promises import Violation
+from server.test.faults.check.check_requests import check_order
+from server.test.faults.machines.cluster import Member, until
+from server.test.faults.machines.machine import Machine
+from server.test.faults.model.promises import Violation
+from server.test.faults.plan.options import Options
+from server.test.faults.plan.schedule import Fault
 from server.test.faults.raftstore import checks, database, draw, nodes
 from server.test.faults.raftstore.clients import RangeWatcher, Request, Writer, mismatches
-from server.test.faults.raftstore.moving import Mover, slow_changes
+from server.test.faults.raftstore.member_changes import Mover, slow_changes
 from server.test.faults.raftstore.nodes import Range, StoreCluster
-from server.test.faults.schedule import Fault
 from server.test.faults.trial import Trial
 
 

@@ -3,7 +3,7 @@
  *
  * The programs in build/points/bin are linked with `ld --wrap` for each function that has a
  * WRAPPER, so the servers have no code for this. The notes go into the journal of the simulated disk,
- * in order with writes and syncs. notes.py describes them. Recording does not change a run. */
+ * in order with writes and syncs. recorder_notes.py describes them. Recording does not change a run. */
 #ifndef SERVER_TEST_FAULTS_RECORDER_RECORDER_H
 #define SERVER_TEST_FAULTS_RECORDER_RECORDER_H
 

@@ -3,11 +3,11 @@
 
 import time
 
-from server.test.faults.api import Message
-from server.test.faults.check_services import NO_SPACE
-from server.test.faults.cluster import until
-from server.test.faults.promises import ALARM
-from server.test.faults.recovery import WRITE
+from server.test.faults.api.json_api import Message
+from server.test.faults.check.check_services import NO_SPACE
+from server.test.faults.inject.recovery import WRITE
+from server.test.faults.machines.cluster import until
+from server.test.faults.model.promises import ALARM
 from server.test.faults.scenarios.compactions import defragmented_size
 from server.test.faults.scenarios.context import (
     LARGE_BYTES,

@@ -4,10 +4,10 @@
 import contextlib
 import time
 
-from server.test.faults import inject
-from server.test.faults.api import NoAnswer, revision
-from server.test.faults.maintenance import is_compacted
-from server.test.faults.promises import COMPACT, TRUE
+from server.test.faults.api.json_api import NoAnswer, revision
+from server.test.faults.inject import inject
+from server.test.faults.inject.maintenance import is_compacted
+from server.test.faults.model.promises import COMPACT, TRUE
 from server.test.faults.scenarios.context import (
     LARGE_BYTES,
     OWN_KEYS,

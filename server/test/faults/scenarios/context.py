@@ -7,8 +7,8 @@ import time
 from typing import Any, Iterator
 
 from server.test.differential import protobuf
-from server.test.faults import inject
-from server.test.faults.api import (
+from server.test.faults.api.grpc_api import GrpcConnection
+from server.test.faults.api.json_api import (
     NO_VALID_TOKEN,
     Message,
     NoAnswer,
@@ -17,14 +17,14 @@ from server.test.faults.api import (
     encode,
     revision,
 )
-from server.test.faults.check_calls import shorten
-from server.test.faults.client import DEADLINE_EXCEEDED, REFUSALS
+from server.test.faults.check.check_calls import shorten
+from server.test.faults.clients.client import DEADLINE_EXCEEDED, REFUSALS
+from server.test.faults.clients.watch_clients import span
 from server.test.faults.clock import now
-from server.test.faults.cluster import Cluster, Member, until
-from server.test.faults.grpc_api import GrpcConnection
-from server.test.faults.promises import ACCESS, VALID, WAKES, Violation
-from server.test.faults.recovery import WRITE, crash
-from server.test.faults.watching import span
+from server.test.faults.inject import inject
+from server.test.faults.inject.recovery import WRITE, crash
+from server.test.faults.machines.cluster import Cluster, Member, until
+from server.test.faults.model.promises import ACCESS, VALID, WAKES, Violation
 
 OWN_KEYS = span(("q/", "q0"))
 NO_KEY: Message = {"key": encode("q/none")}

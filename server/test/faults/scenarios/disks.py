@@ -8,13 +8,13 @@ import time
 from typing import Iterator
 
 from server.test import waiting
-from server.test.faults import aimed, inject
-from server.test.faults.check_members import ELECTED
-from server.test.faults.cluster import DEAD_PEER_SECONDS, Member, until
-from server.test.faults.combinations import SNAPSHOT_POINTS
-from server.test.faults.kinds import EVENTS
-from server.test.faults.promises import DURABLE, ONCE
-from server.test.faults.recovery import WRITE, crash
+from server.test.faults.check.check_members import ELECTED
+from server.test.faults.inject import inject, syscall_faults
+from server.test.faults.inject.recovery import WRITE, crash
+from server.test.faults.machines.cluster import DEAD_PEER_SECONDS, Member, until
+from server.test.faults.model.promises import DURABLE, ONCE
+from server.test.faults.plan.combinations import SNAPSHOT_POINTS
+from server.test.faults.plan.kinds import EVENTS
 from server.test.faults.scenarios.context import (
     LARGE_BYTES,
     LONG_LOG,
@@ -109,7 +109,7 @@ def fail_syncs(c: Context) -> None:
         events.insert(0, c.rng.choice([name for name in EVENTS if name.startswith("snapshot")]))
     for event in events:
         c.write(1)
-        with aimed.fail_at(c.cluster, c.member, event):
+        with syscall_faults.fail_at(c.cluster, c.member, event):
             pass
         c.settle()
         c.cluster.ask_one_of([c.member], "/v3/kv/put", WRITE)
@@ -121,7 +121,7 @@ def fail_syncs(c: Context) -> None:
     for event in events:
         c.lead(c.other)
         c.call("Put", WRITE, c.other)
-        with aimed.kill_at(c.cluster, c.member, event):
+        with syscall_faults.kill_at(c.cluster, c.member, event):
             pass
         c.settle()
 

@@ -4,14 +4,16 @@
 import random
 import time
 
-from server.test.faults import inject
-from server.test.faults.api import Message, encode, revision
-from server.test.faults.check_calls import shorten
-from server.test.faults.client import PATHS, plain
-from server.test.faults.history import Event
-from server.test.faults.model import Model, keys_of
-from server.test.faults.promises import ONCE, TRUE, VALID
-from server.test.faults.random_requests import KEY_COUNT, RandomRequests
+from server.test.faults.api.json_api import Message, encode, revision
+from server.test.faults.check.check_calls import shorten
+from server.test.faults.clients.client import PATHS, plain
+from server.test.faults.clients.random_requests import KEY_COUNT, RandomRequests
+from server.test.faults.clients.watch_clients import span
+from server.test.faults.inject import inject
+from server.test.faults.model.history import Event
+from server.test.faults.model.kv_model import Model, keys_of
+from server.test.faults.model.promises import ONCE, TRUE, VALID
+from server.test.faults.model.store_history import Truth
 from server.test.faults.scenarios.context import (
     LARGE_BYTES,
     NO_KEY,
@@ -25,8 +27,6 @@ from server.test.faults.scenarios.context import (
     refusal_of,
 )
 from server.test.faults.scenarios.watches import expect_events, watch
-from server.test.faults.truth import Truth
-from server.test.faults.watching import span
 
 KEY_PARTS = ("\0", "\1", "a", "b", "/", "é", "12345678", "x" * 270)
 LAST_KEYS = ("~", "\0")

@@ -5,10 +5,10 @@ import contextlib
 import signal
 import time
 
-from server.test.faults import inject
-from server.test.faults.api import Connection
-from server.test.faults.cluster import DEAD_PEER_SECONDS, Member, until
-from server.test.faults.promises import EXPIRES, KEYS, LEASE, WAKES
+from server.test.faults.api.json_api import Connection
+from server.test.faults.inject import inject
+from server.test.faults.machines.cluster import DEAD_PEER_SECONDS, Member, until
+from server.test.faults.model.promises import EXPIRES, KEYS, LEASE, WAKES
 from server.test.faults.scenarios.context import (
     LONG_LOG,
     TIMEOUT_SECONDS,

@@ -6,9 +6,9 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from server.test import waiting
-from server.test.faults.api import decode, encode, revision
-from server.test.faults.cluster import Member
-from server.test.faults.promises import LOCK
+from server.test.faults.api.json_api import decode, encode, revision
+from server.test.faults.machines.cluster import Member
+from server.test.faults.model.promises import LOCK
 from server.test.faults.scenarios.context import (
     TIMEOUT_SECONDS,
     Broken,

@@ -5,13 +5,13 @@ import contextlib
 import os
 import time
 
-from server.test.faults import inject
-from server.test.faults.api import Message, NoAnswer, decode, encode, revision
-from server.test.faults.client import plain
-from server.test.faults.cluster import DEAD_PEER_SECONDS
-from server.test.faults.history import EMPTY, Pair
-from server.test.faults.promises import DURABLE, LEASE, ONCE, ORDER, PEERS, STABLE, VALID
-from server.test.faults.recovery import WRITE, crash
+from server.test.faults.api.json_api import Message, NoAnswer, decode, encode, revision
+from server.test.faults.clients.client import plain
+from server.test.faults.inject import inject
+from server.test.faults.inject.recovery import WRITE, crash
+from server.test.faults.machines.cluster import DEAD_PEER_SECONDS
+from server.test.faults.model.history import EMPTY, Pair
+from server.test.faults.model.promises import DURABLE, LEASE, ONCE, ORDER, PEERS, STABLE, VALID
 from server.test.faults.scenarios.context import (
     NO_KEY,
     OWN_KEYS,

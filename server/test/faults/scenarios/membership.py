@@ -6,11 +6,11 @@ import os
 import shutil
 import time
 
-from server.test.faults import inject, operating
-from server.test.faults.api import Message, NoAnswer, NotSent
-from server.test.faults.cluster import DEAD_PEER_SECONDS, Member, until
-from server.test.faults.promises import DURABLE, MEMBERS, SAME
-from server.test.faults.recovery import crash, crash_all
+from server.test.faults.api.json_api import Message, NoAnswer, NotSent
+from server.test.faults.inject import inject, operator_actions
+from server.test.faults.inject.recovery import crash, crash_all
+from server.test.faults.machines.cluster import DEAD_PEER_SECONDS, Member, until
+from server.test.faults.model.promises import DURABLE, MEMBERS, SAME
 from server.test.faults.scenarios.context import (
     LONG_LOG,
     NO_KEY,
@@ -121,10 +121,10 @@ def remove_leader_of_two(c: Context) -> None:
     c.restart_all("--strict-reconfig-check=false")
     for peer in c.peers:
         if peer is not c.other:
-            operating.expel(c.cluster, peer)
+            operator_actions.expel(c.cluster, peer)
     c.settle([c.member, c.other])
-    operating.leave_as_leader(c.cluster, c.member, c.other)
-    operating.expel(c.cluster, c.other)
+    operator_actions.leave_as_leader(c.cluster, c.member, c.other)
+    operator_actions.expel(c.cluster, c.other)
     rejoin_peers(c)
 
 

@@ -9,11 +9,11 @@ import math
 import random
 from typing import Callable
 
-from server.test.faults.api import NoAnswer, NotSent, revision
-from server.test.faults.check_membership import check_membership
-from server.test.faults.cluster import Cluster
-from server.test.faults.promises import SAME, Violation
-from server.test.faults.recovery import WRITE, restart
+from server.test.faults.api.json_api import NoAnswer, NotSent, revision
+from server.test.faults.check.check_membership import check_membership
+from server.test.faults.inject.recovery import WRITE, restart
+from server.test.faults.machines.cluster import Cluster
+from server.test.faults.model.promises import SAME, Violation
 from server.test.faults.scenarios import (
     alarms,
     compactions,

@@ -6,11 +6,12 @@ import pathlib
 import random
 from typing import Iterator
 
-from server.test.faults.api import Message, NoAnswer, encode, revision
-from server.test.faults.auth_model import NO_PASSWORD, WRONG_PASSWORD
-from server.test.faults.cluster import Member
-from server.test.faults.promises import DURABLE
-from server.test.faults.recovery import run_restore
+from server.test.faults.api.json_api import Message, NoAnswer, encode, revision
+from server.test.faults.clients.watch_clients import span
+from server.test.faults.inject.recovery import run_restore
+from server.test.faults.machines.cluster import Member
+from server.test.faults.model.auth_model import NO_PASSWORD, WRONG_PASSWORD
+from server.test.faults.model.promises import DURABLE
 from server.test.faults.scenarios.context import (
     NO_KEY,
     OWN_KEYS,
@@ -21,7 +22,6 @@ from server.test.faults.scenarios.context import (
     refusal_of,
 )
 from server.test.faults.scenarios.users import enable_auth
-from server.test.faults.watching import span
 
 NAMES = ["x" * length for length in range(1, 10)]  # of users, roles and keys; one for each removal
 PASSWORDS = ("red", "green")

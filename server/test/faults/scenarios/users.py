@@ -4,11 +4,19 @@
 import contextlib
 import time
 
-from server.test.faults import inject
-from server.test.faults.api import INVALID_TOKEN, ROOT, Message, NoAnswer, encode, root_tokens
-from server.test.faults.auth_model import DENIED, ROOT_STAYS
-from server.test.faults.cluster import JWT_KEY, Member
-from server.test.faults.promises import ACCESS, USERS
+from server.test.faults.api.json_api import (
+    INVALID_TOKEN,
+    ROOT,
+    Message,
+    NoAnswer,
+    encode,
+    root_tokens,
+)
+from server.test.faults.clients.watch_clients import span
+from server.test.faults.inject import inject
+from server.test.faults.machines.cluster import JWT_KEY, Member
+from server.test.faults.model.auth_model import DENIED, ROOT_STAYS
+from server.test.faults.model.promises import ACCESS, USERS
 from server.test.faults.scenarios.context import (
     NO_KEY,
     Broken,
@@ -20,7 +28,6 @@ from server.test.faults.scenarios.context import (
     refusal_of,
 )
 from server.test.faults.scenarios.watches import expect_events, watch
-from server.test.faults.watching import span
 
 LOGIN = {"name": "viewer", "password": "blue"}
 GRANTED = span(("q/2", "q/6"))

@@ -5,10 +5,10 @@ import contextlib
 import re
 import time
 
-from server.test.faults import inject
-from server.test.faults.api import Message, NoAnswer, WatchStream, encode, revision
-from server.test.faults.cluster import DEAD_PEER_SECONDS, until
-from server.test.faults.promises import COMPACT, PEERS, STREAM, WAKES, WATCH
+from server.test.faults.api.json_api import Message, NoAnswer, WatchStream, encode, revision
+from server.test.faults.inject import inject
+from server.test.faults.machines.cluster import DEAD_PEER_SECONDS, until
+from server.test.faults.model.promises import COMPACT, PEERS, STREAM, WAKES, WATCH
 from server.test.faults.scenarios.context import (
     LARGE_BYTES,
     LONG_LOG,
