@@ -27,7 +27,7 @@ from server.test.faults.model.history import (
     Pair,
     Watch,
 )
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 from server.test.faults.plan import schedule
 from server.test.faults.run import skip_reason
 from server.test.faults.storage import wal
@@ -61,7 +61,7 @@ EVENTS = [
     event(5, k=0, before={"k": SEVEN}),
     event(6, k=EIGHT),
 ]
-TRUTH = Truth(EVENTS)
+STORE_HISTORY = StoreHistory(EVENTS)
 
 
 def broken(found):
@@ -129,7 +129,9 @@ def test_the_judge_sees_a_wrong_order():
 
 def test_the_judge_sees_a_lease_that_ends_early():
     lease = Lease("a-holder", "a", "77", "lease/77", renewed=[(0, 2), (1_000_000, 2)])
-    truth = Truth([Event(2, 0, {"lease/77": Pair(1)}), Event(3, 0, {"lease/77": NOTHING})])
+    store_history = StoreHistory(
+        [Event(2, 0, {"lease/77": Pair(1)}), Event(3, 0, {"lease/77": NOTHING})]
+    )
     for revoked, ended, early in (
         (None, 3_000_000, 0),
         (None, 2_999_999, 1),
@@ -137,11 +139,11 @@ def test_the_judge_sees_a_lease_that_ends_early():
         (2_600_000, 2_500_000, 1),
     ):
         lease.revoked = revoked
-        violations = list(check_leases.check_lease(lease, truth, {2: 1000, 3: ended}))
+        violations = list(check_leases.check_lease(lease, store_history, {2: 1000, 3: ended}))
         equal(early, len(violations), (revoked, ended))
 
     lease.missed = 2_000_000
-    equal(1, len(list(check_leases.check_lease(lease, truth, {2: 1000, 3: 4_000_000}))))
+    equal(1, len(list(check_leases.check_lease(lease, store_history, {2: 1000, 3: 4_000_000}))))
 
 
 def test_the_judge_sees_what_a_watch_lacks():
@@ -153,7 +155,7 @@ def test_the_judge_sees_what_a_watch_lacks():
         Watch("a", 5, events=[EVENTS[4]], filter="NODELETE"),
         Watch("a", 2, ("l", "m"), events=[EVENTS[1]], notices=[Notice(2, 0, 0), Notice(6, 0, 1)]),
     ):
-        equal([], broken(check_watch(watch, TRUTH)), watch)
+        equal([], broken(check_watch(watch, STORE_HISTORY)), watch)
 
     for seen in (
         [],
@@ -168,22 +170,24 @@ def test_the_judge_sees_what_a_watch_lacks():
         [*EVENTS[:3], event(5, k=0), EVENTS[4]],
         [*EVENTS[:3], event(5, k=0, before={"k": FIVE}), EVENTS[4]],
     ):
-        equal([promises.WATCH], broken(check_watch(Watch("a", 2, events=seen), TRUTH)), seen)
+        equal(
+            [promises.WATCH], broken(check_watch(Watch("a", 2, events=seen), STORE_HISTORY)), seen
+        )
 
     canceled = Watch("a", 2, events=EVENTS, errors=["canceled"])
-    equal([promises.WATCH], broken(check_watch(canceled, TRUTH)))
+    equal([promises.WATCH], broken(check_watch(canceled, STORE_HISTORY)))
     early = Watch("a", 2, ("l", "m"), events=[EVENTS[1]], notices=[Notice(3, 0, 0)])
-    equal([promises.PROGRESS], broken(check_watch(early, TRUTH)))
+    equal([promises.PROGRESS], broken(check_watch(early, STORE_HISTORY)))
 
 
 def test_the_judge_sees_wrong_answers_about_compaction():
-    truth = Truth(EVENTS, [Compaction(4, call=10, ret=20), Compaction(6, call=30)])
+    store_history = StoreHistory(EVENTS, [Compaction(4, call=10, ret=20), Compaction(6, call=30)])
     for at, want in (11, []), (9, [promises.WATCH]):
         no_previous = Watch("a", 4, ends=True, events=[event(4, at, k=SEVEN)])
-        equal(want, broken(check_watch(no_previous, truth)))
+        equal(want, broken(check_watch(no_previous, store_history)))
     for first, at, want in (3, 11, []), (3, 9, [promises.COMPACT]), (4, 11, [promises.COMPACT]):
         canceled = Watch("a", first, ends=True, compacted=Notice(4, at, 0))
-        equal(want, broken(check_watch(canceled, truth)))
+        equal(want, broken(check_watch(canceled, store_history)))
 
 
 def test_the_judge_sees_what_members_lack():

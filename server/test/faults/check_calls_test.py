@@ -9,21 +9,21 @@ from server.test.faults.check import check_calls
 from server.test.faults.model import kv_model
 from server.test.faults.model.history import NOTHING, Call, Compaction, Event, Pair
 from server.test.faults.model.promises import COMPACT, DURABLE, FORWARD, KEYS, ONCE, TRUE
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 from server.test.testlib import equal
 
 
-def truth_of(*changes, compactions=()):
+def store_history_of(*changes, compactions=()):
     """changes: of the revisions from 2 on."""
     events = [Event(revision, 0, each) for revision, each in enumerate(changes, 2)]
-    return Truth(events, compactions)
+    return StoreHistory(events, compactions)
 
 
 FIVE = Pair(5, 2, 2, 1)
 SIX = Pair(6, 3, 3, 1)
 SEVEN = Pair(7, 2, 4, 2)
 CHANGES = [{"k": FIVE}, {"l": SIX}, {"k": SEVEN}, {"k": NOTHING}]
-TRUTH = truth_of(*CHANGES, compactions=[Compaction(4, call=10, ret=20)])
+STORE_HISTORY = store_history_of(*CHANGES, compactions=[Compaction(4, call=10, ret=20)])
 K = {"key": "k"}
 BOTH = {"key": "k", "range_end": "m"}
 
@@ -45,7 +45,7 @@ def expect(promises, violations):
 
 
 def expect_answer(promises, kind, request, **answer):
-    expect(promises, check_calls.check_answer(call(kind, request, **answer), TRUTH))
+    expect(promises, check_calls.check_answer(call(kind, request, **answer), STORE_HISTORY))
 
 
 def test_each_field_of_a_read_counts():
@@ -107,7 +107,7 @@ def test_an_error_is_right_at_some_revision_of_its_call():
         ([FORWARD], 4, 5, kv_model.FUTURE),
     ):
         refused = call("range", K | {"revision": at}, began, error)
-        expect(promises, check_calls.check_calls([earlier, refused], TRUTH))
+        expect(promises, check_calls.check_calls([earlier, refused], STORE_HISTORY))
     expect_answer([], "range", K | {"revision": 1}, began=19, revision=5)
     expect_answer([COMPACT], "range", K | {"revision": 1}, began=21, revision=5)
 
@@ -129,26 +129,26 @@ def test_each_revision_has_a_cause_of_its_own():
     puts = [put("k", 5, revision=2), put("k", 7)]
     calls = [*puts, call("delete_range", K)]
     refused = call("delete_range", K, refusal="dropped")
-    expect([], check_calls.check_causes(calls, TRUTH))
-    expect([ONCE], check_calls.check_causes([*puts, refused], TRUTH))
-    expect([DURABLE], check_calls.check_causes([*calls, put("k", 5, revision=2)], TRUTH))
+    expect([], check_calls.check_causes(calls, STORE_HISTORY))
+    expect([ONCE], check_calls.check_causes([*puts, refused], STORE_HISTORY))
+    expect([DURABLE], check_calls.check_causes([*calls, put("k", 5, revision=2)], STORE_HISTORY))
     for again in FIVE, SEVEN:
-        expect([ONCE], check_calls.check_causes(calls, truth_of(*CHANGES, {"k": again})))
+        expect([ONCE], check_calls.check_causes(calls, store_history_of(*CHANGES, {"k": again})))
 
 
 def test_the_first_possible_cause_need_not_be_the_right_one():
-    truth = truth_of({"k": FIVE}, {"k": NOTHING}, {"l": SIX}, {"l": NOTHING})
+    store_history = store_history_of({"k": FIVE}, {"k": NOTHING}, {"l": SIX}, {"l": NOTHING})
     calls = [put("k", 5), put("l", 6), call("delete_range", BOTH), call("delete_range", K)]
-    expect([], check_calls.check_causes(calls, truth))
+    expect([], check_calls.check_causes(calls, store_history))
 
 
 def test_a_lease_ends_with_exactly_its_keys():
     calls = [put("lease/9", 1, lease=9), put("k", 1, lease=9), put("l", 1)]
     changes = [{"lease/9": Pair(1, lease=9)}, {"k": Pair(1, lease=9)}, {"l": Pair(1)}]
     for promises, keys in ([], "lease/9 k"), ([KEYS], "lease/9"), ([KEYS], "lease/9 k l"):
-        truth = truth_of(*changes, dict.fromkeys(keys.split(), NOTHING))
-        expect(promises, check_calls.check_causes(calls, truth))
-        expect([KEYS], check_calls.check_answer(put("k", 2, lease=9, revision=6), truth))
+        store_history = store_history_of(*changes, dict.fromkeys(keys.split(), NOTHING))
+        expect(promises, check_calls.check_causes(calls, store_history))
+        expect([KEYS], check_calls.check_answer(put("k", 2, lease=9, revision=6), store_history))
 
 
 if __name__ == "__main__":

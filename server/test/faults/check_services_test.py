@@ -9,14 +9,14 @@ import dataclasses
 from server.test import testlib
 from server.test.faults.api.json_api import INVALID_TOKEN, encode
 from server.test.faults.check.check_services import check_services
-from server.test.faults.check_calls_test import expect, truth_of
+from server.test.faults.check_calls_test import expect, store_history_of
 from server.test.faults.clients.auth_clients import ENABLE
 from server.test.faults.model.auth_model import DENIED
 from server.test.faults.model.history import NOTHING, Call, History, Lease, Pair
 from server.test.faults.model.promises import ACCESS, ALARM, KEYS, LEASE, LOCK, SAME, USERS
 
 NINE = Pair(1, lease=9)
-TRUTH = truth_of(
+STORE_HISTORY = store_history_of(
     {"lease/9": NINE},
     {"x/9": NINE},
     {"x/8": Pair(1, lease=8)},
@@ -37,7 +37,7 @@ def judged(promises, *calls):
     for place, each in enumerate(calls):
         ordered.append(dataclasses.replace(each, began_order=2 * place, ended_order=2 * place + 1))
     lease = Lease("client", "a", "9", "lease/9", election_ms=1000, renewed=[(0, 3)])
-    expect(promises, check_services(History(calls=ordered, leases=[lease]), TRUTH))
+    expect(promises, check_services(History(calls=ordered, leases=[lease]), STORE_HISTORY))
 
 
 def status(revision):

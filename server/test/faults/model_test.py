@@ -23,7 +23,7 @@ from server.test.faults.clients.maintenance_clients import AlarmRaiser
 from server.test.faults.clients.random_requests import RandomRequests
 from server.test.faults.model import auth_model, kv_model, promises
 from server.test.faults.model.history import FIRST_REVISION, NOTHING, Event, History
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 from server.test.faults.plan.options import Options
 from server.test.testlib import PATIENCE, Server
 
@@ -60,7 +60,7 @@ def connected(client, server):
     return client
 
 
-def truth_of(server, last):
+def store_history_of(server, last):
     events = {}
     with contextlib.closing(GrpcWatchStream(HOST, PATIENCE, server.port)) as stream:
         stream.send({"create_request": {**EVERYTHING, "start_revision": str(FIRST_REVISION)}})
@@ -69,15 +69,19 @@ def truth_of(server, last):
                 key, pair = plain({"kv": {"create_revision": 0, "version": 0} | told["kv"]})["kv"]
                 event = events.setdefault(pair.modified, Event(pair.modified, 0, {}))
                 event.changes[key] = NOTHING if told.get("type") == "DELETE" else pair
-    return Truth(list(events.values()))
+    return StoreHistory(list(events.values()))
 
 
 def judge(server, holder, other, *outcomes):
     """outcomes: kinds with their errors, which the run must contain."""
-    truth = truth_of(server, holder.put("last"))
+    store_history = store_history_of(server, holder.put("last"))
     calls = sorted(holder.calls + other.calls, key=lambda call: call.start)
     history = History(calls=calls, leases=holder.leases)
-    found = [*check_revisions(calls), *check_calls(calls, truth), *check_services(history, truth)]
+    found = [
+        *check_revisions(calls),
+        *check_calls(calls, store_history),
+        *check_services(history, store_history),
+    ]
     assert not found, promises.describe(found)
     counts = collections.Counter((call.kind, call.error) for call in calls)
     assert all(counts[outcome] for outcome in outcomes), counts

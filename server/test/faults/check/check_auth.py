@@ -31,7 +31,7 @@ from server.test.faults.model.auth_model import (
 )
 from server.test.faults.model.history import Call
 from server.test.faults.model.promises import ACCESS, USERS, Violation
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 
 
 class Replay(NamedTuple):
@@ -78,7 +78,7 @@ def wrong_outcome(call: Call, table: Table) -> Violation:
     return broken(call, USERS, f"its outcome is {outcome_of(call)!r}, and should be {wanted!r}")
 
 
-def check_auth(calls: list[Call], truth: Truth) -> Iterator[Violation]:
+def check_auth(calls: list[Call], store_history: StoreHistory) -> Iterator[Violation]:
     administrators = {call.client for call in calls if call.kind in CHANGES}
     if not administrators:
         return
@@ -93,7 +93,7 @@ def check_auth(calls: list[Call], truth: Truth) -> Iterator[Violation]:
                 return
             replays = remaining
 
-    checker = Checker(replays, calls, truth)
+    checker = Checker(replays, calls, store_history)
     for call in calls:
         if call.kind in QUERIES:
             yield from checker.check_query(call)
@@ -104,7 +104,9 @@ def check_auth(calls: list[Call], truth: Truth) -> Iterator[Violation]:
 class Checker:
     """Checks single calls against the tables of a run."""
 
-    def __init__(self, replays: list[Replay], calls: list[Call], truth: Truth) -> None:
+    def __init__(
+        self, replays: list[Replay], calls: list[Call], store_history: StoreHistory
+    ) -> None:
         self.tables: dict[int, list[Table]] = defaultdict(list)  # by epoch
         endings = [ending for replay in replays for ending in replay.continuations()]
         for table in itertools.chain.from_iterable(ending.tables for ending in endings):
@@ -116,8 +118,8 @@ class Checker:
         seen = {call: auth_model.epoch_of(call.answer) for call in statuses}
         valid = {call: epoch for call, epoch in seen.items() if epoch in self.tables}
         self.epochs = Bounds(valid, min(self.tables), max(self.tables))
-        self.revisions = Revisions(calls, truth)
-        self.lease_keys = LeaseKeys(truth)
+        self.revisions = Revisions(calls, store_history)
+        self.lease_keys = LeaseKeys(store_history)
         self.logins = {call.answer["token"]: call for call in calls if "token" in call.answer}
 
     def tables_during(self, call: Call, is_local: bool = False) -> list[Table]:

@@ -16,7 +16,7 @@ from server.test.faults.model import kv_model
 from server.test.faults.model.history import NOTHING, Call, lease_key
 from server.test.faults.model.kv_model import Model, operations, parts_of
 from server.test.faults.model.promises import COMPACT, DURABLE, FORWARD, KEYS, ONCE, TRUE, Violation
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 
 ANY_MEMBER = ""
 # The header of their answers has the revision of the member, which may be behind.
@@ -33,21 +33,23 @@ PROMISE_OF_ERROR = {
 class Revisions(Bounds):
     """The revisions that a call can have seen, according to the linearizable calls around it."""
 
-    def __init__(self, calls: list[Call], truth: Truth) -> None:
+    def __init__(self, calls: list[Call], store_history: StoreHistory) -> None:
         answered = [call for call in calls if call.answer and not is_serializable(call)]
-        super().__init__({call: call.revision for call in answered}, 1, truth.last)
+        super().__init__({call: call.revision for call in answered}, 1, store_history.last)
 
 
-def check_calls(calls: list[Call], truth: Truth) -> Iterator[Violation]:
+def check_calls(calls: list[Call], store_history: StoreHistory) -> Iterator[Violation]:
     """Checks the calls of the KV service."""
-    revisions = Revisions(calls, truth)
+    revisions = Revisions(calls, store_history)
     calls = [call for call in calls if call.kind in kv_model.KINDS]
     for call in calls:
         if call.answer:
-            yield from check_answer(call, truth)
+            yield from check_answer(call, store_history)
         elif call.refused and call.error in kv_model.ERRORS:
-            yield from check_error(call, revisions.during(call, is_serializable(call)), truth)
-    yield from check_causes(calls, truth)
+            yield from check_error(
+                call, revisions.during(call, is_serializable(call)), store_history
+            )
+    yield from check_causes(calls, store_history)
 
 
 # --- properties of a call -------------------------------------------------------------------------
@@ -77,14 +79,14 @@ def put_keys(kind: str, request: Message) -> set[str]:
 # --- answers and errors ---------------------------------------------------------------------------
 
 
-def check_answer(call: Call, truth: Truth) -> Iterator[Violation]:
+def check_answer(call: Call, store_history: StoreHistory) -> Iterator[Violation]:
     """The model gives the same answer, and makes the changes that the store has."""
     writes = has_written(call.kind, call.answer)
     base = call.revision - 1 if writes else call.revision
-    compacted = 0 if is_serializable(call) else truth.surely_compacted(call.began)
-    store = Model(truth, base, compacted)
+    compacted = 0 if is_serializable(call) else store_history.surely_compacted(call.began)
+    store = Model(store_history, base, compacted)
     wanted = store.execute(call.kind, call.request)
-    stored = truth.events.get(call.revision, {})
+    stored = store_history.events.get(call.revision, {})
 
     if store.errors:
         error = min(store.errors)
@@ -96,14 +98,14 @@ def check_answer(call: Call, truth: Truth) -> Iterator[Violation]:
         yield broken(call, DURABLE, difference("stored", stored, store.changes))
 
 
-def check_error(call: Call, revisions: range, truth: Truth) -> Iterator[Violation]:
+def check_error(call: Call, revisions: range, store_history: StoreHistory) -> Iterator[Violation]:
     is_first_key = call.request.get("key") == lease_key(call.request.get("lease", 0))
     if call.error == kv_model.NO_LEASE and is_first_key:
         return  # a lease without keys ends without a revision; check_lease() judges the time
 
-    compacted = truth.maybe_compacted(call.ended)
+    compacted = store_history.maybe_compacted(call.ended)
     for base in reversed(revisions):
-        store = Model(truth, base, compacted)
+        store = Model(store_history, base, compacted)
         store.execute(call.kind, call.request)
         if call.error in store.errors:
             return
@@ -141,7 +143,7 @@ def check_revisions(calls: list[Call]) -> Iterator[Violation]:
 # --- the cause of each revision -------------------------------------------------------------------
 
 
-def check_causes(calls: list[Call], truth: Truth) -> Iterator[Violation]:
+def check_causes(calls: list[Call], store_history: StoreHistory) -> Iterator[Violation]:
     """Each change of the clients' keys has a cause of its own."""
     acknowledged: dict[int, Call] = {}
     for call in calls:
@@ -155,23 +157,23 @@ def check_causes(calls: list[Call], truth: Truth) -> Iterator[Violation]:
     unanswered = [call for call in puts if not call.answer and not call.refused]
     causes: dict[int, list[Call]] = {}
     effects: dict[Call, int] = {}
-    for revision, changes in truth.events.items():
+    for revision, changes in store_history.events.items():
         if revision in acknowledged or known_keys.isdisjoint(changes):
             continue
-        if is_end_of_lease(revision, truth):
+        if is_end_of_lease(revision, store_history):
             continue
         written = {key for key, pair in changes.items() if pair != NOTHING}
         suspects = [call for call in unanswered if written <= puts[call]]
-        causes[revision] = [call for call in suspects if can_cause(call, revision, truth)]
+        causes[revision] = [call for call in suspects if can_cause(call, revision, store_history)]
         if not assign(revision, causes, effects, set()):
-            yield unexplained(revision, list(puts), truth)
+            yield unexplained(revision, list(puts), store_history)
             return
 
 
-def can_cause(call: Call, revision: int, truth: Truth) -> bool:
-    store = Model(truth, revision - 1)
+def can_cause(call: Call, revision: int, store_history: StoreHistory) -> bool:
+    store = Model(store_history, revision - 1)
     store.execute(call.kind, call.request)
-    return not store.errors and store.changes == truth.events[revision]
+    return not store.errors and store.changes == store_history.events[revision]
 
 
 def assign(
@@ -189,32 +191,33 @@ def assign(
     return False
 
 
-def leases_of_deleted(revision: int, truth: Truth) -> set[int]:
-    deleted = [key for key, pair in truth.events[revision].items() if pair == NOTHING]
-    return {truth.pair(key, revision - 1).lease for key in deleted} - {0}
+def leases_of_deleted(revision: int, store_history: StoreHistory) -> set[int]:
+    deleted = [key for key, pair in store_history.events[revision].items() if pair == NOTHING]
+    return {store_history.pair(key, revision - 1).lease for key in deleted} - {0}
 
 
-def is_end_of_lease(revision: int, truth: Truth) -> bool:
+def is_end_of_lease(revision: int, store_history: StoreHistory) -> bool:
     """Whether the revision deletes exactly the keys of one lease."""
     return any(
-        truth.events[revision] == dict.fromkeys(truth.leased(lease, revision - 1), NOTHING)
-        for lease in leases_of_deleted(revision, truth)
+        store_history.events[revision]
+        == dict.fromkeys(store_history.leased(lease, revision - 1), NOTHING)
+        for lease in leases_of_deleted(revision, store_history)
     )
 
 
-def unexplained(revision: int, calls: list[Call], truth: Truth) -> Violation:
-    changes = truth.events[revision]
+def unexplained(revision: int, calls: list[Call], store_history: StoreHistory) -> Violation:
+    changes = store_history.events[revision]
     if any(pair != NOTHING for pair in changes.values()):
         what = f"revision {revision} writes {shorten(changes)}"
         for call in calls:
-            if can_cause(call, revision, truth):
+            if can_cause(call, revision, store_history):
                 return broken(call, ONCE, what if call.refused else f"{what} again")
         return Violation(ONCE, f"{what}, and no request explains it")
 
     what = f"revision {revision} deletes {shorten(list(changes))}, and no request explains it"
-    leases = leases_of_deleted(revision, truth)
+    leases = leases_of_deleted(revision, store_history)
     for lease in sorted(leases):
-        what += f"; lease {lease} had {shorten(truth.leased(lease, revision - 1))}"
+        what += f"; lease {lease} had {shorten(store_history.leased(lease, revision - 1))}"
     return Violation(KEYS if leases else ONCE, what)
 
 

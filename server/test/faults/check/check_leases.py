@@ -12,7 +12,7 @@ from server.test.faults.clock import SECOND_US
 from server.test.faults.model.history import NOTHING, Call, Lease
 from server.test.faults.model.kv_model import NO_LEASE
 from server.test.faults.model.promises import KEYS, LEASE, Violation
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 
 MIN_TTL_ELECTIONS = 1.5  # the shortest TTL, in election timeouts
 
@@ -20,11 +20,11 @@ MIN_TTL_ELECTIONS = 1.5  # the shortest TTL, in election timeouts
 class LeaseKeys:
     """The keys of each lease at each revision."""
 
-    def __init__(self, truth: Truth) -> None:
+    def __init__(self, store_history: StoreHistory) -> None:
         self.changes: dict[int, dict[int, set[str]]] = {}  # by lease and ascending revision
-        for revision, event in truth.events.items():
+        for revision, event in store_history.events.items():
             for key, pair in event.items():
-                before = truth.pair(key, revision - 1)
+                before = store_history.pair(key, revision - 1)
                 if before.lease:
                     self.changed(before.lease, revision).remove(key)
                 if pair.lease:
@@ -47,17 +47,19 @@ class LeaseKeys:
         return keys
 
 
-def check_lease_calls(calls: list[Call], leases: list[Lease], truth: Truth) -> Iterator[Violation]:
-    revisions = Revisions(calls, truth)
-    keys = LeaseKeys(truth)
+def check_lease_calls(
+    calls: list[Call], leases: list[Lease], store_history: StoreHistory
+) -> Iterator[Violation]:
+    revisions = Revisions(calls, store_history)
+    keys = LeaseKeys(store_history)
     by_id = {int(lease.id): lease for lease in leases}
     for call in calls:
         if not call.answer and call.error != NO_LEASE:
             continue
         if call.kind == "lease_list":
-            yield from check_list(call, keys, truth)
+            yield from check_list(call, keys, store_history)
         if call.kind in ("lease_renew", "lease_ttl", "lease_revoke"):
-            yield from check_lookup(call, revisions.during(call), keys, truth)
+            yield from check_lookup(call, revisions.during(call), keys, store_history)
         if call.answer.get("ID") in by_id and has_found(call):
             yield from check_ttl(call, by_id[call.answer["ID"]])
     yield from check_ids(calls, max((lease.clock_rate for lease in leases), default=1))
@@ -84,17 +86,17 @@ def has_found(call: Call) -> bool:
     return bool(call.answer)
 
 
-def check_list(call: Call, keys: LeaseKeys, truth: Truth) -> Iterator[Violation]:
+def check_list(call: Call, keys: LeaseKeys, store_history: StoreHistory) -> Iterator[Violation]:
     listed = {each["ID"] for each in call.answer.get("leases", [])}
     for lease in keys.changes:
-        if lease in listed and truth.has_ended(lease, call.revision):
+        if lease in listed and store_history.has_ended(lease, call.revision):
             yield broken(call, KEYS, f"it lists lease {lease}, which had ended")
         if lease not in listed and keys.at(lease, call.revision):
             yield broken(call, KEYS, f"it lacks lease {lease}, which had keys")
 
 
 def check_lookup(
-    call: Call, revisions: range, keys: LeaseKeys, truth: Truth
+    call: Call, revisions: range, keys: LeaseKeys, store_history: StoreHistory
 ) -> Iterator[Violation]:
     """The answer about one lease is right at some revision during the call."""
     lease = call.request["ID"]
@@ -103,7 +105,7 @@ def check_lookup(
     if not has_found(call):
         if [] not in possible:
             yield broken(call, KEYS, "it reports the lease as missing, and the lease had keys")
-    elif truth.has_ended(lease, revisions.start):
+    elif store_history.has_ended(lease, revisions.start):
         yield broken(call, KEYS, f"the lease had ended by revision {revisions.start}")
     elif call.kind == "lease_revoke" and keys.at(lease, call.revision):
         yield broken(call, KEYS, "the lease still has keys")
@@ -142,10 +144,12 @@ def lease_violation(promise: str, lease: Lease, what: str, at: int = 0) -> Viola
     return Violation(promise, text, at, lease.member)
 
 
-def check_lease(lease: Lease, truth: Truth, seen: dict[int, int]) -> Iterator[Violation]:
+def check_lease(
+    lease: Lease, store_history: StoreHistory, seen: dict[int, int]
+) -> Iterator[Violation]:
     """A lease does not expire early. seen: the time at which each revision was first seen."""
     ends = []
-    for revision in deletions(lease.key, truth):
+    for revision in deletions(lease.key, store_history):
         if revision in seen:
             ends.append((seen[revision], f"its key was deleted in revision {revision}"))
     if lease.missed is not None:
@@ -159,6 +163,6 @@ def check_lease(lease: Lease, truth: Truth, seen: dict[int, int]) -> Iterator[Vi
             yield lease_violation(LEASE, lease, f"{what}, {seconds:.2f} s before its time", at)
 
 
-def deletions(key: str, truth: Truth) -> list[int]:
+def deletions(key: str, store_history: StoreHistory) -> list[int]:
     """The revisions that deleted the key."""
-    return [revision for revision, pair in truth.keys.get(key, []) if pair == NOTHING]
+    return [revision for revision, pair in store_history.keys.get(key, []) if pair == NOTHING]

@@ -7,7 +7,7 @@ from typing import Iterator
 
 from server.test.faults.model.history import NOTHING, State
 from server.test.faults.model.promises import LOG, SAME, VOTE, Violation
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 from server.test.faults.storage.wal import Log
 
 ELECTED = re.compile(r" became leader at term (\d+)")
@@ -21,10 +21,10 @@ MISMATCHES = (
 )
 
 
-def check_state(name: str, state: State, truth: Truth) -> Iterator[Violation]:
+def check_state(name: str, state: State, store_history: StoreHistory) -> Iterator[Violation]:
     """A member has the latest value of each key."""
-    for key in sorted(truth.keys.keys() | state.keys()):
-        wanted = truth.pair(key, truth.last)
+    for key in sorted(store_history.keys.keys() | state.keys()):
+        wanted = store_history.pair(key, store_history.last)
         if wanted != state.get(key, NOTHING):
             what = f"member {name} has {key} = {state.get(key)}; the last write was {wanted}"
             yield Violation(SAME, what, member=name)

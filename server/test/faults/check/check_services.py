@@ -14,7 +14,7 @@ from server.test.faults.clients.maintenance_clients import own_alarms
 from server.test.faults.model import kv_model
 from server.test.faults.model.history import Call, History, Instant
 from server.test.faults.model.promises import ALARM, COMPACT, SAME, Violation
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 
 NEVER = (sys.maxsize, 0)
 NO_SPACE = "etcdserver: mvcc: database space exceeded"
@@ -32,12 +32,12 @@ class Alarm:
         return self.raised <= call.start and call.end <= self.clearing
 
 
-def check_services(history: History, truth: Truth) -> Iterator[Violation]:
-    yield from check_auth(history.calls, truth)
-    yield from check_lease_calls(history.calls, history.leases, truth)
-    yield from check_locks(history.calls, truth)
+def check_services(history: History, store_history: StoreHistory) -> Iterator[Violation]:
+    yield from check_auth(history.calls, store_history)
+    yield from check_lease_calls(history.calls, history.leases, store_history)
+    yield from check_locks(history.calls, store_history)
     yield from check_alarms(history.calls)
-    yield from check_hashes(history.calls, truth)
+    yield from check_hashes(history.calls, store_history)
 
 
 def alarms_of(calls: list[Call]) -> dict[int, Alarm]:
@@ -80,14 +80,14 @@ def check_alarms(calls: list[Call]) -> Iterator[Violation]:
                 yield broken(call, ALARM, what)
 
 
-def check_hashes(calls: list[Call], truth: Truth) -> Iterator[Violation]:
+def check_hashes(calls: list[Call], store_history: StoreHistory) -> Iterator[Violation]:
     """A hash depends only on its revision, and on that of the last compaction."""
     firsts: dict[tuple[int, int], Call] = {}
     for call in calls:
         if call.kind != "hash":
             continue
         at = call.request.get("revision", call.revision)
-        if call.error == kv_model.COMPACTED and at >= truth.maybe_compacted(call.ended):
+        if call.error == kv_model.COMPACTED and at >= store_history.maybe_compacted(call.ended):
             yield broken(call, COMPACT, "that revision was not compacted")
         if call.answer:
             first = firsts.setdefault((at, call.answer.get("compact_revision", 0)), call)

@@ -5,7 +5,7 @@ from typing import Iterator
 
 from server.test.faults.model.history import NOTHING, Event, Pair, State, Watch
 from server.test.faults.model.promises import COMPACT, PROGRESS, WATCH, Violation
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 
 
 def broken(watch: Watch, what: str, at: int = 0, promise: str = WATCH, since: int = 0) -> Violation:
@@ -13,31 +13,31 @@ def broken(watch: Watch, what: str, at: int = 0, promise: str = WATCH, since: in
     return Violation(promise, f"{subject}, {what}", at, watch.member, since=since)
 
 
-def check_watch(watch: Watch, truth: Truth) -> Iterator[Violation]:
+def check_watch(watch: Watch, store_history: StoreHistory) -> Iterator[Violation]:
     """A watch receives each change of its keys once, in order and complete, and nothing else."""
-    wanted = wanted_changes(watch, truth)
+    wanted = wanted_changes(watch, store_history)
     for place, event in enumerate(watch.events):
         difference = compare_event(event, wanted, place)
         if difference:
             yield broken(watch, difference, event.at, since=event.since)
             return
-        yield from check_previous_values(watch, event, truth)
+        yield from check_previous_values(watch, event, store_history)
 
     revisions = [revision for revision, _ in wanted]
     missing = revisions[len(watch.events) :]
     if missing and not watch.ends:
-        yield broken(watch, f"ends before revision {missing[0]}, of {truth.last}")
+        yield broken(watch, f"ends before revision {missing[0]}, of {store_history.last}")
 
     yield from check_progress(watch, revisions)
-    yield from check_cancellation(watch, truth)
+    yield from check_cancellation(watch, store_history)
 
 
-def wanted_changes(watch: Watch, truth: Truth) -> list[tuple[int, State]]:
+def wanted_changes(watch: Watch, store_history: StoreHistory) -> list[tuple[int, State]]:
     def passes(pair: Pair) -> bool:
         return watch.filter != ("NODELETE" if pair == NOTHING else "NOPUT")
 
     wanted = []
-    for revision, changes in truth.changes(watch.keys, watch.first):
+    for revision, changes in store_history.changes(watch.keys, watch.first):
         passed = {key: pair for key, pair in changes.items() if passes(pair)}
         if passed:
             wanted.append((revision, passed))
@@ -56,15 +56,17 @@ def compare_event(event: Event, wanted: list[tuple[int, State]], place: int) -> 
     return ""
 
 
-def check_previous_values(watch: Watch, event: Event, truth: Truth) -> Iterator[Violation]:
-    before = {key: truth.pair(key, event.revision - 1) for key in event.changes}
+def check_previous_values(
+    watch: Watch, event: Event, store_history: StoreHistory
+) -> Iterator[Violation]:
+    before = {key: store_history.pair(key, event.revision - 1) for key in event.changes}
     if not watch.prev_kv:
         before = dict.fromkeys(before, NOTHING)
     if event.before == before:
         return
 
     # If a watch is behind, a compaction may have removed the previous values.
-    maybe_compacted = event.revision <= truth.maybe_compacted(event.at)
+    maybe_compacted = event.revision <= store_history.maybe_compacted(event.at)
     only_missing = all(pair in (NOTHING, before[key]) for key, pair in event.before.items())
     if maybe_compacted and only_missing:
         return
@@ -84,10 +86,10 @@ def check_progress(watch: Watch, revisions: list[int]) -> Iterator[Violation]:
             yield broken(watch, what, notice.at, PROGRESS, notice.since)
 
 
-def check_cancellation(watch: Watch, truth: Truth) -> Iterator[Violation]:
+def check_cancellation(watch: Watch, store_history: StoreHistory) -> Iterator[Violation]:
     """The server cancels a watch only if its first revision is compacted."""
     end = watch.compacted
-    if end and not watch.first < end.revision <= truth.maybe_compacted(end.at):
+    if end and not watch.first < end.revision <= store_history.maybe_compacted(end.at):
         what = f"was told that the history begins at revision {end.revision}"
         yield broken(watch, what, end.at, COMPACT, end.since)
     for error in watch.errors:

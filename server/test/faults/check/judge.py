@@ -15,7 +15,7 @@ from server.test.faults.check.check_services import check_services
 from server.test.faults.check.check_watches import check_watch
 from server.test.faults.model.history import ALL, Event, History, Watch
 from server.test.faults.model.promises import SAME, Violation
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 
 
 def judge(history: History) -> tuple[str, list[Violation]]:
@@ -25,22 +25,22 @@ def judge(history: History) -> tuple[str, list[Violation]]:
     violations += check_logs(history.logs)
 
     if history.aborted:
-        violations += check_beginning(history, truth_of(history))
+        violations += check_beginning(history, store_history_of(history))
     elif history.watches:
-        truth = truth_of(history)
-        violations += check_answers(history, truth)
-        violations += check_final_state(history, truth)
+        store_history = store_history_of(history)
+        violations += check_answers(history, store_history)
+        violations += check_final_state(history, store_history)
     return verdict, violations
 
 
-def truth_of(history: History) -> Truth:
+def store_history_of(history: History) -> StoreHistory:
     """If watches disagree about a revision, most members win, and then the earliest event."""
     reports: dict[int, list[tuple[str, Event]]] = defaultdict(list)
     for watch in history.watches:
         if watch.keys == ALL and not watch.filter:
             for event in watch.events:
                 reports[event.revision].append((watch.member, event))
-    return Truth([most_reported(each) for each in reports.values()], history.compactions)
+    return StoreHistory([most_reported(each) for each in reports.values()], history.compactions)
 
 
 def most_reported(reports: list[tuple[str, Event]]) -> Event:
@@ -51,11 +51,13 @@ def most_reported(reports: list[tuple[str, Event]]) -> Event:
     return min((event for _, event in reports), key=rank)
 
 
-def check_beginning(history: History, truth: Truth) -> list[Violation]:
+def check_beginning(history: History, store_history: StoreHistory) -> list[Violation]:
     """Judges an aborted run, as far as the watches certainly have all revisions."""
     answered = [call for call in history.calls if call.answer and not is_serializable(call)]
-    end = max((call.began for call in answered if call.revision <= truth.last), default=0)
-    return [violation for violation in check_answers(history, truth) if 0 < violation.at < end]
+    end = max((call.began for call in answered if call.revision <= store_history.last), default=0)
+    return [
+        violation for violation in check_answers(history, store_history) if 0 < violation.at < end
+    ]
 
 
 def first_seen(watches: list[Watch]) -> dict[int, int]:
@@ -68,25 +70,25 @@ def first_seen(watches: list[Watch]) -> dict[int, int]:
     return seen
 
 
-def check_answers(history: History, truth: Truth) -> Iterator[Violation]:
-    yield from check_calls(history.calls, truth)
-    yield from check_services(history, truth)
+def check_answers(history: History, store_history: StoreHistory) -> Iterator[Violation]:
+    yield from check_calls(history.calls, store_history)
+    yield from check_services(history, store_history)
 
     seen = first_seen(history.watches)
     for lease in history.leases:
-        yield from check_lease(lease, truth, seen)
+        yield from check_lease(lease, store_history, seen)
 
     for watch in history.watches:
-        yield from check_watch(watch, truth)
+        yield from check_watch(watch, store_history)
 
 
-def check_final_state(history: History, truth: Truth) -> Iterator[Violation]:
+def check_final_state(history: History, store_history: StoreHistory) -> Iterator[Violation]:
     for name, state in history.states.items():
-        yield from check_state(name, state, truth)
+        yield from check_state(name, state, store_history)
     if len(set(history.hashes)) > 1:
         rarest, _ = Counter(history.hashes).most_common()[-1]
         owners = dict(zip(history.hashes, history.states, strict=False))
-        what = f"at revision {truth.last} their hashes are {history.hashes}"
+        what = f"at revision {store_history.last} their hashes are {history.hashes}"
         yield Violation(SAME, what, member=owners.get(rarest, ""))
 
     # The check blames the later one of two members, so the majority comes first.

@@ -9,7 +9,7 @@ from typing import Iterator
 
 from server.test.faults.api.json_api import Message
 from server.test.faults.model.history import ALL, EMPTY, NOTHING, Keys, Pair, State
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 
 Entry = tuple[str, Pair]
 
@@ -106,9 +106,9 @@ class Model:
     """After execute(), `changes` holds the writes of the request. If `errors` is not empty, the
     request must fail with one of them instead."""
 
-    def __init__(self, truth: Truth, base: int, compacted: int = 0) -> None:
+    def __init__(self, store_history: StoreHistory, base: int, compacted: int = 0) -> None:
         """base: the revision before the request. compacted: the oldest readable revision."""
-        self.truth = truth
+        self.store_history = store_history
         self.base = base
         self.compacted = compacted
         self.changes: State = {}
@@ -123,7 +123,7 @@ class Model:
     def current(self, keys: Keys) -> list[Entry]:
         """A transaction reads its own writes."""
         start, end = keys
-        state = dict(self.truth.state(keys, self.base)) | self.changes
+        state = dict(self.store_history.state(keys, self.base)) | self.changes
         inside = [(key, pair) for key, pair in state.items() if start <= key < end]
         return sorted(entry for entry in inside if entry[1] != NOTHING)
 
@@ -135,7 +135,7 @@ class Model:
             self.errors.add(COMPACTED)
 
         keys = keys_of(request)
-        entries = self.truth.state(keys, at) if at else self.current(keys)
+        entries = self.store_history.state(keys, at) if at else self.current(keys)
         candidates = candidates_of(request, entries)
         if "count_only" in request or not candidates:
             return {"count": len(entries)}
@@ -145,10 +145,10 @@ class Model:
     def put(self, request: Message) -> Message:
         key = request["key"]
         assert key not in self.changes  # the server refuses such a transaction
-        before = self.truth.pair(key, self.base)
+        before = self.store_history.pair(key, self.base)
         if before == NOTHING and ("ignore_value" in request or "ignore_lease" in request):
             self.errors.add(NO_KEY)
-        if "lease" in request and self.truth.has_ended(request["lease"], self.base):
+        if "lease" in request and self.store_history.has_ended(request["lease"], self.base):
             self.errors.add(NO_LEASE)
 
         value = before.value if "ignore_value" in request else request["value"]
@@ -178,7 +178,7 @@ class Model:
 
     def holds(self, compare: Message) -> bool:
         """All comparisons see the store before the request, also those of nested transactions."""
-        pairs = [pair for _, pair in self.truth.state(keys_of(compare), self.base)]
+        pairs = [pair for _, pair in self.store_history.state(keys_of(compare), self.base)]
         if not pairs and compare["target"] == "VALUE":
             return False
         field, operand_field = TARGETS[compare["target"]]

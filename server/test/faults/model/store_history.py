@@ -16,7 +16,7 @@ from server.test.faults.model.history import (
 )
 
 
-class Truth:
+class StoreHistory:
     """Replays the events of all revisions. It trusts only their keys, values and leases, and
     computes the other fields of each pair itself."""
 

@@ -13,7 +13,7 @@ from server.test.faults.inject import inject
 from server.test.faults.model.history import Event
 from server.test.faults.model.kv_model import Model, keys_of
 from server.test.faults.model.promises import ONCE, TRUE, VALID
-from server.test.faults.model.store_history import Truth
+from server.test.faults.model.store_history import StoreHistory
 from server.test.faults.scenarios.context import (
     LARGE_BYTES,
     NO_KEY,
@@ -61,7 +61,7 @@ def use_unusual_keys(c: Context) -> None:
     events: list[Event] = []
 
     def send(kind: str, request: Message) -> None:
-        model = Model(Truth(events), requests.revision, compacted)
+        model = Model(StoreHistory(events), requests.revision, compacted)
         wanted = model.execute(kind, plain(request))
         path = PATHS[kind].removeprefix("/v3/")
         subject = f"{kind} {shorten(plain(request))}"
@@ -84,7 +84,7 @@ def use_unusual_keys(c: Context) -> None:
         send("txn", {"success": [{"request_txn": requests.guarded_read()} for _ in range(70)]})
         send("txn", {"success": [{"request_delete_range": span((max(starts), "\0"))}]})
         for keys, stream in streams.items():
-            changes = Truth(events).changes(keys_of(plain(span(keys))), first)
+            changes = StoreHistory(events).changes(keys_of(plain(span(keys))), first)
             expect_events(stream, [(at, encode(key)) for at, state in changes for key in state])
             stream.close()
 
