@@ -9,7 +9,7 @@ from typing import Iterator
 
 from server.test.faults.check.check_calls import Revisions, broken
 from server.test.faults.clock import SECOND_US
-from server.test.faults.model.history import NOTHING, Call, Lease
+from server.test.faults.model.history import NOTHING, Call, Lease, has_found
 from server.test.faults.model.kv_model import NO_LEASE
 from server.test.faults.model.promises import KEYS, LEASE, Violation
 from server.test.faults.model.store_history import StoreHistory
@@ -75,15 +75,6 @@ def check_ids(calls: list[Call], clock_rate: float) -> Iterator[Violation]:
         seconds = (call.ended - first.began) * clock_rate / SECOND_US
         if first is not call and seconds < first.request["TTL"]:
             yield broken(call, LEASE, "a lease with that ID existed")
-
-
-def has_found(call: Call) -> bool:
-    """Whether the answer says that the lease existed."""
-    if call.kind == "lease_renew":
-        return "TTL" in call.answer
-    if call.kind == "lease_ttl":
-        return "grantedTTL" in call.answer
-    return bool(call.answer)
 
 
 def check_list(call: Call, keys: LeaseKeys, store_history: StoreHistory) -> Iterator[Violation]:

@@ -2,11 +2,10 @@
 """A client that holds leases, and uses them for keys, for a lock and for an election."""
 
 from server.test.faults.api.json_api import Message, NoAnswer, NotSent, encode
-from server.test.faults.check.check_leases import has_found
 from server.test.faults.clients.client import NOT_FOUND, Client
 from server.test.faults.clock import now
 from server.test.faults.machines.cluster import Member
-from server.test.faults.model.history import EMPTY, Call, Lease, lease_key
+from server.test.faults.model.history import EMPTY, Call, Lease, has_found, lease_key
 
 LOCK = {"name": encode("lock")}
 ELECTION = {"name": encode("election")}

@@ -182,3 +182,12 @@ class History:
     hashes: list[int] = dataclasses.field(default_factory=list)
     member_lists: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     logs: dict[str, Log] = dataclasses.field(default_factory=dict)
+
+
+def has_found(call: Call) -> bool:
+    """Whether the answer says that the lease existed."""
+    if call.kind == "lease_renew":
+        return "TTL" in call.answer
+    if call.kind == "lease_ttl":
+        return "grantedTTL" in call.answer
+    return bool(call.answer)
