@@ -18,7 +18,7 @@ from server.test.faults.check.check_calls import check_calls, check_revisions
 from server.test.faults.check.check_services import check_services
 from server.test.faults.clients.auth_clients import Administrator, User
 from server.test.faults.clients.client import plain, value_base
-from server.test.faults.clients.lease_client import Holder
+from server.test.faults.clients.lease_client import LeaseClient
 from server.test.faults.clients.maintenance_clients import AlarmRaiser
 from server.test.faults.clients.random_requests import RandomRequests
 from server.test.faults.model import auth_model, kv_model, promises
@@ -97,7 +97,7 @@ def recent_release():
 def run_without_auth(program, alarms=()):
     """alarms: the rounds that raise one."""
     with Server(program, FLAGS) as server:
-        holder = connected(Holder(MEMBER, SEED), server)
+        holder = connected(LeaseClient(MEMBER, SEED), server)
         raiser = connected(AlarmRaiser([MEMBER], SEED), server)
         requests = RandomRequests(holder.rng, value_base(MEMBER, 1))
 

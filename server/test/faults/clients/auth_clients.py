@@ -6,7 +6,7 @@ import random
 
 from server.test.faults.api.json_api import ROOT, TOKEN_ERRORS, Message, NoAnswer, NotSent, encode
 from server.test.faults.clients.client import Client, plain, value_base
-from server.test.faults.clients.lease_client import Holder
+from server.test.faults.clients.lease_client import LeaseClient
 from server.test.faults.clients.random_requests import RandomRequests, key_name
 from server.test.faults.machines.cluster import Member
 from server.test.faults.model import auth_model
@@ -186,7 +186,7 @@ class Administrator(Client):
         return {name: encode(key) for name, key in permission.items() if name != "permType"}
 
 
-class User(Holder):
+class User(LeaseClient):
     """Sends random requests to one member, with fresh tokens, old ones, and those of other members.
     Whenever the member has been away, it reads the whole table there."""
 

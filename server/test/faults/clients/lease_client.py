@@ -11,7 +11,7 @@ LOCK = {"name": encode("lock")}
 ELECTION = {"name": encode("election")}
 
 
-class Holder(Client):
+class LeaseClient(Client):
     """Holds one lease after another. Each is renewed for a while, then expires or is revoked."""
 
     def __init__(self, member: Member, seed: int, name: str = "holder") -> None:

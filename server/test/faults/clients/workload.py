@@ -9,7 +9,7 @@ from typing import Any, Sequence
 from server.test.faults.api.json_api import Message, NoAnswer, NotSent, encode, root_tokens
 from server.test.faults.clients.auth_clients import Administrator, User
 from server.test.faults.clients.client import Client, value_base
-from server.test.faults.clients.lease_client import Holder
+from server.test.faults.clients.lease_client import LeaseClient
 from server.test.faults.clients.maintenance_clients import AlarmRaiser, Auditor
 from server.test.faults.clients.random_requests import KEY_COUNT, RandomRequests, key_name
 from server.test.faults.clients.watch_clients import Lister, Watcher
@@ -206,7 +206,7 @@ class Reader(Writer):
             pass
 
 
-class Fuzzer(Holder):
+class Fuzzer(LeaseClient):
     """Sends random requests, and watches some of their keys. It never renews a lease, so requests
     also meet leases that have ended."""
 
@@ -325,10 +325,10 @@ class Load:
                 self.writers.append(Writer(number, member, seed, readers))
         self.writers += readers
 
-        self.holders: list[Holder] = []
+        self.holders: list[LeaseClient] = []
         for number, member in enumerate(members):
             if number < member.options.holders:
-                self.holders.append(Holder(member, seed))
+                self.holders.append(LeaseClient(member, seed))
 
         # The releases of etcd differ in the corners of the API.
         self.fuzzers: list[Fuzzer] = []
