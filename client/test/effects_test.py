@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The effects of bin/etcdctl on its server, on files and on other clusters, and its exit status.
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: bin/etcdutl
 """bin/etcdutl, and what it does to the files of bin/etcd.

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """bin/etcdctl behind HAProxy, which ends each stream that is silent for a second.
@@ -12,11 +11,9 @@ import socket
 import subprocess
 import tempfile
 
+from client.test import beside
 from server.test import http1, testlib
 from server.test.ports import free_port
-
-# isort: split
-from client.test import beside
 
 CONFIG = """defaults
  mode http

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """bin/etcdctl behind a proxy that ends streams. Only an error from the server itself ends a watch,
 a lock or a mirror.
@@ -10,9 +9,6 @@ import os
 import tempfile
 import time
 
-from server.test import testlib
-
-# isort: split
 from client.test import beside
 from client.test.proxy import (
     CANCEL,
@@ -26,6 +22,7 @@ from client.test.proxy import (
     reset,
     trailer,
 )
+from server.test import testlib
 
 RESET_CODES = (NO_ERROR, INTERNAL_ERROR, REFUSED_STREAM, CANCEL)
 # Ways in which proxies end a stream. This is a sample, since etcdctl's backoff grows to a second.

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """bin/etcdctl: commands and options that came with etcd 3.5 and 3.6.
 
@@ -10,15 +9,13 @@ import os
 import socket
 import tempfile
 
-from server.test import testlib
-from server.test.testlib import BIN, OURS, Server, equal
-
-# isort: split
 from client.test import (
-    beside,  # finds the modules of server/test/, too
+    beside,
     fake_server,
 )
 from client.test.fake_server import field
+from server.test import testlib
+from server.test.testlib import BIN, OURS, Server, equal
 
 CTL = os.path.join(BIN, "etcdctl")
 HEADER = field(1, field(1, 5) + field(2, 6) + field(4, 2))

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The manual's list of missing features agrees with the tables of flags and of feature gates."""
 

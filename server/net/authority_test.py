@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 """Tests which certificates a trusted CA file admits when authorities have signed each other.

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
 """Nodes of bin/raftstore are killed, lose their data and are replaced, on a simulated clock.

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """The page /lab of bin/raftstore in a real browser, with real nodes."""
@@ -10,12 +9,10 @@ import re
 import signal
 import subprocess
 
+from lab.pages.browser.chromium import CHROMIUM, Absent, playwright
 from server.raftstore.raftstore_test import Cluster, page
 from server.test import http1
 from server.test.testlib import ROOT, equal, main, skip, until
-
-# isort: split
-from lab.pages.browser.chromium import CHROMIUM, Absent, playwright
 
 # For each node's row: is the middle of each column painted near the top, which only a leader
 # reaches?

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
 """The simulation itself: its clocks, network, disks and processes. The programs on the hosts are

@@ -1,12 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The tests of whole programs. A suite runs as `python3 -B -m server.test.x_test [NAME...]`.
 
-A suite also runs by its path. Python then searches the suite's folder instead of the top of the
-tree, and finds server.py there, which stands in for the package `server`. testlib makes the other
-packages available, so a suite imports it before `client` and `lab` ("isort: split").
-
-The files of .ci/unlinted.txt use short names, as in `import testlib`. This file makes a short name
-an alias of the full name, so that a module and its state exist only once."""
+The suites of .ci/unlinted.txt run by their paths instead. testlib.py and client/test/beside.py add
+the top of the tree to sys.path for them. These suites use short names, as in `import testlib`. This
+file makes a short name an alias of the full name, so that a module and its state exist only once."""
 
 import importlib
 import importlib.abc

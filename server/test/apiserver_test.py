@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Replays the calls of a Kubernetes apiserver (its store, watcher, compactor and lease manager),
 and the checks that kubeadm makes first.

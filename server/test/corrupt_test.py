@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """A member whose data differs from the others' is detected: at its start, by the periodic check,
 and after a compaction."""

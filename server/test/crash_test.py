@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation bin/etcdutl
 """In the simulation, a member is killed at each crash point (server/base/crash_point.h): once

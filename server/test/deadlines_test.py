@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
 """Each request is answered at its deadline: the client's, or else the server's of 7 seconds."""

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Tests that deb.sh changes only its own packages in its folder. A script that packs one empty
@@ -11,10 +10,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from server.test.testlib import ROOT
-
-# isort: split
 from lab.base import suite, testing
+from server.test.testlib import ROOT
 
 BUILD = """#!/bin/sh
 umask 022

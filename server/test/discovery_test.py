@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Members that find each other by DNS, and clients that find them (--discovery-srv).
 

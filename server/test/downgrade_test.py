@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """A cluster is downgraded by one version, so that older members can join, and upgraded again."""
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: linearizable timeline-page
 """The tests of `make test-faults`: its schedules can be read, its judge detects each kind of broken

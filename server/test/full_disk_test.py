@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
 """The disk of a running member fills at a crash point, on a simulated clock.

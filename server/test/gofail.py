@@ -17,6 +17,9 @@ import tempfile
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+if not __package__:  # etcd's tests start this file by its path
+    sys.path[0] = os.path.abspath(f"{__file__}/../../..")
+
 from server.test.crash_points import CrashPoints
 
 PR_SET_PDEATHSIG = 1

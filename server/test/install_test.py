@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: bin/etcdutl libraft.so
 """`make install` and `make uninstall`, into a place with a space in its name.

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Streaming requests through the JSON gateway, over each transport. The server must handle each
 message when it arrives, so these tests wait for its answer before they send more."""

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """The page /lab in a real browser. It shows the leader, and keeps working when the member that
@@ -7,12 +6,10 @@ served it is killed."""
 import os
 import subprocess
 
+from lab.pages.browser.chromium import CHROMIUM, Absent, playwright
 from server.test import testlib
 from server.test.lab_page_test import three_members
 from server.test.testlib import skip
-
-# isort: split
-from lab.pages.browser.chromium import CHROMIUM, Absent, playwright
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The page /lab. It exists only with --lab-page, and loads nothing from other sites. Its events
 cover all members, even those without the page, and never contain passwords or tokens. If

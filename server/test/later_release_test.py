@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Compares our server with etcd 3.5.16 (Debian 13's), which has the same gateway as 3.6. HTTP
 clients and etcdctl get the same answers, except for those named here and in http_table.py.

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
 """Three members: the requests that followers forward to the leader, and leadership transfers."""

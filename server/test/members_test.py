@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Clusters grow and shrink while they run: members join, and leave for good."""
 

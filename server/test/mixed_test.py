@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Clusters of our members and real ones: peer TLS, and the v2 API. clusters_test.py has the checks

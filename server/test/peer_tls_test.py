@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """A member checks the certificates of its peers: their address, their names, and revocation."""
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
 """A member restarts without the others, so no leader can tell it which entries were committed."""

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Our server takes over the data directory of a real etcd, and continues where that stopped.
 

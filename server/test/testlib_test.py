@@ -60,14 +60,26 @@ def test_a_short_name_is_the_same_module():
 
 @unsanitized
 @thorough("it imports each suite")
-def test_each_suite_can_start_by_its_path():
+def test_each_suite_can_start():
+    unlinted = Path(ROOT, ".ci/unlinted.txt").read_text(encoding="utf-8").splitlines()
     for part in "server", "client":
-        for path in Path(ROOT, part).rglob("*_test.py"):
-            python("-c", f"import {path.stem}", folder=path.parent)
+        for file in Path(ROOT, part).rglob("*_test.py"):
+            path = file.relative_to(ROOT)
+            if str(path) in unlinted:
+                python("-c", f"import {path.stem}", folder=path.parent)
+            else:
+                python("-c", "import " + ".".join(path.with_suffix("").parts))
+
+
+@unsanitized
+def test_documented_paths_can_start():
+    for name in "clusters_test", "clusters_load_test", "kubernetes_test", "gofail":
+        python("-c", f"import {name}", folder="server/test")
+    python("server/test/bench/bench_server.py", "--help")
 
 
 def test_a_mistyped_name_fails():
-    output = python("server/net/limits_test.py", "mistyped", status=1)
+    output = python("-m", "server.net.limits_test", "mistyped", status=1)
     assert "no test has this name" in output, output
 
 

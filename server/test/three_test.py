@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Tests `make cluster`. Its three members elect a leader, survive its loss, let it rejoin, and exit
@@ -13,12 +12,10 @@ import subprocess
 import sys
 import tempfile
 
+from lab.base.layout import width
 from server.test import testlib
 from server.test.ports import free_port
 from server.test.testlib import BIN, PATIENCE, ROOT, SANITIZER, equal, until
-
-# isort: split
-from lab.base.layout import width
 
 STATUS_TABLE = re.compile(
     r"^member +role +term +committed +applied\n(a .*)\n(b .*)\n(c .*)\n", re.M

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
 """A member's timers: leases and tokens expire, progress is reported, history is compacted, and a

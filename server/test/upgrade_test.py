@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Three ways to get a cluster of ours: replace the members of a real cluster one by one, restore a

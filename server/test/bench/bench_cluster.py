@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Three members of ours beside three of a real etcd: the same load on both clusters, in turn, on
 the same machine.

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The cost of many Raft groups: three nodes of bin/raftstore with 1, 100 and 10,000 ranges.
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The processor time of jobs of size n and 10 n, in bin/etcd and in libraft.
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The load of a large Kubernetes cluster, on bin/etcd and on a real etcd, on the same machine.
 

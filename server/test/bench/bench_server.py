@@ -11,9 +11,13 @@ checked (server/test/bench/load.h). NAMEs are parts of the names of the benchmar
 With --limit FILE, the puts also run on a server that only syncs and answers (limit_main.c).
 """
 import json
+import os
 import shutil
 import signal
+import sys
 import time
+
+sys.path.append(os.path.abspath(f"{__file__}/../../../.."))
 
 import compare
 from compare import COUNT, PUT, Server

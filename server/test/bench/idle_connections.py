@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The memory that an idle connection takes in bin/etcd, and in a real etcd.
 

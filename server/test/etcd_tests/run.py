@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The end-to-end tests that etcd's authors run before a release, run with our programs.
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The replay on the model accepts right histories, and names the promise that a wrong one breaks.
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The models of auth, leases, locks and alarms accept right histories, and refuse wrong ones.
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """The model accepts the answers of a real etcd to the random requests of `make sim-server`.

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """`make test-faults`: three members on hosts of their own go through partitions, crashes and full
 disks, while clients write, read, watch and hold leases. Then the judge checks all promises.

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
 """`make sim-server`: a few seeds pass and repeat, and a failure says all that is needed to

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: linearizable
 """The judge of bin/raftstore accepts right answers, and notices each kind of wrong one."""
