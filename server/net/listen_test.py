@@ -5,9 +5,19 @@ python3 -B -m server.net.listen_test [NAME...]"""
 
 import socket
 import subprocess
+from unittest import TestCase, mock
 
 from server.test import dns, testlib
 from server.test.testlib import OURS, PATIENCE, Server, equal, free_port, skip
+
+
+def require_own_network():
+    """These tests listen on all addresses and switch IPv6 off. A runner that imports this module,
+    such as pytest, would do that to the machine's network."""
+    if not dns.is_in_own_network():
+        raise RuntimeError(
+            "this test needs its own network namespace: run python3 -B -m server.net.listen_test"
+        )
 
 
 def reached(port):
@@ -49,6 +59,7 @@ class ServerOnHosts(Server):
 
 
 def test_all_addresses_are_those_of_both_kinds():
+    require_own_network()
     both = ["127.0.0.1", "::1"]
     # Redundant addresses are no error.
     for hosts in (["0.0.0.0"], ["[::]"], ["127.0.0.1", "[::]", "0.0.0.0"]):
@@ -63,6 +74,7 @@ def test_all_addresses_are_those_of_both_kinds():
 def test_port_in_use_for_one_address_family():
     """The server refuses a port that is in use for IPv4 or IPv6 alone. Otherwise a client could
     reach either program, depending on the address that it resolves."""
+    require_own_network()
     for kind, mine, host in (
         (socket.AF_INET, "127.0.0.1", "[::]"),
         (socket.AF_INET6, "::1", "0.0.0.0"),
@@ -84,8 +96,20 @@ def test_port_in_use_for_one_address_family():
             assert f"cannot listen on {url}: Address already in use" in server.stdout, server
 
 
+def test_refusal_in_another_namespace():
+    require_own_network()
+    with mock.patch.object(dns, "current_network", return_value="net:[1]"):
+        for test in (
+            test_all_addresses_are_those_of_both_kinds,
+            test_port_in_use_for_one_address_family,
+            test_machine_without_ipv6,
+        ):
+            TestCase().assertRaisesRegex(RuntimeError, "its own network namespace", test)
+
+
 def test_machine_without_ipv6():
     """This test must run last, because IPv6 stays disabled."""
+    require_own_network()
     try:
         with open("/proc/sys/net/ipv6/conf/all/disable_ipv6", "w", encoding="ascii") as f:
             f.write("1")

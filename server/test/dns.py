@@ -32,6 +32,7 @@ NO_SUCH_NAME = 3
 TTL_SECONDS = 60
 
 libc = ctypes.CDLL(None, use_errno=True)
+own_networks: set[str] = set()  # the namespaces that leave_network() has created
 
 
 def checked(result: int) -> None:
@@ -63,6 +64,15 @@ def mount_over(path: str, text: str) -> None:
         checked(libc.mount(f.name.encode(), path.encode(), None, MS_BIND, None))
 
 
+def current_network() -> str:
+    """The network namespace of this thread, such as "net:[4026531840]"."""
+    return os.readlink("/proc/thread-self/ns/net")
+
+
+def is_in_own_network() -> bool:
+    return current_network() in own_networks
+
+
 def leave_network() -> None:
     """Leaves this process with only a loopback of its own, and the name server 127.0.0.1.
 
@@ -73,6 +83,7 @@ def leave_network() -> None:
     mount_over("/etc/nsswitch.conf", "hosts: files dns\n")
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as s:
         fcntl.ioctl(s, SIOCSIFFLAGS, struct.pack("16sH14x", b"lo", IFF_UP))
+    own_networks.add(current_network())
 
 
 def encode_name(name: str) -> bytes:
