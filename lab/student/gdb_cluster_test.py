@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # needs: libsimulation.so libraft_debug.o libserver.a obj/server/main.o
-"""Tests of `./raftLab_test.sh gdb cluster`, typed on a terminal. Documentation/test/gdb_test.py has the
-ordinary session."""
+"""Tests of `./raftLab_test.sh gdb cluster`, typed on a terminal. Documentation/test/gdb_test.py has
+the ordinary session."""
 
 import os
 import pty

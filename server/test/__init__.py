@@ -3,7 +3,8 @@
 
 The suites of .ci/unlinted.txt run by their paths instead. testlib.py and client/test/beside.py add
 the top of the tree to sys.path for them. These suites use short names, as in `import testlib`. This
-file makes a short name an alias of the full name, so that a module and its state exist only once."""
+file makes a short name an alias of the full name, so that a module and its state exist only
+once."""
 
 import importlib
 import importlib.abc

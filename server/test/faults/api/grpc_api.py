@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Sends json_api.py's requests over gRPC, without gRPC's library, whose threads cannot be simulated."""
+"""The gRPC twin of json_api.py. It avoids gRPC's library, whose threads cannot be simulated."""
 
 import functools
 import struct

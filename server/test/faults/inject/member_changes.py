@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The operator of rounds.py for bin/etcd: it adds, promotes and removes members.
 
-Unlike operator_actions.py, it waits for no member to catch up, and protects no member from faults."""
+Unlike operator_actions.py, it waits for no member to catch up, and protects no member from
+faults."""
 
 import contextlib
 import http.client

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The kinds of faults that a schedule can have.
 
-inject.py, syscall_faults.py, torn_writes.py, operator_actions.py and member_changes.py implement them."""
+inject.py, syscall_faults.py, torn_writes.py, operator_actions.py and member_changes.py implement
+them."""
 
 import dataclasses
 from typing import Sequence
