@@ -208,6 +208,19 @@ class StoreCluster(Cluster):
         """Reports whether a node sees the ranges on the current nodes, and on no others."""
         return all(view.states.get(name) == "removed" for name in self.replaced)
 
+    def must_stop(self, old: Node) -> bool:
+        """Whether a replaced node still runs, although it knows enough nodes that can confirm its
+        removal. Otherwise the manual leaves it to the operator."""
+        if not old.runs():
+            return False
+        view = old.fetch_view()
+        if not view:
+            return True
+        known = [node for node in self.nodes if node.node_name in view.states]
+        if view.states.get(old.node_name) == "removed":
+            return bool(known)
+        return 2 * len(known) > len(self.nodes)
+
     def check_can_lose(self, node: Node) -> None:
         """While ranges move, the manual allows only the loss of the new node. Raises Busy."""
         if node.failing_disks:  # that fault will restart the node

@@ -85,7 +85,7 @@ class StoreTrial(Trial):
 
     def unrest(self) -> str:
         """Returns: why the cluster is not at rest yet, or ""."""
-        running = [old.node_name for old in self.cluster.retired if old.runs()]
+        running = [old.node_name for old in self.cluster.retired if self.cluster.must_stop(old)]
         if running:
             return f"replaced nodes do not stop: {running}"
 
