@@ -21,7 +21,7 @@ import tempfile
 from transcript import Tally, blocks, commands, matches  # beside this file
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.append(str(ROOT / "server" / "test"))
+sys.path += [str(ROOT), str(ROOT / "server" / "test")]
 from ports import free_port  # noqa: E402 (the path comes first)
 from records import REAL  # noqa: E402
 from testlib import GATE, PATIENCE, command_of  # noqa: E402
