@@ -5,6 +5,7 @@ import ctypes
 import dataclasses
 import os
 import struct
+import tempfile
 from collections.abc import Callable, Iterator
 from ctypes import CFUNCTYPE, byref, c_bool, c_char_p, c_int, c_size_t, c_void_p
 from pathlib import Path
@@ -129,9 +130,12 @@ class CRaft:
         self.host.save(State(**fields), kept, list(entries))
 
     def fresh_copy(self) -> "CRaft":
-        fd = os.memfd_create("raft")  # dlopen() loads each file only once
-        os.write(fd, Path(self.path).read_bytes())
-        return CRaft(f"/proc/self/fd/{fd}")
+        # dlopen() loads each file only once. The library's folder is known to allow execution.
+        library = Path(self.path)
+        with tempfile.NamedTemporaryFile(dir=library.parent) as copy:
+            copy.write(library.read_bytes())
+            copy.flush()
+            return CRaft(copy.name)
 
     def make(self, host: Host, me: int, state: State, log: list[Entry]) -> None:
         self.host = host

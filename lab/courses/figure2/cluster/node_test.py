@@ -14,12 +14,14 @@ from lab.base.testing import enter
 from lab.console.terminal import Terminal
 
 from . import events, hints, records, store
+from .c_raft import CRaft
+from .compiler import Compiler
 from .events import Fault
 from .interface import State
 from .node import Node
 from .server import PeerServer, load
 from .service import STARTED_MAX, Service
-from .testing import IN_PYTHON, scratch
+from .testing import IN_C, IN_PYTHON, scratch
 from .transport import CALL_WEIGHT, WINDOW, spawn
 from .wal import Wal
 from .words import WORDS
@@ -189,6 +191,15 @@ class Hints(unittest.TestCase):
         rest = {"prev_log_index": 4, "prev_log_term": 2, "entries": [(3, 55)]}
         self.assertEqual(rest, hints.skip_snapshot(args, State(3, 0, 4, 2, 4)))
         self.assertEqual(args, hints.skip_snapshot(args, State(3, 0, 2, 1, 2)))
+
+    def test_a_raft_in_c_is_copied_without_memfd_create(self):
+        folder = enter(self, scratch())
+        raft = CRaft(Compiler(folder).library_of(str(IN_C)))
+        with mock.patch.dict(vars(os)):
+            vars(os).pop("memfd_create", None)  # as in conda's Python
+            copy = raft.fresh_copy()
+        self.assertNotEqual(raft.library._handle, copy.library._handle)
+        self.assertEqual([raft.path], [str(path) for path in folder.iterdir()])
 
 
 class Words(unittest.TestCase):
