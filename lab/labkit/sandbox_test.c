@@ -4,15 +4,24 @@
 
 #include "raft/test/runner_kit.h"
 
+#include <ctype.h>
+#include <errno.h>
 #include <fcntl.h>
+#include <locale.h>
+#include <setjmp.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/time.h>
+#include <threads.h>
 #include <time.h>
+#include <uchar.h>
 #include <unistd.h>
+#include <wchar.h>
+#include <wctype.h>
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define SANITIZED 1
@@ -70,6 +79,63 @@ TEST(sandbox_lets_a_step_work)
 	expect("pass", NULL, attempt_nothing_bad);
 }
 
+static int compare_bytes(const void *a, const void *b)
+{
+	return memcmp(a, b, 1);
+}
+
+/* For many of these functions, libc makes system calls of its own. */
+static void attempt_ordinary_uses(void)
+{
+	static char text[4096];
+	time_t now = time(NULL);
+	sigjmp_buf place;
+	char32_t letter;
+	mtx_t mutex;
+
+	perror("a note");
+	setlocale(LC_ALL, "");
+	setlocale(LC_ALL, "zh_CN.UTF-8");
+	EXPECT(strftime(text, sizeof(text), "%c %Z", localtime(&now)) > 0);
+	EXPECT(mktime(gmtime(&now)) > 0);
+	printf("%s %s %ls %f\n", ctime(&now), strerror(EINVAL), L"wide", (double)clock());
+	EXPECT(mbrtoc32(&letter, "a", 1, &(mbstate_t){0}) == 1);
+	EXPECT(iswalpha(letter) && isalpha((int)letter));
+	qsort(text, sizeof(text), 1, compare_bytes);
+	EXPECT(mtx_init(&mutex, mtx_plain) == thrd_success && mtx_lock(&mutex) == thrd_success);
+	EXPECT(clock_getres(CLOCK_PROCESS_CPUTIME_ID, &(struct timespec){0}) == 0);
+	EXPECT(sysconf(_SC_NPROCESSORS_ONLN) > 0 && sysconf(_SC_OPEN_MAX) != 0);
+	EXPECT(!isatty(1) && getuid() == geteuid());
+	if (!sigsetjmp(place, 1))
+		siglongjmp(place, 1);
+}
+
+static void attempt_questions(void)
+{
+	struct winsize size;
+
+	EXPECT(ioctl(1, TIOCGWINSZ, &size) == -1 && errno == ENOTTY);
+	EXPECT(open("/dev/null", O_RDONLY | O_CLOEXEC) == -1 && errno == ENOENT);
+	EXPECT(access("/dev/null", F_OK) == -1 && errno == ENOSYS);
+	EXPECT(dup(1) == -1 && errno == ENOSYS);
+}
+
+TEST(sandbox_does_not_blame_a_step_for_libc)
+{
+	expect("pass", NULL, attempt_ordinary_uses);
+	expect("pass", NULL, attempt_questions);
+}
+
+static void attempt_open_to_read(void)
+{
+	fopen("/dev/null", "r");
+}
+
+static void attempt_open_with_cloexec(void)
+{
+	fopen("/dev/null", "we");
+}
+
 static void attempt_open(void)
 {
 	fopen("/dev/null", "w");
@@ -95,6 +161,8 @@ static void attempt_unlink(void)
 TEST(sandbox_forbids_files)
 {
 	expect("reference", "forbidden: open", attempt_open);
+	expect("reference", "forbidden: open", attempt_open_to_read);
+	expect("reference", "forbidden: open", attempt_open_with_cloexec);
 	expect("reference", "forbidden: write", attempt_write);
 	expect("reference", "forbidden: close", attempt_close);
 	expect("reference", "forbidden: unlink", attempt_unlink);

@@ -1,23 +1,64 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/process/filter.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <signal.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+
+#ifndef PR_SET_VMA /* before Linux 5.17 */
+#define PR_SET_VMA 0x53564d41
+#endif
 
 #if defined(__x86_64__)
 #define ARCH AUDIT_ARCH_X86_64
 #elif defined(__aarch64__) && defined(__AARCH64EL__)
 #define ARCH AUDIT_ARCH_AARCH64
 #endif
+
+/* These calls end the run, unless make_program() has an exception for their arguments. Each has
+ * the name of the function that a student would use. The list is only for the verdict: the kernel
+ * does not execute an unlisted call either. */
+#define SAME(call) {SYS_##call, #call}
+static const struct {
+	int nr;
+	const char *name;
+} forbidden[] = {
+#ifdef SYS_open
+	SAME(open), SAME(creat), SAME(fork), SAME(vfork), SAME(unlink), SAME(rename), SAME(mkdir),
+	SAME(rmdir), SAME(chmod), SAME(pipe), SAME(dup2), SAME(alarm), SAME(pause), SAME(poll),
+	SAME(select), {SYS_getdents, "readdir"},
+#endif
+#ifdef SYS_renameat
+	{SYS_renameat, "rename"},
+#endif
+#ifdef SYS_clone3
+	{SYS_clone3, "clone"},
+#endif
+	SAME(kill), SAME(ptrace), SAME(sigaltstack), SAME(setitimer), SAME(timer_create),
+	SAME(read), SAME(write), SAME(lseek), SAME(sendfile), SAME(close), SAME(close_range),
+	SAME(ftruncate), SAME(truncate), SAME(fsync), SAME(chdir), SAME(memfd_create), SAME(socket),
+	SAME(socketpair), SAME(connect), SAME(bind), SAME(mmap), SAME(mprotect), SAME(setrlimit),
+	SAME(prctl), SAME(setpgid), SAME(setsid), SAME(setuid), SAME(process_vm_readv),
+	SAME(process_vm_writev), SAME(reboot), {SYS_openat, "open"}, {SYS_clone, "fork"},
+	{SYS_execve, "exec"}, {SYS_execveat, "exec"}, {SYS_tkill, "kill"}, {SYS_tgkill, "raise"},
+	{SYS_rt_sigqueueinfo, "sigqueue"}, {SYS_rt_sigaction, "sigaction"},
+	{SYS_rt_sigsuspend, "sigsuspend"}, {SYS_rt_sigtimedwait, "sigwait"},
+	{SYS_nanosleep, "sleep"}, {SYS_clock_nanosleep, "sleep"}, {SYS_ppoll, "poll"},
+	{SYS_pselect6, "select"}, {SYS_writev, "write"}, {SYS_pwrite64, "pwrite"},
+	{SYS_pread64, "pread"}, {SYS_dup3, "dup2"}, {SYS_unlinkat, "unlink"},
+	{SYS_renameat2, "rename"}, {SYS_mkdirat, "mkdir"}, {SYS_fchmodat, "chmod"},
+	{SYS_linkat, "link"}, {SYS_symlinkat, "symlink"}, {SYS_getdents64, "readdir"},
+	{SYS_pipe2, "pipe"}, {SYS_sendto, "send"}, {SYS_prlimit64, "setrlimit"},
+	{SYS_wait4, "wait"}, {SYS_waitid, "wait"}};
 
 #ifdef ARCH
 
@@ -31,10 +72,11 @@ static const int allowed[] = {
 	SYS_newfstatat, /* implements fstat(); changes nothing */
 	SYS_brk, SYS_munmap, SYS_mremap, SYS_madvise, SYS_futex, SYS_fstat, SYS_getrandom,
 	SYS_clock_gettime, SYS_gettimeofday, SYS_times, SYS_sysinfo, SYS_getrusage, SYS_getpid,
-	SYS_getppid, SYS_gettid, SYS_sched_yield, SYS_rt_sigprocmask, SYS_rt_sigreturn,
-	SYS_restart_syscall, SYS_exit, SYS_exit_group};
+	SYS_getppid, SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid, SYS_clock_getres, SYS_gettid,
+	SYS_sched_yield, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_restart_syscall, SYS_exit,
+	SYS_exit_group};
 
-#define PROGRAM_LEN 192
+#define PROGRAM_LEN 320
 
 struct program {
 	struct sock_filter code[PROGRAM_LEN];
@@ -71,8 +113,9 @@ struct check {
 #define WITH(half, bit) {half, BPF_JSET, bit, true}
 #define WITHOUT(half, bits) {half, BPF_JSET, bits, false}
 
-/* allow permits a system call if all n checks pass. */
-static void allow(struct program *p, int nr, int n, const struct check *check)
+/* decide gives a system call this action if all n checks pass. Otherwise the call raises SIGSYS.
+ * Only the first decision for a call counts. */
+static void decide(struct program *p, int nr, uint32_t action, int n, const struct check *check)
 {
 	uint8_t others = (uint8_t)(n ? 2 * n + 2 : 1);
 
@@ -84,9 +127,30 @@ static void allow(struct program *p, int nr, int n, const struct check *check)
 		emit(p, (struct sock_filter)BPF_JUMP(
 				BPF_JMP | check->test | BPF_K, check->value, yes, trap - yes));
 	}
-	emit_return(p, SECCOMP_RET_ALLOW);
+	emit_return(p, action);
 	if (others > 1)
 		emit_return(p, SECCOMP_RET_TRAP);
+}
+
+static void allow(struct program *p, int nr, int n, const struct check *check)
+{
+	decide(p, nr, SECCOMP_RET_ALLOW, n, check);
+}
+
+/* refuse_harmless gives an error code to calls that libc or Python make by themselves. */
+static void refuse_harmless(struct program *p)
+{
+	/* libc looks for time zones, locales and kernel settings, and works without them. It sets
+	 * O_CLOEXEC for its own files, but not for a student's fopen() or open(). */
+	const struct check reads_own_file[] = {
+		WITH(4, O_CLOEXEC), WITHOUT(4, O_ACCMODE | O_CREAT | O_TRUNC | O_DIRECTORY)};
+	const struct check sets_no_limit[] = {IS(4, 0), IS(5, 0)};
+	const struct check names_memory[] = {IS(0, PR_SET_VMA)};
+
+	decide(p, SYS_openat, SECCOMP_RET_ERRNO | ENOENT, 2, reads_own_file);
+	decide(p, SYS_prlimit64, SECCOMP_RET_ERRNO | EPERM, 2, sets_no_limit);
+	decide(p, SYS_prctl, SECCOMP_RET_ERRNO | EINVAL, 1, names_memory);
+	decide(p, SYS_ioctl, SECCOMP_RET_ERRNO | ENOTTY, 0, NULL); /* stdio calls isatty() */
 }
 
 static void make_program(struct program *p, unsigned files, const struct itimerval *timer)
@@ -104,8 +168,6 @@ static void make_program(struct program *p, unsigned files, const struct itimerv
 	allow(p, SYS_writev, 1, (struct check[]){AT_MOST(0, files - 1)});
 	allow(p, SYS_lseek, 1, (struct check[]){AT_MOST(0, files - 1)});
 	allow(p, SYS_read, 1, (struct check[]){IS(0, 0)});
-	allow(p, SYS_ioctl, 1,
-		(struct check[]){IS(2, TCGETS)}); /* "is it a terminal?", asks stdio */
 	/* abort() needs these calls. */
 	allow(p, SYS_tgkill, 2, (struct check[]){IS(0, (uint32_t)getpid()), IS(4, SIGABRT)});
 	if (timer)
@@ -114,7 +176,11 @@ static void make_program(struct program *p, unsigned files, const struct itimerv
 	/* Anonymous memory that is not executable. */
 	allow(p, SYS_mmap, 2, (struct check[]){WITHOUT(4, PROT_EXEC), WITH(6, MAP_ANONYMOUS)});
 	allow(p, SYS_mprotect, 1, (struct check[]){WITHOUT(4, PROT_EXEC)});
-	emit_return(p, SECCOMP_RET_TRAP);
+	refuse_harmless(p);
+	for (size_t i = 0; i < sizeof(forbidden) / sizeof(*forbidden); i++)
+		decide(p, forbidden[i].nr, SECCOMP_RET_TRAP, 0, NULL);
+	/* A newer libc may try any other call. This is the answer of a kernel that lacks it. */
+	emit_return(p, SECCOMP_RET_ERRNO | ENOSYS);
 }
 
 bool lab_filter_calls(unsigned files, const struct itimerval *timer)
@@ -140,43 +206,10 @@ bool lab_filter_calls(unsigned files, const struct itimerval *timer)
 
 #endif
 
-/* Each call has the name of the function that a student would use. */
-#define SAME(call) {SYS_##call, #call}
-static const struct {
-	int nr;
-	const char *name;
-} names[] = {
-#ifdef SYS_open
-	SAME(open), SAME(creat), SAME(fork), SAME(vfork), SAME(unlink), SAME(rename), SAME(mkdir),
-	SAME(rmdir), SAME(chmod), SAME(pipe), SAME(dup2), SAME(access), SAME(readlink), SAME(alarm),
-	SAME(pause), SAME(poll), SAME(select), {SYS_getdents, "readdir"},
-#endif
-#ifdef SYS_clone3
-	{SYS_clone3, "clone"},
-#endif
-	SAME(kill), SAME(ptrace), SAME(sigaltstack), SAME(setitimer), SAME(timer_create),
-	SAME(read), SAME(write), SAME(lseek), SAME(sendfile), SAME(close), SAME(close_range),
-	SAME(dup), SAME(fcntl), SAME(ioctl), SAME(ftruncate), SAME(truncate), SAME(fsync),
-	SAME(getcwd), SAME(chdir), SAME(memfd_create), SAME(socket), SAME(socketpair),
-	SAME(connect), SAME(bind), SAME(mmap), SAME(mprotect), SAME(setrlimit), SAME(prctl),
-	SAME(setpgid), SAME(setsid), SAME(setuid), SAME(process_vm_readv), SAME(process_vm_writev),
-	SAME(reboot), SAME(uname), {SYS_openat, "open"}, {SYS_clone, "fork"}, {SYS_execve, "exec"},
-	{SYS_execveat, "exec"}, {SYS_tkill, "kill"}, {SYS_tgkill, "raise"},
-	{SYS_rt_sigqueueinfo, "sigqueue"}, {SYS_rt_sigaction, "sigaction"},
-	{SYS_rt_sigsuspend, "sigsuspend"}, {SYS_rt_sigtimedwait, "sigwait"},
-	{SYS_nanosleep, "sleep"}, {SYS_clock_nanosleep, "sleep"}, {SYS_ppoll, "poll"},
-	{SYS_pselect6, "select"}, {SYS_writev, "write"}, {SYS_pwrite64, "pwrite"},
-	{SYS_pread64, "pread"}, {SYS_dup3, "dup2"}, {SYS_unlinkat, "unlink"},
-	{SYS_renameat2, "rename"}, {SYS_mkdirat, "mkdir"}, {SYS_fchmodat, "chmod"},
-	{SYS_linkat, "link"}, {SYS_symlinkat, "symlink"}, {SYS_faccessat, "access"},
-	{SYS_readlinkat, "readlink"}, {SYS_getdents64, "readdir"}, {SYS_pipe2, "pipe"},
-	{SYS_sendto, "send"}, {SYS_prlimit64, "setrlimit"}, {SYS_wait4, "wait"},
-	{SYS_waitid, "wait"}};
-
 const char *lab_syscall_name(int nr)
 {
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		if (names[i].nr == nr)
-			return names[i].name;
+	for (size_t i = 0; i < sizeof(forbidden) / sizeof(forbidden[0]); i++)
+		if (forbidden[i].nr == nr)
+			return forbidden[i].name;
 	return NULL;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Limits the system calls of a process, with a seccomp program of a few dozen instructions.
+ * Limits the system calls of a process, with a short seccomp program.
  * libseccomp would make this easier, but students would have to install one more package before
  * their first step.
  */
@@ -12,8 +12,11 @@
 
 /* lab_filter_calls permanently limits the calling process to the system calls for computing,
  * allocating and printing. The process can write to its first `files` files, and can't open others.
- * Any other system call raises SIGSYS. `timer` is the only pointer that setitimer() accepts; NULL:
- * none.
+ * `timer` is the only pointer that setitimer() accepts; NULL: none.
+ *
+ * The kernel executes no other call. The usual calls for files, processes, signals, sleep and the
+ * network raise SIGSYS. The rest fail with an error code: libc and Python make such calls by
+ * themselves, and each version makes different ones.
  *
  * Returns: false if this kernel or processor does not support the filter. */
 bool lab_filter_calls(unsigned files, const struct itimerval *timer);

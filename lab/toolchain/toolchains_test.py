@@ -23,9 +23,12 @@ CACHE = os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache"
 FOLDER = Path(CACHE, "raftlab/toolchains")
 OLDEST_PYTHON = "python=3.10"  # as lab/requirements.sh says
 PACKAGES = {
-    "newest": ("gcc", "clang", "sysroot_linux-64>=2.34"),
-    "ubuntu-24.04": ("gcc=13", "sysroot_linux-64=2.39"),
-    "oldest": ("gcc=11", "sysroot_linux-64=2.34"),
+    "newest": (OLDEST_PYTHON, "gcc", "clang", "sysroot_linux-64>=2.34"),
+    "ubuntu-24.04": (OLDEST_PYTHON, "gcc=13", "sysroot_linux-64=2.39"),
+    "oldest": (OLDEST_PYTHON, "gcc=11", "sysroot_linux-64=2.34"),
+    "oldest-python": (OLDEST_PYTHON,),
+    "newest-python": ("python-gil",),
+    "free-threaded": ("python-freethreading",),
 }
 SEED = int(os.environ.get("SEED") or 1)
 WHOLE = bool(os.environ.get("WHOLE"))
@@ -79,7 +82,7 @@ def fetch(name):
         return folder
 
     command = [find_conda(), "create", "-y", "-q", "-p", folder, "-c", "conda-forge"]
-    command += [OLDEST_PYTHON, *PACKAGES[name]]
+    command += PACKAGES[name]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         error = " ".join(done.stderr.split())
@@ -172,6 +175,13 @@ class Toolchains(unittest.TestCase):
     def test_the_oldest_glibc(self):
         self.use(fetch("oldest"), "gcc", header="")
         self.solve_courses(turn=3)
+
+    def test_figure2_with_other_pythons(self):
+        for name in ("oldest-python", "newest-python", "free-threaded"):
+            with self.subTest(name):
+                path = f"{fetch(name)}/bin:{os.environ['PATH']}"
+                self.env = os.environ | {"PATH": path, "GATE": "1"}
+                self.run_in(TOP, "python3", "-B", "-m", "lab.courses.figure2.python_test")
 
 
 if __name__ == "__main__":

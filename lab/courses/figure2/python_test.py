@@ -18,6 +18,7 @@ from lab.toolchain import native
 TESTER = tester.called("figure2")
 SOLUTION = (TESTER.course / "figure2.py").read_text(encoding="utf-8")
 EMPTY = (TESTER.course / "python/empty.py").read_text(encoding="utf-8")
+USES = (TESTER.course / "answers/python/ordinary_uses.py").read_text(encoding="utf-8")
 ELECTION = ("TestInitialElection3A", "--seed", "1")
 TICK = "    def tick(self) -> None:\n"
 more = suite.thorough("each case starts Python")
@@ -144,11 +145,11 @@ class Verdicts(Program):
         text = "\ufeff" + text.replace("    ", "\t").replace("\n", "\r\n")
         self.output(text, "TestSnapshotInstall3D", "--seed", "1")
 
-    @more
-    def test_each_listed_module_can_be_imported(self):
+    def test_each_listed_module_can_be_used(self):
         interface = (TESTER.course / "raftlab.py").read_text(encoding="utf-8")
         listed = re.search(r"you can import ([^.]*)", interface)[1].replace(" and ", ", ")
-        self.output(f"{SOLUTION}\nimport {' '.join(listed.split())}\n")
+        self.assertEqual(re.findall(r"\w+", listed), re.findall(r"(?m)^import (\w+)", USES))
+        self.output(SOLUTION + USES)
 
     @more
     def test_a_seed_repeats(self):
