@@ -20,8 +20,12 @@ struct binding {
 	/* shorten prepares a part for --quick. Returns: the number of seeds to run. */
 	unsigned long (*shorten)(const struct part *part);
 
-	/* warn_if_slow runs after each test. It warns if the part may exceed the grader's time. */
-	void (*warn_if_slow)(const struct part *part, bool is_quick);
+	/* add_time runs after each test, and estimates the grader's time for it. The grader has
+	 * seeds_factor times as many seeds, and runs_factor times as many runs. */
+	void (*add_time)(const struct part *part, double seeds_factor, double runs_factor);
+
+	/* warn_if_slow runs after the last test. It warns if a part may exceed the grader's time. */
+	void (*warn_if_slow)(void);
 
 	/* interrupt asks the interpreter to end the run as HANGS. It runs in a signal handler. */
 	void (*interrupt)(void);

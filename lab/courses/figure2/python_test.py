@@ -169,6 +169,21 @@ class Verdicts(Program):
         self.assertNotIn(re.search(r"ValueError: .*", first)[0], other)
 
 
+class Speed(Program):
+    @suite.thorough("it spins for seconds")
+    def test_a_quick_run_warns_if_all_cases_would_take_too_long(self):
+        line = "        self.me = me\n"
+        spin = (
+            "import sys\n"
+            "def spin(clock=sys.modules['time'].process_time):\n"
+            "    end = min(clock() + 0.01, 8)\n"
+            "    while clock() < end: pass\n"
+        )
+        slow = changed(line, line + "        spin()\n") + spin
+        output = self.output(slow, "TestCompact3D", "--quick", "--seed", "1")
+        self.assertRegex(output, r"the full run of 3D takes \d{3,} seconds")
+
+
 class Sandbox(Program):
     def test_no_code_runs_before_it_closes(self):
         mark = self.source.with_name("mark")
@@ -210,10 +225,11 @@ class OwnGlobals(Program):
         self.output(text + "MADE = []\n", "TestPersist13C", "TestOneVote3A", "--seed", "1")
 
     def load(self, text):
-        imports = "import collections, dataclasses, enum, functools, itertools, typing\n"
+        imports = "import array, collections, dataclasses, enum, functools, itertools, typing\n"
         return Globals(compile(imports + text, "figure2.py", "exec"), vars(builtins))
 
     def test_a_reset_undoes_each_kind_of_change(self):
+        slots = "class A: __slots__ = 'n'\n"
         counter = "def make():\n n = 0\n def f():\n  nonlocal n\n  n += 1\n  return n\n return f\n"
         for text, change, value in (
             ("x = 0", "x = 1", "x"),
@@ -227,6 +243,14 @@ class OwnGlobals(Program):
             ("class A: log = []", "A().log.append(1)", "A.log"),
             ("class A: n = 0", "A.n = 1; A.m = 1", "A.n, hasattr(A, 'm')"),
             ("@dataclasses.dataclass\nclass A: n: int | None\nx = A(0)", "x.n = 1", "x"),
+            ("@dataclasses.dataclass(slots=True)\nclass A: n: int\nx = A(0)", "x.n = 1", "x"),
+            (slots + "x = A()", "x.n = 1", "hasattr(x, 'n')"),
+            (slots + "x = A(); x.n = 1", "del x.n", "hasattr(x, 'n')"),
+            (slots + "x = A(); x.n = []", "x.n.append(1)", "x.n"),
+            (slots + "class B(A): __slots__ = ()\nx = B(); x.n = 0", "x.n = 1", "x.n"),
+            (slots + "class B(A): pass\nx = B(); x.n = x.m = 0", "x.n = x.m = 1", "x.n, x.m"),
+            ("x = array.array('i', [1])", "x.append(2)", "x"),
+            ("class A(typing.NamedTuple): n: 'int'", "A.m = 1", "hasattr(A, 'm')"),
             ("class A(enum.IntEnum): B = 1", "A.B.n = 1", "hasattr(A.B, 'n')"),
             ("class A(typing.NamedTuple): n: list[int]\nx = A([])", "x.n.append(1)", "x"),
             ("def f(log=[]): return log", "f().append(1)", "f()"),
@@ -243,7 +267,7 @@ class OwnGlobals(Program):
                 self.assertEqual(initial, repr(eval(value, loaded.names)))
 
     def test_hidden_state_needs_a_new_run_of_the_file(self):
-        for text in ("x = itertools.count()", "x = iter([1])", "class A: __slots__ = 'n'\nx = A()"):
+        for text in ("x = itertools.count()", "x = iter([1])", "class A(list): pass\nx = A()"):
             self.assertFalse(self.load(text).can_reset, text)
 
 

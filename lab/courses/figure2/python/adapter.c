@@ -4,12 +4,16 @@
 
 #include "../tester/tests_cases.h"
 #include "lab/labkit/language.h"
+#include "lab/process/subprocess.h"
 #include "lab/tester/binding.h"
 #include "lab/tester/wrap.h"
 
 #include <signal.h>
+#include <stdatomic.h>
 #include <string.h>
-#include <sys/resource.h>
+#include <sys/times.h>
+#include <time.h>
+#include <unistd.h>
 
 PyObject *python_host, *python_none;
 
@@ -250,40 +254,86 @@ static const struct translation translations[] = {
 	{0},
 };
 
+#define GRADER_SECONDS 300  /* for a part, by default: lab/grader/tested.py */
+#define WARNING_SECONDS 120 /* the two seeds of 3C can give half of the true time */
+
+/* The processor time of this test's sampled cases, by their kind. All runs add to it. */
+static _Atomic long *case_clocks;
+
+static void time_case(enum case_kind next)
+{
+	static enum case_kind current;
+	static clock_t began;
+
+	if (current != NO_CASE)
+		case_clocks[current] += clock() - began;
+	current = next;
+	if (current != NO_CASE)
+		began = clock();
+}
+
 /* With these numbers, the solution needs at most three seconds for a part. */
 static unsigned long shorten(const struct part *part)
 {
 	if (strcmp(part->name, "3A") == 0)
 		return 10;
 	cases_one_in = 30;
+	cases_on_choice = time_case;
 	return strcmp(part->name, "3C") == 0 ? 2 : 4;
 }
 
-#define GRADER_SECONDS 300 /* for a part, by default: lab/grader/tested.py */
-#define QUICK_SECONDS 20   /* the same speed in a quick run */
-
-static void warn_if_slow(const struct part *part, bool is_quick)
+/* Returns: the processor time of these cases since the last call. */
+static double take_case_seconds(enum case_kind kind)
 {
-	static const char *current = "";
-	static long part_began, spent; /* processor seconds of all runs */
-	static bool has_warned;
-	struct rusage usage;
+	return (double)atomic_exchange(&case_clocks[kind], 0) / CLOCKS_PER_SEC;
+}
 
-	if (strcmp(current, part->name) != 0)
-		part_began = spent;
-	current = part->name;
-	getrusage(RUSAGE_CHILDREN, &usage);
-	spent = usage.ru_utime.tv_sec + usage.ru_stime.tv_sec;
-	if (has_warned || spent - part_began < (is_quick ? QUICK_SECONDS : GRADER_SECONDS))
+/* Returns: the processor time of all runs since the last call. */
+static double take_run_seconds(void)
+{
+	static clock_t spent;
+	clock_t before = spent;
+	struct tms now;
+
+	times(&now);
+	spent = now.tms_cutime + now.tms_cstime;
+	return (double)(spent - before) / (double)sysconf(_SC_CLK_TCK);
+}
+
+/* The part with the highest estimate so far. */
+static struct estimate {
+	const struct part *part;
+	double seconds;
+} slowest;
+
+static void add_time(const struct part *part, double seeds_factor, double runs_factor)
+{
+	static struct estimate current;
+	double once = take_case_seconds(CASE_OF_ONE_SEED);
+	double each = take_case_seconds(CASE_OF_EACH_SEED);
+	double rest = take_run_seconds() - once - each;
+
+	if (current.part != part)
+		current = (struct estimate){.part = part};
+	current.seconds += (once + each * seeds_factor) * (double)cases_one_in;
+	current.seconds += rest * runs_factor;
+	if (current.seconds > slowest.seconds)
+		slowest = current;
+}
+
+static void warn_if_slow(void)
+{
+	if (slowest.seconds < WARNING_SECONDS)
 		return;
-	has_warned = true;
 	wrap_printf(
-		WORDS("  note: at this speed, all of %s may take more than the grader's %d seconds. "
-		      "Do you rebuild or search the whole log in each event, print a lot, or keep "
-		      "an iterator in a global variable?\n",
-			"  注意：按这个速度，完整的 %s 可能超过评分时的 %d 秒。是否在每个事件中重建或遍历整个日志、"
-			"输出过多，或者把迭代器放在了全局变量中？\n"),
-		part->name, GRADER_SECONDS);
+		WORDS("note: at this speed, the full run of %s takes %.0f seconds or more. The "
+		      "grader allows %d. Do you rebuild or search the whole log in each event, "
+		      "or print a lot? Does a global variable hold an iterator, or an object of "
+		      "your own subclass of list, dict or set?\n",
+			"注意：按这个速度，完整运行 %s 需要 %.0f 秒或更久，而评分时只允许 %d 秒。"
+			"是否在每个事件中重建或遍历整个日志，或者输出过多？"
+			"全局变量中是否有迭代器，或者自定义的 list、dict、set 子类的对象？\n"),
+		slowest.part->name, slowest.seconds, GRADER_SECONDS);
 }
 
 static void interrupt(void)
@@ -297,9 +347,11 @@ int python_main(PyObject *host, PyObject *interface, const char *path, int argc,
 {
 	static struct binding python = {.translations = translations,
 		.shorten = shorten,
+		.add_time = add_time,
 		.warn_if_slow = warn_if_slow,
 		.interrupt = interrupt};
 
+	case_clocks = subprocess_share((CASE_OF_EACH_SEED + 1) * sizeof(*case_clocks));
 	python.path = path;
 	binding = &python;
 	python_host = host;

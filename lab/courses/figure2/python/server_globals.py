@@ -9,22 +9,63 @@ import copy
 import functools
 import gc
 import sys
+from array import array
 from collections import deque
-from types import CellType, CodeType, FunctionType, MappingProxyType, MethodType, ModuleType
+from types import (
+    CellType,
+    CodeType,
+    FunctionType,
+    MappingProxyType,
+    MemberDescriptorType,
+    MethodType,
+    ModuleType,
+)
 from typing import Any
 
 NAME = "figure2"
-CONTAINERS = (dict, list, set, deque, bytearray)
+CONTAINERS = (dict, list, set, deque, bytearray, array)
 # These never change, but may refer to objects that do.
 WRAPPERS = (tuple, frozenset, property, staticmethod, classmethod, MethodType, MappingProxyType)
 CACHED_FUNCTION = type(functools.cache(len))
 # Objects of the classes of these modules hold no state of a server, except for the kinds above.
 STATELESS_MODULES = (
-    "__future__ _abc _thread builtins collections.abc dataclasses enum host logging operator "
-    "random re typing"
+    "__future__ _abc _thread annotationlib builtins collections.abc dataclasses enum host "
+    "logging operator random re typing"
 )
 STATELESS = set(STATELESS_MODULES.split())
 STATELESS_CLASSES = ("GenericAlias", "UnionType", "_tuplegetter")
+UNSET = object()  # stands for a slot without a value
+
+
+class Slots:
+    """A view of an object's __slots__, as vars() is for other attributes. It is equal to a list of
+    their current values. It bypasses the object's own methods."""
+
+    def __init__(self, owner: object) -> None:
+        self.owner = owner
+        self.members: list[MemberDescriptorType] = []
+        for kind in filter(_declares_slots, type(owner).__mro__):
+            for member in vars(kind).values():
+                if isinstance(member, MemberDescriptorType) and member.__objclass__ is kind:
+                    self.members.append(member)
+
+    def __eq__(self, values: object) -> bool:
+        return self.values() == values
+
+    def values(self) -> list[object]:
+        values = []
+        for member in self.members:
+            try:
+                values.append(member.__get__(self.owner))
+            except AttributeError:
+                values.append(UNSET)
+        return values
+
+    def restore(self, values: list[object]) -> None:
+        for member, value in zip(self.members, values, strict=True):
+            member.__set__(self.owner, value)
+            if value is UNSET:
+                member.__delete__(self.owner)
 
 
 class Globals:
@@ -115,10 +156,12 @@ class Globals:
         parameters = getattr(kind, "__dataclass_params__", None)
         is_frozen = isinstance(value, WRAPPERS) or getattr(parameters, "frozen", False)
         attributes = getattr(value, "__dict__", None)
-        slots = getattr(kind, "__slots__", ())
-        has_slots = attributes is None or bool(slots)
-        if has_slots and not is_frozen:
-            self.can_reset = False
+        if not is_frozen:
+            slots = Slots(value)
+            if slots.members:
+                self._note(slots, slots, slots.values())
+            if attributes is None and any(map(_hides_state, kind.__mro__)):
+                self.can_reset = False
         return [attributes, *gc.get_referents(value)]
 
     def _make_hash_repeatable(self, own: Any) -> None:
@@ -131,6 +174,15 @@ class Globals:
             if len(other.__bases__) > 1 and own in other.__mro__[1:]:
                 return  # a mixin must not hide the hash of another base class
         own.__hash__ = _same_hash
+
+
+def _declares_slots(kind: type) -> bool:
+    return "__slots__" in vars(kind)
+
+
+def _hides_state(kind: type) -> bool:
+    """Whether a class without a __dict__ may have state in C."""
+    return not _declares_slots(kind) and kind.__module__ not in STATELESS
 
 
 def _same_hash(_self: object) -> int:
@@ -148,6 +200,10 @@ def _restore(owner: Any, initial: Any) -> None:
         del owner.cell_contents
         for content in gc.get_referents(initial):
             owner.cell_contents = content
+    elif isinstance(owner, Slots):
+        owner.restore(initial)
+    elif isinstance(owner, array):
+        owner[:] = initial
     elif isinstance(owner, dict | set):
         owner.clear()
         owner.update(initial)

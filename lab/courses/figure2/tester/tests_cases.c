@@ -11,6 +11,7 @@
 #define MAX_LEAKED_BYTES (64L << 20)
 
 long cases_one_in = 1;
+void (*cases_on_choice)(enum case_kind next);
 static long server_bytes;
 
 /* A server may print at each of millions of ticks. One write per line would take minutes. */
@@ -54,16 +55,28 @@ static long cost(void)
 	return cases_one_in * (1 + server_bytes / SMALL_SERVER_BYTES);
 }
 
+static bool choose(enum case_kind kind, long one_in, long bytes_max)
+{
+	bool is_chosen = is_one_in(one_in, bytes_max);
+
+	if (cases_on_choice)
+		cases_on_choice(is_chosen ? kind : NO_CASE);
+	return is_chosen;
+}
+
 bool case_is_chosen(void)
 {
 	long one_in = features == WITH_TERMS ? 1 : cost(); /* 3A has few cases */
 
-	return is_one_in(run_seed == FULL_SEED ? one_in : one_in * SAMPLE, MAX_LEAKED_BYTES);
+	if (run_seed == FULL_SEED)
+		return choose(CASE_OF_ONE_SEED, one_in, MAX_LEAKED_BYTES);
+	return choose(CASE_OF_EACH_SEED, one_in * SAMPLE, MAX_LEAKED_BYTES);
 }
 
 bool case_is_affordable(void)
 {
-	return is_one_in(cost(), 2 * MAX_LEAKED_BYTES); /* the enumeration leaves half */
+	/* The enumeration leaves half of the memory. */
+	return choose(CASE_OF_EACH_SEED, cost(), 2 * MAX_LEAKED_BYTES);
 }
 
 /* ---- Logs and states ---- */

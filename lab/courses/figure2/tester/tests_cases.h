@@ -21,6 +21,11 @@
  * default is 1. A program with slow servers can raise it before the test begins. */
 extern long cases_one_in;
 
+enum case_kind { NO_CASE, CASE_OF_ONE_SEED, CASE_OF_EACH_SEED };
+
+/* If it is set, this function is told what runs after each choice. The previous case has ended. */
+extern void (*cases_on_choice)(enum case_kind next);
+
 /* cases_begin begins a test that requires these features. */
 void cases_begin(enum features required);
 
