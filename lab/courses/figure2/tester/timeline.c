@@ -55,7 +55,7 @@ static void view(struct json *j, const struct event *e, const struct view *old)
 
 	json_begin_at(j, "s", '{');
 	if (whole || v->role != old->role)
-		json_text_at(j, "role", (char[]){v->role, '\0'});
+		json_text_at(j, "role", (char[]){(char)v->role, '\0'});
 #define FIELD(field, name)                                                                         \
 	if (whole || v->field != old->field)                                                       \
 	json_number_at(j, name, (uint64_t)v->field)
