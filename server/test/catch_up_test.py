@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
 """A member that starts admits clients only when it has applied all that was committed before. In
@@ -10,8 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 from server.simulation import simulation
 from server.test import simulated, testlib
-from server.test.faults.api import PORT, NoAnswer, NotSent, decode, encode
-from server.test.faults.cluster import until
+from server.test.faults.api.json_api import PORT, NoAnswer, NotSent, decode, encode
+from server.test.faults.machines.cluster import until
 from server.test.simulated import http_request, log, put, roles
 from server.test.testlib import equal
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """The model accepts the answers of a real etcd to the random requests of `make sim-server`.
@@ -12,18 +11,19 @@ import threading
 from types import SimpleNamespace
 
 from server.test import releases, testlib
-from server.test.faults import api, auth_model, model, promises
-from server.test.faults.auth_clients import Administrator, User
-from server.test.faults.check_calls import check_calls, check_revisions
-from server.test.faults.check_services import check_services
-from server.test.faults.client import plain, value_base
-from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream
-from server.test.faults.history import FIRST_REVISION, NOTHING, Event, History
-from server.test.faults.holder import Holder
-from server.test.faults.maintenance_clients import AlarmRaiser
-from server.test.faults.options import Options
-from server.test.faults.random_requests import RandomRequests
-from server.test.faults.truth import Truth
+from server.test.faults.api import json_api
+from server.test.faults.api.grpc_api import GrpcConnection, GrpcWatchStream
+from server.test.faults.check.check_calls import check_calls, check_revisions
+from server.test.faults.check.check_services import check_services
+from server.test.faults.clients.auth_clients import Administrator, User
+from server.test.faults.clients.client import plain, value_base
+from server.test.faults.clients.lease_client import LeaseClient
+from server.test.faults.clients.maintenance_clients import AlarmRaiser
+from server.test.faults.clients.random_requests import RandomRequests
+from server.test.faults.model import auth_model, kv_model, promises
+from server.test.faults.model.history import FIRST_REVISION, NOTHING, Event, History
+from server.test.faults.model.store_history import StoreHistory
+from server.test.faults.plan.options import Options
 from server.test.testlib import PATIENCE, Server
 
 HOST = "127.0.0.1"
@@ -35,7 +35,7 @@ FLAGS = [
     "--backend-batch-limit=1",  # until its next commit, etcd checks the passwords of deleted users
 ]
 SEED = int(os.environ.get("SEED", "1"))
-EVERYTHING = {"key": api.encode("\0"), "range_end": api.encode("\0")}
+EVERYTHING = {"key": json_api.encode("\0"), "range_end": json_api.encode("\0")}
 # The clients treat it as one of ours, so they leave no request out.
 MEMBER = SimpleNamespace(
     name="a",
@@ -59,7 +59,7 @@ def connected(client, server):
     return client
 
 
-def truth_of(server, last):
+def store_history_of(server, last):
     events = {}
     with contextlib.closing(GrpcWatchStream(HOST, PATIENCE, server.port)) as stream:
         stream.send({"create_request": {**EVERYTHING, "start_revision": str(FIRST_REVISION)}})
@@ -68,15 +68,19 @@ def truth_of(server, last):
                 key, pair = plain({"kv": {"create_revision": 0, "version": 0} | told["kv"]})["kv"]
                 event = events.setdefault(pair.modified, Event(pair.modified, 0, {}))
                 event.changes[key] = NOTHING if told.get("type") == "DELETE" else pair
-    return Truth(list(events.values()))
+    return StoreHistory(list(events.values()))
 
 
 def judge(server, holder, other, *outcomes):
     """outcomes: kinds with their errors, which the run must contain."""
-    truth = truth_of(server, holder.put("last"))
+    store_history = store_history_of(server, holder.put("last"))
     calls = sorted(holder.calls + other.calls, key=lambda call: call.start)
     history = History(calls=calls, leases=holder.leases)
-    found = [*check_revisions(calls), *check_calls(calls, truth), *check_services(history, truth)]
+    found = [
+        *check_revisions(calls),
+        *check_calls(calls, store_history),
+        *check_services(history, store_history),
+    ]
     assert not found, promises.describe(found)
     counts = collections.Counter((call.kind, call.error) for call in calls)
     assert all(counts[outcome] for outcome in outcomes), counts
@@ -92,14 +96,16 @@ def recent_release():
 def run_without_auth(program, alarms=()):
     """alarms: the rounds that raise one."""
     with Server(program, FLAGS) as server:
-        holder = connected(Holder(MEMBER, SEED), server)
+        holder = connected(LeaseClient(MEMBER, SEED), server)
         raiser = connected(AlarmRaiser([MEMBER], SEED), server)
         requests = RandomRequests(holder.rng, value_base(MEMBER, 1))
 
         def send_some(has_alarm=False):
             for _ in range(10):
                 kind, request = requests.draw()
-                if has_alarm and any("request_txn" in each for each in model.operations(request)):
+                if has_alarm and any(
+                    "request_txn" in each for each in kv_model.operations(request)
+                ):
                     continue  # etcd's NOSPACE overlooks the puts of nested transactions
                 answer = holder.attempt(kind, request)
                 requests.revision = answer.get("revision", requests.revision)
@@ -116,11 +122,11 @@ def run_without_auth(program, alarms=()):
             send_some(number in alarms)
             if number in alarms:
                 raiser.finish()
-        judge(server, holder, raiser, ("put", model.NO_LEASE), ("lock", ""), ("proclaim", ""))
+        judge(server, holder, raiser, ("put", kv_model.NO_LEASE), ("lock", ""), ("proclaim", ""))
 
 
 def run_with_auth(*flags):
-    api.root_tokens[HOST] = ""
+    json_api.root_tokens[HOST] = ""
     with Server(recent_release(), [*FLAGS, *flags]) as server:
         administrator = connected(Administrator([MEMBER], SEED), server)
         user = connected(User(MEMBER, SEED, administrator), server)

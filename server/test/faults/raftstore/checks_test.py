@@ -1,13 +1,12 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: linearizable
 """The judge of bin/raftstore accepts right answers, and notices each kind of wrong one."""
 
 import dataclasses
 
-from server.test.faults.check_requests import check_order
-from server.test.faults.history import Pair
-from server.test.faults.promises import ONCE, ORDER, SAME
+from server.test.faults.check.check_requests import check_order
+from server.test.faults.model.history import Pair
+from server.test.faults.model.promises import ONCE, ORDER, SAME
 from server.test.faults.raftstore import checks
 from server.test.faults.raftstore.clients import Request, Sighting, mismatches
 from server.test.faults.raftstore.nodes import Range
