@@ -59,6 +59,10 @@ def main(library: str, path: str, *command: str) -> int:
     interface = load_interface()
     import host  # it needs the interface
 
+    if any(word.startswith("--debug") for word in command):
+        # During a run, pdb's memory would count as the servers', and change the choice of cases.
+        importlib.import_module("debugger")
+
     tester = host.Tester(code)
     argv = (ctypes.c_char_p * (len(command) + 1))(*map(os.fsencode, command))
     python_main = ctypes.PyDLL(os.path.abspath(library)).python_main
