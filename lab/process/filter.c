@@ -24,6 +24,8 @@
 #define ARCH AUDIT_ARCH_AARCH64
 #endif
 
+bool lab_filter_has_interpreter;
+
 /* These calls end the run, unless make_program() has an exception for their arguments. Each has
  * the name of the function that a student would use. The list is only for the verdict: the kernel
  * does not execute an unlisted call either. */
@@ -142,12 +144,15 @@ static void refuse_harmless(struct program *p)
 {
 	/* libc looks for time zones, locales and kernel settings, and works without them. It sets
 	 * O_CLOEXEC for its own files, but not for a student's fopen() or open(). */
-	const struct check reads_own_file[] = {
-		WITH(4, O_CLOEXEC), WITHOUT(4, O_ACCMODE | O_CREAT | O_TRUNC | O_DIRECTORY)};
+	const struct check only_reads = WITHOUT(4, O_ACCMODE | O_CREAT | O_TRUNC | O_DIRECTORY);
+	const struct check reads_own_file[] = {only_reads, WITH(4, O_CLOEXEC)};
 	const struct check sets_no_limit[] = {IS(4, 0), IS(5, 0)};
 	const struct check names_memory[] = {IS(0, PR_SET_VMA)};
 
-	decide(p, SYS_openat, SECCOMP_RET_ERRNO | ENOENT, 2, reads_own_file);
+	if (lab_filter_has_interpreter)
+		decide(p, SYS_openat, SECCOMP_RET_ERRNO | ENOENT, 1, &only_reads);
+	else
+		decide(p, SYS_openat, SECCOMP_RET_ERRNO | ENOENT, 2, reads_own_file);
 	decide(p, SYS_prlimit64, SECCOMP_RET_ERRNO | EPERM, 2, sets_no_limit);
 	decide(p, SYS_prctl, SECCOMP_RET_ERRNO | EINVAL, 1, names_memory);
 	decide(p, SYS_ioctl, SECCOMP_RET_ERRNO | ENOTTY, 0, NULL); /* stdio calls isatty() */

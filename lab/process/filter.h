@@ -21,6 +21,11 @@
  * Returns: false if this kernel or processor does not support the filter. */
 bool lab_filter_calls(unsigned files, const struct itimerval *timer);
 
+/* Set this before lab_filter_calls() if the process runs an interpreter. Then each attempt to open
+ * a file for reading fails with an error code: the garbage collector of a free-threaded Python
+ * calls fopen(). The interpreter must report a student's attempts itself. */
+extern bool lab_filter_has_interpreter;
+
 /* lab_syscall_name returns the name by which a student knows a system call, such as "open" or
  * "fork". It returns NULL for a call that is not in its list. */
 const char *lab_syscall_name(int nr);

@@ -62,5 +62,6 @@ void verdict_watch(unsigned files)
 		return;
 	subprocess_catch(stopped);
 	signal(SIGXFSZ, SIG_IGN);
+	lab_filter_has_interpreter = binding != NULL;
 	subprocess_confine(MEMORY, OUTPUT, files, NULL);
 }

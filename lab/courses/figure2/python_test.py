@@ -149,7 +149,8 @@ class Verdicts(Program):
         interface = (TESTER.course / "raftlab.py").read_text(encoding="utf-8")
         listed = re.search(r"you can import ([^.]*)", interface)[1].replace(" and ", ", ")
         self.assertEqual(re.findall(r"\w+", listed), re.findall(r"(?m)^import (\w+)", USES))
-        self.output(SOLUTION + USES)
+        collects_garbage = "sys.modules['gc'].collect()\n"
+        self.output(SOLUTION + USES + collects_garbage)
 
     @more
     def test_a_seed_repeats(self):
