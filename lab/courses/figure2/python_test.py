@@ -18,6 +18,7 @@ from lab.toolchain import native
 TESTER = tester.called("figure2")
 SOLUTION = (TESTER.course / "figure2.py").read_text(encoding="utf-8")
 EMPTY = (TESTER.course / "python/empty.py").read_text(encoding="utf-8")
+USES = (TESTER.course / "answers/python/ordinary_uses.py").read_text(encoding="utf-8")
 ELECTION = ("TestInitialElection3A", "--seed", "1")
 TICK = "    def tick(self) -> None:\n"
 more = suite.thorough("each case starts Python")
@@ -144,11 +145,12 @@ class Verdicts(Program):
         text = "\ufeff" + text.replace("    ", "\t").replace("\n", "\r\n")
         self.output(text, "TestSnapshotInstall3D", "--seed", "1")
 
-    @more
-    def test_each_listed_module_can_be_imported(self):
+    def test_each_listed_module_can_be_used(self):
         interface = (TESTER.course / "raftlab.py").read_text(encoding="utf-8")
         listed = re.search(r"you can import ([^.]*)", interface)[1].replace(" and ", ", ")
-        self.output(f"{SOLUTION}\nimport {' '.join(listed.split())}\n")
+        self.assertEqual(re.findall(r"\w+", listed), re.findall(r"(?m)^import (\w+)", USES))
+        collects_garbage = "sys.modules['gc'].collect()\n"
+        self.output(SOLUTION + USES + collects_garbage)
 
     @more
     def test_a_seed_repeats(self):
@@ -166,6 +168,21 @@ class Verdicts(Program):
         )
         other = self.fails(text, "ValueError", ELECTION[0], "--seed", "2")
         self.assertNotIn(re.search(r"ValueError: .*", first)[0], other)
+
+
+class Speed(Program):
+    @suite.thorough("it spins for seconds")
+    def test_a_quick_run_warns_if_all_cases_would_take_too_long(self):
+        line = "        self.me = me\n"
+        spin = (
+            "import sys\n"
+            "def spin(clock=sys.modules['time'].process_time):\n"
+            "    end = min(clock() + 0.01, 8)\n"
+            "    while clock() < end: pass\n"
+        )
+        slow = changed(line, line + "        spin()\n") + spin
+        output = self.output(slow, "TestCompact3D", "--quick", "--seed", "1")
+        self.assertRegex(output, r"the full run of 3D takes \d{3,} seconds")
 
 
 class Sandbox(Program):
@@ -209,10 +226,11 @@ class OwnGlobals(Program):
         self.output(text + "MADE = []\n", "TestPersist13C", "TestOneVote3A", "--seed", "1")
 
     def load(self, text):
-        imports = "import collections, dataclasses, enum, functools, itertools, typing\n"
+        imports = "import array, collections, dataclasses, enum, functools, itertools, typing\n"
         return Globals(compile(imports + text, "figure2.py", "exec"), vars(builtins))
 
     def test_a_reset_undoes_each_kind_of_change(self):
+        slots = "class A: __slots__ = 'n'\n"
         counter = "def make():\n n = 0\n def f():\n  nonlocal n\n  n += 1\n  return n\n return f\n"
         for text, change, value in (
             ("x = 0", "x = 1", "x"),
@@ -226,6 +244,14 @@ class OwnGlobals(Program):
             ("class A: log = []", "A().log.append(1)", "A.log"),
             ("class A: n = 0", "A.n = 1; A.m = 1", "A.n, hasattr(A, 'm')"),
             ("@dataclasses.dataclass\nclass A: n: int | None\nx = A(0)", "x.n = 1", "x"),
+            ("@dataclasses.dataclass(slots=True)\nclass A: n: int\nx = A(0)", "x.n = 1", "x"),
+            (slots + "x = A()", "x.n = 1", "hasattr(x, 'n')"),
+            (slots + "x = A(); x.n = 1", "del x.n", "hasattr(x, 'n')"),
+            (slots + "x = A(); x.n = []", "x.n.append(1)", "x.n"),
+            (slots + "class B(A): __slots__ = ()\nx = B(); x.n = 0", "x.n = 1", "x.n"),
+            (slots + "class B(A): pass\nx = B(); x.n = x.m = 0", "x.n = x.m = 1", "x.n, x.m"),
+            ("x = array.array('i', [1])", "x.append(2)", "x"),
+            ("class A(typing.NamedTuple): n: 'int'", "A.m = 1", "hasattr(A, 'm')"),
             ("class A(enum.IntEnum): B = 1", "A.B.n = 1", "hasattr(A.B, 'n')"),
             ("class A(typing.NamedTuple): n: list[int]\nx = A([])", "x.n.append(1)", "x"),
             ("def f(log=[]): return log", "f().append(1)", "f()"),
@@ -242,7 +268,7 @@ class OwnGlobals(Program):
                 self.assertEqual(initial, repr(eval(value, loaded.names)))
 
     def test_hidden_state_needs_a_new_run_of_the_file(self):
-        for text in ("x = itertools.count()", "x = iter([1])", "class A: __slots__ = 'n'\nx = A()"):
+        for text in ("x = itertools.count()", "x = iter([1])", "class A(list): pass\nx = A()"):
             self.assertFalse(self.load(text).can_reset, text)
 
 
