@@ -25,8 +25,8 @@ from .wal import Wal
 from .words import WORDS
 
 
-def put(name, value=b"1", since=1):
-    return store.Request(id=str(name).encode(), since=since, key=b"x", value=value)
+def put(name, value=b"1", number=1):
+    return store.Request(id=str(name).encode(), origin=(1, number), key=b"x", value=value)
 
 
 class Disk(unittest.TestCase):
@@ -104,6 +104,18 @@ class Duplicates(unittest.TestCase):
             self.assertEqual(b"2", state.keys[b"x"]["value"])
         self.assertEqual([{"revision": 2}] * 2 + [{"error": "timed-out"}] * 3, results)
         self.assertEqual(3, len(state.puts))
+        self.assertEqual(3, len(state.origins))
+
+        from_lagging_server = put("new") | {"origin": (2, 1)}
+        self.assertEqual({"revision": 8}, state.apply(from_lagging_server))
+
+    @mock.patch.object(store, "REMEMBERED_PUTS", 1)
+    def test_an_older_log_has_the_same_results_as_before(self):
+        state = store.Store()
+        state.add_chunk({"keys": {}, "index": 1, "revision": 2, "size_bytes": 0, "puts": {b"a": 2}})
+        old = {"since": 1, "key": b"x", "value": b"1"}
+        self.assertEqual({"revision": 3}, state.apply(old | {"id": b"b"}))
+        self.assertEqual({"error": "timed-out"}, state.apply(old | {"id": b"a"}))
 
 
 async def settle():

@@ -6,6 +6,8 @@ term that commits the older entries: the course's Raft has no no-op entry."""
 
 import asyncio
 import functools
+import itertools
+import secrets
 import time
 
 from .node import Node
@@ -31,6 +33,8 @@ def finish(attempt: Attempt, result: Result | None) -> None:
 class Service:
     def __init__(self, node: Node) -> None:
         self.node = node
+        self.run = secrets.randbits(63)
+        self.numbers = itertools.count(1)
         self.attempts: set[Attempt] = set()
         self.queued: dict[Attempt, Request] = {}  # oldest first
         self.started: dict[int, tuple[Attempt, int]] = {}  # by command; with the request's size
@@ -44,7 +48,8 @@ class Service:
                 return {"error": "needs-leader"}
             await asyncio.sleep(RETRY_SECONDS)
 
-        request = Request(id=request_id, since=self.node.store.revision, key=key, value=value)
+        origin = (self.run, next(self.numbers))
+        request = Request(id=request_id, origin=origin, key=key, value=value)
         while time.monotonic() < deadline:
             result = await self._attempt(request, deadline - time.monotonic())
             if result:

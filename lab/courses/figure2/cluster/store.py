@@ -2,7 +2,7 @@
 """The state machine: keys with etcd's revisions, and the latest puts, to detect duplicates."""
 
 import dataclasses
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any, TypedDict
 
 REMEMBERED_PUTS = 10_000
@@ -12,11 +12,13 @@ ROW_BYTES = 512  # a row of a snapshot takes as much time as this many bytes of 
 # The "revision", with the "kv" that a get has found. Or an "error", which is a key of words.py.
 Result = dict[str, Any]
 Chunk = dict[str, Any]  # a part of a snapshot
+# A run of the server that has received a request, and the request's number in that run, from 1.
+Origin = tuple[int, int]
 
 
 class Request(TypedDict):
     id: bytes  # the same in each retry
-    since: int  # a revision from before the first attempt
+    origin: Origin
     key: bytes
     value: bytes | None  # None in a get
 
@@ -41,6 +43,9 @@ class Store:
     size_bytes: int = 0  # of the keys and values, and ROW_BYTES for each pair
     keys: dict[bytes, KeyValue] = dataclasses.field(default_factory=dict)
     puts: dict[bytes, int] = dataclasses.field(default_factory=dict)  # id: revision; oldest first
+    origins: dict[bytes, Origin] = dataclasses.field(default_factory=dict)  # of these puts
+    # By run of a server: the highest number of a put that has left `puts`.
+    forgotten: dict[int, int] = dataclasses.field(default_factory=dict)
 
     def apply(self, request: Request) -> Result:
         self.index += 1
@@ -48,14 +53,30 @@ class Store:
             return {"revision": self.revision, "kv": self.keys.get(request["key"])}
         if request["id"] in self.puts:
             return {"revision": self.puts[request["id"]]}
-        if self.revision - request["since"] > REMEMBERED_PUTS:
-            return {"error": "timed-out"}  # it may be a duplicate of a forgotten put
+        if self._may_be_forgotten(request):
+            return {"error": "timed-out"}
 
         self._put(request["key"], request["value"])
         self.puts[request["id"]] = self.revision
+        if "origin" in request:
+            self.origins[request["id"]] = request["origin"]
         if len(self.puts) > REMEMBERED_PUTS:
-            del self.puts[next(iter(self.puts))]
+            self._forget(next(iter(self.puts)))
         return {"revision": self.revision}
+
+    def _may_be_forgotten(self, request: Mapping[str, Any]) -> bool:
+        """Whether the request may be a duplicate of a put that has left `puts`."""
+        if "origin" not in request:
+            # An older log has the revision from before the first attempt instead.
+            return bool(self.revision - request["since"] > REMEMBERED_PUTS)
+        run, number = request["origin"]
+        return bool(number <= self.forgotten.get(run, 0))
+
+    def _forget(self, request_id: bytes) -> None:
+        del self.puts[request_id]
+        if request_id in self.origins:
+            run, number = self.origins.pop(request_id)
+            self.forgotten[run] = max(number, self.forgotten.get(run, 0))
 
     def _put(self, key: bytes, value: bytes) -> None:
         self.revision += 1
@@ -72,7 +93,7 @@ class Store:
         )
 
     def copy(self) -> "Store":
-        return dataclasses.replace(self, keys=self.keys.copy(), puts=self.puts.copy())
+        return dataclasses.replace(self, keys=self.keys.copy(), puts=self.puts.copy(), origins=self.origins.copy(), forgotten=self.forgotten.copy())
 
     def chunks(self) -> Iterator[Chunk]:
         """The store in parts that each take little time. Only the last has more than "keys"."""
@@ -95,3 +116,5 @@ class Store:
             self.revision = chunk["revision"]
             self.size_bytes = chunk["size_bytes"]
             self.puts = chunk["puts"]
+            self.origins = chunk.get("origins", {})  # older snapshots lack both
+            self.forgotten = chunk.get("forgotten", {})
