@@ -60,5 +60,6 @@ if [ -f "$folder/lab/HANDOUT" ]; then
 else
 	mkdir -- "$folder"
 	unpack "$folder"
+	echo 'While you work, ./raftLab_test.sh --watch tests again whenever you save.'
 	printf 'Your folder is ready. Type:\n\n    cd %s\n    ./raftLab_test.sh\n' "$(quoted "$folder")"
 fi
