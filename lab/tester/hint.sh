@@ -1,11 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # ./raftLab_test.sh hint [PART]: prints the part's rows of the table of hints in the README.
+# The second argument is the student's file.
 case ${RAFTLAB_LANG:-${LC_ALL:-${LC_MESSAGES:-$LANG}}} in
 zh*) page=README.zh.md usage='用法：./raftLab_test.sh hint [部分]；各部分见' ;;
 *) page=README.md usage='usage: ./raftLab_test.sh hint [PART]; the parts are in' ;;
 esac
-hints=$(PART=${1:-} awk -F ' *[|] *' '
+hints=$(PART=${1:-} FILE=${2:-} awk -F ' *[|] *' '
+	ENVIRON["FILE"] ~ /[.]py$/ {
+		if ($3 ~ /^(in C|C 语言)/)
+			next
+		gsub(/`persister_/, "`persister.")
+		gsub(/`raft_/, "`")
+	}
 	/^## / { in_hints = /^## (Hints|提示)/ }
 	in_hints && /^[|]/ { row++ }
 	in_hints && /^[|]/ && row > 2 && index(" " $2, " " toupper(ENVIRON["PART"])) {

@@ -14,9 +14,10 @@ trap 'exit 130' INT
 while :; do
 	tested=$(checksums)
 	make --no-print-directory "$@"
-	printf '\n%s\n\n' "$waiting"
+	printf '%s\n' "$waiting"
 	while [ "$(checksums)" = "$tested" ]; do
 		sleep 0.3
 	done
 	sleep 0.1 # the editor may still be writing
+	echo
 done

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/tester/wrap.h"
 
+#include <limits.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -9,6 +10,9 @@
 #include <unistd.h>
 
 enum { COLUMNS = 80, INDENT = 4 };
+
+static bool is_measuring;
+static int measured_rows;
 
 /* The columns of the UTF-8 character that this byte begins. Characters from U+3000 on are wide. */
 static int width_of(unsigned char byte)
@@ -37,14 +41,27 @@ static size_t fitting_bytes(const char *text, int columns)
 	return length;
 }
 
-static void print_wrapped(const char *text)
+static void print_line(int indent, const char *text, size_t length)
+{
+	int width = indent;
+
+	if (!is_measuring) {
+		printf("%*s%.*s\n", indent, "", (int)length, text);
+		return;
+	}
+	for (size_t i = 0; i < length; i++)
+		width += width_of((unsigned char)text[i]);
+	measured_rows += 1 + (width - 1) / COLUMNS;
+}
+
+static void print_wrapped(const char *text, int columns)
 {
 	int indent = 0;
 
 	while (*text) {
-		size_t length = fitting_bytes(text, COLUMNS - indent);
+		size_t length = fitting_bytes(text, columns - indent);
 
-		printf("%*s%.*s\n", indent, "", (int)length, text);
+		print_line(indent, text, length);
 		text += length;
 		indent = *text == '\n' ? 0 : INDENT;
 		if (*text == '\n' || *text == ' ')
@@ -52,18 +69,45 @@ static void print_wrapped(const char *text)
 	}
 }
 
-void wrap_printf(const char *format, ...)
+__attribute__((format(printf, 2, 0))) static void print(int columns, const char *format, va_list ap)
 {
-	va_list ap;
 	char *text;
 
-	va_start(ap, format);
 	if (vasprintf(&text, format, ap) < 0)
 		abort();
-	va_end(ap);
-	if (isatty(STDOUT_FILENO))
-		print_wrapped(text);
+	if (is_measuring || isatty(STDOUT_FILENO))
+		print_wrapped(text, columns);
 	else
 		fputs(text, stdout);
 	free(text);
+}
+
+void wrap_printf(const char *format, ...)
+{
+	va_list ap;
+
+	va_start(ap, format);
+	print(COLUMNS, format, ap);
+	va_end(ap);
+}
+
+void wrap_command(const char *format, ...)
+{
+	va_list ap;
+
+	va_start(ap, format);
+	print(INT_MAX, format, ap);
+	va_end(ap);
+}
+
+void wrap_begin_measuring(void)
+{
+	is_measuring = true;
+	measured_rows = 0;
+}
+
+int wrap_end_measuring(void)
+{
+	is_measuring = false;
+	return measured_rows;
 }

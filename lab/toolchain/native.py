@@ -53,7 +53,8 @@ def environment_without(names: Sequence[str]) -> dict[str, str]:
     return env
 
 
-ENV = environment_without(OUTER_SETTINGS)
+# Callers read the output, so its language must not follow the locale.
+ENV = environment_without(OUTER_SETTINGS) | {"RAFTLAB_LANG": "en"}
 
 
 def compiler() -> list[str]:

@@ -125,7 +125,7 @@ const WORDS = {
 	"delivery-copy": ["copy", "副本"],
 	"mark-vote": ["vote for", "投票给"],
 	"mark-commit": ["commit", "提交"],
-	"mark-note": ["RAFT_NOTE", "RAFT_NOTE"],
+	"mark-note": ["your note", "你的注记"],
 	"mark-client": ["calls", "客户端操作"],
 	"mark-tick": ["events", "事件"],
 

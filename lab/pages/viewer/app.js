@@ -91,7 +91,7 @@ export class App {
 		this.now = new Now(this);
 		this.nodes = new Nodes(this);
 		this.legend = new Legend(this);
-		this.help = new Help();
+		this.help = new Help(this.run.source?.path);
 	}
 
 	// ---- the current view
