@@ -37,6 +37,9 @@ ATTRIBUTES = EARLY | {"section", "alias", "weakref"}
 TESTS = ("lab/labkit/*.h", "raft/test/runner*.h")
 JUDGES = re.compile(r"lab_(?:students_blanks|blank_ids|mask_\w+|kit|record_\w+|departure_\w+|sandbox\w*)|runner_\w+")
 TRIGRAPHS = {"=": "#", "/": "\\", "'": "^", "(": "[", ")": "]", "!": "|", "<": "{", ">": "}", "-": "~"}
+# After the #: a word that is no directive, or a directive and more words than it takes.
+PROSE = re.compile(r"#[ \t]*(?:(?!(?:if|ifn?def|elif\w*|else|endif|define|undef|include\w*|import|embed|pragma|line|ident)\b)"
+                   r"[^\W\d]|(?:if|else|include) (?!defined)\w+ \w)")
 CONFLICT = re.compile(r"^(<{7}|={7}|>{7})(?: .*)?$", re.M)
 
 
@@ -213,8 +216,16 @@ class _Directives:
         for line in self.lines:
             found = self.directive(line, groups)
             if found:
-                return found
-        return self.breach(COMPILE_ERROR, groups[-1], "rule-if-not-closed") if groups else None
+                return self.reworded(found, line[0])
+        if not groups:
+            return None
+        return self.reworded(self.breach(COMPILE_ERROR, groups[-1], "rule-if-not-closed"), groups[-1])
+
+    def reworded(self, breach, token):
+        """Names the likelier mistake if the directive that begins with this token reads like a comment."""
+        if PROSE.match(self.text, token.start):
+            breach.rule = "cause-hash-comment"
+        return breach
 
     def directive(self, line, groups):
         token, what = line[0], line[1].text if len(line) > 1 else ""

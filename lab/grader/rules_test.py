@@ -93,6 +93,10 @@ class Rules(unittest.TestCase):
             self.breaks(rule, *texts, status=v.NOT_JUDGED)
         self.breaks("rule-directive", "x++;\n_Pragma(\"GCC optimize 3\")", line=2, status=v.NOT_JUDGED)
 
+    def test_a_comment_of_python(self):
+        self.breaks("cause-hash-comment", "# count the tick", "#TODO", "# 计数", "# if the timer is over",
+                    "# include the term")
+
     def test_tampering(self):
         """Texts that have no innocent explanation."""
         self.breaks("rule-attribute", "void f(void) __attribute__((constructor));",

@@ -40,6 +40,8 @@ WORDS = {
     "expect-return": ("your code returns, so that the test can go on", "你的代码返回，测试才能继续"),
     "think-crash": ("Which pointer here is NULL, freed or never set? Is each index inside its array?",
                     "这里哪个指针是 NULL、已被释放或从未赋值？每个下标都在数组范围内吗？"),
+    "think-value": ("What does r->{name} mean, and where can your code find that value?",
+                    "r->{name} 表示什么？你的代码可以从哪里得到这个值？"),
     "think-recursion": ("Which of your calls leads back into this function?", "你的哪个调用又回到了这个函数？"),
     "think-loop": ("Which value must change to end the loop? No tick passes and no message arrives while your code "
                    "runs.",

@@ -30,6 +30,7 @@ class Cause:
     line: int
     key: str
     names: dict[str, str] = field(default_factory=dict)
+    mended: str = ""  # the code after the advice, if the advice is an exact edit
 
     def say(self, lang: str) -> str:
         return visible(words.say(lang, "cause-" + self.key, **self.names))
@@ -75,6 +76,30 @@ class Code:
         written = self._written[self._token(start).start : self._token(end - 1).end]
         return " ".join(written.split())[:QUOTED_CHARS]
 
+    def edited(self, start: int, end: int, new: str) -> str:
+        """The student's text with a part replaced. The other lines keep their numbers."""
+        first = self._token(start).start
+        last = self._token(end - 1).end
+        newlines = "\n" * self._written.count("\n", first, last)
+        return self._written[:first] + new + newlines + self._written[last:]
+
+    def braced(self, start: int, end: int) -> str:
+        """The student's text with braces around a part."""
+        first = self._token(start).start
+        last = self._token(end - 1).end
+        return f"{self._written[:first]}{{{self._written[first:last]}}}{self._written[last:]}"
+
+    def statement_end(self, start: int) -> int:
+        """The offset after the statement that begins at `start`."""
+        for at in self._same_depth(start):
+            if self.text.startswith(";", at):
+                return at + len("; ")
+            if self.text.startswith("{", at):
+                end = self.closing(at + len("{ ")) + len("} ")
+                if not self.text.startswith(";", end):
+                    return end
+        return len(self.text)
+
     def _same_depth(self, start: int) -> Iterator[int]:
         """The tokens from `start` to the bracket that closes around it, without nested ones."""
         depth = 0
@@ -99,11 +124,11 @@ class Code:
             start = end + 1
         return found
 
-    def cause(self, key: str, found: Match, /, **names: str) -> Cause:
+    def cause(self, key: str, found: Match, /, mended: str = "", **names: str) -> Cause:
         """A cause in the line of a match. Its text can use the named groups."""
         groups = [name for name, text in found.groupdict().items() if text]
         quoted = {name: self.quote(*found.span(name)) for name in groups}
-        return Cause(self.line(found.start()), key, quoted | names)
+        return Cause(self.line(found.start()), key, quoted | names, mended)
 
 
 @dataclass

@@ -51,8 +51,8 @@ def _search(context: Context) -> Iterator[Cause]:
     yield from variables.find(context)
 
 
-def of_failure(context: Context, blank: Blank, log: str) -> Cause | None:
-    """The cause of a failed test, or None if the C is sound. log: the compiler's warnings."""
+def of_failure(context: Context, blank: Blank, log: str) -> list[Cause]:
+    """The possible causes of a failed test, the likeliest first. log: the compiler's warnings."""
     causes = in_code(context)
     for file, line, warning in SERIOUS.findall(log):
         if blank.covers((file, int(line))):
@@ -62,7 +62,7 @@ def of_failure(context: Context, blank: Blank, log: str) -> Cause | None:
         causes.append(Cause(blank.ends - blank.text.count("\n", at), "returns"))
     causes += calls.repeated(context)
     causes += calls.set_by_hand(context)
-    return causes[0] if causes else None
+    return causes
 
 
 def reword(failure: Failure, cause: Cause, lang: str) -> None:
