@@ -119,6 +119,7 @@ class Verdicts(Program):
             ("self.log = None; self.persist()", "log is None, but must be a list"),
             ("self.log = [(1, 2)]; self.persist()", r"entry is \(1, 2\), but"),
             ("self.log = [Entry(1, 'noop')]; self.persist()", "need no no-op"),
+            ("self.log = [Entry(1, Entry(1, 2))]; self.persist()", "write entry.command"),
             ("self.others.append(9)", r"call_request_vote\(\) with peer 9"),
         ):
             with self.subTest(code):

@@ -60,7 +60,7 @@ const READING = [
 		"Below a band, a check mark with a number is a vote for that node. A small triangle " +
 			"with a number is the node’s commit index. Flags above a band are your " +
 			"notes, from {note}.",
-		'色带下方，勾加数字表示投票给该节点；小三角加数字是节点的提交索引。色带上方的小旗是你用 {note} 写的注记。',
+		"色带下方，勾加数字表示投票给该节点；小三角加数字是节点的提交索引。色带上方的小旗是你用 {note} 写的注记。",
 	],
 	[
 		"When you zoom out, bars count the messages. Bars above a lane count those that " +
@@ -79,7 +79,9 @@ export class Help {
 			el("h2", { id: "help-title" }, say("help")),
 			closeButton(() => this.element.close(), `${say("close")} (Esc)`),
 		);
-		const reading = READING.map((text) => el("li", {}, inLanguage(text).replace("{note}", note)));
+		const reading = READING.map((text) =>
+			el("li", {}, inLanguage(text).replace("{note}", note)),
+		);
 		const body = el(
 			"div",
 			{ class: "help-body", tabindex: "0", "data-own-keys": true },

@@ -93,7 +93,13 @@ class Store:
         )
 
     def copy(self) -> "Store":
-        return dataclasses.replace(self, keys=self.keys.copy(), puts=self.puts.copy(), origins=self.origins.copy(), forgotten=self.forgotten.copy())
+        return dataclasses.replace(
+            self,
+            keys=self.keys.copy(),
+            puts=self.puts.copy(),
+            origins=self.origins.copy(),
+            forgotten=self.forgotten.copy(),
+        )
 
     def chunks(self) -> Iterator[Chunk]:
         """The store in parts that each take little time. Only the last has more than "keys"."""

@@ -46,6 +46,8 @@ def not_plain(name: str) -> Failure:
 
 def wrong_value(value: object, name: str, expected: str) -> Failure:
     """The arguments are those of convert_refuse() in adapter.h."""
+    if expected == "command" and type(value).__name__ == "Entry":
+        expected = "entry-command"
     if f"expected-{expected}" in words.WORDS:
         wanted = words.both(f"expected-{expected}")
     else:

@@ -30,6 +30,7 @@ WORDS: dict[str, Text] = {
     "expected-list": ("a list of raftlab.Entry", " raftlab.Entry 的列表"),
     "expected-command": ("a Command that a client has passed to start(). The tests need no no-op entry",
                          "客户端传给 start() 的 Command。测试不需要 no-op 条目"),
+    "expected-entry-command": ("the entry's command: write entry.command", "条目中的命令：请写 entry.command"),
     "expected-snapshot": ("a Snapshot that the service has passed to snapshot()", "服务传给 snapshot() 的 Snapshot"),
     "expected-get_state": ("(term, is_leader)", " (term, is_leader)"),
     "expected-start": ("(index, term), or None if the server is not the leader",

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Says how far a command got, if the servers don't agree on it. This changes only the words of a
+ * failure.
+ */
+#ifndef FIGURE2_STUCK_H
+#define FIGURE2_STUCK_H
+
+#include "lab/tester/verdict.h"
+#include "network.h"
+
+/* The last time that raft_start() accepted a command. */
+struct submission {
+	struct server *leader; /* NULL: no server has accepted it */
+	int index, term;
+	int count; /* how often it was accepted */
+};
+
+/* The network reports each call that leaves, and each answer that arrives. */
+void stuck_note_call(const struct call *call);
+void stuck_note_answer(const struct call *call);
+
+/* stuck_describe writes the first step that the command did not take, in English and Chinese. */
+void stuck_describe(const struct command *command, const struct submission *last,
+	char text[2][VERDICT_TEXT_BYTES]);
+
+#endif
