@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """`make test-faults`: three members on hosts of their own go through partitions, crashes and full
 disks, while clients write, read, watch and hold leases. Then the judge checks all promises.
@@ -19,14 +18,15 @@ import time
 from typing import Any
 
 from server.test import wrong_clock
-from server.test.faults import schedule, timeline
 from server.test.faults.clock import SECOND_US, now
-from server.test.faults.diagnosis import diagnose
-from server.test.faults.network import connect
-from server.test.faults.options import Options
-from server.test.faults.promises import describe
-from server.test.faults.real_machine import CLOCK, RealMachine
-from server.test.faults.schedule import THREE_NAMES, Fault
+from server.test.faults.machines.network import connect
+from server.test.faults.machines.real_machine import CLOCK, RealMachine
+from server.test.faults.model.promises import describe
+from server.test.faults.plan import schedule
+from server.test.faults.plan.options import Options
+from server.test.faults.plan.schedule import THREE_NAMES, Fault
+from server.test.faults.report import timeline
+from server.test.faults.report.diagnosis import diagnose
 from server.test.faults.trial import Trial
 
 FOLDER = "build/faults"
