@@ -245,6 +245,8 @@ static const struct translation translations[] = {
 	{"persister_read()->voted_for", "(persister.read().voted_for or 0)"},
 	{"persister_", "persister."},
 	{"n_entries", "len(entries)"},
+	{"*index", "index"},
+	{"*term", "term"},
 	{"->", "."},
 	{"NULL", "None"},
 	{" true", " True"},
