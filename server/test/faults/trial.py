@@ -135,7 +135,8 @@ class Trial:
 
     def check_duties(self, end: int) -> list[Violation]:
         members = self.cluster.with_retired()
-        duties = Duties({each: self.disk_checks.of(each.host.simulated) for each in members}, end)
+        disks = {each: self.disk_checks.of(each.host.simulated) for each in members}
+        duties = Duties(disks, end, self.options.heartbeat_ms)
         self.lacks_notes = not duties.notes
         return duties.check()
 

@@ -181,7 +181,8 @@ class Group:
 class Duties:
     """The notes of all members up to a time of the run. Requires: DiskChecks.finish()."""
 
-    def __init__(self, disks: dict[Member, DiskCheck], end: int) -> None:
+    def __init__(self, disks: dict[Member, DiskCheck], end: int, heartbeat_ms: int) -> None:
+        self.heartbeat_ms = heartbeat_ms
         self.end = end
         self.start = time_of(0)
         self.groups: dict[int, Group] = {}
@@ -211,7 +212,7 @@ class Duties:
             if at > self.end:
                 return
             if note.group not in self.groups:
-                self.groups[note.group] = Group(member.options.heartbeat_ms)
+                self.groups[note.group] = Group(self.heartbeat_ms)
             for finding in self.groups[note.group].step(note):
                 yield violation_of(finding, member, note.group, at)
 
