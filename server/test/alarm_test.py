@@ -142,7 +142,7 @@ def test_full_disk_is_an_alarm():
     """A limit on the size of files stands for a full disk. The put that meets it waits;
     those after it are refused at once, with etcd's text; and there is an alarm that
     goes by itself when there is room again."""
-    with Server() as s:
+    with Server(args=["--backend-batch-interval=1h"]) as s:  # the WAL must fail before the database
         free = resource.prlimit(s.proc.pid, resource.RLIMIT_FSIZE)
         for value in ("x" * 300000, "before"):
             equal(200, s.put("a", value)[0])

@@ -351,7 +351,7 @@ def test_disk_that_takes_no_more():
     log, which stays far below, while the WAL is beyond it.) Nothing is acknowledged
     that is not written, reads go on, a put that waits is done when there is room
     again; and the server can be stopped."""
-    with Server() as s:
+    with Server(args=["--backend-batch-interval=1h"]) as s:  # the WAL must fail before the database
         free = resource.prlimit(s.proc.pid, resource.RLIMIT_FSIZE)
         limit = (200000, free[1])
         for value in ("x" * 300000, "before"):
