@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 /* MIT's time limit for a test, here in logical time. */
@@ -27,17 +28,24 @@ static void check_static_bytes(void)
 		(statics_bytes() + 1023) >> 10, course.max_static_bytes >> 10);
 }
 
+/* A test that draws its durations limits each wait, and not the whole run. */
+static bool has_time_limit(void)
+{
+	return !course.has_no_time_limit && verdict->largest[SCALE_SECONDS] == 0;
+}
+
 _Noreturn void play_here(const struct test *test, unsigned long seed)
 {
 	check_static_bytes();
 	run_seed = seed;
+	memcpy(verdict->limit, scale_limit, sizeof(scale_limit));
 	chance_begin(seed);
 	srand((unsigned)seed);
 	statics_begin(seed);
 	if (course.ops)
 		course.ops->begin(test->setting);
 	test->run();
-	if (clock_now() > MAX_TEST_US && !course.has_no_time_limit)
+	if (clock_now() > MAX_TEST_US && has_time_limit())
 		fail("the test took %ld seconds of logical time, more than %ld",
 			"测试用了 %ld 秒逻辑时间，超过了 %ld 秒", clock_now() / SECOND,
 			MAX_TEST_US / SECOND);
