@@ -93,6 +93,17 @@ _Noreturn void violates(const struct rule *rule, const char *en, const char *zh,
 	verdict_end(FAILED);
 }
 
+void verdict_set_part(enum verdict_part part, const char *format, ...)
+{
+	va_list ap;
+
+	if (verdict->rule)
+		return;
+	va_start(ap, format);
+	vsnprintf(verdict->parts[part], VERDICT_TEXT_BYTES, format, ap);
+	va_end(ap);
+}
+
 _Noreturn void verdict_missing(const char *file, const char *function)
 {
 	snprintf(verdict->text[0], VERDICT_TEXT_BYTES, "%s.c has no %s() yet: %s.h describes it",
