@@ -208,6 +208,15 @@ export class App {
 		this.changed();
 	}
 
+	// The function that has broken a test's rule, or that the failure names: {name, line} or null.
+	// Any other failure may show in a function that is right.
+	get suspect() {
+		const { event, rule, detail } = this.run.failure;
+		const handler = this.run.count ? this.source.handlerOf(event) : null;
+		if (!handler) return null;
+		return rule || detail.includes(handler.name) ? handler : null;
+	}
+
 	openSource() {
 		const isInSource = (logged) => logged[0] > 0 && logged[0] <= this.source.lines.length;
 		const logged = this.run.events[this.cursor]?.l?.find?.(isInSource);

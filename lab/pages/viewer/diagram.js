@@ -7,7 +7,7 @@ import { drawMarks, drawClients } from "./marks.js";
 import { HALF } from "../parts/kinds.js";
 import { Pen } from "../parts/pen.js";
 import { roleColours } from "../parts/shapes.js";
-import { say } from "../parts/words.js";
+import { learnWords, say } from "../parts/words.js";
 
 // With more messages than that in view, they are counted instead (density.js).
 const MOST_ARROWS = 1000;
@@ -22,10 +22,21 @@ function niceStep(least) {
 	return [1, 2, 5, 10].find((k) => k * power >= least) * power;
 }
 
-// Formats a time in ticks, with enough digits to distinguish times that are one step apart.
+learnWords({
+	"where-seconds": ["event {0}, at {1} s", "事件 {0}，第 {1} 秒"],
+	"time-in-ticks-seconds": ["seconds", "秒"],
+	"tick-at-seconds": ["{0} s", "第 {0} 秒"],
+});
+
+// The key of a word about time, in the run's unit.
+export const timeWord = (run, key) => (run.inSeconds ? `${key}-seconds` : key);
+
+// Formats a time in the run's unit, with enough digits to distinguish times that are `step` ticks
+// apart.
 export function timeText(run, time, step = run.names ? 0.001 : 0.01) {
-	const digits = Math.min(3, Math.max(0, Math.ceil(-Math.log10(step))));
-	return (time / run.tick).toFixed(digits);
+	const stepInUnits = step / (run.unit / run.tick);
+	const digits = Math.min(3, Math.max(0, Math.ceil(-Math.log10(stepInUnits))));
+	return (time / run.unit).toFixed(digits);
 }
 
 const signWidth = (pen, word) => pen.widthOf(say(word), SIGN_FONT) + 14;
@@ -230,7 +241,7 @@ export class Diagram {
 			if (!narrow) pen.text(say(word), right, y, { fill: colours.soft, align: "right" });
 		};
 
-		label("time-in-ticks", 13);
+		label(timeWord(run, "time-in-ticks"), 13);
 		if (lanes.cutHeight) label("network", lanes.cutTop + 9);
 		if (lanes.clientRows) {
 			label("clients", lanes.clientTop + (lanes.clientRows * lanes.clientRow) / 2 - 1);

@@ -5,13 +5,17 @@ import { el, icon } from "../parts/dom.js";
 import { copyButton } from "../parts/widgets.js";
 import { say, inLanguage, languageName } from "../parts/words.js";
 import { brokeText, promiseOf } from "./describe.js";
-import { timeText } from "./diagram.js";
+import { timeText, timeWord } from "./diagram.js";
 
 const cardSign = (sign) => el("span", { class: "sign", "aria-hidden": "true" }, sign);
 
 // A button that goes to an event, as the key does.
 function jumpButton(app, event, id, word, key) {
-	const where = say("where", event, timeText(app.run, app.run.times[event] ?? 0));
+	const where = say(
+		timeWord(app.run, "where"),
+		event,
+		timeText(app.run, app.run.times[event] ?? 0),
+	);
 	const onclick = () => app.go(event, { near: true });
 	return el(
 		"button",
@@ -85,7 +89,7 @@ function leftCard(app) {
 function explanationItem(app, line, number) {
 	const { run } = app;
 	const time = run.times[line.event] ?? 0;
-	const title = say("tick-at", timeText(run, time));
+	const title = say(timeWord(run, "tick-at"), timeText(run, time));
 	const button = el(
 		"button",
 		{ type: "button", onclick: () => app.go(line.event, { near: true }), "data-line": number },

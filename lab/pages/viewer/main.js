@@ -20,9 +20,6 @@ const HASH_DELAY_MS = 400; // the address is written when the view has not chang
 
 // A run of real servers uses the words of its report.
 const SERVER_WORDS = {
-	where: ["event {0}, at {1} s", "事件 {0}，第 {1} 秒"],
-	"time-in-ticks": ["seconds", "秒"],
-	"tick-at": ["{0} s", "第 {0} 秒"],
 	node: ["member", "成员"],
 	nodes: ["The members at the cursor", "光标处的各成员"],
 	"col-node": ["Member", "成员"],

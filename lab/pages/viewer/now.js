@@ -3,7 +3,7 @@
 import { el } from "../parts/dom.js";
 import { say } from "../parts/words.js";
 import { eventText, changeTexts, messageText, shortText, brokeText } from "./describe.js";
-import { timeText } from "./diagram.js";
+import { timeText, timeWord } from "./diagram.js";
 import { GROUPS } from "../parts/kinds.js";
 
 const AROUND = 7; // events that are listed on each side of the cursor
@@ -31,7 +31,7 @@ export class Now {
 			return;
 		}
 
-		const when = say("where", cursor, timeText(run, run.times[cursor]));
+		const when = say(timeWord(run, "where"), cursor, timeText(run, run.times[cursor]));
 		this.box.replaceChildren(
 			el("p", { class: "kicker" }, say("now"), el("span", { class: "when" }, when)),
 			el("h2", {}, eventText(run, cursor)),
@@ -109,8 +109,9 @@ export class Now {
 	}
 
 	addHandler() {
-		const { source, cursor } = this.app;
-		const handler = source.handlerOf(cursor);
+		const { run, source, cursor } = this.app;
+		const isFailedTest = run.isTest && cursor === run.failure.event;
+		const handler = isFailedTest ? this.app.suspect : source.handlerOf(cursor);
 		if (!handler) return;
 
 		const link = source.link(handler.line, handler.name);

@@ -3,7 +3,7 @@
 import { el, icon, iconButton } from "../parts/dom.js";
 import { pageTools } from "../parts/widgets.js";
 import { inLanguage, say } from "../parts/words.js";
-import { timeText } from "./diagram.js";
+import { timeText, timeWord } from "./diagram.js";
 
 const BUTTON_ZOOM = 1.6;
 
@@ -106,7 +106,7 @@ export class Toolbar {
 		const time = timeText(run, run.times[cursor] ?? 0);
 		this.counter.replaceChildren(
 			el("span", {}, el("b", {}, String(cursor)), ` / ${lastEventOf(run)}`),
-			el("span", { class: "tick-at" }, say("tick-at", time)),
+			el("span", { class: "tick-at" }, say(timeWord(run, "tick-at"), time)),
 		);
 		if (chosen >= 0) {
 			this.counter.append(el("span", { class: "only" }, say("of-node", run.nameAt(chosen))));

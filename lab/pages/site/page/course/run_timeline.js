@@ -4,10 +4,25 @@
 import { el } from "../../../parts/dom.js";
 import { watchTheme } from "../../../parts/theme.js";
 import { closeButton } from "../../../parts/widgets.js";
-import { callNodesServers, languageName, say } from "../../../parts/words.js";
+import {
+	callNodesServers,
+	inLanguage,
+	languageName,
+	learnWords,
+	say,
+} from "../../../parts/words.js";
 import { App } from "../../../viewer/app.js";
+import { brokeText } from "../../../viewer/describe.js";
+import { timeText } from "../../../viewer/diagram.js";
 import { listenToKeys } from "../../../viewer/keys.js";
 import { Run } from "../../../viewer/run.js";
+
+learnWords({
+	"run-rule": ["Rule “{0}”", "规则“{0}”"],
+	"run-test": ["Test", "测试"],
+	"run-moment": ["At {0} s", "第 {0} 秒"],
+	"run-colon": [": ", "："],
+});
 
 let shown = null; // there is one timeline at a time
 watchTheme(() => shown?.recolour());
@@ -36,6 +51,9 @@ export class RunTimeline extends App {
 		callNodesServers(true); // as the tester's report does
 		this.build();
 		this.begin();
+		this.explanation.current = -1; // so that it scrolls to the line at the cursor
+		const { workspace } = this.#page;
+		if (this.suspect) workspace.go({ file: workspace.names[0], line: this.suspect.line });
 		this.root.focus();
 	}
 
@@ -52,12 +70,29 @@ export class RunTimeline extends App {
 		if (shown === this) this.build();
 	}
 
+	// The timeline covers the card, so it repeats what went wrong, and the rule.
+	#drawFailure() {
+		const { run, suspect } = this;
+		const { event, rule, text } = run.failure;
+		const onclick = () => this.go(event, { near: true });
+		const time = say("run-moment", timeText(run, run.times[event] ?? 0));
+		const moment = el("button", { title: say("jump-failure"), onclick }, time);
+		const link = suspect && this.source.link(suspect.line, `${suspect.name}()`);
+		const title = el("b", {}, rule ? say("run-rule", rule) : say("run-test"));
+		return el(
+			"section",
+			{ class: "run-failure" },
+			el("h2", {}, moment, say("run-colon"), brokeText(run)),
+			el("p", {}, title, say("run-colon"), inLanguage(text), " ", link),
+		);
+	}
+
 	arrangeParts() {
 		this.toolbar.element.append(closeButton(() => this.#page.backToSteps(), say("tasks")));
 		this.scroller = el(
 			"div",
 			{ class: "scroller" },
-			el("div", { class: "stage" }, this.frame, this.overview.element),
+			el("div", { class: "stage" }, this.#drawFailure(), this.frame, this.overview.element),
 			el("div", { class: "texts" }, this.now.element, this.explanation.element),
 			this.nodes.element,
 			this.legend.element,
