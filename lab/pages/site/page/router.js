@@ -41,6 +41,7 @@ export class Site {
 	#pages = new Map();
 	#view = null;
 	#turn = 0; // counts the addresses, so that a slow view can't replace a later one
+	#hash = location.hash; // the latest address that was followed or written
 	#isLoading = false;
 	#hasActed = false; // whether the user has pressed something since the address changed
 	#isNew = !kept(COURSE);
@@ -88,6 +89,7 @@ export class Site {
 	async follow() {
 		const { words } = this;
 		const asked = location.hash;
+		this.#hash = asked;
 		this.#turn++;
 		const turn = this.#turn;
 		if (words.has("rule") || words.has("rules")) {
@@ -139,6 +141,7 @@ export class Site {
 	write(view, address, mayPush = true) {
 		const hash = this.words.has("embed") ? `#${address}&embed` : `#${address}`;
 		if (view !== this.#view || this.#isLoading || hash === location.hash) return;
+		if (location.hash !== this.#hash) return; // its hashchange event has not arrived yet
 		if (this.#hasActed) this.#notice.remove();
 		if (mayPush && this.#hasActed) {
 			history.pushState(null, "", hash);
@@ -146,6 +149,7 @@ export class Site {
 		} else {
 			history.replaceState(null, "", hash);
 		}
+		this.#hash = location.hash;
 		this.#drawAddress();
 	}
 
