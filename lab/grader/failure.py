@@ -4,6 +4,7 @@
 import re
 
 from lab.base import words
+from lab.grader.program import VALUES
 from lab.grader.verdict import Failure
 
 # How the record describes a node's action in a completed event (lab/labkit/departure.c).
@@ -40,13 +41,16 @@ def make_failure(result, source, lang):
     failure = Failure(
         test=result.name, result=result.result, place=place_of(result, source), expectation=_in_test(result),
         about=result.note("about"), event=result.note("departs"), reference=result.note("reference"),
-        yours=result.note("yours"), think=result.note("think"), printed=own_words(result))
+        yours=result.note("yours"), think=result.note("think"), printed=own_words(result),
+        values=tuple(map(result.note, VALUES)))
     if result.result in ("fail", "reference"):
         failure.expected, failure.seen = _explicit(result.message)
+        failure.compared = _compared(result.message)
+        failure.happened = failure.seen
         if failure.place:
             failure.seen += words.say(lang, "at-place", place=failure.place)
         return failure
-    failure.seen = _end(result, lang)
+    failure.seen = failure.happened = _end(result, lang)
     if failure.place:
         failure.seen += words.say(lang, "at-place", place=failure.place)
     if failure.event and not RECORDED.match(failure.yours):
@@ -86,13 +90,21 @@ def _explicit(message):
     found = re.fullmatch(r".*?:\n  want (.*)\n  got  (.*)", message, re.S)  # of EXPECT_STR_EQ
     if found:
         return found.groups()
-    found = re.fullmatch(r"(.*): want (\S+), got (\S+)", message)  # of EXPECT_EQ
-    if not found:
+    if not _compared(message):
         return "", message
+    what, expected, seen = _compared(message)
+    return f"{what} == {expected}", seen
+
+
+def _compared(message):
+    """(expression, expected, seen) of EXPECT_EQ, or ()."""
+    found = re.fullmatch(r"(.*): want (\S+), got (\S+)", message)
+    if not found:
+        return ()
     what, *values = found.groups()
     if re.search(r"\bstate$", what):
         values = [dict(enumerate(STATES)).get(int(value), value) for value in values]
-    return f"{what} == {values[0]}", values[1]
+    return (what, *values)
 
 
 def _end(result, lang):

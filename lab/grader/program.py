@@ -14,6 +14,7 @@ from lab.toolchain import cpu_limit
 # stopped after this many wall-clock seconds.
 SECONDS_TEST = 600
 PASS, REFERENCE = "pass", "reference"
+VALUES = ("event-values", "expected-values", "seen-values")  # notes in JSON: lab/labkit/values.h
 ESCAPES = {"n": "\n", "t": "\t", "\\": "\\", "0": "\0"}
 
 
@@ -65,7 +66,7 @@ def _notes(text):
     notes = []
     for line in text.split("\n"):
         name = line.split(": ", 1)[0]
-        if name in ("about", "think", "departs", "reference", "yours") or not notes:
+        if name in ("about", "think", "departs", "reference", "yours", *VALUES) or not notes:
             notes.append(line)
         else:
             notes[-1] += "\n" + line

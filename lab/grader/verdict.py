@@ -19,6 +19,22 @@ GRAVITY = ((TAMPERED, "tampered"), (NOT_JUDGED, "not-judged"), (COMPILE_ERROR, "
            (EMPTY, "not-filled"))
 
 
+class Placed(str):
+    """A message "file:line: text" that keeps its parts. Line 0 means the whole file."""
+
+    file: str
+    line: int
+    text: str
+
+    @classmethod
+    def at(cls, file: str, line: int, text: str) -> "Placed":
+        message = cls(f"{file}:{line}: {text}" if line else f"{file}: {text}")
+        message.file = file
+        message.line = line
+        message.text = text
+        return message
+
+
 @dataclass
 class Failure:
     """One test that did not pass, in words for the student. Texts that do not apply
@@ -37,6 +53,9 @@ class Failure:
     yours: str = ""  # what the judged file does then
     think: str = ""  # a question
     printed: str = ""  # what the judged file printed up to then; "\0" is where much was left out
+    values: tuple = ()  # the notes of program.VALUES
+    compared: tuple = ()  # of EXPECT_EQ: the expression, its expected value, and its value
+    happened: str = ""  # `seen` without its place
 
 
 @dataclass
@@ -76,6 +95,7 @@ class Verdict:
     untried: dict = field(default_factory=dict)  # by part: how many of them can't run until an endless loop is fixed
     is_exhausted: bool = False  # the points may be too low: see exhaustion.py
     other_version_compiles: bool = True
+    changed_outside: list = field(default_factory=list)  # the numbers of changed lines outside the blanks
 
     @property
     def verdict(self):

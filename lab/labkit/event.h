@@ -60,6 +60,10 @@ void lab_event_end(void);
  * departure from the reference. how describes what happened. */
 void lab_event_cut_off(const char *how);
 
+/* lab_event_values appends the current event as an EVENT of values.h. */
+struct lab_text;
+void lab_event_values(struct lab_text *t);
+
 /* lab_event_forget resets this module at the beginning of a phase. */
 void lab_event_forget(void);
 

@@ -8,6 +8,7 @@
 #include "lab/labkit/mask.h"
 #include "lab/process/filter.h"
 #include "lab/labkit/sandbox.h"
+#include "lab/labkit/values.h"
 #include "lab/labkit/words.h"
 #include "raft/test/runner_kit.h"
 
@@ -30,13 +31,19 @@ enum lab_phase lab_phase(void)
 	return phase;
 }
 
-bool lab_traced(void)
+/* Reports whether the grader reads the notes, and not a person. */
+static bool is_quiet(void)
 {
 	static int quiet = -1;
 
 	if (quiet < 0)
 		quiet = getenv("RAFTLAB_QUIET") != NULL;
-	return phase != LAB_REFERENCE && !quiet;
+	return quiet;
+}
+
+bool lab_traced(void)
+{
+	return !is_quiet() && phase != LAB_REFERENCE;
 }
 
 /* --- notes ------------------------------------------------------------------------------------ */
@@ -66,6 +73,11 @@ static void write_notes(void)
 	notes[0] = '\0';
 	note(notes, size, "about", about);
 	note(notes, size, "think", think);
+	if (is_quiet()) {
+		note(notes, size, "event-values", lab_values.event.s);
+		note(notes, size, "expected-values", lab_values.expected.s);
+		note(notes, size, "seen-values", lab_values.seen.s);
+	}
 	if (!d)
 		return;
 	note(notes, size, "departs", d->event.s);
@@ -145,6 +157,7 @@ static void begin_phase(enum lab_phase p, unsigned long long mask)
 	lab_event_forget();
 	lab_call_forget();
 	lab_departure_forget();
+	lab_values_forget();
 	lab_lines_phase();
 	lab_mask_swap(mask);
 	runner_blame_reference(p == LAB_REFERENCE);

@@ -2,8 +2,10 @@
 #include "lab/labkit/line_trace.h"
 
 #include "lab/labkit/departure.h"
+#include "lab/labkit/event.h"
 #include "lab/labkit/frame.h"
 #include "lab/labkit/mask.h"
+#include "lab/labkit/values.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -16,7 +18,8 @@
 #define MOST_HASHES 4096
 #define LAST_LINES 32
 #define SLOTS (20 + 2 * MOST_MESSAGES + MOST_VARIABLES)
-/* The trace is cut at these lengths, in bytes. The rest of the notes is for the event's end. */
+/* The trace is cut at these lengths, in bytes without JSON. The rest of the notes is for the JSON
+ * and for the event's end. */
 #define REFERENCE_BYTES 4000
 #define STUDENT_BYTES 12000
 
@@ -50,8 +53,9 @@ static struct {
 	} variables[MOST_VARIABLES];
 } now;
 
-static char trace[16000], slots[SLOTS][200];
-static size_t trace_len;
+static char trace[48000], slots[SLOTS][200];
+static size_t trace_len, json_len;
+static struct lab_text json; /* the parts of the next value, if it has any */
 static int slot;
 
 static bool is_recorded(void)
@@ -74,6 +78,16 @@ __attribute__((format(printf, 1, 2))) static void record(const char *fmt, ...)
 
 /* --- values ----------------------------------------------------------------------------- */
 
+static void record_json(void)
+{
+	size_t before = trace_len;
+
+	if (json.len > 0)
+		record("json %s\n", json.s);
+	json_len += trace_len - before;
+	json.len = 0;
+}
+
 /* Fills the next slot, and records it if it has changed. */
 static void put(const char *name, const char *value)
 {
@@ -81,8 +95,11 @@ static void put(const char *name, const char *value)
 
 	if (name)
 		snprintf(text, sizeof(text), "%.40s\t%.150s", name, value);
-	if (is_recorded() && strcmp(text, slots[slot]) != 0)
+	if (is_recorded() && strcmp(text, slots[slot]) != 0) {
 		record("= %d %s\n", slot, text);
+		record_json();
+	}
+	json.len = 0;
 	memcpy(slots[slot++], text, sizeof(text));
 }
 
@@ -109,6 +126,7 @@ static void put_messages(const struct raft_messages *ms, uint32_t before, const 
 		if (i < ms->len) {
 			lab_see_message(&ms->v[i], &m);
 			lab_text_message(&t, &m);
+			lab_values_message(&json, &m);
 		}
 		put_text(i < ms->len ? name : NULL, &t);
 	}
@@ -131,23 +149,31 @@ static bool is_unset(const volatile void *at, size_t size, bool is_signed)
 
 static void text_field(struct lab_text *t, const char *name, unsigned long long value)
 {
-	if (is_unset(&value, sizeof(value), false))
+	if (is_unset(&value, sizeof(value), false)) {
 		lab_text_add(t, " %s ?", name);
-	else
+		lab_text_add(&json, ",\"%s\":\"?\"", name);
+	} else {
 		lab_text_add(t, " %s %llu", name, value);
+		lab_text_add(&json, ",\"%s\":%llu", name, value);
+	}
 }
 
 /* A message in a variable may be half filled, so its pointers are not followed. */
 static void text_message(struct lab_text *t, const volatile struct raft_message *m)
 {
 	lab_text_add(t, "%s", raft_message_type_name(m->type));
+	lab_text_add(&json, "{\"type\":\"%s\"", raft_message_type_name(m->type));
 	text_field(t, "from", m->from);
 	text_field(t, "to", m->to);
 	text_field(t, "term", m->term);
-	if (is_unset(&m->reject, sizeof(m->reject), false))
+	if (is_unset(&m->reject, sizeof(m->reject), false)) {
 		lab_text_add(t, " reject ?");
-	else if (m->reject)
+		lab_text_add(&json, ",\"reject\":\"?\"");
+	} else if (m->reject) {
 		lab_text_add(t, " reject");
+		lab_text_add(&json, ",\"reject\":true");
+	}
+	lab_text_add(&json, "}");
 }
 
 static void text_variable(struct lab_text *t, struct variable *v)
@@ -173,17 +199,36 @@ static void text_variable(struct lab_text *t, struct variable *v)
 		lab_text_add(t, "%llu", n);
 }
 
-static void put_members(const struct progress_tracker *trk)
+static void put_votes(const struct progress_tracker *trk)
 {
 	struct lab_text t = {0};
 
-	for (uint32_t i = 0; i < trk->votes.len && i < RAFT_MAX_MEMBERS; i++)
-		lab_text_add(&t, "%s%llu: %s", i ? ", " : "", trk->votes.v[i].id,
-			trk->votes.v[i].granted ? WORDS("yes", "赞成") : WORDS("no", "反对"));
+	lab_text_add(&json, "[");
+	for (uint32_t i = 0; i < trk->votes.len && i < RAFT_MAX_MEMBERS; i++) {
+		raft_id id = trk->votes.v[i].id;
+		bool granted = trk->votes.v[i].granted;
+
+		lab_text_add(&t, "%s%llu: %s", i ? ", " : "", id,
+			granted ? WORDS("yes", "赞成") : WORDS("no", "反对"));
+		lab_text_add(&json, "%s[%llu,%d]", i ? "," : "", id, granted);
+	}
+	lab_text_add(&json, "]");
 	put_text("votes", &t);
-	for (uint32_t i = 0; i < trk->progress.len && i < RAFT_MAX_MEMBERS; i++)
-		lab_text_add(&t, "%s%llu: %llu/%llu", i ? ", " : "", trk->progress.v[i].id,
-			trk->progress.v[i].match, trk->progress.v[i].next);
+}
+
+static void put_progress(const struct progress_tracker *trk)
+{
+	struct lab_text t = {0};
+
+	lab_text_add(&json, "[");
+	for (uint32_t i = 0; i < trk->progress.len && i < RAFT_MAX_MEMBERS; i++) {
+		const struct progress *pr = &trk->progress.v[i];
+
+		lab_text_add(&t, "%s%llu: %llu/%llu", i ? ", " : "", pr->id, pr->match, pr->next);
+		lab_text_add(
+			&json, "%s[%llu,%llu,%llu]", i ? "," : "", pr->id, pr->match, pr->next);
+	}
+	lab_text_add(&json, "]");
 	put_text("match/next", &t);
 }
 
@@ -206,6 +251,7 @@ static void put_values(void)
 	put("step", r->step ? steps[s.step] : "NULL");
 	put("tick", r->tick ? ticks[s.tick] : "NULL");
 	lab_text_log(&t, &s);
+	lab_values_log(&json, &s);
 	put_text("log", &t);
 	put_number("committed", s.commit, false);
 	put_number("applied", r->raft_log.applied, false);
@@ -216,7 +262,8 @@ static void put_values(void)
 		now.timeout = r->randomized_election_timeout;
 	put_number("randomized_election_timeout", (unsigned long long)now.timeout, true);
 	put_number("pending_conf_index", r->pending_conf_index, false);
-	put_members(&r->trk);
+	put_votes(&r->trk);
+	put_progress(&r->trk);
 	put_messages(&r->msgs, now.msgs, "msgs");
 	put_messages(&r->msgs_after_append, now.msgs_after_append, "msgs_after_append");
 	for (int i = 0; i < MOST_VARIABLES; i++) {
@@ -236,7 +283,8 @@ static bool record_values(void)
 		return false;
 	put_values();
 	now.cut = now.statements > MOST_STATEMENTS ||
-		  trace_len > (lab_phase() == LAB_REFERENCE ? REFERENCE_BYTES : STUDENT_BYTES);
+		  trace_len - json_len >
+			  (lab_phase() == LAB_REFERENCE ? REFERENCE_BYTES : STUDENT_BYTES);
 	if (now.cut)
 		record("cut\n");
 	return !now.cut;
@@ -331,6 +379,8 @@ void lab_lines_begin(const struct raft *r, void (*event)(struct lab_text *text))
 	event(&text);
 	put_values();
 	record("begin %.300s\n", text.s);
+	lab_event_values(&json);
+	record_json();
 }
 
 static void compare_values(void)

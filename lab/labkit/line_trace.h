@@ -11,6 +11,7 @@
  *
  *     = SLOT NAME<tab>VALUE  a value has changed; without a name, the slot is empty
  *     begin TEXT             the event begins
+ *     json JSON              the parts of the value or the event in the line above (values.h)
  *     enter, leave 0|1       a blank begins and ends; 1 if it ran to its last line
  *     line N                 the statement in line N begins
  *     branch 0|1             the result of that statement's condition

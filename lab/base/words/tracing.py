@@ -3,7 +3,6 @@
 
 WORDS = {
     "label-trace": ("trace", "追踪"),
-    "this-line": ("this line", "这一行"),
     "trace-changed": ("{place} changed {what} from {old} to {new}", "{place} 把{what}从“{old}”改成了“{new}”"),
     "trace-changed-twice": ("{place} changed {what} from {old} to {then}, and then line {last} changed it to {new}",
                             "{place} 把{what}从“{old}”改成了“{then}”，随后第 {last} 行又把它改成了“{new}”"),

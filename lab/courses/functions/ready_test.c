@@ -7,6 +7,7 @@
  */
 #include "lab/labkit/labkit.h"
 #include "lab/labkit/seen.h"
+#include "lab/labkit/values.h"
 
 #include <string.h>
 
@@ -137,6 +138,11 @@ static void take_ready(struct run *run, raft_id id)
 	LAB_AS_REFERENCE(wanted = raft_rawnode_ready(twin));
 	is = say_ready(rd);
 	should = say_ready(wanted);
+	if (strcmp(is, should) != 0 && lab_values.seen.len == 0) {
+		lab_values_forget();
+		lab_values_ready(&lab_values.expected, wanted);
+		lab_values_ready(&lab_values.seen, rd);
+	}
 	LAB_EXPECT(strcmp(is, should) == 0,
 		SAY("the Ready of node %llu has%s", "节点 %llu 的 Ready 有%s", id, should),
 		SAY("it has%s", "它有%s", is));

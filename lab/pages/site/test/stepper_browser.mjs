@@ -38,22 +38,22 @@ const TESTS = {
 		await open("e3");
 		await keyboard.press("ArrowRight");
 		await keyboard.press("ArrowRight");
-		deepEqual(await row("r->vote"), ["2 → 3", "as expected"]);
+		deepEqual(await row("r->vote"), ["node 2 → node 3", "as expected"]);
 		await page.getByRole("button", { name: "Step forward" }).click();
-		deepEqual(await row("r->vote"), ["3 → nobody", "expected 3"]);
+		deepEqual(await row("r->vote"), ["node 3 → nobody", "expected node 3"]);
 		deepEqual(await row("r->term"), ["3 → 4", "as expected"]);
 		match(await page.textContent(".cm-stepped"), /raft_reset/);
-		match(await page.textContent(".stepper-finding"), /changed the vote from 3 to nobody/);
+		match(await page.textContent(".stepper-finding"), /changed r->vote from node 3 to nobody/);
 
 		await keyboard.press("ArrowLeft");
 		match(await page.textContent(".cm-stepped"), /r->vote = r->id/);
 		await page.getByRole("slider", { name: "Step of the call" }).fill("0");
-		deepEqual(await row("r->vote"), ["2", "expected 3"]);
+		deepEqual(await row("r->vote"), ["node 2", "expected node 3"]);
 	},
-	"the entries of a message are drawn as a log": async () => {
+	"a missing message names its receiver and its entry": async () => {
 		await open("e6");
 		await keyboard.press("End");
-		match(await page.getAttribute(".stepper-outbox .entry", "title"), /^index 3, term 4/);
+		match(await page.textContent(".stepper-outbox .missing"), /^MsgApp to node 2.*entry 3/);
 	},
 	"a branch, a message, a crash and a loop": async () => {
 		const textAfter = async (id, keys, selector) => {
@@ -63,7 +63,7 @@ const TESTS = {
 		};
 		const twoSteps = ["ArrowRight", "ArrowRight"];
 		match(await textAfter("r4", twoSteps, ".stepper-caption"), /condition is false/);
-		match(await textAfter("e5", ["End"], ".stepper li.wrong"), /term 4 yes/);
+		match(await textAfter("e5", ["End"], ".stepper li.wrong mark"), /^term 4, expected 5$/);
 		match(await textAfter("r3", ["End"], ".stepper-caption"), /stops in line/);
 		match(await textAfter("e2", ["End"], ".stepper-finding"), /does not end/);
 	},
@@ -81,7 +81,7 @@ const TESTS = {
 		await page.locator(".next-bar:not(.busy)").waitFor();
 		await choose("e1");
 		const note = await page.getAttribute(".cm-note.wrong", "data-note");
-		match(note, /^move line \d+ up into the blank/);
+		match(note, /^Move line \d+ up into the blank/);
 	},
 	"unset variables, earlier elements, and code in a sentence": async () => {
 		const blanks = {
@@ -99,18 +99,18 @@ const TESTS = {
 		await page.locator(".next-bar:not(.busy)").waitFor();
 
 		await choose("e1");
-		deepEqual(await page.textContent(".question code"), "=+");
+		deepEqual(await page.textContent(".cause code"), "=+");
 		await page.waitForSelector('.cm-note.wrong[data-note*="“=+”"]');
 
 		await open("e4");
 		await keyboard.press("End");
 		match(await page.textContent(".stepper li.wrong"), /term \(not set\)/);
-		match(await page.textContent(".step-verdict"), /term \(not set\)/);
+		match(await page.textContent(".step-verdict mark"), /\(not set\)/);
 
 		await open("r1");
 		const slider = page.getByRole("slider", { name: "Step of the call" });
 		await slider.fill("3");
-		deepEqual([await row("k"), await row("j")], [["not set"], ["-1"]]);
+		deepEqual([await row("k"), await row("j")], [["(not set)"], ["-1"]]);
 		await slider.fill("12");
 		deepEqual(await row("es[0].index"), ["4"]);
 		deepEqual(await row("es[1].index"), ["0 → 4", "expected 5"]);

@@ -16,16 +16,16 @@ from lab.pages.site.test.browser_testing import as_file, in_chromium, make, serv
 
 # Each answer, and the editor's note on it.
 NOTES = {
-    "e1-counted-twice": "This line changed election_elapsed from 0 to 2",
-    "e2-until-it-leads": "Seen: the loop from",
-    "e3-vote-before-reset": "This line changed the vote from 3 to nobody",
-    "e4-term-read-too-early": "This line set term to 5; expected 6",
-    "e5-own-term": "This line sent MsgPreVoteResp 3->2 term 4 yes",
-    "e6-no-broadcast": "No line sent MsgApp 1->2",
-    "r1-index-too-low": "This line set es[0].index to 3; expected 4",
-    "r2-heartbeat": "This line sent MsgHeartbeat 1->2",
-    "r3-crash": "Seen: a crash",
-    "r4-negated": "No line sent MsgApp 1->2",
+    "e1-counted-twice": "This line changed r->election_elapsed from 0 to 2",
+    "e2-until-it-leads": "The loop in line",
+    "e3-vote-before-reset": "This line changed r->vote from node 3 to nobody",
+    "e4-term-read-too-early": "This line set term to 5 instead of 6",
+    "e5-own-term": "This line sent a MsgPreVoteResp in which term is 4 instead of 5",
+    "e6-no-broadcast": "No line sent entry 3 to node 2",
+    "r1-index-too-low": "This line set es[0].index to 3 instead of 4",
+    "r2-heartbeat": "This line sent a MsgHeartbeat to node 2",
+    "r3-crash": "A crash",
+    "r4-negated": "No line sent a MsgApp with commit 3 to node 2",
 }
 
 

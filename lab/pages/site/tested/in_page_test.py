@@ -30,17 +30,16 @@ def rows(*results):
 class Verdict(unittest.TestCase):
     def told(self, *results):
         found = in_page.of_part(PART, rows(*results), "en", lambda row: row.test)
-        return found["status"], found["says"], found["story"]
+        return found["status"], found["card"]
 
     def test_a_part_that_lacks_a_function_is_not_written(self):
         for results in (("missing", "missing"), ("passed", "missing"), ("missing", "failed")):
-            self.assertEqual((v.EMPTY, [("", "it missing")], None), self.told(*results))
+            status, card = self.told(*results)
+            self.assertEqual((v.EMPTY, ["It missing."]), (status, card["cause"]))
 
     def test_other_parts_have_an_explanation(self):
-        self.assertEqual(
-            (v.FAILED, [], "TestNumber1of3B"), self.told("passed", "failed", "missing")
-        )
-        self.assertEqual((v.PASSED, [], "TestNumber0of3B"), self.told("passed", "passed"))
+        self.assertEqual((v.FAILED, "TestNumber1of3B"), self.told("passed", "failed", "missing"))
+        self.assertEqual((v.PASSED, "TestNumber0of3B"), self.told("passed", "passed"))
 
 
 class InParts(unittest.TestCase):
@@ -59,7 +58,7 @@ class InParts(unittest.TestCase):
             link=mock.Mock(),
             run=lambda *_, **__: mock.Mock(stdout=listed),
             COURSE=COURSE,
-            explanation=lambda row, _lang: row.test,
+            explanation=lambda row, _text, _lang: row.test,
             RUNS=RUNS,
             SOURCE=in_page.SOURCE.name,
             host=mock.Mock(advance_tester=self.advance),

@@ -180,7 +180,7 @@ export class Progress {
 		return shapeOf(this.statusOf(step));
 	}
 
-	// The grader's words on a step: {says, failure, story}, each of which may be missing.
+	// The grader's words on a step: {card, trace}, each of which may be missing.
 	foundOf({ id }) {
 		if (this.#early.has(id)) return {};
 		return this.verdict?.steps.find((step) => step.id === id) ?? {};

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // "Step through it": replays the call of a failed test line by line, in the place of the five
-// nodes. The trace comes with the verdict (lab/grader/line_trace.py). Each of its steps is a line
+// nodes. The trace comes with the verdict (site/cards/stepper.py). Each of its steps is a line
 // that has run, and the values after it.
 import { Decoration, EditorView, StateEffect, StateField } from "./editor.js";
 import { redraw } from "../redraw.js";
 import { describeChanges, drawValues } from "./stepper_values.js";
 import "./stepper_words.js";
-import { drawSentence } from "../task/sentence.js";
+import { drawText } from "../task/card.js";
 import { el, icon, iconButton } from "../../../parts/dom.js";
 import { hasModifier } from "../../../parts/widgets.js";
 import { say } from "../../../parts/words.js";
 
 const SCROLL_MARGIN_PX = 48; // around the current line
+// If the values don't all fit, the first of these is scrolled into view.
+const HIGHLIGHTS = [".lit .wrong", ".lit", ".used", ".wrong, .surplus, .missing"];
 // How many steps each key moves.
 const KEYS = {
 	ArrowLeft: -1,
@@ -109,7 +111,7 @@ class Stepper {
 		steppers.delete(this.#page);
 		this.element.remove();
 		this.#view.dispatch({ effects: putMark.of(null) });
-		if (hasFocus) this.#page.write();
+		if (hasFocus && this.#page.view === "steps") this.#page.write();
 	}
 
 	#press(event) {
@@ -124,7 +126,9 @@ class Stepper {
 		this.#at = Math.max(0, Math.min(to, this.trace.steps.length - 1));
 		const { line } = this.trace.steps[this.#at];
 		this.draw();
-		this.#body.querySelector(".lit")?.scrollIntoView({ block: "nearest" });
+		const found = HIGHLIGHTS.map((selector) => this.#body.querySelector(selector)).find(Boolean);
+		if (this.#at) found?.scrollIntoView({ block: "nearest" });
+		else this.#body.scrollTop = 0;
 		if (line && this.#page.progress.isChecked) {
 			const { from } = this.#view.state.doc.line(line);
 			const effects = EditorView.scrollIntoView(from, { yMargin: SCROLL_MARGIN_PX });
@@ -133,12 +137,11 @@ class Stepper {
 	}
 
 	draw() {
-		const { steps, names, event } = this.trace;
+		const { steps, event } = this.trace;
 		const at = this.#at;
 		const now = steps[at];
-		const before = steps[Math.max(0, at - 1)].values;
 		const isStale = !this.#page.progress.isChecked;
-		const changes = describeChanges(names, now, before);
+		const changes = describeChanges(now);
 		const caption = say(`stepper-${captionWord(this.trace, at)}`, { line: now.line });
 
 		this.element.classList.toggle("stale", isStale);
@@ -147,9 +150,9 @@ class Stepper {
 		if (isStale) this.#caption.replaceChildren(say("stepper-stale"));
 		else this.#caption.replaceChildren(caption, el("span", { class: "unseen" }, changes));
 
-		const heading = el("p", { class: "stepper-event" }, drawSentence(event));
-		redraw(this.#body, heading, drawValues(names, now, before));
-		this.#finding.replaceChildren(...drawSentence(this.#findingText ?? ""));
+		const heading = el("p", { class: "stepper-event" }, drawText(event));
+		redraw(this.#body, heading, drawValues(now));
+		this.#finding.replaceChildren(...drawText(this.#findingText));
 
 		const marked = isStale ? null : { line: now.line, text: changes };
 		this.#view.dispatch({ effects: putMark.of(marked) });
@@ -185,14 +188,18 @@ class Stepper {
 		this.#slider.ariaValueText = caption;
 	}
 
-	// The grader's sentence appears at the line that it names, and at the last step.
+	// The card's sentence appears at the line that it names, and at the last step.
 	get #findingText() {
-		const { steps, step, note, text, ended } = this.trace;
-		if (step && this.#at === step) return note;
-		if (this.#at < steps.length - 1) return "";
-		if (text || ended) return text;
-		return this.#page.progress.foundOf(this.#step).failure?.seen;
+		const { steps, blamed } = this.trace;
+		const isBlamed = blamed > 0 && this.#at === blamed;
+		if (!isBlamed && this.#at < steps.length - 1) return [];
+		return this.#page.progress.foundOf(this.#step).card?.cause ?? [];
 	}
+}
+
+// Only the view of the steps has a stepper, because it covers the five nodes.
+export function closeStepper(page) {
+	steppers.get(page)?.close();
 }
 
 // The button for a step's card, or false if its verdict has no trace. The card is drawn after each

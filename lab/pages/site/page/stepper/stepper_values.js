@@ -1,138 +1,83 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws the values at one step of a line trace (stepper.js): the node's fields, its outbox, and the
-// local variables. A step is {values, expected, wrong, branch}. `before` has the previous values.
-import { drawEntries, drawSentence, entriesIn } from "../task/sentence.js";
+// Draws the values at one step of a line trace: the node's fields, the variables, its log and its
+// outbox. lab/pages/site/cards/stepper.py has chosen and compared them.
+import { drawLogs, drawText } from "../task/card.js";
 import { el } from "../../../parts/dom.js";
 import { say } from "../../../parts/words.js";
 
-const OUTBOX = "outbox";
-const MOST_MESSAGES = 6; // of an outbox that is not wrong
-const VARIABLE_PREFIX = /^[&~]/;
+const MOST_CHANGES = 4; // beside a line of the editor
 
-const isVariable = (name) => VARIABLE_PREFIX.test(name);
-const shown = (value) => value.replaceAll("?", say("stepper-unset"));
-
-// These values are no direct fields of struct raft.
-const INDIRECT = ["log", "committed", "applied", "votes", "match/next"];
-
-function labelOf(name) {
-	if (isVariable(name)) return name.replace(VARIABLE_PREFIX, "");
-	return INDIRECT.includes(name) ? name : `r->${name}`;
-}
-
-// For each of these messages: whether the others lack it. A message that is sent twice needs two of
-// them.
-function missingIn(others, messages) {
-	const left = [...others];
-	return messages.map((message) => {
-		const at = left.indexOf(message);
-		if (at >= 0) left.splice(at, 1);
-		return at < 0;
-	});
-}
-
-// The effect of a step in one line: "vote: 2 → 3".
-export function describeChanges(names, { values, branch, wrong }, before) {
+// The effect of a step in one line: "r->term: 2 → 3".
+export function describeChanges({ branch, rows, log, outbox }) {
 	const parts = [];
 	if (branch !== null) parts.push(say(`stepper-is-${branch}`));
-	const sent = values[OUTBOX].length - before[OUTBOX].length;
-	if (sent > 0) parts.push(say("stepper-sent", { n: sent }));
+	const sent = outbox?.messages.filter((message) => message.is_new) ?? [];
+	if (sent.length) parts.push(say("stepper-sent", { n: sent.length }));
+	if (log?.is_changed) parts.push(say("stepper-log-changed"));
 
-	for (const name of names) {
-		const isChanged = name in values && values[name] !== before[name];
-		if (name === OUTBOX || !isChanged) continue;
-		if (name === "log") {
-			parts.push(say("stepper-log-changed"));
-			continue;
-		}
-		// Lists are long, so they appear only if they are wrong.
-		const isList = values[name].includes(": ") || before[name]?.includes(": ");
-		if (isList && !wrong.includes(name)) continue;
-
-		const old = name in before ? `${shown(before[name])} → ` : "";
-		parts.push(`${labelOf(name)}: ${old}${shown(values[name])}`);
+	for (const { label, before, value } of rows.filter((row) => row.is_changed)) {
+		const old = before === null ? "" : `${before} → `;
+		parts.push(`${label.join("")}: ${old}${value}`);
 	}
+	if (parts.length > MOST_CHANGES) parts.splice(MOST_CHANGES, Infinity, "…");
 	return parts.join("; ");
 }
 
-function expectedCell(value, expected, isWrong) {
+function expectedCell({ value, expected, is_wrong: isWrong }) {
+	if (expected === null) return null;
 	if (value === expected) {
 		const label = el("span", { class: "unseen" }, say("stepper-as-expected"));
 		return el("dd", { class: "right" }, label);
 	}
-	const text = say("stepper-expected-value", { value: shown(expected) });
+	const text = say("stepper-expected-value", { value: expected });
 	return el("dd", { class: isWrong && "wrong" }, text);
 }
 
-function drawLog({ values, expected, wrong }, before) {
-	const logs = [drawEntries(entriesIn(values.log), say("stepper-log"))];
-	if (wrong.includes("log")) {
-		logs.push(drawEntries(entriesIn(expected.log), say("stepper-expected")));
-	}
-	return el("div", { class: values.log !== before.log && "lit" }, logs);
+function valueRow(row) {
+	const { label, value, before } = row;
+	const cell = el("dd", {}, el("b", {}, value));
+	if (before !== null) cell.prepend(el("del", {}, before), " → ");
+
+	const name = el("dt", {}, drawText(label));
+	const element = el("div", { "data-value": label.join("") }, name, cell, expectedCell(row));
+	element.classList.toggle("lit", row.is_changed);
+	element.classList.toggle("used", row.is_used);
+	return element;
 }
 
-function valueRow(name, { values, expected, wrong }, before) {
-	const value = values[name];
-	const isChanged = value !== before[name];
-	const isWrong = wrong.includes(name);
-
-	const cell = el("dd", {}, el("b", {}, shown(value)));
-	if (isChanged && name in before) cell.prepend(el("del", {}, shown(before[name])), " → ");
-
-	const cells = [el("dt", {}, labelOf(name)), cell];
-	if (name in expected && (isChanged || isWrong)) {
-		cells.push(expectedCell(value, expected[name], isWrong));
-	}
-	return el("div", { class: isChanged && "lit", "data-value": labelOf(name) }, cells);
+function drawField({ name, value, expected }) {
+	const namesItself = name === "entries"; // as in "entry 3"
+	const content = namesItself ? [value] : [el("code", {}, name), ` ${value}`];
+	if (value === expected) return el("span", {}, content);
+	return el("mark", {}, content, say("stepper-instead-of", { value: expected }));
 }
 
-function valueTable(word, names, step, before) {
-	if (!names.length) return null;
-	const rows = names.map((name) => valueRow(name, step, before));
-	return el("dl", { "aria-label": say(word) }, rows);
+function drawMessage({ title, fields, status, is_new: isNew }) {
+	const remark = status && el("small", {}, say(`stepper-${status}`));
+	const item = el(
+		"li",
+		{ class: status },
+		el("p", {}, el("span", {}, drawText(title)), remark),
+		el("p", { class: "fields" }, fields.map(drawField)),
+	);
+	item.classList.toggle("lit", Boolean(isNew));
+	return item;
 }
 
-function messageList(messages, classOf) {
-	const items = messages.map((text, i) => el("li", { class: classOf(i) }, drawSentence(text)));
+function drawOutbox({ messages, has_more: hasMore }) {
+	const items = messages.map(drawMessage);
 	if (!items.length) items.push(el("li", { class: "none" }, say("stepper-empty")));
-	return el("ul", {}, items);
+	if (hasMore) items.push(el("li", { class: "none" }, "…"));
+	const title = el("h3", {}, say("stepper-outbox"));
+	return el("div", { class: "stepper-outbox" }, title, el("ul", {}, items));
 }
 
-// The messages that the call has sent so far. If they are wrong, the expected ones follow.
-function drawOutbox({ values, expected, wrong }, before) {
-	const sent = values[OUTBOX];
-	const wanted = expected[OUTBOX] ?? [];
-	const isWrong = wrong.includes(OUTBOX);
-
-	const areNew = missingIn(before[OUTBOX], sent);
-	const areExtra = missingIn(wanted, sent);
-	const classOfSent = (i) => {
-		const highlight = areNew[i] ? "lit" : "";
-		const verdict = isWrong && areExtra[i] ? "wrong" : "";
-		return `${highlight} ${verdict}`;
-	};
-	const listed = isWrong ? sent : sent.slice(0, MOST_MESSAGES);
-	const content = [el("h3", {}, say("stepper-outbox")), messageList(listed, classOfSent)];
-	if ("more" in values || listed.length < sent.length) content.push("…");
-
-	if (isWrong) {
-		const areMissing = missingIn(sent, wanted);
-		const classOfWanted = (i) => (areMissing[i] ? "" : "right");
-		content.push(el("h3", {}, say("stepper-expected")), messageList(wanted, classOfWanted));
-	}
-	return el("div", { class: "stepper-outbox" }, content);
-}
-
-export function drawValues(names, step, before) {
-	const fields = names.filter((name) => !isVariable(name) && name !== OUTBOX && name !== "log");
-	const variables = names.filter((name) => isVariable(name) && name in step.values);
+export function drawValues({ rows, log, outbox }) {
 	return el(
 		"div",
 		{ class: "stepper-card" },
-		valueTable("stepper-value", fields, step, before),
-		names.includes("log") && drawLog(step, before),
-		names.includes(OUTBOX) && drawOutbox(step, before),
-		valueTable("stepper-variables", variables, step, before),
+		rows.length > 0 && el("dl", { "aria-label": say("stepper-variables") }, rows.map(valueRow)),
+		log && el("div", { class: log.is_changed && "lit" }, drawLogs(log.logs)),
+		outbox && drawOutbox(outbox),
 	);
 }

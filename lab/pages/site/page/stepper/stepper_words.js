@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The words of the stepper. Its values arrive in the grader's words (lab/base/words/tracing.py).
+// The words of the stepper. Its values arrive in the words of lab/pages/site/cards/words.py.
 import { learnWords } from "../../../parts/words.js";
 
 learnWords({
@@ -23,15 +23,17 @@ learnWords({
 	"stepper-is-false": ["false", "不成立"],
 	"stepper-stale": ["You have edited the code, so these steps are out of date. Check again to step through the new code.",
 		"你修改了代码，这些步骤已经过时。请重新检查，再单步查看新代码。"],
-	"stepper-value": ["Node", "节点"],
-	"stepper-expected": ["Expected", "期望"],
 	"stepper-expected-value": ["expected {value}", "期望 {value}"],
 	"stepper-as-expected": ["as expected", "符合期望"],
-	"stepper-log": ["Log", "日志"],
-	"stepper-outbox": ["outbox", "发件箱"],
+	"stepper-outbox": ["Outbox", "发件箱"],
 	"stepper-variables": ["Variables", "变量"],
+	"stepper-instead-of": [", expected {value}", "，期望 {value}"],
+	"stepper-held": ["after the disk write", "写入磁盘之后"],
+	"stepper-wrong": ["wrong", "有误"],
+	"stepper-surplus": ["not expected", "不该发送"],
+	"stepper-awaited": ["not sent yet", "尚未发送"],
+	"stepper-missing": ["missing", "缺少"],
 	"stepper-empty": ["no message", "没有消息"],
-	"stepper-unset": ["not set", "未赋值"],
 	"stepper-log-changed": ["the log has changed", "日志已改变"],
 	"stepper-sent": ["outbox: +{n}", "发件箱：+{n}"],
 });

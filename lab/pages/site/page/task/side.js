@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the chosen step: its verdict, its task, and folds with hints and further reading.
 import { resetStep, restoreGiven } from "../saving/files.js";
+import { drawCause } from "./card.js";
 import { drawFinish } from "./finish.js";
 import { linkNames } from "./names.js";
 import { OwnQuestion } from "./own_question.js";
 import { quietButton, redraw } from "../redraw.js";
 import { sign } from "./signs.js";
-import { drawTests, drawVerdict } from "./verdict.js";
+import { drawRaw, drawTests, drawVerdict } from "./verdict.js";
 import { el, icon } from "../../../parts/dom.js";
 import { hasModifier } from "../../../parts/widgets.js";
 import { inLanguage, say } from "../../../parts/words.js";
@@ -198,8 +199,12 @@ export class Side {
 			return el("p", { class: "outside" }, say(damage), button);
 		}
 		if (lockKey) return null;
-		const text = page.progress.verdict?.outside.join("\n").trim();
-		return text ? el("p", { class: "outside" }, text) : null;
+		const cards = page.progress.verdict?.outside ?? [];
+		const content = cards.flatMap((card) => [
+			...drawCause(card, (place) => page.show(place)),
+			drawRaw(card, (...all) => this.#fold(...all), "outside"),
+		]);
+		return cards.length ? el("div", { class: "outside" }, content) : null;
 	}
 
 	// Each hint says more than the last, so the student asks for them one by one.

@@ -64,8 +64,7 @@ export class Translation {
 		if (this.#judged.tried.has(step.part)) return false;
 		const isLarge = Boolean(course.parts[0].label);
 		if (!isLarge) return true;
-		const found = progress.foundOf(step);
-		return Boolean(found.says?.length || found.story);
+		return Boolean(progress.foundOf(step).card);
 	}
 
 	#requestWords(step) {

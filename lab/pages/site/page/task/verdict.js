@@ -1,33 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws the verdict on a step, in the grader's words.
+// Draws the verdict on a step, and the list of a part's tests.
 import { quietButton } from "../redraw.js";
-import { drawSentence } from "./sentence.js";
+import { drawCause, drawComparison, drawFacts, drawText } from "./card.js";
 import { sign } from "./signs.js";
 import { stepperButton } from "../stepper/stepper.js";
 import { el } from "../../../parts/dom.js";
 import { say } from "../../../parts/words.js";
 
-// Rows of the grader's explanation are [label, text]. A row without a label is the output of a
-// program.
-function rows(pairs, labels) {
-	if (!pairs.length) return null;
-	const items = pairs.map(([label, text]) => {
-		if (!label) return el("pre", {}, text);
-		const content = labels[label] === "printed" ? text : drawSentence(text);
-		return el("div", { class: labels[label] }, el("dt", {}, label), el("dd", {}, content));
-	});
-	return el("dl", {}, items);
+// The terminal's explanation, in a fold.
+export function drawRaw({ raw }, fold, name = "more") {
+	if (!raw) return null;
+	return fold(name, [say("card-raw")], el("pre", { class: "raw", tabindex: 0 }, raw));
 }
 
-// The report on one run of a tester, and the button for its timeline.
-function drawRunReport(page, { text, timeline }, isFailure, fold) {
-	const report = el("pre", { class: "run-report", tabindex: 0 }, text);
-	const content = [isFailure ? report : fold("run", [say("one-run")], report)];
-	if (timeline) {
-		const show = () => page.showTimeline(timeline);
-		content.push(quietButton("timeline", say("run-timeline"), show));
-	}
-	return content;
+function drawCard(page, card, stepThrough, fold) {
+	const { question, timeline } = card;
+	const showTimeline = () => page.showTimeline(timeline);
+	const button = timeline
+		? quietButton("timeline", say("run-timeline"), showTimeline)
+		: stepThrough;
+	return [
+		...drawCause(card, (place) => page.show(place)),
+		drawComparison(card),
+		drawFacts(card),
+		question.length > 0 && el("p", { class: "question" }, drawText(question)),
+		el("div", { class: "card-foot" }, button, drawRaw(card, fold)),
+	];
+}
+
+function titleOf(status, card) {
+	if (status === "failed") return say("not-right");
+	const hasWarning = status === "passed" && card?.cause.length;
+	return say(hasWarning ? "passed-warned" : status);
 }
 
 // The card with a step's verdict, or false if there is nothing to say.
@@ -41,30 +45,20 @@ export function drawVerdict(page, step, fold) {
 	if (status === "not-checked") return false;
 	if (status === "not-filled" && !wasJustChecked) return false;
 
-	const { labels } = page.course;
-	const { says = [], story: explanation } = progress.foundOf(step);
-	const awaitsWords = status === "failed" && !says.length && page.lab.busy;
-	if (awaitsWords && !explanation) return false;
-
-	const question = says.find(([label]) => labels[label] === "think");
-	const folded = says.filter(([label]) => label && !labels[label]);
-	const first = says.filter((row) => row !== question && !folded.includes(row));
+	const { card } = progress.foundOf(step);
+	const awaitsCard = status === "failed" && !card && page.lab.busy;
+	if (awaitsCard) return false;
 
 	const kind = progress.shapeOf(step);
-	const title = say(status === "failed" ? "not-right" : status);
-	const card = el(
+	const element = el(
 		"section",
 		{ class: `step-verdict ${kind}` },
-		el("h2", {}, sign(kind, { isOld }), el("span", {}, title)),
+		el("h2", {}, sign(kind, { isOld }), el("span", {}, titleOf(status, card))),
 		isOld && el("p", { class: "since" }, say("old-verdict")),
-		rows(first, labels),
-		question && el("p", { class: "question" }, drawSentence(question[1])),
-		stepThrough,
+		card && drawCard(page, card, stepThrough, fold),
 	);
-	if (isOld) card.classList.add("old");
-	if (explanation) card.append(...drawRunReport(page, explanation, kind === "failed", fold));
-	if (folded.length) card.append(fold("more", [say("more-of-test")], rows(folded, labels)));
-	return card;
+	element.classList.toggle("old", isOld);
+	return element;
 }
 
 function testShape({ result }, isBegun) {

@@ -1,54 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns the messages of the grader and the compiler into notes on lines of the editor.
-import { plainSentence } from "./sentence.js";
+// Turns the cards and the compiler's warnings into notes on lines of the editor.
+import { plainText } from "./card.js";
 import { say } from "../../../parts/words.js";
 
-// A message such as "raft.c:12:5: error: text". The groups are the file, the line and the text.
-const PLACED_MESSAGE = /(\w+\.c):(\d+)(?::\d+)?:? *(?:(?:fatal )?error: )?(.*)/g;
+const noteText = ({ note, cause }) => plainText(note.length ? note : cause);
 
-// The first place in the student's files that a message names: {file, line, text}, or null.
-function placeIn(message, names) {
-	for (const [, file, line, text] of message.matchAll(PLACED_MESSAGE)) {
-		if (names.includes(file)) return { file, line: Number(line), text };
-	}
-	return null;
+// The note on the line that a card names, or null.
+function noteOnLine(workspace, card) {
+	const isShown = workspace.names.includes(card.place?.file);
+	return isShown ? { ...card.place, text: noteText(card) } : null;
 }
 
-// The grader's most exact sentence on a mistake, or "".
-function mistakeText({ trace, failure }) {
-	if (trace?.note) return trace.note.replace(/^./, (first) => first.toUpperCase());
-	return failure?.seen ? say("seen-here", failure) : "";
-}
-
-// The note on a failed step, or null. If the grader names no line of the step, the note covers the
+// The note on a failed step, or null. If the card names no line of the step, the note covers the
 // whole step.
-function noteOnStep(workspace, step, found) {
-	const { says = [], failure, trace } = found;
+function noteOnStep(workspace, step, { card }) {
+	if (!card) return null;
+	const named = noteOnLine(workspace, card);
 	const place = workspace.placeOf(step);
-	const unlabelled = says.filter(([label]) => !label);
-	const output = unlabelled.map(([, text]) => text).join("\n");
-	const named = trace?.line
-		? { file: place?.file, line: trace.line }
-		: placeIn(failure?.place || output, workspace.names);
-	const text = mistakeText(found) || named?.text || output;
-	if (!place) return named ? { ...named, text } : null;
+	if (!place) return named;
 
 	const { first, begin, cursor, last } = workspace.linesOf(place);
 	const isInside = named?.file === place.file && first <= named.line && named.line <= last;
-	if (isInside) return { ...named, text };
-	return { file: place.file, line: cursor, above: cursor - begin, text };
-}
-
-// The note on the code outside the steps, or null.
-function noteOnOutside(workspace, verdict) {
-	const message = verdict.outside.join("\n");
-	const note = placeIn(message, workspace.names);
-	if (!note) return null;
-
-	// In a file with blanks, the grader's words are for a terminal, unless they are about one line.
-	const isOfLine = /^\S+:\d+: /m.test(message);
-	if (!workspace.lockKey || isOfLine) return note;
-	return { ...note, text: say(workspace.damage ?? "outside-differs") };
+	if (isInside) return named;
+	return { file: place.file, line: cursor, above: cursor - begin, text: plainText(card.cause) };
 }
 
 // After one missing brace, the compiler complains about lines that are right. So its messages
@@ -72,12 +46,9 @@ export function notesOf({ progress, workspace }) {
 	const { verdict } = progress;
 	const failed = progress.having("failed");
 	const mistakes = failed.map((step) => noteOnStep(workspace, step, progress.foundOf(step)));
-	mistakes.push(noteOnOutside(workspace, verdict));
+	mistakes.push(...verdict.outside.map((card) => noteOnLine(workspace, card)));
 
-	const red = mistakes.filter(Boolean).map((note) => {
-		const [firstLine] = note.text.split("\n");
-		return { ...note, text: plainSentence(firstLine), isWrong: true };
-	});
+	const red = mistakes.filter(Boolean).map((note) => ({ ...note, isWrong: true }));
 	return firstOfEachLine([...red, ...compilerWarnings(verdict)]);
 }
 

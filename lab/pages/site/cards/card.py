@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A card is the page's explanation of a verdict. The modules of this folder make it from the
+verdict's fields, in the student's language, and page/task/verdict.js draws it as it is."""
+
+import os
+from dataclasses import dataclass, field
+from typing import Any
+
+from lab.pages.site.cards.words import say
+
+Text = list[str]  # prose and code in turns, beginning with prose
+UNDEFINED = "undefined reference to `"  # the linker's words; the name ends with '
+
+
+@dataclass
+class Place:
+    file: str  # without its folder, as on the editor's tab
+    line: int
+
+
+@dataclass
+class Row:
+    """A value that differs."""
+
+    label: Text
+    expected: str
+    seen: str
+
+
+@dataclass
+class Cell:
+    """An entry of a log. The numbers are texts, because they may be unset."""
+
+    term: str
+    index: str
+    is_wrong_term: bool = False
+    is_wrong_index: bool = False
+
+
+@dataclass
+class Fact:
+    name: str  # for the style sheet
+    label: str
+    text: Text
+
+
+@dataclass
+class Card:
+    """Any field may be empty."""
+
+    cause: Text = field(default_factory=list)  # one sentence
+    place: Place | None = None  # the editor marks this line
+    note: Text = field(default_factory=list)  # for that line, if it differs from the cause
+    code: str = ""  # the text of that line
+    facts: list[Fact] = field(default_factory=list)
+    rows: list[Row] = field(default_factory=list)
+    logs: dict[str, list[Cell]] = field(default_factory=dict)  # "expected" and "seen"
+    question: Text = field(default_factory=list)
+    printed: str = ""  # by the student's code
+    raw: str = ""  # the terminal's explanation, for the fold
+    timeline: str = ""  # lab/timeline/format.md
+
+    def add_fact(self, name: str, text: str, lang: str) -> None:
+        if text:
+            self.facts.append(Fact(name, say(lang, "label-" + name), sentence(text, lang)))
+
+
+def marked(text: str) -> Text:
+    """Reads one of our texts, in which code stands between backticks."""
+    parts = text.split("`")
+    has_pairs = len(parts) % 2 == 1
+    return parts if has_pairs else [text]
+
+
+def punctuated(text: str, lang: str) -> str:
+    """Adds a full stop, and a capital letter unless the text begins with a name from the code."""
+    first_word = text.partition(" ")[0].rstrip(",:")
+    if first_word.isalpha() and first_word.islower():
+        text = text[0].upper() + text[1:]
+    text = text.rstrip()
+    if not text.endswith(tuple(".?!。？！")):
+        text += say(lang, "full-stop")
+    return text
+
+
+def sentence(text: str, lang: str) -> Text:
+    return marked(punctuated(text, lang))
+
+
+def place_at(path: str, line: int) -> Place | None:
+    return Place(os.path.basename(path), line) if line else None
+
+
+def compiler_sentence(message: str, lang: str) -> Text:
+    """A message of the compiler or the linker. It may quote any of the student's characters."""
+    if UNDEFINED in message:
+        name = message.partition(UNDEFINED)[2].partition("'")[0]
+        return sentence(say(lang, "undefined", name=name), lang)
+    return [punctuated(say(lang, "compiler-says", message=message), lang)]
+
+
+def of_error(error: dict[str, Any], code: str, raw: str, lang: str) -> Card:
+    """The card of a compile error {file, line, message}. code is the text of that line."""
+    cause = compiler_sentence(error["message"], lang)
+    return Card(cause, place_at(error["file"], error["line"]), code=code.strip(), raw=raw)

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The card of a tester's run, from the output of --fields (lab/tester/fields.h)."""
+
+from collections import defaultdict
+from typing import Any
+
+from lab.grader.explain import printed_text
+from lab.grader.report import PRINTED
+from lab.grader.verdict import StepVerdict
+from lab.pages.site.cards.card import (
+    UNDEFINED,
+    Card,
+    Fact,
+    Row,
+    compiler_sentence,
+    of_error,
+    place_at,
+    punctuated,
+    sentence,
+)
+from lab.pages.site.cards.words import say
+
+SEPARATOR = "\f\n"
+
+
+def read(output: str) -> tuple[str, dict[str, str]]:
+    """The report and the fields. A field that the tester has left out is ""."""
+    if SEPARATOR not in output:
+        return output, defaultdict(str)
+    report, _, rest = output.rpartition(SEPARATOR)
+    lines = defaultdict(list)
+    for line in rest.split("\n"):
+        name, _, value = line.partition("\t")
+        lines[name].append(value)
+    fields = {name: "\n".join(values) for name, values in lines.items()}
+    return report.strip("\n"), defaultdict(str, fields)
+
+
+def _line_of(text: str, number: int) -> str:
+    lines = text.split("\n")
+    return lines[number - 1].strip() if 0 < number <= len(lines) else ""
+
+
+def card_of_unbuilt(found: StepVerdict, error: dict[str, Any], text: str, lang: str) -> Card:
+    """The card of a text that can't be tested. error is {file, line, message}, or {}."""
+    log = found.diagnostics
+    if error:
+        return of_error(error, _line_of(text, error["line"]), log, lang)
+    if UNDEFINED in log:
+        return Card(compiler_sentence(log, lang), raw=log)
+    return Card(sentence(found.reason or say(lang, "unbuilt"), lang), raw=log)
+
+
+def card_of(output: str, file: str, text: str, lang: str) -> Card:
+    """file and text are the student's."""
+    report, fields = read(output)
+    card = Card(raw=report, printed=printed_text(fields["printed"], PRINTED))
+    if not fields["failure"] and not fields["rule"]:
+        return card
+
+    if fields["stopped"]:
+        # The message may quote the student's exception, so it has no markup.
+        card.cause = [punctuated(fields["failure"], lang)]
+        card.add_fact("earlier", fields["broken"], lang)
+    else:
+        card.cause = sentence(fields["finding"] or fields["broken"] or fields["failure"], lang)
+    if fields["compared"]:
+        card.rows = [Row(["", fields["compared"]], fields["expected"], fields["seen"])]
+
+    line = int(fields["line"] or 0)
+    card.place = place_at(file, line)
+    card.code = _line_of(text, line)
+    _add_facts(card, fields, lang)
+    return card
+
+
+def _add_facts(card: Card, fields: dict[str, str], lang: str) -> None:
+    if fields["rule"]:
+        label = say(lang, "label-rule", name=fields["rule"])
+        card.facts.append(Fact("rule", label, sentence(fields["rule-text"], lang)))
+
+    if fields["situation"]:
+        card.add_fact("situation", fields["situation"], lang)
+        card.add_fact("event", fields["event"], lang)
+    else:
+        # The last function of a run that breaks no rule may have nothing to do with the failure.
+        is_about_rule = fields["rule"] and not fields["stopped"]
+        key = "when-in" if is_about_rule and fields["function"] else "when"
+        seconds = fields["broken-at" if is_about_rule else "ended-at"]
+        when = say(lang, key, seconds=seconds, function=fields["function"], title=fields["title"])
+        card.add_fact("when", when, lang)
+
+    is_later = not fields["failure"].startswith(fields["broken"])
+    if is_later and not fields["stopped"]:
+        card.add_fact("later", fields["failure"], lang)
+    if fields["statics"]:
+        card.add_fact("caution", say(lang, "statics"), lang)
