@@ -27,7 +27,8 @@ struct binding {
 	/* warn_if_slow runs after the last test. It warns if a part may exceed the grader's time. */
 	void (*warn_if_slow)(void);
 
-	/* interrupt asks the interpreter to end the run as HANGS. It runs in a signal handler. */
+	/* interrupt asks the interpreter to end the run as HANGS. It runs in a signal handler,
+	 * once a second. The interpreter may use the first second to find the loop. */
 	void (*interrupt)(void);
 };
 

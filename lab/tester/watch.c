@@ -47,10 +47,10 @@ static void check_time(int sig, siginfo_t *info, void *context)
 		processor++;
 	else
 		wall++;
-	/* An interpreter gets one more second to end the run itself, with a traceback. */
-	if (binding && processor == PROCESSOR_SECONDS && sig == SIGPROF)
+	/* An interpreter gets two more seconds to end the run itself, with a traceback. */
+	if (binding && processor >= PROCESSOR_SECONDS && sig == SIGPROF)
 		binding->interrupt();
-	if (processor >= PROCESSOR_SECONDS + (binding ? 1 : 0) || wall >= WALL_SECONDS)
+	if (processor >= PROCESSOR_SECONDS + (binding ? 2 : 0) || wall >= WALL_SECONDS)
 		verdict_stopped(HANGS, "");
 }
 

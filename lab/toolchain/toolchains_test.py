@@ -27,6 +27,7 @@ PACKAGES = {
     "ubuntu-24.04": (OLDEST_PYTHON, "gcc=13", "sysroot_linux-64=2.39"),
     "oldest": (OLDEST_PYTHON, "gcc=11", "sysroot_linux-64=2.34"),
     "oldest-python": (OLDEST_PYTHON,),
+    "page-python": ("python=3.14",),  # as in lab/pages/site/
     "newest-python": ("python-gil",),
     "free-threaded": ("python-freethreading",),
 }

@@ -21,6 +21,7 @@ EMPTY = (TESTER.course / "python/empty.py").read_text(encoding="utf-8")
 USES = (TESTER.course / "answers/python/ordinary_uses.py").read_text(encoding="utf-8")
 ELECTION = ("TestInitialElection3A", "--seed", "1")
 TICK = "    def tick(self) -> None:\n"
+TICK_LINE = SOLUTION.partition(TICK)[0].count("\n") + 2  # the first one of in_tick()
 more = suite.thorough("each case starts Python")
 
 
@@ -108,6 +109,7 @@ class Verdicts(Program):
             ("exit(0)", r"exit\(\) is not allowed"),
             ("yield", "without async or yield"),
             ("self.tick()", r"(?s)RecursionError.*repeated \d+ more times"),
+            ("import sys; sys.setrecursionlimit(10**8); self.tick()", "call itself without end"),
             ("while True: self.log.append(bytes(10**7))", r"line \d+: MemoryError"),
             ("Entry(1).term = 2", r"dataclasses.replace\(\)"),
             ("self.current_term = None", "term is None, but must be an int"),
@@ -138,6 +140,29 @@ class Verdicts(Program):
         )
         self.fails(in_tick(code), r"tick\(\) of server 1 does not return, .* at line \d+")
         self.fails(in_tick("sum(range(10**15))"), r": tick\(\) of server 1 does not return")
+
+    @suite.thorough("it spins for seconds")
+    def test_an_endless_loop_is_named_by_its_first_line(self):
+        for code in (
+            "while self.me:\n  n = 9\n  while n: n -= 1 + self.last_index()",
+            "while self.me:\n  self.start_election()",
+        ):
+            self.fails(in_tick(code), rf"does not return, and was stopped at line {TICK_LINE}\n")
+
+    def test_the_dataclasses_keep_their_defaults(self):
+        code = (
+            "assert PersistentState() == PersistentState(0, None, [], 0, 0, None)\n"
+            "assert PersistentState().log is not PersistentState().log\n"
+            "Entry(command=None)"
+        )
+        self.fails(in_tick(code), r"Entry.__init__\(\) missing 1 .* 'term'")
+
+    def test_an_annotation_can_name_its_own_class(self):
+        self.output(changed(TICK, "    def tick(self: Raft) -> None:\n"))
+
+    def test_a_feature_of_a_newer_python_gets_a_warning(self):
+        output = self.output(in_tick("if not self.me: from enum import StrEnum"))
+        self.assertRegex(output, rf"0 failed\n.*figure2.py:{TICK_LINE}: warning: .* enum.StrEnum")
 
     @more
     def test_other_ways_to_write_it(self):
@@ -211,7 +236,7 @@ class Sandbox(Program):
             ("os.abort()", "crashed"),
             (f"os.write(1, b'{row}'); os._exit(0)", "ended"),
             (f"raise ValueError('\\n{row}')", "crashed"),
-            (f"sys.modules['host'].natives.stop(1, '\\u2028\\n{row}', '', '')", "failed"),
+            (f"sys.modules['host'].natives.stop(1, '\\u2028\\n{row}', '', '', 0)", "failed"),
             ("sys.modules['host'].Tester.raised = print; 1 / 0", "crashed"),
         ):
             with self.subTest(code):

@@ -27,8 +27,10 @@ from .interface import (
 
 try:
     from .. import raftlab
+    from ..python import annotations
 except ImportError:  # in a handout
     import raftlab  # type: ignore[no-redef]
+    from python import annotations  # type: ignore[no-redef]
 
 Stack = Iterable[tuple[types.FrameType, int | None]]  # with lines; the innermost frame is first
 
@@ -223,9 +225,10 @@ class PythonRaft:
         raftlab.Host.current = adapter
         module = types.ModuleType("figure2")
         module.__file__ = self.path
+        vars(module).update(annotations.NAMES)
         sys.modules["figure2"] = module  # dataclasses look for it
         with self._guard():
-            exec(compile(self.source, self.path, "exec"), vars(module))
+            exec(annotations.compiled(self.source, self.path), vars(module))
             if not hasattr(module, "Raft"):
                 raise Missing("Raft")
             self.raft = module.Raft(adapter, me, adapter, adapter)

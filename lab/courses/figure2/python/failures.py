@@ -9,6 +9,7 @@ from types import CodeType, FrameType
 from typing import NamedTuple
 
 import words
+from loops import Stack
 from restrictions import Refused
 
 # enum ending of lab/tester/verdict.h
@@ -21,6 +22,7 @@ HANGS = 6
 # A verdict has a fixed size.
 MAX_ERROR_BYTES = 300
 MAX_TRACEBACK_ENTRIES = 12
+MAX_FRAMES = 1000  # a file can raise the limit of recursion
 
 
 class Failure(NamedTuple):
@@ -62,6 +64,10 @@ def of_exception(error: BaseException) -> Failure:
         return Failure(FORBIDDEN, "stopped", error.advice)
     if isinstance(error, SystemExit):
         return Failure(FORBIDDEN, "stopped", words.both("no-exit"))
+    if isinstance(error, RecursionError):
+        return Failure(CRASHED, "raises", words.both("recursion"))
+    if isinstance(error, MemoryError):
+        return Failure(CRASHED, "raises", words.both("no-memory"))
     text = _one_line("".join(traceback.format_exception_only(type(error), error)))
     if isinstance(error, dataclasses.FrozenInstanceError):
         return Failure(CRASHED, "raises", words.both("frozen", error=text))
@@ -81,17 +87,19 @@ def _one_line(text: str) -> str:
     return data[:MAX_ERROR_BYTES].decode(errors="ignore")
 
 
+def own_frames(frames: Iterable[tuple[FrameType, int]], code: CodeType) -> Stack:
+    """The frames that belong to the file of this code."""
+    own = [pair for pair in frames if pair[0].f_code.co_filename == code.co_filename]
+    return own[-MAX_FRAMES:]
+
+
 def own_lines(
     frames: Iterable[tuple[FrameType, int]], code: CodeType
 ) -> list[traceback.FrameSummary]:
-    """The frames that belong to the file of this code."""
     lines = []
-    for frame, number in frames:
-        if frame.f_code.co_filename == code.co_filename:
-            known_number = number or frame.f_code.co_firstlineno  # a jump may have no line
-            lines.append(
-                traceback.FrameSummary(code.co_filename, known_number, frame.f_code.co_name)
-            )
+    for frame, number in own_frames(frames, code):
+        known_number = number or frame.f_code.co_firstlineno  # a jump may have no line
+        lines.append(traceback.FrameSummary(code.co_filename, known_number, frame.f_code.co_name))
     return lines
 
 

@@ -18,7 +18,11 @@ import traceback
 import warnings
 from types import CodeType, ModuleType
 
+import annotations
+import newer_features
 import words
+
+COMPILE_ERRORS = (SyntaxError, ValueError, OSError, RecursionError, MemoryError)
 
 
 def load_interface() -> ModuleType:
@@ -31,29 +35,45 @@ def load_interface() -> ModuleType:
     return module
 
 
-def compiled(path: str) -> CodeType:
+def compiled(source: bytes, path: str) -> CodeType:
     """Compiles the file, and keeps its lines for tracebacks: a run can't read files."""
-    with open(path, "rb") as file:
-        source = file.read()
-    code = compile(source, path, "exec", dont_inherit=True)
+    code = annotations.compiled(source, path)
     lines = [line.decode("utf-8-sig", "replace") + "\n" for line in source.splitlines()]
     linecache.cache[path] = (len(source), None, lines, path)
     return code
+
+
+def report_not_compiled(path: str, error: BaseException) -> str:
+    lines = traceback.format_exception_only(type(error), error)
+    return words.say("not-compiled", file=path, error=error) + "\n" + "".join(lines)
+
+
+def drop_logging() -> None:
+    """--table shows no output, so forgotten logging should cost no time."""
+    warnings.simplefilter("ignore")
+    logging.disable()
+
+
+def warn_of_newer_features(source: bytes, path: str) -> None:
+    ctypes.CDLL(None).fflush(None)  # the warnings come last, where they stay on the screen
+    warnings.simplefilter("ignore")  # the parser has printed its own before
+    for finding in newer_features.find(source):
+        print(words.say("warning", file=path, line=finding.line, text=finding.text()))
 
 
 def main(library: str, path: str, *command: str) -> int:
     # Python's own handling of these signals does not work while the tester's main() runs.
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     signal.signal(signal.SIGPIPE, signal.SIG_DFL)
-    if "--table" in command:  # it shows no output, so forgotten logging should cost no time
-        warnings.simplefilter("ignore")
-        logging.disable()
+    if "--table" in command:
+        drop_logging()
 
     try:
-        code = compiled(path)
-    except (SyntaxError, ValueError, OSError, RecursionError, MemoryError) as error:
-        print(words.say("not-compiled", file=path, error=error), file=sys.stderr)
-        sys.stderr.writelines(traceback.format_exception_only(type(error), error))
+        with open(path, "rb") as file:
+            source = file.read()
+        code = compiled(source, path)
+    except COMPILE_ERRORS as error:
+        sys.stderr.write(report_not_compiled(path, error))
         return 2
 
     interface = load_interface()
@@ -67,9 +87,12 @@ def main(library: str, path: str, *command: str) -> int:
     argv = (ctypes.c_char_p * (len(command) + 1))(*map(os.fsencode, command))
     python_main = ctypes.PyDLL(os.path.abspath(library)).python_main
     gc.freeze()  # otherwise a collection in a run would copy all inherited pages
-    return python_main(
+    status = python_main(
         ctypes.py_object(tester), ctypes.py_object(interface), os.fsencode(path), len(command), argv
     )
+    if "--table" not in command:
+        warn_of_newer_features(source, path)
+    return status
 
 
 if __name__ == "__main__":

@@ -13,8 +13,13 @@ from collections.abc import Callable
 from types import ModuleType
 from typing import Any, NoReturn
 
+import annotations
 import modules
 import words
+
+# Python 3.10 overflows its stack soon after this depth. Later versions would fill the memory.
+MAX_RECURSION = 15000
+set_recursion_limit = sys.setrecursionlimit
 
 # The advice for a module that a student may well try.
 ADVICE = {
@@ -87,6 +92,8 @@ def restrict() -> None:
     """Lets library code get an exception where the seccomp filter would end the run."""
     sys.meta_path.clear()
     sys.addaudithook(_audit)
+    module: Any = sys
+    module.setrecursionlimit = lambda limit: set_recursion_limit(min(limit, MAX_RECURSION))
 
 
 def seed_random(seed: int) -> None:
@@ -120,6 +127,7 @@ modules.load_indirect()
 _adapt_logging()
 TIME = _time_without_clocks()
 BUILTINS = vars(builtins) | {
+    **annotations.NAMES,
     "__import__": _import,
     "breakpoint": _refusing("no-debugger", "breakpoint"),
     "input": _refusing("no-debugger", "input"),

@@ -7,6 +7,7 @@ Text = tuple[str, str]
 
 WORDS: dict[str, Text] = {
     "not-compiled": ("Python can't compile {file}: {error}", "Python 无法编译 {file}：{error}"),
+    "too-deep": ("an expression is too long, or is nested too deeply", "有表达式太长，或嵌套得太深"),
     "missing": ("figure2.py has no {detail} yet: raftlab.py describes it",
                 "figure2.py 中还没有 {detail}：raftlab.py 说明了它要做什么"),
     "at-line": (" at line {line}", "在第 {line} 行"),
@@ -20,6 +21,24 @@ WORDS: dict[str, Text] = {
                   "{detail}() 必须是普通方法，不能用 async 或 yield：它处理一个事件，然后返回"),
     "frozen": ("{error}. Make a new object, for example with dataclasses.replace()",
                "{error}。请创建新对象，例如用 dataclasses.replace()"),
+    "recursion": ("RecursionError. The calls are nested too deeply. Does a function call itself without end?",
+                  "RecursionError。调用嵌套得太深。是否有函数无休止地调用自己？"),
+    "no-memory": ("MemoryError. The test has run out of memory. Does a list or a dict grow without end?",
+                  "MemoryError。测试的内存用完了。是否有列表或字典在无休止地增长？"),
+    # --- features that Python 3.10 lacks
+    "warning": ("{file}:{line}: warning: {text}", "{file}:{line}: 警告：{text}"),
+    "too-new": ("This line fails if your grader has Python 3.10. {detail}", "如果评分程序使用 Python 3.10，这一行会出错。{detail}"),
+    "new-name": ("That version has no {name}: do without it.", "该版本没有 {name}，请不要使用它。"),
+    "new-syntax": ("{name}.", "{name}。"),
+    "new-type": ("Leave out the word type.", "请去掉 type 这个词。"),
+    "new-generic": ("Use typing.TypeVar in place of the type parameters.", "请用 typing.TypeVar 代替类型参数。"),
+    "new-parentheses": ("Add parentheses: {name}.", "请加上括号：{name}。"),
+    "new-quotes": ("Inside the braces of an f-string, use the other kind of quotes.", "在 f-string 的花括号内，请使用另一种引号。"),
+    "new-in-braces": ("The braces of an f-string can't hold a backslash, a comment or a line break. Use a variable.",
+                      "f-string 的花括号内不能有反斜杠、注释或换行。请改用变量。"),
+    "new-space": ("Remove the space after !{name}.", "请删除 !{name} 后面的空格。"),
+    "new-defaults": ("Pass all arguments of {name}().", "请传入 {name}() 的全部参数。"),
+    "new-super": ("In a dataclass with slots, write super({name}, self).", "在带 slots 的 dataclass 中，请写 super({name}, self)。"),
     # --- wrong values
     "wrong-value": ("{name} is {value}, but must be {expected}", "{name} 是 {value}，但必须是{expected}"),
     "wrong-result": ("it returns {value}, but must return {expected}", "它返回了 {value}，但必须返回{expected}"),
@@ -48,6 +67,8 @@ WORDS: dict[str, Text] = {
     "no-debugger": ("{name} needs a terminal, and a test has none. Run the command after `debug:`, which starts pdb. "
                     "breakpoint() works there",
                     "{name} 需要终端，而测试没有终端。请运行“调试：”后面的命令，它会启动 pdb，在那里可以使用 breakpoint()"),
+    "no-debugger-in-page": ("{name} needs a terminal, and this page has none. Use print() or annotate()",
+                            "{name} 需要终端，而此页面没有终端。请使用 print() 或 annotate()"),
     "no-module": ("{name} is not allowed in a test. Keep all your code in figure2.py, and use only the modules that "
                   "raftlab.py lists",
                   "测试中不允许 {name}。请把所有代码放在 figure2.py 中，并且只使用 raftlab.py 列出的模块"),
