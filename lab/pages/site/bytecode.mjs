@@ -17,6 +17,10 @@ import contextlib, importlib.util, marshal, sys, zipfile
 
 # These flags in the header say that there is no source to compare with (PEP 552).
 HEADER = importlib.util.MAGIC_NUMBER + bytes([1]) + bytes(11)
+# Large parts of the library. A page gets only those of their modules that were imported.
+OPTIONAL = tuple("""_pydatetime _pydecimal _pyio _pyrepl dbm/ doctest email/ ftplib html/ http/
+    imaplib mailbox multiprocessing/ optparse pdb pickletools pydoc smtplib sqlite3/ unittest/
+    wsgiref/ xml encodings/mac_ encodings/iso encodings/cp8 encodings/cp7 encodings/cp10""".split())
 
 for name in ${JSON.stringify(modules)}:
     with contextlib.suppress(ImportError):
@@ -30,6 +34,8 @@ with zipfile.ZipFile(path) as old, zipfile.ZipFile("/out.zip", "w") as new:
             code = compile(data, f"{path}/{name}", "exec", dont_inherit=True)
             name += "c"
             data = HEADER + marshal.dumps(code)
-        new.writestr(zipfile.ZipInfo(name), data, zipfile.ZIP_DEFLATED, 9)
+        elif name.startswith(OPTIONAL):
+            continue
+        new.writestr(zipfile.ZipInfo(name), data)  # the site compresses the whole file
 `);
 writeFileSync(out, python.FS.readFile("/out.zip"));

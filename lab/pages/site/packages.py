@@ -138,9 +138,9 @@ def imported_by(tree: bytes) -> list[str]:
     return sorted(name for name in names if not name.startswith("lab."))
 
 
-def python_library(tree: bytes) -> bytes:
-    """Python's library, with bytecode for the modules that the files of this zip import."""
-    names = imported_by(tree)
+def python_library(trees: list[bytes]) -> bytes:
+    """Python's library, with bytecode for the modules that the files of these zips import."""
+    names = sorted({name for tree in trees for name in imported_by(tree)})
     script = os.path.join(HERE, "bytecode.mjs")
     plain = read(os.path.join(PYODIDE, "python_stdlib.zip"))
     inputs = plain + read(script) + " ".join(names).encode()

@@ -166,6 +166,29 @@ for (const course of Object.keys(COURSES).slice(1)) {
 	};
 }
 
+// The server has ended, so this also tests that Python's threads start offline.
+for (const [file, { binding, of }] of Object.entries(COURSES)) {
+	if (!binding) continue;
+	const solution = readFileSync(
+		new URL(`../../../courses/${of}/${file}`, import.meta.url),
+		"utf8",
+	);
+	const judge = async (page, text, pattern) => {
+		await put(page, text);
+		await page.click(".main-key");
+		await reads(page, ".step-verdict:not(.old)", pattern);
+	};
+	const giveVerdict = TESTS[`${file} gives a verdict`];
+	TESTS[`${file} gives a verdict`] = async (page) => {
+		await giveVerdict(page);
+		await judge(page, `while True: pass\n${solution}`, /does not return, .* at line 1\./);
+		const recursion =
+			"import sys; sys.setrecursionlimit(99999); f = lambda n: [*map(f, [n])]; f(1)";
+		await judge(page, `${recursion}\n${solution}`, /line 1: RecursionError/);
+		await judge(page, solution, /quick check/); // the first part has passed
+	};
+}
+
 async function shown(page) {
 	const texts = await textsOf(page, ".notice, .state, .nodes-headline, .nodes-note");
 	return texts.join(" | ");

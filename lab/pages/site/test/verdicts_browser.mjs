@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prints the page's verdict on each {course, text, part} of a file, as a line of JSON, for
-// site_test.py. If a part is named, the verdict has only that part.
+// site_test.py. If a part is named, the verdict has only that part. For Python, isFull may be set.
 //
 //	node verdicts_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ TEXTS.json
 import { readFileSync } from "node:fs";
@@ -30,7 +30,7 @@ async function makeJudge(silenceMs) {
 		if (verdict || broken || hasPartEnded) current.resolve(verdict ?? interim ?? message);
 	}
 
-	return function judge({ course, text, part }) {
+	return function judge({ course, text, part, isFull }) {
 		const isOtherCourse = course !== current?.course;
 		const verdict = new Promise((resolve, reject) => {
 			current = { course, part, resolve, reject };
@@ -40,7 +40,7 @@ async function makeJudge(silenceMs) {
 			lab = new Lab(course, receive);
 			lab.begin();
 		}
-		lab.check(text, "en", part);
+		lab.check(text, "en", part, isFull);
 		restartTimer();
 		return verdict;
 	};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page's handle on the grader's thread (worker.js). The thread can be ended and replaced at any
 // moment.
+import { COURSES } from "../courses.js";
 import { languageName } from "../../../parts/words.js";
 
 const modules = new Map(); // clang and Python, as earlier threads have compiled them (worker.js)
@@ -13,6 +14,8 @@ export class Lab {
 	#ended = false;
 	#checked = null; // the text of the check that has not ended
 	#serial = 0; // the number of that check
+	#fullText = null;
+	isFull = false; // of the latest check
 	#written = null; // the editor's text
 	// From a check's first result to its end: {part, runs} that are left, or {part, failed}, or {}.
 	rest = null;
@@ -78,11 +81,14 @@ export class Lab {
 	}
 
 	// A course that is checked in parts begins with the part of the step `first`.
-	check(text, lang, first = "") {
+	// A check of Python is a quick one, until a check of the same text has had isFull.
+	check(text, lang, first = "", isFull = false) {
+		if (isFull) this.#fullText = text;
+		this.isFull = text === this.#fullText;
 		this.#checked = text;
 		this.rest = null;
 		this.#serial++;
-		this.#want({ check: text, lang, first, serial: this.#serial });
+		this.#want({ check: text, lang, first, isFull: this.isFull, serial: this.#serial });
 	}
 
 	// Reports an edited text, which may be checked soon.
@@ -145,14 +151,15 @@ export class Lab {
 	}
 
 	// After a check's first result, the thread is known to answer soon, so it keeps its compiler.
+	// For Python it always answers soon, because other threads run the tests.
 	stop() {
-		const { rest } = this;
+		const answersSoon = this.rest || COURSES[this.#course].binding;
 		this.#wanted = null;
 		this.#checked = null;
 		this.rest = null;
 		this.#serial++;
-		if (rest) {
-			this.#worker.postMessage({ stop: true });
+		if (answersSoon) {
+			this.#worker?.postMessage({ stop: true });
 		} else if (this.#worker) {
 			this.#end();
 			this.begin();

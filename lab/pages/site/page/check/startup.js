@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Loads clang, Python and a course's files into the grader's thread (worker.js).
+// Loads clang, Python and a course's files into the grader's thread (worker.js). A course in Python
+// needs no clang.
 //
 // Meanwhile, the thread sends {loaded, total}, and {compiled} for each large module. A later thread
 // has " again" after its name. It receives those modules in its first message, {modules}, and so it
 // starts sooner.
 import { Grader } from "./grader.js";
 import { unpacked } from "./packed.js";
+import { startWithBinding } from "../python/python_tester.js";
+import { Runners } from "../python/runners.js";
 
 const plainFetch = globalThis.fetch.bind(globalThis);
 
@@ -19,10 +22,10 @@ async function receiveModules() {
 }
 
 // Returns a function that counts loaded bytes, and reports each new percent to the page.
-function progressReporter(packed, objects) {
+function progressReporter(packed, isNeeded) {
 	let total = 0;
 	for (const [name, size] of Object.entries(packed)) {
-		if (/^(clang|python)\//.test(name) || objects.includes(name)) total += size;
+		if (isNeeded(name)) total += size;
 	}
 
 	let loaded = 0;
@@ -79,6 +82,27 @@ async function fetchBytes(name) {
 	return new Uint8Array(await response.arrayBuffer());
 }
 
+async function loadPython(options = {}) {
+	const { loadPyodide } = await import("./python/pyodide.js");
+	return loadPyodide({ indexURL: new URL("python/", location.href).href, ...options });
+}
+
+async function loadClang() {
+	const { runLLVM } = await import("./clang/clang.js");
+	await runLLVM(null, {}, { fetchProgress() {} });
+	return runLLVM;
+}
+
+async function toolsForC() {
+	const [python, runLLVM] = await Promise.all([loadPython(), loadClang()]);
+	return { python, runLLVM };
+}
+
+async function toolsForPython(binding) {
+	const { pyodide, layout, image } = await startWithBinding(loadPython, fetchBytes(binding));
+	return { python: pyodide, runners: new Runners(layout, image) };
+}
+
 // Resolves to the Grader for a course of courses.js.
 export async function startGrader(course, isAgain) {
 	const modules = isAgain ? await receiveModules() : new Map();
@@ -87,21 +111,18 @@ export async function startGrader(course, isAgain) {
 	const objects = [...course.tests, ...course.playground];
 	const response = await plainFetch("files.json");
 	const files = await response.json();
-	unpackFiles(files, modules, progressReporter(files.packed, objects));
+	const tools = course.binding ? /^python\// : /^(clang|python)\//;
+	const isNeeded = (name) => tools.test(name) || objects.includes(name);
+	unpackFiles(files, modules, progressReporter(files.packed, isNeeded));
 
-	const [{ runLLVM }, { loadPyodide }] = await Promise.all([
-		import("./clang/clang.js"),
-		import("./python/pyodide.js"),
-	]);
-	const [python, trees, linked] = await Promise.all([
-		loadPyodide({ indexURL: new URL("python/", location.href).href }),
+	const [{ python, ...others }, trees, linked] = await Promise.all([
+		course.binding ? toolsForPython(course.binding) : toolsForC(),
 		Promise.all(course.trees.map(fetchBytes)),
 		Promise.all(objects.map(fetchBytes)),
-		runLLVM(null, {}, { fetchProgress() {} }),
 	]);
 	for (const tree of trees) python.unpackArchive(tree, "zip", { extractDir: "/tree" });
 
 	const objectsByName = Object.fromEntries(objects.map((name, i) => [name, linked[i]]));
 	const report = (known, wrong) => postMessage({ known, wrong });
-	return new Grader(python, runLLVM, course, objectsByName, report);
+	return new Grader(python, others, course, objectsByName, report);
 }

@@ -12,6 +12,8 @@
 //	compiler.js   builds that program from the student's file and the precompiled tests
 //	tests.js      runs each test in a separate instance (tester.js, if the course has a tester)
 //
+// A file in Python goes from grader.js to tested/in_python.py, and then to runners.js.
+//
 // The thread has the name of the course. Once it has started (startup.js), it sends {ready}.
 // These are its requests and answers:
 //
@@ -30,6 +32,7 @@ import { REACHED_DELAY_MS } from "../editor/reached.js";
 
 const PAUSE_MS = 400; // without typing
 const GAP_MS = 5; // between two pieces of work, so that a request can arrive
+const WAIT_MS = 25; // while other threads run the tests
 const PIECE_MS = 100; // of a check
 
 const [courseName, isAgain] = globalThis.name.split(" ");
@@ -39,7 +42,7 @@ const course = COURSES[courseName];
 // continues it.
 const chores = { check: null, prepare: null, stage: null, unreached: null, warmUp: null };
 let choreTimer = 0;
-let running = null; // {text, serial, updates, rest} of the check that has not ended
+let running = null; // {text, serial, updates, rest, isWaiting} of the check that has not ended
 
 const messageOf = (error) => String(error?.message ?? error);
 
@@ -53,7 +56,7 @@ function doChore(name) {
 	} catch {
 		chores[name] = null; // a real request will report the error
 	}
-	doLater(GAP_MS);
+	doLater(running?.isWaiting ? WAIT_MS : GAP_MS);
 }
 
 // Does the next chore after a delay, unless a request has arrived by then.
@@ -86,9 +89,9 @@ function stagingChore(grader, text, traced) {
 	};
 }
 
-function beginCheck(grader, { check: text, lang, ids, first, serial }) {
+function beginCheck(grader, { check: text, lang, ids, first, isFull, serial }) {
 	endCheck();
-	running = { text, serial, updates: grader.checkInParts(text, lang, ids, first) };
+	running = { text, serial, updates: grader.checkInParts(text, lang, ids, first, isFull) };
 	chores.prepare = null;
 	chores.check = goOn(grader);
 }
@@ -108,7 +111,8 @@ function goOn(grader) {
 		update = updates.next().value;
 		running.rest = update.rest ?? running.rest;
 	} while (update.rest?.runs && performance.now() < until);
-	postMessage({ ...update, rest: running.rest, checked: text, serial });
+	running.isWaiting = Boolean(update.waiting);
+	if (!update.waiting) postMessage({ ...update, rest: running.rest, checked: text, serial });
 	if (!update.verdict) return () => goOnOrBreak(grader);
 
 	endCheck();

@@ -10,6 +10,11 @@ learnWords({
 	"rest-part": ["Checking part {part}", "正在检查第 {part} 部分"],
 	"rest-runs": [", {runs} more runs", "，还要运行 {runs} 次"],
 	"rest-run": [", 1 more run", "，还要运行 1 次"],
+	"rest-tests": [": {done} of {all} tests, {seconds} s", "：{done}/{all} 个测试，{seconds} 秒"],
+	"rest-full": ["Full check of part {part}", "正在完整检查第 {part} 部分"],
+	"check-full": ["Full check", "完整检查"],
+	"check-full-title": ["Runs all that the grader runs", "运行的内容与评分时相同"],
+	"took-quick": ["{score} in a quick check", "快速检查：{score}"],
 	"rest-failed": ["{failed} fails. Looking for the cause ...", "{failed} 未通过。正在查找原因……"],
 	"rest-all": ["The check goes on ...", "检查仍在继续……"],
 	"rest-stopped": [
@@ -18,7 +23,8 @@ learnWords({
 	],
 });
 
-function runsLeftText(runs) {
+function progressText({ runs, done, all, seconds }) {
+	if (all) return say("rest-tests", { done, all, seconds });
 	if (!runs) return "";
 	return say(runs === 1 ? "rest-run" : "rest-runs", { runs });
 }
@@ -39,13 +45,17 @@ export class Bar {
 		this.#label,
 		el("kbd", { "aria-hidden": "true" }, "Ctrl ↵"),
 	);
+	#secondKey = el("button", {
+		class: "text-button quiet second-key",
+		onclick: () => this.#second.action(),
+	});
 	// On a phone, this button leads to the code.
 	#lead = el("button", { class: "text-button main lead", onclick: () => this.#page.write() });
 	element = el(
 		"div",
 		{ class: "next-bar" },
 		this.#lead,
-		this.#key,
+		el("div", { class: "bar-keys" }, this.#key, this.#secondKey),
 		el("p", {}, this.#state, this.#runs, this.#loaded),
 	);
 
@@ -62,9 +72,8 @@ export class Bar {
 		const kind = progress.shapeOf(step);
 		const check = () => page.check();
 		const awaitsResult = lab.rest?.part === step.part && kind === "open";
-		if (lab.busy || awaitsResult) {
-			return { word: "stop-check", action: () => page.stop(), isQuiet: true };
-		}
+		const isInFullCheck = lab.isFull && lab.rest;
+		if (lab.busy || awaitsResult || isInFullCheck) return this.#stop;
 		if (progress.isFinished) return { word: "to-finish", action: () => page.finish() };
 		if (progress.isChecked && kind === "passed" && next) {
 			return {
@@ -73,12 +82,30 @@ export class Bar {
 				action: () => page.advance(next.id),
 			};
 		}
+		if (page.isPython && progress.isChecked && kind === "passed") return this.#fullCheck;
 		if (kind === "failed") {
 			const lead = workspace.placeOf(step) ? "to-line" : "to-own-code";
 			return { word: "check-again", action: check, lead: progress.isChecked ? lead : null };
 		}
 		const isEmpty = workspace.placeOf(step)?.isEmpty ?? workspace.isUntouched;
 		return { word: "check", action: check, isQuiet: isEmpty, lead: isEmpty ? "to-code" : null };
+	}
+
+	#stop = { word: "stop-check", action: () => this.#page.stop(), isQuiet: true };
+	#fullCheck = { word: "check-full", action: () => this.#page.check(true) };
+
+	// The task of the second button, or null. Only Python has checks that take minutes.
+	get #second() {
+		const { lab, isPython } = this.#page;
+		const task = lab.busy || lab.rest ? this.#stop : this.#fullCheck;
+		return isPython && task !== this.#next ? task : null;
+	}
+
+	#drawSecond() {
+		const task = this.#second;
+		if (!task && document.activeElement === this.#secondKey) this.#key.focus();
+		setText(this.#secondKey, task ? say(task.word) : "");
+		this.#secondKey.title = task === this.#fullCheck ? say("check-full-title") : "";
 	}
 
 	// Ctrl+Enter presses the button, but never stops a check.
@@ -92,12 +119,14 @@ export class Bar {
 		const { ready, percent, busy, rest } = this.#page.lab;
 		setText(this.#label, say(word, { title }));
 		this.element.classList.toggle("busy", busy || Boolean(rest));
+		this.element.classList.toggle("long", Boolean(rest?.all)); // a phone shows the progress, too
 		this.#key.lastChild.style.display = rest && word !== "stop-check" ? "revert" : "";
 		this.#key.classList.toggle("quiet", Boolean(isQuiet));
 		this.#key.classList.toggle("main", !isQuiet);
 		setText(this.#lead, lead ? say(lead) : "");
 		setText(this.#state, remark || this.#output);
-		setText(this.#runs, runsLeftText(rest?.runs));
+		setText(this.#runs, progressText(rest ?? {}));
+		this.#drawSecond();
 		this.#loaded.hidden = ready;
 		this.#loaded.style.width = `${percent}%`;
 	}
@@ -108,8 +137,8 @@ export class Bar {
 		if (this.#page.isOpeningPlay) {
 			return say(ready ? "opening-play" : "waiting-play", { percent });
 		}
-		if (busy) return say(ready ? "checking" : "waiting", { percent });
-		if (!ready) return percent < 100 ? say("loading", { percent }) : say("starting");
+		if (busy) return this.#page.say(ready ? "checking" : "waiting", { percent });
+		if (!ready) return this.#page.say(percent < 100 ? "loading" : "starting", { percent });
 		if (!progress.verdict) return say("ready");
 		if (rest) return this.#runningText(rest);
 		if (!progress.verdict.verdict) return say("rest-stopped");
@@ -121,7 +150,8 @@ export class Bar {
 		if (failed) return say("rest-failed", { failed });
 		if (!part) return say("rest-all");
 
-		const { progress, course } = this.#page;
+		const { progress, course, lab } = this.#page;
+		if (lab.isFull) return say("rest-full", { part: part.toUpperCase() });
 		const steps = course.steps.filter((step) => step.part === part);
 		const isOwn = steps.some((step) => progress.statusOf(step) === "so-far");
 		return say(isOwn ? "rest-own" : "rest-part", { part: part.toUpperCase() });
@@ -137,6 +167,8 @@ export class Bar {
 		}
 		if (!progress.isChecked) return say("old-verdict");
 		const passed = tests.filter(({ result }) => result === "passed").length;
-		return say("took-tests", { passed, all: tests.length });
+		const score = say("took-tests", { passed, all: tests.length });
+		const wasQuick = this.#page.isPython && !this.#page.lab.isFull;
+		return wasQuick ? say("took-quick", { score }) : score;
 	}
 }

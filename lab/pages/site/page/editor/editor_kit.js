@@ -3,6 +3,7 @@
 export { basicSetup, EditorView } from "codemirror";
 export { acceptCompletion } from "@codemirror/autocomplete";
 export { cpp } from "@codemirror/lang-cpp";
+export { python } from "@codemirror/lang-python";
 export { indentWithTab, isolateHistory, undo } from "@codemirror/commands";
 export { HighlightStyle, indentUnit, syntaxHighlighting } from "@codemirror/language";
 export {

@@ -3,6 +3,7 @@
 import { learnWords } from "../../../parts/words.js";
 
 learnWords({
+	"code-language": ["Programming language", "编程语言"],
 	locked: ["The text outside the blanks is locked.", "填空以外的文本已锁定。"],
 	"locked-moved": ["The text outside the blanks is locked. You now write in {marker}.", "填空以外的文本已锁定。你现在写在 {marker} 里。"],
 	"to-blank": ["Go to the blank", "转到填空"],

@@ -6,7 +6,7 @@ import { el } from "../../../parts/dom.js";
 import { markersIn } from "../../../parts/markers.js";
 
 const MISTAKE = Decoration.line({ class: "cm-mistake" });
-const depthOf = (line) => /^\t*/.exec(line.text)[0].length;
+const depthOf = (line) => line.text.match(/\t| {4}/gy)?.length ?? 0;
 
 // Yields the lines from one position to another.
 function* linesBetween(doc, from, to) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds steps and names in the text of a C file. All positions are offsets into that text.
+// Finds steps and names in the text of a source file. All positions are offsets into that text.
 import { markerPair, markersIn, openingMarker, withoutMarkers } from "../../../parts/markers.js";
 
 const lineStart = (text, at) => text.lastIndexOf("\n", at - 1) + 1;
@@ -134,6 +134,11 @@ function searchesFor(word, files) {
 	const declaration = `^(?:[a-z][\\w *]*\\b${word}\\(|#define ${word}\\b|typedef .* ${word};)`;
 	const fieldOrConstant = `^\\t(?:X\\()?(?:[a-z][\\w ,*]*[ *])?${word}(?:\\[.*\\])?(?:[;,]| =)`;
 	const headers = files.filter(([file]) => file.endsWith(".h"));
+	const inPython = files.filter(([file]) => file.endsWith(".py"));
+	if (inPython.length) {
+		const pattern = `(?<=^[ \\t]*)(?:(?:def|class) ${word}\\b|${word}: )`;
+		return [[new RegExp(pattern, "m"), inPython]];
+	}
 	return [
 		[definition(word), files],
 		[new RegExp(declaration, "m"), files],
@@ -145,7 +150,7 @@ function searchesFor(word, files) {
 // [[name, text], ...].
 // Returns: {file, at}, or null.
 export function definitionOf(name, files) {
-	if (/\.[ch]$/.test(name)) {
+	if (/\.(?:[ch]|py)$/.test(name)) {
 		const file = name.split("/").pop();
 		return files.some(([other]) => other === file) ? { file, at: null } : null;
 	}

@@ -14,7 +14,7 @@ const SECTION = /^#line 1 "raft\/(\w+\.c)"\n/m;
 const REMARK_MS = 10000;
 
 // The comment at the top of a file differs between releases.
-const belowTop = (text) => text.replace(/^\s*\/\*[^]*?\*\//, "");
+const belowTop = (text) => text.replace(/^\s*(?:\/\*[^]*?\*\/|"""[^]*?""")/, "");
 
 export class Workspace {
 	#course;
@@ -31,11 +31,12 @@ export class Workspace {
 	#remark = el("div", { class: "editor-remark", role: "status" });
 	#remarkTimer = 0;
 	saved = el("span", { class: "kept" });
+	languages = el("nav", { class: "code-languages" }); // header.js fills it
 	lockKey = null; // the menu's button, if the course has blanks
 	element = el(
 		"section",
 		{ class: "workspace" },
-		el("div", { class: "workspace-top" }, this.#tabs, this.saved),
+		el("div", { class: "workspace-top" }, this.#tabs, this.saved, this.languages),
 		this.#remark,
 	);
 
@@ -73,7 +74,7 @@ export class Workspace {
 		const texts = () => this.files.map(([, one]) => one);
 		const given = this.#course.files[name] ?? text;
 		this.#remark.before(element);
-		const options = { changed, press: this.#press, given, texts, lock };
+		const options = { name, changed, press: this.#press, given, texts, lock };
 		this.#editors.set(name, { element, writing: new Writing(element, text, options) });
 	}
 

@@ -12,10 +12,12 @@ import {
 	indentWithTab,
 	isolateHistory,
 	keymap,
+	python,
 	syntaxHighlighting,
 	tags,
 	undo,
 } from "./editor.js";
+import { completeAttributes } from "./attributes.js";
 import { hearPlayground, lineMarks, markRan, markUnreached } from "./lines.js";
 import { putLock } from "./lock.js";
 import { completeMembers } from "./members.js";
@@ -51,6 +53,18 @@ function editorKeys(press, isWritable) {
 	return keymap.of(keys);
 }
 
+// The syntax, the indentation and the completion for a file of this name.
+function languageOf(name, texts) {
+	const completion = (source) => {
+		const data = [{ autocomplete: source }];
+		return EditorState.languageData.of(() => data);
+	};
+	if (name.endsWith(".py")) {
+		return [python(), indentUnit.of("    "), completion(completeAttributes(texts))];
+	}
+	return [cpp(), indentUnit.of("\t"), completion(completeMembers(texts))];
+}
+
 export class Writing {
 	#view;
 	#lock;
@@ -60,8 +74,7 @@ export class Writing {
 	// changed(isTyped) is called after each edit. Without it, the file is read-only. Ctrl+Enter
 	// calls press(). given is the file as it was handed out. texts() returns all files, for
 	// completion. lock is a Lock, if the file has one.
-	constructor(parent, text, { changed, press, given, texts, lock }) {
-		const completion = [{ autocomplete: completeMembers(texts) }];
+	constructor(parent, text, { name, changed, press, given, texts, lock }) {
 		this.#lock = lock;
 		const listener = EditorView.updateListener.of(({ docChanged, transactions }) => {
 			if (!docChanged) return;
@@ -75,11 +88,9 @@ export class Writing {
 			stepMarks,
 			paragraphs(given),
 			basicSetup,
-			cpp(),
-			indentUnit.of("\t"),
+			languageOf(name, texts),
 			syntaxHighlighting(COLOURS),
 			EditorState.readOnly.of(!changed),
-			EditorState.languageData.of(() => completion),
 			this.#label.of([]),
 			listener,
 			lock?.extension ?? [], // the last filter runs first

@@ -56,6 +56,7 @@ export class Header {
 			versionLabel(),
 		);
 
+		this.#drawLanguages();
 		this.#way.ariaLabel = say("steps");
 		redraw(
 			this.element,
@@ -68,6 +69,20 @@ export class Header {
 			file,
 			!inMenu && settings,
 		);
+	}
+
+	// Links to the same course in each programming language, above the editor.
+	#drawLanguages() {
+		const { name: current, workspace, shared } = this.#page;
+		const names = Object.keys(COURSES).filter((one) => COURSES[one].of === COURSES[current].of);
+		if (names.length < 2 || shared) return;
+
+		const links = names.map((name) => {
+			const props = { href: `#course=${name}`, "aria-current": name === current && "true" };
+			return el("a", props, COURSES[name].language);
+		});
+		workspace.languages.ariaLabel = say("code-language");
+		redraw(workspace.languages, links);
 	}
 
 	// The list to choose a course from, or null if the site has only one.

@@ -3,6 +3,8 @@
 // updates.
 
 const CLAIM_MS = 10000; // after a forced reload, an older service worker may not answer
+const FOR_OTHER_VIEWS = /^(playground\.html|rules\.html|LICENSES)/;
+const FOR_OTHER_COURSES = /^(clang|courses)\/|\.o\.packed$|\.png$/;
 
 // Resolves when a new worker controls the page, or has failed. Returns: whether it has failed.
 function hasFailed(worker) {
@@ -81,11 +83,17 @@ export async function withServiceWorker(updated, failed = () => {}) {
 	}
 }
 
-// Stores the files that were not needed yet, so that every course works offline.
-export async function keepAll() {
+// Stores the files that were not needed yet, so that every course works offline. For a course
+// in Python, it leaves out the compiler and the other courses. The other views wait for a verdict.
+export async function keepAll({ binding, texts }, hasVerdict = false) {
+	const isWanted = (name) => {
+		if (!binding || name === texts) return true;
+		return FOR_OTHER_VIEWS.test(name) ? hasVerdict : !FOR_OTHER_COURSES.test(name);
+	};
 	if (!navigator.serviceWorker?.controller) return;
 	const missing = await fetch("missing.json");
 	for (const name of await missing.json()) {
+		if (!isWanted(name)) continue;
 		const response = await fetch(name);
 		await response.body.pipeTo(new WritableStream());
 	}

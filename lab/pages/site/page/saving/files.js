@@ -14,11 +14,11 @@ function has({ pattern, enough, unless }, text) {
 }
 
 export function download({ workspace }, name = workspace.shown) {
-	saveFile(workspace.textOf(name), name, "text/x-c");
+	saveFile(workspace.textOf(name), name, name.endsWith(".py") ? "text/x-python" : "text/x-c");
 }
 
 export function openFile(page) {
-	const input = el("input", { type: "file", accept: ".c,text/*" });
+	const input = el("input", { type: "file", accept: ".c,.py,text/*" });
 	input.onchange = async () => {
 		const [file] = input.files;
 		const text = await file.text();
