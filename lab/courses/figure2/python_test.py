@@ -163,6 +163,7 @@ class Verdicts(Program):
     def test_a_feature_of_a_newer_python_gets_a_warning(self):
         output = self.output(in_tick("if not self.me: from enum import StrEnum"))
         self.assertRegex(output, rf"0 failed\n.*figure2.py:{TICK_LINE}: warning: .* enum.StrEnum")
+        self.assertIn("enum.StrEnum", native.checked(self.program, "--list"))
 
     @more
     def test_other_ways_to_write_it(self):
