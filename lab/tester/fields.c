@@ -44,7 +44,8 @@ static void print_rule(const struct verdict *v)
 	print_field("rule-text", v->rule->text[lab_chinese()]);
 	print_field("broken", v->broken[lab_chinese()]);
 	printf("broken-at\t%.3f\n", (double)v->broke.at / SECOND);
-	print_translated("function", v->broke.function);
+	if (!v->broke.has_returned)
+		print_translated("function", v->broke.function);
 	for (int part = 0; part < VERDICT_PARTS; part++)
 		print_translated(names[part], v->parts[part]);
 }

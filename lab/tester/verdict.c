@@ -13,7 +13,7 @@ void (*verdict_list_events)(void);
 
 static struct run_point run_point_now(void)
 {
-	struct run_point m = {running.number, clock_now(), ""};
+	struct run_point m = {running.number, clock_now(), "", !running.function};
 
 	snprintf(m.function, sizeof(m.function), "%s", running.last ? running.last : "");
 	return m;
@@ -102,6 +102,13 @@ void verdict_set_part(enum verdict_part part, const char *format, ...)
 	va_start(ap, format);
 	vsnprintf(verdict->parts[part], VERDICT_TEXT_BYTES, format, ap);
 	va_end(ap);
+}
+
+void verdict_set_values(const char *compared, const char *expected, const char *seen)
+{
+	verdict_set_part(VERDICT_COMPARED, "%s", compared);
+	verdict_set_part(VERDICT_EXPECTED, "%s", expected);
+	verdict_set_part(VERDICT_SEEN, "%s", seen);
 }
 
 _Noreturn void verdict_missing(const char *file, const char *function)

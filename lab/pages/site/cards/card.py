@@ -52,6 +52,7 @@ class Card:
     place: Place | None = None  # the editor marks this line
     note: Text = field(default_factory=list)  # for that line, if it differs from the cause
     code: str = ""  # the text of that line
+    function: str = ""  # the student's function that was running when a rule was broken
     facts: list[Fact] = field(default_factory=list)
     rows: list[Row] = field(default_factory=list)
     logs: dict[str, list[Cell]] = field(default_factory=dict)  # "expected" and "seen"
@@ -72,13 +73,18 @@ def marked(text: str) -> Text:
     return parts if has_pairs else [text]
 
 
+def _ends_in_remark(text: str) -> bool:
+    """Whether a text is like "A sentence. (a remark)"."""
+    return text.endswith(")") and text.rpartition(" (")[0].endswith((".", "。"))
+
+
 def punctuated(text: str, lang: str) -> str:
     """Adds a full stop, and a capital letter unless the text begins with a name from the code."""
     first_word = text.partition(" ")[0].rstrip(",:")
     if first_word.isalpha() and first_word.islower():
         text = text[0].upper() + text[1:]
     text = text.rstrip()
-    if not text.endswith(tuple(".?!。？！")):
+    if not text.endswith(tuple(".?!。？！")) and not _ends_in_remark(text):
         text += say(lang, "full-stop")
     return text
 

@@ -70,6 +70,8 @@ def card_of(output: str, file: str, text: str, lang: str) -> Card:
     line = int(fields["line"] or 0)
     card.place = place_at(file, line)
     card.code = _line_of(text, line)
+    if fields["function"] in text:  # otherwise, it is given code
+        card.function = fields["function"]
     _add_facts(card, fields, lang)
     return card
 
@@ -83,11 +85,12 @@ def _add_facts(card: Card, fields: dict[str, str], lang: str) -> None:
         card.add_fact("situation", fields["situation"], lang)
         card.add_fact("event", fields["event"], lang)
     else:
-        # The last function of a run that breaks no rule may have nothing to do with the failure.
         is_about_rule = fields["rule"] and not fields["stopped"]
-        key = "when-in" if is_about_rule and fields["function"] else "when"
         seconds = fields["broken-at" if is_about_rule else "ended-at"]
-        when = say(lang, key, seconds=seconds, function=fields["function"], title=fields["title"])
+        key = "when" if float(seconds or 0) else "when-untimed"
+        when = say(lang, key, seconds=seconds, title=fields["title"])
+        if is_about_rule and card.function:
+            when = say(lang, "when-in", when=when, function=card.function)
         card.add_fact("when", when, lang)
 
     is_later = not fields["failure"].startswith(fields["broken"])

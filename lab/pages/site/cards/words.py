@@ -152,10 +152,8 @@ WORDS = {
     ),
     # --- runs of a tester
     "when": ("at {seconds} s of the test “{title}”", "测试“{title}”的第 {seconds} 秒"),
-    "when-in": (
-        "in `{function}()`, at {seconds} s of the test “{title}”",
-        "测试“{title}”的第 {seconds} 秒，在 `{function}()` 中",
-    ),
+    "when-untimed": ("in the test “{title}”", "测试“{title}”"),
+    "when-in": ("{when}, in `{function}()`", "{when}，在 `{function}()` 中"),
     "statics": (
         "Your code changes a static or global variable. Each server has its own copy, and a crash "
         "resets it.",

@@ -2,7 +2,7 @@
 # make test-all
 """Makes the cards of the courses' wrong answers without a browser, in both languages.
 
-The suite takes a sample of the answers. With WHOLE=1 it takes all, for some twenty minutes."""
+The suite takes a sample of the answers. With WHOLE=1 it takes all, which is slow."""
 
 import json
 import os
@@ -59,10 +59,12 @@ def cards_of_run(course, answer):
         program = pathlib.Path(scratch, "test")
         source.write_text(text, encoding="utf-8")
         tester.link(source, program, course.tester, "-w")
+        rows = tester.table(program, *answer.caught_by)
+        row = next(row for row in rows if row.result != "passed" or row.rule)
         cards = {}
         for lang in LANGS:
             done = tester.run(
-                program, answer.caught_by[0], "--fields", "--jobs", 1, RAFTLAB_LANG=lang
+                program, row.test, f"--seed={row.seed}", "--fields", RAFTLAB_LANG=lang
             )
             cards[lang] = of_run.card_of(done.stdout, source.name, text, lang)
         return cards

@@ -172,6 +172,10 @@ await run({
 		timeline: ["editor", "timeline"],
 		steps: ["task", "editor"],
 		tour: ["tour"],
+	}),
+	// Each finish needs a run of all tests, so this course changes to it only once.
+	...changesOf(TESTED, advanced, {
+		timeline: ["editor", "timeline"],
 		finish: ["ways", "editor"],
 	}),
 });

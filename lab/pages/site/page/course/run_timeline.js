@@ -29,6 +29,7 @@ watchTheme(() => shown?.recolour());
 
 export class RunTimeline extends App {
 	#page;
+	#function; // the one that the card blames for the broken rule, or ""
 	element = el("div", { class: "run-timeline" });
 
 	// json is the run (lab/timeline/format.md). Throws if it can't be read: the student's code may
@@ -36,6 +37,7 @@ export class RunTimeline extends App {
 	constructor(page, json) {
 		super(new Run(JSON.parse(json)), el("div", { class: "page", tabindex: -1 }));
 		this.#page = page;
+		this.#function = page.progress.foundOf(page.progress.step).card?.function;
 		listenToKeys(this, this.root);
 
 		// The diagram measures its room, so it waits for the styles.
@@ -68,6 +70,13 @@ export class RunTimeline extends App {
 	// Call this after the language has changed.
 	speak() {
 		if (shown === this) this.build();
+	}
+
+	// The tester may notice a broken rule between two calls. Only the card knows that.
+	get suspect() {
+		if (!this.run.failure.rule) return super.suspect;
+		const line = this.#function && this.source.functionLine(this.#function);
+		return line ? { name: this.#function, line } : null;
 	}
 
 	// The timeline covers the card, so it repeats what went wrong, and the rule.

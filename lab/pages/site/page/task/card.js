@@ -14,6 +14,8 @@ import { learnWords, say } from "../../../parts/words.js";
  * @typedef {{file: string, line: number}} Place
  */
 
+const MOST_CHARS_SIDE_BY_SIDE = 18;
+
 learnWords({
 	"card-expected": ["Expected", "期望"],
 	"card-seen": ["Seen", "看到"],
@@ -64,13 +66,20 @@ export function drawLogs(logs) {
 }
 
 /** @param {Row} row */
+const isLong = ({ expected, seen }) => expected.length + seen.length > MOST_CHARS_SIDE_BY_SIDE;
+
+/** @param {Row} row */
 function drawRow({ label, expected, seen }) {
 	return el(
 		"tr",
 		{},
 		el("th", { scope: "row" }, drawText(label)),
-		el("td", { class: "expected" }, el("span", {}, expected)),
-		el("td", { class: "seen" }, el("mark", {}, seen)),
+		el(
+			"td",
+			{ class: "expected", "data-title": say("card-expected") },
+			el("span", {}, expected),
+		),
+		el("td", { class: "seen", "data-title": say("card-seen") }, el("mark", {}, seen)),
 	);
 }
 
@@ -80,7 +89,8 @@ export function drawComparison({ rows, logs }) {
 		el("th", { scope: "col" }, say(key)),
 	);
 	const head = el("thead", {}, el("tr", {}, el("td"), titles));
-	const table = rows.length > 0 && el("table", {}, head, el("tbody", {}, rows.map(drawRow)));
+	const props = { class: rows.some(isLong) && "stacked" };
+	const table = rows.length > 0 && el("table", props, head, el("tbody", {}, rows.map(drawRow)));
 	const parts = [table, drawLogs(logs)].filter(Boolean);
 	return parts.length > 0 && el("div", { class: "comparison" }, parts);
 }

@@ -18,8 +18,8 @@ function waysOn(page) {
 		ways.push(way(say("on-questions"), say("on-questions-text"), openQuestions));
 	}
 
-	const names = Object.keys(COURSES);
-	const following = names[names.indexOf(page.name) + 1];
+	const names = Object.keys(COURSES).filter((name) => !COURSES[name].binding);
+	const following = names[names.indexOf(COURSES[page.name].of ?? page.name) + 1];
 	if (following) {
 		const name = inLanguage(COURSES[following].name);
 		const openCourse = () => {

@@ -3,7 +3,7 @@
 import { definitionOf } from "../editor/places.js";
 import { el } from "../../../parts/dom.js";
 
-const NAME = /(\w+->|(?:struct|enum) \w+|[\w/]+\.[ch]\b|\w+\(\)|[A-Za-z]\w*_\w+)/;
+const NAME = /(\w+->|(?:struct|enum) \w+|[\w/]+\.(?:[ch]|py)\b|\w+\(\)|[A-Za-z]\w*_\w+)/;
 const WITHOUT_LINKS = "a, button, pre, samp, summary, h1, .tests, .cause, .comparison";
 
 // The text nodes of an element that may get links.

@@ -164,7 +164,7 @@ export class Side {
 		const { course, progress, workspace } = this.#page;
 		if (!course.begin) return null;
 		const content = [html("", inLanguage(course.begin))];
-		if (course.tested) content.push(el("p", {}, say("in-this-page")));
+		if (course.tested) content.push(el("p", {}, this.#page.say("in-this-page")));
 		const isOpen = isBeginning && workspace.isUntouched && !progress.verdict;
 		return this.#fold("begin", say("how-to-begin"), content, isOpen);
 	}
