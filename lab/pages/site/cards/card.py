@@ -53,6 +53,7 @@ class Card:
     note: Text = field(default_factory=list)  # for that line, if it differs from the cause
     code: str = ""  # the text of that line
     function: str = ""  # the student's function that was running when a rule was broken
+    seconds: str = ""  # since the test began: of the broken rule, or else of the failure
     facts: list[Fact] = field(default_factory=list)
     rows: list[Row] = field(default_factory=list)
     logs: dict[str, list[Cell]] = field(default_factory=dict)  # "expected" and "seen"
@@ -81,7 +82,8 @@ def _ends_in_remark(text: str) -> bool:
 def punctuated(text: str, lang: str) -> str:
     """Adds a full stop, and a capital letter unless the text begins with a name from the code."""
     first_word = text.partition(" ")[0].rstrip(",:")
-    if first_word.isalpha() and first_word.islower():
+    is_word = first_word == "a" or (len(first_word) > 1 and first_word.isalpha())
+    if lang != "zh" and is_word and first_word.islower():
         text = text[0].upper() + text[1:]
     text = text.rstrip()
     if not text.endswith(tuple(".?!。？！")) and not _ends_in_remark(text):

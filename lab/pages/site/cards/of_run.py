@@ -72,6 +72,7 @@ def card_of(output: str, file: str, text: str, lang: str) -> Card:
     card.code = _line_of(text, line)
     if fields["function"] in text:  # otherwise, it is given code
         card.function = fields["function"]
+    card.seconds = fields["broken-at"] or fields["ended-at"]
     _add_facts(card, fields, lang)
     return card
 

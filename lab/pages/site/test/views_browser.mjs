@@ -165,6 +165,7 @@ await run({
 		equal(await page.innerText(".run-timeline .tick-at"), time);
 		match(await page.innerText(".run-failure"), /RequestVote 2.*votes once per term/);
 		match(await page.innerText(".run-timeline .handler"), /raft_request_vote$/);
+		match(await page.innerText(".run-timeline .explanation li.now"), /votes for server/);
 		const lineAtCursor = ({ state }) => state.doc.lineAt(state.selection.main.head).text;
 		ok((await inEditor(page, lineAtCursor)).includes("raft_request_vote("));
 	},

@@ -29,7 +29,7 @@ watchTheme(() => shown?.recolour());
 
 export class RunTimeline extends App {
 	#page;
-	#function; // the one that the card blames for the broken rule, or ""
+	#card;
 	element = el("div", { class: "run-timeline" });
 
 	// json is the run (lab/timeline/format.md). Throws if it can't be read: the student's code may
@@ -37,7 +37,7 @@ export class RunTimeline extends App {
 	constructor(page, json) {
 		super(new Run(JSON.parse(json)), el("div", { class: "page", tabindex: -1 }));
 		this.#page = page;
-		this.#function = page.progress.foundOf(page.progress.step).card?.function;
+		this.#card = page.progress.foundOf(page.progress.step).card ?? {};
 		listenToKeys(this, this.root);
 
 		// The diagram measures its room, so it waits for the styles.
@@ -75,8 +75,9 @@ export class RunTimeline extends App {
 	// The tester may notice a broken rule between two calls. Only the card knows that.
 	get suspect() {
 		if (!this.run.failure.rule) return super.suspect;
-		const line = this.#function && this.source.functionLine(this.#function);
-		return line ? { name: this.#function, line } : null;
+		const name = this.#card.function;
+		const line = name && this.source.functionLine(name);
+		return line ? { name, line } : null;
 	}
 
 	// The timeline covers the card, so it repeats what went wrong, and the rule.
@@ -84,7 +85,7 @@ export class RunTimeline extends App {
 		const { run, suspect } = this;
 		const { event, rule, text } = run.failure;
 		const onclick = () => this.go(event, { near: true });
-		const time = say("run-moment", timeText(run, run.times[event] ?? 0));
+		const time = say("run-moment", this.#card.seconds || timeText(run, run.times[event] ?? 0));
 		const moment = el("button", { title: say("jump-failure"), onclick }, time);
 		const link = suspect && this.source.link(suspect.line, `${suspect.name}()`);
 		const title = el("b", {}, rule ? say("run-rule", rule) : say("run-test"));
