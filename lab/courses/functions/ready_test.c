@@ -138,7 +138,8 @@ static void take_ready(struct run *run, raft_id id)
 	LAB_AS_REFERENCE(wanted = raft_rawnode_ready(twin));
 	is = say_ready(rd);
 	should = say_ready(wanted);
-	if (strcmp(is, should) != 0 && lab_values.seen.len == 0) {
+	/* An earlier difference in a node explains more, if its values show it. */
+	if (strcmp(is, should) != 0 && strcmp(lab_values.expected.s, lab_values.seen.s) == 0) {
 		lab_values_forget();
 		lab_values_ready(&lab_values.expected, wanted);
 		lab_values_ready(&lab_values.seen, rd);
