@@ -122,8 +122,8 @@ WORDS = {
         "你的代码没有通过这项检查：“{expected}”",
     ),
     "other-payload": (
-        "with your code, an entry has the wrong payload or type",
-        "你的代码执行后，某个条目的内容或类型不对",
+        "your code stores an entry with the wrong payload or type, or stores an entry again",
+        "你的代码保存的某个条目内容或类型不对，或者重复保存了某个条目",
     ),
     "other-event": (
         "your code causes an event that a correct Raft does not cause here",

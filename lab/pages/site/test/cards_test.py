@@ -90,7 +90,7 @@ class Answers(unittest.TestCase):
                 found = judged(course, {answer.step: answer.text for answer in group}, lang)
                 for answer in group:
                     card, trace = found[answer.step]
-                    if not card and answer.verdict == "not-filled":
+                    if not card and answer.fields.get("verdict") in ("pass", "not-filled"):
                         continue
                     with self.subTest(answer=answer.name, lang=lang):
                         self.expect_plain(card, trace, lang)
