@@ -83,10 +83,15 @@ def fetch_packages() -> None:
 def editor(kit: str) -> bytes:
     """Bundles the modules of CodeMirror that the script at this path exports."""
     shutil.copy(kit, NPM)
+    return bundled(os.path.basename(kit), "editor.js")
+
+
+def bundled(script: str, name: str) -> bytes:
+    """Joins a script and all that it imports into a file of this name."""
     esbuild = os.path.join(PACKAGES, "esbuild", "bin", "esbuild")
-    options = ("--bundle", "--minify", "--format=esm", "--outfile=editor.js")
-    run(esbuild, os.path.basename(kit), *options)
-    return read(os.path.join(NPM, "editor.js"))
+    options = ("--bundle", "--minify", "--format=esm", f"--outfile={name}")
+    run(esbuild, script, *options)
+    return read(os.path.join(NPM, name))
 
 
 def is_needed_for_c(entry: tarfile.TarInfo) -> bool:

@@ -38,7 +38,7 @@ function stored(page, except) {
 }
 
 // The page's threads that run tests.
-const runners = (page) => page.workers().filter((one) => one.url().includes("runner_worker"));
+const runners = (page) => page.workers().filter((one) => one.url().startsWith("blob:"));
 
 // Ways from Python to the network and to the browser's storage.
 function escapes(address) {

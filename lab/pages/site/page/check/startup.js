@@ -100,7 +100,8 @@ async function toolsForC() {
 
 async function toolsForPython(binding) {
 	const { pyodide, layout, image } = await startWithBinding(loadPython, fetchBytes(binding));
-	return { python: pyodide, runners: new Runners(layout, image) };
+	const script = await fetchBytes("runner_worker.js");
+	return { python: pyodide, runners: new Runners(layout, image, script) };
 }
 
 // Resolves to the Grader for a course of courses.js.

@@ -17,6 +17,7 @@ const THREADS = Math.min(navigator.hardwareConcurrency || 1, MOST_THREADS);
 export class Runners {
 	#layout;
 	#image;
+	#script;
 	#tester;
 	/** @type {Program | undefined} */
 	#program;
@@ -30,8 +31,13 @@ export class Runners {
 	#hangs = new Map();
 	#error = "";
 
-	/** @param {import("./sandbox.js").Layout} layout @param {import("./sandbox.js").Image} image */
-	constructor(layout, image) {
+	/**
+	 * @param {import("./sandbox.js").Layout} layout @param {import("./sandbox.js").Image} image
+	 * @param {BlobPart} script runner_worker.js with its imports. In WebKit, a thread's own threads
+	 *     bypass the service worker, so offline they could fetch nothing.
+	 */
+	constructor(layout, image, script) {
+		this.#script = URL.createObjectURL(new Blob([script], { type: "text/javascript" }));
 		this.#layout = layout;
 		this.#image = image;
 		this.#tester = new PythonTester(layout);
@@ -109,7 +115,7 @@ export class Runners {
 	}
 
 	#addThread() {
-		const worker = new Worker("runner_worker.js", { type: "module" });
+		const worker = new Worker(this.#script, { type: "module" });
 		/** @type {Thread} */
 		const thread = { worker, command: "" };
 		worker.onmessage = ({ data }) => {
