@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares the time of a quick check of figure2.py in Chromium with its time in the terminal.
 
-Usage: python3 -B -m lab.courses.figure2.page.speed DIR    (a folder of `make site`)"""
+Usage: [ROUNDS=3] python3 -B -m lab.courses.figure2.page.speed DIR    (a folder of `make site`)"""
 
 import os
 import subprocess
