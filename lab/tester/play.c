@@ -45,6 +45,8 @@ _Noreturn void play_here(const struct test *test, unsigned long seed)
 	if (course.ops)
 		course.ops->begin(test->setting);
 	test->run();
+	if (course.ops && course.ops->end)
+		course.ops->end();
 	if (clock_now() > MAX_TEST_US && has_time_limit())
 		fail("the test took %ld seconds of logical time, more than %ld",
 			"测试用了 %ld 秒逻辑时间，超过了 %ld 秒", clock_now() / SECOND,

@@ -47,6 +47,8 @@ struct tester_ops {
 	void (*measure)(struct verdict *v);
 	/* show writes the timeline of a recorded run. Returns: whether it succeeded. */
 	bool (*show)(const struct timeline *page, FILE *out);
+	/* end makes the last checks of a test that has passed so far. It may be NULL. */
+	void (*end)(void);
 };
 
 /* The student's file that this program tests, and its tests. */

@@ -133,7 +133,10 @@ void record_enter(struct server *s)
 	if (arriving >= 0)
 		record->messages.v[arriving].arrived_in = record_now(record);
 	arriving = -1;
-	persister_save(&s->before, &s->disk.state);
+	if (s->before.saves != s->disk.saves) {
+		persister_save(&s->before, &s->disk.state);
+		s->before.saves = s->disk.saves;
+	}
 	referee_enter(s);
 }
 

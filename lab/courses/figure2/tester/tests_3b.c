@@ -289,14 +289,6 @@ static void backup(void)
 	agree(any_command(), 5);
 }
 
-static int term_of(int id)
-{
-	int term;
-
-	server_get_state(&cluster->server[id], &term);
-	return term;
-}
-
 /* ask_in_vain requests a server's vote for a candidate with an empty log. */
 static void ask_in_vain(int id, int candidate, int term)
 {

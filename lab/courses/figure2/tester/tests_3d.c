@@ -132,7 +132,6 @@ static int last_on_disk(const struct server *s)
 /* give_snapshot sends a follower a snapshot of an entry that it has, in the leader's name. */
 static void give_snapshot(struct server *s, int leader, int index)
 {
-	static struct snapshot snapshots[2 * SNAPSHOT_INTERVAL];
 	const struct persistent_state *disk = &s->disk.state;
 	int last = last_on_disk(s), applied = s->service.last_applied;
 	struct call call = {.kind = INSTALL_SNAPSHOT,
@@ -142,10 +141,9 @@ static void give_snapshot(struct server *s, int leader, int index)
 			.leader_id = leader,
 			.last_included_index = index,
 			.last_included_term = disk->log[index - disk->last_included_index - 1].term,
-			.snapshot = &snapshots[index],
+			.snapshot = snapshot_after(index),
 		}};
 
-	snapshots[index].index = index;
 	server_get_state(s, &call.args.install_snapshot.term);
 	network_give(&call);
 	if (last_on_disk(s) < last)

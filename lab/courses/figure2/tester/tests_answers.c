@@ -15,12 +15,14 @@ static void try_election(int ballots)
 	struct call *requests[2][MODEL_SERVERS + 1];
 	int term;
 
-	model_begin(MODEL_SERVERS);
+	case_begin(MODEL_SERVERS);
 	case_enter(ONE, &(struct state){0});
 	for (int election = 0; election < 2; election++) {
 		one_campaign(ONE);
 		for (int peer = 2; peer <= MODEL_SERVERS; peer++)
 			requests[election][peer] = one_next_call(peer);
+		if (election == 0)
+			case_wait();
 	}
 	term = one_term();
 	for (int peer = 2; peer <= MODEL_SERVERS; peer++, ballots /= BALLOTS) {
@@ -56,7 +58,7 @@ void enumerate_elections(void)
  * Returns: the last call, whose answer has not arrived; NULL if the leader has stepped down. */
 static struct call *bring(int peer, int index)
 {
-	for (int i = 0; i < ELECTION_TICKS_MAX; i++) {
+	for (int i = 0; i < model_patience(ONE); i++) {
 		struct call *call = one_next_call(peer);
 		const struct append_entries_args *args;
 
@@ -79,21 +81,24 @@ static void try_acknowledgements(const struct state *s, int amounts)
 {
 	struct call *calls[MODEL_SERVERS + 1] = {0};
 	int match[MODEL_SERVERS + 1] = {0};
+	int last;
 
-	model_begin(MODEL_SERVERS);
+	case_begin(MODEL_SERVERS);
+	last = shift_index(s->log.length);
 	for (int peer = 2; peer <= MODEL_SERVERS; peer++, amounts /= AMOUNTS) {
-		match[peer] = s->log.length + amounts % AMOUNTS;
+		match[peer] = last + amounts % AMOUNTS;
 		case_enter(&cluster->server[peer], s);
 	}
 	case_enter(ONE, s);
 	one_win();
-	for (int index = s->log.length; index <= s->log.length + NEW_ENTRIES; index++) {
-		if (index > s->log.length)
+	for (int index = last; index <= last + NEW_ENTRIES; index++) {
+		if (index > last)
 			model_submit(ONE);
 		for (int peer = 2; peer <= MODEL_SERVERS; peer++)
 			if (match[peer] == index)
 				calls[peer] = bring(peer, index);
 	}
+	case_wait();
 	for (int peer = 2; peer <= MODEL_SERVERS && calls[peer]; peer++) {
 		model_answer(calls[peer]);
 		model_await_applied(ONE);
@@ -115,14 +120,15 @@ void enumerate_acknowledgements(void)
 static void try_follower(const struct state *s, const struct log *log)
 {
 	const struct call *delivered = NULL;
-	int index = s->log.length + 1;
+	int index;
 
-	model_begin(MODEL_SERVERS);
+	case_begin(MODEL_SERVERS);
+	index = shift_index(s->log.length) + 1;
 	case_enter(&cluster->server[2], &(struct state){.log = *log});
 	case_enter(ONE, s);
 	one_win();
 	model_submit(ONE);
-	for (int i = 0; i < ELECTION_TICKS_MAX && ONE->service.last_applied < index; i++) {
+	for (int i = 0; i < model_patience(ONE) && ONE->service.last_applied < index; i++) {
 		struct call *newest = cluster->held;
 
 		for (struct call *call = newest; call != delivered; call = call->older) {

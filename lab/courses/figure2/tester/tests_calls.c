@@ -4,8 +4,6 @@
  */
 #include "tests_cases.h"
 
-#include <string.h>
-
 /* ---- The roles of server 1 ---- */
 
 enum past { FOLLOWS, CAMPAIGNS, LEADS, HAS_LOST, HAS_NOT_VOTED, HAS_VOTED, HAS_RESTARTED, PASTS };
@@ -22,21 +20,26 @@ static const struct {
 	[HAS_RESTARTED] = {LAST_TERM + 2, 2},
 };
 
+/* The term of server 1 after enter(): in the small case, and in fact. */
+static struct {
+	int small_term, term;
+} entered;
+
 /* Some servers ignore candidates while they have a leader (section 6 of the paper). So a server
  * starts an election before it gets to vote. */
 static void enter(const struct state *s, enum past past, int servers)
 {
-	int term = after_past[past].term;
+	int term = shift_term(after_past[past].term);
 	struct question q;
 
-	model_begin(servers);
+	case_begin(servers);
 	case_enter(ONE, s);
 	if (past != FOLLOWS)
 		one_campaign(ONE);
 	if (past == LEADS)
 		one_win();
 	if (past == HAS_LOST) {
-		q = one_heartbeat(term, s->commit, s->commit);
+		q = one_heartbeat(term, shift_index(s->commit), shift_index(s->commit));
 		one_ask(ONE, &q);
 	}
 	if (past == HAS_NOT_VOTED) {
@@ -51,6 +54,21 @@ static void enter(const struct state *s, enum past past, int servers)
 	}
 	if (past == HAS_RESTARTED)
 		model_restart(ONE);
+	case_wait();
+	entered.small_term = after_past[past].term;
+	entered.term = one_term();
+}
+
+/* ask shifts a call, and gives it to server 1. A wait may have raised the server's term. */
+static void ask(const struct question *small)
+{
+	struct question q = case_shift(*small);
+
+	if (small->term == entered.small_term)
+		q.term = entered.term;
+	if (small->term > entered.small_term)
+		q.term = entered.term + 1 + shift.term[LAST_TERM];
+	one_ask(ONE, &q);
 }
 
 /* is_possible reports whether a right server could make this call. */
@@ -60,11 +78,12 @@ static bool is_possible(const struct state *s, enum past past, const struct ques
 	int common = case_common_length(&s->log, &q->log);
 	bool diverges = common < min(s->log.length, q->log.length);
 
-	if (!case_can_coexist(&s->log, &q->log) || last_term(&q->log) > q->term)
+	if (last_term(&q->log) > q->term)
 		return false;
 	if (q->kind == REQUEST_VOTE) {
 		if (q->term == term && q->sender == after_past[past].vote)
-			return strcmp(s->log.terms, q->log.terms) == 0; /* the same request again */
+			return common ==
+			       max(s->log.length, q->log.length); /* the same request again */
 		return last_term(&q->log) < q->term;
 	}
 	if (q->term == term && past == LEADS)
@@ -104,7 +123,7 @@ static void show_timer(const struct question *q)
 	while (one_term() == term) {
 		model_tick(ONE, HEARTBEAT_TICKS);
 		ticks += HEARTBEAT_TICKS;
-		one_ask(ONE, q);
+		ask(q);
 		if (m->ticks == 0 && m->term == term && ticks >= longest_timeout)
 			return;
 		if (m->ticks > ELECTION_TICKS_MAX)
@@ -118,19 +137,19 @@ static void show_timer(const struct question *q)
 /* repeat_late gives the call again, and then the sender's earlier, shorter calls. */
 static void repeat_late(struct question q)
 {
-	one_ask(ONE, &q);
+	ask(&q);
 	while (q.kind != REQUEST_VOTE && q.log.length > 1) {
 		q.log.length--;
 		q.prev = min(q.prev, q.log.length);
 		q.commit = min(q.commit, q.log.length - 1);
-		one_ask(ONE, &q);
+		ask(&q);
 	}
 }
 
 static void begin_call(const struct state *s, enum past past, const struct question *q)
 {
 	enter(s, past, 1);
-	one_ask(ONE, q);
+	ask(q);
 	trace_focus();
 }
 
@@ -141,12 +160,13 @@ static void try_call(const struct state *s, enum past past, const struct questio
 	bool is_known = features == WITH_DISKS && past != HAS_RESTARTED; /* from 3B */
 	bool has_saved;
 
-	if (!case_is_chosen())
+	if (q->kind == APPEND_ENTRIES ? !case_of_many_is_chosen() : !case_is_chosen())
 		return;
 	begin_call(s, past, q);
 	has_saved = features >= WITH_DISKS && ONE->disk.changed;
 	if (!is_known)
 		show_state(q->sender);
+	shift.ticks = 0; /* one wait is enough */
 	if (has_saved && q->commit == 0) {
 		begin_call(s, past, q);
 		model_restart(ONE);
@@ -166,7 +186,7 @@ static void try_call(const struct state *s, enum past past, const struct questio
 	}
 	if (q->commit == 0 && max(s->log.length, q->log.length) < ENTRIES) {
 		enter(s, past, MODEL_SERVERS);
-		one_ask(ONE, q);
+		ask(q);
 		trace_focus();
 		one_show_progress();
 	}
@@ -215,9 +235,12 @@ static void try_calls(const struct state *s, enum past past, enum call_kind kind
 	if (past == HAS_RESTARTED && (features < WITH_DISKS || s->commit > s->snapshot))
 		return;
 	try_no_call(s, past);
-	for (; case_fits(&q.log, ENTRIES); case_next_log(&q.log))
+	for (; case_fits(&q.log, ENTRIES); case_next_log(&q.log)) {
+		if (!case_can_coexist(&s->log, &q.log))
+			continue;
 		for (q.term = term + 1; q.term >= term - 1; q.term--)
 			try_sender(s, past, q);
+	}
 }
 
 void enumerate_calls(enum call_kind kind)
@@ -243,4 +266,64 @@ void enumerate_restarts(void)
 			model_restart(ONE);
 			one_win();
 		}
+}
+
+/* ---- Cases that a sample would reach too rarely ---- */
+
+#define LONG_VOTERS 20 /* for each seed */
+
+static struct state any_state(void)
+{
+	struct state s = {0};
+	int states = 0;
+
+	for (; case_fits(&s.log, ENTRIES); case_next_state(&s))
+		states++;
+	s = (struct state){0};
+	for (int skipped = any(states); skipped > 0; skipped--)
+		case_next_state(&s);
+	return s;
+}
+
+void check_long_waits(void)
+{
+	for (enum past past = FOLLOWS; past <= HAS_LOST; past++) {
+		struct state s = any_state();
+
+		if (!case_is_affordable())
+			continue;
+		enter(&s, past, MODEL_SERVERS);
+		if (past == LEADS && features >= WITH_LOGS) {
+			model_submit(ONE);
+			one_replicate(2);
+		}
+		shift_draw_ticks();
+		case_wait();
+		trace_focus();
+		one_show_vote(3);
+		if (any(2) == 0)
+			show_state(2);
+		one_show_progress();
+	}
+}
+
+/* A long log takes long to enter. So all candidates ask the same server, each in a new term. */
+void check_long_voters(void)
+{
+	for (int i = 0; i < LONG_VOTERS; i++) {
+		struct state s = {.log = any_state().log};
+
+		if (!case_is_affordable())
+			continue;
+		shift_draw_terms();
+		shift_draw_runs();
+		enter(&s, CAMPAIGNS, 1);
+		for (struct log log = {0}; case_fits(&log, ENTRIES); case_next_log(&log)) {
+			struct question q = {
+				REQUEST_VOTE, 2, one_term() + 1, .log = shift_log(&log)};
+
+			if (case_can_coexist(&s.log, &log))
+				one_ask(ONE, &q);
+		}
+	}
 }

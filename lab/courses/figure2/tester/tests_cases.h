@@ -4,16 +4,13 @@
  * terms, each commit index and each snapshot. Short logs come first, so a failure shows a smallest
  * case.
  *
- * Seed 1 runs all cases, unless a server takes much memory. Other seeds run a sample.
+ * Seed 1 runs all cases, unless a server takes much memory. Other seeds run a sample, and shift it
+ * (tests_shift.h).
  */
 #ifndef FIGURE2_TESTS_CASES_H
 #define FIGURE2_TESTS_CASES_H
 
 #include "tests_one.h"
-
-#define ENTRIES 3    /* in the longest log */
-#define FIRST_TERM 2 /* of an entry */
-#define LAST_TERM 4
 
 /* ---- The choice of cases ---- */
 
@@ -29,10 +26,13 @@ extern void (*cases_on_choice)(enum case_kind next);
 /* cases_begin begins a test that requires these features. */
 void cases_begin(enum features required);
 
-/* case_is_chosen decides whether the next enumerated case runs. */
+/* case_is_chosen decides whether the next enumerated case runs, and draws its shift. */
 bool case_is_chosen(void);
 
-/* case_is_affordable does the same for a case that each seed should run. */
+/* case_of_many_is_chosen serves the largest enumerations. Fewer of their cases are long. */
+bool case_of_many_is_chosen(void);
+
+/* case_is_affordable decides about a case that each seed should run. It has no shift. */
 bool case_is_affordable(void);
 
 /* ---- Logs and states ---- */
@@ -56,8 +56,19 @@ int case_common_length(const struct log *a, const struct log *b);
 /* case_can_coexist reports whether two servers of one cluster can have these logs. */
 bool case_can_coexist(const struct log *a, const struct log *b);
 
+/* ---- Servers. These functions shift the states and the calls that they get. ---- */
+
+/* case_begin replaces the first servers with new ones, which have only the common prefix. */
+void case_begin(int servers);
+
 /* case_enter makes a new server a follower in LAST_TERM, with this state. */
 void case_enter(struct server *server, const struct state *s);
+
+struct question case_shift(struct question q);
+
+/* case_wait leaves server 1 in its role for shift.ticks. A follower gets only heartbeats. The others
+ * get nothing. The wait ends early if a leader steps down. */
+void case_wait(void);
 
 /* ---- tests_calls.c ---- */
 
@@ -66,6 +77,12 @@ void enumerate_calls(enum call_kind kind);
 
 /* enumerate_restarts restarts a server in each state and role. */
 void enumerate_restarts(void);
+
+/* check_long_waits leaves a server in each role for long, and then makes it show its state. */
+void check_long_waits(void);
+
+/* check_long_voters lets servers with long logs compare them with those of all candidates. */
+void check_long_voters(void);
 
 /* ---- tests_answers.c ---- */
 

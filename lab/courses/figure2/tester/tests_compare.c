@@ -4,6 +4,8 @@
 #include "disk_log.h"
 #include "tests_trace.h"
 
+#include <string.h>
+
 static const struct call *older_calls; /* they were made before the event */
 
 /* A server may crash between two saves of one event. These are the worst values in any of them. */
@@ -101,7 +103,7 @@ static void compare_snapshot(
 		m->snapshot_max, index);
 	expect_int(LEADERS_3, "call_install_snapshot(last_included_term)", term_at(&m->log, index),
 		args->last_included_term);
-	if (args->snapshot != model_snapshot(index))
+	if (args->snapshot != snapshot_after(index))
 		trace_fail(LEADERS_3, "it sends a snapshot that is not the one of entry %d",
 			"它发送的快照不是条目 %d 的快照", index);
 	if (index < next_min(m, peer))
@@ -162,7 +164,7 @@ static bool has_its_snapshot(const struct persistent_state *disk)
 
 	if (index <= 0 || index > LONGEST_LOG)
 		return !disk->snapshot;
-	return disk->snapshot == model_snapshot(index);
+	return disk->snapshot == snapshot_after(index);
 }
 
 static void note_save(const struct persistent_state *disk)
@@ -205,6 +207,8 @@ static void compare_disk(const struct server *s, struct model *m)
 	const struct persistent_state *disk = &s->disk.state;
 	const struct rule *rule = s->disk.changed ? m->rule : STATE;
 	int snapshot = disk->last_included_index;
+	bool has_changed =
+		s->disk.changed || memcmp(&m->log, &trace_before()->log, sizeof(m->log)) != 0;
 
 	expect_int(STATE, "persister_read()->current_term", m->term, disk->current_term);
 	if (!m->now.leader || disk->voted_for != m->now.leader)
@@ -218,7 +222,7 @@ static void compare_disk(const struct server *s, struct model *m)
 		m->unsent = 0;
 	expect_range(rule, "persister_read()->log_length", m->kept - m->unsent - snapshot,
 		m->log.length - snapshot, disk->log_length);
-	for (int i = 0; i < disk->log_length; i++)
+	for (int i = 0; i < disk->log_length && has_changed; i++)
 		compare_entry(rule, m, snapshot + 1 + i, &disk->log[i], "persister_read()->log");
 	compare_saves(m);
 }

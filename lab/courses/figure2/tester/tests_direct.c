@@ -36,6 +36,7 @@ static void timer(void)
 	cases_begin(WITH_TERMS);
 	check_timer_after_votes();
 	check_timers();
+	check_long_waits();
 }
 
 /* ==== 3B =================================================================================== */
@@ -44,6 +45,7 @@ static void up_to_date(void)
 {
 	cases_begin(WITH_LOGS);
 	enumerate_calls(REQUEST_VOTE);
+	check_long_voters();
 }
 
 static void append_entries(void)
@@ -57,6 +59,7 @@ static void start_command(void)
 	cases_begin(WITH_LOGS);
 	enumerate_interruptions();
 	check_timers();
+	check_long_waits();
 }
 
 static void commit(void)
@@ -114,6 +117,7 @@ static void install_snapshot(void)
 	cases_begin(WITH_SNAPSHOTS);
 	enumerate_calls(INSTALL_SNAPSHOT);
 	check_timers();
+	check_long_waits();
 	take_walks();
 }
 

@@ -80,10 +80,8 @@ static struct question call_for(enum step step)
 		return (struct question){REQUEST_VOTE, .sender = 3, .term = q.term};
 	if (step == LOSE)
 		q.term = m->term;
-	if (step == REPLACE || step == INSTALL) {
-		q.log.terms[q.log.length] = (char)('0' + q.term);
-		q.log.length++;
-	}
+	if (step == REPLACE || step == INSTALL)
+		log_append(&q.log, q.term, 1);
 	if (step == INSTALL)
 		q.kind = INSTALL_SNAPSHOT;
 	return q;
@@ -126,7 +124,8 @@ static void begin(const struct point *at, bool lags)
 {
 	struct question q = {APPEND_ENTRIES, OTHER_LEADER, LAST_TERM, .log = at->state.log};
 
-	model_begin(MODEL_SERVERS);
+	case_begin(MODEL_SERVERS);
+	q = case_shift(q);
 	if (!lags)
 		one_ask(TWO, &q);
 	one_ask(&cluster->server[3], &q);
@@ -140,11 +139,12 @@ static void take_steps(const struct point *at)
 {
 	for (int i = 0; i < at->steps; i++)
 		take(at->history[i]);
+	case_wait();
 }
 
 static void show_state(void)
 {
-	struct question old_call = one_heartbeat(LAST_TERM, 0, 0);
+	struct question old_call = one_heartbeat(shift_term(LAST_TERM), 0, 0);
 
 	trace_focus();
 	if (features >= WITH_DISKS)
@@ -267,7 +267,7 @@ static void try_appends(const struct point *at)
 /* hold_snapshot lets server 2 refuse entries until the leader sends its snapshot. */
 static struct call *hold_snapshot(void)
 {
-	for (int i = 0; i < ELECTION_TICKS_MAX; i++) {
+	for (int i = 0; i < model_patience(ONE); i++) {
 		struct call *call = hold();
 
 		if (!call || call->kind != APPEND_ENTRIES)
@@ -310,6 +310,7 @@ static void try_late_call(const struct point *at, enum call_kind kind, bool is_r
 		return;
 	begin(at, false);
 	take_steps(at);
+	q = case_shift(q);
 	if (is_rival)
 		q = (struct question){kind, .sender = 2, .term = one_term()};
 	one_ask(ONE, &q);

@@ -12,11 +12,11 @@
 
 #include "checks.h"
 #include "rules.h"
+#include "sizes.h"
+#include "tests_log.h"
 
 #define MODEL_SERVERS 4
 #define MAJORITY 3
-#define LONGEST_LOG 39
-#define HIGHEST_TERM 70 /* of an entry */
 
 #define HEARTBEAT_TICKS 10
 #define SOON 15 /* ticks: enough to apply entries, and less than any election timeout */
@@ -24,13 +24,6 @@
 
 /* The features that a server has in parts 3A to 3D. Each includes the earlier ones. */
 enum features { WITH_TERMS, WITH_LOGS, WITH_DISKS, WITH_SNAPSHOTS };
-
-/* A log is written as the terms of its entries: "223" has two of term 2 and one of term 3. It
- * includes the entries that a snapshot replaces. */
-struct log {
-	int length;
-	char terms[LONGEST_LOG + 1];
-};
 
 /* The answers of one peer in the current term. */
 struct progress {
@@ -82,6 +75,9 @@ void model_begin(int servers);
 
 const struct model *model_of(struct server *s);
 
+/* model_patience returns how many ticks or calls a server gets to apply or to replicate its log. */
+int model_patience(struct server *s);
+
 /* ---- Events ---- */
 
 /* model_give delivers a call, and stores the reply in it. */
@@ -111,26 +107,5 @@ void model_await_applied(struct server *s);
 
 /* As in a real log, the index and the term of an entry decide its command. */
 const struct command *model_command(int index, int term);
-const struct snapshot *model_snapshot(int index);
-
-static inline int term_at(const struct log *log, int index)
-{
-	return index > 0 ? log->terms[index - 1] - '0' : 0;
-}
-
-static inline int last_term(const struct log *log)
-{
-	return term_at(log, log->length);
-}
-
-static inline int min(int a, int b)
-{
-	return a < b ? a : b;
-}
-
-static inline int max(int a, int b)
-{
-	return a > b ? a : b;
-}
 
 #endif

@@ -7,7 +7,7 @@ bool one_ask(struct server *s, const struct question *q)
 {
 	const struct log *log = &q->log;
 	struct call call = {.kind = q->kind, .from = &cluster->server[q->sender], .to = s};
-	struct entry entries[LONGEST_LOG];
+	static struct entry entries[LONGEST_LOG];
 
 	if (q->kind == REQUEST_VOTE) {
 		call.args.request_vote =
@@ -17,7 +17,7 @@ bool one_ask(struct server *s, const struct question *q)
 	}
 	if (q->kind == INSTALL_SNAPSHOT) {
 		call.args.install_snapshot = (struct install_snapshot_args){q->term, q->sender,
-			log->length, last_term(log), model_snapshot(log->length)};
+			log->length, last_term(log), snapshot_after(log->length)};
 		model_give(&call);
 		return call.reply.any.term == q->term;
 	}
@@ -91,7 +91,7 @@ void one_replicate(int peer)
 {
 	const struct model *m = model_of(ONE);
 
-	for (int i = 0; i < ELECTION_TICKS_MAX; i++) {
+	for (int i = 0; i < model_patience(ONE); i++) {
 		struct call *call = one_is(LEADER) ? one_next_call(peer) : NULL;
 
 		if (!call || !one_is(LEADER))
@@ -104,7 +104,7 @@ void one_replicate(int peer)
 		}
 	}
 	trace_fail(LEADERS_3, "server %d has answered %d calls, but still lacks entry %d",
-		"服务器 %d 已应答 %d 次调用，却仍缺少条目 %d", peer, ELECTION_TICKS_MAX,
+		"服务器 %d 已应答 %d 次调用，却仍缺少条目 %d", peer, model_patience(ONE),
 		m->log.length);
 }
 
@@ -120,18 +120,19 @@ int one_term(void)
 	return model_of(ONE)->term;
 }
 
-void one_campaign(struct server *s)
+int one_campaign(struct server *s)
 {
 	int term = model_of(s)->term;
 	int ticks = 0;
 
 	if (model_of(s)->now.role == LEADER)
-		return;
+		return 0;
 	while (ticks < ELECTION_TICKS_MAX && model_of(s)->term == term)
 		ticks += model_tick_until_active(s, ELECTION_TICKS_MAX - ticks);
 	if (model_of(s)->term == term)
 		trace_fail(FOLLOWERS_2, "it should have started an election in a new term",
 			"它应当已在新任期发起选举");
+	return ticks;
 }
 
 void one_win(void)
@@ -152,21 +153,31 @@ void one_show_vote(int candidate)
 	one_ask(ONE, &q);
 }
 
+/* next_used_term skips the gaps of a shifted case. */
+static int next_used_term(int term)
+{
+	for (int small = FIRST_TERM; small <= LAST_TERM; small++)
+		if (shift_term(small) > term)
+			return shift_term(small);
+	return max(term + 1, one_term() - 3);
+}
+
 void one_show_log(const struct rule *rule)
 {
 	const struct model *m = model_of(ONE);
 	int last = m->kept;
 	struct question q = one_heartbeat(m->term + 1, last, 0);
 	struct question commit = one_heartbeat(q.term, last, last);
-	int first_term = max(2, last_term(&q.log));
+	int first_term = max(shift_term(FIRST_TERM), last_term(&q.log));
 
 	trace_blame(rule);
 	one_ask(ONE, &q);
 	/* No entry of any term may follow. */
 	q.prev++;
-	q.log.length++;
-	for (int term = first_term; term < q.term && m->log.length == last; term++) {
-		q.log.terms[last] = (char)('0' + term);
+	for (int term = first_term; term < q.term && m->log.length == last;
+		term = next_used_term(term)) {
+		q.log.length = last;
+		log_append(&q.log, term, 1);
 		one_ask(ONE, &q);
 	}
 	trace_blame(NULL);
@@ -186,7 +197,7 @@ void one_show_progress(void)
 	one_replicate(2);
 	one_replicate(4);
 	for (int i = 0; one_is(LEADER) && m->applied < m->log.length; i++) {
-		if (i == ELECTION_TICKS_MAX)
+		if (i == model_patience(ONE))
 			expect_int(LEADERS_3_4, "lastApplied", m->log.length, m->applied);
 		one_replicate(2);
 		one_replicate(4);

@@ -9,6 +9,7 @@
 #ifndef FIGURE2_TESTS_ONE_H
 #define FIGURE2_TESTS_ONE_H
 
+#include "tests_shift.h"
 #include "tests_trace.h"
 
 #define ONE (&cluster->server[1])
@@ -49,8 +50,9 @@ void one_replicate(int peer);
 bool one_is(enum role role);
 int one_term(void);
 
-/* one_campaign ticks a server until it starts an election. It does nothing to a leader. */
-void one_campaign(struct server *s);
+/* one_campaign ticks a server until it starts an election. It does nothing to a leader.
+ * Returns: the ticks. */
+int one_campaign(struct server *s);
 
 /* one_win lets server 1 win its election, or else the next one. Server 2 votes only if needed. */
 void one_win(void);

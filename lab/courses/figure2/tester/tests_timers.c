@@ -8,8 +8,9 @@
 #include <string.h>
 
 #define ANSWER_TICKS 5    /* between two late answers */
-#define SNAPSHOT_TICKS 14 /* between two snapshots: the longest log lasts for five seconds */
+#define SNAPSHOT_TICKS 14 /* between two snapshots: the log lasts for five seconds */
 #define LATE_ANSWERS (ELECTION_TICKS_MAX / ANSWER_TICKS + 1)
+#define COMPACTED 38 /* entries */
 #define STARTS 10
 
 /* Answers from old terms, by kind of call. */
@@ -45,7 +46,7 @@ static void collect_votes(void)
 static void collect_acknowledgements(void)
 {
 	one_win();
-	for (int i = 0; i < LATE_ANSWERS + LONGEST_LOG; i++) {
+	for (int i = 0; i < LATE_ANSWERS + COMPACTED + 1; i++) {
 		struct call *call = one_next_call(2);
 
 		if (!one_is(LEADER))
@@ -65,8 +66,7 @@ static void enter(enum role role)
 	struct question heartbeat;
 
 	if (features == WITH_SNAPSHOTS) {
-		state.log.length = LONGEST_LOG - 1;
-		memset(state.log.terms, '0' + FIRST_TERM, LONGEST_LOG - 1);
+		log_append(&state.log, FIRST_TERM, COMPACTED);
 		state.commit = state.log.length;
 		state.snapshot = 1;
 	}

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #define REMEMBERED 32 /* events of each server */
+#define LISTED_RUN 4  /* more entries of one term are only counted */
 
 /* An event, with a copy of its call. */
 struct note {
@@ -46,8 +47,18 @@ __attribute__((format(printf, 2, 3))) static void add(struct text *text, const c
 static void add_terms(struct text *text, const struct log *log, int first)
 {
 	add(text, "[");
-	for (int index = first; index <= log->length; index++)
-		add(text, index > first ? " %d" : "%d", term_at(log, index));
+	for (int index = first; index <= log->length; index++) {
+		int term = term_at(log, index);
+		int last = index;
+
+		while (last < log->length && term_at(log, last + 1) == term)
+			last++;
+		add(text, index > first ? " %d" : "%d", term);
+		if (last - index >= LISTED_RUN) {
+			add(text, " (x%d)", last - index + 1);
+			index = last;
+		}
+	}
 	add(text, "]");
 }
 
@@ -208,9 +219,10 @@ static void copy_call(struct note *n, const struct call *call)
 	n->peer = call->to->id;
 	n->args = call->args;
 	n->reply = call->reply;
-	n->entries.length = call->kind == APPEND_ENTRIES ? min(args->n_entries, LONGEST_LOG) : 0;
-	for (int i = 0; i < n->entries.length; i++)
-		n->entries.terms[i] = (char)('0' + args->entries[i].term);
+	n->entries.length = 0;
+	for (int i = 0; call->kind == APPEND_ENTRIES && i < args->n_entries; i++)
+		if (features >= WITH_LOGS) /* then the entries fit the sender's model */
+			log_append(&n->entries, args->entries[i].term, 1);
 }
 
 void trace_event(const struct server *s, const struct model *m, struct event event)

@@ -1,0 +1,233 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Long faults and long logs, for each part. The seed draws all sizes and durations (scale.h).
+ *
+ * A round has a few faults, during which the servers only have to stay safe. Then all faults end,
+ * and all servers must apply a new command.
+ *
+ * No run has both a long fault and a long log. A right server may search its log at each tick, and
+ * that would take too long.
+ */
+#include "checks.h"
+#include "faults.h"
+#include "sizes.h"
+
+#define SHORT_SECONDS 8
+#define FEW_COMMANDS 12
+#define MANY_COMMANDS 3000
+#define LARGEST_BURST 200 /* commands at the same moment */
+#define MOST_ELECTIONS 300
+#define SPARE_ENTRIES 2000               /* for the commands that end the rounds */
+#define LAST_ELECTION_AT (1500 * SECOND) /* see any_duration() */
+
+/* A right leader may go back by one entry per heartbeat, and then send one entry per heartbeat. */
+#define TIME_PER_ENTRY (200 * MS)
+
+static bool has_logs = true; /* from 3B on */
+static int backlog;          /* commands since all servers last agreed */
+static int submitted;
+
+/* ---- The steps of a round ---- */
+
+/* submit gives commands to each server that believes that it leads. */
+static void submit(int commands)
+{
+	int burst = any_size(LARGEST_BURST);
+
+	commands = min(commands, LONGEST_LOG - SPARE_ENTRIES - submitted);
+	for (int i = 1; i <= commands && has_logs; i++) {
+		for (int id = 1; id <= cluster->count; id++) {
+			int index, term;
+
+			if (cluster->server[id].raft &&
+				server_get_state(&cluster->server[id], &term))
+				start(id, any_command(), &index, &term);
+		}
+		submitted++;
+		backlog++;
+		if (i % burst == 0)
+			pass_time(2 * MS);
+	}
+}
+
+static bool is_followed_by_all(int leader)
+{
+	for (int id = 1; id <= cluster->count; id++)
+		if (server_takes_part(&cluster->server[id]) && term_of(id) != term_of(leader))
+			return false;
+	return true;
+}
+
+/* A server that returns with a high term may depose the first leader. So two elections may pass. */
+static void await_leader(void)
+{
+	for (long waited = 0; waited < 5 * SECOND; waited += 100 * MS) {
+		int leader = leader_now();
+
+		if (leader && is_followed_by_all(leader))
+			return;
+		pass_time(100 * MS);
+	}
+	check_one_leader();
+	pass_time(ELECTION_TIMEOUT);
+	check_terms();
+}
+
+static void await_progress(int servers)
+{
+	if (has_logs)
+		agree_slowly(any_command(), servers, backlog * TIME_PER_ENTRY);
+	else
+		await_leader();
+}
+
+static void recover(void)
+{
+	faults_end();
+	await_progress(cluster->count);
+	backlog = 0;
+}
+
+/* endure submits commands to the old leader, and later also to the one that the fault brings. */
+static void endure(enum fault fault, int most_commands, long duration)
+{
+	faults_end();
+	fault_begin(fault);
+	submit(any_size(most_commands));
+	pass_time(ELECTION_TIMEOUT);
+	submit(any_size(most_commands) - 1);
+	pass_time(duration - ELECTION_TIMEOUT);
+	pass_time(any(500) * MS);
+}
+
+static enum fault any_fault(void)
+{
+	return (enum fault)any(fault_count());
+}
+
+/* The first fault of a round prepares the main one: it makes the logs differ. */
+static void play_round(enum fault fault, int most_commands, long duration)
+{
+	cluster->snapshot_interval = 1 + any_size(most_commands);
+	if (fault == LOST_SNAPSHOTS)
+		endure(FOLLOWER_ALONE, 2 * most_commands, ELECTION_TIMEOUT);
+	else if (any(2) == 0)
+		endure(any_fault(), most_commands, 2 * ELECTION_TIMEOUT);
+	endure(fault, most_commands, duration);
+	if (any(3) == 0)
+		endure(any_fault(), FEW_COMMANDS, 2 * ELECTION_TIMEOUT);
+	if (cluster->is.saves && any(4) == 0)
+		cluster_restart_all();
+	recover();
+}
+
+/* ---- Many terms ---- */
+
+/* depose disconnects the leader until another connected server has entered a higher term. */
+static void depose(int leader)
+{
+	int term = term_of(leader);
+	int other = after(leader, 1);
+
+	while (!server_is_connected(&cluster->server[other]))
+		other = after(other, 1);
+	cluster_disconnect(leader);
+	for (long waited = 0; waited < 5 * SECOND && term_of(other) <= term; waited += 50 * MS)
+		pass_time(50 * MS);
+	cluster_connect(leader);
+}
+
+/* Each election adds a term to the log. One server misses them all. */
+static void hold_elections(int elections)
+{
+	int held = 0;
+
+	fault_begin(LEADER_ALONE);
+	submit(any_size(FEW_COMMANDS));
+	for (; held < elections && clock_now() < LAST_ELECTION_AT; held++) {
+		await_progress(cluster->count - 1);
+		if (leader_now())
+			depose(leader_now());
+	}
+	backlog += 2 * held;
+	recover();
+}
+
+/* ---- The tests ---- */
+
+/* The seeds take the faults in turn, so twenty of them reach each. */
+static enum fault fault_of_seed(void)
+{
+	return (enum fault)(run_seed % (unsigned long)fault_count());
+}
+
+static void long_faults(void)
+{
+	long duration;
+
+	buffer_output();
+	await_progress(cluster->count);
+	for (int fault = 0; fault < fault_count(); fault++) {
+		duration = any_duration(SHORT_SECONDS);
+		play_round((enum fault)fault, FEW_COMMANDS, duration);
+	}
+	if (run_has_passed)
+		return; /* the referee is too slow for the rest */
+	/* The longest fault passes through all shorter durations, so each fault gets it once. */
+	if (run_seed <= (unsigned long)fault_count())
+		duration = scale_cut(SCALE_SECONDS, LONGEST_FAULT_SECONDS) * SECOND;
+	else
+		duration = any_duration(LONGEST_FAULT_SECONDS);
+	play_round(fault_of_seed(), FEW_COMMANDS, duration);
+	hold_elections(any_size(MOST_ELECTIONS));
+}
+
+static void long_faults_without_logs(void)
+{
+	has_logs = false;
+	long_faults();
+}
+
+static void long_logs(void)
+{
+	buffer_output();
+	await_progress(cluster->count);
+	for (int round = 0; round < 3; round++) {
+		long duration = any_duration(SHORT_SECONDS);
+
+		play_round(any_fault(), MANY_COMMANDS / 20, duration);
+	}
+	if (run_has_passed)
+		return;
+	/* The work grows with the number of followers. */
+	play_round(fault_of_seed(), 2 * MANY_COMMANDS / (cluster->count - 1), ELECTION_TIMEOUT);
+	play_round(LEADER_ALONE, FEW_COMMANDS, 2 * ELECTION_TIMEOUT);
+}
+
+#define LONG_FAULTS {"faults of up to ten minutes", "最长十分钟的故障"}
+#define LONG_LOGS {"thousands of entries", "数千个条目"}
+#define ANY_SERVERS(...) SERVERS(3, .may_have_more = true, __VA_ARGS__)
+
+const struct test long_3a[] = {
+	{"TestLongFaults3A", LONG_FAULTS, ANY_SERVERS(.saves = false), long_faults_without_logs},
+	{0},
+};
+
+const struct test long_3b[] = {
+	{"TestLongFaults3B", LONG_FAULTS, ANY_SERVERS(.saves = false), long_faults},
+	{"TestLongLogs3B", LONG_LOGS, ANY_SERVERS(.saves = false), long_logs},
+	{0},
+};
+
+const struct test long_3c[] = {
+	{"TestLongFaults3C", LONG_FAULTS, ANY_SERVERS(.saves = true), long_faults},
+	{"TestLongLogs3C", LONG_LOGS, ANY_SERVERS(.saves = true), long_logs},
+	{0},
+};
+
+const struct test long_3d[] = {
+	{"TestLongFaults3D", LONG_FAULTS, ANY_SERVERS(.saves = true, .snapshots = true),
+		long_faults},
+	{"TestLongLogs3D", LONG_LOGS, ANY_SERVERS(.saves = true, .snapshots = true), long_logs},
+	{0},
+};
