@@ -12,16 +12,6 @@ __attribute__((noinline)) void debug_moment(void)
 	__asm__ volatile("");
 }
 
-void running_enter(struct running what)
-{
-	what.last = what.function;
-	what.number = running.number + 1;
-	running = what;
-	statics_enter(what.statics);
-	if (running.number == debug_number)
-		debug_moment();
-}
-
 void running_leave(void)
 {
 	running.function = NULL;

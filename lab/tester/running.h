@@ -23,9 +23,33 @@ struct running {
 
 extern struct running running;
 
+/* debug_moment is called just before call number debug_number. Set a breakpoint on it in gdb. */
+extern unsigned long debug_number;
+void debug_moment(void);
+
+/* These functions run a hundred million times. They are inline, and copy single fields, because a
+ * copy of a struct that was just built would take a quarter of the tests' time. */
+static inline void running_switch(struct running what)
+{
+	running.server = what.server;
+	running.cluster = what.cluster;
+	running.id = what.id;
+	running.statics = what.statics;
+	running.function = what.function;
+	running.last = what.function;
+	statics_enter(what.statics);
+}
+
 /* Call running_enter and running_leave before and after each call to the student's code.
  * running_enter sets `last` and `number` itself. */
-void running_enter(struct running what);
+static inline void running_enter(struct running what)
+{
+	running.number++;
+	running_switch(what);
+	if (running.number == debug_number)
+		debug_moment();
+}
+
 void running_leave(void);
 
 /* WITHIN runs one of the student's functions inside another, or between two calls. The call is not
@@ -33,19 +57,12 @@ void running_leave(void);
 #define WITHIN(what, ...)                                                                          \
 	do {                                                                                       \
 		struct running outer_ = running;                                                   \
-		running = (what);                                                                  \
-		running.last = running.function;                                                   \
-		running.number = outer_.number;                                                    \
-		statics_enter(running.statics);                                                    \
+		running_switch(what);                                                              \
 		__VA_ARGS__;                                                                       \
 		statics_leave();                                                                   \
 		outer_.number = running.number;                                                    \
 		running = outer_;                                                                  \
 	} while (0)
-
-/* debug_moment is called just before call number debug_number. Set a breakpoint on it in gdb. */
-extern unsigned long debug_number;
-void debug_moment(void);
 
 /* Whether the test runs with --debug: in the tester's own process, and not confined. */
 extern bool is_debugging;

@@ -139,8 +139,8 @@ bool raft_get_state(struct raft *r, int *term);
 bool raft_start(struct raft *r, const struct command *command, int *index, int *term);
 
 /* raft_snapshot reports that the service has made a snapshot of all entries up to and including
- * index. The log can drop those entries. You need this function from part 3D on. It is never called
- * while another of your Raft functions is running. */
+ * index. Drop those entries and save the snapshot, at once or within 100 ms. You need this function
+ * from part 3D on. It is never called while another of your Raft functions is running. */
 void raft_snapshot(struct raft *r, int index, const struct snapshot *snapshot);
 
 /* These functions handle a call from another server. Fill in the reply. All of its fields start as

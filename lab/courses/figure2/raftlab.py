@@ -249,8 +249,8 @@ class Server:
     def snapshot(self, index: int, snapshot: Snapshot) -> None:
         """Reports that the service has made a snapshot of all entries up to and including index.
 
-        The log can drop those entries. You need this method from part 3D on. It is never called
-        while another of your methods is running."""
+        Drop those entries and save the snapshot, at once or within 100 ms. You need this method
+        from part 3D on. It is never called while another of your methods is running."""
         raise NotImplementedError
 
     def request_vote(self, args: RequestVoteArgs) -> RequestVoteReply:

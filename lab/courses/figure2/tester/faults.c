@@ -38,10 +38,9 @@ static void cut_one_way(int id, bool outwards)
 }
 
 /* drop loses all calls of one kind, or all answers to them. `only` is the called server; 0: any. */
-static void drop(enum call_kind kind, int only)
+static void drop(enum call_kind kind, bool answers, int only)
 {
 	static const char *const name[] = {"RequestVote", "AppendEntries", "InstallSnapshot"};
-	bool answers = any(2) == 0;
 
 	for (int called = 1; called <= cluster->count; called++) {
 		if (only && called != only)
@@ -65,6 +64,7 @@ void fault_begin(enum fault fault)
 	int leader = max(1, leader_now());
 	int follower = after(leader, 1 + any(cluster->count - 1));
 	int either = any(2) == 0 ? leader : follower;
+	bool answers = any(2) == 0;
 
 	assert((int)fault < fault_count());
 	switch (fault) {
@@ -87,10 +87,13 @@ void fault_begin(enum fault fault)
 		break;
 	case LOST_VOTES:
 		cluster_disconnect(leader); /* or nobody would ask for votes */
-		drop(REQUEST_VOTE, 0);
+		drop(REQUEST_VOTE, answers, 0);
 		break;
 	case LOST_APPENDS:
-		drop(APPEND_ENTRIES, any(2) == 0 ? follower : 0);
+		drop(APPEND_ENTRIES, answers, any(2) == 0 ? follower : 0);
+		break;
+	case NO_APPENDS:
+		drop(APPEND_ENTRIES, false, 0);
 		break;
 	case UNRELIABLE:
 		narrate("The network loses and delays calls", "网络会丢失和延迟调用");
@@ -101,7 +104,7 @@ void fault_begin(enum fault fault)
 		cluster_crash(either);
 		break;
 	case LOST_SNAPSHOTS:
-		drop(INSTALL_SNAPSHOT, 0);
+		drop(INSTALL_SNAPSHOT, answers, 0);
 		break;
 	default:
 		break;

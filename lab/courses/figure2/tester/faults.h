@@ -14,7 +14,8 @@ enum fault {
 	CANNOT_SEND,
 	CANNOT_RECEIVE,
 	LOST_VOTES,
-	LOST_APPENDS,
+	LOST_APPENDS, /* or their answers */
+	NO_APPENDS,
 	/* From 3C on: */
 	UNRELIABLE,
 	CRASH,

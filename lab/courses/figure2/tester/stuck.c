@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "stuck.h"
 
+#include "rules.h"
+
 #include <stdio.h>
 
 #define REPEATED 3 /* fewer refusals or snapshots in a row are usual */
@@ -49,6 +51,7 @@ void stuck_note_answer(const struct call *call)
 		r->refused_prev = args->prev_log_index;
 	} else if (last_index_of(args) > r->accepted) {
 		r->accepted = last_index_of(args);
+		r->accepted_at = clock_now();
 		r->refusals = 0;
 		r->snapshots = 0;
 	}
@@ -138,6 +141,25 @@ static void describe_application(
 			"条目 %d 已提交，服务器 %d 也有它，但没有应用。", last->index, id);
 }
 
+/* A leader may ignore late answers, and may take a moment to commit. Otherwise it breaks a rule. */
+static void describe_commit(const struct submission *last, char text[2][VERDICT_TEXT_BYTES])
+{
+	const struct cluster *c = last->leader->cluster;
+	bool is_certain = !c->is.unreliable && !c->long_reordering;
+
+	for (int id = 1; id <= c->count; id++)
+		if (clock_now() - replication_to(last, id).accepted_at < SECOND)
+			is_certain = false;
+	WRITE(text,
+		"Entry %d is on a majority, but leader %d has not committed it. "
+		"See Leaders 3 and Leaders 4 in the figure.",
+		"条目 %d 已在多数服务器上，但领导者 %d 没有提交它。见图中的 Leaders 3 和 Leaders 4。",
+		last->index, last->leader->id);
+	if (is_certain)
+		breaks(LEADERS_3_4, "A majority acknowledged entry %d more than a second ago.",
+			"过半数服务器在一秒多之前就确认了条目 %d。", last->index);
+}
+
 /* describe_replication follows the entry of a server that still leads. */
 static void describe_replication(const struct submission *last, char text[2][VERDICT_TEXT_BYTES])
 {
@@ -158,11 +180,7 @@ static void describe_replication(const struct submission *last, char text[2][VER
 			unapplied = id;
 	}
 	if (holders > c->count / 2 && !is_committed)
-		WRITE(text,
-			"Entry %d is on a majority, but leader %d has not committed it. "
-			"See Leaders 3 and Leaders 4 in the figure.",
-			"条目 %d 已在多数服务器上，但领导者 %d 没有提交它。见图中的 Leaders 3 和 Leaders 4。",
-			last->index, last->leader->id);
+		describe_commit(last, text);
 	else if (lacking)
 		describe_follower(last, lacking, text);
 	else if (unapplied && is_committed)

@@ -249,7 +249,8 @@ static void figure_8_unreliable(void)
 	}
 	for (int id = 1; id <= 5; id++)
 		cluster_connect(id);
-	agree(any_command(), 5);
+	/* Most answers are still late, so a right cluster can lose one leader after the other. */
+	agree_slowly(any_command(), 5, 10 * SECOND);
 }
 
 /* ---- Churn ---- */

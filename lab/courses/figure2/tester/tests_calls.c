@@ -270,7 +270,9 @@ void enumerate_restarts(void)
 
 /* ---- Cases that a sample would reach too rarely ---- */
 
-#define LONG_VOTERS 20 /* for each seed */
+/* For each seed: */
+#define LONG_VOTERS 20
+#define LONG_REPAIRS 30
 
 static struct state any_state(void)
 {
@@ -325,5 +327,47 @@ void check_long_voters(void)
 			if (case_can_coexist(&s.log, &log))
 				one_ask(ONE, &q);
 		}
+	}
+}
+
+/* A new leader first calls with the end of its log. Then it either repairs the follower, or dies. */
+static void try_long_repair(const struct state *s, const struct question *repair)
+{
+	struct question q = *repair;
+
+	enter(s, FOLLOWS, 1);
+	q.kind = APPEND_ENTRIES;
+	q.prev = q.log.length;
+	ask(&q);
+	if (any(4) == 0) {
+		trace_focus();
+		one_campaign(ONE);
+		q = one_rival(one_term() + 1, 2);
+		one_ask(ONE, &q);
+		return;
+	}
+	ask(repair);
+	trace_focus();
+	if (features >= WITH_DISKS && any(2) == 0)
+		model_restart(ONE);
+	repeat_late(*repair);
+	show_state(repair->sender);
+}
+
+void check_long_repairs(enum call_kind kind)
+{
+	for (int i = 0; i < LONG_REPAIRS; i++) {
+		struct state s = any_state();
+		struct question q = {kind, OTHER_LEADER, LAST_TERM + 1, .log = any_state().log};
+
+		q.prev = case_common_length(&s.log, &q.log);
+		q.commit = any(q.log.length + 2);
+		s.commit = min(s.commit, q.prev);
+		s.snapshot = min(s.snapshot, s.commit);
+		if (q.log.length == 0 || !case_can_coexist(&s.log, &q.log) || !case_is_affordable())
+			continue;
+		shift_draw_terms();
+		shift_draw_runs();
+		try_long_repair(&s, &q);
 	}
 }

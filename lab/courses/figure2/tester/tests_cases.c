@@ -6,7 +6,7 @@
 #define FULL_SEED 1
 #define SAMPLE 200     /* other seeds run one of this many cases */
 #define SAMPLE_3A 8    /* 3A has few cases */
-#define LONG_ONE_IN 16 /* of these, one in so many has long logs, and one a long wait */
+#define LONG_ONE_IN 24 /* of these, one in so many has long logs, and one a long wait */
 #define SMALL_SERVER_BYTES (256L << 10) /* a server of n times this size runs one case in n + 1 */
 #define MAX_LEAKED_BYTES (64L << 20)
 #define MAX_WAITING_BYTES (4L << 20) /* of the calls in one wait, which all stay in memory */
@@ -80,7 +80,7 @@ bool case_is_chosen(void)
 
 bool case_of_many_is_chosen(void)
 {
-	return choose_enumerated(8 * LONG_ONE_IN);
+	return choose_enumerated(16 * LONG_ONE_IN);
 }
 
 bool case_is_affordable(void)

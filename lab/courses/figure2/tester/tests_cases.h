@@ -84,6 +84,9 @@ void check_long_waits(void);
 /* check_long_voters lets servers with long logs compare them with those of all candidates. */
 void check_long_voters(void);
 
+/* check_long_repairs lets a call of this kind replace or extend a long log. */
+void check_long_repairs(enum call_kind kind);
+
 /* ---- tests_answers.c ---- */
 
 /* enumerate_elections gives a candidate each sequence of three answers. */

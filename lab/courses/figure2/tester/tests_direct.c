@@ -52,6 +52,7 @@ static void append_entries(void)
 {
 	cases_begin(WITH_LOGS);
 	enumerate_calls(APPEND_ENTRIES);
+	check_long_repairs(APPEND_ENTRIES);
 }
 
 static void start_command(void)
@@ -110,6 +111,7 @@ static void snapshot(void)
 	enumerate_late_answers(REQUEST_VOTE);
 	enumerate_calls(REQUEST_VOTE);
 	enumerate_calls(APPEND_ENTRIES);
+	check_long_repairs(APPEND_ENTRIES);
 }
 
 static void install_snapshot(void)
@@ -118,6 +120,7 @@ static void install_snapshot(void)
 	enumerate_calls(INSTALL_SNAPSHOT);
 	check_timers();
 	check_long_waits();
+	check_long_repairs(INSTALL_SNAPSHOT);
 	take_walks();
 }
 

@@ -15,7 +15,8 @@
 #define SHORT_SECONDS 8
 #define FEW_COMMANDS 12
 #define MANY_COMMANDS 3000
-#define LARGEST_BURST 200 /* commands at the same moment */
+#define LARGEST_BURST 200  /* commands at the same moment */
+#define MOST_SNAPSHOTS 200 /* of one backlog; each saves the whole log */
 #define MOST_ELECTIONS 300
 #define SPARE_ENTRIES 2000               /* for the commands that end the rounds */
 #define LAST_ELECTION_AT (1500 * SECOND) /* see any_duration() */
@@ -108,14 +109,15 @@ static enum fault any_fault(void)
 /* The first fault of a round prepares the main one: it makes the logs differ. */
 static void play_round(enum fault fault, int most_commands, long duration)
 {
-	cluster->snapshot_interval = 1 + any_size(most_commands);
+	cluster->snapshot_interval = 1 + most_commands / MOST_SNAPSHOTS + any_size(most_commands);
 	if (fault == LOST_SNAPSHOTS)
 		endure(FOLLOWER_ALONE, 2 * most_commands, ELECTION_TIMEOUT);
 	else if (any(2) == 0)
 		endure(any_fault(), most_commands, 2 * ELECTION_TIMEOUT);
 	endure(fault, most_commands, duration);
-	if (any(3) == 0)
-		endure(any_fault(), FEW_COMMANDS, 2 * ELECTION_TIMEOUT);
+	if (any(2) == 0) /* a new leader has to search for the place where the logs differ */
+		endure(any(2) == 0 ? LEADER_ALONE : any_fault(), FEW_COMMANDS,
+			2 * ELECTION_TIMEOUT);
 	if (cluster->is.saves && any(4) == 0)
 		cluster_restart_all();
 	recover();
@@ -153,6 +155,17 @@ static void hold_elections(int elections)
 	recover();
 }
 
+/* No leader can send its entries. So the logs differ, and each gets many terms. */
+static void hold_futile_elections(int elections)
+{
+	fault_begin(NO_APPENDS);
+	for (int i = 0; i < elections; i++) {
+		submit(1);
+		pass_time(ELECTION_TIMEOUT / 2);
+	}
+	recover();
+}
+
 /* ---- The tests ---- */
 
 /* The seeds take the faults in turn, so twenty of them reach each. */
@@ -179,7 +192,11 @@ static void long_faults(void)
 	else
 		duration = any_duration(LONGEST_FAULT_SECONDS);
 	play_round(fault_of_seed(), FEW_COMMANDS, duration);
-	hold_elections(any_size(MOST_ELECTIONS));
+	if (run_seed % 2 == 0)
+		hold_elections(any_size(MOST_ELECTIONS));
+	else
+		hold_futile_elections(any_size(MOST_ELECTIONS));
+	hold_futile_elections(any_size(FEW_COMMANDS));
 }
 
 static void long_faults_without_logs(void)

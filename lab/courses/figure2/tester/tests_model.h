@@ -95,7 +95,8 @@ int model_tick_until_active(struct server *s, int ticks_max);
 /* model_submit passes a new command to a server of any role. */
 void model_submit(struct server *s);
 
-/* model_compact makes a snapshot. Requires: the service has applied this index. */
+/* model_compact makes a snapshot, and ticks the server until it has saved it.
+ * Requires: the service has applied this index. */
 void model_compact(struct server *s, int index);
 
 void model_restart(struct server *s);
