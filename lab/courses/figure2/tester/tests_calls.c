@@ -274,25 +274,22 @@ void enumerate_restarts(void)
 #define LONG_VOTERS 20
 #define LONG_REPAIRS 30
 
-static struct state any_state(void)
+/* lead_idly delivers a leader's heartbeats to a majority, for shift.ticks. */
+static void lead_idly(void)
 {
-	struct state s = {0};
-	int states = 0;
-
-	for (; case_fits(&s.log, ENTRIES); case_next_state(&s))
-		states++;
-	s = (struct state){0};
-	for (int skipped = any(states); skipped > 0; skipped--)
-		case_next_state(&s);
-	return s;
+	while (one_is(LEADER) && model_of(ONE)->ticks < shift.ticks) {
+		model_tick(ONE, HEARTBEAT_TICKS);
+		one_replicate(2);
+		one_replicate(4);
+	}
 }
 
 void check_long_waits(void)
 {
 	for (enum past past = FOLLOWS; past <= HAS_LOST; past++) {
-		struct state s = any_state();
+		struct state s = case_any_state();
 
-		if (!case_is_affordable())
+		if (!case_is_drawn())
 			continue;
 		enter(&s, past, MODEL_SERVERS);
 		if (past == LEADS && features >= WITH_LOGS) {
@@ -300,11 +297,14 @@ void check_long_waits(void)
 			one_replicate(2);
 		}
 		shift_draw_ticks();
-		case_wait();
+		if (past == LEADS && any(2) == 0)
+			lead_idly();
+		else
+			case_wait();
 		trace_focus();
 		one_show_vote(3);
 		if (any(2) == 0)
-			show_state(2);
+			one_show_log(STATE);
 		one_show_progress();
 	}
 }
@@ -313,9 +313,9 @@ void check_long_waits(void)
 void check_long_voters(void)
 {
 	for (int i = 0; i < LONG_VOTERS; i++) {
-		struct state s = {.log = any_state().log};
+		struct state s = {.log = case_any_state().log};
 
-		if (!case_is_affordable())
+		if (!case_is_drawn())
 			continue;
 		shift_draw_terms();
 		shift_draw_runs();
@@ -357,14 +357,15 @@ static void try_long_repair(const struct state *s, const struct question *repair
 void check_long_repairs(enum call_kind kind)
 {
 	for (int i = 0; i < LONG_REPAIRS; i++) {
-		struct state s = any_state();
-		struct question q = {kind, OTHER_LEADER, LAST_TERM + 1, .log = any_state().log};
+		struct state s = case_any_state();
+		struct question q = {
+			kind, OTHER_LEADER, LAST_TERM + 1, .log = case_any_state().log};
 
 		q.prev = case_common_length(&s.log, &q.log);
 		q.commit = any(q.log.length + 2);
 		s.commit = min(s.commit, q.prev);
 		s.snapshot = min(s.snapshot, s.commit);
-		if (q.log.length == 0 || !case_can_coexist(&s.log, &q.log) || !case_is_affordable())
+		if (q.log.length == 0 || !case_can_coexist(&s.log, &q.log) || !case_is_drawn())
 			continue;
 		shift_draw_terms();
 		shift_draw_runs();

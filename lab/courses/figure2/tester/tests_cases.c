@@ -3,7 +3,6 @@
 
 /* ---- The choice of cases ---- */
 
-#define FULL_SEED 1
 #define SAMPLE 200     /* other seeds run one of this many cases */
 #define SAMPLE_3A 8    /* 3A has few cases */
 #define LONG_ONE_IN 24 /* of these, one in so many has long logs, and one a long wait */
@@ -89,6 +88,11 @@ bool case_is_affordable(void)
 	return choose(CASE_OF_EACH_SEED, cost(), 2 * MAX_LEAKED_BYTES);
 }
 
+bool case_is_drawn(void)
+{
+	return run_seed != FULL_SEED && case_is_affordable();
+}
+
 /* ---- Logs and states ---- */
 
 bool case_fits(const struct log *log, int longest)
@@ -125,6 +129,19 @@ void case_next_state(struct state *s)
 		return;
 	s->commit = 0;
 	case_next_log(&s->log);
+}
+
+struct state case_any_state(void)
+{
+	struct state s = {0};
+	int states = 0;
+
+	for (; case_fits(&s.log, ENTRIES); case_next_state(&s))
+		states++;
+	s = (struct state){0};
+	for (int skipped = any(states); skipped > 0; skipped--)
+		case_next_state(&s);
+	return s;
 }
 
 int case_common_length(const struct log *a, const struct log *b)
@@ -200,6 +217,7 @@ void case_enter(struct server *server, const struct state *s)
 	one_ask(server, &q);
 	if (s->snapshot > 0)
 		model_compact(server, shift_index(s->snapshot));
+	model_await_compacted(server);
 }
 
 void case_wait(void)

@@ -14,6 +14,9 @@
 
 /* ---- The choice of cases ---- */
 
+/* This seed runs all cases. It shifts none: the search for the smallest size would repeat them all. */
+#define FULL_SEED 1
+
 /* A test runs only one in this many of its cases and walks, except for the few cases of 3A. The
  * default is 1. A program with slow servers can raise it before the test begins. */
 extern long cases_one_in;
@@ -35,6 +38,9 @@ bool case_of_many_is_chosen(void);
 /* case_is_affordable decides about a case that each seed should run. It has no shift. */
 bool case_is_affordable(void);
 
+/* case_is_drawn decides about a case that draws its own shift. */
+bool case_is_drawn(void);
+
 /* ---- Logs and states ---- */
 
 struct state {
@@ -50,6 +56,9 @@ void case_next_log(struct log *log);
 
 /* case_next_state counts through the states, as the digits of a number. */
 void case_next_state(struct state *s);
+
+/* case_any_state draws one of these states. */
+struct state case_any_state(void);
 
 int case_common_length(const struct log *a, const struct log *b);
 
@@ -105,6 +114,9 @@ void enumerate_late_answers(enum call_kind kind);
 
 /* enumerate_interruptions gives a server late calls, a command or a snapshot at those moments. */
 void enumerate_interruptions(void);
+
+/* take_histories gives one server random steps, and then makes it show its state. */
+void take_histories(void);
 
 /* ---- tests_timers.c ---- */
 

@@ -28,6 +28,7 @@ static void terms(void)
 	enumerate_late_answers(REQUEST_VOTE);
 	enumerate_late_answers(APPEND_ENTRIES);
 	enumerate_interruptions();
+	take_histories();
 	take_walks();
 }
 
@@ -75,6 +76,7 @@ static void old_answers(void)
 	cases_begin(WITH_LOGS);
 	enumerate_late_answers(APPEND_ENTRIES);
 	enumerate_late_answers(REQUEST_VOTE);
+	take_histories();
 	take_walks();
 }
 
@@ -95,6 +97,7 @@ static void make(void)
 	check_timer_after_start();
 	enumerate_restarts();
 	enumerate_interruptions();
+	take_histories();
 	take_walks();
 }
 
@@ -121,6 +124,7 @@ static void install_snapshot(void)
 	check_timers();
 	check_long_waits();
 	check_long_repairs(INSTALL_SNAPSHOT);
+	take_histories();
 	take_walks();
 }
 

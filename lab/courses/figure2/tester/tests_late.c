@@ -150,6 +150,7 @@ static void show_state(void)
 	if (features >= WITH_DISKS)
 		one_ask(ONE,
 			&old_call); /* a reply needs a current disk; a vote would save anyway */
+	model_await_compacted(ONE);
 	one_show_vote(model_of(ONE)->vote == 2 ? 3 : 2);
 	one_show_progress();
 }
@@ -353,4 +354,47 @@ void enumerate_interruptions(void)
 {
 	at_each_point(false, try_interruptions);
 	at_each_point(true, try_interruptions);
+}
+
+/* ---- Random histories ---- */
+
+#define HISTORIES 100 /* for each seed */
+#define LONGEST_HISTORY 9
+#define WAIT_ONE_IN 200 /* steps */
+
+/* A leader mostly does a leader's work. Otherwise few histories would get far. */
+static enum step any_step(void)
+{
+	if (one_is(LEADER) && any(3) > 0)
+		return any(3) == 0 ? SUBMIT : (enum step)(REACH_2 + any(3));
+	return (enum step)(TIME_OUT + any(COMPACT));
+}
+
+static void take_history(int steps)
+{
+	struct point at = {.state = case_any_state()};
+
+	at.leads = any(4) > 0;
+	shift_draw_terms();
+	begin(&at, any(2) == 0);
+	for (int i = 0; i < steps; i++) {
+		enum step step = any_step();
+
+		if (can_take(step) && (step != LOSE || one_is(CANDIDATE)))
+			take(step);
+		if (any(WAIT_ONE_IN) == 0) {
+			shift_draw_ticks();
+			case_wait();
+		}
+	}
+	if (features >= WITH_DISKS && any(4) == 0)
+		model_restart(ONE);
+	show_state();
+}
+
+void take_histories(void)
+{
+	for (int i = 0; i < HISTORIES; i++)
+		if (case_is_drawn())
+			take_history(1 + i * LONGEST_HISTORY / HISTORIES);
 }

@@ -52,6 +52,7 @@ struct model {
 	int unsent;    /* a leader need not save its last entries until it sends them */
 	int installed; /* a snapshot has replaced the whole log: earlier terms are unknown */
 	int snapshot_min, snapshot_max;
+	int compacted; /* the index in the last call of raft_snapshot() */
 	int commit_min, commit_max;
 	int applied, applied_snapshot;
 
@@ -95,9 +96,11 @@ int model_tick_until_active(struct server *s, int ticks_max);
 /* model_submit passes a new command to a server of any role. */
 void model_submit(struct server *s);
 
-/* model_compact makes a snapshot, and ticks the server until it has saved it.
- * Requires: the service has applied this index. */
+/* model_compact makes a snapshot. Requires: the service has applied this index. */
 void model_compact(struct server *s, int index);
+
+/* model_await_compacted ticks a server until it has saved that snapshot. */
+void model_await_compacted(struct server *s);
 
 void model_restart(struct server *s);
 

@@ -146,10 +146,28 @@ void one_win(void)
 
 /* ---- Hidden state ---- */
 
+/* The candidate lacks the last entry. Or its log is longer, but ends with an earlier term. */
+static void ask_with_worse_logs(struct question q)
+{
+	int length = q.log.length;
+	int term = last_term(&q.log);
+
+	q.sender = q.sender == 2 ? 3 : 2;
+	q.log.length--;
+	one_ask(ONE, &q);
+	if (term == 1)
+		return;
+	q.log.length = 0;
+	log_append(&q.log, term - 1, length + 1);
+	one_ask(ONE, &q);
+}
+
 void one_show_vote(int candidate)
 {
 	struct question q = one_rival(one_term(), candidate);
 
+	if (model_of(ONE)->vote == 0 && q.log.length > model_of(ONE)->installed)
+		ask_with_worse_logs(q);
 	one_ask(ONE, &q);
 }
 

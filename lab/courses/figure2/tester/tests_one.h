@@ -59,7 +59,7 @@ void one_win(void);
 
 /* ---- Hidden state ---- */
 
-/* one_show_vote lets another candidate with a good log ask in the same term. */
+/* one_show_vote lets candidates ask in the same term. Only the given one has a good log. */
 void one_show_vote(int candidate);
 
 /* one_show_log lets a new leader find the log and commit it. That shows the commands, too. */
