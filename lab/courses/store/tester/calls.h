@@ -53,6 +53,9 @@ struct caller *call_new(
  * (service.c). */
 void call_arrives(void *call, bool lost);
 
+/* The number of calls that have reached the student's code. */
+extern int calls_arrived;
+
 /* call_answered sends a reply to the client. client_hears receives it (clients.c). */
 void call_answered(struct caller *caller, const struct reply *reply);
 void client_hears(struct caller *caller, const struct reply *reply);

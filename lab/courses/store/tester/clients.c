@@ -2,6 +2,7 @@
 #include "clients.h"
 
 #include "unit.h"
+#include "faults.h"
 #include "history.h"
 #include "pending_reply.h"
 #include "rules.h"
@@ -15,33 +16,41 @@
 
 /* ---- Clients ---- */
 
-void client_note(struct client *client)
-{
-	if (!strstr(running.function, "_tick"))
-		client->last = invocation_now();
-}
+static int last_id, last_stopped_id;
 
-static void tick(void *what)
+void client_tick(struct client *client)
 {
-	struct client *client = what;
+	struct invocation last = client->last;
 
-	if (client->is_gone)
-		return;
-	clock_plan(TICK, tick, client);
 	if (client->clerk)
 		CALL(client, clerk_tick, client->clerk);
 	if (client->lock)
 		CALL(client, lock_tick, client->lock);
 	if (client->shard_clerk)
 		CALL(client, shard_tick, client->shard_clerk);
+	client->last = last;
+}
+
+static void tick(void *what)
+{
+	struct client *client = what;
+
+	if (client->is_gone || client->id <= last_stopped_id)
+		return;
+	clock_plan(TICK, tick, client);
+	client_tick(client);
+}
+
+void clients_stop(void)
+{
+	last_stopped_id = last_id;
 }
 
 struct client *client_without_clerk(void)
 {
-	static int last;
 	struct client *client = raft_calloc(1, sizeof(*client));
 
-	client->id = ++last;
+	client->id = ++last_id;
 	client->cluster = cluster;
 	for (int id = 1; id <= MAX_SERVERS; id++)
 		client->reaches[id] = true;
@@ -97,7 +106,7 @@ void client_ask(struct client *client, const struct request *request)
 
 const struct reply *client_wait(struct client *client)
 {
-	while (client->waits && clock_now() - client->since < LONGEST_WAIT)
+	while (client->waits && time_waited(client->since) < LONGEST_WAIT)
 		pass_time(MS);
 	if (client->waits)
 		client_fail_if_pending(client);
@@ -231,7 +240,7 @@ void client_hears(struct caller *caller, const struct reply *reply)
 {
 	struct client *client = caller->client;
 
-	if (!client->reaches[caller->server->id] || client->is_gone)
+	if (!client->reaches[caller->server->id] || client->is_gone || client->loses_replies)
 		return;
 	client->answered = caller->server->id;
 	CALL(client, clerk_answered, client->clerk, caller->number, reply);

@@ -8,6 +8,7 @@
 
 #include "calls.h"
 #include "sizes.h"
+#include "texts.h"
 
 #define MAX_GROUPS 9
 #define LONGEST_WAIT (60 * SECOND) /* for the reply to one request */
@@ -28,6 +29,7 @@ struct client {
 	struct client *owner;                    /* of a helper: its client; else NULL */
 	bool is_aside;                           /* its replies are not in the history */
 	bool is_gone;                            /* abandoned: it gets no ticks or replies */
+	bool loses_replies;                      /* its calls arrive, but no reply does */
 	bool is_held;                            /* its new requests to groups reach no server */
 	struct shard_clerk *shard_clerk;
 	struct controller *controller;
@@ -52,20 +54,24 @@ struct client {
 #define CALL(c, function, ...)                                                                     \
 	do {                                                                                       \
 		client_enter((c)->cluster, (c)->id, #function);                                    \
-		client_note(c);                                                                    \
+		(c)->last = invocation_now();                                                      \
 		function(__VA_ARGS__);                                                             \
 		running_leave();                                                                   \
 	} while (0)
 
-/* client_note sets client->last to the running function, unless that is a tick. */
-void client_note(struct client *client);
+/* client_tick calls the tick functions of a client's clerk and lock. */
+void client_tick(struct client *client);
+
+/* clients_stop ends the ticks of all clients so far. */
+void clients_stop(void);
 
 /* client_new makes a client that reaches all servers of a cluster. client_without_clerk makes a
  * client that sends its requests to groups. */
 struct client *client_new(struct cluster *c);
 struct client *client_without_clerk(void);
 
-/* client_ask starts a request. client_wait waits for the reply, for at most a minute. */
+/* client_ask starts a request. client_wait waits for the reply, for at most a minute without
+ * a long fault. */
 void client_ask(struct client *client, const struct request *request);
 const struct reply *client_wait(struct client *client);
 

@@ -2,6 +2,7 @@
 #include "groups.h"
 
 #include "unit.h"
+#include "faults.h"
 #include "pending_reply.h"
 #include "replica.h"
 #include "rules.h"
@@ -171,13 +172,29 @@ int shard_of(const char *key)
 	return (int)(hash % SHARDS);
 }
 
-/* Such as "3 111222333111": groups have one digit. */
+static char digit_of(int number)
+{
+	return (char)(number < 10 ? '0' + number : 'a' + number - 10);
+}
+
+static int number_of(char digit)
+{
+	return digit < 'a' ? digit - '0' : digit - 'a' + 10;
+}
+
+/* Such as "3 111222333111". */
 void config_write(const struct config *config, char value[VALUE_ROOM])
 {
 	int at = snprintf(value, VALUE_ROOM, "%d ", config->num);
+	bool is_wide = false;
 
 	for (int i = 0; i < SHARDS; i++)
-		value[at++] = (char)('0' + config->group[i]);
+		is_wide |= config->group[i] >= GROUP_BASE;
+	for (int i = 0; i < SHARDS; i++) {
+		if (is_wide)
+			value[at++] = digit_of(config->group[i] / GROUP_BASE % GROUP_BASE);
+		value[at++] = digit_of(config->group[i] % GROUP_BASE);
+	}
 	value[at] = '\0';
 }
 
@@ -185,13 +202,18 @@ struct config config_read(const char *value)
 {
 	struct config config = {0};
 	char *end;
+	int digits;
 
 	config.num = (int)strtol(value, &end, 10);
-	if (strlen(end) != 1 + SHARDS)
+	digits = (int)strlen(end) - 1;
+	if (digits != SHARDS && digits != 2 * SHARDS)
 		fail("config_read() is given \"%s\", which is not a configuration",
-			"传给 config_read() 的是 \"%s\"，它不是配置", value);
-	for (int i = 0; i < SHARDS; i++)
-		config.group[i] = end[1 + i] - '0';
+			"传给 config_read() 的是 \"%s\"，它不是配置", value_text(value));
+	for (int i = 0; i < digits; i++) {
+		int *g = &config.group[digits == SHARDS ? i : i / 2];
+
+		*g = *g * GROUP_BASE + number_of(end[1 + i]);
+	}
 	return config;
 }
 
@@ -328,7 +350,7 @@ void controller_done(struct client *client)
 
 void controller_wait(struct client *client)
 {
-	while (client->waits && clock_now() - client->since < LONGEST_CHANGE)
+	while (client->waits && time_waited(client->since) < LONGEST_CHANGE)
 		pass_time(MS);
 	if (client->waits)
 		client_fail_if_pending(client);

@@ -33,6 +33,10 @@ void client_cut(struct client *client, bool is_cut);
 
 /* ---- Configurations ---- */
 
+/* config_write() writes groups in base 36, with two digits each if a group needs them. */
+#define GROUP_BASE 36
+#define MAX_GROUP_NUMBER (GROUP_BASE * GROUP_BASE - 1)
+
 /* Returns: the posted configuration. */
 struct config config_now(void);
 

@@ -2,6 +2,7 @@
 #include "model.h"
 
 #include "raft/memory.h"
+#include "texts.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -75,6 +76,14 @@ struct reply model_do(struct model *model, const struct request *request)
 	return reply;
 }
 
+void model_set_version(struct model *model, const char *name, int version)
+{
+	struct known *known = key(model, name);
+
+	if (known)
+		known->version = version;
+}
+
 const char *model_key(const struct model *model, int place)
 {
 	return place < model->count ? model->known[place].key : NULL;
@@ -91,15 +100,15 @@ const char *reply_text(const struct request *request, const struct reply *reply)
 {
 	static const char *const error[] = {
 		"OK", "NO_KEY", "WRONG_VERSION", "MAYBE", "WRONG_LEADER", "WRONG_GROUP", "LATE"};
-	static char texts[4][VALUE_ROOM + 60];
+	static char texts[4][SHOWN_ROOM + 60];
 	static int next;
 	char *text = texts[next++ % 4];
 
 	if ((unsigned)reply->error >= sizeof(error) / sizeof(*error))
 		snprintf(text, sizeof(texts[0]), "%d", (int)reply->error);
 	else if (request->op == GET && reply->error == OK)
-		snprintf(text, sizeof(texts[0]), "OK, \"%.*s\", version %d", VALUE_ROOM,
-			reply->value, reply->version);
+		snprintf(text, sizeof(texts[0]), "OK, \"%s\", version %d", value_text(reply->value),
+			reply->version);
 	else
 		snprintf(text, sizeof(texts[0]), "%s", error[reply->error]);
 	return text;
@@ -108,15 +117,15 @@ const char *reply_text(const struct request *request, const struct reply *reply)
 const char *request_text(const struct request *request)
 {
 	static const char *const move[] = {"FREEZE", "INSTALL", "DELETE"};
-	static char texts[2][KEY_ROOM + VALUE_ROOM + 40];
+	static char texts[2][2 * SHOWN_ROOM + 40];
 	static int next;
 	char *text = texts[next++ % 2];
 
 	if (request->op == GET)
-		snprintf(text, sizeof(texts[0]), "GET %.*s", KEY_ROOM, request->key);
+		snprintf(text, sizeof(texts[0]), "GET %s", key_text(request->key));
 	else if (request->op == PUT)
-		snprintf(text, sizeof(texts[0]), "PUT %.*s=\"%.*s\" (version %d)", KEY_ROOM,
-			request->key, VALUE_ROOM, request->value, request->version);
+		snprintf(text, sizeof(texts[0]), "PUT %s=\"%s\" (version %d)",
+			key_text(request->key), value_text(request->value), request->version);
 	else if (request->op >= FREEZE && request->op <= DELETE)
 		snprintf(text, sizeof(texts[0]), "%s (shard %d, num %d)",
 			move[request->op - FREEZE], request->shard, request->num);

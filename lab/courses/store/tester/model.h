@@ -14,6 +14,9 @@ struct model *model_new(void);
 /* Returns: the reply to a request. Fields that don't belong to the reply are 0. */
 struct reply model_do(struct model *model, const struct request *request);
 
+/* model_set_version changes the version of a key, if the key exists. */
+void model_set_version(struct model *model, const char *name, int version);
+
 /* model_key returns the key at a position, counted from 0, or NULL after the last key. */
 const char *model_key(const struct model *model, int place);
 

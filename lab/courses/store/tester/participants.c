@@ -54,17 +54,17 @@ static const struct wrapped *wrapped_in(const struct request *request)
 
 const char *step_text(const struct txn_request *step)
 {
-	static char text[VALUE_ROOM];
+	static char text[SHOWN_ROOM + 40];
 	const char *outcome = step->commit ? "commit" : "abort";
 
 	if (step->step == TXN_PREPARE)
 		snprintf(text, sizeof(text), "PREPARE %d %s %s", step->id,
-			step->access.op == GET ? "GET" : "PUT", step->access.key);
+			step->access.op == GET ? "GET" : "PUT", key_text(step->access.key));
 	else if (step->step == TXN_DECIDE)
 		snprintf(text, sizeof(text), "DECIDE %d %s", step->id, outcome);
 	else
-		snprintf(
-			text, sizeof(text), "FINISH %d %s %s", step->id, step->access.key, outcome);
+		snprintf(text, sizeof(text), "FINISH %d %s %s", step->id,
+			key_text(step->access.key), outcome);
 	return text;
 }
 
@@ -82,7 +82,7 @@ struct request step_wrap(const struct txn_request *step)
 		.op = GET, .data = data_of((struct bytes){&wrapped, sizeof(wrapped)})};
 
 	snprintf(request.key, sizeof(request.key), "%s", address_of(step));
-	snprintf(request.value, sizeof(request.value), "%s", step_text(step));
+	snprintf(request.value, sizeof(request.value), "%.*s", VALUE_ROOM - 1, step_text(step));
 	return request;
 }
 
@@ -114,7 +114,7 @@ void participants_execute(struct replica *r, const struct request *request, stru
 
 /* ---- Facts ---- */
 
-#define BUCKETS 256
+#define BUCKETS 4093
 
 static struct facts {
 	int id;
@@ -180,6 +180,8 @@ void facts_outcome_shown(int id, bool commit, const char *key)
 	}
 	if (facts->shown == (commit ? COMMITS : ABORTS))
 		return;
+	here = key_text(here);
+	there = key_text(there);
 	if (*here && *there)
 		violates(TRANSACTION_1,
 			"half of transaction %d takes place: its PUT of %s is executed, and its PUT of %s is dropped",
@@ -249,12 +251,12 @@ static void judge_plain(int g, struct model *values, const struct request *reque
 	struct request put = access_to(PUT, request->key);
 	int holder = blocker(request, 0);
 	struct reply want;
-	char what[2 * VALUE_ROOM];
+	char what[2 * SHOWN_ROOM];
 
 	if (reply->error == WRONG_GROUP && (group_of(request->key) != g || blocker(&put, 0)))
 		return;
 	snprintf(what, sizeof(what), "%s%s%s %s", after, *after ? ", " : "",
-		request->op == GET ? "GET" : "PUT", request->key);
+		request->op == GET ? "GET" : "PUT", key_text(request->key));
 	if (group_of(request->key) != g)
 		unmet(SHARD_1,
 			"%s: group %d replies %s, but the shard is frozen or in another group, so the reply should be WRONG_GROUP",
@@ -340,9 +342,9 @@ static void judge_locked(const struct txn_request *step, const struct txn_reply 
 			reply->holder);
 	if (strncmp(reply->home, held->prepare.home, KEY_ROOM) != 0)
 		unmet(PARTICIPANT_1,
-			"%s gets TXN_LOCKED with the home \"%.16s\", but the holder's home is \"%s\"",
-			"%s 得到 TXN_LOCKED，其中 home 为 \"%.16s\"，但持有者的 home 是 \"%s\"",
-			step_text(step), reply->home, held->prepare.home);
+			"%s gets TXN_LOCKED with the home \"%s\", but the holder's home is \"%s\"",
+			"%s 得到 TXN_LOCKED，其中 home 为 \"%s\"，但持有者的 home 是 \"%s\"",
+			step_text(step), key_text(reply->home), key_text(held->prepare.home));
 }
 
 static void judge_prepare(
@@ -433,11 +435,11 @@ static void judge_step(struct replica *r, struct model *values, const struct wra
 	if (serves && reply.status == TXN_WRONG_GROUP)
 		unmet(SHARD_2, "%s gets TXN_WRONG_GROUP, but group %d serves the shard of %s",
 			"%s 得到 TXN_WRONG_GROUP，但组 %d 服务 %s 所在的分片", step_text(step), g,
-			address_of(step));
+			key_text(address_of(step)));
 	if (!serves && reply.status != TXN_WRONG_GROUP)
 		unmet(SHARD_1, "%s gets %s, but group %d does not serve the shard of %s",
 			"%s 得到 %s，但组 %d 并不服务 %s 所在的分片", step_text(step),
-			status_text(reply.status), g, address_of(step));
+			status_text(reply.status), g, key_text(address_of(step)));
 	if (!serves)
 		return;
 	narrate_all("Group %d executes %s: %s", "组 %d 执行 %s：%s", g, step_text(step),

@@ -6,7 +6,6 @@
 #include "model.h"
 #include "participants.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -47,10 +46,12 @@ void replica_ask(struct replica *r, const struct request *request, struct reply 
 static void judge_first(struct replica *r, const struct request *request)
 {
 	struct reply want = model_do(truth(r), request);
-	const char *wanted = reply_text(request, &want), *got = reply_text(request, &r->reply);
+	const char *wanted, *got;
 
 	if (same_reply(request, &want, &r->reply))
 		return;
+	wanted = reply_text(request, &want);
+	got = reply_text(request, &r->reply);
 	if (r->kind == GROUP)
 		violates(SHARD_1,
 			"%s %s at group %d: the reply is %s, but after the writes in all groups it should be %s",
@@ -171,7 +172,7 @@ static struct reply read_place(struct replica *r, int place)
 	struct request request = {.op = GET};
 	struct reply reply;
 
-	snprintf(request.key, sizeof(request.key), "%s", model_key(truth(r), place));
+	strcpy(request.key, model_key(truth(r), place));
 	replica_ask(r, &request, &reply);
 	return reply;
 }

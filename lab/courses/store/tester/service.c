@@ -188,6 +188,8 @@ static void take_back(struct bytes lent)
 	free((void *)lent.at);
 }
 
+int calls_arrived;
+
 void call_arrives(void *call, bool lost)
 {
 	struct caller *caller = call;
@@ -197,6 +199,7 @@ void call_arrives(void *call, bool lost)
 	caller->end = lost ? LOST : WAITS;
 	if (lost)
 		return;
+	calls_arrived++;
 	if (s->cluster->is.without_raft) {
 		call_store(caller);
 		return;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The limits of store.h, and counts beyond any array of a size that a student would choose.
+ * The limits of store.h, and the sizes and durations that tests draw (lab/tester/scale.h).
+ * README.md lists the largest ones.
  */
 #ifndef STORE_SIZES_H
 #define STORE_SIZES_H
@@ -19,7 +20,7 @@ _Static_assert(sizeof(LONGEST_KEY) == KEY_ROOM && sizeof(LONGEST_VALUE) == VALUE
  * to read. With even seeds they use the longest ones. */
 #define HAS_LONG_TEXTS (run_seed % 2 == 0)
 
-/* Scenes with large counts take time and use no random numbers, so only one seed has them. Without
+/* Scenes with large counts take time, so only one seed has them. Without
  * Raft, a repeated run can find nothing new in them. */
 #define HAS_LARGE_SCENES (run_seed == 1 && !(run_has_passed && clusters->is.without_raft))
 
@@ -32,5 +33,28 @@ _Static_assert(sizeof(LONGEST_KEY) == KEY_ROOM && sizeof(LONGEST_VALUE) == VALUE
 #define MANY 2100
 #define VERY_MANY 10500
 #define BEYOND_16_BITS 65536
+#define LONG_ROW 70000 /* requests, changes or entries, one after the other */
+
+/* Versions, nums and ids go up to here. The rest of an int leaves room to count on. */
+#define MAX_NUMBER 2000000000
+
+/* A count of so many seconds, in ticks, needs more than 16 bits. */
+#define MAX_WAIT_SECONDS 660
+
+/* any_count draws a number from 1 to `usual`. In a run with large scenes, it returns `most`. */
+int any_count(int usual, int most);
+
+/* round_after returns the next power of two or of ten, or else INT_MAX. A number that has too few
+ * bits or digits fails there. */
+int round_after(int number);
+
+/* any_number draws a version, a num or an id. Half of them are just below a round number. */
+int any_number(void);
+
+/* any_number_after draws a higher number. It often has the same last bits or digits. */
+int any_number_after(int number);
+
+/* any_wait draws a time of up to MAX_WAIT_SECONDS. A run with large scenes gets the longest. */
+long any_wait(void);
 
 #endif

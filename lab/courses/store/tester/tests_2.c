@@ -3,6 +3,7 @@
  * Part 2: a store on one server, its clerk, and a lock.
  */
 #include "unit.h"
+#include "faults.h"
 #include "lab/tester/process.h"
 #include "history.h"
 #include "rules.h"
@@ -159,6 +160,14 @@ static void unreliable_net(void)
 	if (history_maybes() == 0)
 		fail("replies were lost, but no client received MAYBE",
 			"应答丢失过，却没有客户端收到 MAYBE");
+	narrate("The calls of a PUT arrive, but all replies are lost for some time",
+		"PUT 的调用都能到达，但应答在一段时间内全部丢失");
+	client->loses_replies = true;
+	client_ask(client, &(struct request){.op = PUT, .key = "k", .version = version});
+	pass_long_time();
+	client->loses_replies = false;
+	client_wait(client);
+	expect(OK, client);
 	history_judge();
 }
 

@@ -3,12 +3,16 @@
  * Part 4A: a replicated state machine. The machine is a counter, and the tests call it directly.
  */
 #include "unit.h"
+#include "faults.h"
 #include "pending_reply.h"
 #include "replica.h"
 #include "rules.h"
 #include "service.h"
 
 #include "raft/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
 
 /* ---- Requests ---- */
 
@@ -86,6 +90,159 @@ static void check_all(int sum)
 	narrate("All servers have counted to %d", "所有服务器都计到 %d", sum);
 }
 
+/* ---- Any sizes, counts and durations ---- */
+
+#define MAX_CALLERS 4200
+#define MAX_REQUEST_BYTES 1100000
+
+/* add_bytes submits an increment, followed by any bytes. */
+static struct caller *add_bytes(int server, int size)
+{
+	unsigned char *request = raft_calloc(1, sizeof(int) + (size_t)size);
+	int first = any(256);
+	struct caller *caller;
+
+	memcpy(request, &(int){1}, sizeof(int));
+	for (int i = 0; i < size; i++)
+		request[sizeof(int) + i] = (unsigned char)(first + i % 257);
+	caller = submit(server, (struct bytes){request, (int)sizeof(int) + size});
+	free(request);
+	return caller;
+}
+
+static bool leads_in(struct server *s, int term)
+{
+	int now;
+
+	return server_get_state(s, &now) && now == term;
+}
+
+/* check_not_refused allows a refusal only if the server's term as the leader is over. */
+static void check_not_refused(const struct caller *caller)
+{
+	if (caller->end == REFUSED && leads_in(caller->server, caller->term))
+		unmet(RSM_2, "server %d refuses a request, but is still the leader",
+			"服务器 %d 拒绝了一个请求，但它仍是领导者", caller->server->id);
+}
+
+static void all_answered(struct caller *const callers[], int n)
+{
+	all_end(callers, n, 10 * SECOND + n * TIME_PER_ENTRY);
+	for (int i = 0; i < n; i++)
+		check_not_refused(callers[i]);
+}
+
+/* In each burst, some callers of earlier bursts still wait. So queues grow, wrap and shrink. */
+static void bursts(int n, int most_at_once)
+{
+	static struct caller *callers[MAX_CALLERS];
+	int leader = check_one_leader(), oldest = 0;
+
+	for (int made = 0; made < n;) {
+		for (int burst = any_size(most_at_once); burst > 0 && made < n; burst--)
+			callers[made++] = add(leader, 1);
+		pass_time(any(MS));
+		for (; made - oldest > most_at_once; oldest++)
+			all_end(&callers[oldest], 1, 10 * SECOND + n * TIME_PER_ENTRY);
+	}
+	all_answered(callers, n);
+}
+
+static bool have_same_sum(void)
+{
+	for (int id = 2; id <= cluster->count; id++)
+		if (counted_by(id) != counted_by(1))
+			return false;
+	return true;
+}
+
+/* catch_up gives Raft the time for a backlog of entries, and checks the sums. */
+static void catch_up(int backlog)
+{
+	long until = clock_now() + 10 * SECOND + backlog * TIME_PER_ENTRY;
+	struct caller *caller;
+
+	do {
+		caller = add(check_one_leader(), 1);
+		wait_for(&caller, 1, until - clock_now());
+		pass_time(SECOND);
+	} while (clock_now() < until && (caller->end != ANSWERED || !have_same_sum()));
+	check_all(count_one());
+}
+
+/* restart_in_any_term acts as if many elections had failed. */
+static void restart_in_any_term(void)
+{
+	int gap = any_count(LONG_ROW, LONG_ROW);
+	int term = cluster->server[check_one_leader()].disk.state.current_term + gap;
+
+	narrate("All servers restart in term %d", "所有服务器在任期 %d 重启", term);
+	for (int id = 1; id <= cluster->count; id++) {
+		cluster_crash(id);
+		cluster->server[id].disk.state.current_term = term;
+	}
+	cluster_restart_all();
+}
+
+enum fault { CUT_OFF, CANNOT_SEND, CANNOT_RECEIVE };
+
+/* long_fault leaves n callers at a leader that can't commit. If the leader can send, it may keep its
+ * role. Else the next leader commits other requests. */
+static void long_fault(enum fault fault, int n)
+{
+	static struct caller *callers[MAX_CALLERS];
+	int others = any_size(300);
+	int leader = check_one_leader();
+	long limit = 10 * SECOND + (n + others) * TIME_PER_ENTRY;
+
+	scene("server %d can't commit the requests of %d callers",
+		"服务器 %d 无法提交 %d 个调用者的请求", leader, n);
+	if (fault == CUT_OFF)
+		cluster_disconnect(leader);
+	else
+		cut_one_way(leader, fault == CANNOT_RECEIVE);
+	for (int i = 0; i < n; i++) {
+		callers[i] = add(leader, 1);
+		check_not_refused(callers[i]);
+	}
+	pass_long_time();
+	if (fault == CUT_OFF)
+		bursts(others, 50);
+	cluster_connect(leader);
+	heal_links();
+	for (long t = 0; t < limit && leads_in(callers[0]->server, callers[0]->term); t += TICK)
+		if (wait_for(callers, n, TICK) == 0)
+			break;
+	all_end(callers, n, SOON + 2 * TICK);
+	catch_up(n + others);
+}
+
+static void long_rest(void)
+{
+	scene("requests arrive after a time without any", "一段时间没有请求之后，请求再次到来");
+	pass_long_time();
+	bursts(20, 5);
+	catch_up(0);
+}
+
+/* Each size just below a round number may fill a buffer, together with the rsm's own header. */
+static void any_requests(void)
+{
+	int leader = check_one_leader(), most = any_count(LONG_ROW, MAX_REQUEST_BYTES);
+
+	for (int round = 32; round <= most; round = round_after(round))
+		for (int i = 0; i < (round < VERY_MANY ? 4 : 1); i++) {
+			int size = round - any(32);
+			struct caller *caller;
+
+			scene("a request of %d bytes reaches the leader", "%d 字节的请求到达领导者",
+				size + (int)sizeof(int));
+			caller = add_bytes(leader, size);
+			all_answered(&caller, 1);
+		}
+	catch_up(0);
+}
+
 /* ---- One promise at a time ---- */
 
 static void unit_submit(void)
@@ -109,12 +266,13 @@ static void unit_submit(void)
 				"服务器 %d 拒绝了它，但它仍是领导者", leader);
 	}
 	check_all(result(caller));
+	any_requests();
 }
 
 /* deposed cuts the leader off with n callers, while the others commit so many requests. */
 static void deposed(int n, int requests)
 {
-	struct caller *callers[3];
+	struct caller *callers[3] = {0};
 	int leader = check_one_leader();
 
 	scene("server %d is cut off with %d callers, and the next leader commits %d requests",
@@ -137,6 +295,9 @@ static void unit_deposed(void)
 	for (int requests = 3; requests >= 0; requests--)
 		for (int callers = 3; callers >= 1; callers--)
 			deposed(callers, requests);
+	restart_in_any_term();
+	for (int requests = 3; requests >= 0; requests--)
+		deposed(3, requests);
 }
 
 /* ---- Snapshots of the counter: part 4C ---- */
@@ -165,25 +326,50 @@ static int count_with_limit(int n)
 
 #define BATCH 50
 
-static void count_far(void)
+static void count_far(int entries)
 {
-	struct caller *callers[BATCH];
+	struct caller *callers[BATCH / 5];
 	int leader = check_one_leader();
 
-	narrate("The log reaches an index above %d", "日志的索引超过 %d", 2 * MANY);
-	for (int n = 0; n < 2 * MANY; n += BATCH) {
-		for (int i = 0; i < BATCH; i++)
+	scene("the log gets %d more entries", "日志又增加 %d 个条目", entries);
+	for (int n = 0; n < entries && can_go_on(); n += BATCH / 5) {
+		for (int i = 0; i < BATCH / 5; i++)
 			callers[i] = add(leader, 1);
-		all_end(callers, BATCH, 10 * SECOND);
+		all_answered(callers, BATCH / 5);
 	}
 	check_all(count_with_limit(60));
+	deposed(3, 30);
+	cluster_restart_all();
+	check_all(count_with_limit(60));
+}
+
+/* any_limit restarts the servers with another most_log_bytes, and fills their logs three times. */
+static void any_limit(void)
+{
+	int most = 200 + any_count(LONG_ROW, MAX_REQUEST_BYTES / 4), leader;
+
+	scene("all servers restart with a most_log_bytes of %d",
+		"所有服务器重启，most_log_bytes 为 %d", most);
+	cluster->is.most_log_bytes = most;
+	cluster_restart_all();
+	count_one();
+	leader = check_one_leader();
+	for (int bytes = 0; bytes < 3 * most;) {
+		int size = most >> any(6);
+		struct caller *caller = add_bytes(leader, size);
+
+		all_answered(&caller, 1);
+		count_with_limit(1);
+		bytes += size;
+	}
+	check_all(count_with_limit(1));
 }
 
 /* Callers wait at every tick and at every snapshot, one at a time or in batches. */
 static void steady_leader(int batch)
 {
 	struct caller *callers[BATCH];
-	int leader = check_one_leader(), term;
+	int leader = check_one_leader();
 
 	scene("requests reach the leader while it makes snapshots",
 		"领导者创建快照期间，请求不断到达");
@@ -192,12 +378,7 @@ static void steady_leader(int batch)
 		if ((i + 1) % batch == 0)
 			all_end(callers, i + 1, 10 * SECOND);
 	}
-	if (!server_get_state(&cluster->server[leader], &term) || term != callers[0]->term)
-		return;
-	for (int i = 0; i < BATCH; i++)
-		if (callers[i]->end != ANSWERED)
-			unmet(RSM_2, "server %d refuses a request, but is still the leader",
-				"服务器 %d 拒绝了一个请求，但它仍是领导者", leader);
+	all_answered(callers, BATCH);
 }
 
 void unit_rsm_snapshot(void)
@@ -209,19 +390,22 @@ void unit_rsm_snapshot(void)
 	for (int i = 0; i < 5; i++)
 		deposed(1 + (i + 2) % 3, 30); /* a snapshot replaces the entries of its callers */
 	check_all(count_with_limit(60));
-	if (HAS_LARGE_SCENES)
-		count_far();
+	long_fault(CUT_OFF, any_size(300));
+	check_all(count_with_limit(60));
+	count_far(any_count(MANY, LONG_ROW));
+	any_limit();
 }
 
 void counter_snapshot(void)
 {
-	if (HAS_LARGE_SCENES)
-		counter_snapshot_bytes = 20 * BEYOND_16_BITS;
+	counter_snapshot_bytes += any_count(LONG_ROW, 20 * BEYOND_16_BITS) - 1;
 	check_all(count_with_limit(100));
 	narrate("All servers restart", "所有服务器重启");
 	cluster_restart_all();
 	count_one();
 	check_all(101);
+	long_rest();
+	check_all(count_with_limit(100));
 }
 
 /* ---- The tests ---- */
@@ -236,6 +420,7 @@ static void basic(void)
 				"第 %d 次增加的应答为 %d", i, sum);
 		check_all(i);
 	}
+	long_rest();
 }
 
 #define MANY_CALLERS 1100
@@ -243,12 +428,13 @@ static void basic(void)
 static void concurrent(void)
 {
 	static struct caller *callers[MANY_CALLERS];
-	int leader = check_one_leader(), n = HAS_LARGE_SCENES ? MANY_CALLERS : 50;
+	int leader = check_one_leader();
+	int n = any_count(300, MANY_CALLERS);
 
 	narrate("%d requests arrive at once", "%d 个请求同时到来", n);
 	for (int i = 0; i < n; i++)
 		callers[i] = add(leader, 1);
-	all_end(callers, n, 10 * SECOND + n * 50 * MS);
+	all_end(callers, n, 10 * SECOND + n * TIME_PER_ENTRY);
 	for (int i = 0; i < n; i++)
 		if (callers[i]->end != ANSWERED)
 			violates(RSM_2,
@@ -256,6 +442,12 @@ static void concurrent(void)
 				"服务器 %d 一直是领导者，却拒绝了第 %d 个请求（共 %d 个同时到来）",
 				leader, i + 1, n);
 	check_all(n);
+	cluster_restart_all();
+	catch_up(n);
+	n = any_count(1000, MAX_CALLERS);
+	scene("%d requests arrive in bursts", "%d 个请求分批到来", n);
+	bursts(n, 300);
+	catch_up(n);
 }
 
 static void leader_failure(void)
@@ -270,6 +462,8 @@ static void leader_failure(void)
 			"新领导者的总数没有接上旧领导者的总数");
 	cluster_connect(leader);
 	check_all(count_one());
+	long_fault(CANNOT_RECEIVE, any_size(100));
+	long_fault(CANNOT_SEND, any_size(100));
 }
 
 /* A leader in a minority appends requests to its log, but they are overwritten later. */
@@ -299,6 +493,7 @@ static void leader_partition(void)
 				"server %d answers a request whose entry another leader has overwritten",
 				"服务器 %d 应答了一个请求，但其日志条目已被其他领导者覆盖", leader);
 	check_all(sum);
+	long_fault(CUT_OFF, any_count(300, MAX_CALLERS));
 }
 
 static void restart_replay(void)

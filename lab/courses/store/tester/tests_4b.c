@@ -3,6 +3,7 @@
  * Parts 4B and 4C: the store on Raft, without and with snapshots.
  */
 #include "unit.h"
+#include "faults.h"
 #include "history.h"
 #include "rules.h"
 #include "load.h"
@@ -33,7 +34,12 @@ static void divide(void *what)
 		return;
 	for (int id = 1; id <= cluster->count; id++)
 		side[id] = any(2);
-	cluster_divide(cluster, side);
+	if (any(4) == 0) {
+		heal_links();
+		cut_one_way(1 + any(cluster->count), side[1]);
+	} else {
+		cluster_divide(cluster, side);
+	}
 	clock_plan((1000 + any(200)) * MS, divide, what);
 }
 
@@ -58,20 +64,56 @@ static void judge_size(void)
 	}
 }
 
+#define MAX_CROWD 300
+
+/* In a crowd, each client makes one PUT, all at the same moment. */
+static void crowd(void)
+{
+	static struct client *clients[MAX_CROWD];
+	int n = any_count(60, MAX_CROWD);
+	int keys = any_size(100);
+
+	check_one_leader();
+	narrate("%d more clients write at once", "又有 %d 个客户端同时写入", n);
+	for (int i = 0; i < n; i++) {
+		struct request put = {.op = PUT};
+
+		key_of('c', any(keys), put.key);
+		value_of(i, put.value);
+		clients[i] = client_new(cluster);
+		client_ask(clients[i], &put);
+	}
+	for (int i = 0; i < n; i++) {
+		client_wait(clients[i]);
+		clients[i]->is_gone = true;
+	}
+}
+
+static void long_outage(void)
+{
+	load_begin(&load);
+	pass_time(any(100) * MS);
+	narrate("All servers stop for some time", "所有服务器停止一段时间");
+	for (int id = 1; id <= cluster->count; id++)
+		cluster_crash(id);
+	pass_long_time();
+	load_end(&load);
+	cluster_restart_all();
+	load_wait(&load);
+}
+
 static void run_trial(void)
 {
 	load = (struct load){.prefix = 'k', .keys = trial.keys, .pause = 1, .pauses = 20};
 	for (int i = 0; i < trial.clients; i++)
 		load_add(&load, client_new(cluster));
 	for (int round = 1; round <= ROUNDS || load.done < 3 * trial.clients; round++) {
-		static const int together[MAX_SERVERS + 1];
-
 		load_begin(&load);
 		if (trial.partitions)
 			clock_plan(any(200) * MS, divide, NULL);
 		pass_time(trial.partitions ? 3 * ROUND : ROUND);
 		load_end(&load);
-		cluster_divide(cluster, together);
+		heal_links();
 		if (trial.crashes) {
 			narrate("All servers restart", "所有服务器重启");
 			cluster_restart_all();
@@ -79,6 +121,10 @@ static void run_trial(void)
 		load_wait(&load);
 		judge_size();
 	}
+	if (trial.crashes && trial.clients == 1)
+		long_outage();
+	if (trial.clients > 1 && !trial.partitions && !cluster->is.unreliable)
+		crowd();
 	narrate("%d requests were completed", "完成了 %d 个请求", load.done);
 	history_judge();
 }
@@ -127,13 +173,13 @@ static void one_partition(void)
 	client_put(outside, "1", "13", 1);
 	client_ask(inside, &put);
 	client_ask(reader, &get);
-	pass_time(SECOND);
+	pass_long_time();
 	if (!inside->waits || !reader->waits)
 		violates(RSM_2, "a client got a reply, but can reach only two of five servers",
 			"客户端得到了应答，而它只能联系到五个服务器中的两个");
 	client_put(outside, "1", "15", 2);
 	narrate("The partition ends", "网络恢复");
-	cluster_divide(cluster, (int[MAX_SERVERS + 1]){0});
+	heal_links();
 	for (int id = 1; id <= cluster->count; id++)
 		inside->reaches[id] = reader->reaches[id] = true;
 	client_wait(inside);

@@ -3,6 +3,7 @@
  * Part 5: shards that move between groups while clients go on.
  */
 #include "unit.h"
+#include "faults.h"
 #include "groups.h"
 #include "history.h"
 #include "rules.h"
@@ -219,6 +220,8 @@ static void many_join_leave(void)
 
 static void shutdown_all(void)
 {
+	struct request get;
+
 	begin(3);
 	write_keys();
 	join(2);
@@ -226,8 +229,12 @@ static void shutdown_all(void)
 	narrate("All groups restart", "所有组重启");
 	for (int g = 1; g <= 3; g++)
 		group_stop(g);
+	get = get_of(key(0));
+	client_ask(user, &get);
+	pass_long_time();
 	for (int g = 1; g <= 3; g++)
 		group_restart(g);
+	client_wait(user);
 	read_keys();
 }
 
@@ -384,7 +391,8 @@ static void join_leave_down(void)
 	controller = controller_new();
 	controller_wait(controller);
 	controller_starts(controller, config_with(config_now(), 2));
-	pass_time(2 * SECOND);
+	pass_time(SECOND);
+	pass_long_time();
 	if (!controller->waits)
 		violates(CONTROLLER_1, "shards are given to a group that is down",
 			"分片交给了已停止的组");

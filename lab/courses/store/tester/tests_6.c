@@ -69,6 +69,8 @@ static void begin(void)
 	struct config first = {.num = 1};
 
 	assert(shard('a') == shard('u'));
+	if (HAS_LONG_TEXTS)
+		transactions_skip_ids();
 	group[0] = cluster;
 	for (int g = 1; g <= GROUPS; g++)
 		group[g] = cluster_new(SERVERS(SERVERS_IN_GROUP, .number = g,
@@ -352,12 +354,6 @@ static void restarts_in_a_move(void)
 
 /* ---- The coordinator ---- */
 
-static bool holds_later_ones(struct user *user, const struct txn_request *request)
-{
-	(void)request;
-	return user->passes-- <= 0;
-}
-
 /* stalled starts a transaction of which only the first `passes` requests get through. */
 static struct user *stalled(const char *codes, int passes)
 {
@@ -434,10 +430,9 @@ static void commit_and_abort(void)
 		check_no_locks();
 		commit(user, "abc");
 	}
-	for (int i = 0; HAS_LARGE_SCENES && i < 300; i++)
-		commit(user, i % 2 ? "a" : "B");
 	every_shape(NULL);
 	end();
+	unit_any_transactions();
 }
 
 /* Each transaction has one lock, and wants the lock of the next one. */
@@ -477,8 +472,6 @@ static void without_log(void)
 {
 	struct user *survivor;
 
-	if (HAS_LONG_TEXTS)
-		transactions_skip_ids(BEYOND_16_BITS);
 	begin();
 	survivor = user_new();
 	commit(survivor, "AB");
@@ -528,6 +521,7 @@ static void many_holders(void)
 	check_no_locks();
 	every_shape("B");
 	end();
+	unit_dead_holders();
 }
 
 /* The groups restart when a transaction with two keys is prepared, decided, or half finished. */
@@ -570,6 +564,7 @@ static void slow_coordinator(void)
 		overtake(fast, "AB", passes);
 	overtake(fast, "ab", 1); /* it must not report the old a with the new b */
 	end();
+	unit_long_delays();
 }
 
 /* ---- Many clients ---- */

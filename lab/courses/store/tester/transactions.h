@@ -21,6 +21,7 @@ struct user {
 	struct reply reads[TXN_KEYS];
 	int aborts;                      /* in a row */
 	long resumed;                    /* the time of its start, or of user_resume() */
+	long released;                   /* the time of user_resume() */
 	struct txn_request last_request; /* the last one that got a reply */
 	enum txn_status last_status;
 
@@ -40,6 +41,9 @@ struct user *user_new(void);
 
 /* user_dies ends a user and its coordinator. Calls that are in the network still arrive. */
 void user_dies(struct user *user);
+
+/* holds_later_ones is for user->holds. It lets user->passes requests through. */
+bool holds_later_ones(struct user *user, const struct txn_request *request);
 
 /* user_resume sends the requests that were held back, and holds no more. */
 void user_resume(struct user *user);
@@ -62,8 +66,16 @@ void check_no_locks(void);
 /* transactions_add_plain adds a client's last GET or PUT to the history, as a transaction. */
 void transactions_add_plain(const struct client *client);
 
-/* transactions_skip_ids makes ids begin above n. Call it before the first transaction. */
-void transactions_skip_ids(int n);
+/* transactions_skip_ids leaves a gap of any size before the next id. */
+void transactions_skip_ids(void);
+
+/* transactions_without_raft ends all users, and forgets their history. From now on, `execute` gets
+ * the requests of coordinators, and a broken rule ends the test at once. */
+void transactions_without_raft(struct reply (*execute)(struct request request));
+
+/* user_waits_long ticks a coordinator while the clock stands still, so no reply arrives. It returns
+ * early if the coordinator repeats its requests too often for MAX_IN_FLIGHT. */
+void user_waits_long(struct user *user, long time);
 
 /* transactions_judge fails the test if the history is not strictly serializable, or if a
  * coordinator has broken a rule. */

@@ -5,7 +5,9 @@
 #include "rules.h"
 #include "raft/memory.h"
 
+#include <assert.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* ---- Scenes ---- */
@@ -66,8 +68,8 @@ struct request put_of(const char *key, const char *value, int version)
 {
 	struct request request = {.op = PUT, .version = version};
 
-	snprintf(request.key, sizeof(request.key), "%s", key);
-	snprintf(request.value, sizeof(request.value), "%s", value);
+	memcpy(request.key, key, strnlen(key, KEY_ROOM - 1));
+	memcpy(request.value, value, strnlen(value, VALUE_ROOM - 1));
 	return request;
 }
 
@@ -109,7 +111,7 @@ const char *key_in(int shard, int n)
 
 /* ---- Mocks ---- */
 
-#define MAX_SENT 200000
+#define MAX_SENT 200000 /* in one task */
 
 struct client *mock_new(void)
 {
@@ -130,6 +132,8 @@ void mock_free(struct client *client)
 		CALL(client, shard_clerk_free, client->shard_clerk);
 	if (client->controller)
 		CALL(client, controller_free, client->controller);
+	free(client->mock->sent);
+	*client->mock = (struct mock){0};
 }
 
 void mock_begin(struct client *client)
@@ -142,7 +146,7 @@ int mock_sends(struct client *client, int to, const struct request *request)
 {
 	struct mock *mock = client->mock;
 
-	if (mock->count == MAX_SENT)
+	if (mock->count - mock->first == MAX_SENT)
 		unmet(CLERK_3, "your code has sent %d requests, and does not stop",
 			"你的代码已发出 %d 个请求，仍未停止", MAX_SENT);
 	if (client->lock && mock->count > 0 && !mock->sent[mock->count - 1].is_over)
@@ -153,9 +157,10 @@ int mock_sends(struct client *client, int to, const struct request *request)
 			mock->sent[i].is_over = true; /* as ask_group() cancels it */
 			break;
 		}
-	if (mock->count % 64 == 0)
-		mock->sent =
-			raft_realloc(mock->sent, (size_t)(mock->count + 64) * sizeof(*mock->sent));
+	if (mock->count == mock->cap) {
+		mock->cap = 2 * mock->cap + 16;
+		mock->sent = raft_realloc(mock->sent, (size_t)mock->cap * sizeof(*mock->sent));
+	}
 	mock->sent[mock->count] = (struct sent){.to = to, .request = *request};
 	return ++mock->count;
 }
@@ -205,13 +210,37 @@ bool mock_step(struct client *client, other_side *other)
 
 void mock_for(struct client *client, other_side *other, long time)
 {
-	for (long until = clock_now() + time; client->waits && clock_now() < until;) {
+	for (long t = 0; client->waits && t < time; t += TICK) {
 		/* A reply often causes a new request, which has to wait for the next round. */
 		for (int n = client->mock->count - client->mock->next; n > 0 && client->waits; n--)
 			mock_step(client, other);
-		if (client->waits)
+		if (client->waits && client->mock->has_own_time)
+			client_tick(client);
+		else if (client->waits)
 			pass_time(TICK);
 	}
+}
+
+void mock_long_wait(struct client *client, other_side *other, long time)
+{
+	const struct mock *mock = client->mock;
+	int most = mock->count + LONG_ROW;
+
+	assert(mock->has_own_time);
+	for (long t = 0; t < time && mock->count < most; t += TICK) {
+		for (int n = mock->count - mock->next; other && n > 0; n--)
+			mock_step(client, other);
+		client_tick(client);
+	}
+}
+
+void mock_forget(struct client *client)
+{
+	struct mock *mock = client->mock;
+
+	assert(!client->clerk); /* its calls have numbers */
+	if (mock->next == mock->count)
+		mock->count = mock->first = mock->next = 0;
 }
 
 void mock_to_end(struct client *client, other_side *other, const struct rule *rule)

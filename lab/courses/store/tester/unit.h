@@ -10,6 +10,7 @@
 #define STORE_UNIT_H
 
 #include "clients.h"
+#include "model.h"
 #include "replica.h"
 
 /* ---- Scenes ---- */
@@ -40,6 +41,9 @@ void check_no_draws(unsigned long before);
 
 struct request get_of(const char *key);
 struct request put_of(const char *key, const char *value, int version);
+
+/* any_update makes a PUT of any value, with the key's version (unit_machines.c). */
+struct request any_update(struct model *model, const char *key);
 
 /* key_in returns key number n of a shard, from 0. Key 0 is short. The others are as long as
  * possible, and differ only at their ends. The next call overwrites the key. */
@@ -76,9 +80,13 @@ struct sent {
 
 struct mock {
 	struct sent *sent;
-	int count;
+	int count, cap;
 	int first; /* the first request of the current task */
 	int next;  /* the first request that the test has not looked at */
+
+	/* mock_for() ticks only this client, and the clock stands still. So a test can have many long
+	 * waits, although the clock of a web page ends at 2,147 seconds. */
+	bool has_own_time;
 };
 
 /* The mocked server or group. It fills in the reply. Returns: false if no reply arrives. */
@@ -107,6 +115,15 @@ bool mock_step(struct client *client, other_side *other);
 void mock_for(struct client *client, other_side *other, long time);
 void mock_to_end(struct client *client, other_side *other, const struct rule *rule);
 
+/* mock_long_wait is like mock_for, but goes on if the client has no task. It ends early after
+ * LONG_ROW requests. If `other` is NULL, the requests wait for a later mock_for().
+ *
+ * Requires: the client has its own time. */
+void mock_long_wait(struct client *client, other_side *other, long time);
+
+/* mock_forget drops the requests so far, if the test has seen them all. Requires: no clerk. */
+void mock_forget(struct client *client);
+
 /* ---- The tests ---- */
 
 void unit_store_do(void);
@@ -120,6 +137,15 @@ void play_large_move(enum kind kind);
 
 void unit_participant(void);
 void unit_participant_snapshot(void);
+
+/* play_any_moves compares groups or participants with the model, on keys,
+ * sizes and nums that the seed draws. */
+void play_any_moves(enum kind kind, bool restarts);
+
+/* These end a test of part 6. They run coordinators on participants without Raft. */
+void unit_any_transactions(void);
+void unit_dead_holders(void);
+void unit_long_delays(void);
 
 void unit_clerk(void);
 void unit_clerk_of_many(void);

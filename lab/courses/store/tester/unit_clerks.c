@@ -3,6 +3,7 @@
  * Unit tests of the clerk and of the clerk for shards. The test plays the servers or the groups.
  */
 #include "unit.h"
+#include "groups.h"
 #include "model.h"
 #include "rules.h"
 
@@ -80,10 +81,8 @@ static void still_waits(const struct client *client, const struct rule *rule)
 /* in_vain lets nobody be in charge, until the request has been sent and this time has passed. */
 static void in_vain(struct client *client, long time)
 {
-	long until = clock_now() + LONGEST_WAIT;
-
 	fixture.in_charge = NOBODY;
-	while (client->waits && fixture.asked == 0 && clock_now() < until)
+	for (long t = 0; t < LONGEST_WAIT && client->waits && fixture.asked == 0; t += TICK)
 		mock_for(client, replies, TICK);
 	mock_for(client, replies, time);
 	still_waits(client, CLERK_3);
@@ -129,7 +128,8 @@ static void is_certain(struct client *client, const char *key, int in_charge)
 /* is_quiet_since checks that the clerk only reads configurations after its first requests. */
 static void is_quiet_since(struct client *client, int requests)
 {
-	pass_time(5 * SECOND);
+	if (!client->mock->has_own_time)
+		pass_time(5 * SECOND);
 	for (int i = requests; i < client->mock->count; i++)
 		if (client->mock->sent[i].to != 0)
 			unmet(DONE_1, "the clerk sends %s, but its client has no request",
@@ -256,7 +256,7 @@ static struct client *after_a_retry(int servers)
 
 static void play_row(int servers, const enum incident row[ROW], struct reply last)
 {
-	struct request put = put_of("k", "v", 3);
+	struct request put = any_put();
 	struct client *client;
 
 	scene("a PUT meets %s%.0s%s%.0s%s%.0sthe reply %s, and late replies",
@@ -292,6 +292,232 @@ static void every_row(int servers)
 		play_row(servers, row, no_key);
 		play_row(servers, row, wrong_version);
 	}
+}
+
+/* ---- Any requests, counts and durations, for both clerks ---- */
+
+static struct client *with_own_time(int servers)
+{
+	struct client *client = servers == OF_SHARDS ? with_shard_clerk() : with_clerk(servers);
+
+	client->mock->has_own_time = true;
+	return client;
+}
+
+/* refusal_for returns the reply of those that are not in charge. A single server is only silent. */
+static enum error refusal_for(const struct client *client)
+{
+	if (client->shard_clerk)
+		return WRONG_GROUP;
+	return client->servers > 1 ? WRONG_LEADER : OK;
+}
+
+/* any_target puts any server or group in charge. */
+static void any_target(const struct client *client)
+{
+	target = client->clerk ? 1 + any(client->servers) : any_size(MAX_GROUP_NUMBER);
+	fixture.refusal = refusal_for(client);
+	give_all_to(target);
+}
+
+static struct reply any_found(void)
+{
+	struct reply reply = {.version = any_number()};
+
+	any_value(reply.value);
+	return reply;
+}
+
+static void any_requests(int servers)
+{
+	struct client *client = with_own_time(servers);
+
+	scene("requests and replies have any bytes and any numbers",
+		"请求和应答带有任意的字节和数字");
+	fixture.config.num = 0;
+	for (int i = 0; i < SIMILAR_KINDS; i++) {
+		struct request put = any_put();
+		char other[KEY_ROOM];
+
+		similar_keys(i, put.key, other);
+		fixture.config.num = any_number_after(fixture.config.num) - 1;
+		any_target(client);
+		passes_on(client, put, target, ok);
+		passes_on(client, get_of(put.key), target, any_found());
+		passes_on(client, get_of(other), target, any_found());
+		ask(client, put);
+		in_vain(client, 0);
+		finish(client, target, no_key);
+		receives(client, no_key);
+	}
+	mock_free(client);
+	fixture.config.num = 0;
+}
+
+/* ends_in_doubt replies WRONG_VERSION to a PUT that has had earlier tries. */
+static void ends_in_doubt(struct client *client)
+{
+	still_waits(client, CLERK_3);
+	if (client->shard_clerk) /* the clerk of a group retries, so no request is lost */
+		client->mock->next = client->mock->first;
+	finish(client, target, wrong_version);
+	receives(client,
+		open_tries(client) > 1 || client->reply.error == MAYBE ? maybe : wrong_version);
+}
+
+static void long_rest(struct client *client, long time)
+{
+	int count = client->mock->count;
+
+	scene("the client makes no request for %ld s", "客户端 %ld 秒没有发出请求", time / SECOND);
+	client->mock->next = count;
+	mock_long_wait(client, replies, time);
+	is_quiet_since(client, count);
+	is_certain(client, "k", target);
+}
+
+enum outage { SILENT, REFUSING, DELAYED, OUTAGES };
+
+static void long_outage(struct client *client, enum outage outage, long time, bool is_put)
+{
+	static const char *const texts[OUTAGES][2] = {{"gets no reply", "没有得到应答"},
+		{"is refused", "一直被拒绝"}, {"is delayed", "被延迟"}};
+
+	scene("a request %s%.0s for %ld s, and then the fault ends", "请求%.0s%s，%ld 秒后故障结束",
+		texts[outage][0], texts[outage][1], time / SECOND);
+	ask(client, is_put ? put_of("k", "v", 3) : get_of("k"));
+	fixture.refusal = OK;
+	in_vain(client, 0);
+	any_target(client);
+	if (outage != REFUSING)
+		fixture.refusal = OK;
+	mock_long_wait(client, outage == DELAYED ? NULL : replies, time);
+	any_target(client);
+	if (is_put) {
+		ends_in_doubt(client);
+		return;
+	}
+	still_waits(client, CLERK_3);
+	if (client->shard_clerk)
+		client->mock->next = client->mock->first;
+	finish(client, target, found);
+	receives(client, found);
+}
+
+static void long_waits(int servers)
+{
+	for (int i = 0; i < 2 * OUTAGES; i++) {
+		struct client *client = with_own_time(servers);
+		enum outage outage = i / 2;
+		long time = any_wait();
+
+		any_target(client);
+		if (i == 0)
+			long_rest(client, time);
+		if (outage != REFUSING || servers != 1)
+			long_outage(client, outage, time, i % 2);
+		long_rest(client, i < 2 ? time : SECOND);
+		mock_free(client);
+	}
+}
+
+/* try_in_vain waits until the clerk has sent its request so many times, or has stopped trying. */
+static void try_in_vain(struct client *client, int tries)
+{
+	for (long t = 0; t < LONGEST_WAIT && fixture.asked < tries; t += TICK) {
+		int asked = fixture.asked;
+
+		in_vain(client, TICK);
+		if (fixture.asked > asked)
+			t = 0;
+	}
+}
+
+/* A count of tries that is too narrow is 0 or 1 again at a round number. */
+static void many_tries(int servers, int most)
+{
+	for (int round = 2; round <= most; round = round_after(round))
+		for (int tries = round - 1; tries <= round; tries++) {
+			struct client *client = with_own_time(servers);
+
+			scene("a PUT has no reply to %d tries, and then gets WRONG_VERSION",
+				"PUT 的 %d 次尝试都没有应答，随后得到 WRONG_VERSION", tries);
+			any_target(client);
+			fixture.refusal = OK;
+			ask(client, put_of("k", "v", 3));
+			try_in_vain(client, tries);
+			fixture.refusal = refusal_for(client);
+			ends_in_doubt(client);
+			mock_free(client);
+		}
+}
+
+#define OLD_CALLS 24 /* one for each round number up to LONG_ROW */
+
+/* The replies to a first request arrive after a round number of calls, or of requests. */
+static void many_requests(int servers, int requests)
+{
+	struct client *client = with_own_time(servers);
+	int by_call = 0, calls_later = 2 * OLD_CALLS, by_request = OLD_CALLS, old;
+
+	scene("a client makes %d requests, and replies to the first one arrive much later",
+		"客户端发出 %d 个请求，第一个请求的应答很久之后才到达", requests);
+	any_target(client);
+	fixture.refusal = OK;
+	ask(client, get_of("k"));
+	if (client->clerk)
+		try_in_vain(client, 2 * OLD_CALLS);
+	old = client->clerk ? client->mock->count : 0;
+	fixture.refusal = refusal_for(client);
+	finish(client, target, outdated);
+	for (int i = 1; i <= requests; i++) {
+		ask(client, get_of("k"));
+		if (by_call < old && client->mock->count > by_call + calls_later) {
+			mock_reply(client, by_call++, outdated);
+			calls_later = round_after(calls_later);
+		}
+		if (by_request < old && i == round_after(i - 1))
+			mock_reply(client, by_request++, outdated);
+		still_waits(client, CLERK_2);
+		finish(client, target, found);
+		receives(client, found);
+		if (servers != 1 && i % 2)
+			any_target(client);
+	}
+	is_certain(client, "k", target);
+	long_outage(client, SILENT, SECOND, true);
+	mock_free(client);
+}
+
+static void any_scale(int servers)
+{
+	int most = servers == 1 ? LONG_ROW : MANY;
+
+	any_requests(servers);
+	long_waits(servers);
+	many_tries(servers, any_count(100, servers == OF_SHARDS ? 300 : MANY));
+	many_requests(servers, any_count(1000, most));
+}
+
+#define MANY_SERVERS 70
+
+static void many_servers(int servers)
+{
+	struct client *client = with_own_time(servers);
+
+	fixture.refusal = WRONG_LEADER;
+	fixture.reply = found;
+	for (int leader = servers; leader >= 1; leader /= 2) {
+		scene("server %d of %d is the leader, and the others reply WRONG_LEADER",
+			"服务器 %d（共 %d 个）是领导者，其余的应答 WRONG_LEADER", leader, servers);
+		fixture.in_charge = leader;
+		ask(client, get_of("k"));
+		/* A clerk may try one random server a second. */
+		mock_for(client, replies, 20 * SECOND * servers);
+		finish(client, leader, found);
+		receives(client, found);
+	}
+	mock_free(client);
 }
 
 /* ---- The clerk ---- */
@@ -340,7 +566,6 @@ static void late_replies(struct client *client)
 void unit_clerk(void)
 {
 	struct client *client = with_clerk(1), *other = with_clerk(1);
-	int requests = HAS_LARGE_SCENES ? VERY_MANY : 300;
 
 	scene("the clerk is new", "clerk 刚刚创建");
 	rests(client);
@@ -369,9 +594,6 @@ void unit_clerk(void)
 		"第一次调用没有应答，之后的调用得到 NO_KEY");
 	retried(client, put_of("none", "v", 3), no_key);
 	receives(client, no_key);
-	scene("the client has made %d requests", "客户端已经发出 %d 个请求", requests);
-	for (int i = 0; i < requests; i++)
-		passes_on(client, get_of("k"), 1, found);
 	late_replies(client);
 	scene("the server is silent for 20 seconds, while another clerk has a request",
 		"服务器沉默 20 秒，其间另一个 clerk 也有请求");
@@ -384,6 +606,7 @@ void unit_clerk(void)
 	rests(client);
 	mock_free(client);
 	every_row(1);
+	any_scale(1);
 }
 
 void unit_clerk_of_many(void)
@@ -423,6 +646,8 @@ void unit_clerk_of_many(void)
 		mock_free(client);
 	}
 	every_row(3);
+	any_scale(3);
+	many_servers(any_count(MANY_SERVERS, MANY_SERVERS));
 }
 
 /* ---- The clerk for shards ---- */
@@ -467,8 +692,9 @@ static void both_clerks(struct client *client)
 
 	fixture.refusal = OK;
 	scene("the clerk of a group passes on the requests of a move", "组的 clerk 转交迁移的请求");
-	passes_on(inner, (struct request){.op = INSTALL, .shard = 11, .num = 100000, .data = data},
-		1, (struct reply){.error = LATE});
+	passes_on(inner,
+		(struct request){.op = INSTALL, .shard = 11, .num = any_number(), .data = data}, 1,
+		(struct reply){.error = LATE});
 	retried(inner, (struct request){.op = FREEZE, .shard = 3, .num = 2},
 		(struct reply){.data = data});
 	receives(inner, ok);
@@ -554,4 +780,5 @@ void unit_shard_clerk(void)
 	mock_free(client);
 	late_configuration();
 	every_row(OF_SHARDS);
+	any_scale(OF_SHARDS);
 }

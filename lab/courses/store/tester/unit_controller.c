@@ -12,11 +12,13 @@
 
 #define GROUPS 3
 #define MAX_TARGETS 300
+#define MAX_STEPS 200
 #define EMPTY 5 /* a shard without keys */
 
 static struct {
 	struct model *zero;
-	struct group *groups[GROUPS + 1];
+	struct group *groups[GROUP_BASE];
+	int n_groups;
 	struct config posted;
 	char keys[SHARDS][KEY_ROOM]; /* one key of each shard */
 	int version;                 /* of all these keys */
@@ -25,6 +27,7 @@ static struct {
 	int n_targets;
 	bool has_rivals; /* else only the last target can be in progress */
 	bool loses;      /* replies are lost, so requests are executed twice */
+	bool hurries;    /* the shards are not checked after each change */
 	bool wants_plan; /* a change has to survive its controller */
 
 	/* The change in progress. */
@@ -37,7 +40,7 @@ static struct {
 static void judge_shards(const struct config *config)
 {
 	for (int shard = 0; shard < SHARDS; shard++)
-		for (int g = 1; g <= GROUPS; g++) {
+		for (int g = 1; g <= fixture.n_groups; g++) {
 			struct request put = put_of(fixture.keys[shard], "v", fixture.version);
 			struct reply want = {.error = g == config->group[shard] ? OK : WRONG_GROUP};
 			struct reply got;
@@ -78,7 +81,8 @@ static void judge_post(struct config config)
 				"configuration %s is posted, but shard %d has had no %s yet",
 				"发布了配置 %s，但分片 %d 还没有执行 %s", config_text(&config),
 				shard, fixture.installed[shard] ? "DELETE" : "INSTALL");
-	judge_shards(&config);
+	if (!fixture.hurries)
+		judge_shards(&config);
 	fixture.posted = config;
 	fixture.is_stored = fixture.is_frozen = false;
 	memset(fixture.installed, 0, sizeof(fixture.installed));
@@ -138,7 +142,7 @@ static bool executes(struct client *client, const struct sent *sent, struct repl
 	const struct request *request = &sent->request;
 	bool is_move = request->op == FREEZE || request->op == INSTALL || request->op == DELETE;
 
-	if (sent->to < 0 || sent->to > GROUPS ||
+	if (sent->to < 0 || sent->to > fixture.n_groups ||
 		(is_move && (sent->to == 0 || request->shard < 0 || request->shard >= SHARDS)))
 		unmet(CONTROLLER_3, "the controller sends %s to group %d, which cannot execute it",
 			"控制器把 %s 发给组 %d，但该组无法执行它", request_text(request), sent->to);
@@ -176,6 +180,7 @@ static struct client *begins(void)
 {
 	struct client *client = mock_new();
 
+	client->mock->has_own_time = true;
 	client_enter(cluster, client->id, "controller_make");
 	client->controller = controller_make(client);
 	running_leave();
@@ -221,13 +226,25 @@ static void is_posted(struct config want)
 			config_text(&fixture.posted), config_text(&want));
 }
 
-static void change(struct client *client, const char *groups)
+static void posts(struct client *client, struct config next)
 {
-	struct config next = config_of(fixture.posted.num + 1, groups);
-
 	starts(client, next);
 	finish(client);
 	is_posted(next);
+}
+
+static void change(struct client *client, const char *groups)
+{
+	posts(client, config_of(fixture.posted.num + 1, groups));
+}
+
+static void add_groups(int last)
+{
+	while (fixture.n_groups < last) {
+		int g = ++fixture.n_groups;
+
+		fixture.groups[g] = group_new(g == 1);
+	}
 }
 
 static void new_fixture(bool loses)
@@ -237,8 +254,7 @@ static void new_fixture(bool loses)
 	memset(&fixture, 0, sizeof(fixture));
 	fixture.zero = model_new();
 	fixture.loses = loses;
-	for (int g = 1; g <= GROUPS; g++)
-		fixture.groups[g] = group_new(g == 1);
+	add_groups(GROUPS);
 	for (int shard = 0; shard < SHARDS; shard++)
 		strcpy(fixture.keys[shard], key_in(shard, 0));
 	scene("group 0 is empty, and a controller posts configuration 1",
@@ -249,18 +265,134 @@ static void new_fixture(bool loses)
 	mock_free(client);
 }
 
-/* ---- The tests ---- */
+/* ---- Any groups, and any number of changes ---- */
 
-static void many_changes(void)
+/* any_next makes the next configuration, which moves one shard, some, or all. */
+static struct config any_next(void)
+{
+	struct config next = fixture.posted;
+	int moves = 1 + any(SHARDS);
+	int shard = any(SHARDS);
+
+	next.num++;
+	for (int i = 0; i < moves; i++) {
+		next.group[shard] =
+			1 + (next.group[shard] + any(fixture.n_groups - 1)) % fixture.n_groups;
+		shard = (shard + 5) % SHARDS; /* this reaches each shard once */
+	}
+	return next;
+}
+
+/* advance_to has one controller make changes up to this num. To save time, few move a shard. */
+static void advance_to(int num)
 {
 	struct client *client = ready();
 
-	scene("a controller makes changes up to num %d, and a new one continues",
-		"一个控制器一直变更到 num %d，然后新的控制器继续", MAX_TARGETS - 10);
-	while (fixture.posted.num < MAX_TARGETS - 10)
-		change(client, fixture.posted.num % 2 ? "211111111113" : "311111111112");
-	change(ready(), "123123123123");
+	fixture.hurries = true;
+	while (fixture.posted.num < num) {
+		struct config next = fixture.posted;
+
+		next.num++;
+		if (num - next.num < 100)
+			next = any_next();
+		fixture.n_targets = 0;
+		posts(client, next);
+		mock_forget(client);
+	}
+	fixture.hurries = false;
+	judge_shards(&fixture.posted);
+	mock_free(client);
 }
+
+/* at_round_nums plays a scene whenever the next num is a round number. */
+static void at_round_nums(void (*play)(void))
+{
+	int most = any_count(300, LONG_ROW);
+
+	new_fixture(any(2));
+	/* With one digit for each group, a value has room for a controller's own notes. */
+	add_groups(any_count(GROUP_BASE - 1, GROUP_BASE - 1));
+	for (int num = 4; num <= most; num = round_after(fixture.posted.num)) {
+		scene("a controller makes changes up to num %d, among %d groups",
+			"一个控制器一直变更到 num %d，共有 %d 个组", num - 1, fixture.n_groups);
+		advance_to(num - 1);
+		play();
+	}
+}
+
+static void new_one_continues(void)
+{
+	struct config next = any_next();
+
+	scene("a new controller makes the change with num %d", "新的控制器进行 num 为 %d 的变更",
+		next.num);
+	posts(ready(), next);
+}
+
+/* stops_in_a_move starts a change, and stops after its first FREEZE or later. */
+static struct client *stops_in_a_move(struct config next)
+{
+	struct client *client = ready();
+
+	starts(client, next);
+	for (int i = 0; i < MAX_STEPS && !fixture.is_frozen; i++)
+		step(client, 1);
+	if (any(2))
+		step(client, any(3 * SHARDS));
+	return client;
+}
+
+static void new_one_finishes(void)
+{
+	struct config next = any_next();
+	int others = any_size(300) - 1;
+
+	scene("a controller stops in the change with num %d, %d more stop, and a new one begins",
+		"控制器在 num 为 %d 的变更中停止，又有 %d 个停止，然后新的控制器开始工作", next.num,
+		others);
+	mock_free(stops_in_a_move(next));
+	for (int i = 0; i < others; i++) {
+		struct client *client = begins();
+
+		step(client, any(5));
+		mock_free(client);
+	}
+	mock_free(ready());
+	is_posted(next);
+}
+
+static void old_ones_return(void)
+{
+	static struct client *paused, *idle; /* since the last round number */
+	struct config next = any_next();
+	struct config old = any_next();
+	struct client *slow, *late;
+
+	fixture.has_rivals = true;
+	scene("during the change with num %d, controllers of much earlier changes continue",
+		"num 为 %d 的变更期间，很早之前的变更的控制器继续工作", next.num);
+	late = idle ? idle : ready();
+	slow = stops_in_a_move(next);
+	if (paused)
+		step(paused, MAX_STEPS);
+	idle = ready();
+	if (paused)
+		finish(paused);
+	paused = slow;
+	is_posted(next);
+	for (int age = 0; age < next.num; age = round_after(age)) {
+		old.num = age ? next.num + 1 - age : 1 + any(next.num);
+		scene("configuration %d is posted, and a controller is asked for one with num %d",
+			"配置 %d 已发布，控制器又被要求变更到 num 为 %d 的配置", next.num, old.num);
+		starts(late, old);
+		finish(late);
+		late = ready();
+		is_posted(next);
+	}
+	judge_shards(&next);
+}
+
+/* ---- The tests ---- */
 
 void unit_controller_change(void)
 {
@@ -280,11 +412,8 @@ void unit_controller_change(void)
 		change(client, "111111111111");
 		mock_free(client);
 	}
-	if (HAS_LARGE_SCENES)
-		many_changes();
+	at_round_nums(new_one_continues);
 }
-
-#define MAX_STEPS 200
 
 void unit_controller_begin(void)
 {
@@ -313,6 +442,7 @@ void unit_controller_begin(void)
 		judge_shards(&fixture.posted);
 		change(client, "123123123123");
 	}
+	at_round_nums(new_one_finishes);
 }
 
 static void too_late(void)
@@ -421,4 +551,5 @@ void unit_controllers(void)
 	take_turns();
 	for (int steps = 0; steps < MAX_STEPS && overtaken(steps); steps++)
 		continue;
+	at_round_nums(old_ones_return);
 }

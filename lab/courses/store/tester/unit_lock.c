@@ -14,7 +14,7 @@ static bool executes(struct client *client, const struct sent *sent, struct repl
 {
 	if (strncmp(sent->request.key, client->request.key, KEY_ROOM) != 0)
 		unmet(LOCK_3, "the lock at the key \"%s\" sends %s", "键 \"%s\" 上的锁发出了 %s",
-			client->request.key, request_text(&sent->request));
+			key_text(client->request.key), request_text(&sent->request));
 	*reply = model_do(store, &sent->request);
 	return true;
 }
@@ -109,7 +109,7 @@ static void take_turns(int one, int other)
 		"客户端 %d 持有锁，客户端 %d 请求它", one, other);
 	acquire(a);
 	wants(b);
-	has_to_wait(b, one == 1 ? 20 * SECOND : SECOND);
+	has_to_wait(b, SECOND);
 	scene("client %d has released the lock, and client %d waits for it",
 		"客户端 %d 释放了锁，客户端 %d 在等待它", one, other);
 	release(a);
@@ -222,15 +222,134 @@ static void maybes(struct client *a, struct client *b)
 	release(a);
 }
 
-/* age writes a free lock's value again and again, as if other clients had used the lock. */
-static void age(const char *key, int writes)
-{
-	struct request request = get_of(key);
-	struct reply now = model_do(store, &request);
+/* ---- Any numbers, keys and durations ---- */
 
-	request = put_of(key, now.value, now.version);
-	for (int i = 0; i < writes && now.error == OK; i++, request.version++)
-		model_do(store, &request);
+static struct client *one, *two;
+
+/* any_two_clients makes `one` and `two`, for a free lock with any key and this version. */
+static void any_two_clients(int version)
+{
+	int me = any_number();
+	int other = any_number_after(me);
+	char key[KEY_ROOM];
+
+	if (me >= 10 && any(4) == 0)
+		other = me / 10;
+	any_key(key);
+	scene("clients %d and %d take turns at the lock \"%s\", whose key has version %d",
+		"客户端 %d 和 %d 轮流使用锁 \"%s\"，它的键的版本为 %d", me, other, key_text(key),
+		version);
+	if (one) {
+		mock_free(one);
+		mock_free(two);
+	}
+	store = model_new();
+	one = with_lock(1 + (me > other ? me : other), key);
+	one->mock->has_own_time = true;
+	acquire(one);
+	release(one);
+	mock_free(one);
+	model_set_version(store, key, version);
+	one = with_lock(me, key);
+	two = with_lock(other, key);
+	one->mock->has_own_time = two->mock->has_own_time = true;
+}
+
+/* hand_over requires that `from` holds the lock. Afterwards `to` holds it. */
+static void hand_over(struct client *from, struct client *to)
+{
+	wants(to);
+	has_to_wait(to, 10 * TICK);
+	release(from);
+	succeeds(to);
+}
+
+static void any_numbers(void)
+{
+	any_two_clients(1 + any_number());
+	acquire(one);
+	hand_over(one, two);
+	hand_over(two, one);
+	release(one);
+	maybes(one, two);
+	race(one, two, any(2), false);
+}
+
+static void long_hold(long time)
+{
+	any_two_clients(2);
+	scene("two clients don't use their lock for %ld s", "两个客户端 %ld 秒没有使用锁",
+		time / SECOND);
+	mock_long_wait(one, executes, time);
+	mock_long_wait(two, executes, time);
+	scene("a client holds the lock for %ld s, and another one waits for it",
+		"一个客户端持有锁 %ld 秒，另一个客户端在等待", time / SECOND);
+	acquire(one);
+	wants(two);
+	mock_long_wait(one, executes, time);
+	mock_long_wait(two, executes, time);
+	has_to_wait(two, TICK);
+	release(one);
+	succeeds(two);
+	mock_long_wait(one, executes, time);
+	hand_over(two, one);
+}
+
+static void slow_clerk(long time)
+{
+	any_two_clients(2);
+	scene("the clerk needs %ld s for each request of the lock",
+		"锁的每个请求都要等 clerk %ld 秒", time / SECOND);
+	wants(one);
+	for (int i = 0; i < 3 && one->waits; i++) {
+		mock_long_wait(one, NULL, time);
+		if (one->waits)
+			mock_step(one, executes);
+	}
+	succeeds(one);
+	wants(two);
+	has_to_wait(two, SECOND);
+	gives_back(one);
+	mock_long_wait(one, NULL, time);
+	succeeds(one);
+	succeeds(two);
+}
+
+static void lost_races(int races)
+{
+	bool is_maybe = any(2);
+
+	any_two_clients(2);
+	scene("a client loses the race for a free lock %d times in a row",
+		"一个客户端连续 %d 次在争夺空闲的锁时落败", races);
+	wants(one);
+	for (int i = 0; i < races; i++) {
+		struct sent put = next_put(one);
+		struct reply reply;
+
+		acquire(two);
+		executes(one, &put, &reply);
+		mock_reply(one, held_back, is_maybe ? (struct reply){.error = MAYBE} : reply);
+		has_to_wait(one, any(3) * TICK);
+		release(two);
+	}
+	succeeds(one);
+	hand_over(one, two);
+}
+
+static void many_turns(int turns)
+{
+	any_two_clients(2);
+	scene("two clients take %d turns each at a lock", "两个客户端轮流使用锁，各 %d 次", turns);
+	acquire(one);
+	for (int i = 0; i < turns; i++) {
+		hand_over(one, two);
+		hand_over(two, one);
+		mock_forget(one);
+		mock_forget(two);
+	}
+	release(one);
+	maybes(one, two);
 }
 
 void unit_lock(void)
@@ -258,13 +377,11 @@ void unit_lock(void)
 	for (int i = 0; i < 4; i++)
 		race(a, b, i % 2, i / 2);
 	maybes(a, b);
-	age(LONGEST_KEY, BEYOND_16_BITS);
-	scene("other clients have used the lock, so its key has a version above %d",
-		"其他客户端用过这把锁，因此它的键的版本超过 %d", BEYOND_16_BITS);
-	a = with_lock(3, LONGEST_KEY);
-	b = with_lock(4, LONGEST_KEY);
-	acquire(a);
-	release(a);
-	acquire(b);
 	every_pair();
+	for (int i = 0; i < 40; i++)
+		any_numbers();
+	long_hold(any_wait());
+	slow_clerk(any_wait());
+	lost_races(any_count(300, MANY));
+	many_turns(any_count(300, LONG_ROW));
 }

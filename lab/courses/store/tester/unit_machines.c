@@ -39,6 +39,8 @@ struct twins {
 	struct model *model;
 };
 
+#define MAX_WRITES 1100000 /* of one key: its version needs seven digits, and 21 bits */
+
 static bool is_restored; /* a wrong reply is the fault of a snapshot */
 
 static struct twins twins_new(void)
@@ -126,11 +128,89 @@ static void every_put(void)
 	get_all(t);
 }
 
+/* ---- Any keys and values ---- */
+
+struct request any_update(struct model *model, const char *key)
+{
+	struct request put = get_of(key);
+
+	put.version = model_do(model, &put).version;
+	put.op = PUT;
+	any_value(put.value);
+	return put;
+}
+
+/* write_key tries a version that is too high, and then the right one. */
+static void write_key(struct twins t, const char *key)
+{
+	struct request put = any_update(t.model, key);
+
+	put_and_get(t, put.key, "too new", any_number_after(put.version));
+	put_and_get(t, put.key, put.value, put.version);
+}
+
+static void put_any_keys(struct twins t, int keys)
+{
+	char key[KEY_ROOM];
+
+	for (int i = 0; i < keys; i++) {
+		any_key(key);
+		ask(t, any_update(t.model, key));
+	}
+}
+
+static void put_similar_ones(struct twins t)
+{
+	for (int i = 0; i < SIMILAR_KINDS; i++) {
+		char one[KEY_ROOM], other[KEY_ROOM];
+
+		similar_keys(i, one, other);
+		scene("the keys \"%s\" and \"%s\" are different", "键 \"%s\" 和 \"%s\" 是不同的键",
+			key_text(one), key_text(other));
+		write_key(t, one);
+		write_key(t, other);
+		/* Values can be confused in the same ways. */
+		put_and_get(t, one, one, any_update(t.model, one).version);
+		put_and_get(t, one, other, any_update(t.model, one).version);
+	}
+}
+
+/* Each hash with a small factor or shift has collisions among the keys of two bytes. */
+static void every_short_key(void)
+{
+	struct twins t = twins_new();
+
+	scene("the store has three keys of two bytes, and gets a GET of all others",
+		"存储中有三个两字节的键，并收到对其余所有两字节键的 GET");
+	put_and_get(t, "Aa", "of Aa", 0);
+	put_and_get(t, "m\x01", "of m\x01", 0);
+	put_and_get(t, "x\x7f", "of x\x7f", 0);
+	for (int i = 256; i < 256 * 256; i++)
+		ask(t, get_of((char[]){(char)(i / 256), (char)(i % 256), 0}));
+}
+
+static void any_keys(void)
+{
+	struct twins t = twins_new();
+	int keys = any_count(1000, MANY);
+	int writes = any_count(MANY, MAX_WRITES);
+
+	scene("a key is written %d times, and another one is not used meanwhile",
+		"一个键被写入 %d 次，其间另一个键没有被使用", writes);
+	write_key(t, "unused");
+	put_often(t, "often", writes);
+	get_all(t);
+	put_similar_ones(t);
+	scene("the store gets %d keys and values of any bytes", "存储收到 %d 个任意字节的键和值",
+		keys);
+	put_any_keys(t, keys);
+	get_all(t);
+}
+
 void unit_store_do(void)
 {
 	struct twins t = twins_new(), other;
-	int keys = HAS_LARGE_SCENES ? VERY_MANY : 300;
-	int writes = HAS_LARGE_SCENES ? BEYOND_16_BITS + 1 : 300;
+	int keys;
 
 	scene("the store is empty", "存储是空的");
 	ask(t, get_of("k"));
@@ -154,11 +234,10 @@ void unit_store_do(void)
 	scene("keys are similar, or as long as they can be", "键彼此相似，或者达到最大长度");
 	put_odd_ones(t);
 	get_all(t);
-	scene("a key is written %d times", "一个键被写入 %d 次", writes);
-	put_often(t, "often", writes);
-	scene("the store grows to %d keys", "存储增长到 %d 个键", keys);
-	put_many(t, 0, keys - 12);
-	for (int i = keys - 1; i >= 0; i -= 1 + (keys - i) / 100)
+	keys = any_count(1000, VERY_MANY);
+	scene("the store grows by %d keys", "存储增加 %d 个键", keys);
+	put_many(t, 0, keys);
+	for (int i = keys + 10; i >= 0; i -= 1 + (keys - i) / 100)
 		ask(t, get_of(model_key(t.model, i)));
 	scene("store_make() has made a second store", "store_make() 创建了第二个存储");
 	other = twins_new();
@@ -166,8 +245,11 @@ void unit_store_do(void)
 	put_and_get(other, "k", "other", 0);
 	AT_SERVER("store_free", store_free(other.store));
 	ask(t, get_of("k"));
-	if (HAS_LARGE_SCENES)
+	any_keys();
+	if (HAS_LARGE_SCENES) {
 		every_put();
+		every_short_key();
+	}
 }
 
 /* copy_store restores `to` from a snapshot of `from`. Returns: `to`, with the model of `from`. */
@@ -202,6 +284,58 @@ static struct twins restart_store(struct twins t)
 	return t;
 }
 
+/* A store of any size replaces one of any other size, and then grows. */
+static void any_snapshots(void)
+{
+	struct twins used = twins_new();
+
+	for (int i = 0; i < 4; i++) {
+		struct twins t = twins_new();
+		const struct model *old = used.model;
+		int keys = any_size(600);
+		int writes = i == 0 ? any_count(MANY, MAX_WRITES) : any_size(300);
+
+		put_often(t, "often", writes);
+		if (i == 0)
+			put_similar_ones(t);
+		scene("a used store is restored from a snapshot with %d keys of any bytes, and a version of %d",
+			"用过的存储从快照恢复，其中有 %d 个任意字节的键，且有一个版本为 %d", keys,
+			writes);
+		put_any_keys(t, keys);
+		used = copy_store(t, used);
+		AT_SERVER("store_free", store_free(t.store));
+		for (int n = 0; model_key(old, n); n++)
+			ask(used, get_of(model_key(old, n)));
+		put_any_keys(used, any_size(300));
+		get_all(used);
+	}
+	AT_SERVER("store_free", store_free(used.store));
+}
+
+/* An array is often full at a round size, and a count of changes is 0 again. */
+static void round_snapshots(void)
+{
+	struct twins t = twins_new();
+	int most = any_count(300, 1024);
+	int keys = 0;
+
+	for (int round = 1; round <= most; round = round_after(round)) {
+		struct twins copy = twins_new();
+
+		scene("a store with %d keys makes a snapshot, and another one %d PUTs later",
+			"有 %d 个键的存储创建快照，%d 次 PUT 之后再创建一次", round, round);
+		put_many(t, keys, round);
+		keys = round;
+		copy_store(t, copy);
+		for (int i = 0; i < round; i++)
+			ask(t, any_update(t.model, model_key(t.model, any(keys))));
+		copy = copy_store(t, copy);
+		AT_SERVER("store_free", store_free(t.store));
+		t = copy;
+	}
+	AT_SERVER("store_free", store_free(t.store));
+}
+
 void unit_store_snapshot(void)
 {
 	struct twins t = twins_new(), used = twins_new();
@@ -233,6 +367,8 @@ void unit_store_snapshot(void)
 	scene("a server crashes after a snapshot and one more PUT, and restarts from the snapshot",
 		"服务器在创建快照并再执行一次 PUT 之后崩溃，然后从快照重启");
 	t = restart_store(t);
+	any_snapshots();
+	round_snapshots();
 	if (!HAS_LARGE_SCENES)
 		return;
 	scene("a store with over %d keys and a version above %d restarts from its snapshot",
@@ -566,7 +702,8 @@ static const int route[] = {1, 2, 1, 3, 2, 1};
 #define REMEMBERED (3 * MOVE_STEPS) /* so many of the latest requests can arrive again */
 
 static struct {
-	int steps;               /* so far, on all routes */
+	int steps; /* so far, on all routes */
+	int first_num;
 	int owner;               /* 0: the shard is frozen */
 	int known[MACHINES + 1]; /* the highest num that each group has seen */
 	bool restarts;           /* after each step */
@@ -587,7 +724,7 @@ static void next_step(void)
 {
 	const int *from = &route[moves.steps % ROUTE_STEPS / MOVE_STEPS];
 	enum op op = FREEZE + moves.steps % MOVE_STEPS;
-	int num = 3 + moves.steps / MOVE_STEPS;
+	int num = moves.first_num + moves.steps / MOVE_STEPS;
 	struct sent step = {.to = *from, .request = move(op, MOVED, num, NULL)};
 
 	if (op == FREEZE)
@@ -638,12 +775,135 @@ static void every_repeat(bool restarts)
 {
 	memset(&moves, 0, sizeof(moves));
 	moves.restarts = restarts;
+	moves.first_num = 2 + any_number();
 	scene("shard %d moves from group to group", "分片 %d 在各组之间迁移", MOVED);
 	while (moves.steps < REMEMBERED)
 		next_step();
 	for (int pair = 0; pair < REMEMBERED * REMEMBERED; pair++)
 		if (IS_SHARE_OF_SEED(pair))
 			route_with_repeats(1 + pair / REMEMBERED, 1 + pair % REMEMBERED);
+}
+
+/* ---- Any keys, any nums, and any number of moves ---- */
+
+#define MAX_MOVES 300
+
+static struct {
+	int owner[SHARDS];
+	int known[MACHINES + 1][SHARDS]; /* the highest num that each group has seen */
+	int num;
+	struct sent sent[MOVE_STEPS * MAX_MOVES];
+	int n_sent;
+} shards;
+
+static void write_at_owner(const char *key)
+{
+	executes(shards.owner[shard_of(key)], any_update(written, key));
+}
+
+static void read_at_owners(void)
+{
+	const char *key;
+
+	for (int i = 0; (key = model_key(written, i)) != NULL; i++)
+		executes(shards.owner[shard_of(key)], get_of(key));
+}
+
+static const struct data *send_step(int g, struct request step, bool restarts)
+{
+	const struct data *data = expect(g, step, ok).data;
+
+	shards.known[g][step.shard] = step.num;
+	shards.sent[shards.n_sent++] = (struct sent){.to = g, .request = step};
+	if (restarts && any(3) == 0)
+		machines_restart();
+	return data;
+}
+
+static void repeat_any_step(void)
+{
+	const struct sent *old = &shards.sent[any(shards.n_sent)];
+
+	if (old->request.num < shards.known[old->to][old->request.shard])
+		expect(old->to, old->request, late);
+	else
+		machine_ask(old->to, old->request);
+}
+
+/* any_move moves a shard to any other group. It stays frozen for so many requests. */
+static void any_move(int shard, int requests, bool restarts)
+{
+	int from = shards.owner[shard];
+	int to = 1 + (from + any(MACHINES - 1)) % MACHINES;
+	struct request get = get_of(key_in(shard, 0)), freeze;
+	const struct data *data;
+
+	if (any(3) == 0)
+		shards.num = any_number_after(shards.num);
+	else
+		shards.num++;
+	freeze = move(FREEZE, shard, shards.num, NULL);
+	scene("shard %d moves from group %d to group %d with num %d, %d requests after its FREEZE, and old requests arrive again",
+		"分片 %d 从组 %d 迁移到组 %d，num 为 %d，FREEZE 之后有 %d 个请求，旧的请求再次到达",
+		shard, from, to, shards.num, requests);
+	send_step(from, freeze, restarts);
+	for (int i = 0; i < requests; i++)
+		expect(from, get, wrong_group);
+	repeat_any_step();
+	data = expect(from, freeze, ok).data;
+	send_step(to, move(INSTALL, shard, shards.num, data), restarts);
+	shards.owner[shard] = to;
+	write_at_owner(get.key);
+	send_step(from, move(DELETE, shard, shards.num, NULL), restarts);
+	repeat_any_step();
+	refuses(from, shard);
+	executes(to, get);
+}
+
+static void begin_any_moves(enum kind new_kind)
+{
+	machines_begin(new_kind, NO_COPY);
+	written = model_new();
+	memset(&shards, 0, sizeof(shards));
+	shards.num = 1;
+	for (int shard = 0; shard < SHARDS; shard++)
+		shards.owner[shard] = 1;
+}
+
+/* Group 1 gives away all its shards, so its arrays shrink while those of the others grow. */
+static void move_any_keys(int keys, bool restarts)
+{
+	char one[KEY_ROOM], other[KEY_ROOM];
+
+	scene("group 1 gets similar keys, and %d keys of any bytes",
+		"组 1 收到相似的键，以及 %d 个任意字节的键", keys);
+	for (int i = 0; i < SIMILAR_KINDS; i++) {
+		similar_keys(i, one, other);
+		write_at_owner(one);
+		write_at_owner(other);
+	}
+	for (int i = 0; i < keys; i++) {
+		any_key(one);
+		write_at_owner(one);
+	}
+	for (int i = 0; i < SHARDS + 4; i++) {
+		any_move(i % SHARDS, 1, restarts);
+		if (i % 4 == 3)
+			read_at_owners();
+	}
+}
+
+void play_any_moves(enum kind new_kind, bool restarts)
+{
+	int count = any_count(100, MAX_MOVES);
+
+	begin_any_moves(new_kind);
+	move_any_keys(any_count(500, MANY), restarts);
+	begin_any_moves(new_kind);
+	any_move(0, any_count(1000, LONG_ROW), restarts);
+	for (int i = 1; i < count; i++)
+		any_move(i % 9 ? MOVED : i / 9 % SHARDS, 1, restarts && i % 8 == 0);
+	read_at_owners();
 }
 
 /* ---- The tests of moves ---- */
@@ -714,12 +974,14 @@ void play_large_move(enum kind new_kind)
 void unit_group_do(void)
 {
 	play_moves(GROUP, NO_COPY);
+	play_any_moves(GROUP, false);
 }
 
 void unit_group_snapshot(void)
 {
 	play_moves(GROUP, NEW_COPY);
 	play_moves(GROUP, OLD_COPY);
+	play_any_moves(GROUP, true);
 	if (HAS_LARGE_SCENES)
 		play_large_move(GROUP);
 }

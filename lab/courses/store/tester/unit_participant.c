@@ -23,6 +23,14 @@ static void begin(enum copying copying)
 		owner[shard] = 1;
 }
 
+/* begin_anywhere is like begin, but ids and nums continue from any number. */
+static void begin_anywhere(enum copying copying)
+{
+	begin(copying);
+	last_id = any_number();
+	last_num = any_number();
+}
+
 static struct reply ask(int g, struct request request)
 {
 	struct replica *r = machine_ask(g, request);
@@ -264,20 +272,20 @@ static void play_shards_without_keys(void)
 	}
 }
 
-#define READERS 70
+#define MAX_READERS 300
 
 /* The participant chooses whether GETs share a lock. Each one that gets TXN_YES has the lock. */
-static void play_readers(void)
+static void play_readers(int count)
 {
-	struct txn_request readers[READERS];
+	static struct txn_request readers[MAX_READERS];
 	struct request get = get_of(key_in(4, 1));
 
 	scene("%d transactions prepare a GET of the same key; its shard moves, and they finish one by one",
-		"%d 个事务准备对同一个键的 GET；该键的分片迁移，然后它们逐个结束", READERS);
-	for (int i = 0; i < READERS; i++)
+		"%d 个事务准备对同一个键的 GET；该键的分片迁移，然后它们逐个结束", count);
+	for (int i = 0; i < count; i++)
 		prepare(readers[i] = txn_on(get, 4));
 	move_whole(4, 2);
-	for (int i = 0; i < READERS; i++) {
+	for (int i = 0; i < count; i++) {
 		finish(readers[i]);
 		tries(update_of(get.key, "other"));
 	}
@@ -473,7 +481,7 @@ static void play_small_cases(void)
 		if (!IS_SHARE_OF_SEED(number) || !is_needed(&c))
 			continue;
 		if (played % CASES_IN_A_ROW == 0)
-			begin(NO_COPY);
+			begin_anywhere(NO_COPY);
 		play_case(&c, 2 * (played % CASES_IN_A_ROW));
 		played++;
 	}
@@ -534,7 +542,7 @@ static void play_any_order(enum copying copying)
 	struct move m = {0}, earlier = {0};
 	int phase = 0;
 
-	begin(copying);
+	begin_anywhere(copying);
 	scene("steps and moves arrive in a random order, late and repeated",
 		"步骤和迁移以随机的顺序到达，有迟到的，也有重复的");
 	for (int i = 0; i < OPEN; i++)
@@ -560,6 +568,138 @@ static void play_any_order(enum copying copying)
 	}
 }
 
+/* ---- Any keys and ids, and old locks ---- */
+
+#define MAX_HELD (2 * SIMILAR_KINDS + 500)
+
+/* any_lock prepares a transaction with any higher id and this home. It may decide it, too. */
+static struct txn_request any_lock(const char *key, const char *home)
+{
+	struct txn_request t;
+	bool is_yes;
+
+	if (any(2))
+		ask_owner(any_update(values, key));
+	tries(put_of(key, "too new", any_number_after(update_of(key, "").version)));
+	if (any(4) == 0)
+		last_id = any_number_after(last_id);
+	t = txn_on(get_of(key), 0);
+	if (any(4) > 0)
+		t.access = any_update(values, key);
+	memcpy(t.home, home, KEY_ROOM);
+	is_yes = prepare(t);
+	if (!is_yes || any(2))
+		decide(t, is_yes && any(2));
+	return t;
+}
+
+/* check_lock tries to change the key and the decision of a transaction. */
+static void check_lock(struct txn_request t)
+{
+	tries(update_of(t.access.key, "other"));
+	decide(t, decision_of(t.id) != COMMITS);
+}
+
+static void play_any_locks(bool restarts)
+{
+	static struct txn_request held[MAX_HELD];
+	int count = 2 * (SIMILAR_KINDS + any_count(100, MAX_HELD - 2 * SIMILAR_KINDS) / 2);
+
+	begin(NO_COPY);
+	scene("%d transactions with any ids lock keys of any bytes",
+		"%d 个 id 任意的事务锁定任意字节的键", count);
+	for (int i = 0; i < count; i += 2) {
+		char one[KEY_ROOM], other[KEY_ROOM], home[KEY_ROOM];
+
+		similar_keys(i / 2, one, other);
+		any_key(home);
+		held[i] = any_lock(one, home);
+		held[i + 1] = any_lock(other, home);
+	}
+	scene("%d transactions with any ids and keys end in any order, while shards move",
+		"分片迁移期间，%d 个 id 和键任意的事务以任意顺序结束", count);
+	for (int left = count; left > 0; left--) {
+		int i = any(left);
+		struct txn_request t = held[i];
+		int shard = shard_of(t.access.key);
+
+		if (any(count) < SHARDS)
+			move_whole(shard, 1 + owner[shard] % MACHINES);
+		if (restarts && (count - left) % (count / 3) == 0)
+			machines_restart();
+		check_lock(t);
+		finish(t);
+		held[i] = held[left - 1];
+		held[left - 1] = t;
+	}
+	for (int i = 0; i < count; i++)
+		check_lock(held[i]);
+}
+
+/* A participant has no clock, but it could count requests, moves or snapshots. */
+static void play_old_lock(bool restarts)
+{
+	int requests = restarts ? 1 : any_count(500, LONG_ROW);
+	int moves = any_count(30, 300);
+	struct txn_request holder, decided, blocked;
+
+	begin_anywhere(NO_COPY);
+	scene("a lock and a decision stay for %d more requests and %d moves",
+		"一个锁和一个决定又经历了 %d 个请求和 %d 次迁移", requests, moves);
+	decided = txn_on(get_of(key_in(0, 1)), 0);
+	prepare(decided);
+	decide(decided, true);
+	finish(decided);
+	holder = txn_on(update_of(key_in(0, 0), "held"), 0);
+	prepare(holder);
+	blocked = txn_on(holder.access, 0);
+	for (int i = 0; i < requests; i++) {
+		prepare(blocked);
+		ask_owner(blocked.access);
+	}
+	for (int i = 0; i < moves; i++) {
+		move_whole(0, 1 + owner[0] % MACHINES);
+		if (restarts)
+			machines_restart();
+	}
+	check_lock(holder);
+	check_lock(decided);
+	finish(holder);
+}
+
+/* Ids that differ by a round number have the same last bits or digits. */
+static void play_similar_ids(bool restarts)
+{
+	struct txn_request first, other;
+	int most = any_count(MAX_NUMBER, MAX_NUMBER);
+
+	begin(NO_COPY);
+	first = txn_on(update_of(key_in(0, 0), "first"), 0);
+	other = first;
+	for (int gap = 1; gap <= most; gap = round_after(gap)) {
+		other.id = first.id + gap;
+		scene("transaction %d has a lock and commits, and transaction %d aborts",
+			"事务 %d 持有锁并且提交，事务 %d 中止", first.id, other.id);
+		prepare(first);
+		decide(first, true);
+		prepare(other);
+		decide(other, false);
+		finish(other);
+		if (restarts)
+			machines_restart();
+		decide(first, false);
+		decide(other, true);
+	}
+}
+
+static void play_any_scale(bool restarts)
+{
+	play_any_moves(PARTICIPANT, restarts);
+	play_similar_ids(restarts);
+	play_any_locks(restarts);
+	play_old_lock(restarts);
+}
+
 /* ---- The tests ---- */
 
 void unit_participant(void)
@@ -567,9 +707,10 @@ void unit_participant(void)
 	play_moves(PARTICIPANT, NO_COPY);
 	play_phases(NO_COPY);
 	play_shards_without_keys();
-	play_readers();
+	play_readers(any_count(100, MAX_READERS));
 	play_small_cases();
 	play_any_order(NO_COPY);
+	play_any_scale(false);
 }
 
 void unit_participant_snapshot(void)
@@ -582,9 +723,11 @@ void unit_participant_snapshot(void)
 	for (enum copying copying = NEW_COPY; copying <= OLD_COPY; copying++) {
 		play_phases(copying);
 		play_shards_without_keys();
-		play_readers();
+		play_readers(any_count(70, 70));
 		play_any_order(copying);
 	}
+	scene_note(" (with restarts from snapshots)", "（其间从快照重启）");
+	play_any_scale(true);
 	if (HAS_LARGE_SCENES)
 		play_large();
 }
