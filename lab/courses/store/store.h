@@ -42,9 +42,12 @@
  * Memory: pointers in the arguments of your functions are valid only until the function returns, so
  * copy the data that you want to keep. The given functions copy your data before they return.
  *
- * Sizes: keys and values may fill their room, and may contain any byte but 0. Versions, nums and ids
- * need a whole int. There is no limit on the number of keys, callers, locks or decisions, or on the
+ * Sizes: keys and values may fill their room, and may contain any byte but 0. A key is never empty.
+ * Versions, nums and ids need a whole int, and the nums and ids that you see can have large gaps.
+ * There is no limit on the number of keys, servers, groups, callers, locks or decisions, or on the
  * size of a struct bytes, so let your arrays grow.
+ *
+ * Durations: a fault can last any time, and a client can hold its lock for any time.
  *
  * Static and global variables: each server, client and controller has its own copy, and a crash
  * resets it. If they take more than 4 KB, they are shared in most runs, to save time. If they take
@@ -416,7 +419,7 @@ void coordinator_free(struct coordinator *coordinator);
  *   Propose to abort the holder, and finish it at this key as the decision says.
  * - You may abort for any reason. The client then pauses, longer each time, and tries again with a
  *   new id. A test fails if 30 tries in a row abort, or if one transaction takes two minutes.
- *   Groups that stop in a test restart at once. */
+ *   Your requests can be delayed for longer, but that time does not count. */
 void coordinator_run(struct coordinator *coordinator, const struct txn *txn);
 
 /* coordinator_answered is called with a request that you passed to txn_send(), and its reply. The

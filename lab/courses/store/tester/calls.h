@@ -36,6 +36,7 @@ struct caller {
 
 	/* The execution of the request by the state machines. */
 	int done;             /* how many machines have executed it */
+	int index;            /* of its entry; 0: no machine has executed it */
 	bool done_here;       /* the called server has executed it, without a restart since */
 	struct bytes outcome; /* the result, which is the same on all servers */
 	int op;               /* the number of the client's request that this call is for */

@@ -84,7 +84,7 @@ static struct bytes do_request(struct replica *r, struct bytes bytes, const stru
 
 	memcpy(&request, bytes.at, sizeof(request));
 	replica_ask(r, &request, &r->reply);
-	if (from && from->done > 0)
+	if (from->done > 0)
 		judge_again(r, &request, from->outcome.at);
 	else if (r->kind == PARTICIPANT)
 		participants_judge(r, truth(r), &request);
@@ -116,8 +116,7 @@ struct bytes replica_do(struct replica *r, struct bytes request, struct caller *
 {
 	struct bytes result = r->kind == COUNTER ? count(r, request) : do_request(r, request, from);
 
-	if (!from)
-		return result;
+	from->index = r->index;
 	from->done++;
 	if (from->server == r->server && from->incarnation == r->server->host->incarnation) {
 		from->done_here = true;
@@ -139,8 +138,18 @@ static void judge_request(const struct replica *r, struct bytes request)
 	if (r->done > 1)
 		violates(RSM_1, "server %d executes the same request twice",
 			"服务器 %d 让状态机把同一请求执行了两次", r->server->id);
-	if (from && (request.size != from->request.size ||
-			    memcmp(request.at, from->request.at, (size_t)request.size) != 0))
+	if (!from)
+		violates(RSM_1,
+			"server %d executes the command at index %d, which no rsm_submit() has made with command_of()",
+			"服务器 %d 执行了索引 %d 处的命令，但它不是在 rsm_submit() 中用 command_of() 创建的",
+			r->server->id, r->index);
+	if (from->index != 0 && from->index != r->index)
+		violates(RSM_1,
+			"server %d executes a request at index %d that was executed at index %d: has it reached raft_start() twice?",
+			"服务器 %d 在索引 %d 处执行的请求已在索引 %d 处执行过：是否两次传给了 raft_start()？",
+			r->server->id, r->index, from->index);
+	if (request.size != from->request.size ||
+		memcmp(request.at, from->request.at, (size_t)request.size) != 0)
 		violates(RSM_1,
 			"server %d executes a request of %d bytes that differs from the submitted one, of %d bytes",
 			"服务器 %d 让状态机执行的请求（%d 字节）并不是所提交的请求（%d 字节）",

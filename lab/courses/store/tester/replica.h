@@ -44,7 +44,7 @@ extern int counter_snapshot_bytes;
 /* replica_ask passes a request to the student's machine. */
 void replica_ask(struct replica *r, const struct request *request, struct reply *reply);
 
-/* replica_do executes a request on the machine, and checks the result. `from` may be NULL. */
+/* replica_do executes a request on the machine, and checks the result. */
 struct bytes replica_do(struct replica *r, struct bytes request, struct caller *from);
 
 /* replica_peek returns the right reply of the single server to a GET, and calls no student's

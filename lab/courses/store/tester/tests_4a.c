@@ -184,10 +184,22 @@ static void restart_in_any_term(void)
 	cluster_restart_all();
 }
 
-enum fault { CUT_OFF, CANNOT_SEND, CANNOT_RECEIVE };
+/* refused_in_time waits for the end of the callers' term, for at most this time. A second after that
+ * end, no caller may wait. */
+static void refused_in_time(struct caller *const callers[], int n, long time)
+{
+	for (long t = 0; t < time && wait_for(callers, n, TICK) > 0; t += TICK)
+		if (!leads_in(callers[0]->server, callers[0]->term))
+			all_end(callers, n, SOON + 2 * TICK);
+}
 
-/* long_fault leaves n callers at a leader that can't commit. If the leader can send, it may keep its
- * role. Else the next leader commits other requests. */
+enum fault {
+	CUT_OFF,       /* the next leader commits other requests at the same indexes */
+	CANNOT_SEND,   /* there is a next leader, but it commits nothing */
+	CANNOT_RECEIVE /* the leader may keep its role, and commit the requests later */
+};
+
+/* long_fault leaves n callers at a leader that can't commit. */
 static void long_fault(enum fault fault, int n)
 {
 	static struct caller *callers[MAX_CALLERS];
@@ -205,15 +217,15 @@ static void long_fault(enum fault fault, int n)
 		callers[i] = add(leader, 1);
 		check_not_refused(callers[i]);
 	}
+	if (fault == CANNOT_SEND)
+		refused_in_time(callers, n, 10 * SECOND);
 	pass_long_time();
 	if (fault == CUT_OFF)
 		bursts(others, 50);
 	cluster_connect(leader);
 	heal_links();
-	for (long t = 0; t < limit && leads_in(callers[0]->server, callers[0]->term); t += TICK)
-		if (wait_for(callers, n, TICK) == 0)
-			break;
-	all_end(callers, n, SOON + 2 * TICK);
+	refused_in_time(callers, n, limit);
+	all_end(callers, n, 0);
 	catch_up(n + others);
 }
 
@@ -296,6 +308,7 @@ static void unit_deposed(void)
 		for (int callers = 3; callers >= 1; callers--)
 			deposed(callers, requests);
 	restart_in_any_term();
+	bursts(100, 2);
 	for (int requests = 3; requests >= 0; requests--)
 		deposed(3, requests);
 }
@@ -391,6 +404,7 @@ void unit_rsm_snapshot(void)
 		deposed(1 + (i + 2) % 3, 30); /* a snapshot replaces the entries of its callers */
 	check_all(count_with_limit(60));
 	long_fault(CUT_OFF, any_size(300));
+	long_fault(CANNOT_RECEIVE, any_size(100));
 	check_all(count_with_limit(60));
 	count_far(any_count(MANY, LONG_ROW));
 	any_limit();
@@ -446,7 +460,7 @@ static void concurrent(void)
 	catch_up(n);
 	n = any_count(1000, MAX_CALLERS);
 	scene("%d requests arrive in bursts", "%d 个请求分批到来", n);
-	bursts(n, 300);
+	bursts(n, 150);
 	catch_up(n);
 }
 
@@ -463,7 +477,7 @@ static void leader_failure(void)
 	cluster_connect(leader);
 	check_all(count_one());
 	long_fault(CANNOT_RECEIVE, any_size(100));
-	long_fault(CANNOT_SEND, any_size(100));
+	long_fault(CANNOT_SEND, any_count(300, MAX_CALLERS));
 }
 
 /* A leader in a minority appends requests to its log, but they are overwritten later. */

@@ -64,6 +64,19 @@ struct request any_put(void)
 	return put;
 }
 
+const char *marker_text(int number)
+{
+	static const char *const words[] = {"null", "NULL", "(null)", "nil", "none", "empty",
+		"EMPTY", "<empty>", "(empty)", "deleted", "DELETED", "end", "END", "-1", "00",
+		"\"\"", "\\0", "\\n", "\\\\", "%s", "%20", CONFIG_KEY};
+	static char byte[2];
+
+	if (number < LENGTH(words))
+		return words[number];
+	byte[0] = (char)(1 + number - LENGTH(words));
+	return number < LENGTH(words) + 255 ? byte : NULL;
+}
+
 /* ---- Similar keys ---- */
 
 /* Random keys would need billions of comparisons to meet in a hash of 32 bits. So here is a

@@ -13,6 +13,10 @@ void any_value(char value[VALUE_ROOM]);
 /* any_put makes a PUT with any key, value and version. */
 struct request any_put(void);
 
+/* marker_text returns a text that a student's own format may reserve: each single byte, and words
+ * such as "null". Numbers go from 0. Returns: NULL after the last one. The next call overwrites it. */
+const char *marker_text(int number);
+
 /* similar_keys writes two different keys that a careless comparison takes for one. The numbers from
  * 0 to SIMILAR_KINDS - 1 give all kinds of such keys, and higher numbers repeat the kinds. */
 #define SIMILAR_KINDS 40

@@ -69,6 +69,9 @@ struct replica *machine_ask(int g, struct request request);
 /* machines_restart saves snapshots of all machines. They are all that survives a crash. */
 void machines_restart(void);
 
+/* machines_catch_up replaces each machine by one with an older state, which gets its snapshot. */
+void machines_catch_up(void);
+
 /* ---- Mocks ---- */
 
 struct sent {

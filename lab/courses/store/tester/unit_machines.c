@@ -175,6 +175,16 @@ static void put_similar_ones(struct twins t)
 	}
 }
 
+static void put_markers(struct twins t)
+{
+	const char *text;
+
+	scene("keys and values are single bytes, or words such as null",
+		"键和值是单个字节，或者 null 之类的词");
+	for (int i = 0; (text = marker_text(i)) != NULL; i++)
+		put_and_get(t, text, text, any_update(t.model, text).version);
+}
+
 /* Each hash with a small factor or shift has collisions among the keys of two bytes. */
 static void every_short_key(void)
 {
@@ -201,6 +211,7 @@ static void any_keys(void)
 	put_often(t, "often", writes);
 	get_all(t);
 	put_similar_ones(t);
+	put_markers(t);
 	scene("the store gets %d keys and values of any bytes", "存储收到 %d 个任意字节的键和值",
 		keys);
 	put_any_keys(t, keys);
@@ -292,12 +303,14 @@ static void any_snapshots(void)
 	for (int i = 0; i < 4; i++) {
 		struct twins t = twins_new();
 		const struct model *old = used.model;
-		int keys = any_size(600);
+		int keys = i == 1 ? any_count(600, MANY) : any_size(600);
 		int writes = i == 0 ? any_count(MANY, MAX_WRITES) : any_size(300);
 
 		put_often(t, "often", writes);
 		if (i == 0)
 			put_similar_ones(t);
+		if (i == 3)
+			put_markers(t);
 		scene("a used store is restored from a snapshot with %d keys of any bytes, and a version of %d",
 			"用过的存储从快照恢复，其中有 %d 个任意字节的键，且有一个版本为 %d", keys,
 			writes);
@@ -483,16 +496,27 @@ void machines_restart(void)
 	has_restarted = true;
 }
 
+static void replace_by_spare(int g)
+{
+	struct replica *copy = spare[g] ? spare[g] : machine_new(g);
+
+	spare[g] = machines[g];
+	machines[g] = machine_restore(copy, machine_save(spare[g]));
+}
+
+void machines_catch_up(void)
+{
+	for (int g = 1; g <= MACHINES; g++)
+		replace_by_spare(g);
+	has_restarted = true;
+}
+
 struct replica *machine_ask(int g, struct request request)
 {
-	if (copying != NO_COPY) {
-		struct replica *copy = spare[g] ? spare[g] : machine_new(g);
-
-		spare[g] = machines[g];
-		machines[g] = machine_restore(copy, machine_save(spare[g]));
-		if (copying == NEW_COPY)
-			machine_free(&spare[g]);
-	}
+	if (copying != NO_COPY)
+		replace_by_spare(g);
+	if (copying == NEW_COPY)
+		machine_free(&spare[g]);
 	lent = request;
 	AT_SERVER(kind == GROUP                       ? "group_do"
 		  : request.op == GET && request.data ? "participant_step"
@@ -815,8 +839,10 @@ static const struct data *send_step(int g, struct request step, bool restarts)
 
 	shards.known[g][step.shard] = step.num;
 	shards.sent[shards.n_sent++] = (struct sent){.to = g, .request = step};
-	if (restarts && any(3) == 0)
+	if (restarts && any(8) == 0)
 		machines_restart();
+	else if (restarts && any(4) == 0)
+		machines_catch_up();
 	return data;
 }
 
@@ -881,6 +907,12 @@ static void move_any_keys(int keys, bool restarts)
 		similar_keys(i, one, other);
 		write_at_owner(one);
 		write_at_owner(other);
+	}
+	for (int i = 0; marker_text(i); i++) {
+		struct request put = any_update(written, marker_text(i));
+
+		if (IS_SHARE_OF_SEED(i))
+			executes(1, put_of(put.key, put.key, put.version));
 	}
 	for (int i = 0; i < keys; i++) {
 		any_key(one);

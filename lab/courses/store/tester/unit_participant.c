@@ -626,7 +626,7 @@ static void play_any_locks(bool restarts)
 		if (any(count) < SHARDS)
 			move_whole(shard, 1 + owner[shard] % MACHINES);
 		if (restarts && (count - left) % (count / 3) == 0)
-			machines_restart();
+			machines_catch_up();
 		check_lock(t);
 		finish(t);
 		held[i] = held[left - 1];
