@@ -72,13 +72,24 @@ const struct snapshot *snapshot_of(int index, struct bytes bytes)
  * same on every platform and in the web page. */
 #define ENTRY_BYTES 16
 
+/* A client's request contains a pointer. It counts as on a machine with 64 bits. */
+#define REQUEST_BYTES 88
+
+static int command_bytes(const struct command *command)
+{
+	const struct caller *from = command ? command->from : NULL;
+
+	if (from && from->client)
+		return command->size + REQUEST_BYTES - (int)sizeof(struct request);
+	return command ? command->size : 0;
+}
+
 static int first_bytes(const struct server *s, int entries)
 {
 	int bytes = 0;
 
 	for (int i = 0; i < entries && i < s->disk.state.log_length; i++)
-		bytes += ENTRY_BYTES +
-			 (s->disk.state.log[i].command ? s->disk.state.log[i].command->size : 0);
+		bytes += ENTRY_BYTES + command_bytes(s->disk.state.log[i].command);
 	return bytes;
 }
 

@@ -418,6 +418,7 @@ void counter_snapshot(void)
 	cluster_restart_all();
 	count_one();
 	check_all(101);
+	counter_snapshot_bytes = sizeof(int); /* the tester keeps all snapshots in memory */
 	long_rest();
 	check_all(count_with_limit(100));
 }
