@@ -26,6 +26,11 @@ int round_after(int number)
 	return of_two < of_ten ? of_two : of_ten;
 }
 
+bool is_near_round(int number)
+{
+	return round_after(number - 2) <= number + 1;
+}
+
 int any_number(void)
 {
 	int number = any_size(MAX_NUMBER);

@@ -48,6 +48,9 @@ int any_count(int usual, int most);
  * bits or digits fails there. */
 int round_after(int number);
 
+/* is_near_round tells whether a number is a round one, or next to one. */
+bool is_near_round(int number);
+
 /* any_number draws a version, a num or an id. Half of them are just below a round number. */
 int any_number(void);
 

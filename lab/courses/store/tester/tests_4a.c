@@ -229,6 +229,27 @@ static void long_fault(enum fault fault, int n)
 	catch_up(n + others);
 }
 
+/* A former leader has no quiet moment: a new caller arrives at each tick. */
+static void deposed_while_busy(void)
+{
+	int leader = check_one_leader();
+	struct caller *first;
+	long deposed_for = 0;
+
+	cut_one_way(leader, false);
+	first = add(leader, 1);
+	for (long t = 0; t < 10 * SECOND && first->end == WAITS; t += TICK) {
+		if (deposed_for > SOON + TICK)
+			caller_fail_pending(first);
+		if (!leads_in(first->server, first->term))
+			deposed_for += TICK;
+		add(leader, 1);
+		pass_time(TICK);
+	}
+	heal_links();
+	catch_up(10 * SECOND / TICK);
+}
+
 static void long_rest(void)
 {
 	scene("requests arrive after a time without any", "一段时间没有请求之后，请求再次到来");
@@ -356,6 +377,37 @@ static void count_far(int entries)
 	check_all(count_with_limit(60));
 }
 
+#define MAX_BUSY 140
+
+/* For two seconds, n callers wait at each tick of the leader. It must still make snapshots. */
+static void busy_leader(int n)
+{
+	struct caller *callers[MAX_BUSY] = {0};
+	struct server *s = &cluster->server[check_one_leader()];
+	int most = cluster->is.most_log_bytes;
+	long overdue = 0;
+
+	scene("%d callers keep the leader busy", "%d 个调用者让领导者一直忙碌", n);
+	pass_time(TICK - clock_now() % TICK - 1); /* just before a tick */
+	for (long t = 0; t < 2 * SECOND && can_go_on(); t += TICK) {
+		int compacted = s->disk.state.last_included_index;
+
+		for (int i = 0; i < n; i++)
+			if (!callers[i] || callers[i]->end != WAITS)
+				callers[i] = add(s->id, 1);
+		pass_time(TICK);
+		overdue += TICK;
+		if (s->disk.state.last_included_index > compacted || applied_bytes(s) <= 2 * most)
+			overdue = 0;
+		if (overdue > SOON + 2 * TICK)
+			unmet(SNAPSHOT_2,
+				"server %d has made no snapshot for a second; its log has %d bytes, but most_log_bytes is %d",
+				"服务器 %d 已有一秒没有创建快照；它的日志占 %d 字节，而 most_log_bytes 为 %d",
+				s->id, persister_size(s), most);
+	}
+	catch_up(n);
+}
+
 /* any_limit restarts the servers with another most_log_bytes, and fills their logs three times. */
 static void any_limit(void)
 {
@@ -406,6 +458,7 @@ void unit_rsm_snapshot(void)
 	long_fault(CUT_OFF, any_size(300));
 	long_fault(CANNOT_RECEIVE, any_size(100));
 	check_all(count_with_limit(60));
+	busy_leader(any_count(30, MAX_BUSY));
 	count_far(any_count(MANY, LONG_ROW));
 	any_limit();
 }
@@ -477,6 +530,7 @@ static void leader_failure(void)
 			"新领导者的总数没有接上旧领导者的总数");
 	cluster_connect(leader);
 	check_all(count_one());
+	deposed_while_busy();
 	long_fault(CANNOT_RECEIVE, any_size(100));
 	long_fault(CANNOT_SEND, any_count(300, MAX_CALLERS));
 }

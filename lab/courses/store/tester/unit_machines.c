@@ -349,6 +349,22 @@ static void round_snapshots(void)
 	AT_SERVER("store_free", store_free(t.store));
 }
 
+/* An encoding of numbers may fail at exactly one of them. */
+static void round_versions(void)
+{
+	struct twins t = twins_new(), copy = twins_new();
+	int most = any_count(300, LONG_ROW);
+
+	for (int version = 1; version <= most; version++) {
+		ask(t, put_of("k", "v", version - 1));
+		if (version > 300 && !is_near_round(version))
+			continue;
+		scene("a snapshot has a key with version %d", "快照中有一个版本为 %d 的键",
+			version);
+		copy_store(t, copy);
+	}
+}
+
 void unit_store_snapshot(void)
 {
 	struct twins t = twins_new(), used = twins_new();
@@ -382,6 +398,7 @@ void unit_store_snapshot(void)
 	t = restart_store(t);
 	any_snapshots();
 	round_snapshots();
+	round_versions();
 	if (!HAS_LARGE_SCENES)
 		return;
 	scene("a store with over %d keys and a version above %d restarts from its snapshot",
@@ -925,10 +942,34 @@ static void move_any_keys(int keys, bool restarts)
 	}
 }
 
+/* A shard moves whenever its key has a round version, which is also the num. */
+static void round_moves(int most, bool restarts)
+{
+	struct request put = put_of(key_in(EMPTY, 0), "v", 0);
+	int owner = 1;
+
+	while (put.version < most) {
+		executes(owner, put);
+		put.version++;
+		if (put.version < 3 || !is_near_round(put.version))
+			continue;
+		scene("a shard moves, and both its num and a version are %d",
+			"分片迁移，它的 num 和一个版本都是 %d", put.version);
+		move_whole(EMPTY, put.version, owner, 3 - owner);
+		owner = 3 - owner;
+		if (restarts)
+			machines_restart();
+		expect(owner, move(FREEZE, EMPTY, put.version - 1, NULL), late);
+		executes(owner, get_of(put.key));
+	}
+}
+
 void play_any_moves(enum kind new_kind, bool restarts)
 {
 	int count = any_count(100, MAX_MOVES);
 
+	begin_any_moves(new_kind);
+	round_moves(any_count(300, LONG_ROW), restarts);
 	begin_any_moves(new_kind);
 	move_any_keys(any_count(500, MANY), restarts);
 	begin_any_moves(new_kind);
