@@ -100,7 +100,7 @@ const char *reply_text(const struct request *request, const struct reply *reply)
 {
 	static const char *const error[] = {
 		"OK", "NO_KEY", "WRONG_VERSION", "MAYBE", "WRONG_LEADER", "WRONG_GROUP", "LATE"};
-	static char texts[4][SHOWN_ROOM + 60];
+	static char texts[4][ESCAPED_BYTES + 60];
 	static int next;
 	char *text = texts[next++ % 4];
 
@@ -117,7 +117,7 @@ const char *reply_text(const struct request *request, const struct reply *reply)
 const char *request_text(const struct request *request)
 {
 	static const char *const move[] = {"FREEZE", "INSTALL", "DELETE"};
-	static char texts[2][2 * SHOWN_ROOM + 40];
+	static char texts[2][2 * ESCAPED_BYTES + 40];
 	static int next;
 	char *text = texts[next++ % 2];
 

@@ -54,7 +54,7 @@ static const struct wrapped *wrapped_in(const struct request *request)
 
 const char *step_text(const struct txn_request *step)
 {
-	static char text[SHOWN_ROOM + 40];
+	static char text[ESCAPED_BYTES + 40];
 	const char *outcome = step->commit ? "commit" : "abort";
 
 	if (step->step == TXN_PREPARE)
@@ -251,7 +251,7 @@ static void judge_plain(int g, struct model *values, const struct request *reque
 	struct request put = access_to(PUT, request->key);
 	int holder = blocker(request, 0);
 	struct reply want;
-	char what[2 * SHOWN_ROOM];
+	char what[2 * ESCAPED_BYTES];
 
 	if (reply->error == WRONG_GROUP && (group_of(request->key) != g || blocker(&put, 0)))
 		return;

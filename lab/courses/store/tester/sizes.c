@@ -41,8 +41,8 @@ int any_number(void)
 
 int any_number_after(int number)
 {
-	int room = (MAX_NUMBER - number) / 4;
-	int gap = any_size(room > 1 ? room : 1);
+	int max_gap = (MAX_NUMBER - number) / 4;
+	int gap = any_size(max_gap > 1 ? max_gap : 1);
 
 	return number + (any(2) ? gap : round_after(gap / 2));
 }

@@ -11,13 +11,13 @@
 
 /* ---- Any text ---- */
 
-enum alphabet { LETTERS, DIGITS, SEPARATORS, ALL_BYTES, ALPHABETS };
+enum alphabet { LOWERCASE, DIGITS, SEPARATORS, ALL_BYTES, ALPHABETS };
 
 static char any_byte(enum alphabet alphabet)
 {
 	static const char separators[] = " \t\r\n,;:=|/\\\"'%#-_.*~\x01\x1f\x7f\x80\xff";
 
-	if (alphabet == LETTERS)
+	if (alphabet == LOWERCASE)
 		return (char)('a' + any(26));
 	if (alphabet == DIGITS)
 		return (char)('0' + any(10));
@@ -27,17 +27,17 @@ static char any_byte(enum alphabet alphabet)
 }
 
 /* any_text mixes two alphabets. The shortest and the longest texts are the most frequent. */
-static void any_text(char *text, int shortest, int room)
+static void any_text(char *text, int shortest, int cap)
 {
 	enum alphabet usual = any(ALPHABETS);
 	enum alphabet rare = any(ALPHABETS);
-	int length = shortest + any(room - shortest);
+	int length = shortest + any(cap - shortest);
 
 	if (any(8) == 0)
-		length = room - 1;
+		length = cap - 1;
 	else if (any(8) == 0)
 		length = shortest + any(2);
-	memset(text, 0, (size_t)room);
+	memset(text, 0, (size_t)cap);
 	for (int i = 0; i < length; i++) {
 		enum alphabet alphabet = any(4) ? usual : rare;
 
@@ -99,7 +99,7 @@ static const char collisions[][2][KEY_ROOM] = {
 
 enum edit {
 	ONE_BIT,
-	LETTER_CASE,
+	OTHER_CASE,
 	HIGH_BIT,
 	SWAP,
 	NO_END,
@@ -131,7 +131,7 @@ static void edit_key(char *key, enum edit edit)
 	case ONE_BIT:
 		*byte = (char)(*byte ^ (1 << any(8)));
 		break;
-	case LETTER_CASE:
+	case OTHER_CASE:
 		*byte ^= 'a' - 'A';
 		break;
 	case HIGH_BIT:
@@ -185,24 +185,24 @@ void similar_keys(int number, char one[KEY_ROOM], char other[KEY_ROOM])
 
 /* ---- Messages ---- */
 
-static const char *escaped(const char *text, int room)
+static const char *escaped(const char *text, int cap)
 {
-	static char results[4][SHOWN_ROOM];
+	static char results[4][ESCAPED_BYTES];
 	static unsigned next;
 	char *result = results[next++ % 4];
 	size_t at = 0;
 
-	for (int i = 0; i < room && text[i]; i++) {
+	for (int i = 0; i < cap && text[i]; i++) {
 		unsigned char byte = (unsigned char)text[i];
 
-		if (at + sizeof("\\xff...") > SHOWN_ROOM) {
+		if (at + sizeof("\\xff...") > ESCAPED_BYTES) {
 			strcpy(result + at, "...");
 			return result;
 		}
 		if (byte >= ' ' && byte <= '~')
 			result[at++] = text[i];
 		else
-			at += (size_t)snprintf(result + at, SHOWN_ROOM - at, "\\x%02x", byte);
+			at += (size_t)snprintf(result + at, ESCAPED_BYTES - at, "\\x%02x", byte);
 	}
 	result[at] = 0;
 	return result;

@@ -24,7 +24,7 @@ void similar_keys(int number, char one[KEY_ROOM], char other[KEY_ROOM]);
 
 /* These return a text for a message, in which unprintable bytes look like \xff. A text may lack its
  * final 0 byte. The fourth call after this one overwrites the result. */
-#define SHOWN_ROOM 128
+#define ESCAPED_BYTES 128
 const char *key_text(const char *key);
 const char *value_text(const char *value);
 
