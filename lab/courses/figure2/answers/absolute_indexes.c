@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOG (1 << 14)
+#define LOG (1 << 17)
 
 struct follower {
 	int next, match;

@@ -9,7 +9,7 @@
 #define USUAL_SECONDS 100
 
 #define MAX_BACKLOG 2000         /* calls of clients during one fault */
-#define MAX_RAFT_CALLS 200000    /* network.c fails a run at 300,000 */
+#define MAX_RAFT_CALLS 200000    /* network.c allows at least 300,000 */
 #define MAX_TIME (1500 * SECOND) /* in a web page, the clock ends at 2,147 seconds */
 
 static long recovered_at;
