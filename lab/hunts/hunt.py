@@ -96,14 +96,18 @@ class Hunt:
         texts = {name: (runs.TOP / name).read_text(encoding="utf-8") for name in runs.FILES}
         assert mistake.file in texts, f"{mistake.name} is in a file that students do not get"
         texts[mistake.file] = mistake.text
+        return self.disguised(texts)
 
+    def disguised(self, texts: dict[str, str]) -> dict[str, str]:
+        """Files of raft/, as this student sees them."""
+        mistake = self.run.mistake
         if not self.seed:
             salt = self.salt
-        elif mistake.name == runs.EXAMPLE:
+        elif mistake == runs.EXAMPLE:
             salt = EXAMPLE_SALT
         else:
             salt = self.keyed("sources")
-        step = mistake.name.partition("-")[0]  # the name of a wrong answer begins with its step
+        step = mistake.partition("-")[0]  # the name of a wrong answer begins with its step
         return {name: disguised(text, salt, step) for name, text in texts.items()}
 
 
