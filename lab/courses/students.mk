@@ -9,11 +9,12 @@
 #
 # For a file in Python, make runs a quick sample unless you give SEED or SEEDS. SEEDS=20 runs what the grader runs.
 
+include lab/tester/grader.mk
+
 CC     ?= cc
 B      := build$(if $(SAN),/$(SAN))
 comma  := ,
-NAME   := $(basename $(firstword $(wildcard *.h)))
-FLAGS  := -std=c11 -D_GNU_SOURCE -g -O1 -Wall -Wextra -Wno-unused-parameter -I. \
+FLAGS  := $(GRADER_FLAGS) -D_GNU_SOURCE -g -I. \
 	-DCOURSE_C='"$(NAME).c"' $(patsubst %,-I%,$(wildcard lab/courses/*)) \
 	$(if $(SAN),-fsanitize=$(SAN)$(comma)undefined -fno-sanitize-recover=all)
 PAGE   := lab/timeline
@@ -103,7 +104,12 @@ $(B)/flags:
 	@mkdir -p $(@D)
 	@printf '%s\n' '$(subst ','\'',$(flags))' >$@
 
-$(B)/%.o: %.c $(B)/flags $(wildcard *.h tester/*.h python/*.h lab/tester/*.h lab/courses/*/*.h lab/courses/*/tester/*.h)
+HEADERS := $(wildcard *.h tester/*.h python/*.h lab/tester/*.h lab/courses/*/*.h lab/courses/*/tester/*.h)
+
+$(WRITTEN:%.c=$(B)/%.o): $(B)/%.o: %.c $(B)/flags $(HEADERS)
+	@sh lab/tester/compile.sh $< $@ '$(HEADERS_$*)' '$(EXPORTS_$*)' $(CC) $(FLAGS) $(CPPFLAGS) $(CFLAGS)
+
+$(B)/%.o: %.c $(B)/flags $(HEADERS)
 	@mkdir -p $(@D)
 	@$(CC) $(FLAGS) $(CPPFLAGS) $(CFLAGS) -c -o $@ $<
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Courses with their own testers, which check a student's file part by part."""
 
+import functools
 import os
 import pathlib
 import re
@@ -32,6 +33,11 @@ TOP_COMMENT = re.compile(r'\A\ufeff?\s*(?:/\*.*?\*/|""".*?""")', re.S)
 # A student's file in Python has both of these.
 IMPORTS_INTERFACE = re.compile(r"^\ufeff?[ \t]*(?:from +|import [\w ,.]*)\braftlab\b", re.M)
 DEFINES_RAFT = re.compile(r"^(?:class +Raft\b|Raft *=)", re.M)
+# No version of Python accepts a file with one of these errors.
+ALWAYS_WRONG = re.compile(r"^(?:IndentationError|TabError):", re.M)
+# Signs that a crash may come from an old Python: a name that a module lacks, or the binding's
+# warning of a newer feature.
+TOO_NEW = re.compile(r"ImportError|AttributeError: module|\.py:\d+: .*Python 3\.")
 PYTHON_TIME_FACTOR = 5  # a file in Python gets this many times the processor time of one in C
 
 
@@ -59,6 +65,25 @@ class Part(Step):
         return ending[0] == self.marker if ending else self.is_first
 
 
+@dataclass
+class FailedRun(v.Failure):
+    seed: int = 1
+    rule: str = ""  # the first rule that the run breaks, if it is known
+
+
+@dataclass
+class Doubted(v.Verdict):
+    """The verdict on a file that may pass at home."""
+
+    doubt: str = ""  # the reason, for the teacher and the student
+
+
+@functools.cache
+def python_version() -> str:
+    """Such as "Python 3.10.12". It runs the students' files, and may not be the grader's own."""
+    return native.run("python3", "-V").stdout.strip()
+
+
 def is_python(text: str) -> bool:
     return bool(IMPORTS_INTERFACE.search(text) and DEFINES_RAFT.search(text))
 
@@ -82,7 +107,7 @@ class Tested(Course):
 
     def __init__(self, described: Description) -> None:
         super().__init__(described)
-        self.sign = Sign(rf'^[ \t]*#[ \t]*include[ \t]*"{self.name}\.h"')
+        self.sign = Sign(rf'^\ufeff?[ \t]*#[ \t]*include[ \t]*["<](?:\./)?{self.name}\.h[">]')
         self.empty = os.path.join(TOP, described.folder, "empty.c")
         self.tester = tester.of(described)
         self.table: list[Part] = read_steps(os.path.join(TOP, described.folder, "parts.tsv"), Part)
@@ -140,26 +165,70 @@ class Tested(Course):
             folder = pathlib.Path(scratch)
             for name, text in files.items():
                 (folder / name).write_bytes(encode(text))
-            found.steps = self._judge_folder(folder, lang, seconds)
+            found.steps, doubt = self._judge_folder(folder, lang, seconds)
         found.seconds = time.monotonic() - started
-        return found
+        return Doubted(**vars(found), doubt=doubt) if doubt else found
+
+    def _link(self, source: pathlib.Path, program: pathlib.Path, lang: str) -> str:
+        if source.name == self.python:
+            return tester.link_python(source, program, self.tester, lang)
+        return tester.link(source, program, replace(self.tester, lang=lang))
 
     def _judge_folder(
         self, folder: pathlib.Path, lang: str, seconds: float
-    ) -> dict[str, v.StepVerdict]:
+    ) -> tuple[dict[str, v.StepVerdict], str]:
+        """Returns the verdicts on the parts, and the doubt about them, or ""."""
         program = folder / "test"
+        in_python = (folder / self.python).is_file()
+        source = folder / (self.python if in_python else self.files[0])
+        doubt = ""
         try:
-            if (folder / self.python).is_file():
-                tester.link_python(folder / self.python, program, self.tester, lang)
-            else:
-                tester.link(folder / self.files[0], program, self.tester)
-            return {part.id: judge_in_time(part, program, lang, seconds) for part in self.table}
+            warnings = self._link(source, program, lang)
+            steps = {part.id: judge_in_time(part, program, lang, seconds) for part in self.table}
         except tester.Early as error:
             reason = say(lang, "tested-early", name=str(error))
-            return v.all_alike(self.table, v.TAMPERED, reason=reason)
+            return v.all_alike(self.table, v.TAMPERED, reason=reason), ""
         except native.NotBuilt as error:
             diagnostics = str(error).replace(f"{folder}{os.sep}", "")
-            return v.all_alike(self.table, v.COMPILE_ERROR, diagnostics=diagnostics)
+            if isinstance(error, tester.NeedsFile):  # `make` accepted that up to release 1.2.0
+                doubt = diagnostics.strip()
+            elif in_python and not ALWAYS_WRONG.search(diagnostics):
+                doubt = python_doubt(diagnostics.partition("\n")[0], lang)
+            return v.all_alike(self.table, v.COMPILE_ERROR, diagnostics=diagnostics), doubt
+
+        crash = first_crash(steps)
+        if in_python and crash and TOO_NEW.search(warnings + crash):
+            doubt = python_doubt(crash, lang)
+        return steps, doubt
+
+    def try_solution(self, name: str, lang: str) -> str:
+        """Runs the first test on our own file of this name. Returns its failure, or ""."""
+        with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
+            program = pathlib.Path(scratch, "test")
+            try:
+                self._link(self.tester.course / name, program, lang)
+                first_test = native.checked(program, "--list").split("\t")[1]
+                (row,) = tester.table(program, first_test, "--seed", "1", lang=lang)
+            except (native.NotBuilt, tester.TooLong, OSError) as error:
+                failure = str(error).strip()
+            else:
+                if row.result == "passed":
+                    return ""
+                failure = row.message
+        tool = python_version() if name == self.python else native.compiler()[0]
+        return f"{name} ({tool}): {failure}"
+
+
+def first_crash(steps: dict[str, v.StepVerdict]) -> str:
+    for step in steps.values():
+        for failure in step.failures:
+            if failure.result == "crash":
+                return failure.seen
+    return ""
+
+
+def python_doubt(error: str, lang: str) -> str:
+    return say(lang, "doubt-python", version=python_version(), error=error)
 
 
 def judge_in_time(part: Part, program: pathlib.Path, lang: str, seconds: float) -> v.StepVerdict:
@@ -179,9 +248,10 @@ def judge_part(part: Part, rows: list[tester.Row], lang: str) -> v.StepVerdict:
     if not bad:
         return v.StepVerdict(part.id, v.PASSED, tests=len(mine))
 
-    failures = [
-        v.Failure(row.test, RESULTS.get(row.result, "fail"), seen=row.message) for row in bad
-    ]
+    failures = []
+    for row in bad:
+        result = RESULTS.get(row.result, "fail")
+        failures.append(FailedRun(row.test, result, seen=row.message, seed=row.seed, rule=row.rule))
     if all(row.result == "missing" for row in bad):
         return v.StepVerdict(part.id, v.EMPTY, failures, len(mine), reason=bad[0].message)
 
