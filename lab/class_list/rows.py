@@ -29,7 +29,7 @@ STAFF = (
     r"(?:s|/?in)?|教师|老师|助教"
 )
 STAFF_ROLE = re.compile(
-    rf"{STAFF}|\bta(?:enrollment)?\b|grader|reader|designer|observer|manager|builder|admin|staff|"
+    rf"{STAFF}|\bh?ta(?:enrollment)?\b|grader|reader|designer|observer|manager|builder|admin|staff|"
     r"faculty|guest|管理员",
     re.I,
 )

@@ -20,7 +20,6 @@ if os.path.isdir(f"{TOP}/lab/hunts"):
 COURSES = [*courses.ALL.values(), *HUNTS]
 PATHS: set[str] = set(chain.from_iterable(course.files for course in COURSES))
 FIRST_FILES = {os.path.basename(course.files[0]) for course in COURSES}
-PYTHON_FILES = {course.python for course in courses.ALL.values() if course.python}
 # {"raft": "raft.c", ...}
 ROLES = {os.path.splitext(os.path.basename(path))[0]: os.path.basename(path) for path in PATHS}
 FOLDERS = set(chain.from_iterable(path.split("/")[:-1] for path in PATHS))

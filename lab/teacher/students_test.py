@@ -10,6 +10,7 @@ import zipfile
 from unittest import mock
 
 from lab.base import suite
+from lab.grader import given
 from lab.teacher import archives, files, submissions
 from lab.teacher.submissions_test import EMPTIED, MINE, OTHER, PDF, Folder
 
@@ -158,8 +159,8 @@ class Guesses(Folder):
             "Makefile": b"all:",
             "raft/raft.c": MINE,
             "raft/log.c": b"int x;",
-            "README.md": MINE,
-            "lab/base/testing.py": MINE,
+            "lab/example.py": MINE + b"# given",
+            "lab/HANDOUT.sums": given.digest(MINE + b"# given").encode(),
             "build/handed-out/raft/raft.c": EMPTIED,
             "raft/raft.c.bak": OTHER,
             "monday/raft.c": OTHER,
@@ -170,6 +171,21 @@ class Guesses(Folder):
             (["."], ["li/more.7z", "li/monday/raft.c", "li/raft/raft.c.bak", "li/tuesday/raft.c"]),
             self.graded({"li/" + name: data for name, data in members.items()}),
         )
+
+    def test_a_list_of_given_files_hides_nobody_elses_work(self):
+        members = {"li/lab/HANDOUT.sums": given.digest(MINE).encode(), "li/raft.c": OTHER}
+        self.put(
+            "a.zip",
+            packed(
+                {f"a.zip/{name}": data for name, data in {**members, "wu/raft.c": MINE}.items()}
+            )["a.zip"],
+        )
+        self.assertEqual([True, True], [bool(one.course) for one in self.collect("a.zip")])
+
+    def test_the_solutions_around_a_students_folder_do_not_count(self):
+        self.found("li/raft/raft.c", "li/lab/teacher.txt", "li/my-lab/lab/HANDOUT")
+        own = self.put("li/my-lab/raft/raft.c", EMPTIED)
+        self.assertEqual([own], [one.name for one in self.collect("li")])
 
     def test_copies_of_a_handout_are_one_student(self):
         members = {

@@ -45,6 +45,11 @@ class Version(NamedTuple):
     def course(self) -> Any:
         return self.first.file.course
 
+    def begins_with_main_file(self) -> bool:
+        """Whether `first` is the course's first file, and not a further one such as raft/log.c."""
+        alone = self.course.gather(self.first.file.text, lambda _: "")
+        return next(iter(alone), "") not in self.course.files[1:]
+
     def is_worked(self) -> bool:
         if isinstance(self.course, InRaft):
             return is_worked(self.course, self.course.as_text(self.texts))

@@ -1,0 +1,206 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A short text for each student, and the zip file in which Moodle takes these texts.
+
+A text has no solution, no answer of a sheet or a hunt, and nothing of another student. So it never
+quotes the book's notes, or a path above the student's own folder. Moodle keeps feedback files apart
+from the teacher's comments, and does not read them as HTML."""
+
+import io
+import os
+import zipfile
+from collections import defaultdict
+
+from lab.base.layout import file_name, table, wrap
+from lab.base.version import version
+from lab.base.words import read_on, say
+from lab.class_list.names import Student, file_names
+from lab.grader import verdict as v
+from lab.grader.steps import Step
+from lab.hunts.upload import moodle_name
+from lab.questions.compute import TOPICS
+from lab.teacher.evidence import listed
+from lab.teacher.files import File
+from lab.teacher.gradebook import reasons
+from lab.teacher.gradebook.book import HUNT, Book, Column, Work
+from lab.teacher.gradebook.class_list import has_no_submission, participant_number
+from lab.teacher.platforms import prefix_of
+
+COLUMNS = 78
+MOST_ROWS = 15  # a course with more steps gets a row for each part
+
+
+def text_for(student: Student, book: Book) -> bytes:
+    lang = book.lang
+    lines = [say(lang, "feedback-title", student=file_name(student.label))]
+    for column in book.columns:
+        lines += ["", *section(student, column, book)]
+    lines += ["", say(lang, "feedback-version", version=version()), ""]
+    # Without the byte order mark, browsers and editors guess the encoding.
+    return "\n".join(lines).encode("utf-8-sig")
+
+
+def section(student: Student, column: Column, book: Book) -> list[str]:
+    lang = book.lang
+    heading = book.heading(column)
+    if student in column.points:
+        points = column.points[student]
+        lines = [say(lang, "feedback-points", column=heading, points=points, most=column.most)]
+    else:
+        lines = [say(lang, "feedback-no-grade", column=heading)]
+
+    if student in column.sheet_of:
+        return lines + missed_topics(student, column, lang)
+    if student not in column.works_of:
+        return lines + wrap(say(lang, "feedback-nothing"), COLUMNS)
+
+    work, *others = column.works_of[student]
+    if student not in column.points:
+        return lines + without_grade(work, lang)
+    lines += files(work, others, lang)
+    lines += ["", *indented(point_rows(work.verdict, lang)), ""]
+    return lines + reason(work, lang)
+
+
+def indented(rows: list[tuple[str, str]]) -> list[str]:
+    return ["  " + line for line in table(rows, COLUMNS - 2)]
+
+
+def without_grade(work: Work, lang: str) -> list[str]:
+    """Other errors are meant for the teacher, and may name another student."""
+    submission = work.submission
+    cause = work.doubt or submission.message
+    if not cause and any(step.is_out_of_time for step in work.verdict.steps.values()):
+        cause = say(lang, "feedback-too-slow")
+    if not cause:
+        cause = say(lang, "feedback-unfinished" if work.error else "feedback-others-hunt")
+
+    rows = [(say(lang, "label-reason"), reasons.short(cause))]
+    if received := submission.judged + submission.unjudged:
+        rows.insert(0, (say(lang, "label-received"), listed(short_names(received))))
+    return indented(rows) + wrap(say(lang, "feedback-ask"), COLUMNS)
+
+
+def short_names(own: list[File]) -> list[str]:
+    """The files' names. A name that occurs twice gets its folder or its attempt."""
+    names = []
+    for file in own:
+        namesakes = [other.path.split("/") for other in own if other.name == file.name]
+        shared = len(os.path.commonprefix(namesakes))
+        parts = file.path.split("/")[shared:] or [file.name]
+        names.append("/".join(map(without_prefix, parts)).lstrip("/"))
+    return names
+
+
+def without_prefix(name: str) -> str:
+    prefix = prefix_of(name)
+    if not prefix:
+        return name
+    return f"{prefix.rest} ({prefix.time})" if prefix.time else prefix.rest
+
+
+def files(work: Work, others: list[Work], lang: str) -> list[str]:
+    """Says which files were judged, and which were not."""
+    submission = work.submission
+    groups = {
+        "judged": submission.judged,
+        "versions": [other.submission.judged[0] for other in others if other.submission.judged],
+        "unjudged": submission.unjudged + submission.untouched,
+    }
+    own = list(dict.fromkeys(file for group in groups.values() for file in group))
+    names = dict(zip(own, short_names(own), strict=True))
+
+    lines = []
+    for key, group in groups.items():
+        if shown := [names.pop(file) for file in group if file in names]:
+            text = file_name(", ".join(shown)) if key == "judged" else listed(shown)
+            lines += wrap(say(lang, f"feedback-{key}", files=text), COLUMNS)
+    return lines
+
+
+def point_rows(verdict: v.Verdict, lang: str) -> list[tuple[str, str]]:
+    groups: dict[str, list[Step]] = defaultdict(list)
+    for step in verdict.table:
+        groups[step.part if len(verdict.table) > MOST_ROWS else step.name].append(step)
+
+    rows = []
+    for name, steps in groups.items():
+        lost = [step for step in steps if verdict.steps[step.id].status != v.PASSED]
+        most = sum(step.points for step in steps)
+        points = most - sum(step.points for step in lost)
+        if len(steps) == 1 or not lost:
+            result = say(lang, verdict.steps[steps[0].id].status)
+        elif lost == steps:
+            result = say(lang, "feedback-all-lost")
+        else:
+            result = say(lang, "feedback-lost", steps=listed(step.name for step in lost))
+        rows.append((name, f"{points:2} / {most:<2}  {result}"))
+    return rows
+
+
+def reason(work: Work, lang: str) -> list[str]:
+    lines = wrap(reasons.headline(work, lang), COLUMNS)
+    if not work.verdict.blamed:
+        return lines
+
+    rows = reasons.details(work, lang)
+    step, found = reasons.first_failure(work)
+    if found.status == v.FAILED and step.read_on:
+        rows.append((say(lang, "label-read-on"), read_on(lang, step.read_on)))
+    lines += indented(rows)
+
+    submission = work.submission
+    if submission.course.name == HUNT:
+        advice = say(lang, "feedback-repeat-hunt")
+    else:
+        advice = say(lang, "feedback-repeat", files=", ".join(submission.files))
+    return [*lines, "", *wrap(advice, COLUMNS), "  " + reasons.command(work)]
+
+
+def missed_topics(student: Student, column: Column, lang: str) -> list[str]:
+    """The numbers of the wrong answers would give away the key."""
+    sheet = column.sheet_of[student]
+    letters = next(typed for other, typed in column.answers if other is sheet)
+    titles = set()
+    for question, typed, right in zip(sheet.questions, letters, sheet.letters, strict=False):
+        if typed != right:
+            titles.add(TOPICS[question.topic][lang] if question.topic in TOPICS else question.topic)
+    if not titles:
+        return []
+    text = say(lang, "feedback-topics", topics="; ".join(sorted(titles)))
+    return [*wrap(text, COLUMNS), "  ./raftLab_test.sh ask"]
+
+
+# --- Moodle ---------------------------------------------------------------------------------------
+
+
+def participant_numbers(student: Student, book: Book) -> set[str]:
+    """The student's number in each assignment that gets the text. A run on the files of latecomers
+    must not replace the texts of the others, so these have no number."""
+    works = [work for column in book.columns for work in column.works_of.get(student, [])]
+    # If the teacher has named the student, the folder may be somebody else's.
+    numbers = {work.sender.participant for work in works if not work.sender.is_settled}
+    has_sheet = any(student in column.sheet_of for column in book.columns)
+    if works or has_sheet or has_no_submission(student.columns):
+        numbers.add(participant_number(student.columns))
+    return numbers - {""}
+
+
+def moodle_zip(texts: dict[Student, bytes], book: Book) -> bytes:
+    """Returns nothing if Moodle's numbers are unknown. Warns of graded students who lack one."""
+    # Moodle replaces a file of the same name, so the name says what was graded.
+    (name,) = file_names([" ".join(column.name or column.kind for column in book.columns)])
+    numbers = {student: participant_numbers(student, book) for student in texts}
+    if not any(numbers.values()):
+        return b""
+
+    out = io.BytesIO()
+    with zipfile.ZipFile(out, "w") as archive:
+        for student, text in texts.items():
+            for number in sorted(numbers[student]):
+                member = zipfile.ZipInfo(moodle_name(student, number, f"raftlab-{name}.txt"))
+                archive.writestr(member, text)
+
+    graded = {student for column in book.columns for student in column.points}
+    if missing := sorted(student.label for student in graded if not numbers[student]):
+        book.warn("book-not-in-zip", students="; ".join(missing))
+    return out.getvalue()

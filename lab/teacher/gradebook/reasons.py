@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The reason for lost points. The student's text and the teacher's page show the same one. It has
+only what the student's own check prints at home."""
+
+import re
+from typing import Any
+
+from lab.base.layout import GLUE, one_line
+from lab.base.words import say
+from lab.grader import verdict as v
+from lab.grader.course import InRaft
+from lab.grader.explain import step_lines
+from lab.grader.tested import Tested
+from lab.teacher.evidence import is_empty
+from lab.teacher.gradebook.book import HUNT, Work
+from lab.teacher.message import step_line
+
+LONGEST = 700  # characters of one text; a student's code can choose a message
+LINKER_ERROR = re.compile(r"(?:[\w.]+:\d+: )?(?:undefined reference to|multiple definition of) \S+")
+Line = tuple[str, str]  # a label, and its text
+
+
+def first_failure(work: Work) -> tuple[Any, v.StepVerdict]:
+    """The step to fix first, and its verdict. Requires: a step has not passed."""
+    found = work.verdict.blamed[0]
+    return next(step for step in work.verdict.table if step.id == found.id), found
+
+
+def headline(work: Work, lang: str) -> str:
+    verdict = work.verdict
+    if not verdict.blamed:
+        return say(lang, "everything-passed")
+    if is_empty(verdict) and not work.submission.is_worked:
+        return say(lang, "reason-untouched")
+    step, found = first_failure(work)
+    if {one.status for one in verdict.steps.values()} == {v.COMPILE_ERROR}:
+        return say(lang, "reason-not-compiled")
+    status = say(lang, found.status)
+    return say(lang, "reason-first", step=step.name, title=step.title(lang), status=status)
+
+
+def details(work: Work, lang: str) -> list[Line]:
+    """The first failure, with its rule or line."""
+    if not work.verdict.blamed:
+        return []
+    step, found = first_failure(work)
+    texts = {}
+    if found.status == v.FAILED and found.failures:
+        texts = of_test(found) | {"place": place_of(work, found)}
+    elif found.status == v.FAILED and found.id == "repair":
+        # The rest names the broken promise, which is an answer of the hunt.
+        texts["reason"] = re.split(r" \([a-z-]+\): |（[a-z-]+）：", found.reason)[0]
+    elif linker_error := LINKER_ERROR.search(found.diagnostics):
+        texts["reason"] = linker_error[0]
+    elif found.reason or found.diagnostics:
+        first_error = v.StepVerdict(found.id, found.status, reason=step_line(found, lang))
+        texts["reason"] = " ".join(step_lines(step, first_error, lang, columns=LONGEST))
+
+    # The other notices list all differences from today's given code, and many of those are ours.
+    main_file = work.submission.course.files[0]
+    texts["notice"] = " ".join(one for one in work.verdict.outside if one.startswith(main_file))
+    return [(say(lang, f"label-{key}"), short(text)) for key, text in texts.items() if text]
+
+
+def of_test(found: v.StepVerdict) -> dict[str, str]:
+    failure = found.failures[0]
+    texts = {
+        "test": failure.test,
+        "about": failure.about,
+        "expected": failure.expected,
+        "seen": failure.seen,
+    }
+    if not failure.expected:  # the test has only seen a difference from the reference
+        texts |= {"event": failure.event, "reference": failure.reference, "yours": failure.yours}
+    if found.together:  # only the proof names the other steps
+        texts["proof"] = found.proof
+    return texts | {"rule": getattr(failure, "rule", "")}
+
+
+def place_of(work: Work, found: v.StepVerdict) -> str:
+    """Where the step begins in the student's file; "" if the course has no such places."""
+    course = work.submission.course
+    if not isinstance(course, InRaft):
+        return ""
+    blanks = course.source(course.as_text(work.submission.files), course.table).blanks
+    return blanks[found.id].place if found.id in blanks else ""
+
+
+def short(text: str) -> str:
+    line = one_line(text).replace(GLUE, " ")
+    return line if len(line) <= LONGEST else line[:LONGEST] + " ..."
+
+
+def command(work: Work) -> str:
+    """The command that shows the first failure in the student's folder."""
+    course = work.submission.course
+    step, found = first_failure(work)
+    if course.name == HUNT:
+        return "make check"
+    if not isinstance(course, Tested):
+        return f"./raftLab_test.sh {step.id}"
+
+    goal = step.marker
+    if found.status == v.FAILED and found.failures:
+        failure = found.failures[0]
+        goal = f"{failure.test} SEED={failure.seed}"
+    if course.python:  # the folder may have a file in each language
+        goal += f" FILE={next(iter(work.submission.files))}"
+    return f"make {goal}"
