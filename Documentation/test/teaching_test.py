@@ -23,6 +23,7 @@ from transcript import Tally, matches  # beside this file
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, ROOT)
 
+from lab.grader.courses import ALL as COURSES  # noqa: E402 (the path comes first)
 from lab.handout import tracked  # noqa: E402 (the path comes first) pylint: disable=wrong-import-position
 GRADING, COURSE = "Documentation/grading", "lab/courses/blanks/README"
 EXAMPLE = {"en": "## A worked example", "zh": "## 完整的例子"}
@@ -210,6 +211,25 @@ def check_gradescope(tree, scratch, tally):
     tally.check(len(failed) == 1 and failed[0].startswith("election-1:") and
                 results["score"] == sum(test["max_score"] for test in results["tests"]) - 5,
                 "results.json has every step but the wrong one", *json.dumps(results, indent=1).splitlines())
+    for name in COURSES:
+        check_course(tree, there, name, tally)
+
+
+def check_course(tree, there, name, tally):
+    """The workflow and the autograder run the tests of a course's new handout, and find nothing filled in."""
+    home = os.path.join(there, "submission")
+    shutil.rmtree(home)
+    status, seen = tree.run(f"rm -f '{home}.tar.gz' && make -s handout COURSE={name} OUT='{home}'")
+    tally.check(status == 0, f"make handout COURSE={name}", *seen)
+    workflow = next(block for block in blocks(read_page(GRADING, "en"), "en") if block.kind == "yaml")
+    for command in re.findall(r"run: (?!sudo)(.*)", workflow.text):
+        status, seen = tree.run(f"cd '{home}' && {command}")
+        tally.check(status != 0 and bool(re.search(r"not filled in|has no \w+\(\) yet|not written", " ".join(seen))),
+                    f"in {name}, the workflow's {command} finds the missing work", *seen)
+    status, seen = tree.run(os.path.join(there, "source", "run_autograder"))
+    with open(os.path.join(there, "results", "results.json"), encoding="utf-8") as file:
+        output = json.load(file)["output"]
+    tally.check(status == 0 and f"not filled in yet ({name})" in output, f"Gradescope grades {name}", output, *seen)
 
 
 def main():
