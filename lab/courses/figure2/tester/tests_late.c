@@ -80,10 +80,8 @@ static struct question call_for(enum step step)
 		return (struct question){REQUEST_VOTE, .sender = 3, .term = q.term};
 	if (step == LOSE)
 		q.term = m->term;
-	if (step == REPLACE || step == INSTALL) {
-		q.log.terms[q.log.length] = (char)('0' + q.term);
-		q.log.length++;
-	}
+	if (step == REPLACE || step == INSTALL)
+		log_append(&q.log, q.term, 1);
 	if (step == INSTALL)
 		q.kind = INSTALL_SNAPSHOT;
 	return q;
@@ -126,7 +124,8 @@ static void begin(const struct point *at, bool lags)
 {
 	struct question q = {APPEND_ENTRIES, OTHER_LEADER, LAST_TERM, .log = at->state.log};
 
-	model_begin(MODEL_SERVERS);
+	case_begin(MODEL_SERVERS);
+	q = case_shift(q);
 	if (!lags)
 		one_ask(TWO, &q);
 	one_ask(&cluster->server[3], &q);
@@ -140,16 +139,18 @@ static void take_steps(const struct point *at)
 {
 	for (int i = 0; i < at->steps; i++)
 		take(at->history[i]);
+	case_wait();
 }
 
 static void show_state(void)
 {
-	struct question old_call = one_heartbeat(LAST_TERM, 0, 0);
+	struct question old_call = one_heartbeat(shift_term(LAST_TERM), 0, 0);
 
 	trace_focus();
 	if (features >= WITH_DISKS)
 		one_ask(ONE,
 			&old_call); /* a reply needs a current disk; a vote would save anyway */
+	model_await_compacted(ONE);
 	one_show_vote(model_of(ONE)->vote == 2 ? 3 : 2);
 	one_show_progress();
 }
@@ -267,7 +268,7 @@ static void try_appends(const struct point *at)
 /* hold_snapshot lets server 2 refuse entries until the leader sends its snapshot. */
 static struct call *hold_snapshot(void)
 {
-	for (int i = 0; i < ELECTION_TICKS_MAX; i++) {
+	for (int i = 0; i < model_patience(ONE); i++) {
 		struct call *call = hold();
 
 		if (!call || call->kind != APPEND_ENTRIES)
@@ -310,6 +311,7 @@ static void try_late_call(const struct point *at, enum call_kind kind, bool is_r
 		return;
 	begin(at, false);
 	take_steps(at);
+	q = case_shift(q);
 	if (is_rival)
 		q = (struct question){kind, .sender = 2, .term = one_term()};
 	one_ask(ONE, &q);
@@ -352,4 +354,47 @@ void enumerate_interruptions(void)
 {
 	at_each_point(false, try_interruptions);
 	at_each_point(true, try_interruptions);
+}
+
+/* ---- Random histories ---- */
+
+#define HISTORIES 100 /* for each seed */
+#define LONGEST_HISTORY 9
+#define WAIT_ONE_IN 200 /* steps */
+
+/* A leader mostly does a leader's work. Otherwise few histories would get far. */
+static enum step any_step(void)
+{
+	if (one_is(LEADER) && any(3) > 0)
+		return any(3) == 0 ? SUBMIT : (enum step)(REACH_2 + any(3));
+	return (enum step)(TIME_OUT + any(COMPACT));
+}
+
+static void take_history(int steps)
+{
+	struct point at = {.state = case_any_state()};
+
+	at.leads = any(4) > 0;
+	shift_draw_terms();
+	begin(&at, any(2) == 0);
+	for (int i = 0; i < steps; i++) {
+		enum step step = any_step();
+
+		if (can_take(step) && (step != LOSE || one_is(CANDIDATE)))
+			take(step);
+		if (any(WAIT_ONE_IN) == 0) {
+			shift_draw_ticks();
+			case_wait();
+		}
+	}
+	if (features >= WITH_DISKS && any(4) == 0)
+		model_restart(ONE);
+	show_state();
+}
+
+void take_histories(void)
+{
+	for (int i = 0; i < HISTORIES; i++)
+		if (case_is_drawn())
+			take_history(1 + i * LONGEST_HISTORY / HISTORIES);
 }
