@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests_trace.h"
 
+#include "lab/labkit/language.h"
+
 #include <string.h>
 
 #define REMEMBERED 32 /* events of each server */
@@ -156,12 +158,21 @@ static void add_state(struct text *text, const struct model *m, bool zh)
 		max(m->commit_min, m->applied));
 }
 
+static void set_part(enum verdict_part part, const char *text, bool zh)
+{
+	if (zh == lab_chinese())
+		verdict_set_part(part, "%s", text);
+}
+
 static void add_situation(struct text *text, bool zh)
 {
 	bool has_focus = focus.server == current.server && focus.count < current.count;
+	const char *events;
 
 	add_state(text, has_focus ? &focus.before : &current.before, zh);
+	set_part(VERDICT_SITUATION, text->bytes, zh);
 	add(text, zh ? "在 " : "After ");
+	events = strchr(text->bytes, '\0');
 	if (has_focus) {
 		add_event(text, &focus_note);
 		if (focus.count + 1 < current.count)
@@ -169,6 +180,7 @@ static void add_situation(struct text *text, bool zh)
 		add(text, zh ? " 和 " : " and ");
 	}
 	add_event(text, current_note);
+	set_part(VERDICT_EVENT, events, zh);
 	add(text, zh ? " 之后，" : ", ");
 }
 
@@ -196,6 +208,7 @@ _Noreturn void trace_fail(const struct rule *rule, const char *en, const char *z
 		va_start(ap, zh);
 		vsnprintf(finding, sizeof(finding), i ? zh : en, ap);
 		va_end(ap);
+		set_part(VERDICT_FINDING, finding, i);
 		add_situation(&texts[i], i);
 		add(&texts[i], "%s", finding);
 	}

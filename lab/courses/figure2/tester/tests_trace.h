@@ -44,16 +44,23 @@ _Noreturn void trace_fail(const struct rule *rule, const char *en, const char *z
 
 static inline void expect_int(const struct rule *rule, const char *what, int want, int got)
 {
-	if (want != got)
-		trace_fail(
-			rule, "%s should be %d, but is %d", "%s 应为 %d，实为 %d", what, want, got);
+	if (want == got)
+		return;
+	verdict_set_part(VERDICT_COMPARED, "%s", what);
+	verdict_set_part(VERDICT_EXPECTED, "%d", want);
+	verdict_set_part(VERDICT_SEEN, "%d", got);
+	trace_fail(rule, "%s should be %d, but is %d", "%s 应为 %d，实为 %d", what, want, got);
 }
 
 static inline void expect_that(const struct rule *rule, const char *what, bool want, bool got)
 {
-	if (want != got)
-		trace_fail(rule, "%s should be %s, but is %s", "%s 应为 %s，实为 %s", what,
-			want ? "true" : "false", got ? "true" : "false");
+	if (want == got)
+		return;
+	verdict_set_part(VERDICT_COMPARED, "%s", what);
+	verdict_set_part(VERDICT_EXPECTED, "%s", want ? "true" : "false");
+	verdict_set_part(VERDICT_SEEN, "%s", got ? "true" : "false");
+	trace_fail(rule, "%s should be %s, but is %s", "%s 应为 %s，实为 %s", what,
+		want ? "true" : "false", got ? "true" : "false");
 }
 
 #endif
