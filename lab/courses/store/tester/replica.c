@@ -52,6 +52,7 @@ static void judge_first(struct replica *r, const struct request *request)
 		return;
 	wanted = reply_text(request, &want);
 	got = reply_text(request, &r->reply);
+	verdict_set_values("reply", wanted, got);
 	if (r->kind == GROUP)
 		violates(SHARD_1,
 			"%s %s at group %d: the reply is %s, but after the writes in all groups it should be %s",

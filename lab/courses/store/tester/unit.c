@@ -3,6 +3,7 @@
 
 #include "model.h"
 #include "rules.h"
+#include "lab/labkit/language.h"
 #include "raft/memory.h"
 
 #include <assert.h>
@@ -51,6 +52,8 @@ _Noreturn void unmet(const struct rule *rule, const char *en, const char *zh, ..
 	va_end(ap);
 	if (!scene_text[0][0])
 		violates(rule, "%s%.0s", "%.0s%s", text[0], text[1]);
+	verdict_set_part(VERDICT_SITUATION, "%s%s", scene_text[lab_chinese()], note[lab_chinese()]);
+	verdict_set_part(VERDICT_FINDING, "%s", text[lab_chinese()]);
 	violates(rule, "%s%.0s%s%.0s: %s%.0s", "%.0s%s%.0s%s：%.0s%s", scene_text[0], scene_text[1],
 		note[0], note[1], text[0], text[1]);
 }

@@ -100,12 +100,14 @@ static void receives(const struct client *client, struct reply want)
 	const struct request *request = &client->request;
 	bool is_about_maybe = want.error == MAYBE || client->reply.error == MAYBE;
 
-	if (!same_reply(request, &want, &client->reply))
-		unmet(is_about_maybe ? CLERK_1 : CLERK_2,
-			"the client receives %s for its %s, but should receive %s",
-			"客户端收到 %s（请求为 %s），应收到 %s",
-			reply_text(request, &client->reply), request_text(request),
-			reply_text(request, &want));
+	if (same_reply(request, &want, &client->reply))
+		return;
+	verdict_set_values(
+		"reply", reply_text(request, &want), reply_text(request, &client->reply));
+	unmet(is_about_maybe ? CLERK_1 : CLERK_2,
+		"the client receives %s for its %s, but should receive %s",
+		"客户端收到 %s（请求为 %s），应收到 %s", reply_text(request, &client->reply),
+		request_text(request), reply_text(request, &want));
 }
 
 static void passes_on(

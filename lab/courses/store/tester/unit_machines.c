@@ -59,11 +59,13 @@ static void ask(struct twins t, struct request request)
 	lent = request;
 	AT_SERVER("store_do", store_do(t.store, &lent, &got));
 	lent = put_of(STALE, STALE, 0);
-	if (!same_reply(&request, &want, &got))
-		unmet(is_restored ? SNAPSHOT_1 : rule,
-			"store_do() replies to %s with %s, but should reply %s",
-			"store_do() 对 %s 的应答为 %s，应为 %s", request_text(&request),
-			reply_text(&request, &got), reply_text(&request, &want));
+	if (same_reply(&request, &want, &got))
+		return;
+	verdict_set_values("reply", reply_text(&request, &want), reply_text(&request, &got));
+	unmet(is_restored ? SNAPSHOT_1 : rule,
+		"store_do() replies to %s with %s, but should reply %s",
+		"store_do() 对 %s 的应答为 %s，应为 %s", request_text(&request),
+		reply_text(&request, &got), reply_text(&request, &want));
 }
 
 static void put_and_get(struct twins t, const char *key, const char *value, int version)
@@ -558,6 +560,7 @@ static struct reply expect(int g, struct request request, struct reply want)
 
 	if (same_reply(&request, &want, &got))
 		return got;
+	verdict_set_values("reply", reply_text(&request, &want), reply_text(&request, &got));
 	if (copying != NO_COPY || has_restarted)
 		unmet(SNAPSHOT_1,
 			"after %s_snapshot() and %s_restore(), group %d replies to %s with %s, but should reply %s",
