@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests_trace.h"
 
+#include "lab/labkit/language.h"
+
 #include <string.h>
 
 #define REMEMBERED 32 /* events of each server */
+#define LISTED_RUN 4  /* more entries of one term are only counted */
 
 /* An event, with a copy of its call. */
 struct note {
@@ -46,8 +49,18 @@ __attribute__((format(printf, 2, 3))) static void add(struct text *text, const c
 static void add_terms(struct text *text, const struct log *log, int first)
 {
 	add(text, "[");
-	for (int index = first; index <= log->length; index++)
-		add(text, index > first ? " %d" : "%d", term_at(log, index));
+	for (int index = first; index <= log->length; index++) {
+		int term = term_at(log, index);
+		int last = index;
+
+		while (last < log->length && term_at(log, last + 1) == term)
+			last++;
+		add(text, index > first ? " %d" : "%d", term);
+		if (last - index >= LISTED_RUN) {
+			add(text, " (x%d)", last - index + 1);
+			index = last;
+		}
+	}
 	add(text, "]");
 }
 
@@ -145,12 +158,21 @@ static void add_state(struct text *text, const struct model *m, bool zh)
 		max(m->commit_min, m->applied));
 }
 
+static void set_part(enum verdict_part part, const char *text, bool zh)
+{
+	if (zh == lab_chinese())
+		verdict_set_part(part, "%s", text);
+}
+
 static void add_situation(struct text *text, bool zh)
 {
 	bool has_focus = focus.server == current.server && focus.count < current.count;
+	const char *events;
 
 	add_state(text, has_focus ? &focus.before : &current.before, zh);
+	set_part(VERDICT_SITUATION, text->bytes, zh);
 	add(text, zh ? "在 " : "After ");
+	events = strchr(text->bytes, '\0');
 	if (has_focus) {
 		add_event(text, &focus_note);
 		if (focus.count + 1 < current.count)
@@ -158,6 +180,7 @@ static void add_situation(struct text *text, bool zh)
 		add(text, zh ? " 和 " : " and ");
 	}
 	add_event(text, current_note);
+	set_part(VERDICT_EVENT, events, zh);
 	add(text, zh ? " 之后，" : ", ");
 }
 
@@ -185,6 +208,7 @@ _Noreturn void trace_fail(const struct rule *rule, const char *en, const char *z
 		va_start(ap, zh);
 		vsnprintf(finding, sizeof(finding), i ? zh : en, ap);
 		va_end(ap);
+		set_part(VERDICT_FINDING, finding, i);
 		add_situation(&texts[i], i);
 		add(&texts[i], "%s", finding);
 	}
@@ -208,9 +232,10 @@ static void copy_call(struct note *n, const struct call *call)
 	n->peer = call->to->id;
 	n->args = call->args;
 	n->reply = call->reply;
-	n->entries.length = call->kind == APPEND_ENTRIES ? min(args->n_entries, LONGEST_LOG) : 0;
-	for (int i = 0; i < n->entries.length; i++)
-		n->entries.terms[i] = (char)('0' + args->entries[i].term);
+	n->entries.length = 0;
+	for (int i = 0; call->kind == APPEND_ENTRIES && i < args->n_entries; i++)
+		if (features >= WITH_LOGS) /* then the entries fit the sender's model */
+			log_append(&n->entries, args->entries[i].term, 1);
 }
 
 void trace_event(const struct server *s, const struct model *m, struct event event)
