@@ -94,7 +94,7 @@ int page_main(int argc, char **argv)
 #define LOOP_SEARCH_MS 400 /* between two interrupts */
 #define REPORT_MS 5000     /* after the first interrupt */
 
-/* pass_time runs while the interpreter works. known_hang is an earlier result for this file, or 0.
+/* pass_time runs while the interpreter works. known_hang is an earlier result for this test, or 0.
  * Returns: the number of the running call if it has been interrupted, or else 0. */
 EXPORT("pass_time") unsigned long export_pass_time(int ms, unsigned long known_hang)
 {

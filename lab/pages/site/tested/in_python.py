@@ -49,6 +49,10 @@ def warm_up() -> None:
     """Does nothing: Python has started."""
 
 
+def table_command(test: str) -> str:
+    return f"{test} --table --fields"
+
+
 def is_last(row: tester.Row) -> bool:
     """Whether `make` would run no more tests of the part."""
     return row.result in ("hangs", "missing")
@@ -122,14 +126,14 @@ class Check(in_parts.Check):
 
     def _run_part(self, part: Part, is_first: bool) -> Generator[Update, None, dict[str, Any]]:
         """Reports the part's first failure at once. Returns: its result."""
-        commands = [f"{test.name} --table" for test in self.tests[part.id]]
+        commands = [table_command(test.name) for test in self.tests[part.id]]
         for command in commands:
             self._ask(command)
 
         rows = self.rows[part.id]
         for command in commands:
             done = yield from self._await(part, command)
-            rows.append(row_of(done.output))
+            rows.append(row_of(done.output.partition("\n")[0]))
             self.seconds[part.id] += done.seconds
             if is_last(rows[-1]):
                 host.runners.clearQueue()
@@ -147,8 +151,14 @@ class Check(in_parts.Check):
         """Replays the run that the page shows. Returns: the part's result so far."""
         rows = self.rows[part.id]
         row = shown_row(rows)
-        done = yield from self._await(part, f"{row.test} --seed {row.seed} --fields")
+        command = f"{row.test} --seed {row.seed} --fields"
+        if is_last(row):  # the replay of an endless loop would take seconds
+            command = table_command(row.test)
+        done = yield from self._await(part, command)
         card = of_run.card_of(done.output, COURSE.python, self.text, self.lang)
+        if is_last(row):
+            _, fields = of_run.read(done.output)
+            card.raw = fields["traceback"]
         if row.result == "passed" and not self.is_full:
             card.add_fact("caution", WAS_QUICK[self.lang], self.lang)
         shown = completed(card, row, done.timeline, self.lang)

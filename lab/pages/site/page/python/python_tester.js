@@ -19,8 +19,7 @@ const MOST_KEPT_BYTES = 128 << 20; // a sandbox's memory can't shrink
  * @typedef {import("./sandbox.js").Image} Image
  * @typedef {import("./sandbox.js").Layout} Layout
  * @typedef {{image: Image, source: Uint8Array}} Program A Python that has compiled this source.
- * @typedef {{status: number, output: string, timeline: string, seconds: number, hang: number}} Result
- *     hang is the number of a call to the student's code that has not returned, or 0.
+ * @typedef {{status: number, output: string, timeline: string, seconds: number}} Result
  */
 
 /**
@@ -54,7 +53,7 @@ export class PythonTester {
 	/** @type {Uint8Array} */
 	#source = new Uint8Array();
 	#timeline = "";
-	#hang = 0;
+	#hang = 0; // the number of a call that has not returned; a replay stops it sooner
 	#busyMs = 0;
 
 	/** @param {Layout} layout */
@@ -92,14 +91,13 @@ export class PythonTester {
 	/**
 	 * Runs the tester's main().
 	 * @param {Program} program @param {string[]} argv
-	 * @param {number} hang From an earlier result. That call is stopped sooner.
 	 * @returns {Result}
 	 */
-	run({ image, source }, argv, hang = 0) {
+	run({ image, source }, argv) {
 		const output = this.#restore(image);
 		this.#source = source;
 		this.#timeline = "";
-		this.#hang = hang;
+		this.#hang = 0;
 		this.#busyMs = 0;
 		let status;
 		try {
@@ -110,7 +108,7 @@ export class PythonTester {
 			status = error.status;
 		}
 		const seconds = this.#busyMs / 1000;
-		return { status, output: output(), timeline: this.#timeline, seconds, hang: this.#hang };
+		return { status, output: output(), timeline: this.#timeline, seconds };
 	}
 
 	/**

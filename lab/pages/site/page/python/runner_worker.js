@@ -8,10 +8,10 @@ let tester;
 /** @type {import("./python_tester.js").Program} */
 let current;
 
-addEventListener("message", ({ data: { layout, program, argv, hang } }) => {
+addEventListener("message", ({ data: { layout, program, argv } }) => {
 	if (layout) tester = new PythonTester(layout);
 	if (program) current = program;
-	if (argv) postMessage(tester.run(current, argv, hang));
+	if (argv) postMessage(tester.run(current, argv));
 });
 
 addEventListener("messageerror", () => {

@@ -13,7 +13,7 @@ const THREADS = Math.min(navigator.hardwareConcurrency || 1, MOST_THREADS);
  * @typedef {{worker: Worker, program?: Program, command: string}} Thread command is "" if idle.
  */
 
-// A command has the tester's arguments, with spaces between them. The first one is a test.
+// A command has the tester's arguments, with spaces between them.
 export class Runners {
 	#layout;
 	#image;
@@ -27,8 +27,6 @@ export class Runners {
 	#queue = [];
 	/** @type {Map<string, Result>} By command. */
 	#results = new Map();
-	/** @type {Map<string, number>} By test: the `hang` of its latest result. */
-	#hangs = new Map();
 	#error = "";
 
 	/**
@@ -55,7 +53,6 @@ export class Runners {
 		const { program, messages } = this.#tester.compile(this.#image, source, lang);
 		this.#program = program;
 		this.#results.clear();
-		this.#hangs.clear();
 		return messages;
 	}
 
@@ -108,8 +105,7 @@ export class Runners {
 	#start(command) {
 		const thread = this.#threads.find((one) => !one.command) ?? this.#addThread();
 		if (thread.program !== this.#program) thread.worker.postMessage({ program: this.#program });
-		const argv = command.split(" ");
-		thread.worker.postMessage({ argv, hang: this.#hangs.get(argv[0]) });
+		thread.worker.postMessage({ argv: command.split(" ") });
 		thread.program = this.#program;
 		thread.command = command;
 	}
@@ -120,7 +116,6 @@ export class Runners {
 		const thread = { worker, command: "" };
 		worker.onmessage = ({ data }) => {
 			this.#results.set(thread.command, data);
-			this.#hangs.set(thread.command.split(" ")[0], data.hang);
 			thread.command = "";
 			this.#startQueued();
 		};
