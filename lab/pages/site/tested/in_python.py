@@ -39,9 +39,9 @@ WAS_QUICK = {
 }
 IS_SLOW = {
     "en": "the tests of {part} took {seconds} seconds here, and a grader allows {limit}. "
-    "Do you rebuild or search the whole log in each event, or print a lot?",
+    "Is this computer slow or busy? Or do you search the whole log in each event, or print a lot?",
     "zh": "{part} 的测试在这里用了 {seconds} 秒，而评分时只允许 {limit} 秒。"
-    "是否在每个事件中重建或遍历整个日志，或者输出过多？",
+    "这台计算机是否较慢或很忙？或者，是否在每个事件中遍历整个日志，或者输出过多？",
 }
 
 
