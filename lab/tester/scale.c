@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/tester/scale.h"
 
+#include "lab/labkit/language.h"
 #include "lab/tester/play.h"
 
 #include <assert.h>
@@ -90,6 +91,12 @@ void scale_shrink(struct play *play)
 	shrink(play, SCALE_SIZE);
 }
 
+static void append(char text[VERDICT_TEXT_BYTES], const char *note)
+{
+	if (strlen(text) + strlen(note) < VERDICT_TEXT_BYTES)
+		strcat(text, note);
+}
+
 void scale_describe(struct play *play)
 {
 	static const char *const note[SCALES][2] = {
@@ -104,7 +111,8 @@ void scale_describe(struct play *play)
 			char text[64];
 
 			snprintf(text, sizeof(text), note[scale][zh], v->largest[scale]);
-			if (strlen(v->text[zh]) + strlen(text) < VERDICT_TEXT_BYTES)
-				strcat(v->text[zh], text);
+			append(v->text[zh], text);
+			if (zh == lab_chinese() && v->parts[VERDICT_FINDING][0])
+				append(v->parts[VERDICT_FINDING], text);
 		}
 }

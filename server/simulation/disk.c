@@ -319,8 +319,8 @@ EXPORT int fdatasync(int fd)
 
 	bool must_fail = begin_sync(fd, &st) && own_faults()->aim_fails;
 	uint64_t began = journal_position(), delay_ns = (uint64_t)own_faults()->sync_delay_ns;
-	clock_sleep(
-		random_between(SYNC_MIN_NS, SYNC_MAX_NS) + random_between(delay_ns / 2, delay_ns));
+	uint64_t usual_ns = random_between(SYNC_MIN_NS, SYNC_MAX_NS);
+	clock_sleep(usual_ns + random_between(delay_ns / 2, delay_ns));
 
 	bool no_space = refuses_all_changes();
 	bool failed = must_fail || no_space || percent_chance(own_faults()->disk_error_percent);

@@ -147,10 +147,12 @@ void scheduler_preempt(void)
 	if (!f->preempt_per_mille || scheduler_preemption_off ||
 		!rng_chance(&sim->rng, (unsigned)f->preempt_per_mille))
 		return;
-	if (rng_chance(
-		    &sim->rng, SLEEP_PER_MILLE)) /* short sleeps are more common than long ones */
-		clock_sleep(
-			random_between(0, (uint64_t)f->preempt_max_ns) >> rng_below(&sim->rng, 8));
-	else
+	if (!rng_chance(&sim->rng, SLEEP_PER_MILLE)) {
 		switch_threads();
+		return;
+	}
+
+	/* Short sleeps are more common than long ones. */
+	uint64_t sleep_ns = random_between(0, (uint64_t)f->preempt_max_ns);
+	clock_sleep(sleep_ns >> rng_below(&sim->rng, 8));
 }
