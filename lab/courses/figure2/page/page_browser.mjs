@@ -176,10 +176,26 @@ const TESTS = {
 		);
 	},
 	"Stop ends a full check, and only a full check ends the course": async (context, host) => {
+		if (!process.env.WHOLE) {
+			const argv = 'command.split(" ")';
+			const short = `[...${argv}, "--quick", "--seeds", "1"]`;
+			host.changed["runners.js"] = host.read("runners.js").toString().replace(argv, short);
+		}
 		const page = await open(context, host);
 		await site.put(page, SOLUTION);
 		await site.press(page, "Full check");
 		await shows(page, ".next-bar", /Full check of part 3B: \d+ of \d+ tests/);
+		await site.press(page, "Stop");
+		await page.locator(".next-bar:not(.busy)").waitFor();
+
+		// Nothing but the end of its thread stops this line.
+		await site.put(page, inTick("x = [0] * 10**6; [x] * 10**6 == [x[:]] * 10**6"));
+		await page.click(".main-key");
+		await site.until(async () => {
+			const answers = runners(page).map((one) => one.evaluate(() => 0).catch(() => {}));
+			const timeout = page.waitForTimeout(3000).then(() => "busy");
+			return (await Promise.race([Promise.all(answers), timeout])) === "busy";
+		});
 		const busy = runners(page);
 		await site.press(page, "Stop");
 		await site.until(() => busy.some((one) => !runners(page).includes(one)));
@@ -187,9 +203,8 @@ const TESTS = {
 		await check(page, `${SOLUTION}\n`);
 		await shows(page, ".state", /^(\d+) of \1 tests passed in a quick check/);
 		equal(await page.locator(".ways-on").count(), 0);
-		if (!process.env.WHOLE) return;
 		await site.press(page, "Full check");
-		await page.locator(".ways-on").waitFor({ timeout: 3600000 });
+		await page.locator(".ways-on").waitFor({ timeout: 1800000 });
 	},
 	"code from a link reaches neither the network nor the storage": async (context, host) => {
 		let requests = 0;
