@@ -118,6 +118,11 @@ void enumerate_interruptions(void);
 /* take_histories gives one server random steps, and then makes it show its state. */
 void take_histories(void);
 
+/* ---- tests_leaders.c ---- */
+
+/* follow_leaders gives one server random calls of several leaders in a row. */
+void follow_leaders(void);
+
 /* ---- tests_timers.c ---- */
 
 /* check_timers repeats the events that must delay neither an election nor a heartbeat. */

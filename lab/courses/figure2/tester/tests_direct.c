@@ -53,6 +53,7 @@ static void append_entries(void)
 {
 	cases_begin(WITH_LOGS);
 	enumerate_calls(APPEND_ENTRIES);
+	follow_leaders();
 	check_long_repairs(APPEND_ENTRIES);
 }
 
@@ -114,6 +115,7 @@ static void snapshot(void)
 	enumerate_late_answers(REQUEST_VOTE);
 	enumerate_calls(REQUEST_VOTE);
 	enumerate_calls(APPEND_ENTRIES);
+	follow_leaders();
 	check_long_repairs(APPEND_ENTRIES);
 }
 

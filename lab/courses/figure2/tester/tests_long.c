@@ -2,7 +2,7 @@
 /*
  * Long faults and long logs, for each part. The seed draws all sizes and durations (scale.h).
  *
- * A round has a few faults, during which the servers only have to stay safe. Then all faults end,
+ * A round has a few faults, and during most of them the servers only have to stay safe. Then all faults end,
  * and all servers must apply a new command.
  *
  * No run has both a long fault and a long log. A right server may search its log at each tick, and
@@ -106,15 +106,22 @@ static enum fault any_fault(void)
 	return (enum fault)any(fault_count());
 }
 
+static void draw_snapshot_interval(int commands)
+{
+	cluster->snapshot_interval = 1 + commands / MOST_SNAPSHOTS + any_size(commands);
+}
+
 /* The first fault of a round prepares the main one: it makes the logs differ. */
 static void play_round(enum fault fault, int most_commands, long duration)
 {
-	cluster->snapshot_interval = 1 + most_commands / MOST_SNAPSHOTS + any_size(most_commands);
+	draw_snapshot_interval(most_commands);
 	if (fault == LOST_SNAPSHOTS)
 		endure(FOLLOWER_ALONE, 2 * most_commands, ELECTION_TIMEOUT);
 	else if (any(2) == 0)
 		endure(any_fault(), most_commands, 2 * ELECTION_TIMEOUT);
 	endure(fault, most_commands, duration);
+	if (fault == LEADER_ALONE || fault == FOLLOWER_ALONE)
+		await_progress(cluster->count - 1);
 	if (any(2) == 0) /* a new leader has to search for the place where the logs differ */
 		endure(any(2) == 0 ? LEADER_ALONE : any_fault(), FEW_COMMANDS,
 			2 * ELECTION_TIMEOUT);
@@ -169,6 +176,67 @@ static void hold_futile_elections(int elections)
 	recover();
 }
 
+/* ---- A bare majority ---- */
+
+static int majority(void)
+{
+	return cluster->count / 2 + 1;
+}
+
+/* Each bare majority must make progress alone. The bits of `set` are its servers. */
+static void try_each_majority(void)
+{
+	for (unsigned set = 0; set < 1U << cluster->count; set++) {
+		if (__builtin_popcount(set) != majority())
+			continue;
+		for (int id = 1; id <= cluster->count; id++)
+			server_connect(&cluster->server[id], (set >> (id - 1)) & 1);
+		await_progress(majority());
+		recover();
+	}
+}
+
+/* A follower must catch up while other followers are still down. */
+static void restart_one_by_one(int commands)
+{
+	int leader = check_one_leader();
+	int down = cluster->count - majority();
+
+	draw_snapshot_interval(commands);
+	for (int i = 1; i <= down; i++)
+		cluster_crash(after(leader, i));
+	submit(commands);
+	await_progress(majority());
+	for (; down > 0; down--) {
+		cluster_restart(after(leader, down));
+		await_progress(cluster->count - down + 1);
+	}
+	recover();
+}
+
+/* A leader copies entries to a minority. The majority commits as many others, and changes its
+ * leader. The new one then has to search through all of them. */
+static void diverge(int commands)
+{
+	int side[MAX_SERVERS + 1] = {0};
+	int leader = check_one_leader();
+
+	for (int i = 0; i < cluster->count - majority(); i++)
+		side[after(leader, i)] = 1;
+	draw_snapshot_interval(commands);
+	cluster_divide(cluster, side);
+	submit(commands);
+	pass_time(ELECTION_TIMEOUT);
+	for (int id = 1; id <= cluster->count; id++)
+		server_connect(&cluster->server[id], side[id] == 0);
+	await_progress(majority());
+	submit(commands);
+	await_progress(majority());
+	depose(check_one_leader());
+	await_progress(majority());
+	recover();
+}
+
 /* ---- The tests ---- */
 
 /* The seeds take the faults in turn, so twenty of them reach each. */
@@ -183,6 +251,7 @@ static void long_faults(void)
 
 	buffer_output();
 	await_progress(cluster->count);
+	try_each_majority();
 	for (int fault = 0; fault < fault_count(); fault++) {
 		duration = any_duration(SHORT_SECONDS);
 		play_round((enum fault)fault, FEW_COMMANDS, duration);
@@ -195,7 +264,7 @@ static void long_faults(void)
 	else
 		duration = any_duration(LONGEST_FAULT_SECONDS);
 	play_round(fault_of_seed(), FEW_COMMANDS, duration);
-	if (run_seed % 2 == 0)
+	if (any(2) == 0)
 		hold_elections(any_size(MOST_ELECTIONS));
 	else
 		hold_futile_elections(any_size(MOST_ELECTIONS));
@@ -217,10 +286,17 @@ static void long_logs(void)
 
 		play_round(any_fault(), MANY_COMMANDS / 20, duration);
 	}
+	if (cluster->is.saves)
+		restart_one_by_one(any_size(MANY_COMMANDS / 10));
+	diverge(any_size(MANY_COMMANDS / 10));
 	if (run_has_passed)
 		return;
 	/* The work grows with the number of followers. */
-	play_round(fault_of_seed(), 2 * MANY_COMMANDS / (cluster->count - 1), ELECTION_TIMEOUT);
+	if (run_seed % 3 == 0)
+		diverge(scale_cut(SCALE_SIZE, MANY_COMMANDS / majority()));
+	else
+		play_round(fault_of_seed(), 2 * MANY_COMMANDS / (cluster->count - 1),
+			ELECTION_TIMEOUT);
 	play_round(LEADER_ALONE, FEW_COMMANDS, 2 * ELECTION_TIMEOUT);
 }
 
