@@ -3,6 +3,7 @@
 // figures.
 import { el, refill, setText } from "../parts/dom.js";
 import { indexesFrom, logLegend, logTable, stylesIn } from "../parts/log_table.js";
+import { shortNames } from "../parts/short_names.js";
 import { say } from "../parts/words.js";
 import { commandOf } from "./entry.js";
 import { nameOf } from "./live_words.js";
@@ -11,17 +12,6 @@ import { nameOf } from "./live_words.js";
 const ENTRY_WIDTH = 6.5; // the least for a cell
 const LOG_HEAD_WIDTH = 5.2;
 const FEWEST_ENTRIES = 3;
-
-// The names without their common prefix: "infra0" becomes 0.
-function shortNames(members) {
-	const names = members.map(nameOf);
-	const isCommon = (at) =>
-		names.every((name) => name.length > at + 1 && name[at] === names[0][at]);
-
-	let prefix = 0;
-	while (names.length > 1 && isCommon(prefix)) prefix++;
-	return names.map((name) => name.slice(prefix, prefix + 2));
-}
 
 // log has [first index, term] for each term.
 function termAt(log, index) {
@@ -104,7 +94,7 @@ export class Board {
 		}
 		this.logs.classList.toggle("many", all.length > 6);
 
-		const short = shortNames(all.map(({ member }) => member));
+		const short = shortNames(all.map(({ member }) => nameOf(member)));
 		all.forEach((one, i) => this.updateWho(rows[i], one, entries, short[i]));
 
 		const logs = all.map((one, i) => memberLog(one, short[i], entries));
@@ -118,6 +108,10 @@ export class Board {
 		const key = [short, member.name, text, state?.term, member.view].join();
 		refill(row.who, key, () => {
 			const what = el("span", { class: "what" }, el("span", { class: "role" }, text));
+			const name = nameOf(member);
+			if (name !== short) {
+				what.prepend(el("small", { class: "whole-name", title: name }, name));
+			}
 			if (role !== "-") {
 				what.append(el("span", { class: "term" }, `${say("term")} ${state.term}`));
 			}

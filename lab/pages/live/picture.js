@@ -64,7 +64,7 @@ export function drawPicture(canvas, rows, unit, playback, colours, now) {
 	const box = canvas.getBoundingClientRect();
 	const rowBoxes = rows.map((row) => row.getBoundingClientRect());
 	const rowHeight = Math.min(...rowBoxes.map((row) => row.height));
-	const zoom = Math.max(0.8, Math.min(rowHeight / 70, unit / 10));
+	const zoom = Math.max(1, Math.min(rowHeight / 70, unit / 10));
 	const height = box.height / zoom;
 	const width = box.width / zoom - 10;
 	const spanMs = Math.max(4500, Math.min(14000, box.width * 9));
@@ -105,14 +105,14 @@ export function drawPicture(canvas, rows, unit, playback, colours, now) {
 
 function drawSlowMotion(pen, stretches, x, height) {
 	const text = say("slow-motion");
-	const font = { fill: pen.colours.cut, size: 8, weight: 600 };
+	const font = { fill: pen.colours.cut, size: 11, weight: 600 };
 	for (const stretch of stretches) {
 		const from = Math.max(0, x(stretch.x));
 		const to = x(stretch.end);
 		if (to - from >= 1) {
 			pen.box(from, 0, to - from, height, { fill: pen.colours["cut-ground"] });
 		}
-		if (to - from > pen.widthOf(text, font) + 8) pen.text(text, from + 4, 7, font);
+		if (to - from > pen.widthOf(text, font) + 8) pen.text(text, from + 4, 8, font);
 	}
 }
 
