@@ -20,6 +20,7 @@ from lab.mutants.mistakes import RAFT_C, Mistake
 from lab.pages import bundle
 from lab.pages.playground.build import in_script
 from lab.pages.rules.harm import Json, harms
+from lab.pages.rules.only_writes import with_only_writes
 from lab.pages.rules.rule import GROUPS, STEP_TICKS, Rule
 from lab.toolchain import components, native, simulator
 
@@ -56,10 +57,10 @@ class Recorders:
 
 def for_page(event: Json, tick: int) -> Json:
     """An event for page/timing.js: without raft's log lines, and with a step in place of a time."""
-    step, later = divmod(event["t"], STEP_TICKS * tick)
+    step, later = divmod(event["t"] // tick, STEP_TICKS)
     kept = {key: event[key] for key in ("n", "k", "m", "p", "s") if key in event}
     kept["step"] = step
-    if step and later:
+    if step and later % 2:
         kept["unseen"] = True
     return kept
 
@@ -75,7 +76,7 @@ def record(rule: Rule, switch: str, program: Path) -> Json:
     lines = done.stdout.splitlines()
     begin = next(n for n, line in enumerate(lines) if line.startswith("{"))
     broken = set(lines[:begin])
-    run = json.loads("".join(lines[begin:]))
+    run = with_only_writes(json.loads("".join(lines[begin:])))
 
     found = list(harms(run))
     harm = next((one for one in found if one["kind"] == rule.head["harm"]), None)

@@ -12,8 +12,9 @@ mistake breaks, and:
 
 Each other paragraph is a step: a caption and its actions. The caption is `# en:` and `# zh:`, or
 differs with the switch: `# off en:`, `# on en:` and so on. The first step is the situation, whose
-actions are not shown. The last step is the result, and has no actions. The last actions of a step
-may end with `# unseen`: they take no time."""
+actions are not shown. The last step is the result, and has no actions. An action that ends with
+`# unseen` takes no time. The page shows only the writes of clients (only_writes.py), so a message
+with nothing but a leader's empty entry must be unseen."""
 
 import re
 from pathlib import Path
@@ -25,7 +26,7 @@ GROUPS = {
     "replicate": ("stale-term", "consistency-check", "truncate-on-conflict"),
     "answer": ("majority-to-commit", "figure-8", "read-quorum"),
 }
-# The actions of step n happen at tick n * STEP_TICKS, and its unseen actions a tick later.
+# Step n begins at tick n * STEP_TICKS. Its unseen actions have odd ticks, and the others even ones.
 STEP_TICKS = 100
 
 
@@ -61,9 +62,10 @@ class Rule:
         situation, *later_steps = self.steps
         lines = self.head.lines + situation.lines
         for number, step in enumerate(later_steps, start=1):
+            tick = number * STEP_TICKS
             for action in step.lines:
-                tick = number * STEP_TICKS
-                if action.endswith("# unseen"):
+                is_odd = tick % 2 == 1
+                if action.endswith("# unseen") != is_odd:
                     tick += 1
                 lines.append(f"{tick} {action}")
         return "\n".join(lines) + "\n"

@@ -69,6 +69,8 @@ test(
 test("each card has a picture, and a lost write stands beside the log", async (page) => {
 	await open(page, "rules.html");
 	equal(await page.locator(".card:not(:has(.log-row))").count(), 0, "cards without a picture");
+	equal(await page.locator(".entry > i").count(), 0, "empty entries");
+	equal(await page.locator(".card .is-off .lever").count(), 12, "switches that are off");
 	await open(page, "rules.html#rule=up-to-date&step=99");
 	await shows(page, "A lost write");
 	equal(await page.locator('[data-log="3"] .entry:has-text("a=1")').count(), 0, "in the log");

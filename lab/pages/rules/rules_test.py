@@ -50,6 +50,20 @@ class Recordings(unittest.TestCase):
                 result_step = len(run["captions"]) - 1
                 self.assertEqual(with_events, set(range(result_step)))
 
+    def test_figure_8_has_the_logs_of_the_paper(self):
+        run = next(rule["off"] for rule in recorded() if rule["name"] == "figure-8")
+        logs = [entries for _, _, entries in roles_after(run, 2).values()]
+        self.assertEqual(logs, [{1: (2, "a=1"), 2: (4, "a=3")}, {1: (2, "a=1")}, {1: (3, "a=2")}])
+
+    def test_a_write_has_the_same_index_in_all_logs(self):
+        for rule in recorded():
+            for run in (rule["off"], rule["on"]):
+                indexes = {}
+                for step in range(len(run["captions"])):
+                    for _, _, entries in roles_after(run, step).values():
+                        for index, entry in entries.items():
+                            self.assertEqual(indexes.setdefault(entry, index), index, rule["name"])
+
     def test_the_build_refuses_a_run_that_proves_nothing(self):
         with tempfile.TemporaryDirectory() as scratch:
             rule = Rule("figure-8")

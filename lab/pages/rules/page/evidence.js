@@ -6,8 +6,6 @@ import { indexesFrom, logHead, logLegend, logTable, stylesIn } from "../../parts
 import { lastAtMost } from "../../parts/sorted.js";
 import { say } from "../../parts/words.js";
 
-const CARD_COLUMNS = 3; // including a disk and the note on a lost write
-
 const tableRow = (...cells) => el("div", { class: "log-row", role: "row" }, ...cells);
 
 // Returns { node, yes, no }: the ids of the nodes that have granted and refused their votes.
@@ -148,19 +146,14 @@ function evidenceTable(scene, indexes, { showsDisks }) {
 	return table;
 }
 
-// The picture on a rule's card: the ballots, or the part of the logs where the harm is.
+// The picture on a rule's card: the ballots, or the logs with the harm.
 export function harmPicture(scene, rule) {
-	const { run, harm, recording } = scene;
+	const { run, harm } = scene;
 	if (!run.ops.length) return [ballotsOf(scene).at(-1)];
 
 	const op = run.ops[harm.op];
-	const isItsWrite = (entry) => entry?.label === opText(op);
-	const harmed = op ? recording.entries.committed.findIndex(isItsWrite) : harm.indexes[0];
-	const all = indexesOfRun(run);
-	const columns = CARD_COLUMNS - Number(harm.kind === "lost") - Number(rule.showsDisks);
-	const indexes = all.filter((index) => index < harmed + columns).slice(-columns);
 	const answer = op && el("ul", { class: "ops" }, opItem(scene, op, harm.op));
-	return [evidenceTable(scene, indexes, rule), answer];
+	return [evidenceTable(scene, indexesOfRun(run), rule), answer];
 }
 
 // The logs, as wide as they will become, and the clients' requests.

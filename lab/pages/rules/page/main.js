@@ -128,13 +128,13 @@ function cardPicture(rule) {
 }
 
 function galleryCard(rule) {
+	const harm = el("b", {}, say(`harm-${rule.off.harm.kind}`));
 	return linkTo(
 		rule,
 		{ class: "card", id: `card-${rule.name}` },
 		el("h3", {}, inLanguage(rule.title)),
-		el("i", { class: "lever", title: say("rule-remove") }),
 		el("p", {}, inLanguage(rule.rule), " ", source(rule)),
-		el("small", {}, say("harm-without"), el("b", {}, say(`harm-${rule.off.harm.kind}`))),
+		el("small", { class: "is-off" }, el("i", { class: "lever" }), say("harm-without"), harm),
 		cardPicture(rule),
 	);
 }

@@ -48,21 +48,14 @@ export class RuleScene extends Scene {
 
 	wordOf(m) {
 		const { type, x } = m;
-		if (type.startsWith("MsgHeartbeat")) return say(m.answer ? "says-yes" : "says-leading");
-		if (type === "MsgApp" && !this.#endsWithWrite(m)) {
-			const range = [x.index + 1, x.last];
-			if (!x.n) return say("says-commit", ...range);
-			return say(x.n === 1 ? "says-entry" : "says-entries", ...range);
+		const isForRead = this.run.ops.some(({ kind }) => kind === "get");
+		if (type.startsWith("MsgHeartbeat") && isForRead) {
+			return say(m.answer ? "says-yes" : "says-leading");
 		}
+		if (type === "MsgApp" && !x.n) return say("says-commit");
 		if (type === "MsgAppResp" && x.reject) return say("says-mismatch");
 		if (this.#isOvertakenByCopy(m)) return say("says-copy", super.wordOf(m));
 		return super.wordOf(m);
-	}
-
-	// Whether the last entry of a MsgApp is a client's write.
-	#endsWithWrite({ from, sentEvent, x }) {
-		const [, label] = this.run.cellsAt(from, sentEvent, x.last, x.last).get(x.last) ?? [];
-		return Boolean(label);
 	}
 
 	#isOvertakenByCopy(m) {
@@ -77,7 +70,7 @@ export class RuleScene extends Scene {
 		return next ? Math.min(1, (next.t - this.time) / TIMEOUT_SEEN) : 1;
 	}
 
-	// The last write in the node's own applied log. Without a rule, it may differ from the
+	// The value of a in the node's own applied log. Without a rule, it may differ from the
 	// cluster's. A follower that has entries to apply shows none.
 	valueOf({ place, view, isUp }) {
 		const isCurrent = view.role === "L" || view.applied === view.last;
@@ -86,7 +79,7 @@ export class RuleScene extends Scene {
 		const cells = this.run.cellsAt(place, this.event, view.first, view.applied);
 		for (let index = view.applied; index >= view.first; index--) {
 			const [term, label] = cells.get(index) ?? [];
-			if (label) return { term, label };
+			if (label?.startsWith("a=")) return { term, label };
 		}
 		return undefined;
 	}

@@ -30,7 +30,7 @@ function isSimultaneous(events, messages, first, i) {
 
 // Sets the times of a step's events. Returns the time of the last one.
 function timeEventsOfStep(events, messages, step, from) {
-	let time = from;
+	let time = from + 1; // at `from`, even an unseen event has not happened yet
 	let first = -1; // the first event that is shown at this time
 	for (const [i, event] of events.entries()) {
 		if (event.step !== step) continue;
