@@ -2,22 +2,39 @@
 // Draws the client in the middle of the nodes, with its requests and their answers.
 import { groupOf } from "../parts/kinds.js";
 import { drawMarker } from "../parts/shapes.js";
+import { drawStageArrow } from "./draw_messages.js";
 
 const CROWN = 36; // pixels above a node that requests keep clear of
 
 // The client grows with the nodes.
 const clientScale = ({ r }) => Math.max(1, r / 36);
 
-function drawCall(pen, stage, { place, label, share, isAnswer }) {
+// The client reaches both sides of a split, so it stands on the line, if it has room there.
+function clientSpot({ ring, divider }) {
+	if (!divider) return ring.middle;
+	const [from, to] = divider;
+	const spot = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
+	const isCrowded = ring.nodeAt(spot.x, spot.y, 40 * clientScale(ring)) >= 0;
+	return isCrowded ? ring.middle : spot;
+}
+
+function drawCall(pen, stage, { place, label, share, isAnswer, isArrow }) {
 	const { ring, colours } = stage;
 	const spot = ring.spots.get(place);
-	const { x, y } = ring.middle;
+	const { x, y } = clientSpot(stage);
 	if (!spot) return;
 
 	const far = Math.hypot(spot.x - x, spot.y - y) || 1;
 	const ux = (spot.x - x) / far;
 	const uy = (spot.y - y) / far;
 	const begin = (17 + 14 * Math.abs(ux)) * clientScale(ring);
+	if (isArrow) {
+		const ends = [begin + 6, far - ring.r - 10].map((away) => [x + ux * away, y + uy * away]);
+		const [[x1, y1], [x2, y2]] = ends;
+		drawStageArrow(pen, ring, { x1, y1, x2, y2, ux, uy }, colours["kind-prop"]);
+		return;
+	}
+
 	const end = far - ring.r - CROWN;
 	const along = begin + (end - begin) * (isAnswer ? 1 - share : share);
 	const at = [x + ux * along, y + uy * along];
@@ -40,7 +57,7 @@ function drawCall(pen, stage, { place, label, share, isAnswer }) {
 // calls are the requests and answers in flight. state is the state of the last request.
 export function drawClient(pen, stage, { name, calls, state }) {
 	const { ring, colours } = stage;
-	const { x, y } = ring.middle;
+	const { x, y } = clientSpot(stage);
 	const scale = clientScale(ring);
 	const font = { fill: colours.ink, align: "center" };
 	const stateFont = { ...font, size: Math.round(11 * scale), weight: 650 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws messages in flight, with labels on the important ones, and messages that don't arrive.
-import { CUT, DOWN } from "../parts/kinds.js";
+import { CUT, DOWN, LOST } from "../parts/kinds.js";
 import { drawMarker, lossPath } from "../parts/shapes.js";
 import { say } from "../parts/words.js";
 import { pointOn } from "./ring.js";
@@ -46,6 +46,13 @@ function messageLabelBoxes(stage, { at, r }, width, height) {
 	return line.uy > 0 ? [left, right] : [right, left];
 }
 
+// Whether a label can lie on its arrow, and leave both ends in sight. r is 0 only for an arrow.
+function fitsOnArrow({ r, at: { line } }, width, height) {
+	if (r > 0) return false;
+	const covered = Math.min(width / Math.abs(line.ux), height / Math.abs(line.uy));
+	return Math.hypot(line.x2 - line.x1, line.y2 - line.y1) > 1.25 * covered + 30;
+}
+
 // Draws a label beside the link, on the message's side if there is room, else on the other side.
 // The label is left out if it would cover a node, another text or an important message.
 export function drawWord(pen, stage, label) {
@@ -53,13 +60,21 @@ export function drawWord(pen, stage, label) {
 	const { text, colour } = label;
 	const font = {
 		fill: colour,
-		size: Math.max(12, ring.leastWord, Math.round(ring.r * 0.26)),
+		size: Math.max(12, ring.leastWord, Math.round(ring.r * 0.29)),
 		weight: 650,
 	};
 	const width = pen.widthOf(text, font) + 10;
 	const height = font.size + 5;
 
 	const sides = messageLabelBoxes(stage, label, width, height);
+	if (fitsOnArrow(label, width, height)) {
+		sides.unshift({
+			left: label.at.x - width / 2,
+			top: label.at.y - height / 2,
+			width,
+			height,
+		});
+	}
 	const taken = [...words, ...ring.boxes()];
 	const box = sides.find((side) => !taken.some((other) => covers(side, other)));
 	if (!box) return;
@@ -108,19 +123,65 @@ export function drawFlying(pen, stage, flying) {
 	}
 }
 
+// Draws an arrow along a line of the ring.
+export function drawStageArrow(pen, { r }, { x1, y1, x2, y2, ux, uy }, colour) {
+	const width = Math.max(2, r * 0.06);
+	const style = { stroke: colour, width, round: true };
+	const tip = [x2, y2];
+	const barb = (aside) => [
+		x2 - width * (4 * ux + aside * uy),
+		y2 - width * (4 * uy - aside * ux),
+	];
+	pen.line([[x1, y1], tip], style);
+	pen.line([barb(2.4), tip, barb(-2.4)], style);
+}
+
 // Draws the way of the vote that a node should not have sent.
 export function drawSecondVote(pen, stage, vote) {
 	const at = vote && placeOf(stage.ring, vote.m, 0.5);
 	const colour = stage.colours.bad;
-	const r = 9;
 	if (!at) return;
-	const { x1, y1, x2, y2, ux, uy } = at.line;
-	const style = { stroke: colour, width: 3, round: true };
-	const tip = [x2, y2];
-	const barb = (aside) => [x2 - 9 * ux - aside * uy, y2 - 9 * uy + aside * ux];
-	pen.line([[x1, y1], tip], style);
-	pen.line([barb(6), tip, barb(-6)], style);
-	if (!stage.isSmall) stage.labels.push({ text: say("says-again"), at, r, colour });
+	drawStageArrow(pen, stage.ring, at.line, colour);
+	if (!stage.isSmall) stage.labels.push({ text: say("says-again"), at, r: 9, colour });
+}
+
+function colourAtRest(colours, { answer, group, x }) {
+	if (!answer) return colours.kinds[group];
+	return x.reject ? colours.bad : colours.good;
+}
+
+// Draws each message as an arrow. A message that met a cut ends there, with a cross.
+export function drawArrowsAtRest(pen, stage, messages) {
+	const { ring, colours, scene } = stage;
+	for (const m of messages) {
+		const line = ring.line(m.from, m.to);
+		const colour = colourAtRest(colours, m);
+		if (m.delivery === CUT) {
+			const size = Math.max(4, ring.r * 0.13);
+			const [x, y] = pointOn(line, stage.scarOf(m.from, m.to));
+			const end = [x - 2.5 * size * line.ux, y - 2.5 * size * line.uy];
+			pen.line([pointOn(line, 0), end], { stroke: colour, width: 2, alpha: 0.6 });
+			pen.path((c) => lossPath(c, LOST, ...end, size), { stroke: colours.bad, width: 3 });
+			stage.words.push({
+				left: end[0] - size,
+				top: end[1] - size,
+				width: 2 * size,
+				height: 2 * size,
+			});
+			continue;
+		}
+
+		// An arrow from above ends before the leader's crown.
+		const meetsCrown = scene.nodes[m.to].view.role === "L" && line.uy > 0.8;
+		if (meetsCrown) {
+			line.x2 -= 0.6 * ring.r * line.ux;
+			line.y2 -= 0.6 * ring.r * line.uy;
+		}
+		drawStageArrow(pen, ring, line, colour);
+		// The arrows meet at one node, so their other ends have more room for labels.
+		const [x, y] = pointOn(line, m.answer ? 0.4 : 0.6);
+		stage.labels.push({ text: scene.wordOf(m), at: { x, y, line }, r: 0, colour });
+	}
 }
 
 const MEETS = 0.45; // fraction of its visible time that a message takes to reach a cut

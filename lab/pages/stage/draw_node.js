@@ -93,9 +93,9 @@ function nodeInk(colours, node) {
 	return roleColours(colours, node.view.role).ink;
 }
 
-function drawNumbers(pen, { colours, isSmall, ring }, node, { x, y }, r) {
+function drawNumbers(pen, { colours, isSmall, ring, scene }, node, { x, y }, r) {
 	const ink = nodeInk(colours, node);
-	const hasTerm = !isSmall && !node.isAsleep;
+	const hasTerm = !isSmall && !node.isAsleep && scene.shows("terms");
 	const nameSize = Math.round(isSmall ? r : r * 0.78);
 	const nameY = hasTerm ? y - r * 0.16 : y + 1;
 	pen.text(node.name, x, nameY, centred(ink, nameSize, 700));
@@ -103,7 +103,7 @@ function drawNumbers(pen, { colours, isSmall, ring }, node, { x, y }, r) {
 
 	const fitsWord = r > ROOMY_NODE && !ring.leastWord;
 	const prefix = fitsWord ? `${say("term")} ` : say("T");
-	const termSize = Math.max(9.5, ring.leastWord, Math.round(r * 0.29));
+	const termSize = Math.max(11, ring.leastWord, Math.round(r * 0.29));
 	const termY = y + r * (ring.leastWord ? 0.48 : 0.42);
 	pen.text(`${prefix}${node.view.term}`, x, termY, centred(ink, termSize, 600));
 }
@@ -131,7 +131,7 @@ function drawCaption(pen, { words, ring }, { text, tone }, spot, r) {
 // The value that a client would read at the node.
 function drawValue(pen, { words }, { label, term }, { x, y }, r) {
 	const { colours } = pen;
-	const font = centred(colours["on-term"], Math.max(10.5, Math.round(r * 0.3)), 700);
+	const font = centred(colours["on-term"], Math.max(11, Math.round(r * 0.3)), 700);
 	const width = Math.max(r, pen.widthOf(label, font) + 12);
 	const high = Math.max(16, r * 0.5);
 	const top = y + r + 3 - high / 2;
@@ -179,7 +179,7 @@ function drawBallots(pen, stage, node, { yes, no = [], twice = [] }, y) {
 
 	if (no.length) {
 		const text = `✗ ${no.join(" ")}`;
-		const font = { fill: colours.bad, size: Math.round(size * 1.1), weight: 700 };
+		const font = { fill: colours.bad, size: Math.round(size * 1.15), weight: 700 };
 		const offset = width / 2 + 5;
 		const textY = top + size * 1.2;
 		const fitsOnRight = x + offset + pen.widthOf(text, font) < stage.width;
@@ -199,8 +199,8 @@ export function drawNode(pen, stage, node) {
 	pen.erase((c) => circlePath(c, spot.x, spot.y, r + 11));
 	if (selected) pen.circle(spot.x, spot.y, r + 16, { fill: colours.rule });
 	if (role === "L") {
-		drawBeat(pen, stage, scene.beat(node), spot, r);
-	} else if (role !== "-" && node.votes && !node.isAsleep) {
+		if (scene.shows("heartbeats")) drawBeat(pen, stage, scene.beat(node), spot, r);
+	} else if (role !== "-" && node.votes && !node.isAsleep && scene.shows("timers")) {
 		drawClock(pen, stage.ease(`clock ${node.id}`, scene.clockLeft(node)), spot, r);
 	}
 	if (scene.isTroubled(node.place)) {
@@ -210,7 +210,7 @@ export function drawNode(pen, stage, node) {
 
 	if (node.isAsleep) drawAsleep(pen, spot, r);
 	else drawBody(pen, node, spot, role === "L" ? r + 4 : r);
-	drawNumbers(pen, stage, node, spot, r);
+	if (scene.shows("names")) drawNumbers(pen, stage, node, spot, r);
 }
 
 // Draws a node's crown, ballots, role and value. This comes after the messages, which would hide
@@ -226,15 +226,17 @@ export function drawNodeWords(pen, stage, node) {
 	const value = !isSmall && !won && scene.valueOf(node);
 	if (role === "L") drawCrown(pen, stage, spot, r + 4);
 
-	const hasBallots = (role === "C" || role === "P") && !isSmall;
-	const areAbove = hasBallots && ring.fitsVotesAbove(spot);
-	const above = spot.y - r - ring.ballotGap - 1.15 * ballotSize(r);
+	const ballots = !isSmall && scene.ballotsOf(node);
+	const gap = role === "L" ? 0.55 * r + 14 : ring.ballotGap; // a winner's votes clear its crown
+	const above = spot.y - r - gap - 1.15 * ballotSize(r);
+	const isOutward = spot.y < ring.middle.y && above > 1.15 * ballotSize(r);
+	const areAbove = ballots && (role === "L" ? isOutward : ring.fitsVotesAbove(spot));
 	const below = spot.y + r + captionDrop(r) - 2;
-	if (areAbove) drawBallots(pen, stage, node, scene.votesFor(node), above);
+	if (areAbove) drawBallots(pen, stage, node, ballots, above);
 	if (won) {
 		drawBallots(pen, stage, node, { yes: won.yes, twice: twoLeaders.twice }, below);
-	} else if (hasBallots && !areAbove) {
-		drawBallots(pen, stage, node, scene.votesFor(node), below);
+	} else if (ballots && !areAbove) {
+		drawBallots(pen, stage, node, ballots, below);
 	} else if (!isSmall) {
 		drawCaption(pen, stage, scene.caption(node), spot, r);
 	}

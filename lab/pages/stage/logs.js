@@ -14,9 +14,10 @@ const LOWEST = 20; // the least height of a row, in pixels
 const HIGHEST = 60; // its greatest height
 const IN_LECTURE = 120; // its greatest height in lecture mode and in the tour
 const BROAD = 9; // the table is at least this many row heights wide
-const BROAD_IN_TOUR = 6;
-const TALL_ROW_PX = 34; // pixels of a row that has room for the term above the value
+const BROAD_IN_TOUR = 5.5;
+const TALL_ROW_PX = 36; // pixels of a row that has room for the term above the value
 const AROUND = 2; // entries beyond what is in view
+const LOG_FEATURES = ["names", "commits", "entry-terms", "indexes"]; // that a scene may leave out
 const KEPT_PROGRESS = "raftlab-playground-progress";
 
 // Adds the leader's view of a log to its entries: { match, next }.
@@ -108,18 +109,22 @@ export class Logs {
 	draw(scene, isLecture) {
 		const nodes = scene.nodes.filter((node) => node.isSeen);
 		const known = this.hasProgress ? scene.progress() : new Map();
+		const hidden = LOG_FEATURES.filter((feature) => !scene.shows(feature)).join(" ");
 		const key = [
 			this.width,
 			this.height,
 			isLecture,
 			scene.hasOnlyWrites,
+			hidden,
 			languageName(),
 			...nodes.map((node) => this.cacheKey(scene, node)),
 			...[...known.values()].map(({ match, next }) => `${match} ${next}`),
 		].join();
 		if (this.key === key || !this.width) return;
 		this.key = key;
-		this.fillsWidth = isLecture;
+		this.fillsWidth = isLecture && !scene.hasOnlyWrites;
+		this.hasHeads = scene.shows("names");
+		this.element.dataset.without = hidden;
 
 		const range = scene.logRange();
 		for (const { next } of known.values()) range.last = Math.max(range.last, next);
@@ -153,8 +158,8 @@ export class Logs {
 		const fitting = Math.min(height / (rows + INDEX_ROW), (height - INDEX_ROW_LEAST_PX) / rows);
 		const high = Math.floor(Math.max(LOWEST, Math.min(highest, fitting)));
 		const isTall = high >= TALL_ROW_PX;
-		const wide = Math.round(isTall ? high * (0.25 * chars + 0.6) : 8 * chars + 32);
-		const beside = Math.round(Math.max(40, high) + 0.7 * high);
+		const wide = Math.round(isTall ? high * (0.25 * chars + 0.6) : 8 * chars + 40);
+		const beside = this.hasHeads ? Math.round(Math.max(40, high) + 0.7 * high) : 0;
 
 		element.style.setProperty("--high", `${high}px`);
 		element.style.setProperty("--wide", `${wide}px`);

@@ -5,12 +5,13 @@ const WIDEST = 1.8; // the ring's greatest ratio of width to height
 const TALLEST = 1.3; // its greatest ratio of height to width
 const HALF_CLIENT_PX = 17; // half the height of the client on a low stage
 const LOW_STAGE_PX = 320;
+const NARROW_STAGE_PX = 420; // smaller nodes then leave room for arrows
 const LOW_RING_RADIUS_PX = 140; // a low ring is this wide, so that its words stay apart
 const VOTES_AND_WORD_PX = 72; // half the width of three votes, plus half the width of a role
 const MOVING = 450; // milliseconds that nodes take to make room
 
 // Half the height of a vote above a candidate.
-export const ballotSize = (r) => Math.max(9, r * 0.26);
+export const ballotSize = (r) => Math.max(9.5, r * 0.26);
 
 // The distance from a node's edge to the middle of the word below it.
 export const captionDrop = (r) => Math.max(24, r * 0.46 + 6);
@@ -46,8 +47,10 @@ export class Ring {
 		this.order = places;
 
 		const size = Math.min(width, height);
-		const isCrowded = places.length > 5 || (this.keepsWords && size < LOW_STAGE_PX);
-		this.r = Math.max(21, Math.min(76, size * (isCrowded ? 0.082 : 0.1)));
+		const isCrowded = places.length > 5 || (this.keepsWords && size < NARROW_STAGE_PX);
+		let share = isCrowded ? 0.082 : 0.1;
+		if (this.keepsWords && places.length === 1) share = 0.2;
+		this.r = Math.max(21, Math.min(76, size * share));
 		const ellipse = this.#ellipse();
 		// The client is in the middle of the ring, or beside a single node.
 		const aside = places.length === 1 ? Math.min(width / 2 - 34, 3.2 * this.r) : 0;
@@ -106,7 +109,7 @@ export class Ring {
 		const radiusX = Math.min(width / 2 - beside, widest);
 		const radiusY = order.length > 1 ? Math.min(space, radiusX * TALLEST) : 0;
 		const y = above + radiusY + ((space - radiusY) * (1 + lowest)) / 2;
-		return { x: width / 2, y, radiusX, radiusY };
+		return { x: width / 2, y: order.length > 1 ? y : height / 2, radiusX, radiusY };
 	}
 
 	// The nodes appear at their new spots at once, or else move there from their old spots.
@@ -166,6 +169,29 @@ export class Ring {
 		};
 	}
 
+	// The two ends of a straight line that separates these places from the others. Returns null
+	// if there is no room for such a line.
+	divider(side) {
+		const { order, spots, r } = this;
+		const gaps = [];
+		for (const [i, place] of order.entries()) {
+			const next = order[(i + 1) % order.length];
+			if (side.includes(place) === side.includes(next)) continue;
+			gaps.push(pointOn(this.line(place, next), 0.5));
+		}
+		if (gaps.length !== 2 || order.length < 3) return null;
+
+		const [[x1, y1], [x2, y2]] = gaps;
+		const length = Math.hypot(x2 - x1, y2 - y1);
+		const distance = ({ x, y }) =>
+			Math.abs((x - x1) * (y2 - y1) - (y - y1) * (x2 - x1)) / length;
+		if ([...spots.values()].some((spot) => distance(spot) < r + 8)) return null;
+
+		const beyond = (1.8 * r) / length;
+		const ends = [-beyond, 1 + beyond].map((share) => pointOn({ x1, y1, x2, y2 }, share));
+		return ends.map(([x, y]) => ({ x, y }));
+	}
+
 	// The areas that the nodes cover.
 	boxes() {
 		const { r } = this;
@@ -204,17 +230,21 @@ export class Ring {
 		return best;
 	}
 
-	// The links that a stroke crosses: [{ a, b, share }]. share is the fraction of the way from a
-	// to b.
+	// Where a stroke crosses a link, as a fraction of the way from a to b, or null.
+	crossing(a, b, points) {
+		const line = this.line(a, b);
+		if (!line) return null;
+		for (let i = 1; i < points.length; i++) {
+			const share = meet(line.x1, line.y1, line.x2, line.y2, points[i - 1], points[i]);
+			if (share !== null) return share;
+		}
+		return null;
+	}
+
+	// The links that a stroke crosses: [{ a, b, share }].
 	crossed(points) {
-		return this.links().flatMap(([a, b]) => {
-			const { x1, y1, x2, y2 } = this.line(a, b);
-			for (let i = 1; i < points.length; i++) {
-				const share = meet(x1, y1, x2, y2, points[i - 1], points[i]);
-				if (share !== null) return [{ a, b, share }];
-			}
-			return [];
-		});
+		const all = this.links().map(([a, b]) => ({ a, b, share: this.crossing(a, b, points) }));
+		return all.filter(({ share }) => share !== null);
 	}
 }
 

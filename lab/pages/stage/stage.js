@@ -7,9 +7,13 @@
 //	nodes                   by place: { id, name, place, view: { role, term }, isUp, isPaused,
 //	                        isSeen, isAsleep, votes }
 //	isCut(a, b)             whether the link from one place to another is cut
+//	sideOfSplit()           the places on one side of a split network, or null
+//	shows(feature)          whether to draw "links", "names", "timers", "heartbeats" or "terms"
+//	arrows()                the messages that a still picture draws from end to end
 //	flying(), lost(ticks)   messages in flight, and messages that did not arrive
 //	matters(m), wordOf(m)   whether a message is important, and its label
-//	clockLeft(node), beat(node), votesFor(node), electorate(node), valueOf(node), isTroubled(place)
+//	clockLeft(node), beat(node), ballotsOf(node), electorate(node), valueOf(node),
+//	isTroubled(place)
 //	twoLeaders()            the votes that have elected two leaders in one term, or null
 //	caption(node)           the word below the node: { text, tone }
 //	describe(node)          the node's state as text, for screen readers
@@ -18,7 +22,13 @@ import { el } from "../parts/dom.js";
 import { linePath, Pen } from "../parts/pen.js";
 import { drawConfetti } from "./confetti.js";
 import { drawClient } from "./draw_client.js";
-import { drawFlying, drawLost, drawSecondVote, drawWord } from "./draw_messages.js";
+import {
+	drawArrowsAtRest,
+	drawFlying,
+	drawLost,
+	drawSecondVote,
+	drawWord,
+} from "./draw_messages.js";
 import { drawHalo, drawNode, drawNodeWords } from "./draw_node.js";
 import { pointOn, Ring } from "./ring.js";
 
@@ -42,6 +52,7 @@ export class Stage {
 		);
 		this.buttons = new Map(); // place -> button
 		this.scars = new Map(); // "a b" -> the position of the cut, as a fraction from a to b
+		this.divider = null; // the ends of the line between the two sides of a split
 		this.eased = new Map();
 		this.hits = []; // positions of messages: { number, x, y }
 		this.words = []; // areas of texts and signs, which no label may cover
@@ -91,6 +102,7 @@ export class Stage {
 	}
 
 	scarOf(a, b) {
+		if (this.divider) return this.ring.crossing(a, b, this.divider) ?? 0.5;
 		if (a < b) return this.scars.get(`${a} ${b}`) ?? 0.5;
 		return 1 - (this.scars.get(`${b} ${a}`) ?? 0.5);
 	}
@@ -111,7 +123,10 @@ export class Stage {
 		if (this.moves || moved) this.placeButtons();
 
 		const pen = new Pen(this.canvas, this.width, this.height, colours);
-		this.drawLinks(pen);
+		const side = scene.sideOfSplit();
+		this.divider = side && this.ring.divider(side);
+		if (scene.shows("links")) this.drawLinks(pen);
+		if (this.divider) this.#drawDivider(pen);
 		this.drawHint(pen, now);
 		const flying = scene.flying();
 		this.#drawCluster(pen, flying);
@@ -133,6 +148,7 @@ export class Stage {
 
 		const client = !this.isSmall && scene.client();
 		for (const node of scene.nodes) drawNode(pen, this, node);
+		drawArrowsAtRest(pen, this, scene.arrows());
 		if (client) drawClient(pen, this, client);
 		if (this.twoLeaders) {
 			// the other messages would only hide the cause
@@ -172,12 +188,19 @@ export class Stage {
 				pen.line([pointOn(line, 0), pointOn(line, 1)], style);
 				continue;
 			}
+			if (this.divider && !selected) continue;
 
 			let way = 0;
 			if (there) way = 1;
 			if (back) way = -1;
 			this.drawCut(pen, line, this.scarOf(a, b), way, { ...style, alpha: 0.75 });
 		}
+	}
+
+	#drawDivider(pen) {
+		const points = this.divider.map(({ x, y }) => [x, y]);
+		const width = Math.max(4, this.ring.r * 0.14);
+		pen.line(points, { stroke: this.colours.cut, width, round: true });
 	}
 
 	// Draws a cut link. An arrow shows the direction that still works. way is 1 or -1 along the
@@ -281,6 +304,7 @@ export class Stage {
 		if (best) return best;
 		const place = this.ring.nodeAt(x, y, near);
 		if (place >= 0) return { place };
+		if (!this.scene.shows("links")) return null;
 		const link = this.ring.linkAt(x, y, near);
 		return link && { link };
 	}

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks that every sentence of the tour is true during its whole step. module_test.py starts it:
+// Checks that each picture of the tour shows what its texts say, and nothing that the tour has not
+// taught yet. module_test.py starts it:
 //
 //	node tour.mjs FOLDER RAFT.wasm
 //
@@ -8,224 +9,194 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { isDeepStrictEqual } from "node:util";
 
 const [, , folder, module] = process.argv;
 globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, "lab/pages", name)));
 const { Engine } = await load("stage/engine.js");
 const { Recording } = await load("stage/recording.js");
-const { ARRIVED } = await load("parts/kinds.js");
+const { CUT } = await load("parts/kinds.js");
 const { STEPS, TourPlan } = await load("playground/page/tour/tour_plan.js");
+const { TourScene } = await load("playground/page/tour/tour_scene.js");
 const { TOUR_WORDS } = await load("playground/page/tour/tour_words.js");
 
-const SAMPLES = 40; // in each step
+// The picture at the end of each step, and the values in its texts.
+//
+//	roles    of nodes 1 to 5: follower, candidate, leader, or "-" for a failed node
+//	logs     an entry in brackets is not committed
+//	arrows   "5|1" ends at the line of the split
+const PICTURES = {
+	single: { roles: "F", logs: "a=1 b=2" },
+	gone: { roles: "-", logs: "a=1 b=2" },
+	several: { roles: "-FFFF", logs: "a=1 b=2, a=1 b=2, a=1 b=2, a=1 b=2, a=1 b=2" },
+	clocks: { roles: "FFFFF", expired: "3" },
+	asks: {
+		values: "3",
+		roles: "FFCFF",
+		arrows: "3>1 vote for me?, 3>2 vote for me?, 3>4 vote for me?, 3>5 vote for me?",
+	},
+	leads: { values: "3", roles: "FFLFF", arrows: "1>3 ✓ yes, 4>3 ✓ yes", votes: "1 3 4" },
+	beats: { roles: "FFLFF", arrows: "3>1 heartbeat, 3>2 heartbeat, 3>4 heartbeat, 3>5 heartbeat" },
+	write: { roles: "FFLFF", logs: ", , (a=1), , ", client: "a=1 …" },
+	copies: {
+		values: "1 2",
+		roles: "--LFF",
+		logs: ", , (a=1), (a=1), (a=1)",
+		arrows: "3>4 a=1, 3>5 a=1",
+		client: "a=1 …",
+	},
+	committed: {
+		roles: "--LFF",
+		logs: ", , a=1, a=1, a=1",
+		arrows: "4>3 got it, 5>3 got it",
+		client: "a=1 ✓",
+	},
+	breaks: { values: "3 1 2", roles: "FF-FF", logs: ", , a=1, a=1, a=1" },
+	refused: {
+		values: "1 4 5",
+		roles: "CF-FF",
+		logs: ", , a=1, a=1, a=1",
+		arrows: "2>1 ✓ yes, 4>1 ✗ no, 5>1 ✗ no",
+		votes: "1 2",
+	},
+	"next-leader": {
+		values: "5",
+		roles: "FF-FL",
+		logs: "a=1, a=1, a=1, a=1, a=1",
+		arrows: "5>1 a=1, 5>2 a=1",
+	},
+	returns: { values: "3 2 5 4", roles: "FFFFL", terms: "44244", logs: "a=1, a=1, a=1, a=1, a=1" },
+	split: {
+		values: "5",
+		roles: "FFFFL",
+		terms: "44444",
+		side: "4 5",
+		logs: "a=1, a=1, a=1, a=1, a=1",
+		arrows: "5>4 heartbeat, 5|1, 5|2, 5|3",
+	},
+	minority: {
+		values: "5",
+		roles: "FFFFL",
+		terms: "44444",
+		side: "4 5",
+		logs: "a=1, a=1, a=1, a=1 (a=2), a=1 (a=2)",
+		arrows: "5>4 a=2",
+		client: "a=2 …",
+	},
+	majority: {
+		values: "2 5 5",
+		roles: "FLFFL",
+		terms: "55544",
+		side: "4 5",
+		logs: "a=1, a=1, a=1, a=1 (a=2), a=1 (a=2)",
+		arrows: "1>2 ✓ yes, 3>2 ✓ yes",
+		votes: "1 2 3",
+	},
+	two: {
+		values: "2 5",
+		roles: "FLFFL",
+		terms: "55544",
+		side: "4 5",
+		logs: "a=1 a=3, a=1 a=3, a=1 a=3, a=1 (a=2), a=1 (a=2)",
+		arrows: "2>1 a=3, 2>3 a=3",
+		client: "a=3 ✓",
+	},
+	heals: {
+		values: "5",
+		roles: "FLFFF",
+		terms: "55555",
+		logs: "a=1 a=3, a=1 a=3, a=1 a=3, a=1 a=3, a=1 a=3",
+		arrows: "2>4 a=3, 2>5 a=3",
+	},
+	yours: { roles: "FLFFF", terms: "55555", logs: "a=1 a=3, a=1 a=3, a=1 a=3, a=1 a=3, a=1 a=3" },
+};
 
-// The cluster at a moment of a step, as the record has it.
-class ClusterState {
-	constructor(run, at, begin, ends) {
-		const event = run.times.findLastIndex((time) => time <= at);
-		this.run = run;
-		this.at = at;
-		this.begin = begin;
-		this.ends = ends;
-		this.event = event;
-		this.nodes = run.ids.map((id, place) => ({ id, place, ...run.viewAt(place, event) }));
-		this.voters = this.nodes.filter(({ id }) =>
-			this.nodes.some((node) => node.conf.v.includes(id)),
-		);
-		this.leaders = this.nodes.filter(({ role }) => role === "L");
-		this.up = this.voters.filter(({ role }) => role !== "-");
-	}
+// The English and Chinese word for a feature. The step that first shows it must be the first to
+// use the word.
+const WORDS_OF_FEATURES = {
+	logs: ["log", "日志"],
+	names: ["node", "节点"],
+	timers: ["timer", "计时器"],
+	roles: ["candidate", "候选人"],
+	ballots: ["more than half", "过半数"],
+	heartbeats: ["heartbeat", "心跳"],
+	client: ["client", "客户端"],
+	commits: ["commit", "提交"],
+	terms: ["term", "任期"],
+	"entry-terms": ["each entry", "每个条目"],
+	indexes: ["index", "索引"],
+};
 
-	node(id) {
-		return this.nodes.find((node) => node.id === Number(id));
-	}
-
-	hasRole(id, ...roles) {
-		return roles.includes(this.node(id).role);
-	}
-
-	// The writes of clients in a node's log.
-	writes({ place }) {
-		return [...this.run.cellsAt(place, this.event, 0, Infinity)]
-			.sort(([a], [b]) => a - b)
-			.map(([, [, label]]) => label)
-			.filter(Boolean)
-			.join(" ");
-	}
-
-	// Returns the messages of these types that were sent in this step. arrived: only those that
-	// have arrived.
-	sent(types, { arrived = false } = {}) {
-		const isInStep = ({ sent }) => this.begin <= sent && sent <= this.at;
-		const hasArrived = (message) => message.delivery === ARRIVED && message.arrived <= this.at;
-		const all = this.run.messages.filter(({ type }) => types.includes(type)).filter(isInStep);
-		return arrived ? all.filter(hasArrived) : all;
-	}
-
-	isMajority(nodes) {
-		return 2 * nodes.length > this.voters.length;
-	}
-
-	// The nodes that can exchange messages with this node, including itself.
-	side(id) {
-		const { place } = this.node(id);
-		const cuts = this.run.everyCut.findLast((cut) => cut.from <= this.event)?.links ?? [];
-		const ownCuts = cuts.filter((link) => link.includes(place));
-		const isCutOff = (node) => ownCuts.some((link) => link.includes(node.place));
-		return this.up.filter((node) => node.place === place || !isCutOff(node));
-	}
-
-	answeredWrites() {
-		const isAnswered = ({ ret }) => ret >= 0 && ret <= this.event;
-		return this.run.ops.filter((op) => op.kind === "put" && isAnswered(op));
-	}
-
-	// Whether a client has got the answer to its write of this value.
-	isDone(value) {
-		return this.answeredWrites().some((op) => String(op.value) === value);
-	}
-
-	// The nodes that have the leader's last entry.
-	holders() {
-		const { last } = this.leaders[0];
-		return this.up.filter((node) => node.last >= last);
-	}
+function logText(scene, node) {
+	const entries = [1, 2, 3].map(scene.logOf(node).entryAt).filter(Boolean);
+	const cells = entries.map(({ command, isCommitted }) =>
+		isCommitted ? command : `(${command})`,
+	);
+	return cells.join(" ");
 }
 
-const nobodyAsks = (state) => !state.sent(["MsgVote", "MsgPreVote"]).length;
-const isStuck = (state, id) =>
-	state.hasRole(id, "L") && state.node(id).commit < state.node(id).last && !state.isDone("2");
-const needs = (state, needed, all) =>
-	Number(all) === state.voters.length && Number(needed) === Math.floor(all / 2) + 1;
+function arrowText(scene, m) {
+	const [from, to] = [m.from, m.to].map((place) => scene.run.ids[place]);
+	return m.delivery === CUT ? `${from}|${to}` : `${from}>${to} ${scene.wordOf(m)}`;
+}
 
-// For each step, checks that its texts are true at a moment, and that the described events have
-// happened by its end.
-const TRUE = {
-	single: (state) =>
-		state.up.length === 1 &&
-		state.voters.length === 1 &&
-		state.writes(state.up[0]) === "a=1 b=2",
-	gone: (state) => state.voters.length === 1 && !state.up.length,
-	several: (state) =>
-		state.up.length === 5 && new Set(state.up.map((node) => state.writes(node))).size === 1,
-	clocks: (state) => !state.leaders.length && nobodyAsks(state),
-	asks: (state, id, needed, all) =>
-		state.hasRole(id, "C") && state.node(id).vote === id && needs(state, needed, all),
-	leads: (state, id, term) =>
-		state.hasRole(id, "L") &&
-		state.node(id).term === term &&
-		state.isMajority(state.voters.filter((node) => node.vote === id)) &&
-		state.sent(["MsgApp"]).length >= 4,
-	beats: (state) => state.leaders.length === 1 && nobodyAsks(state),
-	write(state) {
-		const [leader] = state.leaders;
-		const receivers = new Set(state.sent(["MsgApp"]).map(({ to }) => to));
-		return (
-			state.writes(leader) === "a=1" && leader.commit < leader.last && receivers.size === 4
-		);
-	},
-	copies: (state) =>
-		state.leaders[0].commit < state.leaders[0].last && state.holders().length > 1,
-	committed: (state) =>
-		state.leaders[0].commit === state.leaders[0].last && state.isMajority(state.holders()),
-	breaks(state, id) {
-		const own = state.run.messages.filter(({ from }) => state.run.ids[from] === id);
-		const isHeard = own.some(({ arrived }) => arrived > state.begin && arrived <= state.at);
-		return state.hasRole(id, "-") && !state.leaders.length && !isHeard;
-	},
-	again: (state, id, needed, all, term) =>
-		state.hasRole(id, "C") &&
-		state.node(id).term === term &&
-		needs(state, needed, all) &&
-		state.up.length === 4,
-	"next-leader": (state, id) =>
-		state.hasRole(id, "L") &&
-		state.writes(state.node(id)) === "a=1" &&
-		state.isMajority(state.voters.filter((node) => state.writes(node) === "a=1")),
-	returns: (state, id, term, leader) =>
-		state.hasRole(id, "F") && state.hasRole(leader, "L") && state.node(leader).term === term,
-	split(state, id) {
-		const minority = state.side(id);
-		const sideSize = (node) => (minority.includes(node) ? 2 : 3);
-		const isSplit = state.up.every((node) => state.side(node.id).length === sideSize(node));
-		return state.hasRole(id, "L") && state.up.length === 5 && isSplit;
-	},
-	minority: (state, id) =>
-		state.writes(state.node(id)) === "a=1 a=2" &&
-		isStuck(state, id) &&
-		state.up.every((node) => state.side(id).includes(node) || state.writes(node) === "a=1"),
-	majority: (state, id, old) =>
-		state.hasRole(id, "C", "L") &&
-		state.side(id).length === 3 &&
-		!state.side(id).includes(state.node(old)),
-	two: (state, id, old) =>
-		state.leaders.length === 2 &&
-		state.hasRole(id, "L") &&
-		state.writes(state.node(id)) === "a=1 a=3" &&
-		isStuck(state, old),
-	heals: (state, old) => state.side(old).length === 5 && !state.isDone("2"),
-	yours: (state) => state.up.length === 5 && state.leaders.length === 1,
-};
-
-const AT_END = {
-	// only a timeout starts a vote: see "asks"
-	clocks: (state) => state.voters.some((node) => node.e + 1 >= node.et),
-	beats(state) {
-		const receivers = state.sent(["MsgHeartbeat"], { arrived: true }).map(({ to }) => to);
-		return state.voters.every(({ role, place }) => role === "L" || receivers.includes(place));
-	},
-	copies(state) {
-		const isNewAnswer = ({ type, sent }) => type === "MsgAppResp" && sent > state.begin - 1000;
-		const senders = state.run.messages.filter(isNewAnswer).map(({ from }) => from);
-		const hasAnswered = ({ role, place }) => role === "L" || senders.includes(place);
-		return state.isMajority(state.holders()) && state.holders().every(hasAnswered);
-	},
-	committed: (state) =>
-		state.answeredWrites().length > 0 &&
-		state.up.every((node) => node.applied === state.leaders[0].commit),
-	breaks: (state) => state.up.every(({ e }) => e > 0),
-	returns: (state, id, term, leader) =>
-		state.node(id).term === term &&
-		state.node(id).lead === leader &&
-		state.node(id).last === state.node(leader).last,
-	minority: (state, id) => state.side(id).every((node) => state.writes(node) === "a=1 a=2"),
-	majority: (state, id) => state.hasRole(id, "L"),
-	two: (state) => state.isDone("3"),
-	heals: (state, old, term) =>
-		state.hasRole(old, "F") &&
-		state.node(old).term === term &&
-		state.up.every((node) => state.writes(node) === "a=1 a=3" && node.applied === node.last),
-};
+// What the stage and the logs draw of a scene, in the form of PICTURES.
+function pictureOf(scene, values) {
+	const { voters } = scene;
+	const followers = voters.filter(({ view }) => view.role === "F");
+	const expired = followers.filter((node) => scene.clockLeft(node) < 0.01);
+	const arrows = scene.arrows().map((m) => arrowText(scene, m));
+	const votes = voters.flatMap((node) => scene.ballotsOf(node)?.yes ?? []);
+	const side = scene.sideOfSplit() ?? [];
+	const fields = {
+		values: values.join(" "),
+		roles: voters.map(({ view }) => view.role).join(""),
+		terms: scene.shows("terms") && voters.map(({ view }) => view.term).join(""),
+		logs: scene.shows("logs") && voters.map((node) => logText(scene, node)).join(", "),
+		expired: scene.shows("timers") && expired.map(({ id }) => id).join(" "),
+		side: side.map((place) => scene.run.ids[place]).join(" "),
+		arrows: arrows.sort().join(", "),
+		votes: votes.sort().join(" "),
+		client: scene.client()?.state,
+	};
+	return Object.fromEntries(Object.entries(fields).filter(([, value]) => value));
+}
 
 const engine = await Engine.load(readFileSync(module));
 const plan = new TourPlan(engine);
 let wrong = 0;
-let looked = 0;
+const taught = new Set();
 
 function report(what) {
 	wrong++;
 	console.log(what);
 }
 
-function checkSentences({ name, text, ends, values }) {
+function checkPicture(step) {
+	const { name, text, ends, values } = step;
 	engine.begin(text);
 	const first = engine.takeUpdate();
 	const recording = new Recording(first, text);
 	engine.advance(ends);
 	recording.add(engine.takeUpdate());
 
-	for (let k = 0; k <= SAMPLES; k++) {
-		const at = first.now + ((ends - first.now) * k) / SAMPLES;
-		const state = new ClusterState(recording.run, at, first.now, ends);
-		const checks = [TRUE[name]];
-		if (k === SAMPLES && AT_END[name]) checks.push(AT_END[name]);
-		looked++;
-		if (checks.every((check) => check(state, ...values))) continue;
+	const picture = pictureOf(new TourScene(recording, ends, step), values);
+	if (!isDeepStrictEqual(picture, PICTURES[name])) report(`${name}: ${JSON.stringify(picture)}`);
+}
 
-		const nodes = state.nodes.map(({ id, role, term }) => `${id}${role}${term}`).join(" ");
-		report(`${name}, at ${at / 1000} ticks: ${nodes}`);
+function checkTeaching({ name, features }) {
+	const added = features.filter((feature) => !taught.has(feature));
+	if (added.length > 1) report(`${name}: ${added} are all new`);
+
+	const text = [...TOUR_WORDS[`tour-${name}`], ...TOUR_WORDS[`tour-${name}-why`]].join(" ");
+	for (const [feature, words] of Object.entries(WORDS_OF_FEATURES)) {
+		if (taught.has(feature)) continue;
+		const isShown = added.includes(feature);
+		const misfits = words.filter((word) => text.toLowerCase().includes(word) !== isShown);
+		if (misfits.length) report(`${name}: text and picture don't introduce ${misfits} together`);
 	}
+	for (const feature of added) taught.add(feature);
 }
 
 function checkPlaceholders({ name, values }) {
@@ -243,7 +214,8 @@ for (const { name } of STEPS) {
 		report(`${name}: it does not come about`);
 		break;
 	}
-	checkSentences(step);
+	checkPicture(step);
+	checkTeaching(step);
 	checkPlaceholders(step);
 }
-console.log(JSON.stringify({ steps: plan.steps.length, looked, wrong }));
+console.log(JSON.stringify({ steps: plan.steps.length, wrong }));

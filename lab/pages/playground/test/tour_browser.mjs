@@ -80,11 +80,39 @@ test(
 	{ viewport: SMALL },
 );
 
+test("the tour's first picture has no words but its two writes", async (visitor) => {
+	await visitor.open("right", "#tour=1");
+	await visitor.counts("[data-log] .committed", 2);
+	const text = await visitor.page.innerText(".board");
+	equal(text.trim().split(/\s+/), ["a=1", "b=2"], "the words");
+});
+
+test("the timeline of five nodes has no spare nodes", async (visitor) => {
+	const { page } = visitor;
+	await visitor.open("right", "#tour=20");
+	await page.keyboard.press("Escape");
+	const opened = page.context().waitForEvent("page");
+	await page.keyboard.press("v");
+	const timeline = await opened;
+	await timeline.waitForSelector(".diagram");
+	truth(/\b5 nodes/.test(await timeline.innerText("body")), "it counts other nodes");
+
+	const { events, messages, ops } = JSON.parse(await timeline.textContent("#run"));
+	truth(
+		messages.every((m) => events[m.se].n === m.f),
+		"a message has the wrong event",
+	);
+	truth(
+		ops.every((op) => events[op.call].k === "put"),
+		"a write has the wrong event",
+	);
+});
+
 test("the tour's logs begin at index 1 and hold only writes, until you leave it", async (visitor) => {
 	const texts = (selector) => visitor.page.locator(selector).allTextContents();
 	await visitor.open("right", "#tour=20");
 	await visitor.counts("[data-log] .committed", 10);
-	equal(await texts(".log-indexes > *"), ["index", "1", "2", "3"], "the indexes");
+	equal(await texts(".log-indexes > *"), ["index", "1", "2"], "the indexes");
 	equal(await texts('[data-log="1"] .entry > :is(b, i)'), ["a=1", "a=3"], "the commands");
 	await visitor.page.keyboard.press("Escape");
 	await visitor.counts('[data-log="1"] .entry > i', 3);
@@ -104,7 +132,11 @@ for (const [viewport, locale] of [
 			await visitor.open("right");
 			await page.click("#tour-take");
 
-			const done = (count) => visitor.counts(".tour-where .done", count);
+			const done = (count) =>
+				visitor.counts(
+					`.tour-where:is([aria-label^="Step ${count} "], [aria-label^="第 ${count} "])`,
+					1,
+				);
 			for (let count = 1; ; count++) {
 				await done(count);
 				steps.push(await page.textContent("#tour h2"));
@@ -134,7 +166,7 @@ for (const [viewport, locale] of [
 }
 
 test(
-	"the tour's steps can be chosen and linked, and the last ones split the network",
+	"the tour's parts can be chosen, and its steps linked",
 	async (visitor) => {
 		const { page } = visitor;
 		const hash = () => page.evaluate(() => location.hash);
@@ -142,17 +174,15 @@ test(
 		await visitor.reads(/A client writes a=1/);
 		await visitor.counts('[data-place][aria-label*="leader"]', 1);
 
-		await page.click('[aria-label^="Step 18 of"]');
-		await visitor.reads(/Two nodes lead/);
-		equal(await hash(), "#tour=18", "the address");
-		await visitor.counts('[data-place][aria-label*="leader"]', 2);
-		await page.click('[aria-label^="Step 20 of"]');
-		await visitor.counts('[data-place][aria-label*="holds a=3"]', 5);
+		await visitor.counts(".tour-where button", 5);
+		await page.getByRole("button", { name: "A split" }).click();
+		await visitor.reads(/The network splits/);
+		equal(await hash(), "#tour=15", "the address");
 
 		await page.evaluate(() => {
 			location.hash = "#lecture&tour=2";
 		});
-		await visitor.reads(/breaks down/);
+		await visitor.reads(/If it fails/);
 		await page.evaluate(() => {
 			location.hash = "#lecture&tour=99";
 		});
@@ -194,11 +224,11 @@ test(
 		await visitor.open("empty", "#tour");
 		for (const title of [
 			/One computer/,
-			/breaks down/,
+			/If it fails/,
 			/five/,
-			/has to lead/,
+			/random time/,
 			/asks for votes/,
-			/leads/,
+			/Three votes/,
 		]) {
 			await visitor.reads(title);
 			await page.keyboard.press("ArrowRight");
@@ -215,11 +245,11 @@ test(
 		await visitor.open("right", "#mission=tour");
 		await visitor.reads(/One computer/);
 		for (const title of [
-			/breaks down/,
+			/If it fails/,
 			/five/,
-			/has to lead/,
+			/random time/,
 			/asks for votes/,
-			/leads/,
+			/Three votes/,
 			/heartbeats/,
 		]) {
 			await page.keyboard.press("ArrowRight");

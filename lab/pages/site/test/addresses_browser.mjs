@@ -41,7 +41,7 @@ const at = (page, hash) =>
 const go = (page, hash) => page.evaluate((wanted) => location.assign(wanted), hash);
 const link = (page, name) => page.getByRole("link", { name, exact: true }).click();
 const picture = (page, number) =>
-	inner(page).locator(`#tour [aria-current]:has-text("${number}")`).waitFor();
+	inner(page).locator(`#tour [aria-label^="Step ${number} of"]`).waitFor();
 
 async function back(page, hash) {
 	await page.evaluate(() => history.back());
@@ -64,6 +64,14 @@ const TESTS = {
 		await inner(page).locator("#tour-to-code").waitFor();
 		equal(await page.locator(".version:visible").count(), 0);
 		ok(sent < MOST_BYTES && !wantsCompiler, `${sent} bytes`);
+	},
+	"#welcome opens on a leader with writes, which go on after a click stops it": async (page) => {
+		await runs(page);
+		const frame = inner(page);
+		await frame.getByText("Click node 1 to stop it").waitFor();
+		await frame.getByRole("button", { name: "node 1, leader" }).click();
+		await frame.locator(".headline", { hasText: "the writes go on" }).waitFor();
+		await frame.locator('[data-log="2"] .committed:not(.term-2)').first().waitFor();
 	},
 	"#tour=17 leads on to the code, and a student returns to it": async (page) => {
 		await picture(page, 17);

@@ -78,6 +78,11 @@ export class StageInput {
 		const spot = this.stage.ring.spots.get(place);
 		const title = this.stage.buttons.get(place).getAttribute("aria-label");
 		const actions = this.allowed(nodeActions(this.game.scene, place));
+		if (this.game.tour.isWelcome) {
+			const [stopOrStart] = actions;
+			this.game.act(stopOrStart.lines);
+			return;
+		}
 		this.open({ place }, { title, actions, ...spot, beside: this.stage.ring.r + 14 });
 	}
 

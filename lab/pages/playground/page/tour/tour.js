@@ -3,10 +3,13 @@
 // the steps the cluster runs as usual. A player who acts on the cluster leaves the tour, and plays
 // on from there.
 import { el, iconButton, keep, kept } from "../../../parts/dom.js";
+import { stillness } from "../../../parts/theme.js";
 import { hasModifier, textButton } from "../../../parts/widgets.js";
 import { say } from "../../../parts/words.js";
 import { outerSite, readAddress, writeAddress } from "../sharing/address.js";
 import { SINGLE_NODE, STEPS, TourPlan } from "./tour_plan.js";
+import { TourScene } from "./tour_scene.js";
+import { WelcomeScene } from "./welcome.js";
 import "./tour_words.js";
 
 const KEPT_TOUR = "raftlab-playground-tour"; // records that the tour was offered
@@ -61,6 +64,13 @@ export class Tour {
 		this.build();
 	}
 
+	// The scene that the tour or the front door shows, or null if neither is open.
+	sceneAt(time) {
+		const { recording } = this.game;
+		if (this.isOpen) return new TourScene(recording, time, this.plan.steps[this.at]);
+		return this.isWelcome ? new WelcomeScene(recording, time) : null;
+	}
+
 	// Whether the tour leads on to the course.
 	get leadsOn() {
 		return Boolean(outerSite) && outerSite.text === undefined && !this.game.isLecture;
@@ -103,6 +113,8 @@ export class Tour {
 		this.at = at;
 		await game.begin(step.text);
 		game.halt = step.ends;
+		game.pace.now = 0; // each step starts slowly
+		if (stillness.matches) game.moveTo(step.ends);
 		this.recording = game.recording;
 		game.announce(`tour=${at + 1}`);
 		this.build();
@@ -176,15 +188,15 @@ export class Tour {
 		element.hidden = !shown;
 		element.setAttribute("aria-label", say("tour"));
 		game.root.classList.toggle("touring", isOpen);
+		const hidesLogs = isOpen && !this.plan.steps[this.at].features.includes("logs");
+		game.root.classList.toggle("without-logs", hidesLogs);
 		game.root.classList.toggle("welcome", isWelcome);
 		game.headline.element.hidden = shown && !isWelcome;
-		game.stage.keepWords(isOpen || isWelcome);
 		this.hideWhileOpen(this.#unwanted);
 		element.replaceChildren(...this.#content());
 
 		const takesFocus = isOpen || (shown && hadFocus);
 		if (takesFocus) element.querySelector(".main").focus({ preventScroll: true });
-		if (isOpen) this.#centreCurrentStep();
 	}
 
 	#content() {
@@ -192,12 +204,6 @@ export class Tour {
 		if (this.isWelcome) return this.invitation();
 		if (this.isOffered) return this.question();
 		return [];
-	}
-
-	#centreCurrentStep() {
-		const way = this.element.querySelector(".tour-where");
-		const current = way.querySelector("[aria-current]");
-		way.scrollTo(current.offsetLeft + (current.offsetWidth - way.clientWidth) / 2, 0);
 	}
 
 	text(key, values = [], more = key) {
@@ -225,26 +231,23 @@ export class Tour {
 		return [this.text("offer", [], "welcome"), keys];
 	}
 
-	#stepButton(index) {
+	// A part's name, above a bar that fills as its steps pass.
+	#partButton({ part, steps }) {
 		const props = {
 			type: "button",
-			class: index <= this.at && "done",
-			"aria-current": index === this.at && "step",
-			"aria-label": say("tour-step", index + 1, STEPS.length),
-			onclick: () => this.show(index),
+			"aria-current": steps.includes(this.at) && "step",
+			onclick: () => this.show(steps[0]),
 		};
-		return el("button", props, el("span", {}, String(index + 1)));
+		const button = el("button", props, el("span", {}, say(`tour-part-${part}`)));
+		const passed = steps.filter((index) => index <= this.at);
+		button.style.setProperty("--passed", `${(100 * passed.length) / steps.length}%`);
+		return button;
 	}
 
-	// All steps, by part, with a button for each.
 	way() {
-		const groups = TOUR_PARTS.map(({ part, steps }) => {
-			const name = say(`tour-part-${part}`);
-			const label = el("small", { "aria-hidden": "true" }, name);
-			const buttons = steps.map((index) => this.#stepButton(index));
-			return el("div", { role: "group", "aria-label": name }, label, buttons);
-		});
-		return el("nav", { class: "tour-where", "aria-label": say("tour-steps") }, groups);
+		const label = say("tour-step", this.at + 1, STEPS.length);
+		const buttons = TOUR_PARTS.map((part) => this.#partButton(part));
+		return el("nav", { class: "tour-where", "aria-label": label }, buttons);
 	}
 
 	step() {

@@ -2,6 +2,7 @@
 // The tour's steps, and the run that shows them. The cluster really runs, and each step ends when
 // the event that it describes has happened. That moment depends only on raft.c, so the plan finds
 // it by running ahead.
+import { ARRIVED, CUT } from "../../../parts/kinds.js";
 import { Recording, stoppedAt } from "../../../stage/recording.js";
 import { Scene } from "../../../stage/scene.js";
 import { bothWays, healLines } from "../input/actions.js";
@@ -20,7 +21,18 @@ live
 2.000 put 1 b=2
 4.000 stop
 `;
-const SEVERAL = `# tour
+const FIVE_COPIES = `# tour
+set voters 5
+set election-tick 6
+set seed 1
+live
+0.000 campaign 3
+2.000 put 3 a=1
+3.000 put 3 b=2
+5.000 crash 1
+5.000 stop
+`;
+const NEW_CLUSTER = `# tour
 set voters 5
 set spares 2
 set election-tick 6
@@ -40,19 +52,38 @@ function isSettled(scene) {
 	return scene.flying().every(({ m }) => m.from !== leader.place);
 }
 
-const broken = ({ voters }) => voters.find((node) => !node.isUp);
-const isStanding = ({ candidates }) => candidates.length > 0;
-const leads = ({ leader }) => Boolean(leader);
-const standing = (scene) => [
-	scene.candidates[0].id,
-	scene.electorate(scene.candidates[0]).needed,
-	scene.voters.length,
-	scene.candidates[0].view.term,
-];
+const idsOf = (nodes) => nodes.map(({ id }) => id);
+const stoppedNodes = ({ voters }) => voters.filter((node) => !node.isUp);
+const followersOf = ({ voters }) => voters.filter(({ view }) => view.role === "F");
+const leaderId = ({ leader }) => [leader.id];
+const candidateId = ({ candidates }) => [candidates[0].id];
+const hasCommitted = ({ leader }) => leader.view.commit === leader.view.last;
+
+// The followers, beginning with those that have the shortest logs.
+const byLogLength = (scene) => followersOf(scene).sort((a, b) => a.view.last - b.view.last);
+
+// Whether all nodes that the leader reaches have its last entry.
+function isCopied(scene) {
+	const { leader } = scene;
+	if (!leader) return false;
+	const hasIt = ({ view }) => view.lead === leader.id && view.last === leader.view.last;
+	return scene.reached(leader).every(hasIt);
+}
+
+// The messages of a type that have arrived, or have met a cut, from `begin` until the scene.
+export function endedSince({ run, time }, begin, type) {
+	const ended = run.messages.filter(({ delivery }) => delivery === ARRIVED || delivery === CUT);
+	const recent = ended.filter(({ arrived }) => begin < arrived && arrived <= time);
+	return recent.filter((m) => m.type === type && m.from !== m.to);
+}
+
+// A condition: so many messages of this type have ended during the step.
+const afterMessages = (count, type) => (scene, begin) =>
+	endedSince(scene, begin, type).length >= count;
 
 // Cuts the leader and its neighbour on the ring off from the other nodes.
 function splitLines({ leader, voters }) {
-	const neighbour = voters[(voters.indexOf(leader) + 1) % voters.length];
+	const neighbour = voters.at(voters.indexOf(leader) - 1);
 	const minority = [leader, neighbour];
 	const majority = voters.filter((node) => !minority.includes(node));
 	const cutOffLines = (node) => majority.flatMap((other) => bothWays("cut", node.id, other.id));
@@ -61,80 +92,162 @@ function splitLines({ leader, voters }) {
 
 // A step has a name, and may have any of the other fields:
 //
-//	name     the key of its texts (tour_words.js)
-//	values   the values for its texts, taken when the step begins
-//	part     the key of a part of the tour that begins here
-//	run      a new run to begin
-//	action   the first action, as one line or several
-//	lasts    the least number of ticks
-//	until    the condition that ends the step
-//	before   a condition that becomes true just after its end, in the next step
+//	name       the key of its texts (tour_words.js)
+//	values     the values for its texts, from the scenes at its end and before its action
+//	part       the key of a part of the tour that begins here
+//	teaches    the feature that the pictures show from here on (tour_scene.js)
+//	without    features that this picture does not need
+//	messages   the types of messages that it shows. The last type stays as arrows when it ends.
+//	run        a new run to begin
+//	after      a condition for its beginning; the time until then is skipped
+//	action     the first action, as one line or several
+//	lasts      the least number of ticks
+//	until      the condition that ends the step
+//	before     a condition that becomes true just after its end, in the next step
 //
-// Without any of the last three, time does not move.
+// Without any of the last three, time does not move. Links name a step by its number, so each
+// number must keep its subject.
 export const STEPS = [
-	{ name: "single", part: "copies", run: SINGLE_NODE },
-	{ name: "gone", action: () => "crash 1", lasts: 1.5 },
-	{ name: "several", run: SEVERAL },
-	{ name: "clocks", part: "election", before: isStanding },
-	{ name: "asks", before: leads, values: standing },
-	{ name: "leads", until: isSettled, values: ({ leader }) => [leader.id, leader.view.term] },
-	{ name: "beats", lasts: 4, until: isSettled },
+	{ name: "single", part: "copies", teaches: "logs", run: SINGLE_NODE },
+	{ name: "gone", action: () => "crash 1" },
+	{ name: "several", teaches: "names", run: FIVE_COPIES },
+	{
+		name: "clocks",
+		part: "election",
+		teaches: "timers",
+		without: ["logs"],
+		run: NEW_CLUSTER,
+		before: ({ candidates }) => candidates.length > 0,
+	},
+	{
+		name: "asks",
+		teaches: "roles",
+		without: ["logs"],
+		messages: ["MsgVote"],
+		until: afterMessages(4, "MsgVote"),
+		values: candidateId,
+	},
+	{
+		name: "leads",
+		teaches: "ballots",
+		without: ["logs"],
+		messages: ["MsgVoteResp"],
+		until: ({ leader }) => Boolean(leader),
+		values: leaderId,
+	},
+	{
+		name: "beats",
+		teaches: "heartbeats",
+		without: ["logs"],
+		messages: ["MsgHeartbeat"],
+		until: afterMessages(4, "MsgHeartbeat"),
+	},
 	{
 		name: "write",
 		part: "write",
+		teaches: "client",
+		after: isSettled,
 		action: ({ leader }) => `put ${leader.id} a=1`,
-		before: ({ leader, voters }) =>
-			voters.some((node) => node !== leader && node.view.last === leader.view.last),
+		lasts: 0.15,
 	},
-	{ name: "copies", before: ({ leader }) => leader.view.commit === leader.view.last },
-	{ name: "committed", until: isSettled },
+	{
+		name: "copies",
+		messages: ["MsgApp"],
+		action: (scene) => idsOf(followersOf(scene).slice(0, 2)).map((id) => `crash ${id}`),
+		until: isCopied,
+		values: (scene) => idsOf(stoppedNodes(scene)),
+	},
+	{ name: "committed", teaches: "commits", messages: ["MsgAppResp"], until: hasCommitted },
 	{
 		name: "breaks",
 		part: "crash",
-		action: ({ leader }) => `crash ${leader.id}`,
-		before: isStanding,
-		values: (scene) => [broken(scene).id],
+		without: ["client"],
+		action: (scene) => [
+			`crash ${scene.leader.id}`,
+			...scene.flying().map(({ number }) => `lose ${number}`),
+			...stoppedNodes(scene).map(({ id }) => `restart ${id}`),
+		],
+		lasts: 4,
+		values: (_, last) => [last.leader.id, ...idsOf(stoppedNodes(last))],
 	},
-	{ name: "again", before: leads, values: standing },
-	{ name: "next-leader", until: isSettled, values: ({ leader }) => [leader.id] },
+	{
+		name: "refused",
+		without: ["client"],
+		messages: ["MsgVote", "MsgVoteResp"],
+		action: (scene) => `campaign ${byLogLength(scene)[0].id}`,
+		until: afterMessages(3, "MsgVoteResp"),
+		values: (scene) => [...candidateId(scene), ...idsOf(byLogLength(scene).slice(-2))],
+	},
+	{
+		name: "next-leader",
+		without: ["client"],
+		messages: ["MsgVote", "MsgVoteResp", "MsgApp"],
+		action: (scene) => `campaign ${byLogLength(scene).at(-1).id}`,
+		until: isSettled,
+		values: leaderId,
+	},
 	{
 		name: "returns",
-		action: (scene) => `restart ${broken(scene).id}`,
-		until: isSettled,
-		values: (scene, last) => [broken(last).id, scene.leader.view.term, scene.leader.id],
+		teaches: "terms",
+		without: ["client"],
+		action: (scene) => `restart ${stoppedNodes(scene)[0].id}`,
+		before: ({ leader, voters }) => voters.every(({ view }) => view.term === leader.view.term),
+		values({ leader }, last) {
+			const [old] = stoppedNodes(last);
+			return [old.id, old.view.term, leader.id, leader.view.term];
+		},
 	},
 	{
 		name: "split",
 		part: "split",
+		without: ["client"],
+		messages: ["MsgHeartbeat"],
+		after: isSettled,
 		action: splitLines,
-		lasts: 1.5,
-		values: ({ leader }) => [leader.id],
+		until: afterMessages(4, "MsgHeartbeat"),
+		values: leaderId,
 	},
 	{
 		name: "minority",
+		messages: ["MsgApp"],
 		action: ({ leader }) => `put ${leader.id} a=2`,
-		before: isStanding,
-		values: ({ leader }) => [leader.id],
+		until: isCopied,
+		values: leaderId,
 	},
 	{
 		name: "majority",
-		until: (scene) => scene.oldLeaders.length > 0 && isSettled(scene),
-		values: (scene) => [scene.candidates[0].id, scene.leader.id],
+		without: ["client"],
+		messages: ["MsgVote", "MsgVoteResp"],
+		action: (scene) => `campaign ${byLogLength(scene)[1].id}`,
+		until: ({ oldLeaders }) => oldLeaders.length > 0,
+		values: ({ leader, oldLeaders }) => [leader.id, oldLeaders[0].id, leader.view.term],
 	},
 	{
 		name: "two",
+		teaches: "entry-terms",
+		after: isSettled,
+		messages: ["MsgApp"],
 		action: ({ leader }) => `put ${leader.id} a=3`,
 		until: isSettled,
 		values: ({ leader, oldLeaders }) => [leader.id, oldLeaders[0].id],
 	},
 	{
 		name: "heals",
+		teaches: "indexes",
+		without: ["client"],
+		messages: ["MsgApp"],
 		action: healLines,
 		until: isSettled,
-		values: ({ leader, oldLeaders }) => [oldLeaders[0].id, leader.view.term],
+		values: (_, last) => idsOf(last.oldLeaders),
 	},
-	{ name: "yours" },
+	{ name: "yours", without: ["client"] },
 ];
+
+// The features of a step's picture: those that it or an earlier step teaches.
+function featuresAt(index) {
+	const taught = STEPS.slice(0, index + 1).flatMap(({ teaches }) => teaches ?? []);
+	return taught.filter((feature) => !STEPS[index].without?.includes(feature));
+}
 
 // Finds the run that the tour shows, step by step.
 export class TourPlan {
@@ -156,11 +269,18 @@ export class TourPlan {
 		return this.steps[index];
 	}
 
-	// Finds the next step: { name, text: the run up to its beginning, ends: the moment of its end,
-	// values }. The engine may have done other work since the last call. Returns undefined if this
-	// raft.c does not get that far.
+	// Finds the next step: { name, text, begins, ends, values, features, messages }. text is the
+	// run up to its beginning. The engine may have done other work since the last call. Returns
+	// undefined if this raft.c does not get that far.
 	find() {
-		const { name, run, action, lasts = 0, until, before, values } = STEPS[this.steps.length];
+		const index = this.steps.length;
+		const { name, run, after, action, lasts = 0, until, before, values } = STEPS[index];
+		if (after) {
+			const begins = this.#firstTime(this.at, after);
+			if (begins === undefined) return undefined;
+			this.at = begins;
+		}
+
 		const last = this.recording && new Scene(this.recording, this.at);
 		const isOver = until ?? before;
 		if (run || action) {
@@ -169,20 +289,29 @@ export class TourPlan {
 		}
 
 		const { recording, at } = this;
-		const scene = new Scene(recording, at);
 		const least = at + lasts * 1000;
-		const endsAt = (time) => time > least && isOver(new Scene(recording, time));
-		const over = isOver ? recording.run.times.find(endsAt) : least;
+		const over = isOver ? this.#firstTime(least + 1, isOver) : least;
 		if (over === undefined) return undefined;
 
+		const ends = before ? over - 1 : over;
 		this.steps.push({
 			name,
 			text: stoppedAt(this.text, at),
-			ends: before ? over - 1 : over,
-			values: values?.(scene, last) ?? [],
+			begins: at,
+			ends,
+			values: values?.(new Scene(recording, ends), last) ?? [],
+			features: featuresAt(index),
+			messages: STEPS[index].messages ?? [],
 		});
 		this.at = over;
 		return this.steps.at(-1);
+	}
+
+	// The time of the first event, from `earliest` on, after which a condition holds.
+	#firstTime(earliest, condition) {
+		const { recording, at } = this;
+		const holdsAt = (time) => time >= earliest && condition(new Scene(recording, time), at);
+		return recording.run.times.find(holdsAt);
 	}
 
 	// Plays a run, and looks ahead to see how it continues without input.

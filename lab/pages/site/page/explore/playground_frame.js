@@ -44,6 +44,7 @@ export class PlaygroundFrame {
 			write,
 			switchColours,
 			isWelcome: false,
+			namesMissions: () => site.words.has("missions"),
 			parts: playgroundAddressParts,
 			showTools: (elements) => tools.replaceChildren(...elements),
 			watch: (target) => site.watch(target),
