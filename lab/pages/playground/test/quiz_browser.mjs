@@ -105,6 +105,7 @@ test(
 		await page.keyboard.press(" ");
 		await page.keyboard.press("Q");
 		const question = await student.reaches("asks");
+		equal(question.kind, "vote-count", "the first question");
 		const wrong = question.options.find((option) => !option.is_right);
 		await page.keyboard.press("W"); // in the playground, it writes
 		await student.answer(keyOf(question, wrong));

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Tests that small windows show all of the front door, and of each picture of the tour and the
-rules. A lecture must fill a large window.
+"""Goes through all views of the site in four windows. The task and the picture must be in sight,
+and no text may be below 11 pixels.
 
     [SITE=dir] python3 -m lab.pages.site.test.windows_test [NAME...]
 

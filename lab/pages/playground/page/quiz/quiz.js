@@ -336,7 +336,7 @@ export class Quiz {
 			shown && el("p", {}, shown),
 			events.length > 0 && el("p", { class: "quiz-note" }, say("ask-events")),
 			events.map(quizEventLine),
-			notes.map((text) => el("p", { class: "quiz-note" }, text)),
+			notes.map((text) => el("p", { class: "quiz-note quiz-convention" }, text)),
 		);
 	}
 

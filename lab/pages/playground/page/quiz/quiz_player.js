@@ -56,6 +56,12 @@ class PlaybackScene extends Scene {
 		return isOtherFollower ? { text: "" } : caption;
 	}
 
+	// A rival's votes are not part of the question.
+	ballotsOf(node) {
+		const isRival = this.subject && node.id !== this.subject;
+		return isRival ? null : super.ballotsOf(node);
+	}
+
 	clockLeft({ view }) {
 		return Math.max(0, 1 - view.e / view.et);
 	}
@@ -123,6 +129,7 @@ export class QuizPlayer extends ClusterPlayer {
 	build() {
 		this.stage = new Stage(say("ask-stage"), () => {});
 		this.stage.element.removeAttribute("id");
+		this.stage.keepWords(true);
 		this.logs = new QuizLogs();
 		this.sizes.disconnect();
 		this.sizes.observe(this.stage.element);

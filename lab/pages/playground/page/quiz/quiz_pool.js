@@ -4,6 +4,7 @@ import { keepNames, keptNames } from "../../../parts/dom.js";
 import { unpacked } from "../../../stage/engine.js";
 
 const KEPT_ANSWERED = "raftlab-playground-answered";
+const SAFETY_DIFFICULTY = 100;
 
 // Takes one from each group in turn.
 function inTurn(questions, groupOf) {
@@ -18,6 +19,15 @@ function inTurn(questions, groupOf) {
 	return [...questions].sort((a, b) => turns.get(a) - turns.get(b));
 }
 
+// A measure of difficulty: how many numbers you must read. Questions on safety have few numbers,
+// but need all of Raft's rules.
+function difficultyOf({ situation, options, logs, topic }) {
+	const texts = [...situation, ...options.map(({ text }) => text)];
+	const numbers = texts.flatMap(({ en }) => en.match(/\d+/g) ?? []);
+	const count = numbers.length + logs.flatMap(({ terms }) => terms).length;
+	return topic === "safety" ? count + SAFETY_DIFFICULTY : count;
+}
+
 export class QuizPool {
 	// packed: the questions as JSON, as build.py packs them.
 	static async load(packed) {
@@ -25,9 +35,10 @@ export class QuizPool {
 		return new QuizPool(JSON.parse(json));
 	}
 
-	// Neighbours differ in topic, and within a topic in kind.
+	// Easy questions come first. Neighbours differ in topic, and within a topic in kind.
 	constructor(questions) {
-		const mixedKinds = inTurn(questions, ({ kind }) => kind);
+		const easyFirst = [...questions].sort((a, b) => difficultyOf(a) - difficultyOf(b));
+		const mixedKinds = inTurn(easyFirst, ({ kind }) => kind);
 		this.questions = inTurn(mixedKinds, ({ topic }) => topic);
 		this.topics = [...new Set(questions.map(({ topic }) => topic))];
 		this.answered = keptNames(KEPT_ANSWERED);
