@@ -93,18 +93,18 @@ function nodeInk(colours, node) {
 	return roleColours(colours, node.view.role).ink;
 }
 
-function drawNumbers(pen, { colours, isSmall, ring, scene }, node, { x, y }, r) {
+function drawNumbers(pen, { colours, isSmall, ring, scene, scale }, node, { x, y }, r) {
 	const ink = nodeInk(colours, node);
 	const hasTerm = !isSmall && !node.isAsleep && scene.shows("terms");
-	const nameSize = Math.round(isSmall ? r : r * 0.78);
-	const nameY = hasTerm ? y - r * 0.16 : y + 1;
+	const nameSize = Math.max(Math.ceil(11 / scale), Math.round(isSmall ? r : r * 0.78));
+	const nameY = hasTerm ? y - Math.max(4, r * 0.16) : y + 1;
 	pen.text(node.name, x, nameY, centred(ink, nameSize, 700));
 	if (!hasTerm) return;
 
 	const fitsWord = r > ROOMY_NODE && !ring.leastWord;
 	const prefix = fitsWord ? `${say("term")} ` : say("T");
 	const termSize = Math.max(11, ring.leastWord, Math.round(r * 0.29));
-	const termY = y + r * (ring.leastWord ? 0.48 : 0.42);
+	const termY = y + Math.max(8.5, r * (ring.leastWord ? 0.48 : 0.42));
 	pen.text(`${prefix}${node.view.term}`, x, termY, centred(ink, termSize, 600));
 }
 
@@ -162,7 +162,8 @@ function drawBallots(pen, stage, node, { yes, no = [], twice = [] }, y) {
 	pen.box(x - width / 2, top, width, size * 2.3, { ...hollow, corner: size * 1.15 });
 
 	const half = size * 0.86;
-	const voterFont = centred(colours.panel, Math.round(size * 1.15), 700);
+	const voterFont = centred(colours.panel, Math.ceil((size * 1.15) / stage.scale), 700);
+	const fitsVoter = voterFont.size <= 2 * half;
 	for (let i = 0; i < all; i++) {
 		const at = x - (all * step) / 2 + step * (i + 0.5);
 		if (i >= yes.length) {
@@ -174,7 +175,7 @@ function drawBallots(pen, stage, node, { yes, no = [], twice = [] }, y) {
 		} else {
 			pen.circle(at, y, half, { ...hollow, fill: stroke });
 		}
-		pen.text(String(yes[i]), at, y + 0.5, voterFont);
+		if (fitsVoter) pen.text(String(yes[i]), at, y + 0.5, voterFont);
 	}
 
 	if (no.length) {

@@ -50,7 +50,8 @@ export class Ring {
 		const isCrowded = places.length > 5 || (this.keepsWords && size < NARROW_STAGE_PX);
 		let share = isCrowded ? 0.082 : 0.1;
 		if (this.keepsWords && places.length === 1) share = 0.2;
-		this.r = Math.max(21, Math.min(76, size * share));
+		const least = this.#isLow && places.length > 5 ? 16 : 21;
+		this.r = Math.max(least, Math.min(76, size * share));
 		const ellipse = this.#ellipse();
 		// The client is in the middle of the ring, or beside a single node.
 		const aside = places.length === 1 ? Math.min(width / 2 - 34, 3.2 * this.r) : 0;

@@ -65,6 +65,7 @@ export class Stage {
 	resized() {
 		this.width = this.element.clientWidth;
 		this.height = this.element.clientHeight;
+		this.scale = Number(this.element.style.scale || 1); // a page may shrink the whole stage
 		this.isSmall = !this.ring.keepsWords && Math.min(this.width, this.height) < SMALL;
 	}
 

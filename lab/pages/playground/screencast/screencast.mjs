@@ -22,22 +22,23 @@ const STYLE = `
 	.tour { min-height: 116px !important; }
 	.word { text-decoration: none !important; }`;
 
-const browser = await chromium.launch({ executablePath: chromiumPath });
+const browser = await chromium.launch({ executablePath: chromiumPath, args: ["--disable-gpu"] });
 const isPreview = kind === "preview";
 const page = await browser.newPage({
 	viewport: isPreview ? { width: 1200, height: 630 } : { width: 1060, height: 620 },
 	colorScheme: kind === "dark" ? "dark" : "light",
 	locale: "en-US",
+	reducedMotion: "reduce",
 });
 
-// Opens a step, and plays it to its end. From then on, only the script advances time.
+// Opens a step, which reduced motion shows at its end. From then on, only the script advances time.
 async function open(step) {
 	await page.clock.install({ time: 0 });
 	await page.goto(`${pathToFileURL(path).href}#lecture&tour=${step}`);
 	await page.waitForSelector(".page:not([inert])");
 	await page.addStyleTag({ content: STYLE });
 	await page.clock.pauseAt(BEGIN_MS);
-	await page.clock.runFor(20000);
+	await page.clock.runFor(1000);
 }
 
 let count = 0;
@@ -67,6 +68,7 @@ if (isPreview) {
 } else {
 	await open(FIRST_STEP);
 	await picture(READING_MS);
+	await page.emulateMedia({ reducedMotion: "no-preference" });
 	for (let step = FIRST_STEP; step < LAST_STEP; step++) await recordNextStep();
 }
 await browser.close();

@@ -17,7 +17,7 @@ export function recordCanvasTexts() {
 }
 
 // Runs in the page. Returns the texts below 11 pixels, in elements and on canvases.
-function smallTexts() {
+function smallTexts(all) {
 	function textsOf(element) {
 		if (element.texts) {
 			const scale = element.getBoundingClientRect().width / element.width;
@@ -32,7 +32,6 @@ function smallTexts() {
 		});
 	}
 
-	const all = [...document.querySelectorAll("body *")];
 	const visible = all.filter((element) => element.checkVisibility({ visibilityProperty: true }));
 	const texts = visible.flatMap(textsOf).filter(({ text }) => /[\p{L}\d]/u.test(text));
 	const small = texts.filter(({ size }) => size > 0 && size < 10.95); // a canvas rounds its width
@@ -50,17 +49,26 @@ async function outOfSight(selectors) {
 			[left + width / 2, top + 2],
 			[left + width / 2, bottom - 2],
 		];
-		return edges.every(([x, y]) => {
+		// A timeline's diagram scrolls, and has a margin below its last lane.
+		const points = element.matches(".diagram")
+			? [[left + width / 2, top + 0.7 * height]]
+			: edges;
+		return points.every(([x, y]) => {
 			// The corner of the tour's text is left free for that button.
-			const stack = document.elementsFromPoint(x, y);
+			const stack = element.getRootNode().elementsFromPoint(x, y);
 			return element.contains(stack.find((found) => !found.closest("#tour-leave")) ?? null);
 		});
 	}
 
 	await new Promise(requestAnimationFrame);
 	await new Promise(requestAnimationFrame); // a change of size is reported with a frame
+	const shadows = [...document.querySelectorAll("*")].flatMap(
+		({ shadowRoot }) => shadowRoot ?? [],
+	);
 	return selectors.filter((selector) => {
-		const elements = [...document.querySelectorAll(selector)];
+		const elements = [document, ...shadows].flatMap((root) => [
+			...root.querySelectorAll(selector),
+		]);
 		return !elements.length || !elements.every(isWhole);
 	});
 }
@@ -68,6 +76,6 @@ async function outOfSight(selectors) {
 // The faults of a view. The selectors name its task and its picture.
 export async function faultsOf(frame, name, selectors) {
 	const hidden = await frame.evaluate(outOfSight, selectors);
-	const small = await frame.evaluate(smallTexts);
+	const small = await frame.locator("body *").evaluateAll(smallTexts);
 	return [...hidden, ...small.slice(0, 3)].map((fault) => `${name}: ${fault}`);
 }

@@ -126,7 +126,9 @@ class Stepper {
 		this.#at = Math.max(0, Math.min(to, this.trace.steps.length - 1));
 		const { line } = this.trace.steps[this.#at];
 		this.draw();
-		const found = HIGHLIGHTS.map((selector) => this.#body.querySelector(selector)).find(Boolean);
+		const found = HIGHLIGHTS.map((selector) => this.#body.querySelector(selector)).find(
+			Boolean,
+		);
 		if (this.#at) found?.scrollIntoView({ block: "nearest" });
 		else this.#body.scrollTop = 0;
 		if (line && this.#page.progress.isChecked) {
