@@ -165,6 +165,7 @@ await run({
 		equal(await page.innerText(".run-timeline .tick-at"), time);
 		match(await page.innerText(".run-failure"), /RequestVote 2.*votes once per term/);
 		match(await page.innerText(".run-timeline .handler"), /raft_request_vote$/);
+		match(await page.innerText(".run-timeline .explanation li.now"), /votes for server/);
 		const lineAtCursor = ({ state }) => state.doc.lineAt(state.selection.main.head).text;
 		ok((await inEditor(page, lineAtCursor)).includes("raft_request_vote("));
 	},
@@ -172,6 +173,10 @@ await run({
 		timeline: ["editor", "timeline"],
 		steps: ["task", "editor"],
 		tour: ["tour"],
+	}),
+	// Each finish needs a run of all tests, so this course changes to it only once.
+	...changesOf(TESTED, advanced, {
+		timeline: ["editor", "timeline"],
 		finish: ["ways", "editor"],
 	}),
 });
