@@ -189,7 +189,12 @@ export class Stage {
 				pen.line([pointOn(line, 0), pointOn(line, 1)], style);
 				continue;
 			}
-			if (this.divider && !selected) continue;
+			if (this.divider && !selected) {
+				// A trace of the link remains, so that you can choose it and heal it.
+				const trace = { stroke: colours.rule, width: 1.5, dash: [2, 6] };
+				pen.line([pointOn(line, 0), pointOn(line, 1)], trace);
+				continue;
+			}
 
 			let way = 0;
 			if (there) way = 1;
