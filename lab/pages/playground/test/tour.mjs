@@ -141,7 +141,7 @@ function arrowText(scene, m) {
 	return m.delivery === CUT ? `${from}|${to}` : `${from}>${to} ${scene.wordOf(m)}`;
 }
 
-// What the stage and the logs draw of a scene, in the form of PICTURES.
+// The picture of a scene, in the form of PICTURES.
 function pictureOf(scene, values) {
 	const { voters } = scene;
 	const followers = voters.filter(({ view }) => view.role === "F");

@@ -81,7 +81,7 @@ function welcomeState({ canElect, leader, nodes }) {
 }
 
 /**
- * What happens, and what the visitor can try next.
+ * Describes the cluster, and suggests an action.
  * @param {Scene} scene
  */
 export function welcomeHeadline(scene) {
