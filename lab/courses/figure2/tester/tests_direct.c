@@ -28,6 +28,7 @@ static void terms(void)
 	enumerate_late_answers(REQUEST_VOTE);
 	enumerate_late_answers(APPEND_ENTRIES);
 	enumerate_interruptions();
+	take_histories();
 	take_walks();
 }
 
@@ -36,6 +37,7 @@ static void timer(void)
 	cases_begin(WITH_TERMS);
 	check_timer_after_votes();
 	check_timers();
+	check_long_waits();
 }
 
 /* ==== 3B =================================================================================== */
@@ -44,12 +46,14 @@ static void up_to_date(void)
 {
 	cases_begin(WITH_LOGS);
 	enumerate_calls(REQUEST_VOTE);
+	check_long_voters();
 }
 
 static void append_entries(void)
 {
 	cases_begin(WITH_LOGS);
 	enumerate_calls(APPEND_ENTRIES);
+	check_long_repairs(APPEND_ENTRIES);
 }
 
 static void start_command(void)
@@ -57,6 +61,7 @@ static void start_command(void)
 	cases_begin(WITH_LOGS);
 	enumerate_interruptions();
 	check_timers();
+	check_long_waits();
 }
 
 static void commit(void)
@@ -71,6 +76,7 @@ static void old_answers(void)
 	cases_begin(WITH_LOGS);
 	enumerate_late_answers(APPEND_ENTRIES);
 	enumerate_late_answers(REQUEST_VOTE);
+	take_histories();
 	take_walks();
 }
 
@@ -91,6 +97,7 @@ static void make(void)
 	check_timer_after_start();
 	enumerate_restarts();
 	enumerate_interruptions();
+	take_histories();
 	take_walks();
 }
 
@@ -107,6 +114,7 @@ static void snapshot(void)
 	enumerate_late_answers(REQUEST_VOTE);
 	enumerate_calls(REQUEST_VOTE);
 	enumerate_calls(APPEND_ENTRIES);
+	check_long_repairs(APPEND_ENTRIES);
 }
 
 static void install_snapshot(void)
@@ -114,6 +122,9 @@ static void install_snapshot(void)
 	cases_begin(WITH_SNAPSHOTS);
 	enumerate_calls(INSTALL_SNAPSHOT);
 	check_timers();
+	check_long_waits();
+	check_long_repairs(INSTALL_SNAPSHOT);
+	take_histories();
 	take_walks();
 }
 
