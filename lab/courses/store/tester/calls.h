@@ -36,6 +36,7 @@ struct caller {
 
 	/* The execution of the request by the state machines. */
 	int done;             /* how many machines have executed it */
+	int index;            /* of its entry; 0: no machine has executed it */
 	bool done_here;       /* the called server has executed it, without a restart since */
 	struct bytes outcome; /* the result, which is the same on all servers */
 	int op;               /* the number of the client's request that this call is for */
@@ -52,6 +53,9 @@ struct caller *call_new(
 /* call_arrives passes a struct caller to the student's code, unless the call is lost
  * (service.c). */
 void call_arrives(void *call, bool lost);
+
+/* The number of calls that have reached the student's code. */
+extern int calls_arrived;
 
 /* call_answered sends a reply to the client. client_hears receives it (clients.c). */
 void call_answered(struct caller *caller, const struct reply *reply);

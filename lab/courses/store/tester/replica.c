@@ -6,7 +6,6 @@
 #include "model.h"
 #include "participants.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -47,10 +46,13 @@ void replica_ask(struct replica *r, const struct request *request, struct reply 
 static void judge_first(struct replica *r, const struct request *request)
 {
 	struct reply want = model_do(truth(r), request);
-	const char *wanted = reply_text(request, &want), *got = reply_text(request, &r->reply);
+	const char *wanted, *got;
 
 	if (same_reply(request, &want, &r->reply))
 		return;
+	wanted = reply_text(request, &want);
+	got = reply_text(request, &r->reply);
+	verdict_set_values("reply", wanted, got);
 	if (r->kind == GROUP)
 		violates(SHARD_1,
 			"%s %s at group %d: the reply is %s, but after the writes in all groups it should be %s",
@@ -83,7 +85,7 @@ static struct bytes do_request(struct replica *r, struct bytes bytes, const stru
 
 	memcpy(&request, bytes.at, sizeof(request));
 	replica_ask(r, &request, &r->reply);
-	if (from && from->done > 0)
+	if (from->done > 0)
 		judge_again(r, &request, from->outcome.at);
 	else if (r->kind == PARTICIPANT)
 		participants_judge(r, truth(r), &request);
@@ -115,8 +117,7 @@ struct bytes replica_do(struct replica *r, struct bytes request, struct caller *
 {
 	struct bytes result = r->kind == COUNTER ? count(r, request) : do_request(r, request, from);
 
-	if (!from)
-		return result;
+	from->index = r->index;
 	from->done++;
 	if (from->server == r->server && from->incarnation == r->server->host->incarnation) {
 		from->done_here = true;
@@ -138,8 +139,18 @@ static void judge_request(const struct replica *r, struct bytes request)
 	if (r->done > 1)
 		violates(RSM_1, "server %d executes the same request twice",
 			"服务器 %d 让状态机把同一请求执行了两次", r->server->id);
-	if (from && (request.size != from->request.size ||
-			    memcmp(request.at, from->request.at, (size_t)request.size) != 0))
+	if (!from)
+		violates(RSM_1,
+			"server %d executes the command at index %d, which no rsm_submit() has made with command_of()",
+			"服务器 %d 执行了索引 %d 处的命令，但它不是在 rsm_submit() 中用 command_of() 创建的",
+			r->server->id, r->index);
+	if (from->index != 0 && from->index != r->index)
+		violates(RSM_1,
+			"server %d executes a request at index %d that was executed at index %d: has it reached raft_start() twice?",
+			"服务器 %d 在索引 %d 处执行的请求已在索引 %d 处执行过：是否两次传给了 raft_start()？",
+			r->server->id, r->index, from->index);
+	if (request.size != from->request.size ||
+		memcmp(request.at, from->request.at, (size_t)request.size) != 0)
 		violates(RSM_1,
 			"server %d executes a request of %d bytes that differs from the submitted one, of %d bytes",
 			"服务器 %d 让状态机执行的请求（%d 字节）并不是所提交的请求（%d 字节）",
@@ -171,7 +182,7 @@ static struct reply read_place(struct replica *r, int place)
 	struct request request = {.op = GET};
 	struct reply reply;
 
-	snprintf(request.key, sizeof(request.key), "%s", model_key(truth(r), place));
+	strcpy(request.key, model_key(truth(r), place));
 	replica_ask(r, &request, &reply);
 	return reply;
 }
