@@ -4,30 +4,29 @@ the same machine.
 
     python3 -B -m server.test.bench.bench_cluster [OPTION...] [NAME...]
 
-Each cluster is started on fresh directories for each measurement, fsync on, with the flags that a
-lone member gets. The table is bench_server.py's: medians of --rounds, with the least and the
-greatest value behind them.
+The clusters take turns in short runs, for about a minute for each benchmark, or for --rounds
+rounds. Fsync is on, and the flags are those of a lone member. server/test/README.md has the method.
 """
 
 import asyncio
+import contextlib
 import functools
 import itertools
 import json
 import math
-import shutil
 import signal
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from server.test.bench import compare
-from server.test.bench.compare import PUT, Metrics, Series, Server
+from server.test.bench.compare import PUT, UPDATED_KEYS, Server
+from server.test.bench.rounds import Metrics
 from server.test.waiting import until
 
 BIG = 1_000_000
 STATUS = ("/v3/maintenance/status", "{}")
 LOCAL_GET = ("/v3/kv/range", '{"key":"Zm9v","serializable":true}')
 STEP = 0.005  # between two puts that look for a leader
-KILLS = 7  # of leaders, in a round
 PUTS_BEFORE_STOP = 100
 IDLE_SECONDS = 5
 MIB = 1 << 20
@@ -43,6 +42,8 @@ class Cluster:
 
     def __init__(self, program: str, scratch: str, size: int = 3):
         self.members = [Server(program, scratch, name) for name in "abcdefg"[:size]]
+
+    def start(self) -> None:
         for member in self.members:
             member.start(self.members)
         for member in self.members:
@@ -60,11 +61,9 @@ class Cluster:
     def sum(self, figure: Callable[[Server], float]) -> float:
         return sum(figure(member) for member in self.members)
 
-    def stop(self) -> None:
+    def remove(self) -> None:
         for member in self.members:
-            if member.process.poll() is None:
-                member.stop(signal.SIGKILL)
-            shutil.rmtree(member.dir)
+            member.remove()
 
 
 async def put(member: Server, acknowledged: list[float]) -> None:
@@ -109,58 +108,67 @@ def pause_ms(member: Server, stop_leader: Callable[[], None]) -> float:
 
 
 class Bench(compare.Load):
-    """Each method bench_x returns {metric: value}. A method bench_x_of_5 gets five members."""
+    """A method bench_x_of_5 gets five members, and the others get three."""
 
-    def run(self, name: str, program: str) -> Metrics | Series:
+    @contextlib.contextmanager
+    def started(self, name: str, program: str, /) -> Iterator[Cluster]:
         size = 5 if name.endswith("_of_5") else 3
         cluster = Cluster(program, self.scratch, size)
         try:
-            return getattr(self, "bench_" + name)(cluster)
+            cluster.start()
+            yield cluster
         finally:
-            cluster.stop()
+            cluster.remove()
 
-    def measured(self, cluster: Cluster, asked: Server, op: str, n: int, clients: int) -> Metrics:
-        self.load(asked, op, requests=n // 5, clients=clients)
-        cpu = cluster.sum(Server.cpu)
-        result = self.load(asked, op, requests=n, clients=clients)
-        return {
-            "ops/s": result["ops"],
-            "p50 us": result["p50"],
-            "p99 us": result["p99"],
-            "members' cpu us/op": (cluster.sum(Server.cpu) - cpu) / n * 1e6,
-        }
+    def measured(
+        self, cluster: Cluster, asked: Server, op: str, clients: int, **options: float
+    ) -> Iterator[Metrics]:
+        was_leader = cluster.leads(asked)
+        for result in self.short_runs(asked, op, cluster.members, clients, **options):
+            if cluster.leads(asked) != was_leader:
+                raise compare.Overloaded("the leader has changed")
+            yield {
+                "ops/s": result["ops"],
+                "p50 us": result["p50"],
+                "p99 us": result["p99"],
+                "members' cpu us/op": result["cpu"],
+            }
 
-    def bench_put_1(self, cluster: Cluster) -> Metrics:
-        return self.measured(cluster, cluster.members[0], "put", 5000, 1)
+    def bench_put_1(self, cluster: Cluster) -> Iterator[Metrics]:
+        yield from self.measured(cluster, cluster.members[0], "put", clients=1)
 
-    def bench_put_64(self, cluster: Cluster) -> Metrics:
-        return self.measured(cluster, cluster.members[0], "put", 60000, 64)
+    def bench_put_64(self, cluster: Cluster) -> Iterator[Metrics]:
+        yield from self.measured(cluster, cluster.members[0], "put", clients=64)
 
-    def bench_put_256(self, cluster: Cluster) -> Metrics:
-        return self.measured(cluster, cluster.members[0], "put", 60000, 256)
+    def bench_put_256(self, cluster: Cluster) -> Iterator[Metrics]:
+        yield from self.measured(cluster, cluster.members[0], "put", clients=256)
 
-    def bench_put_64_by_follower(self, cluster: Cluster) -> Metrics:
-        return self.measured(cluster, cluster.members[1], "put", 60000, 64)
+    def bench_put_64_by_follower(self, cluster: Cluster) -> Iterator[Metrics]:
+        yield from self.measured(cluster, cluster.members[1], "put", clients=64)
 
-    def bench_range_64_by_follower(self, cluster: Cluster) -> Metrics:
+    def bench_txn_1(self, cluster: Cluster) -> Iterator[Metrics]:
+        """One client updates small objects as Kubernetes does."""
+        leader = cluster.members[0]
+        yield from self.measured(cluster, leader, "update", clients=1, keys=UPDATED_KEYS)
+
+    def bench_range_64_by_follower(self, cluster: Cluster) -> Iterator[Metrics]:
         """The reads are linearizable, so the follower asks the leader for a read index."""
         self.load(cluster.members[0], "fill", requests=1000, clients=2)
-        return self.measured(cluster, cluster.members[1], "range", 60000, 64)
+        yield from self.measured(cluster, cluster.members[1], "range", clients=64)
 
-    def bench_leader_killed(self, cluster: Cluster) -> Series:
+    def bench_leader_killed(self, cluster: Cluster) -> Iterator[Metrics]:
         """The outage that a client sees if it keeps retrying at a follower."""
-        pauses = []
-        for _ in range(KILLS):
+        while True:
             cluster.find_leader()
             leader, other = cluster.members[:2]
             kill_leader = functools.partial(leader.stop, signal.SIGKILL)
-            pauses.append(pause_ms(other, kill_leader))
+            pause = pause_ms(other, kill_leader)
             leader.start(cluster.members)
             leader.wait(PUT)
-        return {"pause ms": pauses}
+            yield {"pause ms": pause}
 
-    def bench_leader_killed_of_5(self, cluster: Cluster) -> Series:
-        return self.bench_leader_killed(cluster)
+    def bench_leader_killed_of_5(self, cluster: Cluster) -> Iterator[Metrics]:
+        yield from self.bench_leader_killed(cluster)
 
     def bench_leader_stopped(self, cluster: Cluster) -> Metrics:
         leader, other, _ = cluster.members
@@ -194,17 +202,5 @@ class Bench(compare.Load):
         }
 
 
-GOALS: compare.Goals = {
-    ("put_1", "ops/s"): (">", 1.5),
-    ("put_64", "ops/s"): (">", 3),
-    ("put_256", "ops/s"): (">", 3),
-    ("leader_killed", "pause ms"): ("<", 1 / 10),
-    ("leader_killed_of_5", "pause ms"): ("<", 1 / 10),
-    ("million_behind", "catching up ms"): ("<", 1 / 3),
-    ("million_behind", "members' RssAnon MiB"): ("<", 1 / 3),
-    ("idle", "members' RssAnon MiB"): ("<", 1 / 3),
-}
-
-
 if __name__ == "__main__":
-    compare.main(Bench, GOALS, __doc__)
+    compare.main(Bench, __doc__)

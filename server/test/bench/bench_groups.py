@@ -19,7 +19,8 @@ import tempfile
 import time
 
 from server.test import http1
-from server.test.bench.compare import ROOT, Metrics, cpu_seconds, free_port, shown, summary
+from server.test.bench.compare import ROOT, cpu_seconds, free_port
+from server.test.bench.rounds import Metrics, summary
 from server.test.waiting import until
 
 NODES = "abc"
@@ -165,6 +166,12 @@ def measure_new_cluster(args: argparse.Namespace, ranges: int) -> Metrics:
                 node.kill()
 
 
+def shown(values: list[float], digits: int) -> str:
+    figures = summary(values)
+    form = f",.{digits}f"
+    return f"{figures['median']:{form}} ({figures['least']:{form}}-{figures['greatest']:{form}})"
+
+
 def print_row(title: str, cells: list[str]) -> None:
     print(title.ljust(42) + "".join(cell.rjust(26) for cell in cells))
 
@@ -174,7 +181,7 @@ def print_table(results: Results, columns: list[int]) -> None:
     for name, row in results.items():
         least = min(min(values) for values in row.values())
         digits = 0 if least >= 100 else 2
-        print_row(name, [shown(summary(row[ranges]), digits) for ranges in columns])
+        print_row(name, [shown(row[ranges], digits) for ranges in columns])
 
 
 def main() -> None:

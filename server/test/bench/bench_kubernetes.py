@@ -9,14 +9,14 @@ bench_server.py's. The clients run on the same processors, so all times include 
 
 import re
 import selectors
-import shutil
 import struct
 import threading
 import time
 from collections.abc import Callable
 
 from server.test.bench import compare
-from server.test.bench.compare import PUT, Metrics, Server
+from server.test.bench.compare import Server
+from server.test.bench.rounds import Metrics
 from server.test.h2 import (
     ACK,
     DATA,
@@ -215,15 +215,6 @@ class Watchers:
 class Bench(compare.Load):
     """Each method bench_x returns {metric: value}."""
 
-    def run(self, name: str, program: str) -> Metrics:
-        server = Server(program, self.scratch).start()
-        try:
-            server.wait(PUT)
-            return getattr(self, "bench_" + name)(server)
-        finally:
-            server.stop()
-            shutil.rmtree(server.dir)
-
     def bench_list(self, server: Server) -> Metrics:
         """100,000 objects of 2 KB: in pages, and all at once."""
         self.load(server, "fill", requests=OBJECTS // 100, clients=4, value=OBJECT)
@@ -358,4 +349,4 @@ class Bench(compare.Load):
 
 
 if __name__ == "__main__":
-    compare.main(Bench, {}, __doc__)
+    compare.main(Bench, __doc__, rounds=3)

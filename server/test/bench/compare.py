@@ -1,21 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the same benchmarks on a real etcd and on ours, in turn, and prints a table."""
+"""Runs the same benchmarks on a real etcd and on ours, in turn, and prints their tables."""
 
 import argparse
-import itertools
+import contextlib
+import inspect
 import json
+import os
 import pathlib
+import shutil
 import signal
 import socket
-import statistics
 import subprocess
 import sys
 import tempfile
 import time
-from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections import deque
+from collections.abc import Generator, Iterator, Mapping, Sequence
 from typing import Any
 
+from server.test.bench.rounds import Metrics, Round, alternate, summarise, table
 from server.test.command_line import etcd_flags
 from server.test.ports import free_port
 
@@ -24,16 +27,16 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 PUT = ("/v3/kv/put", '{"key":"Zm9v","value":"YmFy"}')
 COUNT = ("/v3/kv/range", '{"key":"AA==","range_end":"AA==","count_only":true}')
 
-Metrics = dict[str, float]
-Series = dict[str, list[float]]  # from a benchmark that measures more than once in a round
-# By benchmark, metric and program: a summary().
-Results = dict[str, dict[str, dict[str, Any]]]
-# By benchmark and metric: the upper (<) or lower (>) bound for the ratio of ours to the other one.
-Goals = Mapping[tuple[str, str], tuple[str, float]]
+RUN_SECONDS = 0.5
+PAUSE_SECONDS = 0.1  # after a run: etcd commits its last batch in this time
+RUN_MAX_REQUESTS = 10**7  # more than any server answers in a run
+COST_RUNS = 10
+WARMUP_MIN_REQUESTS = 50
+UPDATED_KEYS = WARMUP_MIN_REQUESTS  # the warm-up of a run creates all of them
 
 
 class Overloaded(Exception):
-    """A server refused requests because it had too many."""
+    """A server refused requests because it had too many, or a cluster lost its leader."""
 
 
 def http_post(request: tuple[str, str]) -> bytes:
@@ -108,6 +111,12 @@ class Server:
         self.process.send_signal(sig)
         self.process.wait()
 
+    def remove(self) -> None:
+        """Kills it if it runs, and deletes its data."""
+        if self.process:
+            self.stop(signal.SIGKILL)
+        shutil.rmtree(self.dir)
+
     def cpu(self) -> float:
         return cpu_seconds(self.process.pid)
 
@@ -141,7 +150,11 @@ class Limit(Server):
 
 
 class Load:
-    """The load program (load_main.c), and a directory for the servers that it asks."""
+    """The load program (load_main.c), and a directory for the servers that it asks.
+
+    In a subclass, each method bench_x is a benchmark. Its argument comes from started(). It either
+    returns the Metrics of one run, and gets new servers in each round. Or it is an endless
+    generator of Metrics, and keeps its servers; then its first run is only a warm-up."""
 
     def __init__(self, program: str, scratch: str):
         self.program = program
@@ -162,129 +175,170 @@ class Load:
             raise SystemExit(f"{server.program}: {op}: wrong answers, see above")
         return json.loads(done.stdout)
 
+    def short_runs(
+        self, server: Server, op: str, members: Sequence[Server], clients: int, **options: float
+    ) -> Iterator[Metrics]:
+        """Yields the results of load(), and the members' "cpu" and "written" for each request.
 
-def summary(values: list[float]) -> dict[str, Any]:
+        These costs cover the last COST_RUNS runs and the time between them. Our database can commit
+        less than once in a run, so a median of single runs would leave its commits out."""
+        warmup = max(WARMUP_MIN_REQUESTS, 2 * clients)  # each run opens new connections
+        options |= {"requests": RUN_MAX_REQUESTS, "seconds": RUN_SECONDS, "warmup": warmup}
+        sent = 0
+        history = deque([(sent, costs(members))], maxlen=COST_RUNS)
+        while True:
+            result = self.load(server, op, clients=clients, first=sent, **options)
+            time.sleep(PAUSE_SECONDS)
+            sent += warmup + int(result["requests"])
+            sent_before, before = history[0]
+            after = costs(members)
+            history.append((sent, after))
+            for cost in after:
+                result[cost] = (after[cost] - before[cost]) / (sent - sent_before)
+            yield result
+
+    @contextlib.contextmanager
+    def started(self, _name: str, program: str, /) -> Iterator[Any]:
+        """The servers for the benchmark of that name. By default, it gets one."""
+        kind = Limit if program == self.limit else Server
+        server = kind(program, self.scratch)
+        try:
+            server.start().wait(PUT)
+            yield server
+        finally:
+            server.remove()
+
+    def runs(self, name: str, program: str) -> Generator[Metrics, None, None]:
+        """Yields runs until you close it. An overloaded server is replaced."""
+        benchmark = getattr(self, "bench_" + name)
+        while True:
+            try:
+                with self.started(name, program) as servers:
+                    measured = benchmark(servers)
+                    while inspect.isgenerator(measured):
+                        yield next(measured)
+            except Overloaded as error:
+                print(f"{name}: a run of {program} has no figures: {error}", file=sys.stderr)
+                measured = {}
+            yield measured
+
+    def measure(self, name: str, programs: Mapping[str, str], count: int | None) -> list[Round]:
+        with contextlib.ExitStack() as stack:
+            runs = {who: self.runs(name, program) for who, program in programs.items()}
+            for generator in runs.values():
+                stack.callback(generator.close)
+            if inspect.isgeneratorfunction(getattr(self, "bench_" + name)):
+                alternate(runs, 1)  # starts the servers, and warms them up
+            rounds = alternate(runs, count)
+        return rounds
+
+
+def costs(members: Sequence[Server]) -> Metrics:
+    """Their processor time in microseconds, and the bytes that they have written."""
     return {
-        "median": statistics.median(values),
-        "least": min(values),
-        "greatest": max(values),
-        "values": values,
+        "cpu": 1e6 * sum(member.cpu() for member in members),
+        "written": sum(member.written() for member in members),
     }
 
 
-def shown(figures: Mapping[str, Any], digits: int = 0) -> str:
-    form = f",.{digits}f"
-    median = format(figures["median"], form)
-    least = format(figures["least"], form)
-    greatest = format(figures["greatest"], form)
-    return f"{median} ({least}-{greatest})"
+def select(names: Sequence[str], words: Sequence[str]) -> list[str]:
+    """A word selects the benchmark of that name, or else all whose names contain it."""
+    chosen = set()
+    for word in words or names:
+        matches = [word] if word in names else [name for name in names if word in name]
+        if not matches:
+            raise SystemExit(
+                f"No benchmark has {word!r} in its name. Choose from: {' '.join(names)}"
+            )
+        chosen.update(matches)
+    return [name for name in names if name in chosen]
 
 
-def verdict(goal: tuple[str, float] | None, ratio: float) -> str:
-    if not goal:
-        return ""
-    sign, limit = goal
-    met = ratio <= limit if sign == "<" else ratio >= limit
-    outcome = "reached" if met else "missed"
-    bound = "at most" if sign == "<" else "at least"
-    return f"{outcome} ({bound} {limit:.2g})"
+def find_program(name: str, advice: str) -> str:
+    """Returns: the absolute path of a program, given as a path or as a command on PATH."""
+    path = pathlib.Path(name).absolute()
+    found = shutil.which(path) or shutil.which(os.path.expanduser(name))
+    if not found:
+        raise SystemExit(f"There is no program {name}. {advice}")
+    return str(pathlib.Path(found).absolute())
 
 
-def ratio_cell(figures: Mapping[str, Any], other: str, goal: tuple[str, float] | None) -> str:
-    """Ours divided by the other program's figure, and whether that reaches the goal."""
-    if "ours" not in figures or other not in figures or not figures[other]["median"]:
-        return ""
-    ratio = figures["ours"]["median"] / figures[other]["median"]
-    return f"{ratio:5.2f} {verdict(goal, ratio)}"
+def find_servers(args: argparse.Namespace) -> dict[str, str]:
+    advice = "Install the package etcd-server, or choose an etcd with REAL=/path/of/etcd."
+    programs = {
+        "etcd": find_program(args.real, advice),
+        "ours": find_program(args.etcd, "Run make."),
+    }
+    if args.limit:
+        programs["limit"] = find_program(args.limit, "Run make build/limit.")
+    return programs
 
 
-def table(results: Results, programs: list[str], goals: Mapping[str, Goals]) -> None:
-    """goals: by the program that ours is compared with."""
-    others = [who for who in programs if who != "ours"]
-    rows = [["benchmark", "", *programs, *(f"ours / {other}" for other in others)]]
-    for name, metrics in results.items():
-        title = name
-        for metric, figures in metrics.items():
-            row = [title, metric]
-            row += [shown(figures[who]) if who in figures else "-" for who in programs]
-            row += [ratio_cell(figures, who, goals[who].get((name, metric))) for who in others]
-            rows.append(row)
-            title = ""
-
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    for row in rows:
-        print("  ".join(map(str.ljust, row, widths)).rstrip())
-
-
-def arguments(doc: str | None, has_limit: bool) -> argparse.Namespace:
+def arguments(doc: str | None, has_limit: bool, rounds: int | None) -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         description=doc, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("--etcd", default=str(ROOT / "bin/etcd"))
-    parser.add_argument("--real", default="/usr/bin/etcd")
+    parser.add_argument(
+        "--real",
+        default=os.environ.get("REAL") or "/usr/bin/etcd",
+        help="a real etcd, or another build of ours",
+    )
     parser.add_argument("--load", default=str(ROOT / "build/load"))
     parser.set_defaults(limit=None)
     if has_limit:
         parser.add_argument("--limit", help="also run the puts on build/limit")
-    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--rounds", type=int, default=rounds, help="run exactly this many")
     parser.add_argument("--json")
     parser.add_argument("--list", action="store_true")
-    parser.add_argument("names", nargs="*")
-    return parser.parse_args()
+    parser.add_argument("names", nargs="*", help="exact names, or else parts of names")
+    args = parser.parse_args()
+    if args.rounds is not None and args.rounds < 1:
+        parser.error("the number of rounds must be at least 1")
+    return args
 
 
-def measure(bench: Any, name: str, program: str) -> Series:
-    try:
-        measured = bench.run(name, program)
-    except Overloaded as error:
-        print(f"no figures of this one: {error}", file=sys.stderr)
-        return {}
-    return {
-        metric: value if isinstance(value, list) else [value] for metric, value in measured.items()
-    }
+def report(
+    bench: Load, names: list[str], programs: dict[str, str], args: argparse.Namespace
+) -> None:
+    """Prints and saves the result of each benchmark before the next one starts."""
+    for who, program in programs.items():
+        print(f"{who}: {program}")
+    print("All figures are medians. The quartiles of each ratio follow it.", flush=True)
+
+    results = {}
+    for name in names:
+        compared = dict(programs)
+        if not name.startswith("put_"):
+            compared.pop("limit", None)
+        rounds = bench.measure(name, compared, args.rounds)
+        results[name] = summarise(rounds)
+        unit = "round" if len(rounds) == 1 else "rounds"
+        print()
+        print(table(f"{name}, {len(rounds)} {unit}", results[name], list(compared)), flush=True)
+        if args.json:
+            text = json.dumps(results, indent=1) + "\n"
+            pathlib.Path(args.json).write_text(text, encoding="utf-8")
 
 
-def run_rounds(bench: Any, names: list[str], programs: dict[str, str], rounds: int) -> Results:
-    samples = defaultdict(list)
-    order = sorted(programs)
-    for number in range(1, rounds + 1):
-        for name, who in itertools.product(names, order):
-            print(f"round {number}: {name}: {who}", file=sys.stderr)
-            for metric, values in measure(bench, name, programs[who]).items():
-                samples[name, metric, who].extend(values)
-        order.reverse()  # so that neither program always runs first
-
-    results: Results = {}
-    for (name, metric, who), values in samples.items():
-        metrics = results.setdefault(name, {})
-        pair = metrics.setdefault(metric, {})
-        pair[who] = summary(values)
-    return results
-
-
-def main(bench_class: Any, goals: Goals, doc: str | None, limit_goals: Goals | None = None) -> None:
-    """Runs each method bench_x of bench_class on all programs, and prints the table.
-
-    bench_class(load program, scratch).run(x, program) returns Metrics or Series."""
+def main(
+    bench_class: type[Load], doc: str | None, has_limit: bool = False, rounds: int | None = None
+) -> None:
+    """Runs the benchmarks that the command line selects. rounds: the default of --rounds."""
     names = [name.removeprefix("bench_") for name in vars(bench_class) if name.startswith("bench_")]
-    args = arguments(doc, has_limit=bool(limit_goals))
+    args = arguments(doc, has_limit, rounds)
     if args.list:
         print("\n".join(names))
         return
-    if args.names:
-        names = [name for name in names if any(part in name for part in args.names)]
+    names = select(names, args.names)
+    programs = find_servers(args)
 
-    programs = {
-        "etcd": str(pathlib.Path(args.real).absolute()),
-        "ours": str(pathlib.Path(args.etcd).absolute()),
-    }
-    if args.limit:
-        programs["limit"] = str(pathlib.Path(args.limit).absolute())
     with tempfile.TemporaryDirectory(prefix="bench.") as scratch:
-        bench = bench_class(str(pathlib.Path(args.load).absolute()), scratch)
+        bench = bench_class(find_program(args.load, "Run make build/load."), scratch)
         bench.limit = programs.get("limit")
-        results = run_rounds(bench, names, programs, args.rounds)
-
-    table(results, list(programs), {"etcd": goals, "limit": limit_goals or {}})
-    if args.json:
-        pathlib.Path(args.json).write_text(json.dumps(results, indent=1) + "\n", encoding="utf-8")
+        try:
+            report(bench, names, programs, args)
+        except OSError as error:
+            raise SystemExit(f"The benchmark cannot continue: {error}") from None
+        except KeyboardInterrupt:
+            raise SystemExit(128 + signal.SIGINT) from None

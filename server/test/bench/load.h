@@ -24,6 +24,7 @@ enum load_op {
 	LOAD_SPREAD, /* put, to keys that are numbers, evenly spread; each range of them may count
 			its revisions for itself */
 	LOAD_REPLAY, /* given requests to any unary method; only their status is checked */
+	LOAD_UPDATE, /* a txn that puts a key if its revision is the known one, and else gets it */
 };
 
 /* An encoded request. */
@@ -39,6 +40,7 @@ struct load_options {
 	unsigned clients;  /* each has one request at a time; spread over the connections */
 	uint64_t requests; /* to be measured */
 	uint64_t warmup;   /* before that */
+	uint64_t first;    /* requests of earlier runs: this run continues their series of keys */
 	double seconds;    /* 0: until all requests are done; else when to stop at the latest */
 	double rate;       /* open loop: requests a second; 0: closed loop */
 	uint64_t keys;     /* different ones */
@@ -47,6 +49,8 @@ struct load_options {
 	/* For LOAD_REPLAY: the method, and `requests` messages of at most value_size bytes. */
 	const char *path;
 	struct load_message *messages;
+	/* For LOAD_UPDATE: the revision of each of the `keys` keys; 0 until this run creates it. */
+	int64_t *mod_revisions;
 };
 
 /* --- requests --------------------------------------------------------------------- */

@@ -19,6 +19,7 @@ static const char *const ops[] = {
 	[LOAD_CREATE] = "create",
 	[LOAD_SPREAD] = "spread",
 	[LOAD_REPLAY] = "replay",
+	[LOAD_UPDATE] = "update",
 };
 
 static const char usage[] =
@@ -27,12 +28,15 @@ static const char usage[] =
 	"    puts, each key once), json-put (JSON gateway, HTTP/1.1), create (a txn for each\n"
 	"    key, which must not be there), spread (puts to the\n"
 	"    numbers 00000000 to 99999999, in as many steps as there are keys; asked again\n"
-	"    while there is no leader), replay (the gRPC messages on standard input)\n"
+	"    while there is no leader), replay (the gRPC messages on standard input),\n"
+	"    update (one client's txns that compare a key's revision and put, or else get;\n"
+	"    the keys must not be there at the start)\n"
 	"  --path PATH       the method for replay, such as /etcdserverpb.KV/Put\n"
 	"  --token TOKEN     to send with each gRPC call\n"
 	"  --clients N       who ask, each one thing at a time (1)\n"
 	"  --connections N   they share (as many as clients)\n"
 	"  --requests N      to be measured (10000); --warmup N more before that (0)\n"
+	"  --first N         continue with the keys after those of N earlier requests (0)\n"
 	"  --seconds S       stop after so long\n"
 	"  --rate R          open loop: R a second, whatever comes back; latency from when\n"
 	"                    each was due\n"
@@ -72,7 +76,8 @@ static void read_flags(struct load_options *o, int argc, char **argv)
 		{"connections", 1, NULL, 'C'}, {"requests", 1, NULL, 'n'}, {"warmup", 1, NULL, 'w'},
 		{"seconds", 1, NULL, 's'}, {"rate", 1, NULL, 'r'}, {"keys", 1, NULL, 'k'},
 		{"value", 1, NULL, 'v'}, {"batch", 1, NULL, 'b'}, {"help", 0, NULL, 'h'},
-		{"path", 1, NULL, 'p'}, {"token", 1, NULL, 't'}, {NULL, 0, NULL, 0}};
+		{"path", 1, NULL, 'p'}, {"token", 1, NULL, 't'}, {"first", 1, NULL, 'f'},
+		{NULL, 0, NULL, 0}};
 
 	for (int c; (c = getopt_long(argc, argv, "", flags, NULL)) != -1;) {
 		switch (c) {
@@ -87,6 +92,9 @@ static void read_flags(struct load_options *o, int argc, char **argv)
 			break;
 		case 'w':
 			o->warmup = (uint64_t)number(optarg, 0, 1e9);
+			break;
+		case 'f':
+			o->first = (uint64_t)number(optarg, 0, 1e12);
 			break;
 		case 's':
 			o->seconds = number(optarg, 0, 1e6);
@@ -180,7 +188,13 @@ int main(int argc, char **argv)
 		o.connections = o.clients;
 	if (o.op == LOAD_REPLAY)
 		read_messages(&o);
+	if (o.op == LOAD_UPDATE) {
+		if (o.clients > 1 || o.rate > 0 || o.keys > 100000000)
+			fail("update", "it takes one client, no --rate, and at most 1e8 keys");
+		o.mod_revisions = xcalloc(o.keys, sizeof *o.mod_revisions);
+	}
 	struct load_result r = load_run(&o);
+	free(o.mod_revisions);
 	print(&o, &r);
 	return r.errors ? 1 : 0;
 }

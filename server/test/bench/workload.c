@@ -17,8 +17,12 @@ enum { NUMBERS = 100000000 };
 /* Keys are scattered, and none comes twice: splitmix_spread is a bijection. */
 static void key_of(const struct load_options *o, uint64_t seq, uint8_t key[LOAD_KEY])
 {
+	if (o->op == LOAD_UPDATE)
+		seq %= o->keys;
+	seq += o->op == LOAD_FILL ? o->first * o->batch : o->first;
+
 	/* asked for in another order than they were filled in */
-	bool once = o->op == LOAD_FILL || o->op == LOAD_CREATE;
+	bool once = o->op == LOAD_FILL || o->op == LOAD_CREATE || o->op == LOAD_UPDATE;
 	uint64_t n = once ? seq : splitmix_spread(seq + 12345) % o->keys;
 	uint64_t v = splitmix_spread(n + 1);
 	char text[LOAD_KEY + 1];
@@ -112,13 +116,16 @@ static size_t json_put(const struct load_options *o, uint64_t seq, uint8_t *buf)
 	return len;
 }
 
-/* As an API server makes an object: only if there is none. */
-static size_t create(const struct load_options *o, uint64_t seq, uint8_t *buf)
+/* As an API server makes an object: only if there is none. Or as it updates one: only if nobody
+ * else has, and otherwise it reads the object. */
+static size_t guarded_put(const struct load_options *o, uint64_t seq, uint8_t *buf)
 {
 	Etcdserverpb__TxnRequest r = ETCDSERVERPB__TXN_REQUEST__INIT;
 	Etcdserverpb__PutRequest put = ETCDSERVERPB__PUT_REQUEST__INIT;
 	Etcdserverpb__RequestOp op = ETCDSERVERPB__REQUEST_OP__INIT, *ops = &op;
 	Etcdserverpb__Compare cmp = ETCDSERVERPB__COMPARE__INIT, *cmps = &cmp;
+	Etcdserverpb__RangeRequest get = ETCDSERVERPB__RANGE_REQUEST__INIT;
+	Etcdserverpb__RequestOp failure = ETCDSERVERPB__REQUEST_OP__INIT, *failures = &failure;
 	uint8_t key[LOAD_KEY], value[o->value_size + 1];
 
 	key_of(o, seq, key);
@@ -132,6 +139,14 @@ static size_t create(const struct load_options *o, uint64_t seq, uint8_t *buf)
 	r.compare = &cmps;
 	r.success = &ops;
 	r.n_compare = r.n_success = 1;
+	if (o->op == LOAD_UPDATE) {
+		cmp.mod_revision = o->mod_revisions[seq % o->keys];
+		get.key = put.key;
+		failure.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_RANGE;
+		failure.request_range = &get;
+		r.failure = &failures;
+		r.n_failure = 1;
+	}
 	return etcdserverpb__txn_request__pack(&r, buf);
 }
 
@@ -144,7 +159,8 @@ size_t workload_request(const struct load_options *o, uint64_t seq, uint8_t *buf
 	case LOAD_FILL:
 		return fill(o, seq, buf);
 	case LOAD_CREATE:
-		return create(o, seq, buf);
+	case LOAD_UPDATE:
+		return guarded_put(o, seq, buf);
 	case LOAD_REPLAY:
 		memcpy(buf, o->messages[seq].data, o->messages[seq].len);
 		return o->messages[seq].len;
@@ -212,12 +228,14 @@ const char *workload_check(const struct load_options *o, uint64_t seq, const uin
 		Etcdserverpb__PutResponse *r =
 			etcdserverpb__put_response__unpack(&arena.protobuf, len, data);
 		wrong = check_write(o, &r->base, r ? r->header : NULL, revision);
-	} else if (o->op == LOAD_FILL || o->op == LOAD_CREATE) {
+	} else if (o->op == LOAD_FILL || o->op == LOAD_CREATE || o->op == LOAD_UPDATE) {
 		Etcdserverpb__TxnResponse *r =
 			etcdserverpb__txn_response__unpack(&arena.protobuf, len, data);
 		wrong = check_write(o, &r->base, r ? r->header : NULL, revision);
 		if (!wrong && (!r->succeeded || r->n_responses != (o->op == LOAD_FILL ? o->batch : 1)))
 			wrong = "not all of a txn was done";
+		if (!wrong && o->op == LOAD_UPDATE)
+			o->mod_revisions[seq % o->keys] = *revision;
 	} else {
 		Etcdserverpb__RangeResponse *r =
 			etcdserverpb__range_response__unpack(&arena.protobuf, len, data);
@@ -236,6 +254,7 @@ const char *workload_path(const struct load_options *o)
 		return "/etcdserverpb.KV/Put";
 	case LOAD_FILL:
 	case LOAD_CREATE:
+	case LOAD_UPDATE:
 		return "/etcdserverpb.KV/Txn";
 	case LOAD_REPLAY:
 		return o->path;
