@@ -42,6 +42,11 @@ long any_duration(int most_seconds)
 	return draw(SCALE_SECONDS, most_seconds) * SECOND;
 }
 
+void scale_forget(void)
+{
+	memset(verdict->largest, 0, sizeof(verdict->largest));
+}
+
 /* ---- After a failure ---- */
 
 /* fails_with repeats a failed run with a lower limit. If that run ends in the same way, it replaces

@@ -25,6 +25,9 @@ long any_duration(int most_seconds);
 /* scale_cut applies the limit to a number that the test has chosen itself. */
 int scale_cut(enum scale scale, int number);
 
+/* scale_forget begins an independent case. A failure does not name the numbers drawn before. */
+void scale_forget(void);
+
 struct play;
 
 /* scale_shrink replaces a failed run with the smallest one that it can find for the same seed. It

@@ -68,13 +68,13 @@ void fault_begin(enum fault fault)
 
 	assert((int)fault < fault_count());
 	switch (fault) {
-	case LEADER_ALONE:
+	case LEADER_ISOLATED:
 		cluster_disconnect(leader);
 		break;
-	case FOLLOWER_ALONE:
+	case FOLLOWER_ISOLATED:
 		cluster_disconnect(follower);
 		break;
-	case ALL_ALONE:
+	case ALL_ISOLATED:
 		for (int id = 1; id <= cluster->count; id++)
 			cluster_disconnect(id);
 		break;

@@ -58,7 +58,7 @@ void enumerate_elections(void)
  * Returns: the last call, whose answer has not arrived; NULL if the leader has stepped down. */
 static struct call *bring(int peer, int index)
 {
-	for (int i = 0; i < model_patience(ONE); i++) {
+	for (int i = 0; i < model_timeout_ticks(ONE); i++) {
 		struct call *call = one_next_call(peer);
 		const struct append_entries_args *args;
 
@@ -128,7 +128,7 @@ static void try_follower(const struct state *s, const struct log *log)
 	case_enter(ONE, s);
 	one_win();
 	model_submit(ONE);
-	for (int i = 0; i < model_patience(ONE) && ONE->service.last_applied < index; i++) {
+	for (int i = 0; i < model_timeout_ticks(ONE) && ONE->service.last_applied < index; i++) {
 		struct call *newest = cluster->held;
 
 		for (struct call *call = newest; call != delivered; call = call->older) {

@@ -47,8 +47,10 @@ static bool choose(enum case_kind kind, long one_in, long bytes_max)
 {
 	bool is_chosen = is_one_in(one_in, bytes_max);
 
-	if (is_chosen)
+	if (is_chosen) {
 		shift = (struct shift){0};
+		scale_forget();
+	}
 	if (cases_on_choice)
 		cases_on_choice(is_chosen ? kind : NO_CASE);
 	return is_chosen;
@@ -229,6 +231,8 @@ void case_wait(void)
 
 	if (role == FOLLOWER && !m->now.leader)
 		return; /* it would soon be a candidate */
+	if (shift.ticks > 0)
+		model_expire_matches(ONE);
 	while (ticks < shift.ticks && one_is(role) && cluster->bytes < bytes_max) {
 		if (role == CANDIDATE)
 			ticks += one_campaign(ONE);

@@ -268,7 +268,7 @@ static void try_appends(const struct point *at)
 /* hold_snapshot lets server 2 refuse entries until the leader sends its snapshot. */
 static struct call *hold_snapshot(void)
 {
-	for (int i = 0; i < model_patience(ONE); i++) {
+	for (int i = 0; i < model_timeout_ticks(ONE); i++) {
 		struct call *call = hold();
 
 		if (!call || call->kind != APPEND_ENTRIES)

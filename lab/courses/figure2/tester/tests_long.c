@@ -76,8 +76,10 @@ static void await_leader(void)
 
 static void await_progress(int servers)
 {
+	long time_to_apply = cluster->max_applied * 2 * TICK; /* the whole log, after a restart */
+
 	if (has_logs)
-		agree_slowly(any_command(), servers, backlog * TIME_PER_ENTRY);
+		agree_slowly(any_command(), servers, backlog * TIME_PER_ENTRY + time_to_apply);
 	else
 		await_leader();
 }
@@ -116,14 +118,14 @@ static void play_round(enum fault fault, int most_commands, long duration)
 {
 	draw_snapshot_interval(most_commands);
 	if (fault == LOST_SNAPSHOTS)
-		endure(FOLLOWER_ALONE, 2 * most_commands, ELECTION_TIMEOUT);
+		endure(FOLLOWER_ISOLATED, 2 * most_commands, ELECTION_TIMEOUT);
 	else if (any(2) == 0)
 		endure(any_fault(), most_commands, 2 * ELECTION_TIMEOUT);
 	endure(fault, most_commands, duration);
-	if (fault == LEADER_ALONE || fault == FOLLOWER_ALONE)
+	if (fault == LEADER_ISOLATED || fault == FOLLOWER_ISOLATED)
 		await_progress(cluster->count - 1);
 	if (any(2) == 0) /* a new leader has to search for the place where the logs differ */
-		endure(any(2) == 0 ? LEADER_ALONE : any_fault(), FEW_COMMANDS,
+		endure(any(2) == 0 ? LEADER_ISOLATED : any_fault(), FEW_COMMANDS,
 			2 * ELECTION_TIMEOUT);
 	if (cluster->is.saves && any(4) == 0)
 		cluster_restart_all();
@@ -154,7 +156,7 @@ static void hold_elections(int elections)
 {
 	int held = 0;
 
-	fault_begin(LEADER_ALONE);
+	fault_begin(LEADER_ISOLATED);
 	submit(any_size(FEW_COMMANDS));
 	for (; held < elections && clock_now() < LAST_ELECTION_AT; held++) {
 		await_progress(cluster->count - 1);
@@ -297,7 +299,7 @@ static void long_logs(void)
 	else
 		play_round(fault_of_seed(), 2 * MANY_COMMANDS / (cluster->count - 1),
 			ELECTION_TIMEOUT);
-	play_round(LEADER_ALONE, FEW_COMMANDS, 2 * ELECTION_TIMEOUT);
+	play_round(LEADER_ISOLATED, FEW_COMMANDS, 2 * ELECTION_TIMEOUT);
 }
 
 #define LONG_FAULTS {"faults of up to ten minutes", "最长十分钟的故障"}

@@ -76,8 +76,11 @@ void model_begin(int servers);
 
 const struct model *model_of(struct server *s);
 
-/* model_patience returns how many ticks or calls a server gets to apply or to replicate its log. */
-int model_patience(struct server *s);
+/* model_timeout_ticks returns how many ticks or calls a server gets to apply or to replicate its log. */
+int model_timeout_ticks(struct server *s);
+
+/* model_expire_matches allows a leader to forget the acknowledgements so far. */
+void model_expire_matches(struct server *s);
 
 /* ---- Events ---- */
 

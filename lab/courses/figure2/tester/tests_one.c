@@ -91,7 +91,7 @@ void one_replicate(int peer)
 {
 	const struct model *m = model_of(ONE);
 
-	for (int i = 0; i < model_patience(ONE); i++) {
+	for (int i = 0; i < model_timeout_ticks(ONE); i++) {
 		struct call *call = one_is(LEADER) ? one_next_call(peer) : NULL;
 
 		if (!call || !one_is(LEADER))
@@ -104,7 +104,7 @@ void one_replicate(int peer)
 		}
 	}
 	trace_fail(LEADERS_3, "server %d has answered %d calls, but still lacks entry %d",
-		"服务器 %d 已应答 %d 次调用，却仍缺少条目 %d", peer, model_patience(ONE),
+		"服务器 %d 已应答 %d 次调用，却仍缺少条目 %d", peer, model_timeout_ticks(ONE),
 		m->log.length);
 }
 
@@ -215,7 +215,7 @@ void one_show_progress(void)
 	one_replicate(2);
 	one_replicate(4);
 	for (int i = 0; one_is(LEADER) && m->applied < m->log.length; i++) {
-		if (i == model_patience(ONE))
+		if (i == model_timeout_ticks(ONE))
 			expect_int(LEADERS_3_4, "lastApplied", m->log.length, m->applied);
 		one_replicate(2);
 		one_replicate(4);
