@@ -27,11 +27,11 @@ void shift_draw_terms(void)
 
 void shift_draw_runs(void)
 {
-	int room = LONGEST_LOG - SPARE_ENTRIES;
+	int entries_left = LONGEST_LOG - SPARE_ENTRIES;
 
 	for (int index = 0; index <= ENTRIES + 1; index++) {
-		shift.run[index] = min(any_gap(LONGEST_RUN), room);
-		room -= shift.run[index];
+		shift.run[index] = min(any_gap(LONGEST_RUN), entries_left);
+		entries_left -= shift.run[index];
 	}
 }
 
