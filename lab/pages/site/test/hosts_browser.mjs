@@ -224,7 +224,7 @@ const TESTS = {
 
 		await page.evaluate(async () => {
 			const { keepAll } = await import("./offline.js");
-			await keepAll();
+			await keepAll({});
 		});
 		host.close();
 		const response = await page.goto(`${host.address}rules.html`);
