@@ -339,7 +339,8 @@ def main(named: list[str]) -> int:
     missing = [tool for tool in TOOLS if not shutil.which(tool)]
     tally = Tally()
     if unknown:
-        tally.check("source files are named", [f"there is no such file: {f}" for f in unknown])
+        kinds = " ".join(KINDS)
+        tally.check("source files are named", [f"{f} is no source file ({kinds})" for f in unknown])
     elif missing:
         tally.check(
             "the tools are installed", [f"they are not: apt-get install {' '.join(missing)}"]
