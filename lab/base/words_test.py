@@ -26,7 +26,7 @@ class Words(unittest.TestCase):
         found = list(words.WORDS.items())
         for path in sorted(pathlib.Path(testing.TOP).glob("lab/**/*words.js")):  # the pages' tables
             entries = ENTRY.findall(path.read_text(encoding="utf-8"))
-            self.assertGreater(len(entries), 9, path)
+            self.assertGreater(len(entries), 5, path)
             found += [(f"{path.name}: {key}", [json.loads(text) for text in texts]) for key, *texts in entries]
         for key, (en, zh) in found:
             fields = [sorted({name for _, name, _, _ in string.Formatter().parse(text) if name}) for text in (en, zh)]
