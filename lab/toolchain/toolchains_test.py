@@ -129,9 +129,11 @@ class Toolchains(unittest.TestCase):
         programs.mkdir()
         (programs / "python3").symlink_to(toolchain / "bin/python3")
 
-        included = self.scratch / "ubuntu.h"
+        included = programs / "ubuntu.h"
         included.write_text(header, encoding="ascii")
-        command = shlex.join([f"{toolchain}/bin/{compiler}", "-include", str(included), *flags])
+        # It must be a system header, because a handout refuses other headers than its own.
+        including = ["-isystem", str(included.parent), "-include", included.name]
+        command = shlex.join([f"{toolchain}/bin/{compiler}", *including, *flags])
         (programs / "cc").write_text(f'#!/bin/sh\nexec {command} "$@"\n', encoding="utf-8")
         (programs / "cc").chmod(0o755)
 
