@@ -48,11 +48,11 @@ static bool is_torn(struct raft *r, raft_index last, const struct raft_peer *pee
 
 /* make_unstable lets the next Ready save the log again, so that no entry is applied before the hard
  * state is saved. */
-static void make_unstable(struct raft_log *l, raft_index last)
+static void make_unstable(struct raft_log *l)
 {
 	struct raft_entries saved = {0};
 
-	raft_log_slice(l, 1, last + 1, RAFT_NO_LIMIT, &saved);
+	raft_log_all_entries(l, &saved);
 	raft_log_append(l, saved.v, saved.len);
 	raft_entries_free(&saved);
 }
@@ -78,7 +78,7 @@ enum raft_error raft_rawnode_bootstrap(
 
 	raft_become_follower(r, 1, RAFT_NONE);
 	if (last > 0)
-		make_unstable(&r->raft_log, last);
+		make_unstable(&r->raft_log);
 	for (raft_index i = last; i < len; i++) {
 		struct raft_message m = entry_for(&peers[i], i + 1);
 		raft_log_append(&r->raft_log, m.entries.v, 1);
