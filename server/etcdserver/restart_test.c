@@ -29,7 +29,7 @@ static void lose_the_last_entry(bool single)
 	setup(NULL);
 	ASK("{}", "Put", "{`key`:'a'}");
 	if (!single)
-		ask("MemberAdd", "{`peerURLs`:[`http://127.0.0.1:1`],`isLearner`:true}");
+		add_learner();
 	stop();
 	char *path = db_path();
 	EXPECT(backend_open(path, 0, &b, &error) && kvstore_open(b, &kv, &error));
@@ -54,6 +54,29 @@ TEST(restart_without_the_last_entry)
 TEST(restart_in_a_cluster_without_the_last_entry)
 {
 	lose_the_last_entry(false);
+}
+
+TEST(restart_without_a_committed_entry)
+{
+	struct wal *w;
+	struct wal_contents c;
+	struct wal_fault fault;
+
+	setup(NULL);
+	ASK("{}", "Put", "{`key`:'a'}");
+	stop();
+	char *path = xasprintf("%s/member/wal", config.data_dir);
+	EXPECT_EQ(WAL_OK, wal_open(path, (struct wal_snapshot){0}, &w, &c, &fault));
+	c.hard_state.commit = c.last_index + 1;
+	EXPECT_EQ(WAL_OK, wal_save(w, &c.hard_state, NULL, 0, true, &fault));
+	EXPECT_EQ(WAL_OK, wal_close(w, &fault));
+	wal_contents_free(&c);
+
+	expect_no_start("it has lost entries that were acknowledged");
+	free(path);
+	config_free(&config);
+	arena_free(&arena);
+	testdir_remove(dir);
 }
 
 TEST(restart_where_a_restore_has_not_ended)

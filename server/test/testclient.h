@@ -105,6 +105,22 @@ static inline const char *ask(const char *name, const char *text)
 
 #define ASK(want, name, request) EXPECT_JSON(want, ask(name, request))
 
+/* --- members ------------------------------------------------------------------------- */
+
+static inline void wait_until_published(void)
+{
+	while (!server->published)
+		usleep(1000);
+}
+
+/* Adds a learner that never starts. */
+static inline void add_learner(void)
+{
+	wait_until_published(); /* MemberAdd needs all members to have started */
+	ask("MemberAdd", "{`peerURLs`:[`http://127.0.0.1:1`],`isLearner`:true}");
+	EXPECT_EQ(2, membership_size(&server->members));
+}
+
 /* --- users --------------------------------------------------------------------------- */
 
 static inline void login(const char *name)

@@ -300,12 +300,6 @@ static size_t count(const char *what, const char *text)
 	return n;
 }
 
-static void wait_until_published(void)
-{
-	while (!server->published)
-		usleep(1000);
-}
-
 /* etcd's releases apply these differently, or exit on them, so they must not reach the log. */
 TEST(methods_refused_before_the_log)
 {
