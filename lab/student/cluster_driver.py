@@ -108,6 +108,7 @@ class Driver:
             f"--data-dir={host.disk}",
             "--log-level=error",
             "--log-format=console",
+            "--direct-dispatch=false",
             "--pre-vote=false",
             f"--listen-client-urls={client_url}",
             f"--advertise-client-urls={client_url}",

@@ -142,6 +142,7 @@ def debug_node(lang: str, blanks: dict[str, Any]) -> None:
             f"--data-dir={data}",
             "--log-level=error",
             "--log-format=console",
+            "--direct-dispatch=false",
             f"--listen-client-urls={url}",
             f"--advertise-client-urls={url}",
             f"--listen-peer-urls={peer_url}",

@@ -185,6 +185,9 @@ static const struct config_flag flags[] = {
 	FLAG("lab-page", FLAG_BOOL, lab_page, "false",
 		"Serve the page /lab to clients: the cluster's members, their logs and messages, live.\n"
 		"    For a member without this flag, it shows what the others know."),
+	FLAG("direct-dispatch", FLAG_BOOL, direct_dispatch, "true",
+		"Run raft in the thread that has work for it, which is faster. With false, or with\n"
+		"    --lab-page, raft runs only in the thread 'raft', which is easier to debug."),
 	FLAG("feature-gates", FLAG_STRING, feature_gates, "",
 		"Pairs Name=true or Name=false with commas between them: InitialCorruptCheck,\n"
 		"    CompactHashCheck, and others that have no effect here."),

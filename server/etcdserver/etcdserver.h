@@ -27,7 +27,9 @@
  *      has its own lock, which is held briefly.
  *   5. Each call is in one place at a time: in a mailbox, in one of the raft thread's
  *      lists, in the wait table, or with the applier. The thread that removes the call
- *      answers it. So it is answered once, and never later than its time limit allows. */
+ *      answers it. So it is answered once, and never later than its time limit allows.
+ *   6. While the raft thread or the apply thread sleeps, a sender may run its turn
+ *      (dispatch.c). During that turn, the sender counts as that thread. */
 #ifndef SERVER_ETCDSERVER_ETCDSERVER_H
 #define SERVER_ETCDSERVER_ETCDSERVER_H
 
@@ -132,9 +134,10 @@ void etcdserver_propose_in_term(
 void etcdserver_propose_conf_change(
 	struct etcdserver *s, struct rpc_call *call, struct raft_conf_change *cc);
 
-/* etcdserver_send_to_raft sends a message to the raft thread. If the calling thread is corked, the
- * raft thread is woken later. */
+/* These functions send a message to the raft thread and to the apply thread. If the calling thread
+ * is corked, the message may wait until it uncorks. */
 void etcdserver_send_to_raft(struct etcdserver *s, struct mail *m);
+void etcdserver_send_to_apply(struct etcdserver *s, struct mail *m);
 
 /* etcdserver_read answers the call with the result of read. A linearizable read first waits until
  * raft has confirmed that the store holds all writes acknowledged so far. */
@@ -150,6 +153,10 @@ rpc_read etcdserver_read_nothing;
  * election timeout. */
 void etcdserver_move_leader(struct etcdserver *s, struct rpc_call *call, uint64_t to);
 
+/* etcdserver_check_raft ends the process if raft does not respond for some seconds. A student's
+ * raft.c may loop for ever, and a clean stop would wait for it. No acknowledged write is lost. */
+void etcdserver_check_raft(struct etcdserver *s);
+
 /* etcdserver_resign transfers leadership to the member that has been connected longest, and waits
  * for the result. It does nothing unless this member leads and there are other voters. Call it
  * between etcdserver_connect and etcdserver_stop, and never in net's thread. */
@@ -161,7 +168,8 @@ void etcdserver_promote(struct etcdserver *s, struct rpc_call *call, uint64_t id
 
 /* etcdserver_cork holds back the requests of the calling thread until it calls etcdserver_uncork,
  * which it must do soon and regularly. A thread with many calls then wakes the other threads once
- * for all of them, and one sync saves them all. */
+ * for all of them, and one sync saves them all.
+ * Requires: the caller of etcdserver_uncork holds no lock, because it may run raft's turn. */
 void etcdserver_cork(void);
 void etcdserver_uncork(struct etcdserver *s);
 

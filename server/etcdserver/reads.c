@@ -75,7 +75,7 @@ void reads_confirmed(struct raft_thread *t, const struct raft_read_state *rs)
 	b->mail.kind = THREAD_MSG_READ_AT;
 	b->index = rs->index;
 	b->calls = msg_queue_take_all(&t->reads.confirming);
-	mailbox_send(t->apply, &b->mail);
+	etcdserver_send_to_apply(t->server, &b->mail);
 }
 
 void reads_expire(struct reads *r, uint64_t now, uint64_t *next_ns)

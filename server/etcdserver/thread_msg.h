@@ -22,6 +22,7 @@ enum thread_msg_kind {
 	THREAD_MSG_PEER,         /* struct peer_event, from another member */
 	THREAD_MSG_SENT,         /* struct peer_event, after it was sent */
 	THREAD_MSG_STOP_SENDING, /* struct barrier: send nothing more to other members */
+	THREAD_MSG_PING,         /* struct barrier: show that raft does not hang */
 	THREAD_MSG_TRANSFER,     /* struct rpc_call: transfer leadership to its id */
 	THREAD_MSG_PROMOTE,      /* struct rpc_call: make the member with its id a voter */
 	/* to the WAL thread */

@@ -13,7 +13,7 @@ enum thread_role {
 	THREAD_JOB,
 };
 
-/* Each thread sets it once, when it starts. */
+/* Each thread sets it when it starts, and while it runs the turn of another (dispatch.c). */
 extern _Thread_local enum thread_role this_thread;
 
 #endif

@@ -12,12 +12,16 @@
 struct config;
 struct etcdserver;
 
+/* A batch of up to this many entries comes from few writers, for whom latency matters most. After a
+ * larger one, the thread waits for more entries, and leaves applying to the apply thread. */
+enum { WAL_SMALL_BATCH = 4 };
+
 struct wal_thread {
 	/* Once the threads run, only the WAL thread uses these fields, except for inbox and
 	 * failing. */
 	struct etcdserver *server;
 	const struct config *cfg;
-	struct mailbox *raft, *apply; /* of those threads */
+	struct mailbox *apply; /* the apply thread's */
 
 	pthread_t thread;
 	struct mailbox inbox;
@@ -28,6 +32,7 @@ struct wal_thread {
 	raft_index installed; /* index of the last snapshot from a leader */
 	unsigned saves;       /* number of saves in the last batch */
 	uint64_t taken_ns;    /* when that batch was taken from the mailbox */
+	bool has_backlog;     /* more messages arrived during its sync */
 };
 
 /* The thread's main function; the argument is its struct wal_thread. */

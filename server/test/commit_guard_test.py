@@ -25,13 +25,13 @@ END_OF_STEP = re.compile(r"/\* RaftLab (\w+ Step\d+) end")
 MISTAKE = r'if (strcmp(getenv("WRONG_STEP"), "\1") == 0) r->raft_log.committed = 1; \g<0>'
 
 
-def build(tree):
+def build(tree, mistake):
     """Builds a server in which $WRONG_STEP chooses the wrong step. Returns: the steps' names."""
     copy_tree(tree)
     source = pathlib.Path(tree, "raft/raft.c")
     text = source.read_text(encoding="utf-8")
-    includes = "#include <stdlib.h>\n#include <string.h>\n"
-    source.write_text(includes + END_OF_STEP.sub(MISTAKE, text), encoding="utf-8")
+    includes = "#include <stdio.h>\n#include <stdlib.h>\n#include <string.h>\n"
+    source.write_text(includes + END_OF_STEP.sub(mistake, text), encoding="utf-8")
     subprocess.run(
         ["make", "-s", "bin/etcd"], cwd=tree, env={"PATH": os.environ["PATH"]}, check=True
     )
@@ -69,7 +69,7 @@ def check_step(program, step):
 def main():
     with tempfile.TemporaryDirectory(prefix="raftlab-") as tree:
         tests = {}
-        for step in build(tree):
+        for step in build(tree, MISTAKE):
             check = functools.partial(check_step, f"{tree}/bin/etcd", step)
             tests["test_" + step.lower().replace(" ", "_")] = simulated.test(check)
         testlib.main(tests)

@@ -121,6 +121,28 @@ def test_a_write_may_expire_before_it_is_proposed():
     assert 504 in statuses and member.runs(), statuses
 
 
+def read_during_a_slow_sync(names):
+    cluster = simulated.cluster(names)
+    members = roles(cluster)
+    leader = members[0]
+    term = leader.ask("/v3/kv/put", WRITE)["header"]["raft_term"]
+    for member in members:
+        member.host.faults.sync_delay_ns = 20_000 * MS_NS
+    equal(504, put_with_timeout(leader, "5S"))
+    for member in members:
+        equal(term, member.ask("/v3/kv/range", GET, 0.1)["header"]["raft_term"])
+
+
+@simulated.test
+def test_a_slow_sync_stops_no_read_of_a_single_member():
+    read_during_a_slow_sync("a")
+
+
+@simulated.test
+def test_slow_syncs_stop_no_read_and_no_heartbeat():
+    read_during_a_slow_sync("abc")
+
+
 @simulated.test
 def test_a_write_waits_when_the_leader_was_removed():
     """A follower that has applied the removal must not forward the write to the removed leader."""

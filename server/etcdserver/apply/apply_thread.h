@@ -31,7 +31,6 @@ struct apply_thread {
 	raft_term last_term;
 	struct lease_rounds leases;
 	struct auto_compact auto_compact;
-	bool stopping;
 };
 
 #endif

@@ -290,6 +290,8 @@ class Cluster:
         yield f"--watch-progress-notify-interval={options.progress_ms}ms"
         if not options.early_election:
             yield "--early-election=false"
+        if not options.direct_dispatch:
+            yield "--direct-dispatch=false"
         if options.batch_ms:
             yield f"--backend-batch-interval={options.batch_ms}ms"
         if options.batch_limit:

@@ -34,6 +34,7 @@ class Options(NamedTuple):
     segment_bytes: int = 300_000  # of the WAL
     progress_ms: int = 100  # between the progress notices of an idle watch
     early_election: bool = True
+    direct_dispatch: bool = True
     corruption_check_ms: int = 0  # if set, members compare their hashes, also when they start
 
     # For these four, 0 keeps the server's default.
@@ -163,6 +164,7 @@ def draw(seed: int) -> Options:
         jwt=rng.random() < 0.25,
         alarms=rng.random() < 0.2,
         audits=rng.random() < 0.4,
+        direct_dispatch=rng.random() < 0.75,
         scenarios=6,
         checks_duties=True,
     )
