@@ -67,6 +67,39 @@ void leadership_transfer(struct raft_thread *t, struct rpc_call *call)
 	msg_queue_push(&t->leadership.transfers, &call->mail);
 }
 
+/* Returns the active voter with the longest log, if it has saved more than is committed. That shows
+ * that its disk works, and that a write waits. Otherwise returns RAFT_NONE. */
+static raft_id voter_ahead_of_commit(const struct raft_thread *t)
+{
+	raft_id best = RAFT_NONE;
+	struct raft_status st;
+
+	raft_rawnode_status(t->node, &st);
+	raft_index longest = st.basic.hard_state.commit;
+	for (size_t i = 0; i < st.progress_len; i++) {
+		const struct raft_progress_status *pr = &st.progress[i];
+		bool can_lead = pr->id != st.basic.id && !pr->is_learner && pr->recent_active;
+		if (can_lead && pr->match > longest) {
+			best = pr->id;
+			longest = pr->match;
+		}
+	}
+	raft_status_free(&st);
+	return best;
+}
+
+void leadership_snapshot_failed(struct raft_thread *t)
+{
+	if (!etcdserver_disk_full(t->server) || raft_rawnode_basic_status(t->node).lead_transferee)
+		return;
+	raft_id transferee = voter_ahead_of_commit(t);
+	if (transferee == RAFT_NONE)
+		return;
+	log_warn("cannot send a snapshot from a full disk; transferring leadership",
+		LOG_ID("transferee-member-id", transferee));
+	raft_rawnode_transfer_leader(t->node, transferee);
+}
+
 static bool is_in_progress(const struct raft_thread *t, const struct rpc_call *call)
 {
 	/* raft gives up after an election timeout. */

@@ -20,6 +20,11 @@ struct leadership {
 /* leadership_transfer starts to transfer leadership to call->id. */
 void leadership_transfer(struct raft_thread *t, struct rpc_call *call);
 
+/* Call leadership_snapshot_failed when a snapshot has not reached its follower. A snapshot needs a
+ * commit of the database, so a leader with a full disk can't send one. If writes wait meanwhile,
+ * the leader transfers leadership. (etcd exits when its disk is full.) */
+void leadership_snapshot_failed(struct raft_thread *t);
+
 /* leadership_advance answers those calls whose transfer has ended. */
 void leadership_advance(struct raft_thread *t);
 
