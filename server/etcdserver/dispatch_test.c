@@ -12,13 +12,14 @@ static void pause_briefly(void)
 	nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
 }
 
+/* Direct dispatch begins last. Otherwise the lock could stop the WAL thread in the first put's turn. */
 static void block_applying(void)
 {
 	wait_until_published();
-	etcdserver_opened(server);
 	ASK("{}", "Put", "{`key`:'a'}");
 	pause_briefly(); /* usually, the threads sleep then */
 	kvstore_read_lock(server->kv);
+	etcdserver_opened(server);
 }
 
 static void commit_put(struct test_call *call)
