@@ -66,6 +66,7 @@ def use(server):
 def lone(binary, *args):
     with Server(binary, list(args)) as s:
         use(s)
+        until(lambda: "etcd_cluster_version{" in s.http("GET", "/metrics")[2], "no version is set")
         return shape(s.http("GET", "/metrics")[2])
 
 
