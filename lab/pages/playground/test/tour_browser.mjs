@@ -238,27 +238,31 @@ test(
 	{ viewport: SMALL },
 );
 
+// Runs in the page. It draws no new picture until resumeFrames() is called.
+function holdFrames() {
+	const ask = window.requestAnimationFrame;
+	const held = [];
+	window.requestAnimationFrame = (draw) => held.push(draw);
+	window.resumeFrames = () => {
+		window.requestAnimationFrame = ask;
+		for (const draw of held) ask(draw);
+	};
+}
+
 test(
-	"an action ends the tour, and the cluster goes on from there",
+	"an action ends the tour, also before the step's first picture is drawn",
 	async (visitor) => {
 		const { page } = visitor;
 		await visitor.open("right", "#mission=tour");
 		await visitor.reads(/One computer/);
-		for (const title of [
-			/If it fails/,
-			/five/,
-			/random time/,
-			/asks for votes/,
-			/Three votes/,
-			/heartbeats/,
-		]) {
+		await page.evaluate(holdFrames);
+		for (let step = 2; step <= 7; step++) {
 			await page.keyboard.press("ArrowRight");
-			await visitor.reads(title);
+			await page.waitForSelector(`.tour-where[aria-label^="Step ${step} "]`);
 		}
 		await page.keyboard.press("W");
-		await page.waitForFunction(() =>
-			/a=1/.test(document.querySelector("#headline").textContent),
-		);
+		await page.evaluate(() => window.resumeFrames());
+		await page.locator('[data-log="5"] .committed', { hasText: "a=1" }).waitFor();
 		truth(!(await page.isVisible("#tour")), "the tour is still there");
 	},
 	{ viewport: SMALL },

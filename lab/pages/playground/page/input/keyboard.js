@@ -138,8 +138,6 @@ function handleNodeKey(game, focus, event) {
 		game.toast.show(action.reason);
 	} else if (action) {
 		game.act(action.lines);
-		// the next key may come before the next frame, and needs the new scene
-		game.frame(performance.now());
 	} else {
 		return false;
 	}
@@ -200,6 +198,7 @@ export function watchKeyboard(game) {
 		}
 		if (hasModifier(event) || event.defaultPrevented) return;
 
+		game.draw(); // the last key may have changed the scene since the last frame
 		const handleStageKey = event.target === focus.button ? handleLinkKey : handleNodeKey;
 		let isHandled = handleStageKey(game, focus, event);
 		if (!isHandled) isHandled = handlePageKey(game, keys, event);
