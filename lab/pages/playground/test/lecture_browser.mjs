@@ -220,8 +220,8 @@ test("a page within another page hands itself on as a file", async (player) => {
 
 test("a run that is left alone for hours does not take all memory", async (player) => {
 	await player.open("right", { hash: hashOf("13600.000 stop"), elected: false });
-	await player.page.waitForSelector("#toast:not([hidden])");
-	truth(/another one begins/.test(await player.text("#toast")), await player.text("#toast"));
+	await player.shows("#toast", /another one begins/); // the text outlasts the toast
+	await player.settle();
 	truth(Number(await player.page.inputValue("#time-slider")) < 1000000, "it is the same run");
 	await player.click("#undo");
 	truth(

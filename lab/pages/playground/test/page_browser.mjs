@@ -192,8 +192,7 @@ test("a wrong file is refused in words, and nothing is lost", async (player) => 
 		mimeType: "text/plain",
 		buffer: Buffer.from("set voters 99\n"),
 	});
-	await player.page.waitForSelector("#toast:not([hidden])");
-	truth((await player.text("#toast")).length > 8, "no words");
+	await player.shows("#toast", /.{9}/);
 	truth((await player.text("#event-log")).includes("Node 1 is stopped"), "the run is gone");
 	await player.open("right", { hash: "#r=xyz", elected: false });
 	truth(
