@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws messages in flight, with labels on the important ones, and messages that don't arrive.
-import { CUT, DOWN, LOST } from "../parts/kinds.js";
+import { ARRIVED, CUT, DOWN, LOST } from "../parts/kinds.js";
 import { drawMarker, lossPath } from "../parts/shapes.js";
 import { say } from "../parts/words.js";
 import { pointOn } from "./ring.js";
@@ -150,15 +150,16 @@ function colourAtRest(colours, { answer, group, x }) {
 	return x.reject ? colours.bad : colours.good;
 }
 
-// Draws each message as an arrow. A message that met a cut ends there, with a cross.
+// Draws each message as an arrow. A message that met a cut, or was lost, ends there with a cross.
 export function drawArrowsAtRest(pen, stage, messages) {
 	const { ring, colours, scene } = stage;
 	for (const m of messages) {
 		const line = ring.line(m.from, m.to);
 		const colour = colourAtRest(colours, m);
-		if (m.delivery === CUT) {
+		if (m.delivery !== ARRIVED) {
 			const size = Math.max(4, ring.r * 0.13);
-			const [x, y] = pointOn(line, stage.scarOf(m.from, m.to));
+			const share = m.delivery === CUT ? stage.scarOf(m.from, m.to) : reached(stage, m);
+			const [x, y] = pointOn(line, share);
 			const end = [x - 2.5 * size * line.ux, y - 2.5 * size * line.uy];
 			pen.line([pointOn(line, 0), end], { stroke: colour, width: 2, alpha: 0.6 });
 			pen.path((c) => lossPath(c, LOST, ...end, size), { stroke: colours.bad, width: 3 });

@@ -16,7 +16,7 @@ globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, "lab/pages", name)));
 const { Engine } = await load("stage/engine.js");
 const { Recording } = await load("stage/recording.js");
-const { CUT } = await load("parts/kinds.js");
+const { ARRIVED } = await load("parts/kinds.js");
 const { STEPS, TourPlan } = await load("playground/page/tour/tour_plan.js");
 const { TourScene } = await load("playground/page/tour/tour_scene.js");
 const { TOUR_WORDS } = await load("playground/page/tour/tour_words.js");
@@ -25,7 +25,7 @@ const { TOUR_WORDS } = await load("playground/page/tour/tour_words.js");
 //
 //	roles    of nodes 1 to 5: follower, candidate, leader, or "-" for a failed node
 //	logs     an entry in brackets is not committed
-//	arrows   "5|1" ends at the line of the split
+//	arrows   "5|1" does not arrive
 const PICTURES = {
 	single: { roles: "F", logs: "a=1 b=2" },
 	gone: { roles: "-", logs: "a=1 b=2" },
@@ -41,18 +41,18 @@ const PICTURES = {
 	write: { roles: "FFLFF", logs: ", , (a=1), , ", client: "a=1 …" },
 	copies: {
 		values: "1 2",
-		roles: "--LFF",
+		roles: "FFLFF",
 		logs: ", , (a=1), (a=1), (a=1)",
-		arrows: "3>4 a=1, 3>5 a=1",
+		arrows: "3>4 a=1, 3>5 a=1, 3|1, 3|2",
 		client: "a=1 …",
 	},
 	committed: {
-		roles: "--LFF",
+		roles: "FFLFF",
 		logs: ", , a=1, a=1, a=1",
 		arrows: "4>3 got it, 5>3 got it",
 		client: "a=1 ✓",
 	},
-	breaks: { values: "3 1 2", roles: "FF-FF", logs: ", , a=1, a=1, a=1" },
+	breaks: { values: "1 2", roles: "FF-FF", logs: ", , a=1, a=1, a=1", expired: "1" },
 	refused: {
 		values: "1 4 5",
 		roles: "CF-FF",
@@ -138,7 +138,7 @@ function logText(scene, node) {
 
 function arrowText(scene, m) {
 	const [from, to] = [m.from, m.to].map((place) => scene.run.ids[place]);
-	return m.delivery === CUT ? `${from}|${to}` : `${from}>${to} ${scene.wordOf(m)}`;
+	return m.delivery === ARRIVED ? `${from}>${to} ${scene.wordOf(m)}` : `${from}|${to}`;
 }
 
 // The picture of a scene, in the form of PICTURES.

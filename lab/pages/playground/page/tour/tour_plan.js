@@ -2,7 +2,7 @@
 // The tour's steps, and the run that shows them. The cluster really runs, and each step ends when
 // the event that it describes has happened. That moment depends only on raft.c, so the plan finds
 // it by running ahead.
-import { ARRIVED, CUT } from "../../../parts/kinds.js";
+import { ARRIVED, CUT, LOST } from "../../../parts/kinds.js";
 import { Recording, stoppedAt } from "../../../stage/recording.js";
 import { Scene } from "../../../stage/scene.js";
 import { bothWays, healLines } from "../input/actions.js";
@@ -32,12 +32,14 @@ live
 5.000 crash 1
 5.000 stop
 `;
+// No step tells a node to campaign. With this seed, the timers expire in the order that the steps
+// need, and each election has one candidate.
 const NEW_CLUSTER = `# tour
 set voters 5
 set spares 2
 set election-tick 6
 set heartbeat-tick 2
-set seed 132
+set seed 158
 live
 0.000 stop
 `;
@@ -57,10 +59,22 @@ const stoppedNodes = ({ voters }) => voters.filter((node) => !node.isUp);
 const followersOf = ({ voters }) => voters.filter(({ view }) => view.role === "F");
 const leaderId = ({ leader }) => [leader.id];
 const candidateId = ({ candidates }) => [candidates[0].id];
+const hasCandidate = ({ candidates }) => candidates.length > 0;
 const hasCommitted = ({ leader }) => leader.view.commit === leader.view.last;
 
-// The followers, beginning with those that have the shortest logs.
-const byLogLength = (scene) => followersOf(scene).sort((a, b) => a.view.last - b.view.last);
+const loseLines = (flying) => flying.map(({ number }) => `lose ${number}`);
+
+// The ids of the followers whose log is shorter than the longest, and of the other followers.
+const isBehind = ({ voters }, node) => voters.some(({ view }) => view.last > node.view.last);
+const idsBehind = (scene) => idsOf(followersOf(scene).filter((node) => isBehind(scene, node)));
+const idsAhead = (scene) => idsOf(followersOf(scene).filter((node) => !isBehind(scene, node)));
+
+// Loses the messages to the first two followers.
+function loseTwoLines(scene) {
+	const places = followersOf(scene).map(({ place }) => place);
+	const unreached = places.slice(0, 2);
+	return loseLines(scene.flying().filter(({ m }) => unreached.includes(m.to)));
+}
 
 // Whether all nodes that the leader reaches have its last entry.
 function isCopied(scene) {
@@ -70,10 +84,14 @@ function isCopied(scene) {
 	return scene.reached(leader).every(hasIt);
 }
 
-// The messages of a type that have arrived, or have met a cut, from `begin` until the scene.
+// The messages of a type that have arrived, have met a cut or were lost, from `begin` until the
+// scene. A message that arrives at `begin` belongs to the step before, but a loss is an action.
 export function endedSince({ run, time }, begin, type) {
-	const ended = run.messages.filter(({ delivery }) => delivery === ARRIVED || delivery === CUT);
-	const recent = ended.filter(({ arrived }) => begin < arrived && arrived <= time);
+	const hasEndedSince = ({ delivery, arrived }) => {
+		if (delivery === LOST) return begin <= arrived;
+		return (delivery === ARRIVED || delivery === CUT) && begin < arrived;
+	};
+	const recent = run.messages.filter((m) => hasEndedSince(m) && m.arrived <= time);
 	return recent.filter((m) => m.type === type && m.from !== m.to);
 }
 
@@ -117,7 +135,7 @@ export const STEPS = [
 		teaches: "timers",
 		without: ["logs"],
 		run: NEW_CLUSTER,
-		before: ({ candidates }) => candidates.length > 0,
+		before: hasCandidate,
 	},
 	{
 		name: "asks",
@@ -153,36 +171,31 @@ export const STEPS = [
 	{
 		name: "copies",
 		messages: ["MsgApp"],
-		action: (scene) => idsOf(followersOf(scene).slice(0, 2)).map((id) => `crash ${id}`),
-		until: isCopied,
-		values: (scene) => idsOf(stoppedNodes(scene)),
+		action: loseTwoLines,
+		until: afterMessages(4, "MsgApp"),
+		values: idsBehind,
 	},
 	{ name: "committed", teaches: "commits", messages: ["MsgAppResp"], until: hasCommitted },
 	{
 		name: "breaks",
 		part: "crash",
 		without: ["client"],
-		action: (scene) => [
-			`crash ${scene.leader.id}`,
-			...scene.flying().map(({ number }) => `lose ${number}`),
-			...stoppedNodes(scene).map(({ id }) => `restart ${id}`),
-		],
-		lasts: 4,
-		values: (_, last) => [last.leader.id, ...idsOf(stoppedNodes(last))],
+		action: (scene) => [`crash ${scene.leader.id}`, ...loseLines(scene.flying())],
+		before: hasCandidate,
+		values: idsBehind,
 	},
 	{
 		name: "refused",
 		without: ["client"],
 		messages: ["MsgVote", "MsgVoteResp"],
-		action: (scene) => `campaign ${byLogLength(scene)[0].id}`,
 		until: afterMessages(3, "MsgVoteResp"),
-		values: (scene) => [...candidateId(scene), ...idsOf(byLogLength(scene).slice(-2))],
+		values: (scene) => [...candidateId(scene), ...idsAhead(scene)],
 	},
 	{
 		name: "next-leader",
 		without: ["client"],
 		messages: ["MsgVote", "MsgVoteResp", "MsgApp"],
-		action: (scene) => `campaign ${byLogLength(scene).at(-1).id}`,
+		after: (scene) => scene.candidates.some((node) => !isBehind(scene, node)),
 		until: isSettled,
 		values: leaderId,
 	},
@@ -218,7 +231,7 @@ export const STEPS = [
 		name: "majority",
 		without: ["client"],
 		messages: ["MsgVote", "MsgVoteResp"],
-		action: (scene) => `campaign ${byLogLength(scene)[1].id}`,
+		after: hasCandidate,
 		until: ({ oldLeaders }) => oldLeaders.length > 0,
 		values: ({ leader, oldLeaders }) => [leader.id, oldLeaders[0].id, leader.view.term],
 	},
