@@ -2,17 +2,14 @@
 # make test-all
 """The page /lab of bin/raftstore in a real browser, with real nodes."""
 
-import contextlib
-import functools
 import json
 import re
 import signal
-import subprocess
 
-from lab.pages.browser.chromium import CHROMIUM, Absent, playwright
 from server.raftstore.raftstore_test import Cluster, page
 from server.test import http1
-from server.test.testlib import ROOT, equal, main, skip, until
+from server.test.browser_testing import in_browser
+from server.test.testlib import equal, main, until
 
 # For each node's row: is the middle of each column painted near the top, which only a leader
 # reaches?
@@ -29,66 +26,24 @@ LEADS = """[...document.querySelectorAll(".node")].map((lane) => {
 })"""
 
 
-class Browser:
-    def __init__(self, process):
-        self.process = process
-
-    def call(self, *call):
-        print(json.dumps(call), file=self.process.stdin, flush=True)
-        answer = json.loads(self.process.stdout.readline())
-        equal([], answer["errors"], "errors of the page")
-        return answer.get("result")
-
-    def open(self, cluster, name):
-        until(lambda: page(cluster, name, "/nodes"))
-        self.call("goto", cluster.url(name, "/lab"))
-
-    def text(self, selector):
-        elements = f"[...document.querySelectorAll({json.dumps(selector)})]"
-        return self.call("evaluate", f"{elements}.map((e) => e.textContent).join('|')")
-
-    def wait_for(self, selector, pattern):
-        try:
-            until(lambda: re.search(pattern, self.text(selector)))
-        except AssertionError as error:
-            shown = self.text(selector)
-            raise AssertionError(f"{selector} shows {shown!r}, not {pattern!r}") from error
-
-    def wait_for_leaders(self, cluster, name):
-        """Waits until the picture shows the leaders that the node reports."""
-
-        def agrees():
-            report = json.loads(page(cluster, name, "/ranges.json"))
-            leaders = [each["leader"] for each in report["ranges"]]
-            rows = []
-            for node in report["nodes"]:
-                if node["state"] != "removed":
-                    rows.append([node["id"] == leader for leader in leaders])
-            return all(leaders) and rows == self.call("evaluate", LEADS)
-
-        until(agrees, "the picture shows other leaders than /ranges.json")
+def open_page(tab, cluster, name):
+    until(lambda: page(cluster, name, "/nodes"))
+    tab.call("goto", cluster.url(name, "/lab"))
 
 
-@contextlib.contextmanager
-def browser(module):
-    command = ["node", ROOT + "/server/raftstore/page_browser.mjs", module, CHROMIUM]
-    with subprocess.Popen(
-        command, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE
-    ) as process:
-        yield Browser(process)
+def wait_for_leaders(tab, cluster, name):
+    """Waits until the picture shows the leaders that the node reports."""
 
+    def agrees():
+        report = json.loads(page(cluster, name, "/ranges.json"))
+        leaders = [each["leader"] for each in report["ranges"]]
+        rows = []
+        for node in report["nodes"]:
+            if node["state"] != "removed":
+                rows.append([node["id"] == leader for leader in leaders])
+        return all(leaders) and rows == tab.call("evaluate", LEADS)
 
-def in_browser(test):
-    @functools.wraps(test)
-    def run():
-        try:
-            module = playwright()
-        except Absent as reason:
-            skip(str(reason))
-        with browser(module) as tab:
-            test(tab)
-
-    return run
+    until(agrees, "the picture shows other leaders than /ranges.json")
 
 
 def put(cluster, key, value):
@@ -114,7 +69,7 @@ def test_ranges_split_and_keys_stay_text(tab):
     markup = "<img src=x onerror=alert(1)>"
     with Cluster("--range-bytes=1024") as cluster:
         put(cluster, "0", "v" * 1000)
-        tab.open(cluster, "a")
+        open_page(tab, cluster, "a")
         tab.wait_for("h2", "^1 range on 3 nodes$")
 
         put(cluster, markup, "v" * 900)
@@ -122,7 +77,7 @@ def test_ranges_split_and_keys_stay_text(tab):
         for count, key in enumerate(("k" * 499 + "!", "键\u202e", b"\xff\x01z"), 3):
             put(cluster, key, "v" * (1000 - 50 * count - len(key)))
             tab.wait_for("h2", f"^{count} ranges on 3 nodes$")
-        tab.wait_for_leaders(cluster, "a")
+        wait_for_leaders(tab, cluster, "a")
 
         tab.call("focus", "#chart")
         for press, keys in (
@@ -147,23 +102,31 @@ def test_ranges_split_and_keys_stay_text(tab):
 
 
 @in_browser
+def test_small_and_large_windows(tab):
+    with Cluster("--initial-ranges=9", "--election-timeout=1000") as cluster:
+        open_page(tab, cluster, "a")
+        tab.wait_for("h2", "^9 ranges on 3 nodes$")
+        equal([], tab.call("faults", ["h2", ".node"]))
+
+
+@in_browser
 def test_a_node_is_killed_and_replaced(tab):
     with Cluster("--initial-ranges=9", "--election-timeout=1000") as cluster:
-        tab.open(cluster, "a")
+        open_page(tab, cluster, "a")
         tab.wait_for(".node", r"^aleads \d\|bleads \d\|cleads [1-9]$")
-        tab.wait_for_leaders(cluster, "a")
+        wait_for_leaders(tab, cluster, "a")
 
         cluster.end("c", signal.SIGKILL)
         tab.wait_for(".headline", "^Node c is downAll ranges are now led by")
         tab.wait_for("#event-log span", r"took over the lead of \d+ ranges? from c\.")
-        tab.wait_for_leaders(cluster, "a")
+        wait_for_leaders(tab, cluster, "a")
 
         cluster.replace("c", "<i>d")
         tab.wait_for("#event-log span", r"All ranges have moved from c to <i>d\.")
         tab.wait_for("#event-log span", r"Node <i>d joined to replace c\.")
         tab.wait_for(".node b", r"^a\|b\|<i>d$")
         tab.wait_for("h2", "^9 ranges on 3 nodes$")
-        tab.wait_for_leaders(cluster, "a")
+        wait_for_leaders(tab, cluster, "a")
         tab.call("hover", "#chart")
         tab.wait_for(".details", "^Keys from “4” up to “5”.*voters a, b, and <i>d")
 
@@ -174,7 +137,7 @@ def test_a_new_node_shows_its_gaps(tab):
     with Cluster(
         "--initial-ranges=1000", "--move-bytes=1024", "--election-timeout=1000"
     ) as cluster:
-        tab.open(cluster, "a")
+        open_page(tab, cluster, "a")
         tab.wait_for(".node", r"^aleads \d+\|bleads \d+\|cleads \d+$")
         tab.wait_for(".bar", "^Ranges10 per column$")
 
@@ -182,7 +145,7 @@ def test_a_new_node_shows_its_gaps(tab):
         cluster.replace("c", "d")
         tab.wait_for(".headline", r"^Node d is replacing cMoved so far: [1-9]\d* of 1,000 ranges")
 
-        tab.open(cluster, "d")
+        open_page(tab, cluster, "d")
         tab.wait_for(".headline", r"Node d has only \d+ ranges?\.")
         tab.call("focus", "#chart")
         tab.call("keyboard.press", "End")
@@ -192,7 +155,7 @@ def test_a_new_node_shows_its_gaps(tab):
 @in_browser
 def test_the_page_outlives_its_node(tab):
     with Cluster("--initial-ranges=3", "--election-timeout=1000") as cluster:
-        tab.open(cluster, "a")
+        open_page(tab, cluster, "a")
         tab.wait_for("h2", "^3 ranges on 3 nodes$")
 
         cluster.processes["a"].send_signal(signal.SIGSTOP)

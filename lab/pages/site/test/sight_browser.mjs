@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds what a user can't see or read in a window.
 
+export const PROJECTOR = { viewport: { width: 1920, height: 1080 } };
+export const WINDOWS = [
+	{ viewport: { width: 375, height: 553 }, hasTouch: true }, // a small phone with its bars
+	{ viewport: { width: 683, height: 384 } }, // a laptop at 200 %
+	{ viewport: { width: 1366, height: 768 } },
+	PROJECTOR,
+];
+
 // Runs in each page before its scripts. Each canvas remembers the texts of its last picture.
 export function recordCanvasTexts() {
 	const { prototype } = globalThis.CanvasRenderingContext2D;
@@ -78,4 +86,14 @@ export async function faultsOf(frame, name, selectors) {
 	const hidden = await frame.evaluate(outOfSight, selectors);
 	const small = await frame.locator("body *").evaluateAll(smallTexts);
 	return [...hidden, ...small.slice(0, 3)].map((fault) => `${name}: ${fault}`);
+}
+
+// The same for a view that is slow to reach: it stays open while its window takes each size.
+export async function faultsInAllWindows(page, name, selectors) {
+	const faults = [];
+	for (const { viewport } of WINDOWS) {
+		await page.setViewportSize(viewport);
+		faults.push(...(await faultsOf(page, `${name} at ${viewport.width}`, selectors)));
+	}
+	return faults;
 }
