@@ -33,6 +33,32 @@ static bool has_promised(const void *raft, raft_id id, bool *granted)
 	return true;
 }
 
+/* Advances *scanned to the entry before the first change of members. */
+static bool skip_normal_entries(void *scanned, const struct raft_entry *ents, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (ents[i].type != RAFT_ENTRY_NORMAL)
+			return false;
+		*(raft_index *)scanned = ents[i].index;
+	}
+	return true;
+}
+
+/* This is raft_has_unapplied_conf_changes() for each read. Committed entries never change, so a scan
+ * continues where the last one ended. */
+static bool has_unapplied_change(struct raft *r)
+{
+	enum { PAGE_BYTES = 1024 };
+	struct raft_log *l = &r->raft_log;
+	raft_index *scanned = &r->lease.scanned;
+
+	if (*scanned < l->applied)
+		*scanned = l->applied;
+	/* An entry that can't be read ends the scan, and so counts as a change. */
+	raft_log_scan(l, *scanned + 1, l->committed + 1, PAGE_BYTES, skip_normal_entries, scanned);
+	return *scanned < l->committed;
+}
+
 /* A node that a change makes the only voter may campaign at once: see raft_lease_forbids_election(). */
 static bool may_be_leaving(struct raft *r)
 {
@@ -40,7 +66,7 @@ static bool may_be_leaving(struct raft *r)
 
 	if (!self || self->is_learner)
 		return true;
-	return r->pending_conf_index > r->raft_log.applied && raft_has_unapplied_conf_changes(r);
+	return r->pending_conf_index > r->raft_log.applied && has_unapplied_change(r);
 }
 
 bool raft_lease_holds(struct raft *r)

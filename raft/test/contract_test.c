@@ -507,6 +507,31 @@ TEST(lease_ends_when_another_node_is_the_only_voter)
 	EXPECT_EQ(0, node[1].answers);
 }
 
+TEST(lease_pauses_from_the_commit_of_a_change_until_it_is_applied)
+{
+	struct raft_conf_change cc = {.type = RAFT_CONF_CHANGE_ADD_LEARNER_NODE, .node_id = 4};
+	struct raft_message m = raft_conf_change_msg(&cc);
+
+	cluster(3, RAFT_READ_ONLY_LEASE_BASED);
+	struct raft *r = node[1].rn->raft;
+	EXPECT_EQ(RAFT_OK, raft_rawnode_propose(node[1].rn, "x", 1));
+	EXPECT_EQ(RAFT_OK, raft_step(r, &m));
+	EXPECT_EQ(RAFT_OK, raft_rawnode_propose(node[1].rn, "x", 1));
+	raft_index change_index = r->pending_conf_index;
+
+	for (raft_index i = change_index - 1; i <= change_index + 1; i++) {
+		raft_log_commit_to(&r->raft_log, i);
+		EXPECT_EQ(i < change_index, raft_lease_holds(r));
+	}
+
+	/* The next change is pending, but the scan must not find the applied one. */
+	r->raft_log.applied = r->raft_log.applying = change_index;
+	m = raft_conf_change_msg(&cc);
+	EXPECT_EQ(RAFT_OK, raft_step(r, &m));
+	EXPECT(r->pending_conf_index > change_index);
+	EXPECT(raft_lease_holds(r));
+}
+
 TEST(lease_lets_the_only_voter_campaign_unless_it_has_elected_another)
 {
 	for (raft_id vote = 1; vote <= 2; vote++) {

@@ -167,6 +167,21 @@ static void reads_behind(const struct job *job, unsigned n)
 	finish_cluster(c, FOLLOWER, (struct counts){.writes = n, .reads = n});
 }
 
+/* The leader is as after an election: its log may have a change of members, and is not applied. */
+static void reads_before_apply(const struct job *job, unsigned n)
+{
+	struct raft_cluster *c = new_cluster(job);
+	struct raft_rawnode *rn = raft_cluster_rawnode(c, LEADER);
+	struct raft *r = rn->raft;
+
+	propose(rn, n);
+	r->pending_conf_index = raft_log_last_index(&r->raft_log);
+	raft_log_commit_to(&r->raft_log, r->pending_conf_index);
+	request_reads(rn, n);
+	assert(r->read_states_len == n);
+	raft_cluster_free(c);
+}
+
 static void terms(const struct job *job, unsigned n)
 {
 	struct raft_cluster *c = new_cluster(job);
@@ -384,6 +399,7 @@ static const struct job jobs[] = {
 	{"reads at a follower without a leader", lost_reads, .n = 2000, .at = FOLLOWER},
 	{"reads at a leader without a quorum", lost_reads, .n = 2000, .at = LEADER},
 	{"reads at a follower that is behind", reads_behind, .n = 2000},
+	{"reads at a new leader, by lease", reads_before_apply, .n = 2000, .lease = true},
 	{"repeated reads", repeated_reads, .n = 2000, .at = LEADER},
 	{"repeated reads, by lease", repeated_reads, .n = 2000, .at = LEADER, .lease = true},
 	{"reads in a group of multi.c", reads_of_a_group, .n = 2000},
