@@ -30,7 +30,8 @@ def build(tree, mistake):
     copy_tree(tree)
     source = pathlib.Path(tree, "raft/raft.c")
     text = source.read_text(encoding="utf-8")
-    includes = "#include <stdio.h>\n#include <stdlib.h>\n#include <string.h>\n"
+    headers = ("stdio.h", "stdlib.h", "string.h", "sys/prctl.h")
+    includes = "".join(f"#include <{header}>\n" for header in headers)
     source.write_text(includes + END_OF_STEP.sub(mistake, text), encoding="utf-8")
     subprocess.run(
         ["make", "-s", "bin/etcd"], cwd=tree, env={"PATH": os.environ["PATH"]}, check=True

@@ -14,19 +14,24 @@ from server.test import testlib
 from server.test.commit_guard_test import build
 from server.test.testlib import Server, equal, until
 
-# The step loops as soon as the file $ARMED exists, and removes the file to show that.
+# The step loops as soon as the file $ARMED exists, and removes the file to show that. It loops only
+# in the thread $THREAD, or in any thread if that is empty.
 LOOP = r"""
-if (strcmp(getenv("WRONG_STEP"), "\1") == 0 && remove(getenv("ARMED")) == 0) for (;;) continue;
+if (strcmp(getenv("WRONG_STEP"), "\1") == 0) {
+    char thread[16] = "";
+    prctl(PR_GET_NAME, thread);
+    if (strstr(thread, getenv("THREAD")) && remove(getenv("ARMED")) == 0) for (;;) continue;
+}
 \g<0>"""
 
 
-def wrong_server(tree, step, args=(), wait=True):
-    env = {"WRONG_STEP": step, "ARMED": str(tree / "armed")}
+def wrong_server(tree, step, thread="", args=(), wait=True):
+    env = {"WRONG_STEP": step, "THREAD": thread, "ARMED": str(tree / "armed")}
     return Server(str(tree / "bin/etcd"), args, env, wait=wait)
 
 
-def await_loop(tree):
-    until(lambda: not (tree / "armed").exists(), "the step does not run")
+def is_looping(tree):
+    return not (tree / "armed").exists()
 
 
 def interrupt(server):
@@ -38,17 +43,22 @@ def interrupt(server):
 def loop_at_the_start(tree):
     (tree / "armed").touch()
     with wrong_server(tree, "Election Step1", wait=False) as server:
-        await_loop(tree)
+        until(lambda: is_looping(tree), "the step does not run")
         interrupt(server)
 
 
-def loop_in_a_put(tree, step, args=()):
-    with wrong_server(tree, step, args) as server:
+def put_loops(tree, server):
+    with contextlib.suppress(TimeoutError):
+        server.http("POST", "/v3/kv/put", '{"key": "aw=="}', timeout=1)
+    return is_looping(tree)
+
+
+def loop_in_a_put(tree, step, thread="", args=()):
+    """A sender runs raft's turn only while the raft thread sleeps, so it may take several puts."""
+    with wrong_server(tree, step, thread, args) as server:
         server.put("before", "x")
         (tree / "armed").touch()
-        with contextlib.suppress(TimeoutError):
-            server.http("POST", "/v3/kv/put", '{"key": "aw=="}', timeout=1)
-        await_loop(tree)
+        until(lambda: put_loops(tree, server), f"the step does not run in the thread {thread!r}")
         if args:  # the connections outlive the loop
             equal(200, server.http("GET", "/version")[0])
         interrupt(server)
@@ -65,10 +75,10 @@ def main():
         proposing = functools.partial(in_put, "Replication Step1")
         tests = {
             "test_at_the_start": lambda: loop_at_the_start(tree),
-            "test_in_the_net_thread": proposing,
-            "test_in_the_wal_thread": lambda: in_put("Replication Step4"),
-            "test_with_the_lab_page": lambda: proposing(["--lab-page"]),
-            "test_without_direct_dispatch": lambda: proposing(["--direct-dispatch=false"]),
+            "test_in_the_net_thread": lambda: proposing("net"),
+            "test_in_the_wal_thread": lambda: in_put("Replication Step4", "wal"),
+            "test_with_the_lab_page": lambda: proposing(args=["--lab-page"]),
+            "test_without_direct_dispatch": lambda: proposing(args=["--direct-dispatch=false"]),
         }
         testlib.main(tests)
 
