@@ -532,6 +532,25 @@ TEST(lease_pauses_from_the_commit_of_a_change_until_it_is_applied)
 	EXPECT(raft_lease_holds(r));
 }
 
+/* The application may compact what it has applied before it tells raft. */
+TEST(lease_pauses_while_an_unapplied_entry_cannot_be_read)
+{
+	struct raft_conf_change cc = {.type = RAFT_CONF_CHANGE_ADD_LEARNER_NODE, .node_id = 4};
+	struct raft_message m = raft_conf_change_msg(&cc);
+
+	cluster(3, RAFT_READ_ONLY_LEASE_BASED);
+	struct raft *r = node[1].rn->raft;
+	EXPECT_EQ(RAFT_OK, raft_rawnode_propose(node[1].rn, "x", 1));
+	settle();
+	EXPECT_EQ(RAFT_OK, raft_memory_storage_compact(node[1].ms, r->raft_log.committed));
+	EXPECT_EQ(RAFT_OK, raft_step(r, &m));
+
+	r->raft_log.applied = r->raft_log.committed - 1;
+	EXPECT(!raft_lease_holds(r));
+	r->raft_log.applied = r->raft_log.committed;
+	EXPECT(raft_lease_holds(r));
+}
+
 TEST(lease_lets_the_only_voter_campaign_unless_it_has_elected_another)
 {
 	for (raft_id vote = 1; vote <= 2; vote++) {
