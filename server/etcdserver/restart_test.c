@@ -18,14 +18,6 @@ static void expect_no_start(const char *reason)
 		FAIL("%s", error ? error : "it starts");
 }
 
-/* This is teardown() for a server that did not start. */
-static void remove_files(void)
-{
-	config_free(&config);
-	arena_free(&arena);
-	testdir_remove(dir);
-}
-
 /* The database may lag behind the WAL, but must never be ahead of it. */
 static void lose_the_last_entry(bool single)
 {
@@ -48,7 +40,7 @@ static void lose_the_last_entry(bool single)
 	EXPECT(backend_close(b));
 	expect_no_start("it has lost entries that were acknowledged");
 	free(path);
-	remove_files();
+	teardown_stopped();
 }
 
 TEST(restart_without_the_last_entry)
@@ -80,7 +72,7 @@ TEST(restart_without_a_committed_entry)
 
 	expect_no_start("it has lost entries that were acknowledged");
 	free(path);
-	remove_files();
+	teardown_stopped();
 }
 
 TEST(restart_where_a_restore_has_not_ended)

@@ -26,12 +26,18 @@ static inline void setup(const char *option)
 	start();
 }
 
-static inline void teardown(void)
+/* This is teardown() for a server that does not run. */
+static inline void teardown_stopped(void)
 {
-	stop();
 	config_free(&config);
 	arena_free(&arena);
 	testdir_remove(dir);
+}
+
+static inline void teardown(void)
+{
+	stop();
+	teardown_stopped();
 }
 
 /* --- JSON ---------------------------------------------------------------------------- */
