@@ -84,8 +84,16 @@ test("an action that is refused in the past leaves the future as it was", async 
 	});
 	await player.set("#time-slider", 10000);
 	await player.settle();
+	await player.page.evaluate(() => {
+		const toast = document.getElementById("toast");
+		const note = () => {
+			window.wasToastVisible ||= toast.checkVisibility();
+		};
+		new MutationObserver(note).observe(toast, { childList: true }); // it soon goes away
+	});
 	await player.press("2", "w");
 	equal(await player.text("#toast"), "the node is paused", "the refusal");
+	truth(await player.page.evaluate(() => window.wasToastVisible), "the toast was not visible");
 	equal(await player.done(), ["pause 2", "crash 1"], "the run");
 	equal(await player.text("#clock"), "tick 10.0", "the moment");
 });
