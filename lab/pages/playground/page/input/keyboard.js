@@ -112,7 +112,7 @@ function handleLinkKey(game, focus, event) {
 		stage.buttons.get(focus.node).focus();
 	} else if (action) {
 		game.act(action.lines);
-		game.frame(performance.now());
+		game.draw();
 		focus.show(focus.node, focus.k);
 	} else {
 		return false;

@@ -32,8 +32,8 @@ live
 5.000 crash 1
 5.000 stop
 `;
-// No step tells a node to campaign. With this seed, the timers expire in the order that the steps
-// need, and each election has one candidate.
+// In this run, no step tells a node to campaign. With this seed, the timers expire in the order
+// that the steps need, and each election has one candidate.
 const NEW_CLUSTER = `# tour
 set voters 5
 set spares 2
@@ -64,8 +64,9 @@ const hasCommitted = ({ leader }) => leader.view.commit === leader.view.last;
 
 const loseLines = (flying) => flying.map(({ number }) => `lose ${number}`);
 
-// The ids of the followers whose log is shorter than the longest, and of the other followers.
 const isBehind = ({ voters }, node) => voters.some(({ view }) => view.last > node.view.last);
+
+// The ids of the followers whose log is shorter than the longest, and of the other followers.
 const idsBehind = (scene) => idsOf(followersOf(scene).filter((node) => isBehind(scene, node)));
 const idsAhead = (scene) => idsOf(followersOf(scene).filter((node) => !isBehind(scene, node)));
 
