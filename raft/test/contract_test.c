@@ -540,8 +540,7 @@ TEST(lease_pauses_while_an_unapplied_entry_cannot_be_read)
 
 	cluster(3, RAFT_READ_ONLY_LEASE_BASED);
 	struct raft *r = node[1].rn->raft;
-	EXPECT_EQ(RAFT_OK, raft_rawnode_propose(node[1].rn, "x", 1));
-	settle();
+	put(1, 1);
 	EXPECT_EQ(RAFT_OK, raft_memory_storage_compact(node[1].ms, r->raft_log.committed));
 	EXPECT_EQ(RAFT_OK, raft_step(r, &m));
 
