@@ -25,13 +25,6 @@ static void setup(void)
 	arena_init(&arena);
 }
 
-static void teardown(void)
-{
-	config_free(&config);
-	arena_free(&arena);
-	testdir_remove(dir);
-}
-
 /* Put{key: "k<n>", value: "v"} */
 static size_t put_request(char *buf, int n)
 {
@@ -92,7 +85,7 @@ TEST(etcdserver_put_and_restart)
 	EXPECT_EQ(3, st.term);
 	EXPECT_EQ(st.member_id, st.leader);
 	stop();
-	teardown();
+	teardown_stopped();
 }
 
 /* Waits until a pending snapshot mark has been sent to the WAL thread. */
@@ -132,7 +125,7 @@ TEST(etcdserver_snapshot_records)
 	start();
 	EXPECT_EQ(5000, count());
 	stop();
-	teardown();
+	teardown_stopped();
 }
 
 /* Calls that come before the threads run, or while there is no leader, wait. */
@@ -157,7 +150,7 @@ TEST(etcdserver_calls_wait_for_a_leader)
 	EXPECT_EQ(RPC_OK, end(&put));
 	EXPECT_EQ(RPC_OK, end(&get));
 	stop();
-	teardown();
+	teardown_stopped();
 }
 
 /* Each call expires at its own deadline, even behind calls with later ones. An expired call is
@@ -182,7 +175,7 @@ TEST(etcdserver_short_deadlines_behind_long_ones)
 	}
 	EXPECT_EQ(1, count());
 	stop();
-	teardown();
+	teardown_stopped();
 }
 
 /* Stopping answers the calls in progress, and all later calls. */
@@ -206,7 +199,7 @@ TEST(etcdserver_stop_answers_all_calls)
 		EXPECT(err == RPC_STOPPED || (err == RPC_OK && i < 100));
 	}
 	stop();
-	teardown();
+	teardown_stopped();
 }
 
 /* No thread runs here, so all messages are still in the raft thread's inbox at the end. */
@@ -227,7 +220,7 @@ TEST(etcdserver_release_answers_leftover_calls)
 	EXPECT_EQ(RPC_STOPPED, end(&put));
 	EXPECT_EQ(RPC_STOPPED, end(&range));
 	EXPECT_EQ(RPC_OK, end(&change));
-	teardown();
+	teardown_stopped();
 }
 
 /* After a power loss the files are there only if all directories on the way to them are. */
@@ -259,7 +252,7 @@ TEST(etcdserver_directories_survive_power_loss)
 	}
 	free(data);
 	free(wal);
-	teardown();
+	teardown_stopped();
 }
 
 TEST(etcdserver_directory_is_locked)
@@ -271,7 +264,7 @@ TEST(etcdserver_directory_is_locked)
 	const char *error = etcdserver_open(&config, &other);
 	EXPECT(error && strstr(error, "is in use by another process"));
 	stop();
-	teardown();
+	teardown_stopped();
 }
 
 /* A request that exceeds the quota only when it is applied takes effect. Its client gets
@@ -296,7 +289,7 @@ TEST(etcdserver_quota_when_applied)
 	EXPECT_EQ(RPC_NO_SPACE, end(&next));
 	EXPECT_EQ(1, count());
 	stop();
-	teardown();
+	teardown_stopped();
 }
 
 TEST(etcdserver_physical_compaction)
@@ -315,7 +308,7 @@ TEST(etcdserver_physical_compaction)
 	EXPECT_EQ(RPC_FUTURE_REV, end(&c));
 	EXPECT_EQ(500, count());
 	stop();
-	teardown();
+	teardown_stopped();
 }
 
 TEST(etcdserver_bad_requests)
@@ -335,7 +328,7 @@ TEST(etcdserver_bad_requests)
 	EXPECT_EQ(RPC_REQUEST_TOO_LARGE, end(&c));
 	EXPECT_EQ(0, count());
 	stop();
-	teardown();
+	teardown_stopped();
 }
 
 /* Entries too large for the WAL are refused before they are proposed: a put that the flags allow,
@@ -363,7 +356,7 @@ TEST(etcdserver_too_large_for_the_wal)
 	put_many(0, 1);
 	EXPECT_EQ(1, count());
 	stop();
-	teardown();
+	teardown_stopped();
 	free(request);
 	free(big);
 }
@@ -404,7 +397,7 @@ TEST_TIMEOUT(etcdserver_database_full, 30)
 	start();
 	EXPECT_EQ(2, count());
 	stop();
-	teardown();
+	teardown_stopped();
 	free(path);
 	free(request);
 	free(value);
@@ -456,7 +449,7 @@ TEST_TIMEOUT(etcdserver_no_space_for_the_database, 30)
 	start();
 	EXPECT_EQ(51, count());
 	stop();
-	teardown();
+	teardown_stopped();
 	free(path);
 	free(request);
 	free(value);
@@ -496,7 +489,7 @@ TEST_TIMEOUT(etcdserver_hanging_disk, 30)
 	etcdserver_status(server, &st);
 	EXPECT(st.revision <= 4 + MOST);
 	stop();
-	teardown();
+	teardown_stopped();
 	free(request);
 	free(value);
 }
@@ -525,7 +518,7 @@ TEST(etcdserver_acknowledged_is_in_the_wal)
 	}
 	free(path);
 	stop();
-	teardown();
+	teardown_stopped();
 }
 
 static void write_entry(unsigned field, const ProtobufCMessage *m)
@@ -568,5 +561,5 @@ TEST(etcdserver_entries_of_newer_members)
 	EXPECT(strcmp(now, "3.5.0") == 0 ||
 		strcmp(now, "3.6.0") == 0); /* it leads, and raises it */
 	stop();
-	teardown();
+	teardown_stopped();
 }

@@ -147,9 +147,7 @@ static void teardown_etcd(void)
 {
 	free(etcd.db);
 	free(etcd.wal);
-	config_free(&config);
-	arena_free(&arena);
-	testdir_remove(dir);
+	teardown_stopped();
 }
 
 static void expect_file(const char *path, const char *want, size_t want_len)

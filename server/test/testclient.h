@@ -26,14 +26,6 @@ static inline void setup(const char *option)
 	start();
 }
 
-/* This is teardown() for a server that does not run. */
-static inline void teardown_stopped(void)
-{
-	config_free(&config);
-	arena_free(&arena);
-	testdir_remove(dir);
-}
-
 static inline void teardown(void)
 {
 	stop();

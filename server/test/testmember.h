@@ -33,6 +33,14 @@ static inline void stop(void)
 	EXPECT(etcdserver_close(server));
 }
 
+/* Ends a test whose member does not run. */
+static inline void teardown_stopped(void)
+{
+	config_free(&config);
+	arena_free(&arena);
+	testdir_remove(dir);
+}
+
 struct test_call {
 	struct rpc_call call; /* first */
 	sem_t done;
