@@ -155,6 +155,11 @@ struct http_client *http_client_new(struct http_server *all, const struct dialer
 	return c;
 }
 
+bool http_client_is_idle(const struct http_client *c)
+{
+	return LIST_EMPTY(&c->requests);
+}
+
 void http_client_free(struct http_client *c)
 {
 	while (!LIST_EMPTY(&c->requests))

@@ -34,6 +34,9 @@ struct http_client;
 struct http_client *http_client_new(struct http_server *all, const struct dialer *dialer,
 	const struct config_url *to, uint64_t idle_ns);
 
+/* http_client_is_idle reports whether all requests of the client have ended. */
+bool http_client_is_idle(const struct http_client *c);
+
 /* http_client_free ends all connections and requests. Their `closed` must not begin new ones.
  * Requires: net still runs. */
 void http_client_free(struct http_client *c);

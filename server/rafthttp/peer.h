@@ -36,6 +36,10 @@ struct peer {
 	struct http_client **clients; /* one for each of its URLs */
 	struct config_urls urls;
 	size_t chosen; /* the URL to use next; below urls.n, which is at least 1 */
+	/* The clients of former URLs, which get no new requests. Each change of the URLs frees
+	 * those that are idle. */
+	struct http_client **draining;
+	size_t n_draining;
 	struct stream_in in[STREAMS];
 	struct stream_out out[STREAMS];
 	bool *refused;            /* for each URL: it has refused a connection ... */

@@ -75,17 +75,41 @@ static void begin_streams(struct peer *p)
 		stream_in_begin(&p->in[i]);
 }
 
+/* Forgets the peer's URLs. The requests to them continue. */
+static void drain_clients(struct peer *p)
+{
+	p->draining = xreallocarray(p->draining, p->n_draining + p->urls.n, sizeof *p->draining);
+	for (size_t i = 0; i < p->urls.n; i++)
+		p->draining[p->n_draining++] = p->clients[i];
+	free(p->clients);
+	config_urls_free(&p->urls);
+	free(p->refused);
+}
+
+/* Frees the clients of former URLs whose requests have ended. */
+static void free_drained(struct peer *p)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < p->n_draining; i++) {
+		if (http_client_is_idle(p->draining[i]))
+			http_client_free(p->draining[i]);
+		else
+			p->draining[kept++] = p->draining[i];
+	}
+	p->n_draining = kept;
+}
+
 /* Ends our requests to the peer. The streams that the peer has requested stay open. */
 static void close_clients(struct peer *p)
 {
 	p->leaving = true;
 	for (int i = 0; i < STREAMS; i++)
 		stream_in_end(&p->in[i]);
-	for (size_t i = 0; i < p->urls.n; i++)
-		http_client_free(p->clients[i]);
-	free(p->clients);
-	config_urls_free(&p->urls);
-	free(p->refused);
+	drain_clients(p);
+	for (size_t i = 0; i < p->n_draining; i++)
+		http_client_free(p->draining[i]);
+	p->n_draining = 0;
 	assert(!p->posts && !p->active_ns); /* no request refers to p any more */
 }
 
@@ -115,10 +139,17 @@ void rafthttp_set_peer(struct rafthttp *t, raft_id id, const struct config_urls 
 	assert(urls->n > 0);
 	if (p && config_urls_same(&p->urls, urls))
 		return;
-	if (p)
-		close_clients(p);
-	else
+
+	/* An active peer keeps its streams, as in etcd. They may carry a forwarded proposal, which
+	 * Raft does not send again. Requests to an inactive peer may hang at its former address. */
+	if (!p)
 		p = new_peer(t, id);
+	else if (p->active_ns)
+		drain_clients(p);
+	else
+		close_clients(p);
+	free_drained(p);
+
 	p->clients = xcalloc(urls->n, sizeof *p->clients);
 	p->chosen = 0;
 	config_urls_copy(&p->urls, urls);
@@ -126,7 +157,8 @@ void rafthttp_set_peer(struct rafthttp *t, raft_id id, const struct config_urls 
 	for (size_t i = 0; i < urls->n; i++)
 		p->clients[i] = http_client_new(
 			t->o->connections, t->o->dialer, &urls->v[i], IDLE_TIMEOUT_NS);
-	begin_streams(p);
+	if (!p->active_ns)
+		begin_streams(p);
 }
 
 void rafthttp_remove_peer(struct rafthttp *t, raft_id id)
@@ -141,6 +173,7 @@ void rafthttp_remove_peer(struct rafthttp *t, raft_id id)
 	close_clients(p);
 	for (int i = 0; i < STREAMS; i++)
 		stream_out_end(&p->out[i]);
+	free(p->draining);
 	free(p);
 }
 

@@ -81,7 +81,8 @@ struct rafthttp *rafthttp_new(const struct rafthttp_options *o);
 /* rafthttp_free ends all streams. Requires: no thread sends any more. */
 void rafthttp_free(struct rafthttp *t);
 
-/* rafthttp_set_peer adds a member, or updates its URLs if they have changed. It copies the URLs. */
+/* rafthttp_set_peer adds a member, or updates its URLs if they have changed. It copies the URLs.
+ * If the member is active, its streams and our requests continue at the former URLs. */
 void rafthttp_set_peer(struct rafthttp *t, raft_id id, const struct config_urls *urls);
 void rafthttp_remove_peer(struct rafthttp *t, raft_id id);
 

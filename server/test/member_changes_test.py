@@ -8,13 +8,14 @@ import itertools
 import os
 import pathlib
 import shutil
+import signal
 import threading
 import time
 
 from server.simulation import simulation
 from server.test import simulated, testlib
 from server.test.faults.api.json_api import NoAnswer, encode
-from server.test.faults.machines.cluster import Cluster, Member, until
+from server.test.faults.machines.cluster import DEAD_PEER_SECONDS, Cluster, Member, until
 from server.test.faults.machines.simulated_machine import SimulatedMachine
 from server.test.faults.plan.options import Options, StoreOptions
 from server.test.faults.raftstore.nodes import StoreCluster, retire
@@ -157,6 +158,57 @@ def test_an_old_change_is_not_applied_after_a_snapshot():
     leader.kill()
     helper.kill()
     expect_write(cluster, [full])
+
+
+# --- new peer URLs ------------------------------------------------------------------------------
+
+
+def set_urls(member_id, urls, at):
+    at.ask("/v3/cluster/member/update", {"ID": member_id, "peerURLs": urls})
+
+
+@simulated.test
+def test_a_forwarded_write_survives_a_change_of_urls():
+    """The leader applies the change while the follower's proposal is on its stream."""
+    _, (leader, follower, _) = start("abc")
+    leader.host.link_from(follower.host).delay_ns = 4 * ACK_DELAY_NS
+    change = (id_of(follower), NOWHERE, leader)
+    threading.Timer(BEFORE_ACK_SECONDS, set_urls, change).start()
+    put(follower, "v", 1)
+    listed = leader.ask("/v3/cluster/member/list", {})["members"]
+    assert NOWHERE in [entry["peerURLs"] for entry in listed]
+
+
+@simulated.test_each("runs", "is paused", "is killed")
+def test_a_moved_member_is_reached_at_its_new_url(state):
+    cluster, (leader, moved, _) = start("abc")
+    moved_id = id_of(moved)
+    for _ in range(3):
+        if state == "is paused":
+            moved.signal(signal.SIGSTOP)
+        elif state == "is killed":
+            moved.kill()
+        time.sleep(DEAD_PEER_SECONDS)
+        moved.peer_port += 1
+        set_urls(moved_id, [moved.peer_url], leader)
+
+        offset = leader.host.log_size()
+        moved.kill()
+        cluster.start(moved)
+        time.sleep(1)
+        assert "peer became active" in leader.output(offset)
+
+
+@simulated.test
+def test_a_member_is_removed_while_its_streams_use_a_former_url():
+    cluster, (leader, moved, other) = start("abc")
+    time.sleep(DEAD_PEER_SECONDS)
+    for port in 2001, 2002, 2003:
+        set_urls(id_of(moved), [f"http://{moved.host.address}:{port}"], leader)
+    assert "peer became inactive" not in leader.output()
+    remove(moved, leader)
+    expect_exit(moved)
+    expect_write(cluster, [other])
 
 
 # --- removed members ----------------------------------------------------------------------------
