@@ -170,6 +170,28 @@ def test_a_member_that_removes_itself_answers_first():
 
 
 @simulated.test
+def test_an_isolated_leader_revokes_no_lease():
+    """The lease is renewed at the other members for longer than its TTL."""
+    cluster = simulated.cluster()
+    old, *others = roles(cluster)
+    key = {"key": encode("kept")}
+    lease = {"ID": old.ask("/v3/lease/grant", {"TTL": "4"})["ID"]}
+    old.ask("/v3/kv/put", {**key, "lease": lease["ID"]})
+
+    def keep_alive(seconds):
+        for _ in range(seconds):
+            renewed = cluster.ask_one_of(others, "/v3/lease/keepalive", lease)
+            equal("4", renewed["result"].get("TTL"))
+            time.sleep(1)
+
+    with inject.cut(cluster, old):
+        cluster.ask_one_of(others, "/v3/kv/range", key)
+        keep_alive(6)
+    keep_alive(10)
+    equal("1", old.ask("/v3/kv/range", key).get("count"))
+
+
+@simulated.test
 def test_a_refused_change_of_members_extends_no_lease():
     """Raft replaces the second change with an empty entry, like the first entry of a term."""
     leader, *followers = roles(simulated.cluster())

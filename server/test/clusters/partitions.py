@@ -13,6 +13,10 @@ from server.test.clusters.watching import Watch
 from server.test.clusters.writing import Writers
 from server.test.testlib import equal, until
 
+LEASE_SECONDS = 4
+RENEWALS = 25
+RENEWALS_IN_PARTITION = 20
+
 
 @contextlib.contextmanager
 def faults(cluster: Cluster) -> Iterator[Links]:
@@ -121,27 +125,36 @@ def check_links_come_and_go(cluster: Cluster) -> None:
         writers.go_on()
 
 
+def expect_expired(renewal_requested: float) -> None:
+    """A lease is gone. That is right only if the machine was too busy to renew it in time.
+    races_test.py has the same test on a simulated clock."""
+    seconds = time.monotonic() - renewal_requested
+    assert seconds >= LEASE_SECONDS, f"the lease is gone {seconds:.1f} s after its renewal"
+
+
 def check_lease_is_kept_by_the_others(cluster: Cluster) -> None:
     """An isolated leader does not revoke a lease that is renewed at the other members."""
     old = cluster.leader()
-    lease = grant(old, 4)
-    old.put("kept", "x", lease=lease)
+    others = cluster.others(old)
     with faults(cluster) as links:
+        requested = time.monotonic()
+        lease = grant(old, LEASE_SECONDS)
+        old.put("kept", "x", lease=lease)
         links.isolate(old, cluster.members)
-        others = cluster.others(old)
         cluster.leader(others)
 
-        late = False
-        for n in range(20):
-            began = time.monotonic()
-            equal("4", renew(others[n % 2], lease))
+        for n in range(RENEWALS):
+            if n == RENEWALS_IN_PARTITION:
+                links.mend()
             time.sleep(0.3)
-            if time.monotonic() - began > 2:
-                late = True  # the machine is so busy that the lease may have expired
+            began = time.monotonic()
+            if renew(others[n % 2], lease) != str(LEASE_SECONDS):
+                expect_expired(requested)
+                return
+            requested = began
 
-        links.mend()
-        if not late:
-            equal("x", old.get("kept"))
+        if old.get("kept") != "x":
+            expect_expired(requested)
 
 
 def check_watch_at_one_that_is_cut_off(cluster: Cluster) -> None:
