@@ -10,7 +10,8 @@ lacks that last line, has no test, exits with an error, or exceeds its time limi
 shown at once. build/test/ has the whole output of each suite.
 
 NICE_SUITES lists more suites in the same form: those that compute, and don't depend on the clock.
-They run beside the others at a lower priority, and so use the processors while the others wait."""
+They run beside the others at a lower priority, and so use the processors while the others wait.
+SERIAL_SUITES lists those with time limits that we can't change. They run first, one at a time."""
 
 import argparse
 import contextlib
@@ -48,12 +49,13 @@ NEXT_LINE = "\n     "
 
 @dataclass(frozen=True)
 class Suite:
-    """One line of TEST_SUITES or NICE_SUITES."""
+    """One line of TEST_SUITES, NICE_SUITES or SERIAL_SUITES."""
 
     name: str
     command: str
     targets: str  # of make
     nice: bool
+    serial: bool
 
     @property
     def log(self) -> Path:
@@ -222,11 +224,13 @@ def some_of(names: list[str]) -> str:
 
 def listed_suites() -> list[Suite]:
     suites = []
-    for variable in "TEST_SUITES", "NICE_SUITES":
+    for variable in "TEST_SUITES", "NICE_SUITES", "SERIAL_SUITES":
+        nice = variable == "NICE_SUITES"
+        serial = variable == "SERIAL_SUITES"
         lines = os.environ.pop(variable, "").splitlines()
         for line in filter(str.strip, lines):
             name, command, *targets = map(str.strip, line.strip().split("\t"))
-            suites.append(Suite(name, command, " ".join(targets), nice=variable == "NICE_SUITES"))
+            suites.append(Suite(name, command, " ".join(targets), nice, serial))
     return suites
 
 
@@ -252,9 +256,17 @@ def run_all(run: Run, suites: list[Suite], jobs: int) -> None:
         is_under_nohup = number == signal.SIGHUP and signal.getsignal(number) == signal.SIG_IGN
         if not is_under_nohup:
             signal.signal(number, lambda *_: run.interrupted.set())
+
+    # Not in this thread: it could hold the lock of `interrupted` when the signal handler runs.
+    with ThreadPoolExecutor(1) as pool:
+        for suite in suites:
+            if suite.serial:
+                pool.submit(run.run, suite).result()
+
+    parallel = [suite for suite in suites if not suite.serial]
     with ThreadPoolExecutor(jobs) as pool, ThreadPoolExecutor(min(jobs, CORES)) as nice_pool:
-        started = [pool.submit(run.run, suite) for suite in suites if not suite.nice]
-        started += [nice_pool.submit(run.run, suite) for suite in suites if suite.nice]
+        started = [pool.submit(run.run, suite) for suite in parallel if not suite.nice]
+        started += [nice_pool.submit(run.run, suite) for suite in parallel if suite.nice]
         for future in started:
             future.result()
 

@@ -224,6 +224,14 @@ class Environment(Case):
         writer = f"nice >niceness && {PASS}"
         self.passes([("a", reader)], "-j", "1", NICE_SUITES=f"b\t{writer}")
 
+    def test_serial_suites_end_before_the_next_suite_starts(self):
+        first = f"sleep 0.2 && mkdir first && {PASS}"
+        second = f"mkdir first/second && {PASS}"
+        later = f"[ -d first/second ] && {PASS}"
+        serial = f"c\t{first}\nd\t{second}"
+        output = self.passes([("a", later)], NICE_SUITES=f"b\t{later}", SERIAL_SUITES=serial)
+        self.assertIn("4 passed, 0 failed", output)
+
     @unittest.skipUnless(shutil.which("dpkg-query"), "this system is not Debian")
     def test_suites_see_only_declared_programs(self):
         (self.folder / "undeclared").symlink_to(shutil.which("true"))
