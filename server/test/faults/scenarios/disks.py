@@ -8,6 +8,7 @@ import time
 from typing import Iterator
 
 from server.test import waiting
+from server.test.faults.api.json_api import NotSent
 from server.test.faults.check.check_members import ELECTED
 from server.test.faults.inject import inject, syscall_faults
 from server.test.faults.inject.recovery import WRITE, crash
@@ -71,7 +72,12 @@ def tear_writes(c: Context) -> None:
     for number in range(4):
         c.lead(c.other)
         c.member.points.arm("wal_before_sync")
-        c.call("Put", pair("torn", "1" * c.rng.randint(600, 20_000)), c.other)
+        try:
+            c.call("Put", pair("torn", "1" * c.rng.randint(600, 20_000)), c.other)
+        except (NotSent, OSError):
+            # A single member can reach the point earlier, for example with a snapshot record.
+            if c.other.runs():
+                raise
         time.sleep(0.1)
         c.member.points.arm("wal_before_sync", 0)
         c.member.note_end(-signal.SIGKILL)
