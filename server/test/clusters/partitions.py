@@ -3,7 +3,7 @@
 
 import contextlib
 import time
-from typing import Iterator
+from typing import Iterator, NoReturn
 
 from server.test.clusters.failures import error
 from server.test.clusters.leases import grant, renew
@@ -11,7 +11,7 @@ from server.test.clusters.links import Links
 from server.test.clusters.members import Cluster, b64, until_each
 from server.test.clusters.watching import Watch
 from server.test.clusters.writing import Writers
-from server.test.testlib import equal, until
+from server.test.testlib import equal, skip, until
 
 LEASE_SECONDS = 4
 RENEWALS = 25
@@ -125,11 +125,12 @@ def check_links_come_and_go(cluster: Cluster) -> None:
         writers.go_on()
 
 
-def expect_expired(renewal_requested: float) -> None:
+def fail_or_skip(renewal_requested: float) -> NoReturn:
     """A lease is gone. That is right only if the machine was too busy to renew it in time.
     races_test.py has the same test on a simulated clock."""
     seconds = time.monotonic() - renewal_requested
     assert seconds >= LEASE_SECONDS, f"the lease is gone {seconds:.1f} s after its renewal"
+    skip("the machine was too busy to renew a lease in time")
 
 
 def check_lease_is_kept_by_the_others(cluster: Cluster) -> None:
@@ -148,13 +149,16 @@ def check_lease_is_kept_by_the_others(cluster: Cluster) -> None:
                 links.mend()
             time.sleep(0.3)
             began = time.monotonic()
-            if renew(others[n % 2], lease) != str(LEASE_SECONDS):
-                expect_expired(requested)
-                return
+            ttl = renew(others[n % 2], lease)
+            if ttl is None:
+                fail_or_skip(requested)
+            equal(str(LEASE_SECONDS), ttl)
             requested = began
 
-        if old.get("kept") != "x":
-            expect_expired(requested)
+        value = old.get("kept")
+        if value is None:
+            fail_or_skip(requested)
+        equal("x", value)
 
 
 def check_watch_at_one_that_is_cut_off(cluster: Cluster) -> None:
