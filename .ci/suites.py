@@ -257,14 +257,13 @@ def run_all(run: Run, suites: list[Suite], jobs: int) -> None:
         if not is_under_nohup:
             signal.signal(number, lambda *_: run.interrupted.set())
 
-    # Not in this thread: it could hold the lock of `interrupted` when the signal handler runs.
-    with ThreadPoolExecutor(1) as pool:
+    with ThreadPoolExecutor(jobs) as pool, ThreadPoolExecutor(min(jobs, CORES)) as nice_pool:
+        # Not in this thread: it could hold the lock of `interrupted` when the signal handler runs.
         for suite in suites:
             if suite.serial:
                 pool.submit(run.run, suite).result()
 
-    parallel = [suite for suite in suites if not suite.serial]
-    with ThreadPoolExecutor(jobs) as pool, ThreadPoolExecutor(min(jobs, CORES)) as nice_pool:
+        parallel = [suite for suite in suites if not suite.serial]
         started = [pool.submit(run.run, suite) for suite in parallel if not suite.nice]
         started += [nice_pool.submit(run.run, suite) for suite in parallel if suite.nice]
         for future in started:

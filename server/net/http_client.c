@@ -162,11 +162,11 @@ bool http_client_is_idle(const struct http_client *c)
 
 void http_client_free(struct http_client *c)
 {
-	while (!LIST_EMPTY(&c->requests))
+	while (!http_client_is_idle(c))
 		http_abort(&LIST_FIRST(&c->requests)->x);
 	while (c->idle)
 		conn_close(c->idle->conn);
-	assert(LIST_EMPTY(&c->requests)); /* no `closed` has begun a new request */
+	assert(http_client_is_idle(c)); /* no `closed` has begun a new request */
 	free(c->to.text);
 	free(c->to.host);
 	free(c->to.port);
