@@ -30,9 +30,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO
 
-import declared
-import environment
-from suite_output import Counts, Output
+from runner import declared, environment
+from runner.output import Counts, Output
 
 LOGS = Path("build/test")
 PASSED = LOGS / "passed"  # the suites that have passed, until all have

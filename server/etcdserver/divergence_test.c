@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The server's threads don't run: the tests play the raft thread. server/test/restore_test.py has a
+/* The server's threads don't run: the tests play the raft thread. server/test/storage/restore_test.py has a
  * whole cluster. */
 #include "server/api/raft_request.h"
 #include "server/etcdserver/blanks.h"

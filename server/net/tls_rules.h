@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The rules for certificates in which Go, and so etcd, differs from OpenSSL. A real etcd judges
- * them in server/test/certificates_test.py.
+ * them in server/test/certificates/certificates_test.py.
  *
  * A fault is X509_V_OK, one of OpenSSL's X509_V_ERR_..., or one of the TLS_ERR_... below. */
 #ifndef SERVER_NET_TLS_RULES_H

@@ -10,6 +10,7 @@ import difflib
 import json
 import os
 from collections.abc import Callable
+from pathlib import Path
 
 from server.test.releases import version_of
 
@@ -33,14 +34,21 @@ def plain(answer: object) -> object:
     return json.loads(json.dumps(answer, default=lambda b: b.decode("utf-8", "surrogateescape")))
 
 
+def folder_for(suite: str) -> Path:
+    """The suites of a folder test/ and of its subfolders share one folder of records."""
+    own = Path(suite).absolute().parent
+    if own.parent.name == "test":
+        return own.parent / "records"
+    return own / "records"
+
+
 class Records:
     """The answers that one suite compares with, by request."""
 
     def __init__(self, suite: str, version: str = VERSION) -> None:
         """version: of the etcd whose answers these are."""
-        folder, name = os.path.split(os.path.abspath(suite))
-        self.name = os.path.splitext(name)[0] + ".json"
-        self.path = os.path.join(folder, "records", version, self.name)
+        self.name = Path(suite).stem + ".json"
+        self.path = os.path.join(folder_for(suite), version, self.name)
         self.version = version
         self.asks = real_version()
         self.known: dict[str, object] = {}

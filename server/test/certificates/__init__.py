@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The certificates of certificates_test.py, and the connections that try them."""
+"""Tests of who may connect, with the certificates and the connections that they try."""

@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: Apache-2.0
+# make test-all
+"""Clusters of our members and real ones: peer TLS, and the v2 API. clusters_test.py has the checks
+that apply to all clusters.
+
+    python3 -B -m server.test.clusters.mixed_test [NAME...]"""
+
+from server.test import testlib
+from server.test.clusters.members import PROGRAMS, Cluster
+from server.test.grpc_test import Authority
+from server.test.releases import NO_REAL
+from server.test.testlib import until
+
+
+def mixtures():
+    """One real member of each kind that is here, beside two of ours."""
+    found = [("ours", real, "ours") for real in sorted(set(PROGRAMS) - {"ours"})]
+    if not found:
+        testlib.skip(NO_REAL)
+    return found
+
+
+def tls_flags(authority, common_name):
+    cert, key = authority.give(common_name, common_name)
+    return [
+        "--peer-cert-file=" + cert,
+        "--peer-key-file=" + key,
+        "--peer-trusted-ca-file=" + authority.ca,
+        "--peer-client-cert-auth",
+        "--peer-cert-allowed-cn=member",
+    ]
+
+
+def check_tls(kinds, authority):
+    member = tls_flags(authority, "member")
+    stranger = tls_flags(authority, "stranger")
+    with Cluster(kinds, member, scheme="https") as c:
+        c.settle()
+        last = c.members[2]
+        last.kill()
+        c.flags += stranger  # later flags override earlier ones
+        before = len(last.log())
+        last.start()
+        until(lambda: "MsgPreVote request" in last.log()[before:], "it does not ask for votes")
+
+        c.members[0].put("k", "v")
+        try:
+            last.ask("kv/range", timeout=3, key="aw==")
+        except OSError:
+            pass
+        else:
+            raise AssertionError("a stranger takes part")
+
+        last.kill()
+        c.flags += member
+        last.start()
+        testlib.equal("v", last.get("k"))
+        c.same()
+
+
+def test_tls_between_members():
+    for kinds in mixtures():
+        with Authority() as authority:
+            check_tls(kinds, authority)
+
+
+def test_tls_of_their_own_making():
+    for kinds in mixtures():
+        with Cluster(kinds, ["--peer-auto-tls"], scheme="https") as c:
+            c.settle()
+            c.same()
+
+
+def test_requests_of_the_v2_api():
+    """A real member logs them, and as the leader it also logs a SYNC when a key expires."""
+    for kinds in mixtures():
+        with Cluster(kinds) as c:
+            c.settle()
+            ours, real, _ = c.members
+            real.stop()
+            c.flags.append("--enable-v2")
+            real.start()
+            c.settle()
+            c.make_lead(real)
+            real.http("/v2/keys/queue?value=brief&ttl=1", "")
+            until(lambda real=real: "brief" not in str(real.http("/v2/keys/queue")), "it stays")
+            c.settle()
+            assert "skipped a change by the v2 API" in ours.log()
+
+
+if __name__ == "__main__":
+    testlib.main(globals())
