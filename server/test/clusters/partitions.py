@@ -3,7 +3,7 @@
 
 import contextlib
 import time
-from typing import Iterator, NoReturn
+from typing import Iterator
 
 from server.test.clusters.failures import error
 from server.test.clusters.leases import grant, renew
@@ -11,7 +11,7 @@ from server.test.clusters.links import Links
 from server.test.clusters.members import Cluster, b64, until_each
 from server.test.clusters.watching import Watch
 from server.test.clusters.writing import Writers
-from server.test.testlib import equal, skip, until
+from server.test.testlib import equal, until
 
 LEASE_SECONDS = 4
 RENEWALS = 25
@@ -125,20 +125,12 @@ def check_links_come_and_go(cluster: Cluster) -> None:
         writers.go_on()
 
 
-def fail_or_skip(renewal_requested: float) -> NoReturn:
-    """A lease is gone. That is right only if the machine was too busy to renew it in time.
-    races_test.py has the same test on a simulated clock."""
-    seconds = time.monotonic() - renewal_requested
-    assert seconds >= LEASE_SECONDS, f"the lease is gone {seconds:.1f} s after its renewal"
-    skip("the machine was too busy to renew a lease in time")
-
-
 def check_lease_is_kept_by_the_others(cluster: Cluster) -> None:
-    """An isolated leader does not revoke a lease that is renewed at the other members."""
+    """An isolated leader does not revoke a lease that is renewed at the other members.
+    races_test.py has the same test on a simulated clock."""
     old = cluster.leader()
     others = cluster.others(old)
     with faults(cluster) as links:
-        requested = time.monotonic()
         lease = grant(old, LEASE_SECONDS)
         old.put("kept", "x", lease=lease)
         links.isolate(old, cluster.members)
@@ -148,17 +140,9 @@ def check_lease_is_kept_by_the_others(cluster: Cluster) -> None:
             if n == RENEWALS_IN_PARTITION:
                 links.mend()
             time.sleep(0.3)
-            began = time.monotonic()
-            ttl = renew(others[n % 2], lease)
-            if ttl is None:
-                fail_or_skip(requested)
-            equal(str(LEASE_SECONDS), ttl)
-            requested = began
+            equal(str(LEASE_SECONDS), renew(others[n % 2], lease))
 
-        value = old.get("kept")
-        if value is None:
-            fail_or_skip(requested)
-        equal("x", value)
+        equal("x", old.get("kept"))
 
 
 def check_watch_at_one_that_is_cut_off(cluster: Cluster) -> None:
