@@ -48,6 +48,7 @@ COMMANDS = {
     TSC: [sys.executable, NPM, TSC],
     MYPY: [MYPY, "--no-error-summary"],
 }
+TIDY_BATCH_FILES = 16  # its start takes half as long as the check of a file
 SETTINGS = (
     ".clang-format",
     ".clang-tidy",
@@ -265,9 +266,9 @@ def jobs_for(todo: list[tuple[str, str]]) -> Iterator[tuple[str, list[str]]]:
         files = [file for tool, file in todo if tool == wanted]
         if files:
             yield wanted, files
-    for tool, file in todo:
-        if tool == CLANG_TIDY:
-            yield tool, [file]
+    files = [file for tool, file in todo if tool == CLANG_TIDY]
+    for start in range(0, len(files), TIDY_BATCH_FILES):
+        yield CLANG_TIDY, files[start : start + TIDY_BATCH_FILES]
 
 
 def run_tool(tool: str, files: list[str]) -> dict[str, list[str]]:
@@ -280,6 +281,8 @@ def run_tool(tool: str, files: list[str]) -> dict[str, list[str]]:
     output: dict[str, list[str]] = {file: [] for file in files}
     if ran.returncode == 0:
         return output
+    if tool == CLANG_TIDY and len(files) > 1:  # a finding in a header does not name its user
+        return {file: run_tool(tool, [file])[file] for file in files}
     report = ran.stdout or ran.stderr or f"it ended with status {ran.returncode}"
     about = files[0]  # a line that names no file belongs to the last one named, or to the first
     for line in report.splitlines():

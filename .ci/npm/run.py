@@ -37,6 +37,8 @@ TSC_FLAGS = (
 # These two scripts import packages, so they run from copies next to node_modules.
 ESLINT_CONFIG = INSTALLED / "eslint.config.mjs"
 RUFF = INSTALLED / "ruff.mjs"
+# Optimising all of ruff's WebAssembly would take longer than checking the whole tree.
+RUN_RUFF = ("node", "--liftoff-only", str(RUFF))
 NPM_TIMEOUT_S = 300
 
 
@@ -106,7 +108,7 @@ def prettier(files: list[str]) -> int:
 
 
 def ruff(files: list[str]) -> int:
-    return subprocess.call(["node", RUFF, "--check", *files])
+    return subprocess.call([*RUN_RUFF, "--check", *files])
 
 
 def tsc(files: list[str]) -> int:
@@ -118,7 +120,7 @@ def tsc(files: list[str]) -> int:
 def format_files(files: list[str]) -> int:
     python = [file for file in files if file.endswith(".py")]
     javascript = [file for file in files if not file.endswith(".py")]
-    status = subprocess.call(["node", RUFF, "--write", *python])
+    status = subprocess.call([*RUN_RUFF, "--write", *python])
     if javascript:
         status |= node(PRETTIER, "--write", "--", *javascript).returncode
     return status

@@ -2,6 +2,7 @@
 # make test-ci
 """Tests that .ci/lint.py finds the mistakes in small trees, and nothing else."""
 
+import functools
 import json
 import os
 import re
@@ -12,7 +13,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-sys.path[0] = os.path.abspath(f"{__file__}/../../..")  # .ci is no name of a package
+sys.path.insert(0, os.path.abspath(f"{__file__}/../../.."))  # .ci is no name of a package
 
 from lab.base import suite
 from lab.base.suite import TOP
@@ -68,6 +69,17 @@ RETIRED = "no name has a retired word"
 NO_HISTORY = "git does not have its history"
 
 
+@functools.cache
+def library_types():
+    """A cache of mypy that has only the standard library. mypy needs seconds to fill it."""
+    scratch = tempfile.TemporaryDirectory(prefix="raftlab-mypy.")
+    unittest.addModuleCleanup(scratch.cleanup)
+    options = [f"--config-file={TOP}/pyproject.toml", f"--cache-dir={scratch.name}"]
+    command = ["mypy", *options, "-c", "import os, sys"]
+    subprocess.run(command, cwd=scratch.name, capture_output=True, check=True)
+    return scratch.name
+
+
 class Case(unittest.TestCase):
     """Each test has a tree of its own, with the linters in it."""
 
@@ -109,7 +121,10 @@ class Case(unittest.TestCase):
     def lint(self, *files, fails=()):
         """Lints the files, or the tree. Exactly these checks must fail. Returns: the output."""
         status = 1 if fails else 0
-        output = self.run_in_tree(sys.executable, "-B", LINT, *files, status=status)
+        with tempfile.TemporaryDirectory(prefix="raftlab-mypy.") as cache:
+            shutil.copytree(library_types(), cache, dirs_exist_ok=True)
+            self.env["MYPY_CACHE_DIR"] = cache
+            output = self.run_in_tree(sys.executable, "-B", LINT, *files, status=status)
         self.assertEqual(set(fails), set(re.findall(r"^FAIL (.*)", output, re.M)), output)
         self.assertTrue(output.endswith(f" passed, {len(fails)} failed\n"), output)
         return output
@@ -170,7 +185,8 @@ class Cache(Case):
         """From now on, build/runs gets a line for each file that clang-tidy checks."""
         real = shutil.which("clang-tidy-19")
         wrapper = "build/tools/clang-tidy-19"
-        self.write({wrapper: f'#!/bin/sh\necho "$2" >>build/runs\nexec "{real}" "$@"\n'})
+        record = r"""printf '%s\n' "$@" | grep '\.c$' >>build/runs"""
+        self.write({wrapper: f'#!/bin/sh\n{record}\nexec "{real}" "$@"\n'})
         (self.tree / wrapper).chmod(0o755)
         self.env["PATH"] = f"{self.tree}/build/tools:{os.environ['PATH']}"
 
