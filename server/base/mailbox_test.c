@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include <pthread.h>
+#include <stdlib.h>
 
 #include "server/base/mailbox.h"
 
@@ -14,7 +15,7 @@ struct letter {
 };
 
 static struct mailbox mb;
-static struct letter letters[SENDERS][EACH];
+static struct letter (*letters)[EACH]; /* a row for each sender */
 
 static void *send_all(void *arg)
 {
@@ -34,6 +35,7 @@ TEST(mailbox_many_senders)
 	pthread_t threads[SENDERS];
 	int next[SENDERS] = {0}, total = 0;
 
+	letters = xcalloc(SENDERS, sizeof(*letters));
 	mailbox_init(&mb);
 	for (long i = 0; i < SENDERS; i++)
 		pthread_create(&threads[i], NULL, send_all, (void *)i);
@@ -50,6 +52,7 @@ TEST(mailbox_many_senders)
 	for (int i = 0; i < SENDERS; i++)
 		pthread_join(threads[i], NULL);
 	EXPECT(!mailbox_take(&mb, 0));
+	free(letters);
 }
 
 TEST(mailbox_take_waits_until_the_deadline)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "raft/test/runner.h"
+#include "server/base/util.h"
 #include "server/mvcc/kvstore.h"
 #include "server/test/testdb.h"
 
@@ -12,16 +13,17 @@ enum { VALUE = 3 << 19, MANY = 45 /* more than may be pending */ };
 
 static void put_large(struct kvstore *s, int n)
 {
-	static char value[VALUE];
+	char *value = xcalloc(VALUE, 1);
 	struct kvstore_write tw;
 
 	kvstore_lock(s);
 	for (int i = 0; i < n; i++) {
 		kvstore_write_begin(s, &tw);
-		kvstore_put(&tw, "k", 1, value, sizeof(value), 0);
+		kvstore_put(&tw, "k", 1, value, VALUE, 0);
 		kvstore_write_end(&tw);
 	}
 	kvstore_unlock(s);
+	free(value);
 }
 
 struct reader {
