@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
+# reads: tree
 """Tests that the suites of the server and the client follow the rules of lab/base/suite.py."""
 
 import os
 import subprocess
 import sys
+import unittest
 from pathlib import Path
+from unittest import mock
 
 from server.test import testlib
+from server.test.clusters.members import Cluster
 from server.test.testlib import ROOT, equal, thorough, unsanitized
 
 SKIPS = """
@@ -48,6 +52,24 @@ def test_skips_are_counted():
     assert output.endswith("0 passed, 0 failed, 3 skipped\n"), output
 
 
+def test_a_skip_does_not_hide_the_report_of_a_sanitizer():
+    def expect_report(context, log):
+        Path(log).write_text("WARNING: ThreadSanitizer: data race\n")
+        with unittest.TestCase().assertRaises(Exception) as caught, context:
+            testlib.skip("a reason")
+        assert "data race" in str(caught.exception), caught.exception
+
+    server = testlib.Server()
+    server.kill()
+    expect_report(server, server.log_path)
+
+    cluster = Cluster(["ours"])
+    [member] = cluster.members
+    member.kill()
+    with mock.patch.object(testlib, "SANITIZED", True):
+        expect_report(cluster, member.dir + ".log")
+
+
 def test_a_failed_check_fails_its_part():
     output = python("-c", CHECKS, folder="client/test", status=1, ANNOUNCE_TESTS="1")
     for text in "run  wrong\nFAIL wrong\n", "first row", "second row", "1 passed, 1 failed":
@@ -71,6 +93,7 @@ def test_each_suite_can_start():
                 python("-c", "import " + ".".join(path.with_suffix("").parts))
 
 
+@testlib.slow
 @unsanitized
 def test_documented_paths_can_start():
     for name in "clusters_test", "clusters_load_test", "kubernetes_test", "gofail":

@@ -299,7 +299,7 @@ class Cluster:
             self.links.close()
 
         logs = []
-        if any(exc):
+        if testlib.has_failed(exc):
             self.keep_logs()
         elif testlib.SANITIZED:
             logs = [member.log() for member in self.members + self.gone if member.proc]
