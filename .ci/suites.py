@@ -1,243 +1,88 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the test suites that suites.mk lists.
+"""Builds and runs test suites: a list of runner/lists.py, or those in $TEST_SUITES.
 
+    .ci/suites.py --list test [OPTION...] [WORD...]
     TEST_SUITES="name<tab>command<tab>targets..." .ci/suites.py [OPTION...] [WORD...]
 
 A suite is a command whose last line is "N passed, N failed[, N skipped]". make builds its targets
-first, and environment.py gives it a known environment. A suite also fails if it prints a failure,
-lacks that last line, has no test, exits with an error, or exceeds its time limit. Failures are
-shown at once. build/test/ has the whole output of each suite.
-
-NICE_SUITES lists more suites in the same form: those that compute, and don't depend on the clock.
-They run beside the others at a lower priority, and so use the processors while the others wait.
-SERIAL_SUITES lists those with time limits that we can't change. They run first, one at a time."""
+first, and runner/environment.py gives it a known environment. A suite also fails if it prints a
+failure, lacks that last line, has no test, exits with an error, or exceeds its time limit. Failures
+are shown at once. build/test/ has the whole output of each suite."""
 
 import argparse
-import contextlib
+import compileall
 import os
 import re
 import shlex
-import signal
 import subprocess
 import sys
 import tempfile
-import threading
-import time
-from collections import Counter, defaultdict
-from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
-from pathlib import Path
-from typing import IO
+from collections import defaultdict
 
-from runner import declared, environment
-from runner.output import Counts, Output
+from runner import declared, environment, lists, summary
+from runner.history import History
+from runner.inputs import Inputs, Unknown
+from runner.output import Counts
+from runner.run import Run
+from runner.suite import LOGS, Suite, from_line
 
-LOGS = Path("build/test")
-PASSED = LOGS / "passed"  # the suites that have passed, until all have
 SANITIZED = re.compile(r"/(address|thread)/")  # in the path of a target
-THOROUGH = "left to make test-all"
-CORES = len(os.sched_getaffinity(0))
-SLOWEST_SHOWN = 5
-FAILURES_SHOWN = 10
-SUITES_SHOWN = 3  # for each reason of skips
-POLL_SECONDS = 0.05
-GRACE_SECONDS = 10  # from SIGINT to SIGKILL
-NEXT_LINE = "\n     "
 
 
-@dataclass(frozen=True)
-class Suite:
-    """One line of TEST_SUITES, NICE_SUITES or SERIAL_SUITES."""
-
-    name: str
-    command: str
-    targets: str  # of make
-    nice: bool
-    serial: bool
-
-    @property
-    def log(self) -> Path:
-        return LOGS / (re.sub(r"[^\w.]+", "-", self.name) + ".log")
-
-    @property
-    def entry(self) -> str:
-        """The suite's line in PASSED. With GATE=1, a suite of the same name runs fewer tests."""
-        gate = os.environ.get("GATE", "")
-        return f"{self.name}\tGATE={gate}"
+class Refused(Exception):
+    """No suite can run. The text says why."""
 
 
-class Process:
-    """A suite's command, in a process group of its own."""
-
-    def __init__(self, suite: Suite, env: dict[str, str]) -> None:
-        command = ["sh", "-c", suite.command]
-        if suite.nice:
-            command = ["nice", "-n", "5", *command]
-        self.popen = subprocess.Popen(
-            command,
-            env=env,
-            umask=0o022,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            start_new_session=True,
-        )
-        self.cpu_seconds = 0.0
-
-    def has_exited(self) -> bool:
-        """The process stays a zombie, so no other process group can get its number."""
-        return bool(os.waitid(os.P_PID, self.popen.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT))
-
-    def wait(self, seconds: float, stop: threading.Event) -> None:
-        deadline = time.monotonic() + seconds
-        while not self.has_exited() and not stop.is_set() and time.monotonic() < deadline:
-            stop.wait(POLL_SECONDS)
-
-    def end(self) -> int:
-        """Ends all processes of the group. Returns: the command's exit status."""
-        if not self.has_exited():
-            os.killpg(self.popen.pid, signal.SIGINT)  # Python then shows where it was
-            self.wait(GRACE_SECONDS, threading.Event())
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(self.popen.pid, signal.SIGKILL)
-        _, status, usage = os.wait4(self.popen.pid, 0)
-        self.cpu_seconds = usage.ru_utime + usage.ru_stime
-        self.popen.returncode = os.waitstatus_to_exitcode(status)
-        return self.popen.returncode
+def listed_suites(options: argparse.Namespace) -> list[Suite]:
+    if not options.list:
+        lines = os.environ.pop("TEST_SUITES", "").splitlines()
+        return [from_line(line) for line in lines if line.strip()]
+    build = lists.Build(
+        folder=options.build,
+        programs=options.bin,
+        plain_folder=options.plain_build,
+        measured=tuple(options.measured.split()),
+    )
+    return lists.LISTS[options.list](build)
 
 
-class Run:
-    """Runs suites, from several threads, and collects their results."""
+def select(suites: list[Suite], parts: list[str], words: list[str]) -> list[Suite]:
+    """Raises Refused."""
+    known = sorted({suite.part for suite in suites if suite.part})
+    if parts and not known:
+        raise Refused("only make test-all has parts")
+    for part in parts:
+        if part not in known:
+            raise Refused(f"there is no part {part}. The parts are: {' '.join(known)}")
+    if parts:
+        suites = [suite for suite in suites if suite.part in parts]
 
-    def __init__(self, timeout_seconds: float, downloads: bool) -> None:
-        self.timeout_seconds = timeout_seconds
-        self.downloads = downloads
-        self.interrupted = threading.Event()
-        self.lock = threading.RLock()  # for printing, and for the fields below
-        self.last_shown: Suite | None = None
-        self.total = Counts()
-        self.failed: list[str] = []
-        self.skipped: dict[str, list[str]] = defaultdict(list)  # by reason: each skip's suite
-        self.cpu_seconds: dict[str, float] = {}
-
-    def show_failure(self, suite: Suite, text: str) -> None:
-        with self.lock:
-            if suite != self.last_shown:
-                print(f"--- {suite.name}")
-            self.last_shown = suite
-            print(text, flush=True)
-
-    def follow(self, suite: Suite, pipe: IO[bytes], output: Output) -> None:
-        with pipe, open(suite.log, "wb", buffering=0) as log:
-            for data in pipe:
-                log.write(data)
-                line = data.decode(errors="replace").rstrip("\n")
-                output.read(line)
-                if output.in_failure:
-                    self.show_failure(suite, line)
-
-    def run(self, suite: Suite) -> None:
-        if self.interrupted.is_set():
-            return
-        start = time.monotonic()
-        output = Output()
-        with environment.for_suite(self.downloads) as env:
-            process = Process(suite, env)
-            arguments = (suite, process.popen.stdout, output)
-            reader = threading.Thread(target=self.follow, args=arguments, daemon=True)
-            reader.start()
-            process.wait(self.timeout_seconds, self.interrupted)
-            is_complete = process.has_exited()
-            running = output.running  # before the signal, which may end that test
-            if not is_complete:
-                output.extend_tail()
-            status = process.end()
-            reader.join(GRACE_SECONDS)  # a process that has left the group may hold the pipe open
-        seconds = time.monotonic() - start
-
-        if is_complete:
-            problem = output.problem(status)
-        elif self.interrupted.is_set():
-            problem = "it was interrupted"
-        else:
-            problem = f"it did not end within {self.timeout_seconds:g} s (TEST_TIMEOUT)"
-        if running and not is_complete:
-            problem += f", while it ran {running}"
-        with self.lock:
-            self.cpu_seconds[suite.name] = process.cpu_seconds
-            self.record(suite, output, problem, seconds)
-
-    def record(self, suite: Suite, output: Output, problem: str, seconds: float) -> None:
-        counts = output.totals()
-        failures = output.failures[:FAILURES_SHOWN]
-        if problem:
-            counts.failed = max(counts.failed, 1)
-            failures.append(problem)
-            lines = [f"FAIL {problem}. Its last lines:", *output.tail, f"again: {suite.command}"]
-            self.show_failure(suite, NEXT_LINE.join(lines))
-
-        self.total.add(counts)
-        for reason in output.skip_reasons:
-            group = THOROUGH if reason.startswith(THOROUGH) else reason
-            self.skipped[group].append(suite.name)
-        if counts.failed:
-            heading = f"{suite.name}: {counts.failed} failed, see {suite.log}"
-            self.failed.append(NEXT_LINE.join([heading, *failures]))
-        else:
-            with open(PASSED, "a", encoding="utf-8") as file:
-                print(suite.entry, file=file)
-
-        verdict = "FAILED" if counts.failed else "ok"
-        print(f"{verdict:6} {suite.name}: {counts}, {seconds:.0f} s", flush=True)
-        self.last_shown = None
-
-    def recall(self, suite: Suite) -> None:
-        """Counts a suite that has passed in an earlier run."""
-        output = Output()
-        for line in suite.log.read_text(encoding="utf-8", errors="replace").split("\n"):
-            output.read(line)
-        self.record(suite, output, output.problem(0), seconds=0)
-
-    def print_summary(self) -> None:
-        if self.cpu_seconds:
-            total = sum(self.cpu_seconds.values())
-            print(f"\nThe slowest suites, in seconds of processor time (all suites: {total:.0f}):")
-            for name, seconds in Counter(self.cpu_seconds).most_common(SLOWEST_SHOWN):
-                print(f"{seconds:6.1f} {name}")
-        if self.skipped:
-            print(f"\nSkipped tests ({LOGS}/ has their names):")
-            for reason, names in sorted(self.skipped.items()):
-                print(f"{len(names):6} {reason} [{some_of(names)}]")
-        if self.failed:
-            print("\nWhat failed:", *self.failed, sep="\n")
-        print(self.total, flush=True)
-
-
-def some_of(names: list[str]) -> str:
-    distinct = sorted(set(names))
-    if len(distinct) > SUITES_SHOWN:
-        return f"{len(distinct)} suites"
-    return "; ".join(distinct)
-
-
-def listed_suites() -> list[Suite]:
-    suites = []
-    for variable in "TEST_SUITES", "NICE_SUITES", "SERIAL_SUITES":
-        nice = variable == "NICE_SUITES"
-        serial = variable == "SERIAL_SUITES"
-        lines = os.environ.pop(variable, "").splitlines()
-        for line in filter(str.strip, lines):
-            name, command, *targets = map(str.strip, line.strip().split("\t"))
-            suites.append(Suite(name, command, " ".join(targets), nice, serial))
+    for word in words:
+        if not any(word in suite.name for suite in suites):
+            where = " of this part" if parts else ""
+            raise Refused(f"no suite{where} has this word in its name: {word}")
+    if words:
+        suites = [suite for suite in suites if any(word in suite.name for word in words)]
     return suites
 
 
-def build(make: str, suites: list[Suite]) -> bool:
-    """Builds the suites' targets, with one make for each sanitizer. Returns: whether it could."""
-    targets = " ".join(suite.targets for suite in suites).split()
+def open_history(options: argparse.Namespace) -> History:
+    history = History(options.list or "own", inputs=None)
+    if options.forgets:
+        return history
+    try:
+        history.inputs = Inputs(options.plain_build, options.packages.split(), options.downloads)
+    except Unknown as error:
+        history.problems.add(str(error))
+    history.remove_old_passes()
+    return history
+
+
+def build(make: str, suites: list[Suite]) -> None:
+    """Builds the suites' targets, with one make for each sanitizer. Raises Refused."""
     goals = defaultdict(list)
-    for target in dict.fromkeys(targets):
+    for target in dict.fromkeys(target for suite in suites for target in suite.targets):
         sanitizer = SANITIZED.search(target)
         setting = f"SAN={sanitizer[1]}" if sanitizer else ""
         goals[setting].append(target)
@@ -245,100 +90,92 @@ def build(make: str, suites: list[Suite]) -> bool:
         command = [*shlex.split(make), "-s", *setting.split(), *goals[setting]]
         # An outer make hands down its job slots as file descriptors.
         if subprocess.call(command, close_fds=False) != 0:
-            return False
-    return True
+            raise Refused("the build")
 
 
-def run_all(run: Run, suites: list[Suite], jobs: int) -> None:
-    # The terminal's signals don't reach the suites' process groups.
-    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        is_under_nohup = number == signal.SIGHUP and signal.getsignal(number) == signal.SIG_IGN
-        if not is_under_nohup:
-            signal.signal(number, lambda *_: run.interrupted.set())
-
-    with ThreadPoolExecutor(jobs) as pool, ThreadPoolExecutor(min(jobs, CORES)) as nice_pool:
-        # Not in this thread: it could hold the lock of `interrupted` when the signal handler runs.
-        for suite in suites:
-            if suite.serial:
-                pool.submit(run.run, suite).result()
-
-        parallel = [suite for suite in suites if not suite.serial]
-        started = [pool.submit(run.run, suite) for suite in parallel if not suite.nice]
-        started += [nice_pool.submit(run.run, suite) for suite in parallel if suite.nice]
-        for future in started:
-            future.result()
+def compile_python() -> None:
+    """Writes the folders __pycache__. Suites start Python hundreds of times, always with -B, and
+    each start would compile our modules again."""
+    for folder in ("server", "client", "lab", ".ci"):
+        compileall.compile_dir(folder, quiet=2)
 
 
-def refuse(reason: str) -> int:
-    print(f"FAIL {reason}\n{Counts(failed=1)}")
-    return 1
-
-
-def build_and_run(options: argparse.Namespace) -> int:
-    """Returns: the exit status."""
+def build_and_run(options: argparse.Namespace) -> bool:
+    """Returns: whether all suites have passed. Raises Refused."""
     try:
         timeout_seconds = float(os.environ.get("TEST_TIMEOUT") or options.timeout)
     except ValueError:
-        return refuse("TEST_TIMEOUT must be a number of seconds")
+        raise Refused("TEST_TIMEOUT must be a number of seconds") from None
 
-    suites = listed_suites()
-    for word in options.words:
-        if not any(word in suite.name for suite in suites):
-            return refuse(f"no suite has this word in its name: {word}")
-    if options.words:
-        suites = [suite for suite in suites if any(word in suite.name for word in options.words)]
+    listed = listed_suites(options)
+    suites = select(listed, options.part.split(), options.words)
+    history = open_history(options)
+    if options.status:
+        return summary.print_status(suites, history)
 
-    passed_before = []
-    if options.resumes and PASSED.exists():
-        entries = PASSED.read_text(encoding="utf-8").splitlines()
-        passed_before = [suite for suite in suites if suite.entry in entries and suite.log.exists()]
-    else:
-        PASSED.unlink(missing_ok=True)
-    remaining = [suite for suite in suites if suite not in passed_before]
-    if not build(options.make, remaining):
-        return refuse("the build")
+    run = Run(history, timeout_seconds, options.downloads)
+    remaining = []
+    for suite in suites:
+        earlier = history.pass_of(suite) if options.resumes else None
+        if earlier:
+            run.recall(suite, earlier)
+        else:
+            remaining.append(suite)
 
+    if options.list and remaining:
+        compile_python()
+    build(options.make, remaining)
     LOGS.mkdir(parents=True, exist_ok=True)
-    run = Run(timeout_seconds, options.downloads)
-    for suite in passed_before:
-        run.recall(suite)
-    run_all(run, remaining, options.jobs)
-    if not run.total.passed and not run.total.failed:
-        run.total.failed = 1
-        run.failed.append("no test has run")
-    run.print_summary()
-    if run.total.failed or run.interrupted.is_set():
-        return 1
-    PASSED.unlink(missing_ok=True)
-    return 0
+    run.run_all(remaining, options.jobs)
+
+    result = run.summary
+    if not result.total.passed and not result.total.failed:
+        result.total.failed = 1
+        result.failed.append("no test has run")
+    if result.times:
+        result.print_areas(listed, history, options.budgets)
+        result.print_slowest()
+    result.print_results(history.problems)
+    return not result.total.failed and not run.interrupted.is_set()
+
+
+def budgets(text: str) -> dict[str, int]:
+    pairs = [word.split("=") for word in text.split()]
+    return {area: int(seconds) for area, seconds in pairs}
 
 
 def parse() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description="Runs the test suites in TEST_SUITES.")
+    parser = argparse.ArgumentParser(description="Builds and runs test suites.")
+    parser.add_argument("--list", choices=lists.LISTS, help="without it, $TEST_SUITES has them")
+    parser.add_argument("--part", default="", metavar="NAMES", help="only these parts of the list")
     parser.add_argument(
         "-j",
         dest="jobs",
         type=int,
-        default=os.environ.get("TEST_JOBS") or 3 + CORES,
+        default=os.environ.get("TEST_JOBS") or 3 + environment.CORES,
         help="so many at a time ($TEST_JOBS, or 3 more than there are cores: suites wait)",
     )
-    parser.add_argument(
+    memory = parser.add_mutually_exclusive_group()
+    memory.add_argument(
         "--continue",
         dest="resumes",
         action="store_true",
-        help="don't repeat the suites that passed in a run that was stopped or failed",
+        help="don't repeat a suite that has passed with the same inputs",
     )
-    parser.add_argument("--make", default="make", help="the command that builds the targets")
+    memory.add_argument(
+        "--forget", dest="forgets", action="store_true", help="don't remember the passes"
+    )
+    memory.add_argument(
+        "--status", action="store_true", help="run nothing, and list the suites that lack a pass"
+    )
     parser.add_argument(
-        "--packages",
-        default="",
-        metavar="GROUPS",
-        help="on Debian, hide all programs except those of these groups of build.sh",
+        "--packages", default="", metavar="GROUPS", help="the groups of build.sh that suites use"
     )
     parser.add_argument(
         "--downloads",
         action="store_true",
-        help="pass on the user's proxy, certificates, registries and cache",
+        help="pass on the user's programs, proxy, certificates, registries and cache. Without it, "
+        "a suite on Debian sees only the programs of --packages",
     )
     parser.add_argument(
         "--timeout",
@@ -346,7 +183,21 @@ def parse() -> argparse.Namespace:
         metavar="SECONDS",
         help="end a suite after this time, unless $TEST_TIMEOUT gives another",
     )
+    parser.add_argument(
+        "--budgets",
+        type=budgets,
+        default={},
+        metavar="'AREA=SECONDS...'",
+        help="the summary shows these beside each area's processor time",
+    )
     parser.add_argument("words", nargs="*", help="only suites with such a word in their names")
+
+    makefile = parser.add_argument_group("the Makefile's variables")
+    makefile.add_argument("--make", default="make", help="the command that builds the targets")
+    makefile.add_argument("--build", default="build", metavar="B")
+    makefile.add_argument("--plain-build", default="build", metavar="BUILD")
+    makefile.add_argument("--bin", default="bin", metavar="BIN")
+    makefile.add_argument("--measured", default="", metavar="MEASURED")
     return parser.parse_args()
 
 
@@ -354,10 +205,15 @@ def main() -> int:
     options = parse()
     root = environment.temporary_root()
     with tempfile.TemporaryDirectory(prefix="raftlab-path.", dir=root) as path:
-        if options.packages and declared.make_path(path, options.packages.split()):
+        hides_programs = options.packages and not options.downloads
+        if hides_programs and declared.make_path(path, options.packages.split()):
             os.chmod(path, 0o755)  # some tests become another user
             os.environ["PATH"] = path
-        return build_and_run(options)
+        try:
+            return 0 if build_and_run(options) else 1
+        except Refused as reason:
+            print(f"FAIL {reason}\n{Counts(failed=1)}")
+            return 1
 
 
 if __name__ == "__main__":

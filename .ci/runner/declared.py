@@ -4,6 +4,7 @@
 With this PATH, a test that needs an undeclared package fails on every machine, not only on a new
 user's."""
 
+import functools
 import os
 import re
 import shutil
@@ -89,11 +90,28 @@ def with_dependencies(wanted: Iterable[str], table: str) -> set[str]:
     return found
 
 
+def is_debian() -> bool:
+    return bool(shutil.which("dpkg-query")) and os.path.isdir(ALTERNATIVES)
+
+
+@functools.cache
+def packages_of(*groups: str) -> list[str]:
+    """The installed packages that these groups of build.sh bring."""
+    wanted = output("sh", "build.sh", "--list", *groups).split()
+    return sorted(with_dependencies([*wanted, *BASE], output("dpkg-query", "-W", "-f", FIELDS)))
+
+
+def versions(groups: list[str]) -> str:
+    """A line for each package of these groups; "" on a system without dpkg."""
+    if not groups or not is_debian():
+        return ""
+    return output("dpkg-query", "-W", *packages_of(*groups))
+
+
 def programs(groups: list[str]) -> dict[str, str]:
     """{name: path} of the programs that these groups of build.sh bring."""
-    wanted = output("sh", "build.sh", "--list", *groups).split()
-    packages = with_dependencies([*wanted, *BASE], output("dpkg-query", "-W", "-f", FIELDS))
-    paths = filter(PROGRAM.fullmatch, output("dpkg-query", "-L", *sorted(packages)).splitlines())
+    files = output("dpkg-query", "-L", *packages_of(*groups)).splitlines()
+    paths = filter(PROGRAM.fullmatch, files)
     found = {os.path.basename(path): path for path in paths if os.path.exists(path)}
     # No package owns names such as cc and awk. They may lead to an undeclared program: the user has
     # chosen it.
@@ -134,7 +152,7 @@ def users_node() -> str:
 def make_path(folder: str, groups: list[str]) -> bool:
     """Fills a folder with links to the programs. Returns: False on a system without dpkg, where
     nothing is known."""
-    if not shutil.which("dpkg-query") or not os.path.isdir(ALTERNATIVES):
+    if not is_debian():
         return False
     found = programs(groups)
     # The user's Python. Its name in the PATH may be a wrapper that needs the rest of that PATH.

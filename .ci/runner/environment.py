@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 TOP = Path(__file__).resolve().parents[2]
+CORES = len(os.sched_getaffinity(0))
 
 # A suite that runs make or the compiler must build as the outer make has.
 BUILD_VARIABLES = re.compile(

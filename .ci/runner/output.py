@@ -10,6 +10,8 @@ FAILURE = re.compile(
     r"(FAIL|fail|timeout|crash|panic|exit|leak|memory|forbidden|reference|SURVIVED|ERROR) "
 )
 SKIP = re.compile(r"skip\w*(?:.*?:)? (?P<reason>.*)", re.I)
+# The reason of a skip that is none: the test belongs to another run.
+LEFT = re.compile(r"left to (?P<run>[^(]*[^( ])")
 COUNTS = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
 TAIL_LINES = 25
 TRACEBACK_LINES = 150
@@ -19,12 +21,14 @@ TRACEBACK_LINES = 150
 class Counts:
     passed: int = 0
     failed: int = 0
-    skipped: int = 0
+    skipped: int = 0  # this machine could not run them
+    left: int = 0  # to another run
 
     def add(self, other: "Counts") -> None:
         self.passed += other.passed
         self.failed += other.failed
         self.skipped += other.skipped
+        self.left += other.left
 
     def __str__(self) -> str:
         text = f"{self.passed} passed, {self.failed} failed"
@@ -65,10 +69,12 @@ class Output:
     def totals(self) -> Counts:
         """A failure or a skip that the suite has printed counts, whatever its last line says."""
         stated = self.counts or Counts()
+        left = len(list(filter(LEFT.match, self.skip_reasons)))
         return Counts(
             passed=stated.passed,
             failed=stated.failed or len(self.failures),
-            skipped=max(stated.skipped, len(self.skip_reasons)),
+            skipped=max(stated.skipped, len(self.skip_reasons)) - left,
+            left=left,
         )
 
     def problem(self, status: int) -> str:

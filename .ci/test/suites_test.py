@@ -2,8 +2,9 @@
 # make test-ci
 """Tests of .ci/suites.py, which runs all suites, and of the modules that it uses."""
 
+import json
 import os
-import runpy
+import re
 import shlex
 import shutil
 import signal
@@ -13,7 +14,10 @@ import tempfile
 import unittest
 from pathlib import Path
 
-sys.path[0] = os.path.abspath(f"{__file__}/../../..")  # .ci is no name of a package
+sys.path.insert(0, os.path.abspath(f"{__file__}/../.."))
+sys.path.insert(0, os.path.abspath(f"{__file__}/../../.."))
+
+from runner import declared
 
 from lab.base import suite, testing
 from lab.base.suite import TOP
@@ -44,7 +48,9 @@ class Case(unittest.TestCase):
     def setUp(self):
         scratch = tempfile.TemporaryDirectory(prefix="raftlab suites.")
         self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
+        self.folder = Path(scratch.name, "tree")
+        self.folder.mkdir()
+        self.cache = Path(scratch.name, "cache")
 
     def python(self, code):
         """Returns: a command that runs the code. testing.left_of() finds its processes."""
@@ -52,12 +58,13 @@ class Case(unittest.TestCase):
         return f"MARK={shlex.quote(str(self.folder))} {PYTHON} script.py"
 
     def start(self, suites, *arguments, **variables):
-        """suites: tuples of a name, a command, and optionally targets."""
+        """suites: tuples of a name, a command, and optionally targets and marks."""
         lines = ["\t".join(fields) for fields in suites]
+        own = {"TEST_SUITES": "\n".join(lines), "XDG_CACHE_HOME": str(self.cache)}
         runner = subprocess.Popen(
             [sys.executable, "-B", TOP / ".ci/suites.py", *arguments],
             cwd=self.folder,
-            env={**os.environ, "TEST_SUITES": "\n".join(lines), **variables},
+            env={**os.environ, **own, **variables},
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
@@ -97,24 +104,207 @@ class Selection(Case):
         self.assertIn("no suite has this word in its name: wacth", output)
         self.assert_last_line("0 passed, 1 failed", output)
 
+    def test_a_part_selects_its_suites(self):
+        suites = [
+            ("a", PASS, "", "part=x"),
+            ("b", "false", "", "part=y"),
+            ("c", PASS, "", "part=z"),
+        ]
+        self.assert_last_line("1 passed, 0 failed", self.passes(suites, "--part", "x"))
+        self.assert_last_line("2 passed, 0 failed", self.passes(suites, "--part", "x z"))
+        self.assertIn("no part w. The parts are: x y z", self.fails(suites, "--part", "w"))
+        self.assertIn("no suite of this part has", self.fails(suites, "--part", "x", "c"))
+
+
+class Order(Case):
+    def test_a_suite_that_is_exclusive_ends_before_the_next_starts(self):
+        first = f"sleep 0.2 && mkdir first && {PASS}"
+        second = f"mkdir first/second && {PASS}"
+        later = f"[ -d first/second ] && {PASS}"
+        suites = [
+            ("a", later),
+            ("b", first, "", "exclusive"),
+            ("c", second, "", "exclusive"),
+            ("d", later),
+        ]
+        self.assertIn("4 passed, 0 failed", self.passes(suites))
+
+    def test_other_suites_run_side_by_side(self):
+        os.mkfifo(self.folder / "pipe")
+        self.passes([("a", f"cat pipe && {PASS}"), ("b", f"echo >pipe && {PASS}")])
+
+    def test_new_suites_start_first_and_then_the_longest(self):
+        suites = [(name, f"echo {name} >>order; {PASS}") for name in ("short", "long", "new")]
+        self.passes(suites[:2], "-j", "1")
+        for name, seconds in ("short", 1), ("long", 100):
+            path = self.cache / "raftlab/tests/times/own" / name
+            kept = json.loads(path.read_text())
+            path.write_text(json.dumps(kept | {"seconds": seconds}))
+        self.passes(suites, "-j", "1")
+        order = (self.folder / "order").read_text().split()
+        self.assertEqual(["short", "long", "new", "long", "short"], order)
+
+
+class Memory(Case):
+    """Each toy suite notes its run in build/runs, and fails if build/fail has its name."""
+
+    FILES = ("raft/raft.c", "server/main.c", "server/a_test.py", "lab/handout.py", "Makefile")
+    MARKS = {
+        "raft": "area=raft part=one",
+        "server": "area=server part=one",
+        "own": "area=server part=two reads=server/a_test.py",
+        "lab": "area=lab part=two",
+    }
+
+    def setUp(self):
+        super().setUp()
+        for name in self.FILES:
+            self.write(name, "")
+        self.write(".gitignore", "*~\n")
+        self.write("build/fail", "")
+        self.suites = [self.toy(name, marks) for name, marks in self.MARKS.items()]
+        self.all = sorted(self.MARKS)
+
+    def toy(self, name, marks, more="true"):
+        command = f"echo {name} >>build/runs; {more}; ! grep -x {name} build/fail && {PASS}"
+        return name, command, "", marks
+
+    def write(self, name, text):
+        (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.folder / name).write_text(text)
+
+    def ran(self, *arguments, status=0, **variables):
+        """Returns: the names of the suites that have run."""
+        self.write("build/runs", "")
+        self.output = self.finish(self.start(self.suites, *arguments, **variables), status)
+        return sorted((self.folder / "build/runs").read_text().split())
+
+    def test_without_continue_everything_runs(self):
+        self.ran()
+        self.assertEqual(self.all, self.ran())
+        self.assertNotIn("emembered", self.output)
+
     def test_continue_repeats_only_the_failed_suites(self):
-        counted = ("a", f"echo run >>runs; echo 'skip x: no gdb'; {PASS}")
-        self.fails([counted, ("b", "false")])
-        output = self.passes([counted, ("b", PASS)], "--continue")
-        self.assert_last_line("2 passed, 0 failed, 1 skipped", output)
-        self.assertEqual("run\n", (self.folder / "runs").read_text())
+        self.suites[0] = self.toy("raft", "area=raft", more="echo 'skip x: no gdb'")
+        self.write("build/fail", "lab")
+        self.ran(status=1)
+        self.write("build/fail", "")
+        self.assertEqual(["lab"], self.ran("--continue"))
+        self.assertIn("ok     server: 1 passed, 0 failed, remembered\n", self.output)
+        self.assertIn("Remembered: 3 passes of 3 suites. New: 1 passes of 1 suites.", self.output)
+        self.assertIn(" 1 no gdb [raft]\n", self.output)
+        self.assert_last_line("4 passed, 0 failed, 1 skipped", self.output)
 
-        self.passes([counted], "--continue")  # the last run was complete, so this one starts anew
-        self.assertEqual("run\nrun\n", (self.folder / "runs").read_text())
+    def test_an_edit_repeats_the_suites_that_depend_on_it(self):
+        self.ran()
+        for name, expected in (
+            ("raft/raft.c", self.all),
+            ("server/main.c", ["own", "server"]),
+            ("server/new.c", ["own", "server"]),
+            ("server/a_test.py", ["own"]),
+            ("lab/handout.py", ["lab"]),
+            ("Makefile", self.all),
+            ("unclaimed/new.txt", self.all),
+            ("README.md", []),
+            ("raft/raft.c~", []),
+        ):
+            self.write(name, "edited")
+            self.assertEqual(expected, self.ran("--continue"), name)
 
-    def test_continue_does_not_count_a_shorter_run(self):
-        self.fails([("a", PASS), ("b", "false")], GATE="1")
-        self.fails([("a", "false"), ("b", PASS)], "--continue", GATE="")
+    def test_a_suite_that_is_imported_counts_for_its_area(self):
+        self.write("server/b_test.py", "from server.a_test import helper\n")
+        self.ran()
+        self.write("server/a_test.py", "edited")
+        self.assertEqual(["own", "server"], self.ran("--continue"))
 
-    def test_continue_repeats_a_suite_whose_log_is_gone(self):
-        self.fails([("a", PASS), ("b", "false")])
-        (self.folder / "build/test/a.log").unlink()
-        self.passes([("a", PASS)], "--continue")
+    def test_names_and_run_bits_count_but_times_do_not(self):
+        self.ran()
+        path = self.folder / "lab/handout.py"
+        os.utime(path, (0, 0))
+        self.assertEqual([], self.ran("--continue"))
+        path.chmod(0o755)
+        self.assertEqual(["lab"], self.ran("--continue"))
+        path = path.rename(path.with_name("other.py"))
+        self.assertEqual(["lab"], self.ran("--continue"))
+        path.unlink()
+        self.assertEqual(["lab"], self.ran("--continue"))
+
+    def test_a_run_of_some_suites_keeps_the_passes_of_the_others(self):
+        self.ran("--part", "one")
+        self.ran("lab")
+        self.assertEqual(["own"], self.ran("--continue"))
+
+    def test_a_pass_counts_in_another_clone_and_without_its_log(self):
+        self.ran()
+        shutil.rmtree(self.folder / "build/test")
+        self.folder = self.folder.rename(self.folder.with_name("other"))
+        self.assertEqual([], self.ran("--continue"))
+
+    def test_other_settings_repeat_everything(self):
+        self.ran(GATE="1", MAKEFLAGS="")
+        for variables, expected in (
+            ({"GATE": ""}, self.all),
+            ({"SEED": "77"}, self.all),
+            ({"CFLAGS": "-O1"}, self.all),
+            ({"MAKEFLAGS": " -- ARGS=one-mutation"}, self.all),
+            ({"MAKEFLAGS": r"s -- CONTINUE=1 ONLY=a\ b PART=x"}, []),
+        ):
+            variables = {"GATE": "1", "MAKEFLAGS": ""} | variables
+            self.assertEqual(expected, self.ran("--continue", **variables), variables)
+
+    def test_another_command_or_compiler_repeats_the_suite(self):
+        self.ran()
+        self.suites[3] = self.toy("lab", "area=lab", more=":")
+        self.assertEqual(["lab"], self.ran("--continue"))
+
+        self.write("build/tools/cc", "#!/bin/sh\n")
+        (self.folder / "build/tools/cc").chmod(0o755)
+        path = f"{self.folder}/build/tools:{os.environ['PATH']}"
+        self.assertEqual(self.all, self.ran("--continue", PATH=path))
+
+    def test_a_failure_erases_a_pass(self):
+        self.ran()
+        self.write("build/fail", "lab")
+        self.ran(status=1)
+        self.assertEqual(["lab"], self.ran("--continue", status=1))
+
+    def test_a_suite_that_could_not_run_has_no_pass(self):
+        self.suites.append(
+            ("skips", "echo skips >>build/runs; echo '0 passed, 0 failed, 1 skipped'")
+        )
+        self.ran()
+        self.assertEqual(["skips"], self.ran("--continue"))
+
+    def test_a_pass_is_not_kept_if_an_input_changes_meanwhile(self):
+        edit = "[ -e build/edited ] || { touch build/edited; echo x >lab/handout.py; }"
+        self.suites[3] = self.toy("lab", "area=lab", more=edit)
+        self.ran()
+        self.assertIn("not remembered: lab/handout.py changed during the run", self.output)
+        self.write("lab/handout.py", "")
+        self.assertEqual(["lab"], self.ran("--continue"))
+
+    def test_forget_adds_no_pass(self):
+        self.ran("--forget")
+        self.assertEqual(self.all, self.ran("--continue"))
+
+    def test_a_damaged_or_closed_cache_fails_nothing(self):
+        self.ran()
+        for text in "{", "[]", '{"counts": 1, "seconds": "x"}':
+            for path in filter(Path.is_file, self.cache.rglob("*")):
+                path.write_text(text)
+            self.assertEqual(self.all, self.ran("--continue"))
+        self.assertEqual(self.all, self.ran("--continue", XDG_CACHE_HOME="/dev/null"))
+        self.assertIn("not remembered: can't write to /dev/null/", self.output)
+
+    def test_the_status_names_the_suites_that_lack_a_pass(self):
+        self.ran()
+        self.assertEqual([], self.ran("--status"))
+        self.assert_last_line("All 4 suites have a pass for this tree.", self.output)
+
+        self.write("server/main.c", "edited")
+        self.assertEqual([], self.ran("--status", status=1))
+        lacking = re.findall(r"^no pass +(\w+) +(\w+)", self.output, re.M)
+        self.assertEqual([("one", "server"), ("two", "own")], lacking)
 
 
 class Results(Case):
@@ -143,17 +333,29 @@ class Results(Case):
             ("a", f"echo 'skip x: no gdb: install it'; {PASS}"),
             ("b", f"echo 'skip y: left to make test-all (slow)'; {PASS}"),
             ("c", f"echo 'skip z: left to make test-all (large)'; {PASS}"),
+            ("d", "echo 'skip w: left to make test-ci'; echo '0 passed, 0 failed, 1 skipped'"),
         ]
         output = self.passes(suites)
         self.assertIn(" 1 no gdb: install it [a]\n", output)
-        self.assertIn(" 2 left to make test-all [b; c]\n", output)
-        self.assert_last_line("3 passed, 0 failed, 3 skipped", output)
+        self.assertIn(
+            "\nTests left to other runs: 2 to make test-all, 1 to make test-ci.\n", output
+        )
+        self.assert_last_line("3 passed, 0 failed, 1 skipped", output)
+
+    def test_a_time_over_its_budget_is_shown_and_fails_nothing(self):
+        suites = [
+            ("a", f"{self.python(BUSY)}; {PASS}", "", "area=raft"),
+            ("b", PASS, "", "area=lab"),
+        ]
+        output = self.passes(suites, "--budgets", "raft=0 lab=1000")
+        self.assertRegex(output, r"\n +\d+ lab +within its budget of 1000\n")
+        self.assertRegex(output, r"\n +[1-9]\d* raft +OVER its budget of 0\n")
 
     def test_the_five_slowest_suites_are_named(self):
         suites = [(f"idle {number}", PASS) for number in range(6)]
         suites.append(("busy", f"{self.python(BUSY)}; {PASS}"))
         summary = self.passes(suites).partition("processor time")[2]
-        slowest = summary.splitlines()[1:-1]
+        slowest = summary.partition("\n\n")[0].splitlines()[1:]
         self.assertEqual(5, len(slowest))
         self.assertRegex(slowest[0], " busy$")
 
@@ -219,21 +421,6 @@ class Environment(Case):
         self.assertEqual("x", seen["https_proxy"])
         self.assertLessEqual({"mine", "127.0.0.1"}, set(seen["no_proxy"].split(",")))
 
-    def test_nice_suites_run_beside_the_others(self):
-        os.mkfifo(self.folder / "niceness")
-        expected = min(os.nice(0) + 5, 19)
-        reader = f'[ "$(cat niceness)" = {expected} ] && {PASS}'
-        writer = f"nice >niceness && {PASS}"
-        self.passes([("a", reader)], "-j", "1", NICE_SUITES=f"b\t{writer}")
-
-    def test_serial_suites_end_before_the_next_suite_starts(self):
-        first = f"sleep 0.2 && mkdir first && {PASS}"
-        second = f"mkdir first/second && {PASS}"
-        later = f"[ -d first/second ] && {PASS}"
-        serial = f"c\t{first}\nd\t{second}"
-        output = self.passes([("a", later)], NICE_SUITES=f"b\t{later}", SERIAL_SUITES=serial)
-        self.assertIn("4 passed, 0 failed", output)
-
     @unittest.skipUnless(shutil.which("dpkg-query"), "this system is not Debian")
     def test_suites_see_only_declared_programs(self):
         (self.folder / "undeclared").symlink_to(shutil.which("true"))
@@ -260,8 +447,7 @@ class Dependencies(unittest.TestCase):
             "installed\tbase\tbase\tyes\t\t,\n"
             "config-files\tgone\tgone\tno\t\t,\n"
         )
-        declared = runpy.run_path(str(TOP / ".ci/runner/declared.py"))
-        found = declared["with_dependencies"](["a"], table)
+        found = declared.with_dependencies(["a"], table)
         self.assertEqual({"a", "b:amd64", "c", "e", "base"}, found)
 
 

@@ -1,0 +1,418 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The suites of `make test`, `make test-ci`, `make test-all` and `make coverage`.
+
+A suite in Python is found by its name, x_test.py. Lines at its top may say more:
+
+    # make test-ci             it tests corner cases, or is slow: `make test` leaves it to .ci/run
+    # make test-all            only `make test-all` runs it
+    # needs: sim bin/etcdutl   the files below build/ that make must build for it. bin/ stands for
+                               the folder of the programs, and `simulation` for all that
+                               server/test/simulated.py uses.
+    # reads: manual NOTICE     its inputs besides those of its area: areas, files and folders
+    # exclusive: clock         it has a real clock or a browser, so `make test-all` runs no other
+                               suite meanwhile. The word is its part, one of PARTS.
+
+The order of a list counts only until the suites' times are known. Put long suites first."""
+
+import ast
+import functools
+import re
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from runner import areas
+from runner.suite import Suite
+
+FOLDERS = ("server", "client", "Documentation", "lab", ".ci")
+# The parts of `make test-all`. Documentation/testing.md says what each has.
+PARTS = (
+    *("raft", "server", "sanitizers", "clock", "clusters", "faults"),
+    *("lab", "courses", "banks", "pages", "site", "site-python", "engines"),
+    *("bookworm", "trixie", "machines"),
+)
+UNIT_TESTS = {
+    "server_test": "server",
+    "raft_test": "raft",
+    "sim_test": "lab",
+    "labkit_test": "lab",
+    "client_test": "server",
+}
+SANITIZERS = {"": "", "address": ", ASan and UBSan", "thread": ", TSan"}
+TSAN_TESTS = re.compile(
+    r"server/test/(\w+/)?(etcd|kill|clients|auth|maintenance|watch|http|lock|lease|joining|corrupt"
+    r"|downgrade)_test\.py"
+)
+# Under ASan, `make test-all` runs these suites in full. The server's others run as in .ci/run.
+WHOLE_ASAN_TESTS = re.compile(r"server/test/(\w+/)?(clusters|upgrade|differential)_test\.py")
+# Sanitized programs are slow, and their findings show early.
+LESS_WORK = "KILLS=5 OPS=1000"
+DEBIANS = ("bookworm", "trixie")
+TOOLCHAINS_TEST = "lab/toolchain/toolchains_test.py"
+AWKWARD_TEST = ".ci/machines/awkward_machine_test.py"
+INSTALL_TEST = "server/test/install/install_test.py"
+USES_JUDGE = re.compile(r"\b(under_load|simulated\.play|simulate|Trial)\b")
+SLOW_MARK = re.compile(r"^ *@(\w+\.)?slow$", re.M)
+
+
+@dataclass(frozen=True)
+class Build:
+    """The Makefile's variables."""
+
+    folder: str  # B
+    programs: str  # BIN
+    plain_folder: str  # BUILD
+    measured: tuple[str, ...]  # MEASURED: further courses that have a `make check-NAME`
+
+    def under(self, sanitizer: str) -> "Build":
+        if not sanitizer:
+            return self
+        folder = f"{self.folder}/{sanitizer}"
+        return replace(self, folder=folder, programs=f"{folder}/bin")
+
+    def targets(self, needs: list[str]) -> tuple[str, ...]:
+        """Translates the words of a line `# needs:`."""
+        found = []
+        for word in needs:
+            if word == "simulation":
+                is_plain = self.folder == self.plain_folder
+                with_points = f"{self.folder}/points/bin" if is_plain else self.programs
+                found += ["simulation-tools", f"{with_points}/etcd", f"{with_points}/raftstore"]
+            elif word.startswith("bin/"):
+                found.append(self.programs + word.removeprefix("bin"))
+            else:
+                found.append(f"{self.folder}/{word}")
+        return tuple(found)
+
+
+# --- suites in Python ---------------------------------------------------------------------------
+
+
+@functools.cache
+def unlinted() -> set[str]:
+    return set(Path(".ci/unlinted.txt").read_text(encoding="utf-8").splitlines())
+
+
+@dataclass(frozen=True)
+class TestFile:
+    path: str
+    text: str
+
+    def words(self, key: str) -> list[str]:
+        """The words of the lines `# KEY ...`."""
+        return " ".join(re.findall(rf"^# {key} (.*)", self.text, re.M)).split()
+
+    @property
+    def target(self) -> str:
+        """The smallest target of make that runs it."""
+        mark = re.search(r"^# make (test-ci|test-all)$", self.text, re.M)
+        return mark[1] if mark else "test"
+
+    @property
+    def area(self) -> str:
+        """The tests of the area `sim` use the lab's tools, such as the grader."""
+        own = areas.area_of(self.path)
+        return "lab" if own == "sim" else own
+
+    @functools.cached_property
+    def slow_tests(self) -> dict[str, str]:
+        """The code of each test that has the mark @slow of lab/base/suite.py, by its name."""
+        if not SLOW_MARK.search(self.text):
+            return {}
+        found = {}
+        for node in ast.walk(ast.parse(self.text)):
+            if isinstance(node, ast.FunctionDef | ast.ClassDef):
+                decorators = [f"@{ast.unparse(each)}" for each in node.decorator_list]
+                if any(map(SLOW_MARK.match, decorators)):
+                    found[node.name] = ast.unparse(node)
+        return found
+
+    @property
+    def weaker_when_sanitized(self) -> list[str]:
+        """The slow tests that may check less under ASan: those that ask about sanitizers, and those
+        of a file that uses the judge. Only plain programs record their calls of libraft for it."""
+        if USES_JUDGE.search(self.text):
+            return list(self.slow_tests)
+        return [name for name, code in self.slow_tests.items() if "sanitized" in code.lower()]
+
+    @property
+    def start(self) -> str:
+        """The command that runs it."""
+        is_old = self.path in unlinted() and not self.path.startswith("lab/")
+        if is_old or self.path.startswith(".ci/"):
+            return f"python3 -B {self.path}"
+        return "python3 -B -m " + self.path.removesuffix(".py").replace("/", ".")
+
+
+def test_files(*folders: str) -> list[TestFile]:
+    paths = [path for folder in folders for path in sorted(Path(folder).rglob("*_test.py"))]
+    return [TestFile(str(path), path.read_text(encoding="utf-8")) for path in paths]
+
+
+def python_suite(build: Build, file: TestFile, sanitizer: str = "", settings: str = "") -> Suite:
+    needs = file.words("needs:")
+    if file.path.startswith(("server/", "client/")):
+        needs = ["bin/etcd", "bin/etcdctl", *needs]
+    reads = [file.path, *file.words("reads:")]
+    if any(word.startswith("bin/") or "server" in word for word in needs):
+        reads.append("server")
+    build = build.under(sanitizer)
+    return Suite(
+        name=file.path + SANITIZERS[sanitizer],
+        command=f"{settings} BIN_DIR={build.programs} {file.start}".lstrip(),
+        targets=build.targets(needs),
+        area=file.area,
+        reads=tuple(reads),
+    )
+
+
+def slow_suite(build: Build, file: TestFile, names: list[str]) -> Suite:
+    whole = python_suite(build, file)
+    command = " ".join([whole.command, *names])
+    return replace(whole, name=f"{file.path}, slow tests", command=command)
+
+
+def gate_under_asan() -> list[TestFile]:
+    """The server's suites of .ci/run. INSTALL_TEST would only repeat its plain run."""
+    files = test_files("server")
+    return [file for file in files if file.target != "test-all" and file.path != INSTALL_TEST]
+
+
+# --- other suites -------------------------------------------------------------------------------
+
+
+def unit_suites(build: Build, sanitizer: str = "", *names: str) -> list[Suite]:
+    suites = []
+    for name in names or UNIT_TESTS:
+        program = f"{build.under(sanitizer).folder}/{name}"
+        command = f"{program} --timeout=120"
+        suites.append(Suite(name + SANITIZERS[sanitizer], command, (program,), UNIT_TESTS[name]))
+    return suites
+
+
+def checker_suite(build: Build, name: str, options: str) -> Suite:
+    """A search of raft/test/checker/."""
+    checker = f"{build.folder}/raft_checker"
+    return Suite(f"raft_checker: {name}", f"{checker} {options}", (checker,), "raft")
+
+
+def make_suite(target: str, area: str, *needs: str, arguments: str = "") -> Suite:
+    return Suite(target, f"make -s {target} {arguments}".rstrip(), needs, area)
+
+
+def installed_library(build: Build) -> Suite:
+    return Suite(
+        "installed library",
+        "sh raft/test/install/install_test.sh",
+        build.targets(["libraft.a", "libraft.so"]),
+        area="raft",
+        reads=("Documentation/libraft.md", "server/install.sh"),
+    )
+
+
+def small_suites(build: Build) -> list[Suite]:
+    datadriven = f"{build.folder}/datadriven"
+    c_tests = "$(find raft/test lab/cluster -name '*_test.c')"
+    return [
+        Suite("conformance scripts", f"{datadriven} raft/test/testdata", (datadriven,), "raft"),
+        Suite(
+            "etcd's raft tests",
+            f"awk -f raft/test/etcd_tests.awk raft/test/etcd_tests.txt {c_tests}",
+            area="raft",
+            reads=("lab/cluster/",),
+        ),
+        Suite(
+            "demo",
+            f"sh raft/test/as_test.sh sh server/demo.sh {build.programs}",
+            build.targets(["bin/etcd", "bin/etcdctl"]),
+            area="server",
+        ),
+    ]
+
+
+LINT = make_suite("lint", "tree", "proto-headers")
+
+
+def check_lab(*needs: str) -> Suite:
+    return replace(make_suite("check-lab", "lab", *needs), reads=("tree",))
+
+
+# --- the lists ----------------------------------------------------------------------------------
+
+
+def test(build: Build) -> list[Suite]:
+    """One build, and each feature once. Nothing here depends on the speed of the machine."""
+    suites = [check_lab()]
+    for unit in unit_suites(build, "", "server_test", "raft_test", "client_test"):
+        suites.append(replace(unit, command=f"{unit.command} --skip-slow"))
+    suites += small_suites(build)
+    for file in test_files(*FOLDERS):
+        if file.target == "test":
+            suites.append(python_suite(build, file, settings="SKIP_SLOW=1"))
+    return suites
+
+
+def test_ci(build: Build) -> list[Suite]:
+    """The second half of .ci/run."""
+    checker = f"{build.folder}/raft_checker"
+    finds = f"sh raft/test/checker/finds_test.sh {checker}"
+    suites = [
+        LINT,
+        *unit_suites(build, "address"),
+        # These two check less under ASan. They take long to build, so `make test` leaves them out.
+        *unit_suites(build, "", "sim_test", "labkit_test"),
+        installed_library(build),
+        checker_suite(build, "random runs", "--nodes=5 --walks=15000 --seed=$SEED"),
+        checker_suite(build, "one fault", "--nodes=3 --sample=108"),
+        Suite("raft_checker: a known fault", finds, (checker,), "raft"),
+    ]
+    sanitized = gate_under_asan()
+    for file in test_files(*FOLDERS):
+        in_plain_build = list(file.slow_tests)
+        if file in sanitized:
+            suites.append(python_suite(build, file, "address"))
+            in_plain_build = file.weaker_when_sanitized
+        elif file.target == "test-ci":
+            suites.append(python_suite(build, file))
+        if in_plain_build:
+            suites.append(slow_suite(build, file, in_plain_build))
+    return suites
+
+
+def coverage(build: Build) -> list[Suite]:
+    datadriven = f"{build.folder}/datadriven"
+    return [
+        Suite("conformance scripts", f"{datadriven} raft/test/testdata", area="raft"),
+        *(python_suite(build, file) for file in gate_under_asan()),
+        *unit_suites(build, "", "raft_test", "sim_test", "server_test"),
+    ]
+
+
+def in_part(part: str, *suites: Suite, exclusive: bool = False) -> list[Suite]:
+    return [replace(suite, part=part, exclusive=exclusive) for suite in suites]
+
+
+def placed(suite: Suite, file: TestFile, part: str, *needs: str) -> Suite:
+    """A suite of `make test-all`. Its line `# exclusive:` wins over the part."""
+    marks = file.words("exclusive:")
+    part = marks[0] if marks else part
+    return replace(suite, targets=suite.targets + needs, part=part, exclusive=bool(marks))
+
+
+def part_of(file: TestFile) -> str:
+    if file.path.startswith(("server/", "client/")):
+        return "server"
+    if file.path.startswith(("lab/courses/", "lab/student/", "Documentation/")):
+        return "courses"
+    return "lab"
+
+
+def plain_suites(build: Build) -> list[Suite]:
+    """Each suite in Python, with all of its tests."""
+    suites = []
+    for file in test_files(*FOLDERS):
+        if file.path not in (TOOLCHAINS_TEST, AWKWARD_TEST):
+            suites.append(placed(python_suite(build, file), file, part_of(file), "tests"))
+    return suites
+
+
+def sanitized_suites(build: Build) -> list[Suite]:
+    suites = in_part(
+        "sanitizers", *unit_suites(build, "thread", "server_test"), *unit_suites(build, "address")
+    )
+    programs = ["bin/etcd", "bin/etcdctl", "bin/etcdutl", "bin/raftstore"]
+    helpers = ["linearizable", "timeline-page", "request", "voter"]
+    needs = ("tests", *build.under("address").targets(programs + helpers))
+    for file in test_files("server", "client"):
+        if TSAN_TESTS.fullmatch(file.path):
+            suites.append(
+                placed(python_suite(build, file, "thread", LESS_WORK), file, "sanitizers")
+            )
+        is_of_client = file.path.startswith("client/") and file.target != "test-all"
+        if is_of_client or WHOLE_ASAN_TESTS.fullmatch(file.path):
+            suite = python_suite(build, file, "address", LESS_WORK)
+            suites.append(placed(suite, file, "sanitizers", *needs))
+    as_in_ci = [python_suite(build, file, "address", "GATE=1") for file in gate_under_asan()]
+    return suites + in_part("sanitizers", *as_in_ci)
+
+
+def bank_suites(build: Build) -> list[Suite]:
+    """They measure our tests with wrong answers and mutations."""
+    suites = [make_suite("check-grader", "lab", "tests"), check_lab("tests")]
+    suites += [make_suite(f"check-{course}", "lab", "tests") for course in build.measured]
+    for course in areas.TESTED:
+        suites.append(make_suite(f"check-{course}", "testers", "tests"))
+        sample = f"python3 -B -m lab.quality.mutator {course} --unlisted --sample 60"
+        suites.append(Suite(f"mutate-{course}", sample, ("tests",), "testers"))
+    return in_part("banks", *suites)
+
+
+def raft_suites(build: Build) -> list[Suite]:
+    wasm = "sh raft/test/as_test.sh sh raft/test/install/wasm_test.sh"
+    return in_part(
+        "raft",
+        make_suite("check-mutations", "tree", "tests"),
+        checker_suite(build, "one fault", "--nodes=4 --sample=36"),
+        checker_suite(build, "two faults", "--nodes=2 --faults=2 --sample=54"),
+        checker_suite(build, "random runs", "--nodes=5 --walks=300000 --seed=$SEED"),
+        LINT,
+        Suite("fuzz targets", "make -s fuzz-smoke", ("fuzz",), "server", reads=("lab",)),
+        *unit_suites(build),
+        Suite("libraft in WebAssembly", wasm, area="raft"),
+        installed_library(build),
+        *small_suites(build),
+    )
+
+
+def fault_suites(build: Build) -> list[Suite]:
+    """`make check-sim-server`, in its two halves, and `make test-faults`."""
+    needs = build.targets(["simulation"])
+    planted = Suite(
+        "check-sim-server: planted faults",
+        "python3 -B -m lab.quality.mutations.search",
+        needs,
+        area="server",
+        reads=("lab",),
+    )
+    rare = Suite("check-sim-server: rare events", "make -s check-probes", needs, "server")
+    real = make_suite("test-faults", "server", *needs, arguments="SEEDS=5")
+    return in_part("faults", planted, rare) + in_part("faults", real, exclusive=True)
+
+
+def machine_suites() -> list[Suite]:
+    """Each of these runs a whole `make test` or a build, and so fills the machine."""
+    suites = []
+    for release in DEBIANS:
+        fresh = f"RELEASE={release} sh .ci/machines/other_debian_test.sh"
+        packages = f"sh .ci/machines/deb_test.sh {release}"
+        suites += in_part(
+            release,
+            Suite(f"other Debians: {release}", fresh),
+            Suite(f"Debian packages: {release}", packages),
+            exclusive=True,
+        )
+    # The first one fetches the Python 3.10 that the second uses.
+    compilers = "python3 -B -m lab.toolchain.toolchains_test"
+    return suites + in_part(
+        "machines",
+        Suite("new compilers and the oldest Python", compilers),
+        Suite(AWKWARD_TEST, f"python3 -B {AWKWARD_TEST}"),
+        exclusive=True,
+    )
+
+
+def test_all(build: Build) -> list[Suite]:
+    """Everything: also TSan, real clocks, real etcds, other people's clients, browsers, fuzzing,
+    and the whole banks of the lab."""
+    etcd_tests = Suite("etcd-tests", "python3 -B -m server.test.etcd_tests.run", ("all",), "server")
+    return [
+        *raft_suites(build),
+        *bank_suites(build),
+        *fault_suites(build),
+        *plain_suites(build),
+        *sanitized_suites(build),
+        *in_part("clusters", etcd_tests, exclusive=True),
+        *machine_suites(),
+    ]
+
+
+LISTS = {"test": test, "test-ci": test_ci, "test-all": test_all, "coverage": coverage}
