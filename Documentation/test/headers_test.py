@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 # needs: librafttest.a libraft.o libsim.a libserver.a
 """The examples in the comments of headers compile, and do what the headers say.
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# reads: tree
 """Checks that the manual and the other PAGES speak of what there is: every link
 leads somewhere, and every path, function, message and make target between
 backquotes exists in the tree. The sources send their readers on as well: the pages that

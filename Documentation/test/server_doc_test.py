@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 # needs: bin/etcd bin/etcdctl bin/etcdutl bin/raftstore
+# exclusive: clock
 """Does what the pages on the server and its client show: types their commands into a shell, page
 by page, and compares what they print with what stands there ("..." is anything). `etcd` and
 `etcdctl` are Debian's, or those that REAL names; bin/etcd and bin/etcdctl are ours. For `make test`

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 # needs: sim
+# reads: tree
 """Does what simulator.md and playground.md show: runs the commands of build/sim, and compares what they
 print with what stands there ("..." is anything), also those of a raft.c with the mistake that the page
 makes. The Chinese pages have the same blocks. The last line is "N passed, M failed".

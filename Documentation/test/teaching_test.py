@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
+# reads: tree
 """Follows the teachers' pages in a copy of the tree. It adds the step of the worked example in
 lab/courses/blanks/README.md, file by file and command by command, and compares the output with the page, where "..."
 matches anything. It makes the archive for Gradescope as grading.md says, and grades with it. It also checks that the

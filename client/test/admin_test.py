@@ -54,6 +54,7 @@ def leases(p):
         row("get k1")
 
 
+@beside.slow
 def users(p):
     row = p.row
     for args in ("user add", "user add :x", "user delete", "user get", "user list x", "user passwd",

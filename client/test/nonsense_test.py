@@ -14,6 +14,7 @@ import fake_server
 from fake_server import field
 
 
+@beside.slow
 def nonsense():
     deep = b""
     for _ in range(20000):

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """bin/etcdctl: commands and options that came with etcd 3.5 and 3.6.
 
 python3 -B -m client.test.releases_test [NAME...]

@@ -99,6 +99,7 @@ def with_certificates(part):
     return run
 
 
+@beside.slow
 @with_certificates
 def trust(d):
     for cert in ("server", "other"):
@@ -127,6 +128,7 @@ def sign(d, name, by):
                    .format(d, name, by), shell=True, check=True, capture_output=True)
 
 
+@beside.slow
 @with_certificates
 def authorities(d):
     """Whom it trusts, as etcdctl of 3.6: also those that the environment names, and one that only issues."""

@@ -26,8 +26,10 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 TOP = Path(__file__).resolve().parents[2]
-# `make test` sets this. It runs only quick tests that are reliable on any machine.
+# `make test` and `make test-ci` set this. They run only tests that are reliable on any machine.
 GATE = os.environ.get("GATE") == "1"
+# Only `make test` sets this.
+SKIP_SLOW = os.environ.get("SKIP_SLOW") == "1"
 # The command that repeats a test includes these variables.
 SETTINGS = ("GATE", "BIN_DIR", "SEED", "REAL")
 REPORT_MAX_LINES = 80
@@ -38,6 +40,12 @@ INDENT = " " * 5
 def thorough(reason: str) -> Callable[[Any], Any]:
     """Marks a test, or a class of tests, that only `make test-all` runs."""
     return unittest.skipIf(GATE, f"left to make test-all ({reason})")
+
+
+def slow(test: Any) -> Any:
+    """Marks a test, or a class of tests, that `make test` leaves to `make test-ci`. Write it as the
+    first decorator, in the suite's own file: .ci/runner/lists.py finds the test there."""
+    return unittest.skipIf(SKIP_SLOW, "left to make test-ci")(test)
 
 
 def skip(reason: str) -> NoReturn:

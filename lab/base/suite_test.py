@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """Tests of suite.py. Each test runs a small suite from the command line."""
 
 import subprocess
@@ -70,6 +71,12 @@ class Runner(unittest.TestCase):
         output = self.expect("0 passed, 0 failed, 2 skipped", "gdb", "slow", GATE="1")
         self.assertIn("skip test_gdb: no gdb\n", output)
         self.assertIn("skip test_slow: left to make test-all (slow)\n", output)
+
+    def test_only_make_test_leaves_out_a_heavy_test(self):
+        source = "@suite.slow\ndef test_heavy(): pass"
+        output = self.expect("0 passed, 0 failed, 1 skipped", source=source, SKIP_SLOW="1")
+        self.assertIn("skip test_heavy: left to make test-ci\n", output)
+        self.expect("1 passed, 0 failed", source=source, GATE="1")
 
     def test_a_thorough_test_runs_outside_the_gate(self):
         self.expect("1 passed, 0 failed", "slow")

@@ -48,6 +48,7 @@ TEXT = textwrap.dedent("""\
 
 TOP = str(suite.TOP)
 GATE = suite.GATE
+slow = suite.slow
 thorough = suite.thorough
 
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# reads: pages
 """Tests of the messages. The last line is "N passed, M failed"."""
 
 import json

@@ -70,6 +70,7 @@ class Dual(unittest.TestCase):
         lines = compiled(both("x += 10;", e2="x -= 100;", r1="y = 7;")).split("\n")
         self.assertEqual(["2 1", "10 1", "2 1", "-89 1", "2 7", "10 7", "2 7", "-89 7"], lines[:8])
 
+    @testing.slow
     def test_ends_of_texts(self):
         for text in ("x += 5;", "x += 5; // no newline", "x += 5; // goes on \\", "x += 5; // ??/", "x += 5;\r\n",
                      "goto out; out: x += 5;", "x += 5; goto out; out:", "#define A 5\nx += A; // a",

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# reads: server
 """Tests what `make cluster` and the server learn about the blanks of their tree."""
 
 import tempfile

@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
+# reads: testers
 """Tests of the mutator that need no compiler."""
 
 import unittest

@@ -126,6 +126,7 @@ class Asking(unittest.TestCase):
         with self.with_blanks(r2="\n"):
             self.assertIn("r2 has not passed yet", self.asked("r2", status=1))
 
+    @suite.slow
     def test_the_question_is_about_the_students_code(self):
         code = (
             '\nputs("seen: 1");\n'

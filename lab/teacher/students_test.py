@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# reads: tree
 """Tests of the layouts in which a teacher gets the files of a class. Each course runs Exports with
 its own files."""
 

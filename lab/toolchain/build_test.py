@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 # needs: datadriven raft_test
 """The build on other people's machines: their flags, their compilers' warnings, and systems on
 which the lab can't work."""

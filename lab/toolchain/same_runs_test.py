@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# reads: tree
 """A seed gives the same run with gcc and with clang.
 
 On x86-64, they evaluate the arguments of a call in opposite orders. If a test here fails, look for

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-all
 """The lab with the compilers and the Python of other systems than Debian. They come from
 conda-forge by micromamba, mamba or conda, into ~/.cache/raftlab/toolchains/ (3 GB): remove that
 folder to get newer ones.

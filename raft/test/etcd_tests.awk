@@ -35,7 +35,7 @@ FILENAME == ARGV[1] { next }
 waiting {
 	for (; waiting; waiting--) {
 		name = above[waiting]
-		if ($0 !~ /^TEST(_TIMEOUT)?\(/)
+		if ($0 !~ /^TEST(_TIMEOUT|_SLOW)?\(/)
 			fail("no test below the name of " name)
 		else if (!(name in line))
 			fail("etcd_tests.txt does not have " name)

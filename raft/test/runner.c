@@ -98,6 +98,7 @@ static void runner_usage(FILE *out, const char *program)
 		"      --report FILE write one line per test: name, result, seconds, place, message\n"
 		"      --stop-on-hang after the first timeout start no further test\n"
 		"      --no-fork     run the tests in this process (the rule under a debugger)\n"
+		"      --skip-slow   leave out the tests of TEST_SLOW\n"
 		"PATTERN: part of a name, a shell pattern (*?[), or =name for exactly one\n",
 		program);
 }
@@ -122,11 +123,12 @@ int main(int argc, char **argv)
 		{"list", no_argument, NULL, 'l'}, {"verbose", no_argument, NULL, 'v'},
 		{"timeout", required_argument, NULL, 't'}, {"report", required_argument, NULL, 'r'},
 		{"stop-on-hang", no_argument, NULL, 's'}, {"no-fork", no_argument, NULL, 'n'},
-		{"help", no_argument, NULL, 'h'}, {0}};
+		{"skip-slow", no_argument, NULL, 'k'}, {"help", no_argument, NULL, 'h'}, {0}};
 	struct runner_options o = {.out = stdout};
 	static struct runner_test **tests; /* still held at the end: no leak */
 	struct runner_tally tally;
 	bool list = false;
+	bool skips_slow = false;
 	size_t n = 0;
 	int c;
 
@@ -160,6 +162,9 @@ int main(int argc, char **argv)
 		case 'n':
 			o.no_fork = true;
 			break;
+		case 'k':
+			skips_slow = true;
+			break;
 		case 'h':
 			runner_usage(stdout, argv[0]);
 			return 0;
@@ -174,9 +179,15 @@ int main(int argc, char **argv)
 	if (!runner_names_unique(tests, n))
 		return 2;
 	n = 0;
-	for (struct runner_test *t = runner_first; t; t = t->next)
-		if (runner_matches(t->name, argv + optind))
+	for (struct runner_test *t = runner_first; t; t = t->next) {
+		if (!runner_matches(t->name, argv + optind))
+			continue;
+		if (skips_slow && t->is_slow)
+			printf("skip %s: left to make test-ci\n", t->name);
+		else
 			tests[n++] = t;
+	}
+	fflush(stdout); /* a forked test must not inherit these lines */
 
 	if (list) {
 		for (size_t i = 0; i < n; i++)

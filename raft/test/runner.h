@@ -18,7 +18,7 @@
  * breakpoints just work.
  *
  *     raft_test [-j N] [-l] [-v] [--timeout S] [--report FILE] [--stop-on-hang]
- *               [--no-fork] [PATTERN...]
+ *               [--no-fork] [--skip-slow] [PATTERN...]
  *
  * A PATTERN is a part of a test's name, a shell pattern if it has one of *?[,
  * or "=name" for exactly one. The last line is "N passed, M failed"; the exit
@@ -49,13 +49,20 @@
 
 /* RUNNER_TEST is a test of a kit (runner_kit.h): a family of tests that have more
  * in common than the runner knows of, such as a sandbox. NULL: none. */
-#define RUNNER_TEST(name_, seconds_, kit_)                                                         \
+#define RUNNER_TEST(name_, seconds_, kit_) RUNNER_DEFINE(name_, seconds_, kit_, false)
+
+/* TEST_SLOW is TEST_TIMEOUT for a test that `make test` leaves to `make test-ci`. There it runs
+ * only with sanitizers, so it must check the same with them. */
+#define TEST_SLOW(name_, seconds_) RUNNER_DEFINE(name_, seconds_, NULL, true)
+
+#define RUNNER_DEFINE(name_, seconds_, kit_, is_slow_)                                             \
 	static void test_##name_(void);                                                            \
 	static struct runner_test runner_##name_ = {.name = #name_,                                \
 		.file = __FILE__,                                                                  \
 		.line = __LINE__,                                                                  \
 		.timeout = (seconds_),                                                             \
 		.kit = (kit_),                                                                     \
+		.is_slow = (is_slow_),                                                             \
 		.fn = test_##name_};                                                               \
 	__attribute__((constructor)) static void runner_register_##name_(void)                     \
 	{                                                                                          \
@@ -124,6 +131,7 @@ struct runner_test {
 	const struct runner_kit *kit; /* NULL: none */
 	void (*fn)(void);
 	struct runner_test *next;
+	bool is_slow;
 };
 
 void runner_register(struct runner_test *t);

@@ -503,7 +503,7 @@ TEST(runner_kit_has_last_words)
 	EXPECT(strstr(run_in_kit(naughty_exit).notes, "exit()") != NULL);
 }
 
-TEST_TIMEOUT(runner_kit_counts_processor_time, 20)
+TEST_SLOW(runner_kit_counts_processor_time, 20)
 {
 	struct report r = run_in_kit(naughty_loop);
 

@@ -209,7 +209,7 @@ static EVP_PKEY *gen_rsa_pss(void)
 	return key;
 }
 
-TEST_TIMEOUT(jwt_rsa_pss, 60)
+TEST_SLOW(jwt_rsa_pss, 60)
 {
 	check_tokens("PS256", EVP_RSA_gen(2048));
 	check_tokens("PS512", EVP_RSA_gen(2048));
@@ -386,7 +386,7 @@ static void expect_keys_refused(
 	free(spec);
 }
 
-TEST_TIMEOUT(jwt_keys_that_do_not_fit, 60)
+TEST_SLOW(jwt_keys_that_do_not_fit, 60)
 {
 	struct keys rsa = make_keys(EVP_RSA_gen(2048)), other = make_keys(EVP_RSA_gen(2048)),
 		    ec = make_keys(EVP_EC_gen("P-256")), pss = make_keys(gen_rsa_pss());

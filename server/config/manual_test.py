@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# reads: Documentation/differences.md
 """The manual's list of missing features agrees with the tables of flags and of feature gates."""
 
 import re

@@ -314,7 +314,7 @@ TEST(etcdserver_physical_compaction)
 TEST(etcdserver_bad_requests)
 {
 	struct test_call c;
-	static char big[1572864 + 64];
+	char *big = xcalloc(1572864 + 64, 1);
 
 	setup();
 	start();
@@ -329,6 +329,7 @@ TEST(etcdserver_bad_requests)
 	EXPECT_EQ(0, count());
 	stop();
 	teardown_stopped();
+	free(big);
 }
 
 /* Entries too large for the WAL are refused before they are proposed: a put that the flags allow,
@@ -362,7 +363,7 @@ TEST(etcdserver_too_large_for_the_wal)
 }
 
 /* If only the WAL can be written, the database's writes wait in memory, up to a limit. */
-TEST_TIMEOUT(etcdserver_database_full, 30)
+TEST_SLOW(etcdserver_database_full, 30)
 {
 	enum { VALUE = 3 << 19, MANY = 60 };
 	unsigned char *request = xcalloc(1, VALUE + 32), *end_of_request;

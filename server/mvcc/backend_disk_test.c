@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "raft/test/runner.h"
+#include "server/base/util.h"
 #include "server/mvcc/backend.h"
 #include "server/test/testdir.h"
 #include "server/test/testdisk.h"
@@ -150,7 +151,7 @@ static void write_one(struct backend *b, int n)
 
 /* LMDB reuses the pages of an older state once it assumes that the newer meta page is on disk. So
  * the meta pages must be rewritten after a failed sync, and at startup. */
-TEST(backend_after_failed_syncs)
+TEST_SLOW(backend_after_failed_syncs, 0)
 {
 	struct backend *b = setup(0);
 
@@ -318,16 +319,16 @@ TEST(backend_says_what_is_full)
 /* The file outgrows its map again and again, while a read is always open. */
 TEST(backend_grows_beside_readers)
 {
+	enum { VALUE = 1 << 20 };
 	struct backend *b = setup(1 << 20);
-	static char value[1 << 20];
+	char *value = xcalloc(VALUE, 1);
 	char key[16];
 
 	put_all(b, 1);
 	start_readers(b);
 	for (int n = 2; n < 40; n++) {
 		pthread_rwlock_wrlock(&lock);
-		backend_put(
-			b, BACKEND_KEY, key, (size_t)sprintf(key, "%d", n), value, sizeof value);
+		backend_put(b, BACKEND_KEY, key, (size_t)sprintf(key, "%d", n), value, VALUE);
 		pthread_rwlock_unlock(&lock);
 		EXPECT(backend_wait(b));
 		put_all(b, n);
@@ -337,6 +338,7 @@ TEST(backend_grows_beside_readers)
 	EXPECT(backend_size(b) > 37 << 20);
 	EXPECT_EQ(39, read_all(b));
 	teardown(b);
+	free(value);
 }
 
 /* --- signals ---------------------------------------------------------------------------------- */

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
+# exclusive: clock
 """Limits on the descriptors and memory that clients use. timeouts_test.py tests time limits.
 
 python3 -B -m server.net.limits_test [NAME...]"""

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # needs: voter
+# exclusive: clock
 """Members that have libraft and rafthttp alone (build/voter), among themselves and with real etcds.
 
 python3 -B -m server.rafthttp.voter_test [NAME...]"""

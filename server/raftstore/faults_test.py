@@ -17,7 +17,7 @@ from server.test.faults.model.promises import describe
 from server.test.faults.plan.options import Options, StoreOptions
 from server.test.faults.plan.schedule import SECONDS, THREE_NAMES
 from server.test.faults.raftstore.nodes import Node, StoreCluster, retire
-from server.test.testlib import ROOT, equal, main
+from server.test.testlib import ROOT, equal, main, slow
 
 PROGRAM = os.path.join(simulated.POINTS_BIN, "raftstore")
 KEY = {"key": encode("k")}
@@ -118,6 +118,7 @@ def play(text, **store):
     return outcome.summary
 
 
+@slow
 def test_nodes_crash_while_ranges_split_and_move():
     summary = play(
         """
@@ -223,6 +224,7 @@ def unpack_format_1():
         os.rename(f"old/{name}", f"{name}/data")
 
 
+@slow
 @simulated.test
 def test_data_of_format_1_opens_and_a_lost_node_is_replaced():
     written = [f"value{i:02}" * 20 for i in range(40)]

@@ -149,7 +149,7 @@ TEST(move_lets_the_new_node_serve_ranges_that_it_lacks)
 }
 
 /* Tries each tick of the move. The ranges are at different steps then. */
-TEST_TIMEOUT(move_survives_the_loss_of_the_new_node, 60)
+TEST_SLOW(move_survives_the_loss_of_the_new_node, 60)
 {
 	for (unsigned ticks = 0; ticks < 14; ticks++) {
 		struct cluster *c = filled(NODES * SMALL);

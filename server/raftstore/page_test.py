@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: pages
+# reads: pages
 """The page /lab of bin/raftstore in a real browser, with real nodes."""
 
 import json

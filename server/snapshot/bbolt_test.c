@@ -155,7 +155,7 @@ TEST(bbolt_empty)
 	round_trip(&r, 1);
 }
 
-TEST_TIMEOUT(bbolt_sizes, 60)
+TEST_SLOW(bbolt_sizes, 60)
 {
 	/* around the number of children of one branch, and of two levels of them */
 	for (size_t n = 1; n < 700; n += n < 250 ? 1 : 3) {
@@ -187,7 +187,7 @@ TEST(bbolt_wide_keys)
 	round_trip(&huge, 1);
 }
 
-TEST(bbolt_big_values)
+TEST_SLOW(bbolt_big_values, 0)
 {
 	struct recipe r[] = {{"key", 5, 20, 17, 1 << 20}, {"small", 1, 2, 17, 100}};
 

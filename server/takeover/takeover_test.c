@@ -221,7 +221,7 @@ TEST_TIMEOUT(takeover_killed_at_each_step, 60)
 	teardown_etcd();
 }
 
-TEST_TIMEOUT(takeover_killed_with_a_wal_elsewhere, 60)
+TEST_SLOW(takeover_killed_with_a_wal_elsewhere, 60)
 {
 	setup_etcd();
 	remove_files();

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# exclusive: clock
+# reads: Documentation/operating.md
 """Users, roles and permissions from outside: each check runs against bin/etcd and a
 real etcd, and both must say the same."""
 
@@ -206,6 +208,7 @@ def ctl_result(result):
     return status, out, [line for line in err.splitlines() if line.startswith("Error")]
 
 
+@testlib.slow
 def test_etcdctl_sees_no_difference():
     with Beside(COST) as each:
         for line in CTL:
@@ -384,6 +387,7 @@ def test_snapshot_and_watch():
     both(steps, prepare=enable)
 
 
+@testlib.slow
 def test_old_revision_of_a_signed_token():
     """A JWT holds the revision of the table of users; those of both servers are alike."""
     with tempfile.TemporaryDirectory() as d:
@@ -420,6 +424,7 @@ def test_old_revision_of_a_signed_token():
              ["--auth-token", ""], enable)
 
 
+@testlib.slow
 def test_certificates_of_clients():
     """The common name of a client's certificate is who asks, unless there is a token."""
     commands = ["user list", "put a 1", "put d 1", "get k --consistency=s", "put a 2 --user u:pw", "auth disable"]
@@ -643,6 +648,7 @@ def test_passwords_do_not_hold_up_others():
         assert longest < (time.time() - begin) / 3, longest
 
 
+@testlib.slow
 def test_random_permissions():
     """Random grants, and requests that ask for random ranges."""
     rnd = random.Random(11)

@@ -27,6 +27,7 @@ def wal_files(s):
     return sorted(f for f in os.listdir(s.dir + "/data/member/wal") if f.endswith(".wal"))
 
 
+@testlib.slow
 def test_snapshot_count_and_max_wals():
     """Segments are 64 MB: the first one goes when it is full, and the data is all there
     after a restart."""

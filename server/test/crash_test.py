@@ -256,6 +256,7 @@ RECEIVING = [
 ]
 
 
+@testlib.slow
 @simulated.under_load("abc", OPTIONS._replace(writers=1))
 def test_one_of_three(cluster):
     for power_cut, points in itertools.product(POWER_CUT, RECEIVING):

@@ -179,6 +179,7 @@ def test_http_sees_no_difference():
         equal((404, "404 page not found\n"), ours.http("GET", "/health", port=ours.peer_port)[::2])
 
 
+@testlib.slow
 def test_size_limits():
     with Beside() as both:
         for size in (1572864 - 100, 1572864, 2 * 1024 * 1024 - 100, 2 * 1024 * 1024, 3 * 1024 * 1024):
@@ -335,6 +336,7 @@ def test_stop_with_idle_connections():
             c.close()
 
 
+@testlib.slow
 def test_many_idle_connections():
     """Thousands of silent connections: others are served as before."""
     import resource

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# exclusive: clock
 """Leases from outside: the same calls against bin/etcd and a real etcd, keep-alives
 over gRPC, the Python client, restarts and kill -9.
 
@@ -289,6 +290,7 @@ def test_restart_keeps_leases():
             equal([b64("b"), b64("c")], [kv["key"] for kv in body["kvs"]], binary)
 
 
+@testlib.slow
 def test_kill_9_leaves_keys_and_leases_in_step():
     rng = random.Random(SEED)
     print("SEED=%d" % SEED)

@@ -290,6 +290,7 @@ def test_observe():
             equal(200, s.put("a", "1")[0])
 
 
+@testlib.slow
 def test_slow_observer_misses_nothing():
     """What is proclaimed while it does not read waits in the store, not in memory."""
     n, size = 500, 4000
@@ -331,6 +332,7 @@ def test_cancel_over_grpc():
         equal("13", c.call(LOCK, b"\x08").result[0])
 
 
+@testlib.slow
 def test_many_wait():
     """One after the other, in the order in which they came, and not a thread each."""
     n = 300

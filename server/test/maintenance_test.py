@@ -117,6 +117,7 @@ def anon_kb(server):
         return int(next(line for line in f if line.startswith("RssAnon")).split()[1])
 
 
+@testlib.slow
 def test_many_keys_while_serving():
     n = KEYS
     with Scratch() as tmp, Server() as s:
@@ -178,6 +179,7 @@ def test_client_that_goes_away():
         equal(0, s.stop()[0])
 
 
+@testlib.slow
 def test_client_that_stands_still_costs_no_writes():
     """One key is written again and again, and its history compacted: only the client's view makes the file grow."""
     with Server(args=["--quota-backend-bytes=%d" % (24 << 20)]) as s, Connection(s.port) as c:

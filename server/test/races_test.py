@@ -35,6 +35,7 @@ def put_with_timeout(member, timeout):
     return status
 
 
+@testlib.slow
 @simulated.under_load("abc", Options(snapshot_count=10, catchup_entries=5, writers=1, think_ms=300))
 def test_faults_under_load(cluster):
     for fault in (inject.kill, inject.pause, inject.stop, inject.replace):

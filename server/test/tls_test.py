@@ -122,6 +122,7 @@ def test_renewed():
             assert "verify failed" in refused(s, context(old.ca))
 
 
+@testlib.slow
 def test_out_of_files():
     """Without file descriptors nobody can connect; with some again, everybody can."""
     with Authority() as authority, TlsServer(authority.give("server", "server")) as s:

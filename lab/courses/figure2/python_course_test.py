@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 # needs: figure2 figure2.so
+# reads: tree
 """Tests of the course with figure2.py: answers, the student's folder, and grades."""
 
 import json

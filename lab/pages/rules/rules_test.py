@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: pages
 """Tests the gallery of rules: its recordings, its refusal of runs that prove nothing, and the page
 in Chromium."""
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: timeline-page
+# exclusive: pages
 """Tests how the timeline's page is built, and how it behaves in a browser. The last line is "N passed, M failed".
 
 The browser is Debian's Chromium, driven by Playwright (../browser), which npm installs into build/browser. If either

@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
+# reads: tree
 """A seeded property test of --grade --class, for each course and language: however a right solution
 is named, placed or surrounded, it gets full points, or no grade and a warning.
 

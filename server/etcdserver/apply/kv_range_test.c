@@ -226,7 +226,7 @@ static void compare_random_ranges(uint64_t seed, uint32_t keys, int transactions
 	teardown();
 }
 
-TEST(kv_range_answers_as_etcd)
+TEST_SLOW(kv_range_answers_as_etcd, 0)
 {
 	compare_random_ranges(1, 40, 500); /* the index has one level */
 	compare_random_ranges(2, 900, 1200);

@@ -173,6 +173,7 @@ def test_end_of_the_request():
             stream.close()
 
 
+@testlib.slow
 def test_limits_are_those_of_a_message():
     spaces = " " * 60000
     with Server(args=["--max-request-bytes=1000"]) as s:  # about 1.1 MB of JSON

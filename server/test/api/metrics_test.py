@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# exclusive: clock
 """Compares /metrics with that of etcd 3.5.16 (Debian 13's). Ours has each of its metrics, except
 those in ABSENT, with the same type, help text, labels and buckets.
 

@@ -103,6 +103,7 @@ def test_options():
         equal(("3", "etcdserver: key is not provided"), c.call(RANGE_STREAM, b"").result)
 
 
+@testlib.slow
 def test_clients_that_cancel_or_read_slowly():
     with Server() as s, Apiserver(s.port) as c:
         fill(s, 30, 300000)

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """How benchmarks are selected, paired and summarised. No test depends on a speed."""
 
 import argparse

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# reads: Documentation/differences.md
 """A real etcd judges a table of certificates: as a client's, as a peer's in both directions, and as
 a server's that etcdctl checks. Our programs must give the same verdicts."""
 

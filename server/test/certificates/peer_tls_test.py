@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# exclusive: clock
 """A member checks the certificates of its peers: their address, their names, and revocation."""
 
 import os
@@ -65,6 +66,7 @@ def test_the_certificate_is_for_the_address():
             assert s.admits(other_name)
 
 
+@testlib.slow
 def test_allowed_names():
     with Authority() as authority:
         one = authority.give("one", "one")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: clusters
 """Runs Patroni on our server. Two PostgreSQL nodes elect a leader through it, replicate, and
 recover when the leader's PostgreSQL, its whole node, or our server is killed.
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: clusters
 """Clusters of our members and real ones: peer TLS, and the v2 API. clusters_test.py has the checks
 that apply to all clusters.
 

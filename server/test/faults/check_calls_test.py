@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """The replay on the model accepts right histories, and names the promise that a wrong one breaks.
 
 python3 -B -m server.test.faults.check_calls_test [NAME...]"""

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """The models of auth, leases, locks and alarms accept right histories, and refuse wrong ones.
 
 python3 -B -m server.test.faults.check_services_test [NAME...]"""

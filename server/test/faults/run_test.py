@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # needs: linearizable timeline-page
+# exclusive: clock
 """The tests of `make test-faults`: its schedules can be read, its judge detects each kind of broken
 promise, and it runs a real cluster.
 
@@ -79,6 +80,7 @@ def test_a_seed_is_a_schedule():
     equal(set(schedule.REAL_KINDS), kinds_seen)
 
 
+@testlib.slow
 def test_a_simulated_seed_is_a_schedule():
     for members, kinds in (5, schedule.KINDS), (3, schedule.KINDS), (1, schedule.WITHOUT_PEERS):
         schedules = [

@@ -54,6 +54,7 @@ def folder_with(files):
         yield folder
 
 
+@testlib.slow
 def test_seeds_pass_and_repeat():
     """The second run of a seed is alone, in another folder, and writes a timeline."""
     seeds = 2 if testlib.GATE else 9

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# exclusive: clock
 """Members that find each other by DNS, and clients that find them (--discovery-srv).
 
 python3 -B -m server.test.membership.discovery_test [NAME...]"""
@@ -82,6 +83,7 @@ def test_members_of_a_real_etcd_find_ours():
     find_each_other(("ours", "3.5", "ours"))
 
 
+@testlib.slow
 def test_certificates_are_for_the_domain():
     """Without a CA file, the system's authorities are trusted. Anybody can get a certificate from
     them, so it must name the domain."""

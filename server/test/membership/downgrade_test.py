@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# exclusive: clock
 """A cluster is downgraded by one version, so that older members can join, and upgraded again."""
 
 import contextlib

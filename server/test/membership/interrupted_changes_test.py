@@ -136,6 +136,7 @@ def test_a_change_does_not_wait_for_the_disk_of_the_leader():
     put(follower, "v", 0.1)
 
 
+@testlib.slow
 @simulated.test
 def test_an_old_change_is_not_applied_after_a_snapshot():
     options = Options(snapshot_count=20, catchup_entries=5)
@@ -349,6 +350,7 @@ def tear_bootstraps(names, step_bytes):
             equal(len(names), len(member.ask("/v3/cluster/member/list", {})["members"]))
 
 
+@testlib.slow
 @simulated.test_each("a", "abc")
 def test_a_torn_bootstrap_is_repeated(names):
     tear_bootstraps(names, step_bytes=120)
@@ -377,6 +379,7 @@ def test_a_store_loses_power_in_its_first_start(case):
         expect_write(cluster, [node])
 
 
+@testlib.slow
 @simulated.test_each(1, 2, 3, 4)
 def test_the_first_write_of_a_joiner_is_torn(entries):
     cluster, (leader, _, _) = start("abc")

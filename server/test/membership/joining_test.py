@@ -148,6 +148,7 @@ def hash_of(s, revision):
     return tuple(answer[name] for name in ("hash", "compact_revision") if name in reported)
 
 
+@testlib.slow
 def test_a_new_member_gets_a_snapshot():
     """A single member has purged its first entries, so new members need a snapshot."""
     with (
@@ -180,6 +181,7 @@ def wait_for_peer_error(s, reason):
     until(is_logged, reason)
 
 
+@testlib.slow
 def test_the_log_explains_an_unreachable_member():
     nowhere = f"http://127.0.0.1:{testlib.free_port()}"
     # This label is too long, so the lookup fails without a name server.

@@ -119,6 +119,7 @@ def test_a_follower_that_ends_is_no_reason_to_vote():
         equal((first.id, term), (s.leader(), s.term()))
 
 
+@testlib.slow
 @simulated.test_each(("", 1), ("11 7 refuse leader", 2))
 def test_only_a_leader_that_a_quorum_cannot_reach_is_replaced(case):
     """No election timeout passes. An idle stream is reset only when it is used, which can take

@@ -71,6 +71,7 @@ def new_admin(name):
 ENABLE = ("auth/enable", {})
 
 
+@testlib.slow
 @simulated.test_each(
     [("auth/user/changepw", {"name": "ada", "password": "new"})],
     [("auth/user/delete", {"name": "ada"}), *new_admin("ada")],

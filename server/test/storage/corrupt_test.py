@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# exclusive: clock
 """A member whose data differs from the others' is detected: at its start, by the periodic check,
 and after a compaction."""
 

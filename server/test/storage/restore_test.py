@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 # needs: bin/etcdutl
+# exclusive: clock
 """Some members of a cluster are restored from a snapshot, while others keep their data or use
 another snapshot. Only members with the same history may form a cluster."""
 

@@ -261,6 +261,7 @@ def test_recorded_directory():
         equal(before, tree(tmp("d")))
 
 
+@testlib.slow
 def test_wal_elsewhere():
     """The takeover needs etcd's --wal-dir, and accepts its outdated --initial-cluster flags."""
     with Scratch() as tmp:

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: pages
+# reads: pages
 """The page /lab in a real browser. It shows the leader, and keeps working when the member that
 served it is killed."""
 

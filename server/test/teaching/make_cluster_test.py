@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: clock
 """Tests `make cluster`. Its three members elect a leader, survive its loss, let it rejoin, and exit
 when their terminal closes."""
 

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# reads: pages
 """The page shows a step that a teacher adds to steps.tsv."""
 
 import json

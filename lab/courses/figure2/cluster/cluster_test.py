@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
+# reads: server
 """`make cluster` as a student uses it: the prompt, HTTP, and Rafts that are unfinished or wrong."""
 
 import contextlib
@@ -30,7 +31,7 @@ from .testing import (
     variant,
 )
 
-slow = suite.thorough("each case starts three servers")
+with_three_servers = suite.thorough("each case starts three servers")
 
 
 class Http(unittest.TestCase):
@@ -111,7 +112,7 @@ class Mistakes(InFolder):
     def test_a_crash_in_c(self):
         self.check_line(IN_C, "r->votes = 1;", "*(volatile int *)0 = 1;", "SIGSEGV")
 
-    @slow
+    @with_three_servers
     def test_more_in_c(self):
         for new, message in (
             ('__builtin_printf("no line end"); abort();', "no line end"),
@@ -123,14 +124,14 @@ class Mistakes(InFolder):
         ):
             self.check_line(IN_C, "r->votes = 1;", new, message)
 
-    @slow
+    @with_three_servers
     def test_an_overwritten_stack(self):
         with self.start(
             IN_C, {"r->votes = 1;": "char a[8]; memset(a, 1, 200 + r->me);"}
         ) as console:
             self.assertIn("in start_election()", console.wait_for("has ended"))
 
-    @slow
+    @with_three_servers
     def test_in_python(self):
         for new, message in (
             ("self.log[5]", "IndexError"),
@@ -148,7 +149,7 @@ class Mistakes(InFolder):
             console.wait_for("needs part 3C")
             console.wait_for("prints more")
 
-    @slow
+    @with_three_servers
     def test_a_raft_of_part_3c(self):
         with self.start(IN_C, {"void raft_snapshot": "void unused"}) as console:
             for number in range(250):
@@ -181,7 +182,7 @@ class Handouts(InFolder):
     def test_python(self):
         self.check_failover(self.make(IN_PYTHON, "--python"), IN_C, "en", "LEADS")
 
-    @slow
+    @with_three_servers
     def test_c_in_chinese(self):
         make = self.make(IN_C)
         self.check_failover(make, IN_PYTHON, "zh", "的领导者")
@@ -190,7 +191,7 @@ class Handouts(InFolder):
             self.assertEqual(part == "3D", b"make cluster" in output)
 
 
-@slow
+@with_three_servers
 class Clusters(InFolder):
     def test_two_students_with_different_hints(self):
         """Neither Raft can read the other's hints. A new leader needs them for a short log."""

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 # needs: linearizable
+# reads: server
 """Kills servers with signal 9 under load. build/linearizable judges what the clients saw.
 
 The clock is real, so elections may happen at any time. No check depends on when they do."""

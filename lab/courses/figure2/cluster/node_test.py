@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# reads: server
 """The parts of a server, without a network or a clock."""
 
 import asyncio

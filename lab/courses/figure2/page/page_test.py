@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # needs: figure2 figure2.so
+# exclusive: site-python
 """Tests figure2.py in the web page, in Chromium, and compares its verdicts with the terminal's.
 
     [SITE=dir] [PICTURES=dir] [WHOLE=1] python3 -m lab.courses.figure2.page.page_test [NAME...]

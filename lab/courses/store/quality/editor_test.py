@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# reads: tree
 """clangd and VS Code in this course's handout."""
 
 from lab.base import suite

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: pages
 """Tests the playground in a browser: builds its pages, and runs each of SCRIPTS on them.
 
 The tests need a browser, and the same tools as `./raftLab_test.sh play`."""

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# reads: Documentation/img/
 """Tests the preview of a link to the playground (build.py)."""
 
 import os

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: site
 """Tests that a student can go on after their code has ended the tab.
 
     [SITE=dir] python3 -m lab.pages.site.test.crash_test

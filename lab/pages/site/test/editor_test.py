@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: site
 """Tests the page's editor in a browser: the lock, resetting a step, versions and completion.
 
     [SITE=dir] python3 -m lab.pages.site.test.editor_test [NAME...]

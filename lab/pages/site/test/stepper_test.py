@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: site
 """Tests the stepper in a browser, on a raft.c with a mistake in each step.
 
 The test builds a site that has only the first course."""

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: site
 """Tests the change from each view of a course to each other one, in a browser."""
 
 from collections.abc import Iterator

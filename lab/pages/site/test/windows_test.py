@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# exclusive: site
 """Goes through all views of the site in four windows. The task and the picture must be in sight,
 and no text may be below 11 pixels.
 

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 # needs: linearizable
 """The judge of bin/raftstore accepts right answers, and notices each kind of wrong one."""
 
