@@ -14,11 +14,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#define HANG UINT64_MAX /* the thread sleeps until the test changes the field */
+
+enum { HANG_POLL_US = 100000 };
+
 struct record {
 	char name[48];
 	_Atomic uint64_t passed; /* passes by all processes that have used the file */
 	_Atomic uint64_t left;   /* passes until the process is killed; 0: never */
-	_Atomic uint64_t stall;  /* milliseconds that each passing thread sleeps */
+	_Atomic uint64_t stall;  /* milliseconds that each passing thread sleeps, or HANG */
 };
 
 static struct record *records;
@@ -52,6 +56,8 @@ void crash_point_pass(const char *name)
 		if (strcmp(r->name, name) != 0)
 			continue;
 		r->passed++;
+		while (r->stall == HANG)
+			usleep(HANG_POLL_US);
 		usleep((useconds_t)r->stall * 1000);
 		if (r->left && --r->left == 0)
 			kill(getpid(), SIGKILL);

@@ -24,6 +24,7 @@
 #include "server/simulation/simulation.h"
 
 enum { SYNC_MIN_NS = 200000, SYNC_MAX_NS = 2000000, BLOCK_BYTES = 4096, BLOCKS = 1 << 22 };
+enum { HUNG_POLL_NS = 100000000 };
 enum { SHORT_MESSAGE_BYTES = 1024 };
 
 /* power_cut.py describes the kinds. */
@@ -321,6 +322,8 @@ EXPORT int fdatasync(int fd)
 	uint64_t began = journal_position(), delay_ns = (uint64_t)own_faults()->sync_delay_ns;
 	uint64_t usual_ns = random_between(SYNC_MIN_NS, SYNC_MAX_NS);
 	clock_sleep(usual_ns + random_between(delay_ns / 2, delay_ns));
+	while (own_faults()->disk_hung)
+		clock_sleep(HUNG_POLL_NS);
 
 	bool no_space = refuses_all_changes();
 	bool failed = must_fail || no_space || percent_chance(own_faults()->disk_error_percent);

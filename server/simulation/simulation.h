@@ -58,6 +58,7 @@ struct faults {
 	int64_t copy_on_write;      /* overwriting, syncing and naming a file need space, too */
 	int64_t disk_error_percent; /* of the writes and syncs */
 	int64_t sync_delay_ns;
+	int64_t disk_hung; /* no sync ends */
 	/* An aimed power cut: Host.aim() in simulation.py describes it. */
 	char aim_pattern[64]; /* the disk removes each pattern at its match */
 	int64_t aim_steps;    /* counts down from the last match on; the process dies at 0 */

@@ -76,6 +76,7 @@ class Faults(ctypes.Structure):
         ("copy_on_write", ctypes.c_int64),
         ("disk_error_percent", ctypes.c_int64),
         ("sync_delay_ns", ctypes.c_int64),
+        ("disk_hung", ctypes.c_int64),
         ("aim_pattern", ctypes.c_char * 64),
         ("aim_steps", ctypes.c_int64),
         ("aim_fails", ctypes.c_int64),

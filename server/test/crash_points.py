@@ -14,6 +14,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 RECORD = struct.Struct("48sQQQ")
 PASSES_LEFT_OFFSET = RECORD.size - 16
 STALL_MS_OFFSET = RECORD.size - 8
+HANG = 2**64 - 1  # a stall that lasts until the next call of stall()
 PLACE = re.compile(r"^[ \t]*CRASH_POINT(?:_IF)?\((?:.*, )?(\w+)\);", re.M)
 
 

@@ -8,6 +8,7 @@ import threading
 import time
 from typing import Callable, Iterator
 
+from server.test.crash_points import HANG
 from server.test.faults.api.json_api import NoAnswer, NotSent
 from server.test.faults.clock import SECOND_US, now, sleep_until
 from server.test.faults.machines.cluster import CRASH_POINT_SECONDS, Cluster, Member, until
@@ -17,6 +18,7 @@ Injection = contextlib.AbstractContextManager[None]
 MS_NS = 1_000_000
 DELAY_STEP_MS = 50
 DELAY_STEP_SECONDS = 0.025  # between two steps
+VERY_SLOW_TIMEOUTS = 10
 PPM_PER_PERCENT = 10_000
 EXIT_SECONDS = 2  # a member that gives up on its disk has ended after this time
 
@@ -171,6 +173,19 @@ def slow_disk(_: Cluster, member: Member, milliseconds: str) -> Injection:
 
 
 @contextlib.contextmanager
+def very_slow_disk(cluster: Cluster, member: Member) -> Iterator[None]:
+    milliseconds = VERY_SLOW_TIMEOUTS * member.options.election_ms
+    with held(member.shutdown), slow_disk(cluster, member, str(milliseconds)):
+        yield
+
+
+@contextlib.contextmanager
+def hung_disk(_: Cluster, member: Member) -> Iterator[None]:
+    with held(member.shutdown), raised(member.host.simulated.faults, "disk_hung", 1):
+        yield
+
+
+@contextlib.contextmanager
 def drift(member: Member, percent: int) -> Iterator[None]:
     member.host.simulated.set_drift(percent * PPM_PER_PERCENT)
     yield
@@ -195,7 +210,7 @@ def kill(cluster: Cluster, member: Member) -> Iterator[None]:
 
 @contextlib.contextmanager
 def stop(cluster: Cluster, member: Member) -> Iterator[None]:
-    with held(member.lock):
+    with held(member.lock), held(member.shutdown):
         member.stop()
         yield
         cluster.start(member)
@@ -265,6 +280,19 @@ def stall(_: Cluster, member: Member, point: str, milliseconds: str = "200") -> 
     member.points.stall(point, int(milliseconds))
     yield
     member.points.stall(point, 0)
+
+
+@contextlib.contextmanager
+def hang_at(member: Member, point: str) -> Iterator[None]:
+    member.points.stall(point, HANG)
+    yield
+    member.points.stall(point, 0)
+
+
+@contextlib.contextmanager
+def hung_apply(_: Cluster, member: Member) -> Iterator[None]:
+    with held(member.shutdown), hang_at(member, "apply_before_index"):
+        yield
 
 
 def wait_for_point(member: Member, point: str) -> None:
@@ -425,6 +453,9 @@ MAKES: dict[str, Callable[..., Injection]] = {
     "slow-streams": slow_streams,
     "slow-clients": slow_clients,
     "slow-disk": slow_disk,
+    "hung-disk": hung_disk,
+    "very-slow-disk": very_slow_disk,
+    "hung-apply": hung_apply,
     "failing-disk": failing_disk,
     "full-disk": full_disk,
     "full-cow-disk": full_cow_disk,

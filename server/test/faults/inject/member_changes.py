@@ -12,10 +12,11 @@ from typing import Callable, Iterator
 
 from server.test import http1
 from server.test.faults.api.json_api import Message
+from server.test.faults.clients.services import Services, reads
 from server.test.faults.clock import now
 from server.test.faults.inject.inject import Busy, Injection, held
 from server.test.faults.inject.recovery import WRITE
-from server.test.faults.inject.rounds import Operator, reads
+from server.test.faults.inject.rounds import PROGRESS_SECONDS, Operator
 from server.test.faults.machines.cluster import Cluster, Member, until
 
 RESTART_SECONDS = 0.2  # between two attempts to join
@@ -56,6 +57,9 @@ class Resizer(Operator):
 
     def writes(self, member: Member) -> bool:
         return member.try_to_ask("/v3/kv/put", WRITE) is not None
+
+    def missing_service(self, healthy: list[Member]) -> str:
+        return Services(healthy).first_missing(PROGRESS_SECONDS)
 
     def start_joiners(self) -> None:
         """A new member exits if it reaches no member that has the same list of members."""

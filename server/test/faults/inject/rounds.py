@@ -2,8 +2,8 @@
 """Plays a schedule in which the members change, and demands progress while faults go on.
 
 A line `progress` ends a round. The faults that are due by then end. The others stay, as far as they
-leave a majority of each configuration of that round. The cluster must now accept a write. Then all
-faults end, all members catch up, and the schedule goes on."""
+leave a majority of each configuration of that round. The cluster must now provide each service.
+Then all faults end, all members catch up, and the schedule goes on."""
 
 import abc
 import contextlib
@@ -12,9 +12,9 @@ import time
 from typing import Callable, Iterator
 
 from server.test import waiting
+from server.test.faults.clients.services import reads
 from server.test.faults.clock import SECOND_US, now, sleep_until
 from server.test.faults.inject.inject import Injection, Played, Player
-from server.test.faults.inject.recovery import WRITE
 from server.test.faults.machines.cluster import Cluster, Member
 from server.test.faults.model.promises import AVAILABLE, Violation
 from server.test.faults.plan.kinds import LASTING, OUTAGES
@@ -52,6 +52,10 @@ class Operator(abc.ABC):
     @abc.abstractmethod
     def writes(self, member: Member) -> bool:
         """Tries once to commit an entry in each Raft group."""
+
+    def missing_service(self, healthy: list[Member]) -> str:
+        """Requires: one of them accepts writes. Returns: what else they fail to do, or ""."""
+        return ""
 
     @abc.abstractmethod
     def settle(self) -> None:
@@ -147,7 +151,7 @@ class Rounds:
 
         if len(lasting) == 1 and not passing and faults[0].kind == "full-disks":
             self.demand_read()
-        self.demand_write([each for each in lasting if each.victims])
+        self.demand_services([each for each in lasting if each.victims])
 
         for each in lasting:
             each.release()
@@ -178,7 +182,7 @@ class Rounds:
     def has_majorities(self, broken: set[Member]) -> bool:
         return all(2 * len(each - broken) > len(each) for each in self.operator.configurations)
 
-    def demand_write(self, lasting: list[LastingFault]) -> None:
+    def demand_services(self, lasting: list[LastingFault]) -> None:
         with contextlib.suppress(waiting.Stuck):
             waiting.until(lambda: not self.operator.joining(), seconds=JOIN_SECONDS, pause=0.2)
         while lasting and not self.has_majorities(self.broken(lasting)):
@@ -192,8 +196,15 @@ class Rounds:
         faults = []
         for each in lasting:
             faults += [f"{each.fault.kind} {victim.name}" for victim in each.victims]
-        if self.demand(self.operator.writes, healthy, f"accept no write during {faults}"):
-            self.demands += any(each.victims & voters for each in lasting)
+        if not self.demand(self.operator.writes, healthy, f"accept no write during {faults}"):
+            return
+        began = now()
+        missing = self.operator.missing_service(healthy)
+        if missing:
+            text = f"the members {[member.name for member in healthy]} {missing} during {faults}"
+            self.cluster.violations.append(Violation(AVAILABLE, text, began))
+            return
+        self.demands += any(each.victims & voters for each in lasting)
 
     def demand_read(self) -> None:
         """All disks have filled at once under a leader. Reads need no disk while it leads."""
@@ -211,7 +222,3 @@ class Rounds:
             self.cluster.violations.append(Violation(AVAILABLE, str(stuck), began))
             return False
         return True
-
-
-def reads(member: Member) -> bool:
-    return member.try_to_ask("/v3/kv/range", {"key": WRITE["key"]}) is not None

@@ -70,6 +70,7 @@ class Member:
         self.lock = threading.Lock()
         self.quality = threading.Lock()  # a thread that loses or delays its packets holds this
         self.space = threading.Lock()  # a thread that fills its disk holds this
+        self.shutdown = threading.Lock()  # a fault that needs or prevents one holds this
         self.was_started = threading.Event()  # clear while its process is known to be gone
         self.failing_disks = 0  # the number of faults that allow its start or shutdown to fail
         self.peer_port = PEER_PORT

@@ -38,7 +38,7 @@ BOOTSTRAP = "the first members bootstrap once, with the same list"
 TICKS = "a member ticks at a steady rate"
 LEAVES = "a removed voter runs until a remaining voter knows of the removal"
 SUCCESSOR = "a leader that removes itself steps down, and its votes pass on that commit"
-AVAILABLE = "writes go on while a minority is broken, and reads while the disks are full"
+AVAILABLE = "all services go on while a minority is broken, and reads while the disks are full"
 ALIVE = "the cluster recovers when all faults have ended"
 RUNS = "members do not end by themselves"
 

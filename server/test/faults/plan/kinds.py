@@ -184,6 +184,8 @@ ROUND_KINDS = {
     "refuse-at": Kind("m p", names=NAMES),
     # Like refuse-at, and the thread sleeps there for this many milliseconds.
     "hang-refuse": Kind("m p 2000-6000", names=NAMES),
+    # No sync ends.
+    "hung-disk": Kind("m", names=NAMES),
 }
 ETCD_ROUND_KINDS = {
     # A new voter or learner takes the first vacant place.
@@ -195,6 +197,10 @@ ETCD_ROUND_KINDS = {
     "remove": Kind("m", names=NAMES),
     # Like full-cow-disk, at all members at once.
     "full-disks": Kind(""),
+    # Each sync takes five to ten election timeouts.
+    "very-slow-disk": Kind("m", names=NAMES),
+    # The apply thread stops at the next entry.
+    "hung-apply": Kind("m", names=NAMES),
 }
 # These faults can stay while a round demands progress. The numbers are their weights.
 LASTING = {
@@ -208,6 +214,9 @@ LASTING = {
     "full-disk": 1,
     "full-cow-disk": 3,
     "full-disks": 2,
+    "hung-disk": 1,
+    "very-slow-disk": 1,
+    "hung-apply": 1,
 }
 # The victim of these faults receives no message.
 OUTAGES = ("kill", "power", "cut", "refuse", "tear-back", "cut-to")
