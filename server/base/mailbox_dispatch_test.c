@@ -145,6 +145,21 @@ TEST(mailbox_dispatch_does_not_wait_for_a_busy_receiver)
 	stop();
 }
 
+/* The lock is held as by another sender, whose turn has just found the mailbox empty. That sender
+ * wakes nobody. */
+TEST(mailbox_dispatch_wakes_the_receiver_if_another_sender_has_the_lock)
+{
+	struct mail m = {.kind = SIGNAL};
+
+	start();
+	pthread_mutex_lock(&r.inbox.lock);
+	dispatch(&m);
+	EXPECT_EQ(0, atomic_load(&r.inbox.sleeping));
+	pthread_mutex_unlock(&r.inbox.lock);
+	sem_wait(&r.signal);
+	stop();
+}
+
 TEST(mailbox_dispatch_runs_no_turn_after_the_stop)
 {
 	struct mail late = {.kind = SIGNAL};
