@@ -11,6 +11,9 @@
 #include "server/net/net.h"
 #include "server/base/work_pool.h"
 
+/* etcd's time for a handshake with a peer. A retry would only add to the load of a slow peer. */
+#define DIAL_PEER_HANDSHAKE_NS (10 * NET_SECOND_NS)
+
 /* Shared by all connections, and must outlive them. Stop the pool before net. */
 struct dialer {
 	struct net *net;

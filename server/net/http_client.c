@@ -8,6 +8,8 @@
 
 #include "server/net/http_client_internal.h"
 
+enum { HANDSHAKES_MAX = 4 }; /* etcd's connPerPipeline */
+
 /* --- the request's end ------------------------------------------------------------------------ */
 
 void http_request_later(struct http_request *r)
@@ -158,6 +160,17 @@ struct http_client *http_client_new(struct http_server *all, const struct dialer
 bool http_client_is_idle(const struct http_client *c)
 {
 	return LIST_EMPTY(&c->requests);
+}
+
+bool http_client_is_congested(const struct http_client *c)
+{
+	unsigned dials = 0;
+
+	if (c->idle || !config_url_is_secure(&c->to))
+		return false;
+	for (struct http_request *r = LIST_FIRST(&c->requests); r; r = LIST_NEXT(r, link))
+		dials += r->dial != NULL;
+	return dials >= HANDSHAKES_MAX;
 }
 
 void http_client_free(struct http_client *c)

@@ -37,6 +37,11 @@ struct http_client *http_client_new(struct http_server *all, const struct dialer
 /* http_client_is_idle reports whether all requests of the client have ended. */
 bool http_client_is_idle(const struct http_client *c);
 
+/* http_client_is_congested reports whether a further request would add a TLS handshake to several
+ * that have not ended. A request that can wait, or can be dropped, should not begin then. A slow
+ * server shares its time among all handshakes, so too many of them would all time out. */
+bool http_client_is_congested(const struct http_client *c);
+
 /* http_client_free ends all connections and requests. Their `closed` must not begin new ones.
  * Requires: net still runs. */
 void http_client_free(struct http_client *c);

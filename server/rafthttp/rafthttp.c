@@ -184,6 +184,13 @@ uint64_t rafthttp_active(const struct rafthttp *t, raft_id id)
 	return p && p->active_ns ? net_now(t->o->dialer->net) - p->active_ns + 1 : 0;
 }
 
+bool rafthttp_is_congested(const struct rafthttp *t, raft_id id)
+{
+	const struct peer *p = peer_find(t, id);
+
+	return p && http_client_is_congested(p->clients[p->chosen]);
+}
+
 /* --- sending -------------------------------------------------------------------------------- */
 
 static void on_posted(struct http_exchange *x)
@@ -205,7 +212,7 @@ static bool post(struct peer *p, const struct raft_message *m)
 	static const struct http_handler handler = {.closed = on_posted};
 	size_t len = raftpb_message_size(m);
 
-	if (p->posts >= POSTS_MAX)
+	if (p->posts >= POSTS_MAX || rafthttp_is_congested(p->t, p->id))
 		return false;
 	p->posts++;
 	struct http_request *r =

@@ -89,6 +89,9 @@ void rafthttp_remove_peer(struct rafthttp *t, raft_id id);
 /* rafthttp_active returns for how many nanoseconds a member has been connected, or 0. */
 uint64_t rafthttp_active(const struct rafthttp *t, raft_id id);
 
+/* rafthttp_is_congested is http_client_is_congested for a member. */
+bool rafthttp_is_congested(const struct rafthttp *t, raft_id id);
+
 /* rafthttp_send sends each of these messages to the member that it names. Any thread.
  * Ownership: ms holds nothing afterwards. */
 void rafthttp_send(struct rafthttp *t, struct raft_messages *ms);

@@ -279,7 +279,7 @@ void transport_init(struct transport *t, const struct options *o, struct http_se
 		.resolvers = &t->resolvers,
 		.tls = secure ? peers_tls(&o->config) : NULL,
 		.connect_ns = timeout_ns,
-		.handshake_ns = timeout_ns};
+		.handshake_ns = DIAL_PEER_HANDSHAKE_NS};
 }
 
 static void begin_peers(void *arg)

@@ -66,7 +66,7 @@ static bool send_one(struct peers *p, struct forward *f, raft_id leader)
 
 	assert(all->n_in_flight < IN_FLIGHT_MAX);
 	assert(leader && leader != p->options.self);
-	if (!rafthttp_request_send(p->t, leader, &f->req))
+	if (rafthttp_is_congested(p->t, leader) || !rafthttp_request_send(p->t, leader, &f->req))
 		return false;
 	f->leader = leader;
 	LIST_INSERT_HEAD(&all->in_flight, f, link);
@@ -84,7 +84,7 @@ static void send_waiting(struct peers *p)
 		struct forward *f = take_next(&all->waiting);
 		if (send_one(p, f, leader))
 			continue;
-		enqueue(p, f); /* the member is not known here yet */
+		enqueue(p, f); /* the member is congested, or not known here yet */
 		return;
 	}
 }
