@@ -49,8 +49,10 @@ struct fetch {
 	struct subrequest *v;
 	size_t n, left; /* left: requests that have not ended */
 	struct remote_members *members;
+	size_t expected_members; /* 0: any number */
 	bool found, logs_errors;
-	sem_t done; /* posted at the first valid answer, or when all have failed */
+	bool is_done; /* at the first list of the expected length, or when all requests have ended */
+	sem_t done;
 };
 
 static const char *text_of(const struct json_value *v, struct arena *arena)
@@ -112,23 +114,27 @@ static void answered(struct rafthttp_request *q)
 	const struct http_request *r = q->request;
 	struct fetch *a = subrequest->fetch;
 	const char *cluster = q->status == 200 ? http_field(&r->x, "x-etcd-cluster-id") : NULL;
+	struct remote_members members = {0};
 
 	assert(a->left > 0);
 	a->left--;
-	if (a->found)
+	if (a->is_done)
 		return;
-	if (cluster && read_members(&q->answer, a->members)) {
-		a->members->cluster = strtoull(cluster, NULL, 16);
+	if (cluster && read_members(&q->answer, &members)) {
+		members.cluster = strtoull(cluster, NULL, 16);
+		remote_members_free(a->members);
+		*a->members = members;
 		a->found = true;
-		sem_post(&a->done);
-		return;
-	}
-	if (a->logs_errors)
+		a->is_done = !a->expected_members || members.n == a->expected_members;
+	} else if (a->logs_errors) {
 		log_warn("failed to get cluster response", LOG_STR("address", subrequest->to->text),
 			LOG_STR("error", r->error           ? r->error
 					 : q->status != 200 ? "it does not answer as a member does"
 							    : "it knows of no members"));
+	}
 	if (!a->left)
+		a->is_done = true;
+	if (a->is_done)
 		sem_post(&a->done);
 }
 
@@ -181,14 +187,20 @@ static void run(struct fetch *a)
 	sem_destroy(&a->done);
 }
 
-/* Asks all other members of --initial-cluster, and takes the first valid answer. With logs_errors,
- * it logs each failure.
+/* Asks all other members of --initial-cluster, and takes the first valid answer. If this member
+ * joins, it logs each failure, and prefers a list that is as long as its own: a member that can't
+ * apply has an outdated one.
  * Ownership: call remote_members_free(m) in any case.
  * Returns: false if no member has answered within about timeout_ns. */
 static bool fetch_members(const struct config *cfg, const struct restore_cluster *c,
-	uint64_t timeout_ns, bool logs_errors, struct remote_members *m)
+	uint64_t timeout_ns, bool joins, struct remote_members *m)
 {
-	struct fetch a = {.timeout_ns = timeout_ns, .members = m, .logs_errors = logs_errors};
+	struct fetch a = {
+		.timeout_ns = timeout_ns,
+		.members = m,
+		.expected_members = joins ? c->n : 0,
+		.logs_errors = joins,
+	};
 
 	*m = (struct remote_members){0};
 	for (size_t i = 0; i < c->n; i++) {
