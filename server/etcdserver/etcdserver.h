@@ -198,6 +198,9 @@ bool etcdserver_can_write(struct etcdserver *s);
 /* etcdserver_disk_full reports whether the WAL can't be written now, the disk has no room for the
  * database, or the changes that wait in memory for the database have reached their limit. */
 bool etcdserver_disk_full(struct etcdserver *s);
+/* etcdserver_delay_ns returns how long requests may have waited lately, because this member could
+ * not save or apply (stalls.h). It is 0 for delays below an election timeout. */
+uint64_t etcdserver_delay_ns(struct etcdserver *s);
 /* etcdserver_alarms lists the alarms that make this cluster unhealthy. These are the alarms raised
  * through the log, and NOSPACE of this member while its disk is full, since the log may then be
  * unable to store an alarm.

@@ -67,37 +67,11 @@ void leadership_transfer(struct raft_thread *t, struct rpc_call *call)
 	msg_queue_push(&t->leadership.transfers, &call->mail);
 }
 
-/* Returns the active voter with the longest log, if it has saved more than is committed. That shows
- * that its disk works, and that a write waits. Otherwise returns RAFT_NONE. */
-static raft_id voter_ahead_of_commit(const struct raft_thread *t)
+void leadership_hand_over(struct raft_thread *t, raft_id successor)
 {
-	raft_id best = RAFT_NONE;
-	struct raft_status st;
-
-	raft_rawnode_status(t->node, &st);
-	raft_index longest = st.basic.hard_state.commit;
-	for (size_t i = 0; i < st.progress_len; i++) {
-		const struct raft_progress_status *pr = &st.progress[i];
-		bool can_lead = pr->id != st.basic.id && !pr->is_learner && pr->recent_active;
-		if (can_lead && pr->match > longest) {
-			best = pr->id;
-			longest = pr->match;
-		}
-	}
-	raft_status_free(&st);
-	return best;
-}
-
-void leadership_snapshot_failed(struct raft_thread *t)
-{
-	if (!etcdserver_disk_full(t->server) || raft_rawnode_basic_status(t->node).lead_transferee)
-		return;
-	raft_id transferee = voter_ahead_of_commit(t);
-	if (transferee == RAFT_NONE)
-		return;
-	log_warn("cannot send a snapshot from a full disk; transferring leadership",
-		LOG_ID("transferee-member-id", transferee));
-	raft_rawnode_transfer_leader(t->node, transferee);
+	assert(leads(t));
+	raft_rawnode_transfer_leader(t->node, successor);
+	t->leadership.is_handing_over = true;
 }
 
 static bool is_in_progress(const struct raft_thread *t, const struct rpc_call *call)
@@ -137,6 +111,8 @@ void leadership_advance(struct raft_thread *t)
 		else
 			end_transfer(t, call);
 	}
+	if (l->is_handing_over && leadership_accepts_proposals(t))
+		l->is_handing_over = false;
 	while (l->held.first && leadership_accepts_proposals(t)) {
 		struct mail *mail = msg_queue_pop(&l->held);
 		l->n_held--;
@@ -148,8 +124,10 @@ void leadership_advance(struct raft_thread *t)
 
 bool leadership_hold(struct leadership *l, struct raft_message *m)
 {
+	bool is_transferring = l->transfers.first || l->is_handing_over;
+
 	assert(l->n_held <= HELD_MAX);
-	if (m->type != MSG_PROP || !l->transfers.first || l->n_held == HELD_MAX)
+	if (m->type != MSG_PROP || !is_transferring || l->n_held == HELD_MAX)
 		return false;
 	struct peer_event *event = xcalloc(1, sizeof *event);
 	event->m = raft_message_move(m);

@@ -12,6 +12,7 @@ struct rpc_call;
 
 struct leadership {
 	struct msg_queue transfers; /* calls that wait for a leadership transfer */
+	bool is_handing_over;       /* the transfer of leadership_hand_over has not ended */
 	struct msg_queue held;      /* other members' proposals during the transfer */
 	unsigned n_held;            /* the length of `held`; at most HELD_MAX */
 	unsigned silent_ticks;      /* since the last message from the leader */
@@ -20,10 +21,8 @@ struct leadership {
 /* leadership_transfer starts to transfer leadership to call->id. */
 void leadership_transfer(struct raft_thread *t, struct rpc_call *call);
 
-/* Call leadership_snapshot_failed when a snapshot has not reached its follower. A snapshot needs a
- * commit of the database, so a leader with a full disk can't send one. If writes wait meanwhile,
- * the leader transfers leadership. (etcd exits when its disk is full.) */
-void leadership_snapshot_failed(struct raft_thread *t);
+/* leadership_hand_over starts a transfer that no call waits for. Requires: this member leads. */
+void leadership_hand_over(struct raft_thread *t, raft_id successor);
 
 /* leadership_advance answers those calls whose transfer has ended. */
 void leadership_advance(struct raft_thread *t);

@@ -27,6 +27,27 @@ void raft_warnings_leader(struct raft_thread *t, raft_id before, raft_id leader)
 	t->logger.log(&t->logger, RAFT_LOG_INFO, text);
 }
 
+/* stuck_removal.h explains why a restart helps. */
+static bool awaits_removed_voter(const struct raft_thread *t, size_t voters)
+{
+	const struct log_end *end = &t->log_end;
+	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
+
+	if (voters != 2 || end->change_index <= st.hard_state.commit)
+		return false;
+	return end->change_type == RAFT_CONF_CHANGE_REMOVE_NODE && end->change_member != st.id &&
+	       !membership_is_learner(t->log.members, end->change_member);
+}
+
+static const char *leaderless_hint(const struct raft_thread *t, size_t voters)
+{
+	if (awaits_removed_voter(t, voters))
+		return "the removal of the only other voter is not known to be committed; if that "
+		       "member has exited, restart this one, and read its log";
+	return blanks_hint("a majority of the voters must be running and connected; other lines of "
+			   "this log show why a member can't be reached");
+}
+
 static void check_leader(struct raft_thread *t, uint64_t now)
 {
 	struct raft_warnings *w = &t->warnings;
@@ -42,10 +63,7 @@ static void check_leader(struct raft_thread *t, uint64_t now)
 	log_warn("there is no leader: reads and writes wait, and time out",
 		LOG_ID("local-member-id", etcdserver_member_id(t->server)),
 		LOG_U64("term", etcdserver_term(t->server)), LOG_U64("voters", voters),
-		LOG_U64("majority", voters / 2 + 1),
-		LOG_STR("hint",
-			blanks_hint("a majority of the voters must be running and connected; other "
-				    "lines of this log show why a member can't be reached")));
+		LOG_U64("majority", voters / 2 + 1), LOG_STR("hint", leaderless_hint(t, voters)));
 }
 
 /* The database always lags behind the WAL. If it can't be written, the operator must learn that

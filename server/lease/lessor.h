@@ -127,6 +127,10 @@ void lessor_demote(struct lessor *le);
 
 bool lessor_is_primary(const struct lessor *le);
 
+/* lessor_set_delay tells how long a renewal may have waited in this member. A lease expires that
+ * much later, so a slow leader does not end the lease of a client that has renewed it in time. */
+void lessor_set_delay(struct lessor *le, uint64_t delay_ns);
+
 /* lessor_renew resets a lease to its full TTL, and stores that in *ttl, in seconds.
  * Returns: LESSOR_OK, _NOT_FOUND, _NOT_PRIMARY, or _EXPIRED. An expired lease must not be renewed.
  *          Its client is answered when the lease is revoked; see lessor_wait. */

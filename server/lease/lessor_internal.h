@@ -36,6 +36,8 @@ struct lessor {
 	struct backend *b;
 	int64_t min_ttl;
 	bool primary;
+	uint64_t delay_ns;      /* see lessor_set_delay */
+	uint64_t expired_by_ns; /* lessor_expired has reported the leases that end by this time */
 	struct due_heap heap;
 	struct hash_table leases; /* by id */
 	struct hash_table items;  /* by key */

@@ -399,6 +399,23 @@ TEST(lessor_renew)
 	env_free(&e);
 }
 
+TEST(lessor_delay_postpones_expiry_but_revives_no_lease)
+{
+	struct env e = env_make();
+	int64_t ttl = 0;
+	int64_t id = 0;
+
+	lessor_promote(e.le, 0, 0);
+	grant(&e, 1, 10, 0);
+	lessor_set_delay(e.le, 5 * SECOND);
+	EXPECT_EQ(0, lessor_expired(e.le, 14 * SECOND, SECOND, &id, 1));
+	EXPECT_EQ(LESSOR_OK, lessor_renew(e.le, 1, 14 * SECOND, &ttl));
+	EXPECT_EQ(1, lessor_expired(e.le, 29 * SECOND, SECOND, &id, 1));
+	lessor_set_delay(e.le, 20 * SECOND);
+	EXPECT_EQ(LESSOR_EXPIRED, lessor_renew(e.le, 1, 30 * SECOND, &ttl));
+	env_free(&e);
+}
+
 TEST(lessor_list_by_expiry)
 {
 	struct env e = env_make();

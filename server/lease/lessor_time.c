@@ -17,6 +17,19 @@ void lessor_refresh(struct lessor *le, struct lease *l, uint64_t now_ns, uint64_
 	due_heap_set(&le->heap, &l->due, l->expiry_ns);
 }
 
+void lessor_set_delay(struct lessor *le, uint64_t delay_ns)
+{
+	le->delay_ns = delay_ns;
+}
+
+/* Leases that end by this time have expired. A delay revives no lease that may be revoked. */
+static uint64_t expiry_time(const struct lessor *le, uint64_t now_ns)
+{
+	uint64_t delayed_ns = now_ns > le->delay_ns ? now_ns - le->delay_ns : 0;
+
+	return delayed_ns > le->expired_by_ns ? delayed_ns : le->expired_by_ns;
+}
+
 /* --- leading -------------------------------------------------------------------------- */
 
 /* No more than three quarters of what can be revoked shall run out in any second:
@@ -81,7 +94,7 @@ enum lessor_error lessor_renew(struct lessor *le, int64_t id, uint64_t now_ns, i
 		return LESSOR_NOT_PRIMARY;
 	if (!l)
 		return LESSOR_NOT_FOUND;
-	if (l->expiry_ns <= now_ns)
+	if (l->expiry_ns <= expiry_time(le, now_ns))
 		return LESSOR_EXPIRED;
 	l->remaining_ttl = 0;
 	lessor_refresh(le, l, now_ns, 0);
@@ -124,7 +137,8 @@ size_t lessor_expired(
 	struct due *d;
 	size_t n = 0;
 
-	while (n < max && (d = due_heap_first(&le->heap)) && d->ns <= now_ns) {
+	le->expired_by_ns = expiry_time(le, now_ns);
+	while (n < max && (d = due_heap_first(&le->heap)) && d->ns <= le->expired_by_ns) {
 		ids[n++] = container_of(d, struct lease, due)->id;
 		due_heap_set(&le->heap, d, now_ns + retry_ns);
 	}

@@ -253,6 +253,7 @@ static void hand_over(struct backend *b)
 	assert(!b->flushing && !b->views_flushing);
 	if (b->on_commit)
 		b->on_commit(b->on_commit_arg);
+	__atomic_store_n(&b->flushing_since_ns, util_mono_ns(), __ATOMIC_RELAXED);
 	__atomic_store_n(&b->flushing, b->current, __ATOMIC_RELEASE);
 	b->current = batch_new();
 	decide_lateness(b);
@@ -275,6 +276,13 @@ bool backend_commit(struct backend *b)
 	}
 	pthread_mutex_unlock(&b->lock);
 	return clean;
+}
+
+uint64_t backend_commit_began_ns(const struct backend *b)
+{
+	if (!__atomic_load_n(&b->flushing, __ATOMIC_ACQUIRE))
+		return 0;
+	return __atomic_load_n(&b->flushing_since_ns, __ATOMIC_RELAXED);
 }
 
 bool backend_make_room(struct backend *b)

@@ -49,6 +49,7 @@ struct backend {
 	 * reader that takes it and then begins an LMDB transaction, both under
 	 * the lock, sees its writes in one of them. Read atomically elsewhere. */
 	struct batch *flushing;
+	uint64_t flushing_since_ns; /* read atomically, too */
 	bool stop;
 	/* The thread works in rounds. A caller sets the fields for its request, asks for a round,
 	 * and waits until that round has ended. */

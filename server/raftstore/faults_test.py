@@ -4,6 +4,7 @@
 
 python3 -B -m server.raftstore.faults_test [NAME...]"""
 
+import itertools
 import os
 import tarfile
 import time
@@ -11,19 +12,24 @@ import time
 from server.simulation import simulation
 from server.test import simulated
 from server.test.faults.api.json_api import NoAnswer, NotSent, decode, encode
+from server.test.faults.clients import services
+from server.test.faults.inject import inject
 from server.test.faults.machines.cluster import until
 from server.test.faults.machines.simulated_machine import SimulatedMachine
 from server.test.faults.model.promises import describe
+from server.test.faults.plan.kinds import NAMES
 from server.test.faults.plan.options import Options, StoreOptions
 from server.test.faults.plan.schedule import SECONDS, THREE_NAMES
 from server.test.faults.raftstore.nodes import Node, StoreCluster, retire
-from server.test.testlib import ROOT, equal, main, slow
+from server.test.testlib import ROOT, equal, main, slow, thorough
 
 PROGRAM = os.path.join(simulated.POINTS_BIN, "raftstore")
 KEY = {"key": encode("k")}
 ALL_KEYS = {"key": encode("\0"), "range_end": encode("\0")}
 DEADLINE_EXCEEDED = 4
 UNAVAILABLE = 14
+DISK_FAULTS = (inject.full_disk, inject.full_cow_disk, inject.hung_disk, inject.very_slow_disk)
+RECOVERY_SECONDS = 5
 
 
 def start(ranges=1, prepare=lambda: None):
@@ -308,6 +314,28 @@ def test_the_successor_of_a_single_node_loses_power():
     new.lose_power()
     cluster.start(new)
     equal(["kept"], values(cluster, new))
+
+
+def check_sick_node(fault, role, size):
+    names = NAMES[:size]
+    cluster = StoreCluster(simulated.new_machines(names), dict.fromkeys(names, PROGRAM), Options())
+    for node in cluster.nodes:
+        put(cluster, node, "v")
+    leader = until(cluster.leader, lambda: "nobody leads")
+    sick = leader if role == "leader" else cluster.peers_of(leader)[0]
+    healthy = cluster.peers_of(sick)
+    with fault(cluster, sick):
+        services.writes(healthy[0])
+        time.sleep(RECOVERY_SECONDS)
+        for node in healthy:
+            assert services.writes(node), (fault, role, size)
+            assert services.reads(node), (fault, role, size)
+
+
+@thorough("it takes twenty-four clusters")
+@simulated.test_each(*itertools.product(DISK_FAULTS, ("leader", "follower"), (3, 4, 5)))
+def test_the_others_write_and_read_while_a_disk_is_full_or_hangs(case):
+    check_sick_node(*case)
 
 
 if __name__ == "__main__":

@@ -12,7 +12,8 @@
 #include "server/v3rpc/lease_forward.h"
 #include "server/v3rpc/maintenance_internal.h"
 
-/* etcd's applyTimeout. After it, the other member retries. */
+/* etcd's applyTimeout. After it, the other member retries. A retry begins at the end of the queue,
+ * so a slow leader adds its delay. */
 #define ANSWER_NS NET_SECOND_NS
 enum { REQUEST_MAX = 1 << 16 };
 
@@ -256,7 +257,7 @@ static void on_end(struct http_exchange *x)
 		etcdserver_read(s, c, etcdserver_read_nothing, true);
 		return;
 	}
-	c->until_ns = util_mono_ns() + ANSWER_NS;
+	c->until_ns = util_mono_ns() + ANSWER_NS + etcdserver_delay_ns(s);
 	etcdserver_read(s, c,
 		a->what == RENEW ? lease_forward_read_renewal : lease_forward_read_time,
 		lease_forward_here(s));

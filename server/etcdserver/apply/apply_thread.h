@@ -12,10 +12,12 @@
 #include "server/etcdserver/thread_msg.h"
 
 struct apply_thread {
-	/* Once the threads run, only the apply thread uses these fields, except for inbox. While
-	 * marking_waits is set, the backend's thread may read `marking`. */
+	/* Once the threads run, only the apply thread uses these fields, except for inbox and
+	 * busy_since_ns. While marking_waits is set, the backend's thread may read `marking`. */
 	pthread_t thread;
 	struct mailbox inbox;
+	_Atomic uint64_t busy_since_ns; /* when the current turn began; 0: there is none */
+
 	struct arena requests, replies;
 	struct read_batch *waiting;   /* reads whose index is not applied yet */
 	uint64_t waiting_due_ns;      /* none of these reads expires before this time */

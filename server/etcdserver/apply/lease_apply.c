@@ -111,6 +111,7 @@ void lease_apply_check_leading(struct lease_rounds *l)
 	assert(this_thread == THREAD_APPLY);
 	if (lessor_is_primary(l->lessor) && !etcdserver_leads(l->server))
 		lessor_demote(l->lessor);
+	lessor_set_delay(l->lessor, etcdserver_delay_ns(l->server));
 }
 
 /* The proposal must not reach the next leader, which gives the lease its full time again: a client

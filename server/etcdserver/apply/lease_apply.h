@@ -32,8 +32,9 @@ struct lease_rounds {
  * first one of a term, the leader restarts the time of all leases. */
 void lease_apply_leading(struct lease_rounds *l, uint64_t term);
 
-/* lease_apply_check_leading demotes the lessor if this member no longer leads. The apply thread gets
- * no message about that, so it must check before it renews a lease or tells a time to live. */
+/* lease_apply_check_leading demotes the lessor if this member no longer leads, and tells it how
+ * late renewals may be. The apply thread gets no message about either, so it must check before it
+ * renews a lease or tells a time to live. */
 void lease_apply_check_leading(struct lease_rounds *l);
 
 /* lease_apply_tick periodically proposes to revoke expired leases, if this member leads.

@@ -116,6 +116,10 @@ raft_id peers_longest_active(struct peers *p);
 /* peers_update schedules an update of the peers from the membership. Any thread. */
 void peers_update(struct peers *p);
 
+/* peers_add_remote connects to a member that the membership does not have yet. urls has commas
+ * between them, and is copied. Raft thread. */
+void peers_add_remote(struct peers *p, raft_id id, const char *urls);
+
 /* snapshot_send starts to send a snapshot to a member. peers_report_snapshot reports the result.
  * Returns: false if sending cannot start now. */
 bool snapshot_send(struct peers *p, raft_id to, raft_term term);

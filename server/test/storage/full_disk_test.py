@@ -207,19 +207,6 @@ def test_the_disk_of_a_snapshots_sender_is_full(copy_on_write):
     scenario.expect_recovery()
 
 
-@simulated.test
-def test_a_leader_that_cannot_send_a_snapshot_transfers_leadership():
-    """Its own log does not grow, so each write needs the member that is behind."""
-    scenario = Scenario(copy_on_write=True)
-    scenario.lead()
-    with inject.refuse(scenario.cluster, scenario.others[1]):
-        scenario.write()
-        scenario.member.host.fill_disk(True)
-    scenario.write(1)
-    assert "failed to send database snapshot" in simulated.log(scenario.member)
-    scenario.expect_recovery()
-
-
 @thorough("it takes a hundred clusters")
 def test_each_point():
     check(running_points())

@@ -282,6 +282,7 @@ def test_the_last_voter_decides_only_when_it_starts():
     leader.lose_power()
     time.sleep(3)
     equal(1, uncommitted(follower))
+    wait_for_log(follower, "if that member has exited, restart this one")
 
     follower.lose_power()
     cluster.start(follower)

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* hand_over: a leader that can't do its work transfers leadership, but only with proof that the
+ * other voters can elect a successor. Raft thread only.
+ *
+ * A leader that can't save or apply renews no lease, and changes no members. (etcd has no such
+ * rule: it exits when its disk is full.) But that leader still confirms reads, and it can't vote.
+ * So an election that nobody can win would make things worse.
+ *
+ *   1. The leader has stalled (stalls.h) for two election timeouts. Its database counts only while
+ *      a member needs a snapshot.
+ *   2. It sends a probe to each other voter: a heartbeat with a special context.
+ *   3. A voter saves its term and vote again, as it must in an election, and then answers. It does
+ *      not answer if it has stalled lately, too. So leadership does not go round and round if all
+ *      members are slow.
+ *   4. If a majority answers within an election timeout, the one with the longest log takes over.
+ *      Otherwise the leader stays, and sends the next probe.
+ *
+ * etcd and RaftLab 1.3.0 answer a probe at once, as they answer any heartbeat. So a voter counts only
+ * if it has also saved the leader's log, or can't get that log without a snapshot. */
+#ifndef SERVER_ETCDSERVER_HAND_OVER_H
+#define SERVER_ETCDSERVER_HAND_OVER_H
+
+#include "raft/raft.h"
+#include "server/etcdserver/stalls.h"
+
+struct raft_thread;
+
+struct hand_over {
+	/* The latest probe. */
+	uint64_t sent_ns;      /* also its id; 0: there is none, or it has led to a transfer */
+	raft_index last_index; /* of the leader's log at that time */
+	struct raft_ids answered;
+
+	bool logged_staying; /* in this stall */
+};
+
+/* hand_over_tick applies the rule. Call it after stalls_tick. */
+void hand_over_tick(struct raft_thread *t, uint64_t now_ns);
+
+bool hand_over_is_probe(const struct raft_message *m);
+bool hand_over_is_answer(const struct raft_message *m);
+
+/* hand_over_may_answer reports whether this follower is healthy enough to send that answer. */
+bool hand_over_may_answer(const struct raft_thread *t, const struct raft_message *answer);
+
+/* hand_over_count notes an answer that this leader has received. */
+void hand_over_count(struct hand_over *h, const struct raft_message *answer);
+
+#endif
