@@ -93,18 +93,25 @@ int page_main(int argc, char **argv)
 #define KNOWN_HANG_MS 200  /* a verdict repeats the run, and the student waits for it */
 #define LOOP_SEARCH_MS 400 /* between two interrupts */
 #define REPORT_MS 5000     /* after the first interrupt */
+/* The report of an exception is no part of the call. After an endless recursion, a slow browser
+ * needs seconds for it. It has a limit, too, because it may run the student's __str__(). */
+#define TRACEBACK_MS 10000
 
 /* pass_time runs while the interpreter works. known_hang is an earlier result for this test, or 0.
  * Returns: the number of the running call if it has been interrupted, or else 0. */
 EXPORT("pass_time") unsigned long export_pass_time(int ms, unsigned long known_hang)
 {
 	static unsigned long number;
-	static int call_ms, interrupts;
+	static int call_ms, interrupts, traceback_ms;
 	int limit_ms = running.number == known_hang ? KNOWN_HANG_MS : HANG_MS;
 
 	if (running.number != number || !running.function) {
 		number = running.number;
 		call_ms = 0;
+		return 0;
+	}
+	if (python_is_reporting && !interrupts && traceback_ms < TRACEBACK_MS) {
+		traceback_ms += ms;
 		return 0;
 	}
 	call_ms += ms;

@@ -166,16 +166,6 @@ for (const course of Object.keys(COURSES).slice(1)) {
 	};
 }
 
-// WebKit runs Python several times slower than Firefox. On a busy machine, it needs minutes for a
-// part, and reaches the time limit of a call before its stack is full.
-const PYTHON_VERDICTS = {
-	Firefox: { recursion: /line 1: RecursionError/, solution: /quick check/ }, // a whole part
-	WebKit: {
-		recursion: /line 1: RecursionError|does not return/,
-		solution: /passed so far|quick check/, // at least one test
-	},
-};
-
 // The server has ended, so this also tests that Python's threads start offline.
 for (const [file, { binding, of }] of Object.entries(COURSES)) {
 	if (!binding) continue;
@@ -189,15 +179,13 @@ for (const [file, { binding, of }] of Object.entries(COURSES)) {
 		await reads(page, ".step-verdict:not(.old)", pattern);
 	};
 	const giveVerdict = TESTS[`${file} gives a verdict`];
-	TESTS[`${file} gives a verdict`] = async (page, _server, engine) => {
-		const verdicts = PYTHON_VERDICTS[engine];
+	TESTS[`${file} gives a verdict`] = async (page) => {
 		await giveVerdict(page);
+		await judge(page, `while True: pass\n${solution}`, /does not return, .* at line 1\./);
 		const recursion =
 			"import sys; sys.setrecursionlimit(99999); f = lambda n: [*map(f, [n])]; f(1)";
-		await judge(page, `${recursion}\n${solution}`, verdicts.recursion);
-		await judge(page, `while True: pass\n${solution}`, /does not return, .* at line 1\./);
-		await judge(page, solution, verdicts.solution);
-		await put(page, ""); // an edit ends the check
+		await judge(page, `${recursion}\n${solution}`, /line 1: RecursionError/);
+		await judge(page, solution, /quick check/); // the first part has passed
 	};
 }
 
@@ -207,9 +195,9 @@ async function shown(page) {
 }
 
 // Runs a test. Returns its failure, or "".
-async function failureOf(test, page, server, engine) {
+async function failureOf(test, page, server) {
 	try {
-		await test(page, server, engine);
+		await test(page, server);
 		return "";
 	} catch (error) {
 		const state = await shown(page).catch(String);
@@ -223,7 +211,7 @@ async function walk(engine) {
 	const page = await Browser.open(engine, scratch);
 	for (const [name, test] of Object.entries(TESTS)) {
 		console.log(JSON.stringify({ running: `${engine}: ${name}` }));
-		const failure = await failureOf(test, page, server, engine);
+		const failure = await failureOf(test, page, server);
 		console.log(JSON.stringify({ name: `${engine}: ${name}`, wrong: failure }));
 		if (process.env.PICTURES) {
 			const file = name.replace(/\W+/g, "-");
