@@ -216,7 +216,7 @@ class Commands(unittest.TestCase):
         machine.run("make sim-server SEEDS=1")
 
     def test_make_test(self):
-        self.assertRegex(machine.run("make test"), r"\n\d+ passed, 0 failed.*\n\Z")
+        self.assertRegex(machine.run("make test SLOW=1"), r"\n\d+ passed, 0 failed.*\n\Z")
 
     def test_the_advice_of_make_cluster(self):
         cluster = machine.start("make cluster")

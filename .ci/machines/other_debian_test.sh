@@ -4,7 +4,7 @@
 # other_debian_test.sh [WORD...] types the README's commands in minimal Debians that have only git and make:
 #
 #	bookworm   Debian 12. A user without root has an unpacked archive, and root types the apt-get lines that make prints.
-#	trixie     Debian 13. root has a clone of a git repository, and make installs the packages.
+#	trixie     Debian 13. root has a clone of a git repository, and make installs the packages. The slow tests run, too.
 #
 # Only after that does it install more, to compile the lab for WebAssembly. At the end, root and the user each type
 # `make install`, use the result without the tree, and type `make uninstall`.
@@ -85,12 +85,12 @@ uninstall_as_user() {
 
 exec 3>&1
 for release in ${RELEASE:-bookworm trixie}; do
-	[ "$release" = bookworm ] && user=student || user=root
+	[ "$release" = bookworm ] && user=student slow= || user=root slow=' SLOW=1'
 	m=$scratch/$release failed_before=$failed
 	check "a minimal Debian with this tree" tree
 	if [ $failed = $failed_before ]; then
 		check "make demo" typed 'make demo'
-		check "make test" typed "make test${only:+ ONLY='$only'}"
+		check "make test" typed "make test$slow${only:+ ONLY='$only'}"
 		for course in $courses; do
 			check "start $course" start "$course"
 		done

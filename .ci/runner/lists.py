@@ -1,27 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """The suites of `make test`, `make test-ci`, `make test-all` and `make coverage`.
 
-A suite in Python is found by its name, x_test.py. Lines at its top may say more:
-
-    # make test-ci             it tests corner cases, or is slow: `make test` leaves it to .ci/run
-    # make test-all            only `make test-all` runs it
-    # needs: sim bin/etcdutl   the files below build/ that make must build for it. bin/ stands for
-                               the folder of the programs, and `simulation` for all that
-                               server/test/simulated.py uses.
-    # reads: manual NOTICE     its inputs besides those of its area: areas, files and folders
-    # exclusive: clock         it has a real clock or a browser, so `make test-all` runs no other
-                               suite meanwhile. The word is its part, one of PARTS.
-
+suite_files.py describes how a suite in Python chooses its list.
 The order of a list counts only until the suites' times are known. Put long suites first."""
 
-import ast
-import functools
 import re
 from dataclasses import dataclass, replace
-from pathlib import Path
 
-from runner import areas
+from runner import areas, suite_files
 from runner.suite import Suite
+from runner.suite_files import TestFile
 
 FOLDERS = ("server", "client", "Documentation", "lab", ".ci")
 # The parts of `make test-all`. Documentation/testing.md says what each has.
@@ -50,8 +38,6 @@ DEBIANS = ("bookworm", "trixie")
 TOOLCHAINS_TEST = "lab/toolchain/toolchains_test.py"
 AWKWARD_TEST = ".ci/machines/awkward_machine_test.py"
 INSTALL_TEST = "server/test/install/install_test.py"
-USES_JUDGE = re.compile(r"\b(under_load|simulated\.play|simulate|Trial)\b")
-SLOW_MARK = re.compile(r"^ *@(\w+\.)?slow$", re.M)
 
 
 @dataclass(frozen=True)
@@ -87,67 +73,6 @@ class Build:
 # --- suites in Python ---------------------------------------------------------------------------
 
 
-@functools.cache
-def unlinted() -> set[str]:
-    return set(Path(".ci/unlinted.txt").read_text(encoding="utf-8").splitlines())
-
-
-@dataclass(frozen=True)
-class TestFile:
-    path: str
-    text: str
-
-    def words(self, key: str) -> list[str]:
-        """The words of the lines `# KEY ...`."""
-        return " ".join(re.findall(rf"^# {key} (.*)", self.text, re.M)).split()
-
-    @property
-    def target(self) -> str:
-        """The smallest target of make that runs it."""
-        mark = re.search(r"^# make (test-ci|test-all)$", self.text, re.M)
-        return mark[1] if mark else "test"
-
-    @property
-    def area(self) -> str:
-        """The tests of the area `sim` use the lab's tools, such as the grader."""
-        own = areas.area_of(self.path)
-        return "lab" if own == "sim" else own
-
-    @functools.cached_property
-    def slow_tests(self) -> dict[str, str]:
-        """The code of each test that has the mark @slow of lab/base/suite.py, by its name."""
-        if not SLOW_MARK.search(self.text):
-            return {}
-        found = {}
-        for node in ast.walk(ast.parse(self.text)):
-            if isinstance(node, ast.FunctionDef | ast.ClassDef):
-                decorators = [f"@{ast.unparse(each)}" for each in node.decorator_list]
-                if any(map(SLOW_MARK.match, decorators)):
-                    found[node.name] = ast.unparse(node)
-        return found
-
-    @property
-    def weaker_when_sanitized(self) -> list[str]:
-        """The slow tests that may check less under ASan: those that ask about sanitizers, and those
-        of a file that uses the judge. Only plain programs record their calls of libraft for it."""
-        if USES_JUDGE.search(self.text):
-            return list(self.slow_tests)
-        return [name for name, code in self.slow_tests.items() if "sanitized" in code.lower()]
-
-    @property
-    def start(self) -> str:
-        """The command that runs it."""
-        is_old = self.path in unlinted() and not self.path.startswith("lab/")
-        if is_old or self.path.startswith(".ci/"):
-            return f"python3 -B {self.path}"
-        return "python3 -B -m " + self.path.removesuffix(".py").replace("/", ".")
-
-
-def test_files(*folders: str) -> list[TestFile]:
-    paths = [path for folder in folders for path in sorted(Path(folder).rglob("*_test.py"))]
-    return [TestFile(str(path), path.read_text(encoding="utf-8")) for path in paths]
-
-
 def python_suite(build: Build, file: TestFile, sanitizer: str = "", settings: str = "") -> Suite:
     needs = file.words("needs:")
     if file.path.startswith(("server/", "client/")):
@@ -173,7 +98,7 @@ def slow_suite(build: Build, file: TestFile, names: list[str]) -> Suite:
 
 def gate_under_asan() -> list[TestFile]:
     """The server's suites of .ci/run. INSTALL_TEST would only repeat its plain run."""
-    files = test_files("server")
+    files = suite_files.find("server")
     return [file for file in files if file.target != "test-all" and file.path != INSTALL_TEST]
 
 
@@ -209,11 +134,15 @@ def installed_library(build: Build) -> Suite:
     )
 
 
-def small_suites(build: Build) -> list[Suite]:
+def conformance_scripts(build: Build) -> Suite:
     datadriven = f"{build.folder}/datadriven"
+    return Suite("conformance scripts", f"{datadriven} raft/test/testdata", (datadriven,), "raft")
+
+
+def small_suites(build: Build) -> list[Suite]:
     c_tests = "$(find raft/test lab/cluster -name '*_test.c')"
     return [
-        Suite("conformance scripts", f"{datadriven} raft/test/testdata", (datadriven,), "raft"),
+        conformance_scripts(build),
         Suite(
             "etcd's raft tests",
             f"awk -f raft/test/etcd_tests.awk raft/test/etcd_tests.txt {c_tests}",
@@ -245,9 +174,18 @@ def test(build: Build) -> list[Suite]:
     for unit in unit_suites(build, "", "server_test", "raft_test", "client_test"):
         suites.append(replace(unit, command=f"{unit.command} --skip-slow"))
     suites += small_suites(build)
-    for file in test_files(*FOLDERS):
+    for file in suite_files.find(*FOLDERS):
         if file.target == "test":
             suites.append(python_suite(build, file, settings="SKIP_SLOW=1"))
+    return suites
+
+
+def test_slow(build: Build) -> list[Suite]:
+    """The tests of .ci/run that need neither sanitizers nor linters, for other machines."""
+    suites = [check_lab(), installed_library(build), *unit_suites(build), *small_suites(build)]
+    for file in suite_files.find(*FOLDERS):
+        if file.target != "test-all" and not file.path.startswith(".ci/"):
+            suites.append(python_suite(build, file))
     return suites
 
 
@@ -266,7 +204,7 @@ def test_ci(build: Build) -> list[Suite]:
         Suite("raft_checker: a known fault", finds, (checker,), "raft"),
     ]
     sanitized = gate_under_asan()
-    for file in test_files(*FOLDERS):
+    for file in suite_files.find(*FOLDERS):
         in_plain_build = list(file.slow_tests)
         if file in sanitized:
             suites.append(python_suite(build, file, "address"))
@@ -279,9 +217,8 @@ def test_ci(build: Build) -> list[Suite]:
 
 
 def coverage(build: Build) -> list[Suite]:
-    datadriven = f"{build.folder}/datadriven"
     return [
-        Suite("conformance scripts", f"{datadriven} raft/test/testdata", area="raft"),
+        replace(conformance_scripts(build), targets=()),
         *(python_suite(build, file) for file in gate_under_asan()),
         *unit_suites(build, "", "raft_test", "sim_test", "server_test"),
     ]
@@ -309,7 +246,7 @@ def part_of(file: TestFile) -> str:
 def plain_suites(build: Build) -> list[Suite]:
     """Each suite in Python, with all of its tests."""
     suites = []
-    for file in test_files(*FOLDERS):
+    for file in suite_files.find(*FOLDERS):
         if file.path not in (TOOLCHAINS_TEST, AWKWARD_TEST):
             suites.append(placed(python_suite(build, file), file, part_of(file), "tests"))
     return suites
@@ -322,7 +259,7 @@ def sanitized_suites(build: Build) -> list[Suite]:
     programs = ["bin/etcd", "bin/etcdctl", "bin/etcdutl", "bin/raftstore"]
     helpers = ["linearizable", "timeline-page", "request", "voter"]
     needs = ("tests", *build.under("address").targets(programs + helpers))
-    for file in test_files("server", "client"):
+    for file in suite_files.find("server", "client"):
         if TSAN_TESTS.fullmatch(file.path):
             suites.append(
                 placed(python_suite(build, file, "thread", LESS_WORK), file, "sanitizers")
@@ -415,4 +352,10 @@ def test_all(build: Build) -> list[Suite]:
     ]
 
 
-LISTS = {"test": test, "test-ci": test_ci, "test-all": test_all, "coverage": coverage}
+LISTS = {
+    "test": test,
+    "test-slow": test_slow,
+    "test-ci": test_ci,
+    "test-all": test_all,
+    "coverage": coverage,
+}

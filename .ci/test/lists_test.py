@@ -18,7 +18,7 @@ sys.path.insert(0, os.path.abspath(f"{__file__}/../.."))
 sys.path.insert(0, os.path.abspath(f"{__file__}/../../.."))
 
 import layers
-from runner import areas, lists
+from runner import areas, lists, suite_files
 from runner.inputs import Inputs
 
 from lab.base import suite
@@ -29,6 +29,7 @@ RULE = re.compile(r"^([^#\s:=]+):(?!=)([^=\n]*)$", re.M)
 EVERYTHING = "tests"
 
 
+@functools.cache
 def suites_of(name):
     return lists.LISTS[name](BUILD)
 
@@ -71,13 +72,13 @@ class Lists(unittest.TestCase):
 
     def test_the_largest_list_has_each_file_and_each_suite_has_a_part(self):
         commands = " ".join(one.command + " " for one in suites_of("test-all"))
-        for file in lists.test_files(*lists.FOLDERS):
+        for file in suite_files.find(*lists.FOLDERS):
             self.assertIn(file.start + " ", commands)
         self.assertEqual(set(lists.PARTS), {one.part for one in suites_of("test-all")})
 
     def test_each_slow_test_runs_before_a_change_lands(self):
         commands = [one.command for one in suites_of("test-ci")]
-        for file in lists.test_files(*lists.FOLDERS):
+        for file in suite_files.find(*lists.FOLDERS):
             marks = re.findall(r"^ *@[\w.]*\bslow\b|\bslow\((?!\))", file.text, re.M)
             self.assertEqual(len(marks), len(file.slow_tests), f"{file.path}: write @slow alone")
             if marks:
@@ -86,7 +87,7 @@ class Lists(unittest.TestCase):
                 self.assertTrue(any(command.endswith(ends) for command in commands), file.path)
 
     def test_a_suite_with_a_browser_is_exclusive(self):
-        for file in lists.test_files("server", "lab"):
+        for file in suite_files.find("server", "lab"):
             if re.search(r"^from .* import .*\bin_(chromium|browser)\b", file.text, re.M):
                 self.assertTrue(
                     file.words("exclusive:"), f"{file.path} needs a line `# exclusive:`"
@@ -97,14 +98,16 @@ class InputsOfSuites(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.inputs = Inputs("build", groups=[], downloads=False)
+        cls.paths = {}  # of the inputs, by a suite's area and reads
         cls.tree = {file.path for file in cls.inputs.files}
 
     def expect_inputs(self, used_by):
         """used_by(suite): paths, of which those in the tree must be its inputs."""
         wrong = set()
         for one in all_suites():
-            inputs = {file.path for file in self.inputs.files_of(one)}
-            lacking = sorted((used_by(one) & self.tree) - inputs)
+            if (one.area, one.reads) not in self.paths:
+                self.paths[one.area, one.reads] = {file.path for file in self.inputs.files_of(one)}
+            lacking = sorted((used_by(one) & self.tree) - self.paths[one.area, one.reads])
             if lacking:
                 wrong.add(f"{one.name} also uses {' '.join(lacking[:5])}")
         advice = "Add a line `# reads:` to the suite, or change .ci/runner/areas.py"

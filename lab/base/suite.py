@@ -44,7 +44,7 @@ def thorough(reason: str) -> Callable[[Any], Any]:
 
 def slow(test: Any) -> Any:
     """Marks a test, or a class of tests, that `make test` leaves to `make test-ci`. Write it as the
-    first decorator, in the suite's own file: .ci/runner/lists.py finds the test there."""
+    first decorator, in the suite's own file: .ci/runner/suite_files.py finds the test there."""
     return unittest.skipIf(SKIP_SLOW, "left to make test-ci")(test)
 
 
