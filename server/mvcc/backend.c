@@ -210,11 +210,19 @@ size_t backend_pending(const struct backend *b)
 	return b->current->n;
 }
 
+/* Returns: the age at which a late batch is due. */
+static int late_due_ms(const struct batch *batch)
+{
+	uint64_t idle_ms = (batch->last_ns - batch->first_ns) / 1000000 + BACKEND_LATE_IDLE_MS;
+
+	return idle_ms < BACKEND_LATE_INTERVAL_MS ? (int)idle_ms : BACKEND_LATE_INTERVAL_MS;
+}
+
 int backend_commit_due(const struct backend *b, uint64_t now_ns)
 {
 	const struct batch *batch = b->current;
 	bool is_small = batch->bytes < BACKEND_SMALL_BATCH_BYTES;
-	int most_ms = b->late && is_small ? BACKEND_LATE_INTERVAL_MS : b->batch_ms;
+	int most_ms = b->late && is_small ? late_due_ms(batch) : b->batch_ms;
 	uint64_t age_ms;
 	int left;
 

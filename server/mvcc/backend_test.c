@@ -79,7 +79,7 @@ TEST(backend_commits_come_late_far_from_the_limit)
 
 	backend_set_late(e.b, 1ull << 30);
 	put(e.b, "a", "1");
-	EXPECT(backend_commit_due(e.b, now) > 9000);
+	EXPECT(backend_commit_due(e.b, now) >= BACKEND_LATE_IDLE_MS);
 	for (int i = 0; i < 64; i++)
 		backend_put(e.b, BACKEND_KEY, "b", 1, big, sizeof big);
 	EXPECT_EQ(0, backend_commit_due(e.b, now));
@@ -104,7 +104,7 @@ TEST(backend_commits_that_change_the_size_are_not_late)
 	EXPECT(backend_commit_due(e.b, 0) <= 100);
 	EXPECT(backend_sync(e.b));
 	put(e.b, "a", "1");
-	EXPECT(backend_commit_due(e.b, 0) > 9000);
+	EXPECT_EQ(BACKEND_LATE_IDLE_MS, backend_commit_due(e.b, 0));
 	testdb_free(&e);
 }
 

@@ -124,8 +124,10 @@ static struct batch_op *append(struct batch *batch, enum backend_bucket bucket, 
 	unsigned char *bytes = take_bytes(batch, key_len + value_len);
 	struct batch_op *op;
 
+	if (batch->bytes < BACKEND_SMALL_BATCH_BYTES)
+		batch->last_ns = util_mono_ns();
 	if (batch->n == 0)
-		batch->first_ns = util_mono_ns();
+		batch->first_ns = batch->last_ns;
 	grow(batch);
 	memcpy(bytes, key, key_len);
 	op = &batch->ops[batch->n];

@@ -34,6 +34,7 @@ struct batch {
 	struct batch_chunk *chunks;
 	size_t bytes;      /* of keys and values */
 	uint64_t first_ns; /* util_mono_ns() of the first op */
+	uint64_t last_ns;  /* the same of the last op, as long as the batch is small */
 };
 
 /* batch_new makes an empty batch. The caller holds its only reference. */
