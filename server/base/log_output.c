@@ -2,6 +2,7 @@
 #include "server/base/log_output.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -12,12 +13,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "server/base/log_journal.h"
 #include "server/base/log_queue.h"
+#include "server/base/util.h"
 
 enum {
 	OUTPUTS_MAX = 16,
@@ -66,6 +69,32 @@ static int open_file(const char *name)
 	return fd >= 0 ? fd : open(name, O_WRONLY | O_NONBLOCK | O_CLOEXEC);
 }
 
+/* Returns the path of a URL "file:///path", which the caller frees; NULL if it has another host. */
+static char *path_of_url(const char *url)
+{
+	const char *from = url + strlen("file:");
+
+	if (strncmp(from, "//localhost/", strlen("//localhost/")) == 0)
+		from += strlen("//localhost");
+	else if (strncmp(from, "///", strlen("///")) == 0)
+		from += strlen("//");
+	else if (strncmp(from, "//", strlen("//")) == 0)
+		return NULL;
+
+	struct strbuf path = {0};
+	for (; *from; from++) {
+		if (*from == '%' && isxdigit((unsigned char)from[1]) &&
+			isxdigit((unsigned char)from[2])) {
+			const char digits[] = {from[1], from[2], 0};
+			strbuf_putc(&path, (char)strtol(digits, NULL, 16));
+			from += 2;
+		} else {
+			strbuf_putc(&path, *from);
+		}
+	}
+	return strbuf_take(&path);
+}
+
 static bool is_same_file(int a, int b)
 {
 	struct stat x, y;
@@ -112,12 +141,17 @@ const char *log_output_open(const char *name, struct log_output **o)
 			return error;
 		}
 	} else {
-		fd = open_file(name);
-		if (fd < 0) {
-			snprintf(error, sizeof error, "--log-outputs: cannot open %s: %s", name,
+		bool is_url = strncasecmp(name, "file:/", strlen("file:/")) == 0;
+		char *path = is_url ? path_of_url(name) : xstrdup(name);
+		if (!path)
+			return "--log-outputs: write the URL of a file as file:///absolute/path";
+		fd = open_file(path);
+		if (fd < 0)
+			snprintf(error, sizeof error, "--log-outputs: cannot open %s: %s", path,
 				strerror(errno));
+		free(path);
+		if (fd < 0)
 			return error;
-		}
 	}
 	*o = find_or_add(fd);
 	return *o ? NULL : "--log-outputs names too many outputs";

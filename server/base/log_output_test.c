@@ -162,6 +162,21 @@ TEST(log_output_resumes_after_a_full_disk)
 	testdir_remove(dir);
 }
 
+TEST(log_output_takes_the_url_of_a_file)
+{
+	char *dir = testdir_make();
+	char *url = xasprintf("file://%s/a%%20log", dir);
+	char *path = xasprintf("%s/a log", dir);
+	struct log_output *o;
+
+	EXPECT_STR_EQ(NULL, log_output_open(url, &o));
+	EXPECT_EQ(0, access(path, W_OK));
+	EXPECT(strstr(log_output_open("file://host/log", &o), "file:///absolute/path"));
+	free(path);
+	free(url);
+	testdir_remove(dir);
+}
+
 static void fail_an_assertion(void)
 {
 	assert(!"reached");

@@ -67,7 +67,7 @@ def test_config_file_by_environment_and_its_errors():
 
 
 def test_refused_by_name():
-    for flag in ("--discovery=http://x", "--proxy=on", "--memory-mlock", "--enable-log-rotation"):
+    for flag in ("--discovery=http://x", "--proxy=on", "--ca-file=x"):
         status, out, err = run_ours(flag)
         equal((2, ""), (status, out), flag)
         start = "etcd: flag -%s is not supported yet: " % flag[2:].split("=")[0]

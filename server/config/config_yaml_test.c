@@ -142,6 +142,33 @@ TEST(config_yaml_of_earlier_releases)
 	config_free(&c);
 }
 
+TEST(config_yaml_merges_mappings)
+{
+	EXPECT(load("x-first: &first {cert-file: first.pem, key-file: first.key}\n"
+		    "client-transport-security: &tls\n"
+		    "  cert-file: client.pem\n"
+		    "  key-file: client.key\n"
+		    "  trusted-ca-file: ca.pem\n"
+		    "peer-transport-security:\n"
+		    "  <<: [*first, *tls]\n"
+		    "  key-file: own.key\n"
+		    "<<: {name: merged, peer-transport-security: {client-cert-auth: true}}\n"));
+	EXPECT_STR_EQ("first.pem", c.peer_cert_file);
+	EXPECT_STR_EQ("own.key", c.peer_key_file);
+	EXPECT_STR_EQ("ca.pem", c.peer_trusted_ca_file);
+	EXPECT_STR_EQ("merged", c.name);
+	EXPECT(!c.peer_client_cert_auth);
+	config_free(&c);
+
+	EXPECT(!load("&self {<<: *self}"));
+	EXPECT(strstr(c.error, "merged by <<"));
+	config_free(&c);
+
+	EXPECT(!load("peer-transport-securty: &unused {cert-file: a.pem}"));
+	EXPECT(strstr(c.error, "no such key"));
+	config_free(&c);
+}
+
 TEST(config_yaml_errors_name_the_line)
 {
 	static const struct {

@@ -19,7 +19,9 @@ enum {
 	FILE_MAX = 32 << 10,
 	/* libyaml takes quadratic time for brackets in brackets; no configuration needs
 	 * many. */
-	BRACKETS_MAX = 1000
+	BRACKETS_MAX = 1000,
+	/* A mapping may merge itself, or the same one again and again. */
+	MERGES_MAX = 100
 };
 
 struct reader {
@@ -27,6 +29,8 @@ struct reader {
 	const char *file;
 	yaml_document_t doc;
 	bool *set;
+	unsigned merges;
+	unsigned sections; /* a bit for each place whose mapping has been read */
 };
 
 static bool fail_at(struct reader *r, const yaml_node_t *at, const char *fmt, ...)
@@ -209,41 +213,103 @@ static const struct config_flag *find_flag(const char *key, enum config_flag_pla
 	return f && f->place == place ? f : NULL;
 }
 
-static bool read_mapping(struct reader *r, const yaml_node_t *map, enum config_flag_place place);
+static bool read_mapping(
+	struct reader *r, const yaml_node_t *map, enum config_flag_place place, bool is_merged);
 
+/* Returns: the place whose mapping has this key; PLACE_TOP if there is none. */
+static enum config_flag_place section_of(const char *key)
+{
+	if (strcmp(key, "client-transport-security") == 0)
+		return PLACE_CLIENT;
+	if (strcmp(key, "peer-transport-security") == 0)
+		return PLACE_PEER;
+	return strcmp(key, "socket-options") == 0 ? PLACE_SOCKET : PLACE_TOP;
+}
+
+/* Whether an alias refers to the node. libyaml has replaced each alias by its node. */
+static bool has_alias(struct reader *r, const yaml_node_t *node)
+{
+	unsigned uses = 0;
+
+	for (const yaml_node_t *n = r->doc.nodes.start; n < r->doc.nodes.top; n++) {
+		if (n->type == YAML_MAPPING_NODE)
+			for (yaml_node_pair_t *p = n->data.mapping.pairs.start;
+				p < n->data.mapping.pairs.top; p++)
+				uses += yaml_document_get_node(&r->doc, p->value) == node;
+		if (n->type == YAML_SEQUENCE_NODE)
+			for (yaml_node_item_t *i = n->data.sequence.items.start;
+				i < n->data.sequence.items.top; i++)
+				uses += yaml_document_get_node(&r->doc, *i) == node;
+	}
+	return uses > 1;
+}
+
+/* is_merged: the pair counts only if its key has not been read. */
 static bool read_pair(struct reader *r, const yaml_node_t *key, const yaml_node_t *value,
-	enum config_flag_place place)
+	enum config_flag_place place, bool is_merged)
 {
 	size_t i;
 
 	if (!is_scalar(key))
 		return fail_at(r, key, "a key must be a word");
-	if (place == PLACE_TOP && strcmp(scalar(key), "client-transport-security") == 0)
-		return read_mapping(r, value, PLACE_CLIENT);
-	if (place == PLACE_TOP && strcmp(scalar(key), "peer-transport-security") == 0)
-		return read_mapping(r, value, PLACE_PEER);
-	if (place == PLACE_TOP && strcmp(scalar(key), "socket-options") == 0)
-		return read_mapping(r, value, PLACE_SOCKET);
+	enum config_flag_place section = place == PLACE_TOP ? section_of(scalar(key)) : PLACE_TOP;
+	if (section != PLACE_TOP) {
+		bool was_read = r->sections & 1u << section;
+		r->sections |= 1u << section;
+		return (is_merged && was_read) || read_mapping(r, value, section, false);
+	}
 	const struct config_flag *f = find_flag(scalar(key), place, &i);
+	if (!f && value->type == YAML_MAPPING_NODE && has_alias(r, value))
+		return true; /* the key only holds an anchor */
 	if (!f)
 		return fail_at(r, key, "no such key: %s", scalar(key));
 	if (r->set[i])
-		return fail_at(r, key, "%s is there twice", scalar(key));
+		return is_merged || fail_at(r, key, "%s is there twice", scalar(key));
 	r->set[i] = true;
 	return set_value(r, f, key, value);
 }
 
-static bool read_mapping(struct reader *r, const yaml_node_t *map, enum config_flag_place place)
+static bool is_merge_key(const yaml_node_t *key)
+{
+	return is_scalar(key) && is_plain(key) && strcmp(scalar(key), "<<") == 0;
+}
+
+/* The value of `<<` is a mapping, or a sequence of them in which the first one wins. */
+static bool merge(struct reader *r, const yaml_node_t *value, enum config_flag_place place)
+{
+	if (++r->merges > MERGES_MAX)
+		return fail_at(r, value, "more than %d mappings are merged by <<", MERGES_MAX);
+	if (value->type != YAML_SEQUENCE_NODE)
+		return read_mapping(r, value, place, true);
+	for (yaml_node_item_t *i = value->data.sequence.items.start;
+		i < value->data.sequence.items.top; i++)
+		if (!merge(r, yaml_document_get_node(&r->doc, *i), place))
+			return false;
+	return true;
+}
+
+/* The mapping's own keys win over those that it merges. */
+static bool read_mapping(
+	struct reader *r, const yaml_node_t *map, enum config_flag_place place, bool is_merged)
 {
 	if (map->type == YAML_SCALAR_NODE && is_null(map))
 		return true;
 	if (map->type != YAML_MAPPING_NODE)
 		return fail_at(r, map, "this must be a mapping, `key: value` in each line");
-	for (yaml_node_pair_t *p = map->data.mapping.pairs.start; p < map->data.mapping.pairs.top;
-		p++)
-		if (!read_pair(r, yaml_document_get_node(&r->doc, p->key),
-			    yaml_document_get_node(&r->doc, p->value), place))
+
+	const yaml_node_pair_t *first = map->data.mapping.pairs.start;
+	const yaml_node_pair_t *end = map->data.mapping.pairs.top;
+	for (const yaml_node_pair_t *p = first; p < end; p++) {
+		const yaml_node_t *key = yaml_document_get_node(&r->doc, p->key);
+		const yaml_node_t *value = yaml_document_get_node(&r->doc, p->value);
+		if (!is_merge_key(key) && !read_pair(r, key, value, place, is_merged))
 			return false;
+	}
+	for (const yaml_node_pair_t *p = first; p < end; p++) {
+		const yaml_node_t *key = yaml_document_get_node(&r->doc, p->key);
+		if (is_merge_key(key) && !merge(r, yaml_document_get_node(&r->doc, p->value), place))
+			return false;
+	}
 	return true;
 }
 
@@ -280,7 +346,7 @@ bool config_load_text(struct config *c, const char *file, const char *text, size
 	}
 	const yaml_node_t *root = yaml_document_get_root_node(&r.doc);
 	if (root)
-		ok = read_mapping(&r, root, PLACE_TOP);
+		ok = read_mapping(&r, root, PLACE_TOP, false);
 	yaml_document_delete(&r.doc);
 	yaml_parser_delete(&parser);
 	return ok;
