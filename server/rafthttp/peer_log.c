@@ -99,6 +99,14 @@ void peer_log_unanswered(const struct peer *p, const struct http_request *r)
 	free(text);
 }
 
+/* Start scripts of container images wait for this line of etcd. */
+void peer_log_established(const struct peer *p, const char *field, enum frames_kind kind)
+{
+	log_info("established TCP streaming connection with remote peer",
+		LOG_STR(field, kind == FRAMES_MESSAGE ? "stream Message" : "stream MsgApp v2"),
+		LOG_ID("local-member-id", p->t->o->self), LOG_ID("remote-peer-id", p->id));
+}
+
 void peer_log_reachable(const struct peer *p)
 {
 	char beginning[24];

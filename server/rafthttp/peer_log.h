@@ -23,4 +23,7 @@ void peer_log_reachable(const struct peer *p);
 /* peer_log_rejected: we have refused another member's request. */
 void peer_log_rejected(const struct rafthttp *t, const struct http_exchange *x, const char *reason);
 
+/* peer_log_established logs a new stream. field is etcd's name for its direction. */
+void peer_log_established(const struct peer *p, const char *field, enum frames_kind kind);
+
 #endif

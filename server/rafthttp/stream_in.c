@@ -47,6 +47,7 @@ static void on_head(struct http_exchange *x)
 	s->open = status == 200 && peer_fingerprint_matches(s->peer->t, x);
 	if (s->open) {
 		s->peer->log_mismatch = false;
+		peer_log_established(s->peer, "stream-reader-type", s->frames.kind);
 		peer_stream_opened(s->peer);
 		note_activity(s->peer, NULL);
 	} else if (status == 200) {

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "server/rafthttp/peer.h"
+#include "server/rafthttp/peer_log.h"
 
 /* Limits the unsent bytes of a stream. Raft's flow control (max_inflight_msgs) handles slow peers;
  * this limit is for a peer that reads nothing. */
@@ -28,6 +29,7 @@ void stream_out_open(struct stream_out *s, struct http_exchange *x)
 	s->x = x;
 	x->handler = &handler;
 	x->state = s;
+	peer_log_established(s->peer, "stream-writer-type", kind);
 	peer_stream_opened(s->peer);
 }
 

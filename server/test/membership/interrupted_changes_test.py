@@ -198,6 +198,9 @@ def test_a_moved_member_is_reached_at_its_new_url(state):
         cluster.start(moved)
         time.sleep(1)
         assert "peer became active" in leader.output(offset)
+        # Start scripts of container images wait for this line.
+        line = "established TCP streaming connection with remote peer"
+        assert line in moved.output(moved.log_offset)
 
 
 @simulated.test
