@@ -45,7 +45,8 @@ static grpc_channel_credentials *rpc_credentials(struct pool *p, const struct rp
 		tls->skip_verify ? grpc_tls_certificate_verifier_no_op_create()
 				 : tls_verifier_new(root);
 
-	rpc_tls_certificates(options, tls, root);
+	/* gRPC would add the authorities that it trusts to our chain. Only the verifier needs them. */
+	rpc_tls_certificates(options, tls, tls->cert ? tls->cert : root);
 	/* The verifier replaces gRPC's checks of the chain and of the host. */
 	grpc_tls_credentials_options_set_certificate_verifier(options, verifier);
 	grpc_tls_certificate_verifier_release(verifier);

@@ -84,7 +84,7 @@ static int session_tls_root(struct ctl *ctl, const char *path, const char **root
 	if (code)
 		return code;
 	struct strbuf *roots = pool_text(ctl->pool);
-	if (!system_roots_add(roots, text, strlen(text)))
+	if (!system_roots_add(roots, text, path))
 		return ctl_fail(ctl, CTL_BAD_ARGS,
 			"there is no certificate in %s: --cacert needs CA certificates in PEM",
 			path);

@@ -2,7 +2,6 @@
 #include "client/system_roots.h"
 
 #include <dirent.h>
-#include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/x509.h>
 #include <stdbool.h>
@@ -10,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+#include "server/net/tls_pem.h"
 
 /* The CA bundles of common systems. As in Go, the first readable file is used, and all
  * directories. */
@@ -22,40 +23,20 @@ static const char *const system_root_files[] = {
 };
 static const char system_root_dirs[] = "/etc/ssl/certs:/etc/pki/tls/certs";
 
-/* system_root_add appends one block of PEM, if it is a certificate. */
-static bool system_root_add(struct strbuf *roots, const char *name, const uint8_t *der, long len)
+size_t system_roots_add(struct strbuf *roots, const char *pem, const char *path)
 {
-	const uint8_t *end = der;
-	X509 *cert = strcmp(name, "CERTIFICATE") == 0 ? d2i_X509(NULL, &end, len) : NULL;
-	BIO *out = cert ? BIO_new(BIO_s_mem()) : NULL;
+	STACK_OF(X509) *certs = tls_pem_certificates(pem, path);
+	BIO *out = BIO_new(BIO_s_mem());
+	int n = sk_X509_num(certs);
 	char *text = NULL;
-	long text_len = 0;
 
-	if (out && PEM_write_bio_X509(out, cert))
-		text_len = BIO_get_mem_data(out, &text);
-	strbuf_append(roots, text, (size_t)text_len);
+	for (int i = 0; i < n; i++)
+		PEM_write_bio_X509(out, sk_X509_value(certs, i));
+	long len = BIO_get_mem_data(out, &text);
+	strbuf_append(roots, text, (size_t)len);
 	BIO_free(out);
-	X509_free(cert);
-	return cert != NULL;
-}
-
-size_t system_roots_add(struct strbuf *roots, const char *pem, size_t len)
-{
-	BIO *in = BIO_new_mem_buf(pem, len > INT32_MAX ? INT32_MAX : (int)len);
-	char *name, *header;
-	uint8_t *der;
-	size_t n = 0;
-	long der_len;
-
-	while (PEM_read_bio(in, &name, &header, &der, &der_len)) {
-		n += system_root_add(roots, name, der, der_len);
-		OPENSSL_free(name);
-		OPENSSL_free(header);
-		OPENSSL_free(der);
-	}
-	ERR_clear_error();
-	BIO_free(in);
-	return n;
+	sk_X509_pop_free(certs, X509_free);
+	return (size_t)n;
 }
 
 /* system_roots_file returns false if it cannot be read. */
@@ -70,7 +51,7 @@ static bool system_roots_file(struct pool *p, struct strbuf *roots, const char *
 	pem = pool_read(p, f);
 	bad = ferror(f);
 	fclose(f);
-	system_roots_add(roots, pem->data, pem->len);
+	system_roots_add(roots, pem->data ? pem->data : "", NULL);
 	return !bad;
 }
 

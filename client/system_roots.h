@@ -10,8 +10,9 @@
  * Returns: the certificates in PEM; NULL if neither variable is set. */
 const char *system_roots(struct pool *p);
 
-/* system_roots_add appends the valid certificates of a PEM text, and skips the rest.
+/* system_roots_add appends the valid certificates of a PEM text, and skips the rest. Unless path is
+ * NULL, it warns of flawed blocks.
  * Returns: their number. */
-size_t system_roots_add(struct strbuf *roots, const char *pem, size_t len);
+size_t system_roots_add(struct strbuf *roots, const char *pem, const char *path);
 
 #endif

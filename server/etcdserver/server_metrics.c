@@ -12,6 +12,7 @@
 #include "server/etcdserver/thread_role.h"
 #include "server/metrics/metrics_internal.h"
 #include "server/mvcc/watch_hub.h"
+#include "server/net/tls_own.h"
 
 /* The label has only the major and the minor version. */
 void metrics_fn_cluster_version(struct strbuf *out, const char *name, struct etcdserver *s)
@@ -70,6 +71,25 @@ void metrics_fn_features(struct strbuf *out, const char *name, struct etcdserver
 	for (size_t i = 0; config_gate_at(etcdserver_config(s), i, &gate); i++)
 		strbuf_printf(out, "%s{name=\"%s\",stage=\"%s\"} %d\n", name, gate.name, gate.stage,
 			gate.on);
+}
+
+struct lines {
+	struct strbuf *out;
+	const char *name;
+};
+
+static void put_expiry(void *arg, const struct tls_expiry *e)
+{
+	const struct lines *lines = arg;
+	char *labels = xasprintf("flag=\"%s\"", e->flag);
+
+	metrics_put_labeled(lines->out, lines->name, labels, (double)e->ends);
+	free(labels);
+}
+
+void metrics_fn_certificate_expiry(struct strbuf *out, const char *name, struct etcdserver *s)
+{
+	tls_own_each_expiry(etcdserver_config(s), put_expiry, &(struct lines){out, name});
 }
 
 /* --- the other members ---------------------------------------------------------------------- */

@@ -57,7 +57,6 @@ static void ask_for_certificates(SSL_CTX *ctx, const char *authorities)
 	tls_trust(ctx, authorities);
 	SSL_CTX_set_verify(ctx, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
 	/* no session resumption, so each connection's certificate is verified */
-	SSL_CTX_set_session_cache_mode(ctx, SSL_SESS_CACHE_OFF);
 	SSL_CTX_set_options(ctx, SSL_OP_NO_TICKET);
 	SSL_CTX_set_num_tickets(ctx, 0);
 }

@@ -57,18 +57,61 @@ static void set_parameters(X509_VERIFY_PARAM *param, int security_level)
 	X509_VERIFY_PARAM_set_hostflags(param, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
 }
 
-/* OpenSSL checks signatures, dates, key sizes, the right to sign, constraints and policies. */
+/* OpenSSL takes a certificate for a root if its subject is its issuer, unless its authority key
+ * identifier names another certificate. Returns: a copy with such an identifier. */
+static X509 *copy_as_issued(const X509 *cert)
+{
+	X509 *copy = X509_dup(cert);
+	AUTHORITY_KEYID *id = AUTHORITY_KEYID_new();
+	bool has_serial_1 = ASN1_INTEGER_get(X509_get0_serialNumber(cert)) == 1;
+
+	if (id)
+		id->serial = ASN1_INTEGER_new();
+	if (!copy || !id || ASN1_INTEGER_set(id->serial, has_serial_1 ? 2 : 1) != 1 ||
+		X509_add1_ext_i2d(copy, NID_authority_key_identifier, id, 0, X509V3_ADD_REPLACE) !=
+			1)
+		log_fatal("cannot verify a certificate");
+	AUTHORITY_KEYID_free(id);
+	return copy;
+}
+
+/* Returns: the chain for OpenSSL's verifier. Free it with sk_X509_pop_free. */
+static STACK_OF(X509) * without_false_roots(const struct search *s)
+{
+	STACK_OF(X509) *chain = X509_chain_up_ref(s->chain);
+
+	if (!chain)
+		log_fatal("cannot verify a certificate");
+	for (int i = 0; i < sk_X509_num(chain) - 1; i++) {
+		X509 *cert = sk_X509_value(chain, i);
+		if (!(X509_get_extension_flags(cert) & EXFLAG_SS))
+			continue;
+		sk_X509_set(chain, i, copy_as_issued(cert));
+		X509_free(cert);
+	}
+	return chain;
+}
+
+/* push_issuer has verified each signature, and that of a copy no longer fits. */
+static int ignore_signatures(int is_valid, X509_STORE_CTX *ctx)
+{
+	return is_valid || X509_STORE_CTX_get_error(ctx) == X509_V_ERR_CERT_SIGNATURE_FAILURE;
+}
+
+/* OpenSSL checks dates, key sizes, the right to sign, constraints and policies. */
 static int openssl_fault(const struct search *s)
 {
+	STACK_OF(X509) *chain = without_false_roots(s);
 	X509_STORE *anchor = X509_STORE_new();
 	X509_STORE_CTX *ctx = X509_STORE_CTX_new();
 	int fault = X509_V_OK;
 
-	if (!anchor || !ctx || X509_STORE_add_cert(anchor, last_of(s->chain)) != 1)
+	if (!anchor || !ctx || X509_STORE_add_cert(anchor, last_of(chain)) != 1)
 		log_fatal("cannot verify a certificate");
-	if (sk_X509_num(s->chain) > 1)
+	if (sk_X509_num(chain) > 1)
 		X509_STORE_set_check_issued(anchor, is_next_in_chain);
-	if (X509_STORE_CTX_init(ctx, anchor, sk_X509_value(s->chain, 0), s->chain) != 1)
+	X509_STORE_set_verify_cb(anchor, ignore_signatures);
+	if (X509_STORE_CTX_init(ctx, anchor, sk_X509_value(chain, 0), chain) != 1)
 		log_fatal("cannot verify a certificate");
 	set_parameters(X509_STORE_CTX_get0_param(ctx), s->security_level);
 	if (X509_verify_cert(ctx) != 1) {
@@ -77,10 +120,8 @@ static int openssl_fault(const struct search *s)
 	}
 	X509_STORE_CTX_free(ctx);
 	X509_STORE_free(anchor);
-
-	bool seems_self_signed = fault == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT ||
-				 fault == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN;
-	return seems_self_signed ? TLS_ERR_SUBJECT_OF_ISSUER : fault;
+	sk_X509_pop_free(chain, X509_free);
+	return fault;
 }
 
 static bool has_revoked(const STACK_OF(X509) * certs, const STACK_OF(X509_CRL) * lists)

@@ -4,7 +4,6 @@
 #include <arpa/inet.h>
 #include <assert.h>
 #include <openssl/err.h>
-#include <openssl/pem.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +12,7 @@
 #include "server/base/util.h"
 #include "server/net/tls_chain.h"
 #include "server/net/tls_context.h"
+#include "server/net/tls_pem.h"
 
 /* --- the files ------------------------------------------------------------------------------- */
 
@@ -32,19 +32,15 @@ static const char *own_certificate_fault(unsigned long error)
 
 const char *tls_use_certificate(SSL_CTX *ctx, const struct tls_files *files)
 {
-	BIO *cert = BIO_new_mem_buf(files->cert.text, -1);
-	X509 *own = PEM_read_bio_X509(cert, NULL, NULL, NULL), *next;
+	STACK_OF(X509) *chain = tls_pem_certificates(files->cert.text, NULL);
 	EVP_PKEY *pkey = tls_read_key(files->key.text);
-	bool good =
-		SSL_CTX_use_certificate(ctx, own) == 1 && SSL_CTX_use_PrivateKey(ctx, pkey) == 1;
+	bool good = SSL_CTX_use_certificate(ctx, sk_X509_value(chain, 0)) == 1 &&
+		    SSL_CTX_use_PrivateKey(ctx, pkey) == 1;
 
-	while (good && (next = PEM_read_bio_X509(cert, NULL, NULL, NULL))) {
-		good = SSL_CTX_add1_chain_cert(ctx, next) == 1;
-		X509_free(next);
-	}
+	for (int i = 1; good && i < sk_X509_num(chain); i++)
+		good = SSL_CTX_add1_chain_cert(ctx, sk_X509_value(chain, i)) == 1;
 	EVP_PKEY_free(pkey);
-	X509_free(own);
-	BIO_free(cert);
+	sk_X509_pop_free(chain, X509_free);
 	return good ? NULL : own_certificate_fault(ERR_peek_last_error());
 }
 
@@ -54,13 +50,13 @@ void tls_trust(SSL_CTX *ctx, const char *authorities)
 		SSL_CTX_set_default_verify_paths(ctx);
 		return;
 	}
-	BIO *ca = BIO_new_mem_buf(authorities, -1);
+	STACK_OF(X509) *certs = tls_pem_certificates(authorities, NULL);
 
-	for (X509 *cert; (cert = PEM_read_bio_X509(ca, NULL, NULL, NULL)); X509_free(cert)) {
-		X509_STORE_add_cert(SSL_CTX_get_cert_store(ctx), cert);
-		SSL_CTX_add_client_CA(ctx, cert);
+	for (int i = 0; i < sk_X509_num(certs); i++) {
+		X509_STORE_add_cert(SSL_CTX_get_cert_store(ctx), sk_X509_value(certs, i));
+		SSL_CTX_add_client_CA(ctx, sk_X509_value(certs, i));
 	}
-	BIO_free(ca);
+	sk_X509_pop_free(certs, X509_free);
 }
 
 /* --- names ----------------------------------------------------------------------------------- */
@@ -225,6 +221,16 @@ static bool is_of_tls13(const char *name)
 	return strncmp(name, "TLS_AES", 7) == 0 || strncmp(name, "TLS_CHACHA", 10) == 0;
 }
 
+/* OpenSSL has no empty list of suites for TLS 1.2. Returns: false if no version remains. */
+static bool refuse_tls12(SSL_CTX *ctx, char *error, size_t size)
+{
+	if (SSL_CTX_get_max_proto_version(ctx) != TLS1_2_VERSION)
+		return SSL_CTX_set_min_proto_version(ctx, TLS1_3_VERSION) == 1;
+	snprintf(error, size,
+		"--cipher-suites names only suites of TLS 1.3, which --tls-max-version forbids");
+	return false;
+}
+
 bool tls_use_ciphers(SSL_CTX *ctx, const struct config_list *names, char *error, size_t size)
 {
 	struct strbuf old = {0}, new = {0};
@@ -244,6 +250,8 @@ bool tls_use_ciphers(SSL_CTX *ctx, const struct config_list *names, char *error,
 		snprintf(error, size, "none of the TLS cipher suites is safe enough to be used");
 		good = false;
 	}
+	if (good && new.len && !old.len)
+		good = refuse_tls12(ctx, error, size);
 	good = good && (!old.len || SSL_CTX_set_cipher_list(ctx, old.data) == 1) &&
 	       (!new.len || SSL_CTX_set_ciphersuites(ctx, new.data) == 1);
 	strbuf_free(&old);
@@ -251,6 +259,39 @@ bool tls_use_ciphers(SSL_CTX *ctx, const struct config_list *names, char *error,
 	return good;
 }
 
+/* These are Go's defaults, and so etcd's. They replace those of OpenSSL and of openssl.cnf. All
+ * suites have forward secrecy. There is no finite-field Diffie-Hellman, with which any client could
+ * keep the processor busy. Only OpenSSL 3.5 and later have ML-KEM. */
+#define TLS12_SUITES                                                                               \
+	"ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:"                               \
+	"ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384:"                               \
+	"ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305:"                               \
+	"ECDHE-ECDSA-AES128-SHA:ECDHE-RSA-AES128-SHA:ECDHE-ECDSA-AES256-SHA:ECDHE-RSA-AES256-SHA"
+#define TLS13_SUITES "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256"
+#define GROUPS "X25519:P-256:P-384:P-521"
+#define GROUPS_WITH_MLKEM "*X25519MLKEM768:*" GROUPS /* a client sends a key share for each "*" */
+enum { CHAIN_MAX_BYTES = 256 << 10 };
+
+static void set_algorithms(SSL_CTX *ctx)
+{
+	ERR_set_mark();
+	SSL_CTX_set_cipher_list(ctx, TLS12_SUITES);
+	SSL_CTX_set_ciphersuites(ctx, TLS13_SUITES);
+	if (SSL_CTX_set1_groups_list(ctx, GROUPS_WITH_MLKEM) != 1)
+		SSL_CTX_set1_groups_list(ctx, GROUPS);
+	ERR_pop_to_mark();
+}
+
+/* These defaults of OpenSSL stay:
+ *
+ *   the security level    It is the machine's policy. Debian's, 2, refuses RSA below 2048 bits, and
+ *                         SHA-1 in the signatures of a handshake.
+ *   session tickets       Go has them, too. tls.c turns them off if clients need certificates.
+ *   no early data         An attacker could replay it.
+ *   middlebox records     Go sends them, too.
+ *
+ * Its defaults for depth, purposes and host names have no effect, because verify_peer replaces its
+ * verification. */
 SSL_CTX *tls_context(const SSL_METHOD *method, const char *min_version, const char *max_version)
 {
 	SSL_CTX *ctx = SSL_CTX_new(method);
@@ -263,7 +304,12 @@ SSL_CTX *tls_context(const SSL_METHOD *method, const char *min_version, const ch
 	/* buffers are most of the cost of an idle connection */
 	SSL_CTX_set_mode(ctx, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ENABLE_PARTIAL_WRITE |
 				      SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-	SSL_CTX_set_options(ctx, SSL_OP_NO_RENEGOTIATION);
+	/* send only the chain of the operator's file, and no authorities that we trust */
+	SSL_CTX_set_mode(ctx, SSL_MODE_NO_AUTO_CHAIN);
+	SSL_CTX_set_options(ctx, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
+	SSL_CTX_set_session_cache_mode(ctx, SSL_SESS_CACHE_OFF); /* clients could fill it */
+	SSL_CTX_set_max_cert_list(ctx, CHAIN_MAX_BYTES);
+	set_algorithms(ctx);
 	SSL_CTX_set_cert_verify_callback(ctx, verify_peer, NULL);
 	return ctx;
 }

@@ -46,7 +46,8 @@ const char *tls_use_certificate(SSL_CTX *ctx, const struct tls_files *files);
 void tls_trust(SSL_CTX *ctx, const char *authorities);
 
 /* tls_use_ciphers allows the named suites, by their standard names or Go's. An empty list selects
- * OpenSSL's default. Returns: false if a suite is unknown; error names it. */
+ * etcd's default. A list without suites of TLS 1.2 turns that version off. A list without suites of
+ * TLS 1.3 leaves those on, as in etcd. Returns: false on failure, with the reason in error. */
 bool tls_use_ciphers(SSL_CTX *ctx, const struct config_list *names, char *error, size_t size);
 
 /* tls_self_signed provides the certificate for --auto-tls. It protects against eavesdropping, but

@@ -13,9 +13,9 @@
 
 #include "server/base/log.h"
 #include "server/base/util.h"
+#include "server/net/tls_pem.h"
 
 enum {
-	PEM_FILE_MAX = 16 << 20,
 	FILES = sizeof((struct tls_files *)0)->all / sizeof(struct tls_file),
 };
 
@@ -40,24 +40,24 @@ static bool load(struct tls_file *p, char *error, size_t size)
 		p->changed = st.st_mtim;
 		p->size = st.st_size;
 	}
-	const char *failed = disk_read(p->path, PEM_FILE_MAX, &text);
+	const char *failed = disk_read(p->path, TLS_FILE_MAX_BYTES, &text);
 	if (failed)
 		snprintf(error, size, "%s %s: %s", failed, p->path, strerror(errno));
-	else if (text.len > PEM_FILE_MAX)
+	else if (text.len > TLS_FILE_MAX_BYTES)
 		snprintf(error, size, "read %s: file too large", p->path);
 	p->text = text.data;
 	p->len = text.len;
-	return !failed && text.len <= PEM_FILE_MAX;
+	return !failed && text.len <= TLS_FILE_MAX_BYTES;
 }
 
 /* --- mistakes ----------------------------------------------------------------------------------- */
 
 static X509 *first_certificate(const char *text)
 {
-	BIO *bio = BIO_new_mem_buf(text, -1);
-	X509 *cert = PEM_read_bio_X509(bio, NULL, NULL, "");
+	STACK_OF(X509) *certs = tls_pem_certificates(text, NULL);
+	X509 *cert = sk_X509_shift(certs);
 
-	BIO_free(bio);
+	sk_X509_pop_free(certs, X509_free);
 	return cert;
 }
 
@@ -76,13 +76,10 @@ STACK_OF(X509_CRL) * tls_read_revoked(const struct tls_file *file)
 {
 	if (!file->text)
 		return NULL;
-	STACK_OF(X509_CRL) *lists = sk_X509_CRL_new_null();
+	STACK_OF(X509_CRL) *lists = tls_pem_revocations(file->text, NULL);
 	BIO *in = BIO_new_mem_buf(file->text, (int)file->len);
 	X509_CRL *crl;
 
-	while ((crl = PEM_read_bio_X509_CRL(in, NULL, NULL, NULL)))
-		sk_X509_CRL_push(lists, crl);
-	BIO_reset(in);
 	if (sk_X509_CRL_num(lists) == 0 && (crl = d2i_X509_CRL_bio(in, NULL)))
 		sk_X509_CRL_push(lists, crl);
 	BIO_free(in);
@@ -154,6 +151,17 @@ static const char *find_mistake(const struct tls_files *t)
 	return mistake;
 }
 
+static void log_flawed_blocks(const struct tls_files *t)
+{
+	if (t->cert.path)
+		sk_X509_pop_free(tls_pem_certificates(t->cert.text, t->cert.path), X509_free);
+	if (t->ca.path)
+		sk_X509_pop_free(tls_pem_certificates(t->ca.text, t->ca.path), X509_free);
+	if (t->revoked.path)
+		sk_X509_CRL_pop_free(
+			tls_pem_revocations(t->revoked.text, t->revoked.path), X509_CRL_free);
+}
+
 bool tls_files_read(struct tls_files *t, char *error, size_t size)
 {
 	bool loaded = true;
@@ -162,6 +170,7 @@ bool tls_files_read(struct tls_files *t, char *error, size_t size)
 		loaded = load(&t->all[i], error, size) && loaded;
 	if (!loaded)
 		return false;
+	log_flawed_blocks(t);
 	const char *mistake = find_mistake(t);
 	if (!mistake)
 		return true;

@@ -11,6 +11,8 @@
 
 #include "server/config/config.h"
 
+enum { TLS_FILE_MAX_BYTES = 16 << 20 };
+
 struct tls_file {
 	const char *path; /* NULL: none */
 	char *text;

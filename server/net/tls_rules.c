@@ -30,8 +30,8 @@ const char *tls_rules_text(long fault)
 		return "x509: certificate contains duplicate extensions";
 	case TLS_ERR_MALFORMED_NAME:
 		return "a subject, issuer or alternative name is malformed";
-	case TLS_ERR_SUBJECT_OF_ISSUER:
-		return "a certificate has the same subject as its authority: give it another one";
+	case X509_V_ERR_UNSUPPORTED_CONSTRAINT_SYNTAX:
+		return "an authority has a name constraint that is no valid domain or mail address";
 	}
 	return X509_verify_cert_error_string(fault);
 }
@@ -367,6 +367,35 @@ static int constraint_fault(const NAME_CONSTRAINTS *limits, const GENERAL_NAME *
 	return fault;
 }
 
+/* A constraint that matches nothing by mistake, such as "example.org.", would exclude nothing. */
+static bool is_readable(const GENERAL_NAME *constraint)
+{
+	if (constraint->type == GEN_IPADD) {
+		size_t len = (size_t)ASN1_STRING_length(constraint->d.iPAddress);
+		return len == 2 * sizeof(struct in_addr) || len == 2 * sizeof(struct in6_addr);
+	}
+	if (!is_known_kind(constraint))
+		return true;
+	char *text = tls_rules_name_text(constraint->d.ia5);
+	const char *at = constraint->type == GEN_EMAIL ? strrchr(text, '@') : NULL;
+	const char *domain = at ? at + 1 : text + (*text == '.');
+	bool is_whole = strlen(text) == (size_t)ASN1_STRING_length(constraint->d.ia5);
+	struct in6_addr address;
+	bool is_address = constraint->type == GEN_URI && parse_address(text, &address);
+	bool is_valid = is_whole && !is_address && at != text && has_valid_labels(domain);
+
+	free(text);
+	return is_valid;
+}
+
+static bool are_readable(const STACK_OF(GENERAL_SUBTREE) * subtrees)
+{
+	for (int i = 0; i < sk_GENERAL_SUBTREE_num(subtrees); i++)
+		if (!is_readable(sk_GENERAL_SUBTREE_value(subtrees, i)->base))
+			return false;
+	return true;
+}
+
 static int authority_fault(const STACK_OF(X509) * chain, int depth)
 {
 	X509 *authority = sk_X509_value(chain, depth);
@@ -383,6 +412,9 @@ static int authority_fault(const STACK_OF(X509) * chain, int depth)
 
 	NAME_CONSTRAINTS *limits = X509_get_ext_d2i(authority, NID_name_constraints, NULL, NULL);
 	int fault = X509_V_OK;
+	if (limits && !(are_readable(limits->permittedSubtrees) &&
+			      are_readable(limits->excludedSubtrees)))
+		fault = X509_V_ERR_UNSUPPORTED_CONSTRAINT_SYNTAX;
 	for (int below = 0; limits && !fault && below < depth; below++) {
 		X509 *cert = sk_X509_value(chain, below);
 		GENERAL_NAMES *names = X509_get_ext_d2i(cert, NID_subject_alt_name, NULL, NULL);

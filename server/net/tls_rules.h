@@ -14,7 +14,6 @@ enum {
 	TLS_ERR_SIGNATURE,
 	TLS_ERR_DUPLICATE_EXTENSION,
 	TLS_ERR_MALFORMED_NAME,
-	TLS_ERR_SUBJECT_OF_ISSUER,
 };
 
 /* tls_rules_text describes a fault. */

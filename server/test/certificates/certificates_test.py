@@ -18,13 +18,18 @@ RECORDS = testlib.records_of_debian_13(__file__)
 FOLDER = tempfile.TemporaryDirectory(prefix="raftlab-")
 FILES = Files(Path(FOLDER.name))
 BY_NAME = {case.name: case for case in CASES}
-QUICK = ("Kubernetes", "first root another key", "purpose client", "root's name, another key")
+QUICK = (
+    "Kubernetes",
+    "first root another key",
+    "purpose client",
+    "root's name, another key",
+    "subject of its issuer, as by cfssl",
+)
 
 # etcd accepts these. We refuse them with this reason, which differences.md must list.
 STRICTER = {
     "key RSA-1024": "key is too weak",
     "issuer's key RSA-1024": "key is too weak",
-    "subject of its issuer": "same subject as its authority",
     "trusted issuer version 1": "invalid CA certificate",
     "subject not permitted": "permitted subtree violation",
     "permits email:a.test, has email:me@b.a.test": "permitted subtree violation",

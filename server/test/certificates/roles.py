@@ -18,11 +18,17 @@ from server.test.ports import free_port
 from server.test.waiting import PATIENCE, until
 
 PLAIN = chain("plain", leaf())
+# Debian builds etcd with the defaults of Go 1.20. etcd 3.5.16's own go.mod asks for those of 1.22.
+GODEBUG = "tls10server=0,tlsrsakex=0,tlsunsafeekm=0"
 
 
 @contextlib.contextmanager
 def running(command: list[str], log: Path) -> Iterator["subprocess.Popen[bytes]"]:
-    with log.open("wb") as out, subprocess.Popen(command, stdout=out, stderr=out) as process:
+    env = {**os.environ, "GODEBUG": GODEBUG}
+    with (
+        log.open("wb") as out,
+        subprocess.Popen(command, stdout=out, stderr=out, env=env) as process,
+    ):
         try:
             yield process
         finally:

@@ -173,6 +173,9 @@ def constraints() -> Iterator[Case]:
         for verb, tag in ("permits", PERMITTED), ("excludes", EXCLUDED):
             root = authority(constraint(tag, limit))
             yield chain(f"{verb} {limit}, has {name}", named(HERE, name, issuer=root))
+    for limit in "DNS:a.test.", "DNS:a..test", "email:me@a.test.", "URI:a.test.", "URI:10.0.0.1":
+        middle = authority(constraint(EXCLUDED, limit), issuer=ROOT)
+        yield chain(f"excludes the flawed {limit}", named(HERE, "DNS:b.a.test", issuer=middle))
     root = authority(constraint(PERMITTED, "DNS:a.test"))
     yield chain("common name not permitted", leaf(issuer=root, subject=common_name("b.test")))
     root = authority(constraint(PERMITTED, "dirName:other", critical=False))
@@ -206,6 +209,17 @@ def authorities() -> Iterator[Case]:
     other = replace(ROOT, subject=ROOT.subject.replace(b"ca", b"CA"))
     yield Case("root's name in capitals", [leaf(issuer=other)], [ROOT])
     yield chain("subject of its issuer", leaf(subject=ROOT.subject))
+    root = authority(key_id(b"a"))
+    yield chain(
+        "subject of its issuer, as by cfssl", leaf(key_id(b"b"), issuer=root, subject=root.subject)
+    )
+    middle = authority(issuer=ROOT, subject=ROOT.subject)
+    yield chain("one subject three times", leaf(issuer=middle, subject=ROOT.subject))
+    yield chain("subject of its issuer, expired", leaf(subject=ROOT.subject, years=PAST))
+    yield Case("subject of its issuer, forged", [leaf(issuer=None, subject=ROOT.subject)], [ROOT])
+    root = authority(constraint(PERMITTED, "DNS:a.test"))
+    cert = named(HERE, "DNS:b.test", issuer=root, subject=root.subject)
+    yield chain("subject of its issuer, not permitted", cert)
     yield Case("self-signed", [leaf(issuer=None)], [ROOT])
     for name, issuer in ("self-signed", None), ("leaf", authority()):
         cert = leaf(subject=common_name("trusted " + name), issuer=issuer)
