@@ -5,6 +5,7 @@
 #include <endian.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "server/mvcc/kv_codec.h"
 #include "server/mvcc/kvstore_internal.h"
@@ -150,9 +151,10 @@ char *import_db_check_quota(uint64_t quota, uint64_t before, uint64_t after)
 	uint64_t free_after = after < quota ? quota - after : 0;
 	if (free_after > quota / 20 || free_after > free_before / 2)
 		return NULL;
-	/* With this quota, the same share is free as before. */
-	double needed = (double)quota * (double)after / (double)before;
-	uint64_t needed_mib = ((uint64_t)needed >> 20) + 1;
+	/* With this quota, the same share is free as before, but at least a tenth. So it passes this
+	 * check, even if the next attempt needs a few more pages. */
+	double free_share = MAX((double)free_before / (double)quota, 0.1);
+	uint64_t needed_mib = ((uint64_t)((double)after / (1 - free_share)) >> 20) + 1;
 	return xasprintf("the data takes %" PRIu64 " bytes in etcd's format and %" PRIu64
 			 " in this server's, so the quota of %" PRIu64 " bytes leaves too little "
 			 "room for writes: start with --quota-backend-bytes=%" PRIu64,

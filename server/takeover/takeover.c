@@ -145,7 +145,10 @@ static char *make_and_switch(
 		return error;
 	log_info("took over the data of etcd",
 		LOG_U64("took-ms", (util_mono_ns() - begin_ns) / 1000000));
-	return switch_over(p);
+	error = switch_over(p);
+	if (error && dirs_exists(p->old.member) && dirs_exists(p->old.wal))
+		takeover_discard(p);
+	return error;
 }
 
 static char *take_over(

@@ -20,4 +20,7 @@ struct takeover_source {
 char *takeover_make(const struct config *cfg, const struct takeover_places *places,
 	struct takeover_source *source);
 
+/* takeover_discard removes the new files. Requires: etcd's files are in their places. */
+void takeover_discard(const struct takeover_places *places);
+
 #endif

@@ -11,13 +11,17 @@ tests make such directories afresh."""
 import hashlib
 import json
 import os
+import pathlib
 import random
+import re
 import shutil
 import subprocess
 import sys
 import tarfile
 
-from server.test import http1, testlib
+from server.test import http1, releases, testlib
+from server.test.certificates.table import authority, leaf, purposes
+from server.test.certificates.x509 import Files
 from server.test.snapshot_test import (
     SEED,
     Scratch,
@@ -287,6 +291,26 @@ def test_wal_elsewhere():
         equal(before, tree(tmp.dir))
 
 
+@testlib.slow
+def test_an_authority_that_only_etcd_accepts():
+    with Scratch() as tmp:
+        unpack(tmp("d"))
+        before = tree(tmp("d"))
+        files = Files(pathlib.Path(tmp.dir))
+        root = authority(key="RSA-1024", signature="RSA-SHA512")
+        own = leaf(issuer=root, signature="RSA-SHA512")
+        flags = [
+            f"--listen-client-urls=https://127.0.0.1:{testlib.free_port()}",
+            f"--cert-file={files.bundle('own', [own])}",
+            f"--key-file={files.key(own.key)}",
+            f"--trusted-ca-file={files.bundle('root', [root])}",
+        ]
+        with Server(OURS, flags, data_dir=tmp("d"), wait=False) as s:
+            equal(1, s.proc.wait(PATIENCE))
+            assert "root.pem: an authority's key is too weak" in s.log_text(), s.log_text()
+        equal(before, tree(tmp("d")))
+
+
 # --- with a real etcd at hand ----------------------------------------------------------------
 
 
@@ -383,6 +407,53 @@ def test_the_last_of_several():
         with Server(OURS, ["--force-new-cluster"], data_dir=real.dir) as s:
             equal(want, hash_kv(s))
             equal(1, len(ok(s.ctl("member", "list")).splitlines()))
+
+
+@with_real
+def test_the_peer_certificate_of_a_member_of_a_cluster():
+    with Scratch() as tmp:
+        with Server(REAL, data_dir=tmp("d")) as s:
+            ok(s.ctl("member", "add", "other", "--learner", "--peer-urls=https://127.0.0.1:1"))
+            s.stop()
+        files = Files(pathlib.Path(tmp.dir))
+        root = authority()
+
+        def start_with(own):
+            flags = [
+                f"--listen-peer-urls=https://127.0.0.1:{testlib.free_port()}",
+                f"--peer-cert-file={files.bundle('own', [own])}",
+                f"--peer-key-file={files.key(own.key)}",
+                f"--peer-trusted-ca-file={files.bundle('root', [root])}",
+            ]
+            return Server(OURS, flags, data_dir=tmp("d"), wait=False)
+
+        before = tree(tmp("d"))
+        with start_with(leaf(purposes("server"), issuer=root)) as s:
+            equal(1, s.proc.wait(PATIENCE))
+            assert "would refuse its own certificate" in s.log_text(), s.log_text()
+        equal(before, tree(tmp("d")))
+        with start_with(leaf(issuer=root, subject=root.subject)) as s:
+            s.wait_healthy()
+
+
+@testlib.thorough("it needs the etcdutl of etcd 3.5")
+def test_a_folder_of_etcdutl_backup():
+    """That command drops the members. The refusal names a command that works."""
+    if not os.path.exists(releases.DEBIAN_13):
+        testlib.skip(releases.NO_3_5)
+    with Scratch() as tmp:
+        with Server(releases.DEBIAN_13, testlib.TICKS, data_dir=tmp("old")) as s:
+            s.put("k", "v")
+            s.stop()
+        backup = ["backup", "--data-dir", tmp("old/data"), "--backup-dir", tmp("copy/data")]
+        subprocess.run([releases.DEBIAN_13 + "utl", *backup], capture_output=True, check=True)
+        with Server(OURS, ["--force-new-cluster"], data_dir=tmp("copy"), wait=False) as s:
+            equal(1, s.proc.wait(PATIENCE))
+            advice = re.search(r"run `etcdutl (.*?)`", s.log_text())[1]
+        command = advice.replace("NEW", tmp("new/data")).split()
+        subprocess.run([testlib.BIN + "/etcdutl", *command], capture_output=True, check=True)
+        with Server(data_dir=tmp("new")) as s:
+            equal("v\n", ok(s.ctl("get", "k", "--print-value-only")))
 
 
 if __name__ == "__main__":
