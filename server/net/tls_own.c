@@ -44,9 +44,9 @@ static int verify(const char *path, const char *authorities_path, bool is_server
 	sk_X509_pop_free(sent, X509_free);
 	strbuf_free(&authorities);
 
-	bool cannot_tell = fault == X509_V_ERR_HOSTNAME_MISMATCH ||
-			   fault == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
-	return cannot_tell ? X509_V_OK : fault;
+	bool is_undecided = fault == X509_V_ERR_HOSTNAME_MISMATCH ||
+			    fault == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
+	return is_undecided ? X509_V_OK : fault;
 }
 
 static char *describe(const char *path, int fault)
