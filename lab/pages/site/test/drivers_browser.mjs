@@ -9,7 +9,7 @@ import { connect, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 // The timeout in milliseconds. It is generous, because the machine may be busy.
-// Only a hang takes this long. WebKit may need more than five minutes for a part of figure2.py.
+// Only a hang takes this long. WebKit may need more than five minutes for a part in Python.
 const LONG = Number(process.env.LONG ?? 1200000);
 const DURING_LOAD = 20000; // milliseconds for a command while the page is replaced
 const SESSION = { pageLoadStrategy: "none", timeouts: { script: LONG } };
