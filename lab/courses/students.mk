@@ -51,6 +51,7 @@ ARGS   := $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(if $(IN
 ASKED  := $(filter-out test clean $(wildcard cluster) $(B)/%,$(MAKECMDGOALS))
 
 LOG    := $(B)/sanitized.log
+NO_LEAKS := ASAN_OPTIONS="$$ASAN_OPTIONS:detect_leaks=0"
 ifeq ($(filter zh%,$(or $(RAFTLAB_LANG),$(LC_ALL),$(LC_MESSAGES),$(LANG))),)
 UNCHECKED := note: the sanitizers do not work here, so memory errors were not checked: see $(LOG)
 TWO_FILES := note: this tests $(FILE). For the other file, type make FILE=$(OTHER). Hand in only one.
@@ -66,28 +67,29 @@ $(if $(filter $(FILE),$(PRESENT))$(filter clean,$(MAKECMDGOALS)),,$(error $(NO_F
 $(if $(and $(SAN),$(IN_PYTHON)),$(error $(ONLY_C)))
 
 .PHONY: test clean $(ASKED)
-test $(ASKED): $(B)/$(NAME)
+test $(ASKED): $(B)/$(NAME) $(if $(SAN)$(IN_PYTHON),,$(LOG))
 	@$(if $(OTHER),echo '$(TWO_FILES)' >&2)
-	@$< $(filter-out test,$@) $(ARGS)
 ifeq ($(SAN)$(IN_PYTHON),)
-	@$(MAKE) -s --no-print-directory $(LOG)
-	@[ -x $(B)/sanitized ] && ASAN_OPTIONS="$$ASAN_OPTIONS:detect_leaks=0" \
+	@$(NO_LEAKS) $< $(filter-out test,$@) $(ARGS) --sanitized $(B)/sanitized
+	@[ -x $(B)/sanitized ] && $(NO_LEAKS) \
 		$(B)/sanitized --memory $(filter-out test,$@) $(ARGS) 2>$(LOG) || echo '$(UNCHECKED)' >&2
+else
+	@$< $(filter-out test,$@) $(ARGS)
 endif
 	@$(if $(NEXT_STEP),echo '$(NEXT_STEP)' >&2)
 
 include $(wildcard cluster/cluster.mk)
 
-# After the tests have passed, one seed runs with sanitizers in your code, if the compiler has them.
+# This program has sanitizers in your code, if the compiler has them. It repeats a failure, or some seeds of a pass.
 # The log is the target, so a build that fails is repeated only after a change.
 $(LOG): $(B)/$(NAME)
 	@rm -f $(B)/sanitized
 	@$(CC) $(FLAGS) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) -O0 -fsanitize=address,undefined -fno-sanitize-recover=all \
-		-o $(B)/sanitized $(OWN) $(filter-out $(OWN:%.c=$(B)/%.o),$(OBJECTS)) >$@ 2>&1 || true
+		-o $(B)/sanitized $(OWN) $(filter-out $(OWN:%.c=$(B)/%.o),$(OBJECTS)) -lm >$@ 2>&1 || true
 
 $(B)/$(NAME): $(OBJECTS)
 ifeq ($(IN_PYTHON),)
-	@$(CC) $(FLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $^
+	@$(CC) $(FLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $^ -lm
 else
 	@$(CC) $(FLAGS) $(CFLAGS) $(LDFLAGS) -shared -Wl,--version-script=python/exports.map -o $@.so $^
 	@printf '#!/bin/sh\nCDPATH= cd "$${0%%/*}/../.." && exec sh python/run.sh $@.so $(FILE) $@ "$$@"\n' >$@

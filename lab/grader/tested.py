@@ -17,6 +17,7 @@ from lab.grader import verdict as v
 from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
 from lab.grader.course import Course, Sign
+from lab.grader.points import points_by_part
 from lab.grader.steps import TOP, Step, read_steps
 from lab.toolchain import native
 
@@ -105,6 +106,8 @@ def is_untouched(text: str, empty: str) -> bool:
 class Tested(Course):
     """A course that has a tester of its own, and the lab (prepared.py) that judges it."""
 
+    is_all_or_nothing = False  # --points parts: a part needs all tests, and each departure fails
+
     def __init__(self, described: Description) -> None:
         super().__init__(described)
         self.sign = Sign(rf'^\ufeff?[ \t]*#[ \t]*include[ \t]*["<](?:\./)?{self.name}\.h[">]')
@@ -157,8 +160,8 @@ class Tested(Course):
     def judge(
         self, files: dict[str, str], file: str, lang: str, seconds: float = float("inf")
     ) -> v.Verdict:
-        """The Verdict on a submission. A part that exceeds these seconds of processor time gets no
-        points. The other parts keep theirs."""
+        """The Verdict on a submission. If a part exceeds these seconds of processor time, its
+        remaining tests give no points."""
         started = time.monotonic()
         found = v.Verdict(file, self.table, course=self.name)
         with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
@@ -184,7 +187,7 @@ class Tested(Course):
         doubt = ""
         try:
             warnings = self._link(source, program, lang)
-            steps = {part.id: judge_in_time(part, program, lang, seconds) for part in self.table}
+            steps = self._judge_parts(program, lang, seconds)
         except tester.Early as error:
             reason = say(lang, "tested-early", name=str(error))
             return v.all_alike(self.table, v.TAMPERED, reason=reason), ""
@@ -196,10 +199,54 @@ class Tested(Course):
                 doubt = python_doubt(diagnostics.partition("\n")[0], lang)
             return v.all_alike(self.table, v.COMPILE_ERROR, diagnostics=diagnostics), doubt
 
+        if not in_python:
+            self._add_memory_error(steps, source, lang)
         crash = first_crash(steps)
         if in_python and crash and TOO_NEW.search(warnings + crash):
             doubt = python_doubt(crash, lang)
         return steps, doubt
+
+    def _judge_parts(
+        self, program: pathlib.Path, lang: str, seconds: float
+    ) -> dict[str, v.StepVerdict]:
+        steps = {}
+        rows = {}
+        for part in self.table:
+            try:
+                rows[part.id] = self._run_part(part, program, lang, seconds)
+                steps[part.id] = judge_part(part, rows[part.id], lang)
+            except tester.TooLong as error:
+                rows[part.id] = error.rows
+                steps[part.id] = judge_slow_part(part, error.rows, lang, seconds)
+        if not self.is_all_or_nothing:
+            for name, points in points_by_part(self.table, rows).items():
+                steps[name].points = points
+        return steps
+
+    def _run_part(
+        self, part: Part, program: pathlib.Path, lang: str, seconds: float
+    ) -> list[tester.Row]:
+        strict = ["--strict"] if self.is_all_or_nothing else []
+        to_the_end = not self.is_all_or_nothing
+        return tester.table(
+            program, part.marker, *strict, lang=lang, seconds=seconds, to_the_end=to_the_end
+        )
+
+    def _add_memory_error(
+        self, steps: dict[str, v.StepVerdict], source: pathlib.Path, lang: str
+    ) -> None:
+        """Repeats the first failure with sanitizers, and adds their finding to its message."""
+        failed = [step for step in steps.values() if step.status == v.FAILED]
+        if not failed or failed[0].failures[0].result == "timeout":
+            return
+        failure = failed[0].failures[0]
+        try:
+            run = (failure.test, "--seed", str(failure.seed))
+            finding = tester.memory_error(source, replace(self.tester, lang=lang), *run)
+        except native.NotBuilt:
+            finding = say(lang, "tested-unsanitized") if failure.result == "crash" else ""
+        if finding:
+            failure.seen = f"{finding} {failure.seen}"
 
     def try_solution(self, name: str, lang: str) -> str:
         """Runs the first test on our own file of this name. Returns its failure, or ""."""
@@ -231,14 +278,20 @@ def python_doubt(error: str, lang: str) -> str:
     return say(lang, "doubt-python", version=python_version(), error=error)
 
 
-def judge_in_time(part: Part, program: pathlib.Path, lang: str, seconds: float) -> v.StepVerdict:
-    """Runs the tests of a part."""
-    try:
-        rows = tester.table(program, part.marker, lang=lang, seconds=seconds, to_the_end=False)
-    except tester.TooLong:
-        reason = say(lang, "part-too-long", limit=f"{seconds:g}")
-        return v.StepVerdict(part.id, v.NOT_JUDGED, reason=reason, is_out_of_time=True)
-    return judge_part(part, rows, lang)
+def judge_slow_part(part: Part, rows: list[tester.Row], lang: str, seconds: float) -> v.StepVerdict:
+    """The verdict on a part that has used up its time, given the tests that have ended."""
+    if any(row.result == "hangs" for row in rows):
+        return judge_part(part, rows, lang)
+    reason = say(lang, "part-too-long", limit=f"{seconds:g}")
+    return v.StepVerdict(part.id, v.NOT_JUDGED, reason=reason, is_out_of_time=True)
+
+
+def warning_of(rows: list[tester.Row], lang: str) -> str:
+    """The first rule that one of these passed tests breaks; "" if there is none."""
+    for row in rows:
+        if row.rule:
+            return say(lang, "tested-warning", rule=row.rule, message=row.message, test=row.test)
+    return ""
 
 
 def judge_part(part: Part, rows: list[tester.Row], lang: str) -> v.StepVerdict:
@@ -246,7 +299,7 @@ def judge_part(part: Part, rows: list[tester.Row], lang: str) -> v.StepVerdict:
     mine = [row for row in rows if part.has(row.test)]
     bad = [row for row in mine if row.result != "passed"]
     if not bad:
-        return v.StepVerdict(part.id, v.PASSED, tests=len(mine))
+        return v.StepVerdict(part.id, v.PASSED, tests=len(mine), warning=warning_of(mine, lang))
 
     failures = []
     for row in bad:
@@ -255,8 +308,10 @@ def judge_part(part: Part, rows: list[tester.Row], lang: str) -> v.StepVerdict:
     if all(row.result == "missing" for row in bad):
         return v.StepVerdict(part.id, v.EMPTY, failures, len(mine), reason=bad[0].message)
 
-    # The report begins with the first test that ran and failed.
-    first = next(row for row in bad if row.result != "missing")
+    # As with `make`, the report begins with a broken rule or a stopped function, if there is one.
+    mistakes = [row for row in bad if row.result != "missing"]
+    specific = [row for row in mistakes if row.rule or row.result != "failed"]
+    first = (specific or mistakes)[0]
     failures.sort(key=lambda failure: failure.test != first.test)
     key = "tested-rule" if first.rule else "tested-again"
     proof = say(lang, key, rule=first.rule, test=first.test, seed=first.seed)

@@ -75,6 +75,8 @@ class StepVerdict:
     trace: object = None  # of one that failed, if it was asked for: line_trace.describe()
     cause: object = None  # of one that failed by a mistake in C: a causes.code.Cause
     is_out_of_time: bool = False  # its tests exceeded --timeout
+    points: int | None = None  # of a step that can earn some of its points; None: all or nothing
+    warning: str = ""  # in one line: a departure that costs no points
 
 
 @dataclass
@@ -124,8 +126,14 @@ class Verdict:
 
     @property
     def points(self):
-        """The points of the steps that passed."""
-        return sum(step.points for step in self.table if self.steps[step.id].status == PASSED)
+        return sum(map(self.points_of, self.table))
+
+    def points_of(self, step):
+        """The points that a step of the table has earned."""
+        found = self.steps[step.id]
+        if found.points is not None:
+            return found.points
+        return step.points if found.status == PASSED else 0
 
 
 def all_alike(table, status, **more):

@@ -15,7 +15,7 @@ def blame(verdict):
 
 
 def message(verdict, lang):
-    """One line about all wrong steps; "" if all steps passed."""
+    """One line about all wrong steps; if all steps passed, their first warning, or ""."""
     if verdict.unjudged:
         return one_line(verdict.unjudged)[:LONGEST]
     told = {}  # a fault of the whole file is told once
@@ -31,8 +31,13 @@ def message(verdict, lang):
         parts.append(say(lang, "all-empty", steps=" ".join(empty)))
     if not told and verdict.outside_failure:
         parts.append(failure_line(verdict.outside_failure, lang))
-    text = " | ".join(parts)
+    text = " | ".join(parts) or warning(verdict)
     return text if len(text) <= LONGEST else text[:LONGEST - 3] + "..."
+
+
+def warning(verdict):
+    """The first warning of a step; "" if there is none."""
+    return next((one_line(found.warning) for found in verdict.steps.values() if found.warning), "")
 
 
 def step_line(found, lang):

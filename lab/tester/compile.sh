@@ -55,7 +55,7 @@ for warning in implicit-function-declaration implicit-int int-conversion incompa
 done
 set -- "$@" -fno-lto -c -o "$object" "$source"
 
-# The web page compiles without _GNU_SOURCE, so a file from there may have its own random() or index.
+# A file may have its own random() or index. The web page has the same two attempts (like_gcc.js).
 if output=$("$@" -D_GNU_SOURCE 2>&1); then
 	[ -z "$output" ] || printf '%s\n' "$output" >&2
 elif ! "$@" -U_GNU_SOURCE -Werror=implicit-function-declaration 2>/dev/null; then
@@ -63,8 +63,9 @@ elif ! "$@" -U_GNU_SOURCE -Werror=implicit-function-declaration 2>/dev/null; the
 	exit 1
 fi
 
-# These flags add code that runs before main().
-case " $* " in
+# These flags add code that runs before main(). The grader removes it, because the student's could hide among it.
+case "${RAFTLAB_IS_GRADER:+grader} $* " in
+grader*" -fsanitize="*) objcopy --wildcard -R '.init_array*' -R '.fini_array*' "$object" || exit ;;
 *" -fsanitize="* | *" --coverage "* | *" -fprofile-"*) exit 0 ;;
 esac
 

@@ -135,13 +135,19 @@ void play_ended(struct play *play, const char *signal, int status)
 	}
 }
 
-/* keep_better keeps the more useful run: a failed run, and then the lower seed. */
+/* A failure says more than a broken rule, and that says more than a clean pass. */
+static int interest_of(const struct play *play)
+{
+	if (play->verdict->ending != PASSED)
+		return 2;
+	return play->verdict->rule != NULL;
+}
+
+/* keep_better keeps the more interesting run, or else the one with the lower seed. */
 static void keep_better(struct play *best, struct play other)
 {
-	bool fails = other.verdict->ending != PASSED,
-	     failed = best->verdict && best->verdict->ending != PASSED;
-	bool better = !best->verdict || (fails && !failed) ||
-		      (fails == failed && other.seed < best->seed);
+	int gain = best->verdict ? interest_of(&other) - interest_of(best) : 1;
+	bool better = gain > 0 || (gain == 0 && other.seed < best->seed);
 
 	if (better && best->verdict)
 		play_free(best);

@@ -35,7 +35,8 @@ _Noreturn void play_here(const struct test *test, unsigned long seed);
 
 /* play_many runs a test with the seeds first..last, `jobs` at a time. After a failure it starts no
  * more runs.
- * Returns: the first run that failed, or else the first run. Free it with play_free(). */
+ * Returns: the first run that failed, or else the first that broke a rule, or else the first.
+ *          Free it with play_free(). */
 struct play play_many(const struct test *test, unsigned long first, unsigned long last, int jobs);
 
 /* play_recorded runs a test with one seed, notes the first rule that the run breaks, and writes the

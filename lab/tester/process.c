@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/tester/process.h"
 
+#include "lab/labkit/language.h"
 #include "lab/process/subprocess.h"
+#include "lab/tester/sanitizer.h"
 
 #include <err.h>
 #include <errno.h>
@@ -62,6 +64,7 @@ static void end(struct process *p, int status)
 	close(p->output);
 	play_ended(&p->play, WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : NULL,
 		WEXITSTATUS(status));
+	sanitizer_describe(&p->play);
 }
 
 struct process *process_wait(struct process *processes, int n)
@@ -78,4 +81,32 @@ struct process *process_wait(struct process *processes, int n)
 				return &processes[i];
 			}
 	}
+}
+
+/* replay replaces this process by the program, which then repeats a run. */
+static _Noreturn void replay(const char *program, const struct play *play)
+{
+	char seed[24], size[24], seconds[24];
+
+	snprintf(seed, sizeof(seed), "%lu", play->seed);
+	snprintf(size, sizeof(size), "%d", play->verdict->limit[SCALE_SIZE]);
+	snprintf(seconds, sizeof(seconds), "%d", play->verdict->limit[SCALE_SECONDS]);
+	execl(program, program, "--memory", "--table", play->test->name, "--seed", seed, "--size",
+		size, "--wait", seconds, (char *)NULL);
+	_exit(127);
+}
+
+bool process_sanitize(const char *program, struct play *play)
+{
+	char *error = play->verdict->memory_error[lab_chinese()];
+	int output = memfd_create("finding", MFD_CLOEXEC);
+	pid_t pid = subprocess_fork(output);
+	bool works;
+
+	if (pid == 0)
+		replay(program, play);
+	memset(error, 0, VERDICT_TEXT_BYTES);
+	works = subprocess_wait(pid) == 0 && pread(output, error, VERDICT_TEXT_BYTES - 1, 0) >= 0;
+	close(output);
+	return works;
 }

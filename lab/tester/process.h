@@ -35,4 +35,9 @@ long heap_bytes(void);
 /* play_ended notes the signal, or else the exit status, of a process that left no verdict. */
 void play_ended(struct play *play, const char *signal, int status);
 
+/* process_sanitize repeats a failed run with a program that has sanitizers. Their finding goes into
+ * the run's verdict.
+ * Returns: false if the program does not work. */
+bool process_sanitize(const char *program, struct play *play);
+
 #endif

@@ -38,7 +38,21 @@ struct part {
 	const struct test *tests;
 };
 
+/* The points of a test that gives more than one. */
+struct weight {
+	const char *test;
+	int points;
+};
+
 struct timeline; /* play.h */
+
+/* The array that a server has saved as its log, in the memory of the student's code. */
+struct saved_log {
+	int server;
+	const void *first; /* its first entry */
+	size_t entry_bytes;
+	int first_index, last_index;
+};
 
 /* The system that the tests run on, such as a cluster. */
 struct tester_ops {
@@ -49,6 +63,11 @@ struct tester_ops {
 	bool (*show)(const struct timeline *page, FILE *out);
 	/* end makes the last checks of a test that has passed so far. It may be NULL. */
 	void (*end)(void);
+	/* add_notes may call verdict_add_note() after a failure. It may be NULL. */
+	void (*add_notes)(void);
+	/* find_log finds the log of the running server. Returns: false if there is none. It may be
+	 * NULL. */
+	bool (*find_log)(struct saved_log *log);
 };
 
 /* The student's file that this program tests, and its tests. */
@@ -60,6 +79,8 @@ struct course {
 	const struct tester_ops *ops; /* NULL: its tests need none */
 	bool has_no_time_limit;       /* its tests limit each wait, not the whole run */
 	size_t max_static_bytes;      /* more static variables fail each test; 0: no limit */
+	const char *file_below; /* of the course that this one builds on; NULL: none */
+	const struct weight *weights; /* {0} ends the list; NULL: each test gives one point */
 };
 
 extern const struct course course;

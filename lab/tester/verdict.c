@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 struct verdict *verdict;
+bool verdict_is_strict;
 void (*verdict_list_events)(void);
 
 static struct run_point run_point_now(void)
@@ -22,10 +23,14 @@ static struct run_point run_point_now(void)
 _Noreturn void verdict_end(enum ending ending)
 {
 	verdict->ending = ending;
+	if (verdict->is_unsafe && verdict->is_harmless)
+		verdict->rule = NULL; /* it can't be the cause */
 	verdict->end = run_point_now();
 	verdict->has_statics = statics_have_changed();
 	if (course.ops)
 		course.ops->measure(verdict);
+	if (ending != PASSED && course.ops && course.ops->add_notes)
+		course.ops->add_notes();
 	if (ending != PASSED && verdict_list_events)
 		verdict_list_events();
 	binding_translate(verdict->events, sizeof(verdict->events));
@@ -64,13 +69,83 @@ _Noreturn void fail(const char *en, const char *zh, ...)
 	verdict_end(FAILED);
 }
 
+_Noreturn void fail_safety(const char *en, const char *zh, ...)
+{
+	va_list ap;
+
+	va_start(ap, zh);
+	make_texts(verdict->text, en, zh, ap);
+	va_end(ap);
+	verdict->is_unsafe = true;
+	verdict_end(FAILED);
+}
+
+void verdict_add_note(const char *en, const char *zh, ...)
+{
+	char text[2][VERDICT_TEXT_BYTES];
+	va_list ap;
+
+	va_start(ap, zh);
+	make_texts(text, en, zh, ap);
+	va_end(ap);
+	for (int i = 0; i < 2; i++) {
+		char *note = verdict->note[i];
+		size_t used = strlen(note);
+		size_t length = strlen(text[i]);
+
+		if (used + 1 + length >= VERDICT_TEXT_BYTES)
+			continue;
+		if (used > 0 && i == 0)
+			note[used++] = ' ';
+		memcpy(note + used, text[i], length + 1);
+	}
+}
+
+void verdict_drop_notes(void)
+{
+	verdict->note[0][0] = '\0';
+	verdict->note[1][0] = '\0';
+}
+
+/* ---- Rules ---- */
+
+/* The parts of the next message, while the verdict holds those of a harmless departure. */
+static char next_parts[VERDICT_PARTS][VERDICT_TEXT_BYTES];
+
+static bool has_rule_that_matters(void)
+{
+	return verdict->rule && !verdict->is_harmless;
+}
+
 static void note_rule(const struct rule *rule, const char *en, const char *zh, va_list ap)
 {
-	if (verdict->rule)
+	if (has_rule_that_matters())
 		return;
+	if (verdict->rule)
+		memcpy(verdict->parts, next_parts, sizeof(next_parts));
 	verdict->rule = rule;
+	verdict->is_harmless = false;
 	verdict->broke = run_point_now();
 	make_texts(verdict->broken, en, zh, ap);
+}
+
+static void note_harmless(const struct rule *rule, const char *en, const char *zh, va_list ap)
+{
+	if (verdict->rule) {
+		for (int part = 0; part < VERDICT_PARTS; part++)
+			next_parts[part][0] = '\0';
+		return;
+	}
+	note_rule(rule, en, zh, ap);
+	verdict->is_harmless = true;
+}
+
+static _Noreturn void end_with_rule(
+	const struct rule *rule, const char *en, const char *zh, va_list ap)
+{
+	make_texts(verdict->text, en, zh, ap);
+	breaks(rule, "%s%.0s", "%.0s%s", verdict->text[0], verdict->text[1]);
+	verdict_end(FAILED);
 }
 
 void breaks(const struct rule *rule, const char *en, const char *zh, ...)
@@ -82,25 +157,52 @@ void breaks(const struct rule *rule, const char *en, const char *zh, ...)
 	va_end(ap);
 }
 
+void breaks_harmlessly(const struct rule *rule, const char *en, const char *zh, ...)
+{
+	va_list ap;
+
+	va_start(ap, zh);
+	note_harmless(rule, en, zh, ap);
+	va_end(ap);
+}
+
 _Noreturn void violates(const struct rule *rule, const char *en, const char *zh, ...)
 {
 	va_list ap;
 
 	va_start(ap, zh);
-	make_texts(verdict->text, en, zh, ap);
+	end_with_rule(rule, en, zh, ap);
+}
+
+_Noreturn void violates_safety(const struct rule *rule, const char *en, const char *zh, ...)
+{
+	va_list ap;
+
+	verdict->is_unsafe = true;
+	va_start(ap, zh);
+	end_with_rule(rule, en, zh, ap);
+}
+
+void departs(const struct rule *rule, const char *en, const char *zh, ...)
+{
+	va_list ap;
+
+	va_start(ap, zh);
+	if (verdict_is_strict)
+		end_with_rule(rule, en, zh, ap);
+	note_harmless(rule, en, zh, ap);
 	va_end(ap);
-	breaks(rule, "%s%.0s", "%.0s%s", verdict->text[0], verdict->text[1]);
-	verdict_end(FAILED);
 }
 
 void verdict_set_part(enum verdict_part part, const char *format, ...)
 {
+	char *text = verdict->rule ? next_parts[part] : verdict->parts[part];
 	va_list ap;
 
-	if (verdict->rule)
+	if (has_rule_that_matters())
 		return;
 	va_start(ap, format);
-	vsnprintf(verdict->parts[part], VERDICT_TEXT_BYTES, format, ap);
+	vsnprintf(text, VERDICT_TEXT_BYTES, format, ap);
 	va_end(ap);
 }
 

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Detects signals and endless loops in the process of a test. */
 #include "lab/tester/binding.h"
+#include "lab/tester/options.h"
 #include "lab/tester/running.h"
+#include "lab/tester/sanitizer.h"
 #include "lab/tester/verdict.h"
 
 #include "lab/process/subprocess.h"
@@ -58,8 +60,15 @@ void verdict_watch(unsigned files)
 {
 	subprocess_every(ITIMER_PROF, 1, check_time);
 	subprocess_every(ITIMER_REAL, 1, check_time);
-	if (subprocess_sanitized()) /* the sanitizer's report is more useful */
+	if (subprocess_sanitized()) { /* the sanitizer's report is more useful */
+		sanitizer_prepare();
+		if (!options.memory)
+			return;
+		subprocess_limit(RLIMIT_FSIZE, OUTPUT, true);
+		subprocess_limit(RLIMIT_CORE, 0, true);
+		lab_filter_calls(files, NULL);
 		return;
+	}
 	subprocess_catch(stopped);
 	signal(SIGXFSZ, SIG_IGN);
 	lab_filter_has_interpreter = binding != NULL;

@@ -130,6 +130,10 @@ WORDS = {
     "tested-rule": ("the first rule that this run breaks: {rule}; make {test} SEED={seed} replays the run",
                     "这次运行首先违反的图 2 规则：{rule}；make {test} SEED={seed} 可以重放"),
     "tested-again": ("make {test} SEED={seed} replays the run", "make {test} SEED={seed} 可以重放"),
+    "tested-warning": ("warning, at no cost in points: {test} breaks the rule {rule}: {message}",
+                       "警告（不扣分）：{test} 违反了规则 {rule}：{message}"),
+    "tested-unsanitized": ("The grader's machine has no sanitizers that work, so the line is unknown.",
+                           "评分机器上的 sanitizer 无法工作，因此不知道是哪一行。"),
     "tested-early": ("code runs before or after the tests ({name}), which is not allowed",
                      "有代码在测试之前或之后运行（{name}），这是不允许的"),
     # --- errors that a student cannot fix in a blank

@@ -70,7 +70,7 @@ class Verdicts(Program):
 
     def test_a_broken_rule_in_a_sample_repeats_and_stops_in_pdb(self):
         wrong = changed("return index >= self.last_index()", "return index > self.last_index()")
-        pattern = r" request_vote\(term (\d+)[^)]*\), reply\.vote_granted should be True"
+        pattern = r"reply\.vote_granted should be True.* request_vote\(term (\d+)"
         output = self.fails(wrong, pattern, "TestUpToDate3B", "--quick")
         self.assertNotRegex(output, r"raft_[a-z_]+\(|->|gdb ")
         again = shlex.split(re.search(r"again: +(.*)", output)[1])
@@ -267,6 +267,11 @@ class OwnGlobals(Program):
             ("x = collections.Counter('aa')", "x['a'] += 1", "x"),
             ("x = collections.deque([1])", "x.pop()", "x"),
             ("x = collections.ChainMap()", "x[1] = 1", "x"),
+            ("class A(list): clear = None\nx = A([1])", "x.append(2)", "x"),
+            ("class A(dict): pass\nx = A(a=[])", "x['a'].append(1); x['b'] = 1", "x"),
+            ("class A(set): pass\nx = A(); x.n = 0", "x.add(1); x.n = 1", "x, x.n"),
+            ("class A(collections.OrderedDict): pass\nx = A(a=1, b=2)", "x.move_to_end('a')", "x"),
+            ("class A(array.array): pass\nx = A('i', [1])", "x.pop()", "x"),
             ("from sys import stderr as x", "x = 1", "x"),
             ("class A: log = []", "A().log.append(1)", "A.log"),
             ("class A: n = 0", "A.n = 1; A.m = 1", "A.n, hasattr(A, 'm')"),
@@ -295,7 +300,7 @@ class OwnGlobals(Program):
                 self.assertEqual(initial, repr(eval(value, loaded.names)))
 
     def test_hidden_state_needs_a_new_run_of_the_file(self):
-        for text in ("x = itertools.count()", "x = iter([1])", "class A(list): pass\nx = A()"):
+        for text in ("x = itertools.count()", "x = iter([1])"):
             self.assertFalse(self.load(text).can_reset, text)
 
 

@@ -10,7 +10,7 @@ import functools
 import gc
 import sys
 from array import array
-from collections import deque
+from collections import OrderedDict, deque
 from types import (
     CellType,
     CodeType,
@@ -24,6 +24,7 @@ from typing import Any
 
 NAME = "figure2"
 CONTAINERS = (dict, list, set, deque, bytearray, array)
+BUILT_IN_CONTAINERS = (OrderedDict, *CONTAINERS)  # an OrderedDict keeps its order beside the dict
 # These never change, but may refer to objects that do.
 WRAPPERS = (tuple, frozenset, property, staticmethod, classmethod, MethodType, MappingProxyType)
 CACHED_FUNCTION = type(functools.cache(len))
@@ -66,6 +67,37 @@ class Slots:
             member.__set__(self.owner, value)
             if value is UNSET:
                 member.__delete__(self.owner)
+
+
+class Items:
+    """A view of the items in an object of the student's own subclass of a container. It is equal to
+    a list of the current items. It bypasses the subclass's methods, which may do anything."""
+
+    def __init__(self, owner: Any) -> None:
+        self.owner = owner
+        self.base: Any = next(kind for kind in BUILT_IN_CONTAINERS if isinstance(owner, kind))
+
+    def __eq__(self, values: object) -> bool:
+        return self.values() == values
+
+    def values(self) -> list[Any]:
+        if isinstance(self.owner, dict):
+            return list(self.base.items(self.owner))
+        return list(self.base.__iter__(self.owner))
+
+    def restore(self, values: list[Any]) -> None:
+        if self.base is array:
+            array.__delitem__(self.owner, slice(None))
+        else:
+            self.base.clear(self.owner)
+
+        if isinstance(self.owner, dict):
+            for key, value in values:
+                self.base.__setitem__(self.owner, key, value)
+        elif self.base is set:
+            set.update(self.owner, values)
+        else:
+            self.base.extend(self.owner, values)
 
 
 class Globals:
@@ -141,11 +173,10 @@ class Globals:
     def _scan_instance(self, value: Any) -> list[Any]:
         kind = type(value)
         if isinstance(value, CONTAINERS):
-            if kind.__module__ == NAME:
-                self.can_reset = False  # its methods may do anything
-            else:
+            if kind.__module__ != NAME:
                 self._note(value, value, copy.copy(value))
-            return gc.get_referents(value)
+                return gc.get_referents(value)
+            return self._scan_own_container(value)
         if hasattr(kind, "__next__"):
             self.can_reset = False
         is_stateless = kind.__module__ in STATELESS or kind.__name__ in STATELESS_CLASSES
@@ -163,6 +194,16 @@ class Globals:
             if attributes is None and any(map(_hides_state, kind.__mro__)):
                 self.can_reset = False
         return [attributes, *gc.get_referents(value)]
+
+    def _scan_own_container(self, value: Any) -> list[Any]:
+        """An object of the student's own subclass of a container."""
+        items = Items(value)
+        self._note(items, items, items.values())
+        slots = Slots(value)
+        if slots.members:
+            self._note(slots, slots, slots.values())
+        self.instances.append(value)
+        return [getattr(value, "__dict__", None), *gc.get_referents(value)]
 
     def _make_hash_repeatable(self, own: Any) -> None:
         """The default hash is an address, so the order of a set would differ between runs."""
@@ -200,7 +241,7 @@ def _restore(owner: Any, initial: Any) -> None:
         del owner.cell_contents
         for content in gc.get_referents(initial):
             owner.cell_contents = content
-    elif isinstance(owner, Slots):
+    elif isinstance(owner, Slots | Items):
         owner.restore(initial)
     elif isinstance(owner, array):
         owner[:] = initial

@@ -232,7 +232,7 @@ void commits_call(const struct server *s, const struct call *call)
 	int first = args->prev_log_index + 1, peer = call->to->id;
 
 	if (args->leader_commit < k->applied)
-		breaks(LEADER_COMMIT,
+		breaks_harmlessly(LEADER_COMMIT,
 			"Server %d has applied entries up to %d, but sends leaderCommit %d.",
 			"服务器 %d 已应用到条目 %d，发出的 leaderCommit 却是 %d。", s->id,
 			k->applied, args->leader_commit);
@@ -242,7 +242,7 @@ void commits_call(const struct server *s, const struct call *call)
 		judge_old_entry(s, args->leader_commit, args->term);
 
 	if (args->n_entries > 0 && first <= k->counted[peer] && !k->refused[peer])
-		breaks(LEADERS_3,
+		breaks_harmlessly(LEADERS_3,
 			"Server %d sends server %d the entries from %d on, but that follower has "
 			"already acknowledged entries up to %d.",
 			"服务器 %d 向服务器 %d 发送从 %d 开始的条目，但后者已确认到条目 %d。",
@@ -263,7 +263,7 @@ void commits_snapshot(const struct server *s, const struct call *call)
 
 	k->last_prev[peer] = -1;
 	if (args->last_included_index <= k->counted[peer] && !k->refused[peer])
-		breaks(LEADERS_3,
+		breaks_harmlessly(LEADERS_3,
 			"Server %d sends server %d a snapshot of entry %d, but that follower has "
 			"already acknowledged entries up to %d.",
 			"服务器 %d 向服务器 %d 发送条目 %d 的快照，但后者已确认到条目 %d。", s->id,

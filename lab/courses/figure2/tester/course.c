@@ -15,6 +15,38 @@ static const struct part parts[] = {
 };
 /* clang-format on */
 
+/* MIT's tests give 73 of the 100 points. A part's tests add up to its points in ../parts.tsv. */
+static const struct weight weights[] = {
+	{"TestInitialElection3A", 5},
+	{"TestReElection3A", 5},
+	{"TestManyElections3A", 4},
+	{"TestBasicAgree3B", 2},
+	{"TestRPCBytes3B", 2},
+	{"TestFollowerFailure3B", 2},
+	{"TestLeaderFailure3B", 2},
+	{"TestFailAgree3B", 2},
+	{"TestFailNoAgree3B", 2},
+	{"TestConcurrentStarts3B", 2},
+	{"TestRejoin3B", 2},
+	{"TestBackup3B", 2},
+	{"TestPersist13C", 3},
+	{"TestPersist23C", 3},
+	{"TestPersist33C", 3},
+	{"TestFigure83C", 3},
+	{"TestUnreliableAgree3C", 2},
+	{"TestFigure8Unreliable3C", 3},
+	{"TestReliableChurn3C", 2},
+	{"TestUnreliableChurn3C", 2},
+	{"TestSnapshotBasic3D", 3},
+	{"TestSnapshotInstall3D", 3},
+	{"TestSnapshotInstallUnreliable3D", 3},
+	{"TestSnapshotInstallCrash3D", 3},
+	{"TestSnapshotInstallUnCrash3D", 3},
+	{"TestSnapshotAllCrash3D", 2},
+	{"TestSnapshotInit3D", 2},
+	{0},
+};
+
 const struct course course = {"figure2.c", COURSE_C, parts,
 	{"the first rule of the figure that this run breaks", "此运行最先违反的规则"},
-	.ops = &cluster_tester_ops};
+	.ops = &cluster_tester_ops, .weights = weights};

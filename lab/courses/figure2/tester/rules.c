@@ -63,6 +63,11 @@ const struct rule LEADERS_4[] = {{"Leaders 4",
 	 "term.",
 		"条目属于当前任期，且已复制到过半数服务器时，领导者才提交它。"}}};
 
+const struct rule LEADERS_4_LATE[] = {{"Leaders 4",
+	{"A leader must commit an entry of its term once a majority has acknowledged it. "
+	 "matchIndex never decreases.",
+		"本任期的条目得到过半数服务器确认后，领导者必须提交它。matchIndex 只增不减。"}}};
+
 const struct rule REQUEST_VOTE_1[] = {{"RequestVote 1",
 	{"A server refuses a call from an earlier term, and answers with its current "
 	 "term.",

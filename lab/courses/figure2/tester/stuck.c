@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "stuck.h"
 
+#include "notes.h"
 #include "rules.h"
 
 #include <stdio.h>
@@ -101,6 +102,8 @@ static void describe_follower(
 	int leader = last->leader->id;
 	int applied = last->leader->cluster->server[id].service.last_applied;
 
+	notes_on_snapshots(last->leader);
+	notes_on_snapshots(&last->leader->cluster->server[id]);
 	if (r.snapshots >= REPEATED)
 		WRITE(text,
 			"Leader %d has sent server %d a snapshot %d times, the last up to index %d. "
@@ -113,6 +116,9 @@ static void describe_follower(
 			"the last with prevLogIndex %d.",
 			"领导者 %d 没有进展：服务器 %d 拒绝了 %d 次调用，最后一次的 prevLogIndex 是 %d。",
 			leader, id, r.refusals, r.refused_prev);
+	else if (r.sent < last->index && last->count == 0)
+		WRITE(text, "Leader %d has not sent entry %d to server %d.",
+			"领导者 %d 没有把条目 %d 发给服务器 %d。", leader, last->index, id);
 	else if (r.sent < last->index)
 		WRITE(text,
 			"raft_start() of leader %d returned index %d, but that entry was not sent "
@@ -130,6 +136,7 @@ static void describe_application(
 {
 	int commit = replication_to(last, id).commit;
 
+	notes_on_snapshots(&last->leader->cluster->server[id]);
 	if (id != last->leader->id && commit < last->index)
 		WRITE(text,
 			"Entry %d is committed, but the last call to server %d has leaderCommit %d.",
@@ -145,7 +152,7 @@ static void describe_application(
 static void describe_commit(const struct submission *last, char text[2][VERDICT_TEXT_BYTES])
 {
 	const struct cluster *c = last->leader->cluster;
-	bool is_certain = !c->is.unreliable && !c->long_reordering;
+	bool is_certain = last->count > 0 && !c->is.unreliable && !c->long_reordering;
 
 	for (int id = 1; id <= c->count; id++)
 		if (clock_now() - replication_to(last, id).accepted_at < SECOND)
@@ -156,7 +163,7 @@ static void describe_commit(const struct submission *last, char text[2][VERDICT_
 		"条目 %d 已在多数服务器上，但领导者 %d 没有提交它。见图中的 Leaders 3 和 Leaders 4。",
 		last->index, last->leader->id);
 	if (is_certain)
-		breaks(LEADERS_3_4, "A majority acknowledged entry %d more than a second ago.",
+		breaks(LEADERS_4_LATE, "A majority acknowledged entry %d more than a second ago.",
 			"过半数服务器在一秒多之前就确认了条目 %d。", last->index);
 }
 
@@ -185,6 +192,9 @@ static void describe_replication(const struct submission *last, char text[2][VER
 		describe_follower(last, lacking, text);
 	else if (unapplied && is_committed)
 		describe_application(last, unapplied, text);
+	else if (last->count == 0)
+		WRITE(text, "Leader %d reaches too few servers that have entry %d.",
+			"领导者 %d 能联系到的、拥有条目 %d 的服务器太少。", last->leader->id, last->index);
 	else
 		WRITE(text,
 			"raft_start() of leader %d returned index %d. Is the command at this index?",
@@ -215,4 +225,15 @@ void stuck_describe(const struct command *command, const struct submission *last
 			leader->id, last->term);
 	else
 		describe_replication(last, text);
+}
+
+void stuck_describe_entry(struct server *leader, int index, char text[2][VERDICT_TEXT_BYTES])
+{
+	struct submission entry = {.leader = leader, .index = index};
+
+	if (leader && server_get_state(leader, &entry.term))
+		describe_replication(&entry, text);
+	else
+		WRITE(text, "No connected server leads, so entry %d can't spread.",
+			"已连接的服务器中没有领导者，因此条目 %d 无法传播。", index);
 }

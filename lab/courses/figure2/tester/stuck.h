@@ -13,7 +13,7 @@
 struct submission {
 	struct server *leader; /* NULL: no server has accepted it */
 	int index, term;
-	int count; /* how often it was accepted */
+	int count; /* how often it was accepted; 0: by an unknown server */
 };
 
 /* The network reports each call that leaves, and each answer that arrives. */
@@ -23,5 +23,9 @@ void stuck_note_answer(const struct call *call);
 /* stuck_describe writes the first step that the command did not take, in English and Chinese. */
 void stuck_describe(const struct command *command, const struct submission *last,
 	char text[2][VERDICT_TEXT_BYTES]);
+
+/* stuck_describe_entry does the same for an entry that the current leader may have inherited.
+ * `leader` is NULL if there is none. */
+void stuck_describe_entry(struct server *leader, int index, char text[2][VERDICT_TEXT_BYTES]);
 
 #endif

@@ -3,6 +3,7 @@
  * 3B: agreeing on a log.
  */
 #include "checks.h"
+#include "notes.h"
 #include "rules.h"
 
 static void expect_index(int index, int want)
@@ -27,7 +28,7 @@ static void basic_agree(void)
 {
 	for (int index = 1; index <= 3; index++) {
 		if (committed_by(index) > 0)
-			fail("entry %d was applied before there was a command for it",
+			fail_safety("entry %d was applied before there was a command for it",
 				"条目 %d 在有命令之前就已被应用", index);
 		expect_index(agree_once(command(100 * index), cluster->count), index);
 	}
@@ -299,11 +300,12 @@ static void ask_in_vain(int id, int candidate, int term)
 
 	network_give(&call);
 	if (call.reply.request_vote.vote_granted)
-		fail("server %d has entries, but votes for a candidate whose log is empty",
+		fail_safety("server %d has entries, but votes for a candidate whose log is empty",
 			"服务器 %d 投票给日志为空的候选人，而它自己的日志不为空", id);
 }
 
-/* ask_in_same_term asks the two other servers until one of them leads. Returns: its follower. */
+/* ask_in_same_term asks the two other servers until one of them leads.
+ * Returns: its follower; 0 if neither leads. */
 static int ask_in_same_term(int candidate)
 {
 	narrate("Every 20 ms, a candidate with an empty log asks for votes",
@@ -316,9 +318,10 @@ static int ask_in_same_term(int candidate)
 				return after(candidate, 3 - i);
 			ask_in_vain(id, candidate, term);
 		}
-	fail("a candidate that cannot win keeps asking for votes, and no other server becomes "
+	departs(FOLLOWERS_2, "a candidate that cannot win keeps asking for votes, and no other server becomes "
 	     "leader in 5 s",
 		"一个不可能当选的候选人不断请求投票，5 秒内没有其他服务器成为领导者");
+	return 0;
 }
 
 /* ask_in_higher_terms asks a disconnected server until it starts an election. */
@@ -335,7 +338,7 @@ static void ask_in_higher_terms(int id, int candidate)
 		if (term_of(id) > term)
 			return;
 	}
-	violates(FOLLOWERS_2,
+	departs(FOLLOWERS_2,
 		"server %d has no leader, and refuses a candidate that asks in higher and higher "
 		"terms. It should start an election, but has not done so in 5 s. Does a higher term "
 		"restart a follower's election timer?",
@@ -353,6 +356,8 @@ static void stubborn_candidate(void)
 	away = check_one_leader();
 	cluster_disconnect(away);
 	follower = ask_in_same_term(away);
+	if (!follower)
+		return;
 	cluster_disconnect(follower);
 	/* Twice, because a server may ignore candidates until it has given up its leader. */
 	ask_in_higher_terms(follower, away);
@@ -443,6 +448,8 @@ static void heartbeat(void)
 	server_get_state(call.from, &call.args.append_entries.term);
 	narrate("Server %d receives a heartbeat: only entry 1 is known to match the leader's log",
 		"服务器 %d 收到心跳：只能确定条目 1 与领导者的日志匹配", old);
+	call.to->has_short_call = true;
+	notes_on_made_up(call.kind, &call.args, first_term);
 	network_give(&call);
 
 	narrate("The server receives more heartbeats, with prevLogIndex 1000, and should refuse "
@@ -455,9 +462,11 @@ static void heartbeat(void)
 	}
 	server_get_state(call.to, &term);
 	if (term != call.args.append_entries.term)
-		fail("server %d receives a call from its leader every 50 ms, but starts an "
+		departs(FOLLOWERS_2, "server %d refuses a call from its leader every 50 ms, and starts an "
 		     "election",
-			"服务器 %d 每 50 毫秒收到一次领导者的调用，却发起了选举", old);
+			"服务器 %d 每 50 毫秒拒绝一次领导者的调用，并发起了选举", old);
+	call.to->has_short_call = false;
+	verdict_drop_notes();
 	cluster_connect(old);
 	agree(any_command(), 3);
 }

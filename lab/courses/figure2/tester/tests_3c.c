@@ -336,7 +336,7 @@ static void check_remains(const struct client *c, int last)
 		while (index <= last && agreed_at(index) != c->seen[i])
 			index++;
 		if (index > last)
-			fail("command %ld was committed, but is no longer in the log",
+			fail_safety("command %ld was committed, but is no longer in the log",
 				"命令 %ld 曾已提交，却不在日志中了", c->seen[i]->value);
 	}
 }

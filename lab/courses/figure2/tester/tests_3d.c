@@ -3,26 +3,32 @@
  * 3D: snapshots replace long logs.
  */
 #include "checks.h"
+#include "notes.h"
 
 #include <stddef.h>
 
 #define MAX_LOG_BYTES 2000
 
-/* log_bytes returns the size of the largest log on any disk. */
-static long log_bytes(void)
+static long log_bytes(const struct persistent_state *state)
 {
-	long most = 0;
+	long bytes = 5L * (long)sizeof(int);
 
+	for (int i = 0; i < state->log_length; i++)
+		bytes += (long)sizeof(int) + (state->log[i].command ? state->log[i].command->size : 0);
+	return bytes;
+}
+
+static void check_log_sizes(void)
+{
 	for (int id = 1; id <= cluster->count; id++) {
-		const struct persistent_state *state = &cluster->server[id].disk.state;
-		long bytes = 5L * (long)sizeof(int);
+		long bytes = log_bytes(&cluster->server[id].disk.state);
 
-		for (int i = 0; i < state->log_length; i++)
-			bytes += (long)sizeof(int) +
-				 (state->log[i].command ? state->log[i].command->size : 0);
-		most = bytes > most ? bytes : most;
+		if (bytes < MAX_LOG_BYTES)
+			continue;
+		notes_on_snapshots(&cluster->server[id]);
+		fail("a log takes %ld bytes, though there is a snapshot every %d entries",
+			"日志占用 %ld 字节，而每 %d 项就有一个快照", bytes, SNAPSHOT_INTERVAL);
 	}
-	return most;
 }
 
 /* some_commands returns a count between 0.5 and 1.5 times the snapshot interval. */
@@ -60,10 +66,7 @@ static void snapshots(int rounds, void (*away)(int id), void (*back)(int id))
 		}
 		start_some(sender, commands);
 		agree(any_command(), away ? 2 : 3);
-		if (log_bytes() >= MAX_LOG_BYTES)
-			fail("a log takes %ld bytes, though there is a snapshot every %d entries",
-				"日志占用 %ld 字节，而每 %d 项就有一个快照", log_bytes(),
-				SNAPSHOT_INTERVAL);
+		check_log_sizes();
 		if (back) {
 			back(victim);
 			agree(any_command(), 3);
@@ -107,7 +110,7 @@ static void snapshot_all_crash(void)
 		cluster_restart_all();
 		behind = agree(any_command(), 3);
 		if (behind <= before)
-			fail("after a restart the next command gets index %d, but index %d "
+			fail_safety("after a restart the next command gets index %d, but index %d "
 			     "was already committed",
 				"重启后下一条命令的索引是 %d，但索引 %d 早已提交", behind, before);
 	}
@@ -145,16 +148,18 @@ static void give_snapshot(struct server *s, int leader, int index)
 		}};
 
 	server_get_state(s, &call.args.install_snapshot.term);
+	notes_on_made_up(call.kind, &call.args, call.args.any.term);
 	network_give(&call);
 	if (last_on_disk(s) < last)
-		fail("server %d has entries up to %d, receives a snapshot of entry %d, and "
+		fail_safety("server %d has entries up to %d, receives a snapshot of entry %d, and "
 		     "drops the entries after the snapshot",
 			"服务器 %d 的日志到条目 %d，收到条目 %d 的快照后却丢弃了快照之后的条目",
 			s->id, last, index);
 	if (s->service.last_applied < applied)
-		fail("server %d has applied entries up to %d, but goes back to a snapshot of "
+		fail_safety("server %d has applied entries up to %d, but goes back to a snapshot of "
 		     "entry %d",
 			"服务器 %d 已应用至条目 %d，却退回到条目 %d 的快照", s->id, applied, index);
+	verdict_drop_notes();
 }
 
 /* A snapshot arrives late, or while the follower has uncommitted entries after the snapshot. */

@@ -71,8 +71,8 @@ static struct call *bring(int peer, int index)
 			return call;
 		model_answer(call);
 	}
-	trace_fail(LEADERS_3, "it never sends entry %d to server %d",
-		"它始终没有把条目 %d 发给服务器 %d", index, peer);
+	trace_fail(LEADERS_3, "the server never sends entry %d to server %d",
+		"服务器始终没有把条目 %d 发给服务器 %d", index, peer);
 }
 
 /* try_acknowledgements takes the peers' numbers of new entries as the digits of a number. The
@@ -140,7 +140,8 @@ static void try_follower(const struct state *s, const struct log *log)
 		delivered = newest;
 		model_tick(ONE, 1);
 	}
-	expect_int(LEADERS_3_4, "lastApplied", index, ONE->service.last_applied);
+	if (ONE->service.last_applied != index)
+		model_fail_uncommitted(ONE, index);
 }
 
 void enumerate_followers(void)

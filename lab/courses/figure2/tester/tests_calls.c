@@ -126,10 +126,12 @@ static void show_timer(const struct question *q)
 		ask(q);
 		if (m->ticks == 0 && m->term == term && ticks >= longest_timeout)
 			return;
-		if (m->ticks > ELECTION_TICKS_MAX)
-			trace_fail(FOLLOWERS_2,
-				"it has had this call every 100 ms, and should have started an election",
-				"它每 100 毫秒收到一次该调用，应当已发起选举");
+		if (m->ticks > ELECTION_TICKS_MAX) {
+			trace_report(HARMLESS, FOLLOWERS_2,
+				"the server has had this call every 100 ms, and should have started an election",
+				"服务器每 100 毫秒收到一次该调用，应当已发起选举");
+			return;
+		}
 	}
 	longest_timeout = max(longest_timeout, ticks);
 }
@@ -181,7 +183,7 @@ static void try_call(const struct state *s, enum past past, const struct questio
 	}
 	if (q->commit == 0) {
 		begin_call(s, past, q);
-		if (!one_is(LEADER))
+		if (!one_is(LEADER) && !verdict->rule) /* it can only warn, and takes long then */
 			show_timer(q);
 	}
 	if (q->commit == 0 && max(s->log.length, q->log.length) < ENTRIES) {

@@ -21,29 +21,59 @@ static int nearest(int value, int low, int high)
 	return max(low, min(value, high));
 }
 
-static void expect_range(const struct rule *rule, const char *what, int low, int high, int got)
+static void expect_range(
+	enum harm harm, const struct rule *rule, const char *what, int low, int high, int got)
 {
-	expect_int(rule, what, nearest(got, low, high), got);
+	expect_int(harm, rule, what, nearest(got, low, high), got);
+}
+
+/* ---- Commits ---- */
+
+/* report_early_commit tells the two mistakes of a leader apart. */
+static void report_early_commit(const struct model *m, int index)
+{
+	if (index > m->log.length)
+		trace_report(UNSAFE, LEADERS_3_4, "the leader commits entry %d, but its log ends at entry %d",
+			"领导者提交了条目 %d，但它的日志只到条目 %d", index, m->log.length);
+	if (model_copies(m, index) < MAJORITY)
+		trace_report(UNSAFE, LEADERS_3_4,
+			"the leader commits entry %d with too few copies: %d of %d servers are known to have it",
+			"领导者提交条目 %1$d 时副本太少：%3$d 个服务器中只有 %2$d 个确定有它", index,
+			model_copies(m, index), MODEL_SERVERS);
+	trace_report(UNSAFE, LEADERS_4,
+		"the leader of term %d commits entry %d, which is from an earlier term. A majority has "
+		"that entry, but a later leader can still replace it (Figure 8)",
+		"任期 %d 的领导者提交了更早任期的条目 %d。过半数服务器有该条目，但之后的领导者仍可能覆盖它（图 8）",
+		m->term, index);
 }
 
 /* ---- Calls ---- */
 
+/* A student may give an empty log the term -1. */
+static enum harm harm_of_last_term(const struct model *m, int term)
+{
+	if (term > last_term(&m->log))
+		return UNSAFE;
+	return m->log.length == 0 ? HARMLESS : BLOCKS;
+}
+
 static void compare_request(struct model *m, const struct request_vote_args *args, int id)
 {
-	expect_int(CANDIDATES_1, "call_request_vote(term)", m->term, args->term);
-	expect_int(CANDIDATES_1, "call_request_vote(candidate_id)", id, args->candidate_id);
+	expect_int(BLOCKS, CANDIDATES_1, "call_request_vote(term)", m->term, args->term);
+	expect_int(BLOCKS, CANDIDATES_1, "call_request_vote(candidate_id)", id, args->candidate_id);
 	if (!m->now.has_campaigned)
 		trace_fail(CANDIDATES_1,
-			"it requests votes, but has not entered a new term for that",
-			"它请求投票，却没有为此进入新任期");
+			"the server requests votes, but has not entered a new term for that",
+			"服务器请求投票，却没有为此进入新任期");
 	if (features == WITH_TERMS || m->now.role != CANDIDATE)
 		return;
-	expect_range(CANDIDATES_1, "call_request_vote(last_log_index)", m->kept, m->log.length,
-		args->last_log_index);
+	/* A candidate that claims too much can win without the committed entries. */
+	expect_range(args->last_log_index > m->log.length ? UNSAFE : BLOCKS, CANDIDATES_1,
+		"call_request_vote(last_log_index)", m->kept, m->log.length, args->last_log_index);
 	m->log.length = args->last_log_index;
 	m->kept = args->last_log_index;
-	expect_int(CANDIDATES_1, "call_request_vote(last_log_term)", last_term(&m->log),
-		args->last_log_term);
+	expect_int(harm_of_last_term(m, args->last_log_term), CANDIDATES_1,
+		"call_request_vote(last_log_term)", last_term(&m->log), args->last_log_term);
 }
 
 static void compare_entry(const struct rule *rule, const struct model *m, int index,
@@ -52,11 +82,11 @@ static void compare_entry(const struct rule *rule, const struct model *m, int in
 	int term = term_at(&m->log, index);
 
 	if (entry->term != term)
-		trace_fail(rule, "entry %d in %s should have term %d, but has term %d",
+		trace_report(UNSAFE, rule, "entry %d in %s should have term %d, but has term %d",
 			"条目 %d（位于 %s）的任期应为 %d，实为 %d", index, where, term,
 			entry->term);
 	if (entry->command != model_command(index, term))
-		trace_fail(rule, "entry %d in %s has the wrong command",
+		trace_report(UNSAFE, rule, "entry %d in %s has the wrong command",
 			"条目 %d（位于 %s）的命令不对", index, where);
 }
 
@@ -74,20 +104,22 @@ static void compare_entries(struct model *m, const struct append_entries_args *a
 	/* A leader may limit leaderCommit to the entries that the follower has. */
 	int commit_min = min(before->commit_min, min(last, before->now.peer[peer].match_min));
 
-	expect_range(LEADERS_3, "call_append_entries(prev_log_index)", m->installed, m->log.length,
+	expect_range(BLOCKS, LEADERS_3, "call_append_entries(prev_log_index)", m->installed, m->log.length,
 		prev);
-	expect_int(LEADERS_3, "call_append_entries(prev_log_term)", term_at(&m->log, prev),
+	expect_int(prev == 0 ? HARMLESS : BLOCKS, LEADERS_3, "call_append_entries(prev_log_term)", term_at(&m->log, prev),
 		args->prev_log_term);
-	expect_range(LEADERS_3, "call_append_entries(n_entries)", 0, m->log.length - prev,
+	expect_range(UNSAFE, LEADERS_3, "call_append_entries(n_entries)", 0, m->log.length - prev,
 		args->n_entries);
 	for (int i = 0; i < args->n_entries; i++)
 		compare_entry(
 			LEADERS_3, m, prev + 1 + i, &args->entries[i], "call_append_entries()");
-	expect_range(LEADER_COMMIT, "call_append_entries(leader_commit)", commit_min, m->commit_max,
+	if (args->leader_commit > m->commit_max)
+		report_early_commit(m, args->leader_commit);
+	expect_range(HARMLESS, LEADER_COMMIT, "call_append_entries(leader_commit)", commit_min, m->commit_max,
 		args->leader_commit);
 	if (args->n_entries > 0 && prev + 1 < next_min(m, peer))
-		trace_fail(LEADERS_3, "it sends entry %d to server %d, which has acknowledged it",
-			"它把条目 %d 发给服务器 %d，而后者已确认该条目", prev + 1, peer);
+		trace_report(HARMLESS, LEADERS_3, "the server sends entry %d to server %d, which has acknowledged it",
+			"服务器把条目 %d 发给服务器 %d，而后者已确认该条目", prev + 1, peer);
 	m->unsent = min(m->unsent, m->log.length - last);
 }
 
@@ -97,19 +129,19 @@ static void compare_snapshot(
 	int index = args->last_included_index;
 
 	if (m->snapshot_max == 0)
-		trace_fail(LEADERS_3, "it sends a snapshot, but has none",
-			"它发送了快照，但它没有快照");
-	expect_range(LEADERS_3, "call_install_snapshot(last_included_index)", m->snapshot_min,
+		trace_fail(LEADERS_3, "the server sends a snapshot, but has none",
+			"服务器发送了快照，但它没有快照");
+	expect_range(UNSAFE, LEADERS_3, "call_install_snapshot(last_included_index)", m->snapshot_min,
 		m->snapshot_max, index);
-	expect_int(LEADERS_3, "call_install_snapshot(last_included_term)", term_at(&m->log, index),
+	expect_int(UNSAFE, LEADERS_3, "call_install_snapshot(last_included_term)", term_at(&m->log, index),
 		args->last_included_term);
 	if (args->snapshot != snapshot_after(index))
-		trace_fail(LEADERS_3, "it sends a snapshot that is not the one of entry %d",
-			"它发送的快照不是条目 %d 的快照", index);
+		trace_report(UNSAFE, LEADERS_3, "the server sends a snapshot that is not the one of entry %d",
+			"服务器发送的快照不是条目 %d 的快照", index);
 	if (index < next_min(m, peer))
-		trace_fail(LEADERS_3,
-			"it sends a snapshot to server %d, which has acknowledged entry %d",
-			"它把快照发给服务器 %d，而后者已确认条目 %d", peer, index);
+		trace_report(HARMLESS, LEADERS_3,
+			"the server sends a snapshot to server %d, which has acknowledged entry %d",
+			"服务器把快照发给服务器 %d，而后者已确认条目 %d", peer, index);
 }
 
 static void compare_call(struct model *m, const struct call *call)
@@ -125,18 +157,18 @@ static void compare_call(struct model *m, const struct call *call)
 		return;
 	}
 	if (m->now.role != LEADER && (before->now.role != LEADER || term != before->term))
-		trace_fail(LEADERS_2,
-			"it sends AppendEntries or InstallSnapshot, but is not the leader",
-			"它不是领导者，却发送了 AppendEntries 或 InstallSnapshot");
+		trace_report(UNSAFE, LEADERS_2,
+			"the server sends AppendEntries or InstallSnapshot, but is not the leader",
+			"服务器不是领导者，却发送了 AppendEntries 或 InstallSnapshot");
 	if (call->kind == INSTALL_SNAPSHOT) {
-		expect_range(LEADERS_3, "call_install_snapshot(term)", before->term, m->term, term);
-		expect_int(LEADERS_3, "call_install_snapshot(leader_id)", id,
+		expect_range(BLOCKS, LEADERS_3, "call_install_snapshot(term)", before->term, m->term, term);
+		expect_int(HARMLESS, LEADERS_3, "call_install_snapshot(leader_id)", id,
 			call->args.install_snapshot.leader_id);
 		compare_snapshot(m, &call->args.install_snapshot, call->to->id);
 		return;
 	}
-	expect_range(LEADERS_1, "call_append_entries(term)", before->term, m->term, term);
-	expect_int(LEADERS_1, "call_append_entries(leader_id)", id,
+	expect_range(BLOCKS, LEADERS_1, "call_append_entries(term)", before->term, m->term, term);
+	expect_int(HARMLESS, LEADERS_1, "call_append_entries(leader_id)", id,
 		call->args.append_entries.leader_id);
 	if (features >= WITH_LOGS)
 		compare_entries(m, &call->args.append_entries, call->to->id);
@@ -191,15 +223,29 @@ static bool must_stay(const struct model *m, int index)
 static void compare_saves(const struct model *m)
 {
 	if (saves.mixes_snapshots)
-		trace_fail(STATE, "it has saved a snapshot that does not fit last_included_index",
-			"它保存的快照与 last_included_index 不符");
+		trace_report(UNSAFE, STATE, "the server has saved a snapshot that does not fit last_included_index",
+			"服务器保存的快照与 last_included_index 不符");
 	if (saves.loses_vote)
-		trace_fail(STATE,
-			"one of its saves lacks its term or its vote. It could crash then",
-			"它有一次保存缺少任期或投票，而它可能恰在此时崩溃");
+		trace_report(UNSAFE, STATE,
+			"one of the server's saves lacks its term or its vote. It could crash then",
+			"服务器有一次保存缺少任期或投票，而它可能恰在此时崩溃");
 	if (must_stay(m, saves.shortest + 1))
-		trace_fail(STATE, "one of its saves lacks entry %d. It could crash then",
-			"它有一次保存缺少条目 %d，而它可能恰在此时崩溃", saves.shortest + 1);
+		trace_report(UNSAFE, STATE, "one of the server's saves lacks entry %d. It could crash then",
+			"服务器有一次保存缺少条目 %d，而它可能恰在此时崩溃", saves.shortest + 1);
+}
+
+/* A server that forgets a term is safe if it has neither voted nor saved anything in that term. */
+static void compare_term_and_vote(const struct persister *persister, const struct model *m)
+{
+	const struct persistent_state *disk = &persister->state;
+	bool is_only_seen = m->vote == 0 && disk->current_term < m->term && !persister->changed;
+
+	expect_int(is_only_seen ? HARMLESS : UNSAFE, STATE, "persister_read()->current_term", m->term,
+		disk->current_term);
+	if (is_only_seen || (m->now.leader && disk->voted_for == m->now.leader))
+		return;
+	expect_int(m->vote == 0 ? BLOCKS : UNSAFE, STATE, "persister_read()->voted_for", m->vote,
+		disk->voted_for);
 }
 
 static void compare_disk(const struct server *s, struct model *m)
@@ -210,17 +256,15 @@ static void compare_disk(const struct server *s, struct model *m)
 	bool has_changed =
 		s->disk.changed || memcmp(&m->log, &trace_before()->log, sizeof(m->log)) != 0;
 
-	expect_int(STATE, "persister_read()->current_term", m->term, disk->current_term);
-	if (!m->now.leader || disk->voted_for != m->now.leader)
-		expect_int(STATE, "persister_read()->voted_for", m->vote, disk->voted_for);
-	expect_range(rule, "persister_read()->last_included_index", m->snapshot_min,
+	compare_term_and_vote(&s->disk, m);
+	expect_range(UNSAFE, rule, "persister_read()->last_included_index", m->snapshot_min,
 		m->snapshot_max, snapshot);
 	m->snapshot_min = snapshot;
-	expect_int(rule, "persister_read()->last_included_term", term_at(&m->log, snapshot),
+	expect_int(snapshot == 0 ? HARMLESS : UNSAFE, rule, "persister_read()->last_included_term", term_at(&m->log, snapshot),
 		disk->last_included_term);
 	if (s->disk.changed)
 		m->unsent = 0;
-	expect_range(rule, "persister_read()->log_length", m->kept - m->unsent - snapshot,
+	expect_range(UNSAFE, rule, "persister_read()->log_length", m->kept - m->unsent - snapshot,
 		m->log.length - snapshot, disk->log_length);
 	for (int i = 0; i < disk->log_length && has_changed; i++)
 		compare_entry(rule, m, snapshot + 1 + i, &disk->log[i], "persister_read()->log");
@@ -229,22 +273,33 @@ static void compare_disk(const struct server *s, struct model *m)
 
 /* ---- The service ---- */
 
-static void compare_applied(const struct apply_ch *service, struct model *m)
+static void report_early_apply(const struct server *s, const struct model *m)
 {
-	const struct rule *rule = m->now.role == LEADER ? LEADERS_3_4 : APPEND_ENTRIES_5;
+	const struct apply_ch *service = &s->service;
+	bool is_snapshot = service->last_snapshot > m->commit_max;
+
+	if (m->now.role == LEADER && !is_snapshot)
+		report_early_commit(m, service->last_applied);
+	expect_int(s->has_short_call ? BLOCKS : UNSAFE, is_snapshot ? m->rule : APPEND_ENTRIES_5,
+		"lastApplied", m->commit_max, service->last_applied);
+}
+
+static void compare_applied(const struct server *s, struct model *m)
+{
+	const struct apply_ch *service = &s->service;
 	int snapshot = service->last_snapshot;
 	int known = max(m->applied, max(snapshot, m->installed));
 
-	expect_range(snapshot > m->commit_max ? m->rule : rule, "lastApplied", 0, m->commit_max,
-		service->last_applied);
+	if (service->last_applied > m->commit_max)
+		report_early_apply(s, m);
 	if (snapshot != m->applied_snapshot && snapshot >= m->installed)
-		expect_int(INSTALL_SNAPSHOT_7, "apply_snapshot(term)", term_at(&m->log, snapshot),
+		expect_int(HARMLESS, INSTALL_SNAPSHOT_7, "apply_snapshot(term)", term_at(&m->log, snapshot),
 			service->snapshot_term);
 	for (int index = known + 1; index <= service->last_applied; index++) {
 		if (agreed_at(index) != model_command(index, term_at(&m->log, index)))
-			trace_fail(ALL_1,
-				"it applies a command that is not the leader's at index %d",
-				"它在索引 %d 处应用的命令与领导者的不同", index);
+			trace_report(UNSAFE, ALL_1,
+				"the server applies a command that is not the leader's at index %d",
+				"服务器在索引 %d 处应用的命令与领导者的不同", index);
 		m->commit_min = max(m->commit_min, index);
 	}
 	m->applied = service->last_applied;
@@ -271,10 +326,11 @@ void compare_end(struct server *s, struct model *m, bool must_save)
 	bool sees_term = m->term > trace_before()->term && m->now.role == FOLLOWER;
 	const struct rule *rule = sees_term ? ALL_2 : m->rule;
 	int term = -1;
+	bool leads = server_get_state(s, &term);
 
-	expect_that(rule, "raft_get_state()", m->now.role == LEADER, server_get_state(s, &term));
-	expect_int(rule, "currentTerm", m->term, term);
-	compare_applied(&s->service, m);
+	expect_that(leads ? UNSAFE : BLOCKS, rule, "raft_get_state()", m->now.role == LEADER, leads);
+	expect_int(term < trace_before()->term ? UNSAFE : BLOCKS, rule, "currentTerm", m->term, term);
+	compare_applied(s, m);
 	compare_calls(m);
 	if (features >= WITH_DISKS &&
 		(must_save || s->disk.changed || cluster->held != older_calls))

@@ -110,7 +110,13 @@ void model_restart(struct server *s);
 /* model_await_applied ticks a server until it has applied all that it must know to be committed. */
 void model_await_applied(struct server *s);
 
+/* model_fail_uncommitted fails the test, because a leader has not applied this entry in time. */
+_Noreturn void model_fail_uncommitted(struct server *s, int index);
+
 /* ---- Logs ---- */
+
+/* model_copies counts a leader and the followers that have acknowledged an entry in its term. */
+int model_copies(const struct model *m, int index);
 
 /* As in a real log, the index and the term of an entry decide its command. */
 const struct command *model_command(int index, int term);

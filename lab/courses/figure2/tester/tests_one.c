@@ -6,7 +6,7 @@
 bool one_ask(struct server *s, const struct question *q)
 {
 	const struct log *log = &q->log;
-	struct call call = {.kind = q->kind, .from = &cluster->server[q->sender], .to = s};
+	struct call call = {.kind = q->kind, .from = &cluster->server[q->sender], .to = s, .is_made_up = true};
 	static struct entry entries[LONGEST_LOG];
 
 	if (q->kind == REQUEST_VOTE) {
@@ -72,7 +72,7 @@ struct call *one_next_call(int peer)
 		ticks += model_tick_until_active(ONE, HEARTBEAT_TICKS);
 	}
 	trace_fail(one_is(LEADER) ? LEADERS_1 : CANDIDATES_1,
-		"it has not called server %d for five seconds", "它五秒内没有调用服务器 %d", peer);
+		"the server has not called server %d for five seconds", "服务器五秒内没有调用服务器 %d", peer);
 }
 
 void one_grant(int peer)
@@ -130,8 +130,8 @@ int one_campaign(struct server *s)
 	while (ticks < ELECTION_TICKS_MAX && model_of(s)->term == term)
 		ticks += model_tick_until_active(s, ELECTION_TICKS_MAX - ticks);
 	if (model_of(s)->term == term)
-		trace_fail(FOLLOWERS_2, "it should have started an election in a new term",
-			"它应当已在新任期发起选举");
+		trace_fail(FOLLOWERS_2, "the server should have started an election in a new term",
+			"服务器应当已在新任期发起选举");
 	return ticks;
 }
 
@@ -216,7 +216,7 @@ void one_show_progress(void)
 	one_replicate(4);
 	for (int i = 0; one_is(LEADER) && m->applied < m->log.length; i++) {
 		if (i == model_timeout_ticks(ONE))
-			expect_int(LEADERS_3_4, "lastApplied", m->log.length, m->applied);
+			model_fail_uncommitted(ONE, m->log.length);
 		one_replicate(2);
 		one_replicate(4);
 	}

@@ -127,10 +127,10 @@ static void check_timer(enum role role)
 		if (role == LEADER && model_of(ONE)->now.peer[3].awaited != last)
 			return;
 	}
-	trace_fail(role == LEADER ? LEADERS_1 : FOLLOWERS_2,
-		"its timer has not expired for five seconds. Old calls, old answers, refused "
+	trace_report(HARMLESS, role == LEADER ? LEADERS_1 : FOLLOWERS_2,
+		"the server's timer has not expired for five seconds. Old calls, old answers, refused "
 		"requests and raft_snapshot() must not restart it",
-		"它的定时器五秒内没有到期。旧的调用、旧的应答、被拒绝的请求和 raft_snapshot() "
+		"服务器的定时器五秒内没有到期。旧的调用、旧的应答、被拒绝的请求和 raft_snapshot() "
 		"都不应重置定时器");
 }
 
@@ -164,6 +164,6 @@ void check_timer_after_start(void)
 		if (one_is(FOLLOWER))
 			return;
 	}
-	trace_fail(FOLLOWERS_2, "it starts an election at once, as after each restart",
-		"它立即发起了选举，每次重启后都是如此");
+	trace_report(HARMLESS, FOLLOWERS_2, "the server starts an election at once, as after each restart",
+		"服务器立即发起了选举，每次重启后都是如此");
 }

@@ -2,7 +2,9 @@
 #include "tests_trace.h"
 
 #include "lab/labkit/language.h"
+#include "notes.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define REMEMBERED 32 /* events of each server */
@@ -13,6 +15,7 @@ struct note {
 	struct event event;
 	enum call_kind kind;
 	int peer;
+	bool is_made_up;
 	union call_args args;
 	union call_reply reply;
 	struct log entries;
@@ -143,7 +146,7 @@ static void add_state(struct text *text, const struct model *m, bool zh)
 	static const char *const role[][2] = {
 		{"a follower", "跟随者"}, {"a candidate", "候选人"}, {"the leader", "领导者"}};
 
-	add(text, zh ? "服务器 %d 是%s，任期为 %d，" : "server %d is %s in term %d, with ",
+	add(text, zh ? "服务器 %d 原本是%s，任期为 %d，" : "Server %d was %s in term %d, with ",
 		current.server, role[m->now.role][zh], m->term);
 	if (m->now.role == FOLLOWER)
 		add(text, zh ? "votedFor 为 %d，" : "votedFor %d, ", m->vote);
@@ -164,16 +167,21 @@ static void set_part(enum verdict_part part, const char *text, bool zh)
 		verdict_set_part(part, "%s", text);
 }
 
+static bool has_focus(void)
+{
+	return focus.server == current.server && focus.count < current.count;
+}
+
 static void add_situation(struct text *text, bool zh)
 {
-	bool has_focus = focus.server == current.server && focus.count < current.count;
+	const char *state = strchr(text->bytes, '\0');
 	const char *events;
 
-	add_state(text, has_focus ? &focus.before : &current.before, zh);
-	set_part(VERDICT_SITUATION, text->bytes, zh);
-	add(text, zh ? "在 " : "After ");
+	add_state(text, has_focus() ? &focus.before : &current.before, zh);
+	set_part(VERDICT_SITUATION, state, zh);
+	add(text, zh ? "随后是 " : "Then came ");
 	events = strchr(text->bytes, '\0');
-	if (has_focus) {
+	if (has_focus()) {
 		add_event(text, &focus_note);
 		if (focus.count + 1 < current.count)
 			add(text, zh ? "、其他事件" : ", other events");
@@ -181,13 +189,26 @@ static void add_situation(struct text *text, bool zh)
 	}
 	add_event(text, current_note);
 	set_part(VERDICT_EVENT, events, zh);
-	add(text, zh ? " 之后，" : ", ");
 }
 
+static void add_notes(void)
+{
+	const struct note *subject = has_focus() ? &focus_note : current_note;
+	const struct model *before = has_focus() ? &focus.before : &current.before;
+
+	if (subject->event.kind == EVENT_CALL && subject->is_made_up)
+		notes_on_made_up(subject->kind, &subject->args, before->term);
+	notes_on_snapshots(&cluster->server[current.server]);
+}
+
+/* list_events runs after any failure, also after a crash. */
 static void list_events(void)
 {
 	struct text text = {""};
 
+	if (verdict->is_harmless)
+		verdict->rule = NULL; /* it probably belongs to another case */
+	add_notes();
 	if (current.count > REMEMBERED)
 		add(&text, "...\n");
 	for (int i = max(0, current.count - REMEMBERED); i < current.count; i++) {
@@ -197,22 +218,80 @@ static void list_events(void)
 	memcpy(verdict->events, text.bytes, sizeof(verdict->events));
 }
 
-_Noreturn void trace_fail(const struct rule *rule, const char *en, const char *zh, ...)
+/* ---- Departures ---- */
+
+/* A run keeps only its first warning, and may meet the same departure a million times. */
+static bool is_known(enum harm harm)
+{
+	return harm == HARMLESS && verdict->rule && !verdict_is_strict;
+}
+
+/* The message begins with the finding, because the situation is long. */
+static void report(
+	enum harm harm, const struct rule *rule, const char *en, const char *zh, va_list ap)
 {
 	struct text texts[2] = {{""}, {""}};
 
 	for (int i = 0; i < 2; i++) {
-		char finding[VERDICT_TEXT_BYTES];
-		va_list ap;
+		va_list copy;
 
-		va_start(ap, zh);
-		vsnprintf(finding, sizeof(finding), i ? zh : en, ap);
-		va_end(ap);
-		set_part(VERDICT_FINDING, finding, i);
+		va_copy(copy, ap);
+		vsnprintf(texts[i].bytes, VERDICT_TEXT_BYTES, i ? zh : en, copy);
+		va_end(copy);
+		set_part(VERDICT_FINDING, texts[i].bytes, i);
+		add(&texts[i], i ? "。" : ". ");
 		add_situation(&texts[i], i);
-		add(&texts[i], "%s", finding);
 	}
-	violates(blamed ? blamed : rule, "%s%.0s", "%.0s%s", texts[0].bytes, texts[1].bytes);
+	if (blamed)
+		rule = blamed;
+	if (harm == HARMLESS) {
+		departs(rule, "%s%.0s", "%.0s%s", texts[0].bytes, texts[1].bytes);
+		return;
+	}
+	verdict->is_unsafe = harm == UNSAFE;
+	violates(rule, "%s%.0s", "%.0s%s", texts[0].bytes, texts[1].bytes);
+}
+
+void trace_report(enum harm harm, const struct rule *rule, const char *en, const char *zh, ...)
+{
+	va_list ap;
+
+	if (is_known(harm))
+		return;
+	va_start(ap, zh);
+	report(harm, rule, en, zh, ap);
+	va_end(ap);
+}
+
+_Noreturn void trace_fail(const struct rule *rule, const char *en, const char *zh, ...)
+{
+	va_list ap;
+
+	va_start(ap, zh);
+	report(BLOCKS, rule, en, zh, ap);
+	va_end(ap);
+	abort(); /* the report has ended the test */
+}
+
+void trace_report_int(enum harm harm, const struct rule *rule, const char *what, int want, int got)
+{
+	if (is_known(harm))
+		return;
+	verdict_set_part(VERDICT_COMPARED, "%s", what);
+	verdict_set_part(VERDICT_EXPECTED, "%d", want);
+	verdict_set_part(VERDICT_SEEN, "%d", got);
+	trace_report(harm, rule, "%s should be %d, but is %d", "%s 应为 %d，实为 %d", what, want, got);
+}
+
+void trace_report_bool(enum harm harm, const struct rule *rule, const char *what, bool got)
+{
+	const char *expected = got ? "false" : "true";
+	const char *seen = got ? "true" : "false";
+
+	if (is_known(harm))
+		return;
+	verdict_set_values(what, expected, seen);
+	trace_report(harm, rule, "%s should be %s, but is %s", "%s 应为 %s，实为 %s", what, expected, seen);
 }
 
 /* ---- Events ---- */
@@ -230,6 +309,7 @@ static void copy_call(struct note *n, const struct call *call)
 
 	n->kind = call->kind;
 	n->peer = call->to->id;
+	n->is_made_up = call->is_made_up;
 	n->args = call->args;
 	n->reply = call->reply;
 	n->entries.length = 0;

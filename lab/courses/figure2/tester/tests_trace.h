@@ -38,29 +38,36 @@ void trace_focus(void);
 /* trace_blame names the rule for all failures from now on. NULL ends that. */
 void trace_blame(const struct rule *rule);
 
-/* trace_fail fails the test. The texts say what went wrong, and are formats as in fail(). */
+/* The harm of a departure from the model. */
+enum harm {
+	HARMLESS, /* it only costs time or messages: a warning, and the case continues */
+	BLOCKS,   /* it can stop a cluster */
+	UNSAFE,   /* it can damage data */
+};
+
+/* trace_report reports a departure. The texts say what went wrong, and are formats as in fail(). */
+void trace_report(enum harm harm, const struct rule *rule, const char *en, const char *zh, ...)
+	__attribute__((format(printf, 3, 5), format(printf, 4, 5)));
+
+/* trace_fail is trace_report for a departure that blocks. */
 _Noreturn void trace_fail(const struct rule *rule, const char *en, const char *zh, ...)
 	__attribute__((format(printf, 2, 4), format(printf, 3, 4)));
 
-static inline void expect_int(const struct rule *rule, const char *what, int want, int got)
+void trace_report_int(enum harm harm, const struct rule *rule, const char *what, int want, int got);
+void trace_report_bool(enum harm harm, const struct rule *rule, const char *what, bool got);
+
+static inline void expect_int(
+	enum harm harm, const struct rule *rule, const char *what, int want, int got)
 {
-	if (want == got)
-		return;
-	verdict_set_part(VERDICT_COMPARED, "%s", what);
-	verdict_set_part(VERDICT_EXPECTED, "%d", want);
-	verdict_set_part(VERDICT_SEEN, "%d", got);
-	trace_fail(rule, "%s should be %d, but is %d", "%s 应为 %d，实为 %d", what, want, got);
+	if (want != got)
+		trace_report_int(harm, rule, what, want, got);
 }
 
-static inline void expect_that(const struct rule *rule, const char *what, bool want, bool got)
+static inline void expect_that(
+	enum harm harm, const struct rule *rule, const char *what, bool want, bool got)
 {
-	if (want == got)
-		return;
-	verdict_set_part(VERDICT_COMPARED, "%s", what);
-	verdict_set_part(VERDICT_EXPECTED, "%s", want ? "true" : "false");
-	verdict_set_part(VERDICT_SEEN, "%s", got ? "true" : "false");
-	trace_fail(rule, "%s should be %s, but is %s", "%s 应为 %s，实为 %s", what,
-		want ? "true" : "false", got ? "true" : "false");
+	if (want != got)
+		trace_report_bool(harm, rule, what, got);
 }
 
 #endif

@@ -299,17 +299,17 @@ static void judge_reply_to(const struct client *client, const struct reply *repl
 			"客户端 %d 收到 %s，但它没有发出请求", client->id,
 			reply_text(request, reply));
 	if (is_put && reply->error == WRONG_VERSION && took_place(client))
-		violates(CLERK_1,
+		violates_safety(CLERK_1,
 			"client %d receives WRONG_VERSION, but its PUT %s=%s has taken place",
 			"客户端 %d 收到 WRONG_VERSION，但它的 PUT %s=%s 已经生效", client->id,
 			request->key, request->value);
 	if (is_maybe && called_once(client))
-		violates(CLERK_1,
+		departs(CLERK_1,
 			"client %d receives MAYBE, but its clerk made only one call, so the result is certain",
 			"客户端 %d 收到 MAYBE，但它的 clerk 只调用了一次，结果是确定的",
 			client->id);
 	if (!is_maybe && !was_answered(client, reply))
-		violates(CLERK_2,
+		violates_safety(CLERK_2,
 			"client %d receives %s for its %s %s, but no server sent that reply to this request",
 			"客户端 %1$d 的 %3$s %4$s 收到 %2$s，但没有服务器对这个请求给出过这样的应答",
 			client->id, reply_text(request, reply), is_put ? "PUT" : "GET",

@@ -8,6 +8,31 @@ static const struct part parts[] = {{"2", tests_2}, {"4A", tests_4a}, {"4B", tes
 	{"4C", tests_4c}, {"5A", tests_5a}, {"5B", tests_5b}, {"5C", tests_5c}, {"6", tests_6},
 	{0}};
 
+/* A part's tests add up to its points in ../parts.tsv. */
+static const struct weight weights[] = {
+	{"TestReliablePut", 2},
+	{"TestUnreliableNet", 2},
+	{"TestBasic4A", 2},
+	{"TestConcurrent4A", 2},
+	{"TestLeaderFailure4A", 2},
+	{"TestLeaderPartition4A", 2},
+	{"TestRestartReplay4A", 2},
+	{"TestRestartSubmit4A", 2},
+	{"TestBasic4B", 2},
+	{"TestSnapshotRPC4C", 2},
+	{"TestSnapshotSize4C", 2},
+	{"TestSnapshotRecover4C", 2},
+	{"TestJoinLeaveBasic5A", 2},
+	{"TestJoinLeave5B", 4},
+	{"TestRecoverCtrler5B", 5},
+	{"TestConcurrentReliable5C", 2},
+	{"TestPartitionControllerJoin5C", 2},
+	{"TestCommitAbort6", 2},
+	{"TestCoordinatorDies6", 2},
+	{"TestManyTransactions6", 2},
+	{0},
+};
+
 const struct course course = {"store.c", COURSE_C, parts,
 	{"the first rule that this run breaks", "此运行最先违反的规则"}, &cluster_tester_ops,
-	.has_no_time_limit = true, .max_static_bytes = 2 << 20};
+	.has_no_time_limit = true, .max_static_bytes = 2 << 20, .file_below = "figure2.c", .weights = weights};

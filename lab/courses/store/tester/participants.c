@@ -183,16 +183,16 @@ void facts_outcome_shown(int id, bool commit, const char *key)
 	here = key_text(here);
 	there = key_text(there);
 	if (*here && *there)
-		violates(TRANSACTION_1,
+		violates_safety(TRANSACTION_1,
 			"half of transaction %d takes place: its PUT of %s is executed, and its PUT of %s is dropped",
 			"事务 %d 只生效了一半：它对 %s 的 PUT 已执行，对 %s 的 PUT 却被丢弃", id,
 			commit ? here : there, commit ? there : here);
 	if (commit == (key != NULL))
-		violates(TRANSACTION_1,
+		violates_safety(TRANSACTION_1,
 			"the client is told that transaction %d has aborted, but its PUT of %s is executed",
 			"客户端得知事务 %d 已中止，但它对 %s 的 PUT 已执行", id,
 			key ? here : there);
-	violates(TRANSACTION_1,
+	violates_safety(TRANSACTION_1,
 		"the client is told that transaction %d has committed, but its PUT of %s is dropped",
 		"客户端得知事务 %d 已提交，但它对 %s 的 PUT 被丢弃", id, key ? here : there);
 }
@@ -258,12 +258,12 @@ static void judge_plain(int g, struct model *values, const struct request *reque
 	snprintf(what, sizeof(what), "%s%s%s %s", after, *after ? ", " : "",
 		request->op == GET ? "GET" : "PUT", key_text(request->key));
 	if (group_of(request->key) != g)
-		unmet(SHARD_1,
+		unmet_safety(SHARD_1,
 			"%s: group %d replies %s, but the shard is frozen or in another group, so the reply should be WRONG_GROUP",
 			"%s：组 %d 的应答为 %s，但该分片已冻结或在其他组中，应答应为 WRONG_GROUP",
 			what, g, reply_text(request, reply));
 	if (holder)
-		unmet(PARTICIPANT_1,
+		unmet_safety(PARTICIPANT_1,
 			"%s: group %d replies %s, but transaction %d has locked the key, so the reply should be WRONG_GROUP",
 			"%s：组 %d 的应答为 %s，但事务 %d 已锁定该键，应答应为 WRONG_GROUP", what,
 			g, reply_text(request, reply), holder);
@@ -274,7 +274,7 @@ static void judge_plain(int g, struct model *values, const struct request *reque
 			g);
 	want = model_do(values, request);
 	if (!same_reply(request, &want, reply))
-		unmet(PARTICIPANT_4, "%s: group %d replies %s, but the reply should be %s",
+		unmet_safety(PARTICIPANT_4, "%s: group %d replies %s, but the reply should be %s",
 			"%s：组 %d 的应答为 %s，应为 %s", what, g, reply_text(request, reply),
 			reply_text(request, &want));
 }
@@ -364,16 +364,16 @@ static void judge_prepare(
 	if (reply->status == TXN_NO && (!can || (!*link && facts_of(step->id)->is_ending)))
 		return;
 	if (holder)
-		unmet(PARTICIPANT_1, "%s gets %s, but transaction %d has locked the key",
+		unmet_safety(PARTICIPANT_1, "%s gets %s, but transaction %d has locked the key",
 			"%s 得到 %s，但事务 %d 已锁定该键", step_text(step),
 			status_text(reply->status), holder);
 	if (!can && now.error == NO_KEY)
-		unmet(PARTICIPANT_2,
+		unmet_safety(PARTICIPANT_2,
 			"%s gets %s, but the PUT has version %d, and a missing key has version 0",
 			"%s 得到 %s，但 PUT 的版本为 %d，而不存在的键的版本为 0", step_text(step),
 			status_text(reply->status), step->access.version);
 	if (!can)
-		unmet(PARTICIPANT_2, "%s gets %s, but the PUT has version %d, and the key has %d",
+		unmet_safety(PARTICIPANT_2, "%s gets %s, but the PUT has version %d, and the key has %d",
 			"%s 得到 %s，但 PUT 的版本为 %d，而键的版本为 %d", step_text(step),
 			status_text(reply->status), step->access.version, now.version);
 	if (reply->status != TXN_YES)
@@ -381,7 +381,7 @@ static void judge_prepare(
 			"%s 得到 %s，但该访问可以生效", step_text(step),
 			status_text(reply->status));
 	if (step->access.op == GET && !same_reply(&get, &now, &reply->read))
-		unmet(PARTICIPANT_2, "%s reads %s, but should read %s", "%s 读到 %s，应为 %s",
+		unmet_safety(PARTICIPANT_2, "%s reads %s, but should read %s", "%s 读到 %s，应为 %s",
 			step_text(step), reply_text(&get, &reply->read), reply_text(&get, &now));
 	if (!*link) {
 		*link = raft_calloc(1, sizeof(**link));
@@ -399,7 +399,7 @@ static void judge_decide(const struct txn_request *step, const struct txn_reply 
 		facts->decision = step->commit ? COMMITS : ABORTS;
 	want = facts->decision == COMMITS ? TXN_YES : TXN_NO;
 	if (reply->status != want)
-		unmet(PARTICIPANT_3,
+		unmet_safety(PARTICIPANT_3,
 			"%s gets %s, but after the first proposal for this transaction the reply should be %s",
 			"%s 得到 %s，但根据该事务的第一个提议，应答应为 %s", step_text(step),
 			status_text(reply->status), status_text(want));
@@ -437,7 +437,7 @@ static void judge_step(struct replica *r, struct model *values, const struct wra
 			"%s 得到 TXN_WRONG_GROUP，但组 %d 服务 %s 所在的分片", step_text(step), g,
 			key_text(address_of(step)));
 	if (!serves && reply.status != TXN_WRONG_GROUP)
-		unmet(SHARD_1, "%s gets %s, but group %d does not serve the shard of %s",
+		unmet_safety(SHARD_1, "%s gets %s, but group %d does not serve the shard of %s",
 			"%s 得到 %s，但组 %d 并不服务 %s 所在的分片", step_text(step),
 			status_text(reply.status), g, key_text(address_of(step)));
 	if (!serves)

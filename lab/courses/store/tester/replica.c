@@ -53,17 +53,19 @@ static void judge_first(struct replica *r, const struct request *request)
 	wanted = reply_text(request, &want);
 	got = reply_text(request, &r->reply);
 	verdict_set_values("reply", wanted, got);
-	if (r->kind == GROUP)
+	if (r->kind == GROUP) {
+		verdict->is_unsafe = r->reply.error != WRONG_GROUP;
 		violates(SHARD_1,
 			"%s %s at group %d: the reply is %s, but after the writes in all groups it should be %s",
 			"在组 %3$d 执行 %1$s %2$s：应答为 %4$s，但根据所有组中的写入，应为 %5$s",
 			request->op == GET ? "GET" : "PUT", request->key,
 			r->server->cluster->is.number, got, wanted);
+	}
 	if (request->op == PUT)
-		violates(STORE_1, "PUT %s=%s with version %d: the reply is %s, but should be %s",
+		violates_safety(STORE_1, "PUT %s=%s with version %d: the reply is %s, but should be %s",
 			"PUT %s=%s，版本为 %d 时：应答为 %s，应为 %s", request->key, request->value,
 			request->version, got, wanted);
-	violates(STORE_2, "GET %s: the reply is %s, but should be %s", "GET %s：应答为 %s，应为 %s",
+	violates_safety(STORE_2, "GET %s: the reply is %s, but should be %s", "GET %s：应答为 %s，应为 %s",
 		request->key, got, wanted);
 }
 
@@ -71,7 +73,7 @@ static void judge_again(
 	const struct replica *r, const struct request *request, const struct reply *first)
 {
 	if (!same_reply(request, first, &r->reply))
-		violates(STORE_3,
+		violates_safety(STORE_3,
 			"server %d executes a request with the result %s, but its first execution had the result %s",
 			"服务器 %d 执行请求的结果为 %s，但该请求第一次执行的结果为 %s",
 			r->server->id, reply_text(request, &r->reply), reply_text(request, first));
@@ -134,24 +136,24 @@ static void judge_request(const struct replica *r, struct bytes request)
 	const struct caller *from = r->applied ? r->applied->from : NULL;
 
 	if (!r->applied)
-		violates(RSM_1, "server %d executes a request that is not committed",
+		violates_safety(RSM_1, "server %d executes a request that is not committed",
 			"服务器 %d 让状态机执行了日志尚未提交的请求", r->server->id);
 	if (r->done > 1)
-		violates(RSM_1, "server %d executes the same request twice",
+		violates_safety(RSM_1, "server %d executes the same request twice",
 			"服务器 %d 让状态机把同一请求执行了两次", r->server->id);
 	if (!from)
-		violates(RSM_1,
+		violates_safety(RSM_1,
 			"server %d executes the command at index %d, which no rsm_submit() has made with command_of()",
 			"服务器 %d 执行了索引 %d 处的命令，但它不是在 rsm_submit() 中用 command_of() 创建的",
 			r->server->id, r->index);
 	if (from->index != 0 && from->index != r->index)
-		violates(RSM_1,
+		violates_safety(RSM_1,
 			"server %d executes a request at index %d that was executed at index %d: has it reached raft_start() twice?",
 			"服务器 %d 在索引 %d 处执行的请求已在索引 %d 处执行过：是否两次传给了 raft_start()？",
 			r->server->id, r->index, from->index);
 	if (request.size != from->request.size ||
 		memcmp(request.at, from->request.at, (size_t)request.size) != 0)
-		violates(RSM_1,
+		violates_safety(RSM_1,
 			"server %d executes a request of %d bytes that differs from the submitted one, of %d bytes",
 			"服务器 %d 让状态机执行的请求（%d 字节）并不是所提交的请求（%d 字节）",
 			r->server->id, request.size, from->request.size);
@@ -209,7 +211,7 @@ static void judge_restored(struct replica *r, const struct taken *taken)
 		struct reply reply = read_place(r, i);
 
 		if (!same_reply(&request, &reply, &taken->replies[i]))
-			violates(SNAPSHOT_1,
+			violates_safety(SNAPSHOT_1,
 				"GET %s at server %d: the reply is %s after the restore, but was %s when the snapshot was taken",
 				"服务器 %2$d 从快照恢复后 GET %1$s：应答为 %3$s，但创建快照时为 %4$s",
 				model_key(truth(r), i), r->server->id, reply_text(&request, &reply),
@@ -241,11 +243,11 @@ static void restore(void *state, struct bytes bytes)
 	while (taken && taken->bytes != bytes.at)
 		taken = taken->next;
 	if (!taken)
-		violates(SNAPSHOT_1,
+		violates_safety(SNAPSHOT_1,
 			"server %d restores its state machine from bytes that are not a snapshot",
 			"服务器 %d 用并非快照的内容恢复状态机", r->server->id);
 	if (r->kind == COUNTER && bytes.size < counter_snapshot_bytes)
-		violates(SNAPSHOT_1,
+		violates_safety(SNAPSHOT_1,
 			"server %d restores its state machine from %d bytes, but the machine's snapshot had %d",
 			"服务器 %d 用 %d 字节恢复状态机，但状态机的快照有 %d 字节", r->server->id,
 			bytes.size, counter_snapshot_bytes);

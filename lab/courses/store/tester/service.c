@@ -54,10 +54,10 @@ const struct snapshot *snapshot_of(int index, struct bytes bytes)
 	struct replica *r = running.server->replica;
 
 	if (running.server->cluster->is.most_log_bytes == 0)
-		violates(SNAPSHOT_2, "server %d makes a snapshot, but most_log_bytes is 0",
+		departs(SNAPSHOT_2, "server %d makes a snapshot, but most_log_bytes is 0",
 			"服务器 %d 创建了快照，但 most_log_bytes 为 0", running.server->id);
 	if (index != r->index)
-		violates(SNAPSHOT_1,
+		violates_safety(SNAPSHOT_1,
 			"server %d makes a snapshot for index %d, but has applied the entries up to index %d",
 			"服务器 %d 为索引 %d 创建快照，但它已应用到索引 %d", r->server->id, index,
 			r->index);
@@ -153,17 +153,17 @@ void answer(struct caller *caller, struct bytes result)
 
 	end(caller, true);
 	if (!caller->done_here)
-		violates(RSM_2,
+		violates_safety(RSM_2,
 			"server %d answers a request with %s, but has not executed it: its entry was "
 			"replaced, or is not applied yet",
 			"服务器 %d 以 %s 应答了一个请求，但没有执行它：它的日志条目已被取代，或者尚未应用",
 			caller->server->id, text(caller, result));
 	if (result.size != caller->outcome.size)
-		violates(RSM_2, "server %d answers a request with %d bytes, but the result had %d",
+		violates_safety(RSM_2, "server %d answers a request with %d bytes, but the result had %d",
 			"服务器 %d 以 %d 字节应答了一个请求，而其结果有 %d 字节",
 			caller->server->id, result.size, caller->outcome.size);
 	if (!is_outcome(caller, result))
-		violates(RSM_2, "server %d answers a request with %s, but the result was %s",
+		violates_safety(RSM_2, "server %d answers a request with %s, but the result was %s",
 			"服务器 %d 以 %s 应答了一个请求，而其结果为 %s", caller->server->id,
 			text(caller, result), text(caller, caller->outcome));
 	if (!caller->client)
@@ -245,7 +245,7 @@ static void give_command(struct replica *r, const struct delivery *d)
 	server_enter(r->server, "rsm_apply");
 	rsm_apply(r->rsm, d->index, (struct bytes){d->command->bytes, d->command->size});
 	if (r->done == 0 && d->command->from)
-		violates(RSM_1,
+		violates_safety(RSM_1,
 			"server %d does not execute the request that is committed at index %d",
 			"服务器 %d 没有让状态机执行索引 %d 处已提交的请求", r->server->id,
 			d->index);

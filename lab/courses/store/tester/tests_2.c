@@ -54,7 +54,7 @@ static void reliable_put(void)
 	client_get(client, "k");
 	expect(OK, client);
 	if (strcmp(client->reply.value, "2") != 0 || client->reply.version != 2)
-		fail("GET returns \"%s\" with version %d, but \"2\" with version 2 was written",
+		fail_safety("GET returns \"%s\" with version %d, but \"2\" with version 2 was written",
 			"GET 得到 \"%s\"（版本 %d），而写入的是 \"2\"（版本 2）",
 			client->reply.value, client->reply.version);
 }
@@ -103,7 +103,7 @@ static void concurrent_put(void)
 
 	client_get(last, "k");
 	if (last->reply.version < won || last->reply.version > won + history_maybes())
-		fail("%d PUTs returned OK and %d MAYBE, but the version is %d",
+		fail_safety("%d PUTs returned OK and %d MAYBE, but the version is %d",
 			"%d 次 PUT 返回 OK，%d 次返回 MAYBE，而版本为 %d", won, history_maybes(),
 			last->reply.version);
 }
@@ -153,7 +153,7 @@ static void unreliable_net(void)
 		client_put(client, "k", value, version++);
 		expect(OK, client);
 		if (strcmp(client_get(client, "k")->value, value) != 0)
-			fail("GET returns \"%s\", but \"%s\" was written last",
+			fail_safety("GET returns \"%s\", but \"%s\" was written last",
 				"GET 得到 \"%s\"，而最后写入的是 \"%s\"", client->reply.value,
 				value);
 	}
@@ -212,7 +212,7 @@ void lock_acquired(struct client *client)
 		return;
 	}
 	if (holder)
-		violates(LOCK_1, "client %d gets the lock while client %d still holds it",
+		violates_safety(LOCK_1, "client %d gets the lock while client %d still holds it",
 			"客户端 %d 得到了锁，而锁仍在客户端 %d 手中", client->id, holder->id);
 	holder = client;
 	client->wants_lock = false;

@@ -175,7 +175,7 @@ static void one_partition(void)
 	client_ask(reader, &get);
 	pass_long_time();
 	if (!inside->waits || !reader->waits)
-		violates(RSM_2, "a client got a reply, but can reach only two of five servers",
+		violates_safety(RSM_2, "a client got a reply, but can reach only two of five servers",
 			"客户端得到了应答，而它只能联系到五个服务器中的两个");
 	client_put(outside, "1", "15", 2);
 	narrate("The partition ends", "网络恢复");
@@ -210,7 +210,7 @@ static void snapshot_rpc(void)
 	for (int i = 0; i < 50; i++) {
 		snprintf(key, sizeof(key), "k%d", i);
 		if (client_get(client, key)->error != OK)
-			violates(SNAPSHOT_1, "key %s is lost", "键 %s 丢失了", key);
+			violates_safety(SNAPSHOT_1, "key %s is lost", "键 %s 丢失了", key);
 	}
 	cluster_connect(after(away, 1));
 	history_judge();

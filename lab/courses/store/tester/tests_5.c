@@ -35,7 +35,7 @@ static void write_keys(void)
 
 		longest_value_of(100 * i + versions[i], value);
 		if (client_put(user, key(i), value, versions[i]++)->error == WRONG_VERSION)
-			violates(SHARD_1, "key %s has lost a write", "键 %s 丢失了写入的内容",
+			violates_safety(SHARD_1, "key %s has lost a write", "键 %s 丢失了写入的内容",
 				key(i));
 	}
 }
@@ -44,7 +44,7 @@ static void read_keys(void)
 {
 	for (int i = 0; i < KEYS; i++)
 		if (client_get(user, key(i))->version != versions[i])
-			violates(SHARD_1, "key %s was written %d times, but has version %d",
+			violates_safety(SHARD_1, "key %s was written %d times, but has version %d",
 				"键 %s 写入了 %d 次，而版本为 %d", key(i), versions[i],
 				user->reply.version);
 }
@@ -129,7 +129,7 @@ static void ask_wrong_group(void)
 
 	client->is_aside = true;
 	if (client_get(client, key(0))->error != WRONG_GROUP)
-		violates(SHARD_1, "group 2 answers for a shard that it has never had",
+		violates_safety(SHARD_1, "group 2 answers for a shard that it has never had",
 			"组 2 应答了它从未拥有过的分片");
 }
 
@@ -437,7 +437,7 @@ static void recover(bool returns)
 			read_keys();
 		}
 		if (config_now().num < num)
-			violates(CONTROLLER_1,
+			violates_safety(CONTROLLER_1,
 				"configuration %d was posted, but the current one is %d",
 				"已发布配置 %d，而现在是配置 %d", num, config_now().num);
 		if (returns && old->waits) {

@@ -42,26 +42,59 @@ void scene_note(const char *en, const char *zh)
 	note[1] = zh;
 }
 
+/* in_scene makes a message of a finding and its scene. The scene may be long, so it comes last. */
+static void in_scene(char text[2][VERDICT_TEXT_BYTES], const char *en, const char *zh, va_list ap)
+{
+	format(text, en, zh, ap);
+	if (!scene_text[0][0])
+		return;
+	verdict_set_part(VERDICT_SITUATION, "%s%s", scene_text[lab_chinese()], note[lab_chinese()]);
+	verdict_set_part(VERDICT_FINDING, "%s", text[lab_chinese()]);
+	for (int i = 0; i < 2; i++) {
+		size_t used = strlen(text[i]);
+
+		snprintf(text[i] + used, VERDICT_TEXT_BYTES - used, "%s%.400s%s",
+			i ? "。当时的情形：" : ". The situation: ", scene_text[i], note[i]);
+	}
+}
+
 _Noreturn void unmet(const struct rule *rule, const char *en, const char *zh, ...)
 {
 	char text[2][VERDICT_TEXT_BYTES];
 	va_list ap;
 
 	va_start(ap, zh);
-	format(text, en, zh, ap);
+	in_scene(text, en, zh, ap);
 	va_end(ap);
-	if (!scene_text[0][0])
-		violates(rule, "%s%.0s", "%.0s%s", text[0], text[1]);
-	verdict_set_part(VERDICT_SITUATION, "%s%s", scene_text[lab_chinese()], note[lab_chinese()]);
-	verdict_set_part(VERDICT_FINDING, "%s", text[lab_chinese()]);
-	violates(rule, "%s%.0s%s%.0s: %s%.0s", "%.0s%s%.0s%s：%.0s%s", scene_text[0], scene_text[1],
-		note[0], note[1], text[0], text[1]);
+	violates(rule, "%s%.0s", "%.0s%s", text[0], text[1]);
+}
+
+_Noreturn void unmet_safety(const struct rule *rule, const char *en, const char *zh, ...)
+{
+	char text[2][VERDICT_TEXT_BYTES];
+	va_list ap;
+
+	va_start(ap, zh);
+	in_scene(text, en, zh, ap);
+	va_end(ap);
+	violates_safety(rule, "%s%.0s", "%.0s%s", text[0], text[1]);
+}
+
+void unmet_harmlessly(const struct rule *rule, const char *en, const char *zh, ...)
+{
+	char text[2][VERDICT_TEXT_BYTES];
+	va_list ap;
+
+	va_start(ap, zh);
+	in_scene(text, en, zh, ap);
+	va_end(ap);
+	departs(rule, "%s%.0s", "%.0s%s", text[0], text[1]);
 }
 
 void check_no_draws(unsigned long before)
 {
 	if (chance_draws[CHANCE_RAFT] != before)
-		violates(STORE_3,
+		departs(STORE_3,
 			"%s() calls random_between(), but all servers must compute the same results",
 			"%s() 调用了 random_between()，但所有服务器必须算出相同的结果",
 			running.function);

@@ -21,6 +21,12 @@ void scene(const char *en, const char *zh, ...)
 _Noreturn void unmet(const struct rule *rule, const char *en, const char *zh, ...)
 	__attribute__((format(printf, 2, 4), format(printf, 3, 4)));
 
+/* These are violates_safety() and departs(), with the scene. */
+_Noreturn void unmet_safety(const struct rule *rule, const char *en, const char *zh, ...)
+	__attribute__((format(printf, 2, 4), format(printf, 3, 4)));
+void unmet_harmlessly(const struct rule *rule, const char *en, const char *zh, ...)
+	__attribute__((format(printf, 2, 4), format(printf, 3, 4)));
+
 /* scene_note adds these words to all later scenes. */
 void scene_note(const char *en, const char *zh);
 

@@ -45,7 +45,7 @@ static bool replies(struct client *client, const struct sent *sent, struct reply
 		strncmp(got->key, want->key, KEY_ROOM) != 0 ||
 		(got->op == PUT && (got->version != want->version ||
 					   strncmp(got->value, want->value, VALUE_ROOM) != 0)))
-		unmet(CLERK_2, "the clerk sends %s, but its client has asked for %s",
+		unmet_safety(CLERK_2, "the clerk sends %s, but its client has asked for %s",
 			"clerk 发出了 %s，但客户端的请求是 %s", request_text(got),
 			request_text(want));
 	fixture.asked++;
@@ -54,10 +54,25 @@ static bool replies(struct client *client, const struct sent *sent, struct reply
 	return sent->to == fixture.in_charge || fixture.refusal != OK;
 }
 
+/* A clerk may read the configuration while it has no request. That read always gets a reply. */
+static void answer_idle_reads(struct client *client)
+{
+	struct mock *mock = client->mock;
+	int count = mock->count;
+
+	while (client->shard_clerk && mock->next < count) {
+		if (mock->sent[mock->next].to == 0)
+			mock_step(client, replies);
+		else
+			mock->next++;
+	}
+}
+
 static void ask(struct client *client, struct request request)
 {
 	static struct request lent;
 
+	answer_idle_reads(client);
 	client->request = lent = request;
 	client->mock->next = client->mock->count;
 	fixture.asked = 0;
@@ -104,7 +119,13 @@ static void receives(const struct client *client, struct reply want)
 		return;
 	verdict_set_values(
 		"reply", reply_text(request, &want), reply_text(request, &client->reply));
-	unmet(is_about_maybe ? CLERK_1 : CLERK_2,
+	if (request->op == PUT && client->reply.error == MAYBE) { /* MAYBE is never false */
+		unmet_harmlessly(CLERK_1, "the client receives MAYBE for its %s, but could receive %s",
+			"客户端收到 MAYBE（请求为 %s），但本可以收到 %s", request_text(request),
+			reply_text(request, &want));
+		return;
+	}
+	unmet_safety(is_about_maybe ? CLERK_1 : CLERK_2,
 		"the client receives %s for its %s, but should receive %s",
 		"客户端收到 %s（请求为 %s），应收到 %s", reply_text(request, &client->reply),
 		request_text(request), reply_text(request, &want));
@@ -134,7 +155,7 @@ static void is_quiet_since(struct client *client, int requests)
 		pass_time(5 * SECOND);
 	for (int i = requests; i < client->mock->count; i++)
 		if (client->mock->sent[i].to != 0)
-			unmet(DONE_1, "the clerk sends %s, but its client has no request",
+			unmet_harmlessly(DONE_1, "the clerk sends %s, but its client has no request",
 				"clerk 发出了 %s，但客户端并没有请求",
 				request_text(&client->mock->sent[i].request));
 }

@@ -72,7 +72,7 @@ static void judge_post(struct config config)
 		unmet(CONTROLLER_2, "configuration %s is posted, but nobody has asked for it",
 			"发布了配置 %s，但没有人要求过它", config_text(&config));
 	if (config.num != fixture.posted.num + 1)
-		unmet(CONTROLLER_2, "configuration %s is posted after configuration %s",
+		unmet_safety(CONTROLLER_2, "configuration %s is posted after configuration %s",
 			"配置 %s 发布在配置 %s 之后", config_text(&config),
 			config_text(&fixture.posted));
 	for (int shard = 0; shard < SHARDS && config.num > 1; shard++)
@@ -105,7 +105,7 @@ static void judge_move(int g, const struct request *move)
 			"控制器把 %s 发给组 %d，但该分片应从组 %d 迁移到组 %d，num 为 %d",
 			request_text(move), g, from, to, next->num);
 	if (move->op == DELETE && !fixture.installed[move->shard])
-		unmet(CONTROLLER_3, "the controller sends %s before the shard is installed",
+		unmet_safety(CONTROLLER_3, "the controller sends %s before the shard is installed",
 			"分片还没有安装，控制器就发出了 %s", request_text(move));
 	if (fixture.wants_plan && !fixture.is_stored)
 		unmet(CONTROLLER_1,

@@ -52,7 +52,7 @@ static void succeeds(struct client *client)
 
 	mock_to_end(client, executes, LOCK_2);
 	if (mock->next < mock->count && mock->sent[mock->next].request.op == PUT)
-		unmet(DONE_1, "the lock reports success, but its %s has no reply yet",
+		unmet_safety(DONE_1, "the lock reports success, but its %s has no reply yet",
 			"锁报告成功，但它的 %s 还没有应答",
 			request_text(&mock->sent[mock->next].request));
 }
@@ -73,7 +73,7 @@ static void has_to_wait(struct client *client, long time)
 {
 	mock_for(client, executes, time);
 	if (!client->waits)
-		unmet(LOCK_1, "lock_acquired() is called while another client holds the lock",
+		unmet_safety(LOCK_1, "lock_acquired() is called while another client holds the lock",
 			"调用了 lock_acquired()，而锁仍在另一个客户端手中");
 }
 
@@ -94,7 +94,7 @@ static struct sent next_put(struct client *client)
 	for (long t = 0; t < LONGEST_WAIT && client->waits && held_back < 0; t += TICK)
 		mock_for(client, holds_puts_back, TICK);
 	if (!client->waits)
-		unmet(LOCK_3, "the lock reports success before a PUT has taken place",
+		unmet_safety(LOCK_3, "the lock reports success before a PUT has taken place",
 			"还没有 PUT 生效，锁就报告成功");
 	if (held_back < 0)
 		unmet(LOCK_2, "the lock sends no PUT within a minute", "锁在一分钟内没有发出 PUT");

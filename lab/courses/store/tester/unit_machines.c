@@ -26,7 +26,7 @@ static void spoil(struct bytes bytes)
 static void differ(struct bytes before, struct bytes after, const char *key)
 {
 	if (before.size == after.size && memcmp(before.at, after.at, (size_t)after.size) == 0)
-		unmet(SNAPSHOT_1,
+		unmet_safety(SNAPSHOT_1,
 			"the snapshot lacks the key %s: it has the same %d bytes before and after a PUT",
 			"快照缺少键 %s：PUT 前后，它的 %d 个字节完全相同", key, after.size);
 }
@@ -62,7 +62,7 @@ static void ask(struct twins t, struct request request)
 	if (same_reply(&request, &want, &got))
 		return;
 	verdict_set_values("reply", reply_text(&request, &want), reply_text(&request, &got));
-	unmet(is_restored ? SNAPSHOT_1 : rule,
+	unmet_safety(is_restored ? SNAPSHOT_1 : rule,
 		"store_do() replies to %s with %s, but should reply %s",
 		"store_do() 对 %s 的应答为 %s，应为 %s", request_text(&request),
 		reply_text(&request, &got), reply_text(&request, &want));
@@ -561,6 +561,8 @@ static struct reply expect(int g, struct request request, struct reply want)
 	if (same_reply(&request, &want, &got))
 		return got;
 	verdict_set_values("reply", reply_text(&request, &want), reply_text(&request, &got));
+	/* A wrong refusal, or a wrong reply to a step of a move, has not shown a client wrong data. */
+	verdict->is_unsafe = (request.op == GET || request.op == PUT) && got.error != WRONG_GROUP;
 	if (copying != NO_COPY || has_restarted)
 		unmet(SNAPSHOT_1,
 			"after %s_snapshot() and %s_restore(), group %d replies to %s with %s, but should reply %s",

@@ -73,6 +73,14 @@ struct process *process_wait(struct process *processes, int n)
 	return processes;
 }
 
+/* The page has no sanitizers, and never asks for them. */
+bool process_sanitize(const char *program, struct play *play)
+{
+	(void)program;
+	(void)play;
+	abort();
+}
+
 /* tester runs the tester with these arguments, one a line. Returns: its exit status. */
 EXPORT("tester") int export_tester(char *arguments)
 {

@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: Apache-2.0
+# needs: figure2
+"""Tests that the tester names the cause of mistakes that real students have made."""
+
+import re
+import unittest
+
+from lab.base import suite
+from lab.courses.figure2.answers_testing import SOLUTION, TESTER, Program, answer
+from lab.grader import courses, tester
+from lab.mutants.entries import read_folder
+from lab.toolchain import native
+
+TICK = "void raft_tick(struct raft *r)\n{\n"
+TWO_SCREENS = 48
+
+
+class Causes(Program):
+    def output(self, name, *arguments):
+        return native.run(self.build(answer(name), "-w", "-O0"), *arguments).stdout
+
+    def test_figure_8_is_no_miscount(self):
+        output = self.output("student-or-for-and-in-commit", "TestCommit3B")
+        self.assertRegex(output, r"s: the leader of term \d+ commits entry \d+, which is from an ea")
+        self.assertNotIn("too few", output)
+
+    @suite.slow
+    def test_too_few_copies_and_a_late_commit_have_their_own_words(self):
+        wrong = SOLUTION.replace("if (is_majority(r, servers))", "if (servers > 1)")
+        output = native.run(self.build(wrong), "TestCommit3B").stdout
+        self.assertIn("with too few copies: 2 of 4", output)
+        output = self.output("student-match-index-falls", "TestOldAnswers3B", "--strict")
+        self.assertIn("s: the leader is late: 3 of 4", output)
+
+    def test_a_call_that_the_tester_made_up_is_called_so(self):
+        program = self.build(answer("student-commit-to-end-of-log"), "-w", "-O0")
+        for row in tester.table(program, "TestHeartbeat3B", "TestAppendEntries3B"):
+            self.assertIn("made up the call: a right leader may send fewer entries", row.message)
+            self.assertFalse(row.is_unsafe)
+
+    @suite.slow
+    def test_an_entry_that_is_not_applied_has_a_trace(self):
+        output = self.output("student-heartbeat-answers-ignored", "TestLateCall3B")
+        self.assertRegex(output, r"should have applied entry.* has refused \d+ calls")
+
+    @suite.slow
+    def test_a_failure_after_a_snapshot_says_where_the_log_begins(self):
+        output = self.output("student-last-applied-after-snapshot", "TestSnapshotInstall3D")
+        self.assertRegex(output, r"has applied a leader's snapshot of entry \d+\. The saved log")
+
+    def test_a_run_with_many_failures_fits_two_screens(self):
+        output = self.output("student-start-never-true", "--seed", "2")
+        self.assertLessEqual(len(re.findall(r"[^\n]{1,80}", output)), TWO_SCREENS, output)
+        self.assertEqual(1, output.count("FAILED"))
+
+
+class MemoryErrors(Program):
+    def finding(self, text, *arguments):
+        source = self.folder / "figure2.c"
+        source.write_text(text, encoding="utf-8")
+        try:
+            return tester.memory_error(source, TESTER, *arguments)
+        except native.NotBuilt:
+            suite.skip("the sanitizers do not work here")
+
+    def in_tick(self, line):
+        """Returns: the solution with this line in raft_tick(), and the line's place."""
+        number = SOLUTION.partition(TICK)[0].count("\n") + 3
+        return SOLUTION.replace(TICK, f"{TICK}{line}\n"), f"figure2.c:{number}"
+
+    @suite.slow
+    def test_a_read_below_the_snapshot_has_its_line_and_index(self):
+        text, place = self.in_tick('if (r->snapshot) annotate("%d", entry_at(r, 4)->term);')
+        expected = (
+            f"{place} (raft_tick) reads entry 4, which is outside the log. "
+            "The snapshot of server"
+        )
+        self.assertIn(expected, self.finding(text, "TestSnapshotBasic3D"))
+
+        sanitized = self.folder / "sanitized"
+        done = native.run(sanitized, "--memory", "3D", ASAN_OPTIONS="detect_leaks=0")
+        self.assertEqual(0, done.returncode)
+        self.assertRegex(done.stdout, r"^warning: .* TestSnapshotBasic3D\n.*\n.*SAN=address\n$")
+        self.assertEqual("", self.finding(SOLUTION, "TestSnapshotBasic3D"))
+
+    @suite.slow
+    def test_a_crash_has_its_line_at_home_and_at_school(self):
+        text, place = self.in_tick("*(volatile int *)8 = r->me;")
+        self.assertIn(place, self.finding(text, "TestInitialElection3A"))
+        program = self.build(text)
+        for sanitized, words in (("sanitized", place), ("none", "sanitizers do not work here")):
+            arguments = ("TestInitialElection3A", "--sanitized", self.folder / sanitized)
+            done = native.run(program, *arguments, ASAN_OPTIONS="detect_leaks=0")
+            self.assertIn(words, done.stdout)
+        found = courses.make("figure2").judge({"figure2.c": text}, "figure2.c", "en")
+        self.assertIn(place, found.steps["3a"].failures[0].seen)
+
+    @suite.slow
+    def test_the_run_with_sanitizers_is_confined(self):
+        marker = self.folder / "written"
+        write = f'fopen("{marker}", "w");'
+        text, _ = self.in_tick(write)
+        early = f"__attribute__((constructor)) static void early(void) {{ {write} }}\n"
+        self.finding(f"#include <stdio.h>\n{text}{early}", "TestInitialElection3A")
+        self.assertFalse(marker.exists())
+
+    @suite.thorough("it builds with sanitizers for each answer")
+    def test_the_seeds_after_a_pass_find_each_student_s_error(self):
+        for entry in read_folder(TESTER.course / "answers/memory"):
+            with self.subTest(entry.name):
+                self.assertRegex(self.finding(answer(entry.name), "3D"), r"^figure2\.c:\d+")
+
+
+if __name__ == "__main__":
+    suite.main()

@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: Apache-2.0
+# needs: figure2
+"""Tests of the points that whole files get, from the tester and from the grader."""
+
+import json
+import re
+import unittest
+
+from lab.base import suite
+from lab.courses.figure2.answers_testing import STUB, Program, answer, of_3a, with_mistakes
+from lab.grader import courses, tester
+from lab.grader.points import points_by_part
+from lab.toolchain import native
+
+FIGURE2 = courses.make("figure2")
+FEW_SEEDS = ("--first", "2", "--seeds", "2")
+
+
+class Points(Program):
+    def points(self, text):
+        """Returns: the points of each part, with few seeds."""
+        rows = tester.table(self.build(text, "-w"), *FEW_SEEDS)
+        by_part = {part.id: [row for row in rows if part.has(row.test)] for part in FIGURE2.table}
+        return points_by_part(FIGURE2.table, by_part)
+
+    def grade(self, text, *options):
+        (self.folder / "figure2.c").write_text(text, encoding="utf-8")
+        script = native.TOP / "raftLab_test.sh"
+        done = native.run(script, "--grade", "--json", *options, self.folder / "figure2.c")
+        return json.loads(done.stdout.splitlines()[-1])
+
+    def test_a_stub_gets_nothing(self):
+        self.assertEqual(0, sum(self.points(STUB).values()))
+
+    @suite.slow
+    def test_a_file_of_3a_gets_little_more(self):
+        found = self.points(of_3a())
+        self.assertEqual(20, found["3a"])
+        self.assertLessEqual(sum(found.values()), 22)
+
+    def test_the_tester_prints_the_points_of_the_grader(self):
+        text = answer("student-votes-of-earlier-term")
+        found = self.points(text)
+        self.assertLessEqual(found["3a"], 10)
+
+        output = native.run(self.folder / "test", *FEW_SEEDS).stdout
+        parts = ", ".join(f"{p.marker} {found[p.id]}/{p.points}" for p in FIGURE2.table)
+        total = sum(found.values())
+        self.assertIn(f"\nEstimated points (SEEDS=20 gives the grader's): {total} of 100", output)
+        self.assertIn(f"({parts})\n", output)
+        self.assertIn("3A is the first part that can damage data", output)
+
+    def test_a_harmless_departure_gets_a_warning_unless_the_run_is_strict(self):
+        program = self.build(answer("student-no-term-in-success"), "-w")
+        done = native.run(program, "3A")
+        self.assertEqual(0, done.returncode, done.stdout)
+        self.assertRegex(done.stdout, r"warning: .*\n.*\n *reply->term should be \d+, but is 0")
+        self.assertIn("\nPoints: 20 of 20 (3A 20/20)\n", done.stdout)
+        self.assertEqual(1, native.run(program, "TestTerms3A", "--strict").returncode)
+
+    def test_a_warning_hides_no_later_mistake(self):
+        text = with_mistakes("student-no-term-in-success", "student-or-for-and-in-commit")
+        (row,) = tester.table(self.build(text, "-w"), "TestCommit3B")
+        self.assertEqual(("Leaders 4", True), (row.rule, row.is_unsafe))
+
+    @suite.thorough("it runs all tests for ten files")
+    def test_a_mend_never_costs_points(self):
+        names = (
+            "student-votes-of-earlier-term",
+            "student-heartbeat-answers-ignored",
+            "student-last-applied-after-snapshot",
+            "student-commit-to-end-of-log",
+        )
+        alone = {name: sum(self.points(answer(name)).values()) for name in names}
+        for i, first in enumerate(names):
+            for second in names[i + 1 :]:
+                both = sum(self.points(with_mistakes(first, second)).values())
+                self.assertLessEqual(both, min(alone[first], alone[second]), (first, second))
+
+    @suite.thorough("it grades three files with all seeds")
+    def test_a_teacher_can_keep_the_points_of_whole_parts(self):
+        text = answer("student-no-term-in-success")
+        found = self.grade(text)
+        self.assertEqual(("pass", 100), (found["verdict"], found["points"]))
+        self.assertRegex(found["message"], "^warning.*reply->term")
+        self.assertEqual(0, self.grade(text, "--points", "parts")["points"])
+
+        printed = native.run(self.build(answer("student-or-for-and-in-commit"), "-w"), "3A", "3B")
+        at_home = re.search(r"Points: (\d+) of 50", printed.stdout)[1]
+        at_school = FIGURE2.judge({"figure2.c": answer("student-or-for-and-in-commit")}, "", "en")
+        self.assertEqual(int(at_home), sum(map(at_school.points_of, FIGURE2.table[:2])))
+
+
+if __name__ == "__main__":
+    suite.main()

@@ -1,0 +1,27 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The points of a course that has a tester of its own. lab/tester/points.h states the rule."""
+
+from collections.abc import Sequence
+
+from lab.grader.steps import Step
+from lab.grader.tester import Row
+
+
+def penalty(parts: Sequence[Step]) -> int:
+    """The points that the first unsafe part loses, besides those of its failed tests."""
+    largest = max(part.points for part in parts)
+    return (largest + 1) // 2
+
+
+def points_by_part(parts: Sequence[Step], rows: dict[str, list[Row]]) -> dict[str, int]:
+    """The points of each part, given its rows. Both are by the part's id."""
+    points = {}
+    has_paid = False
+    for part in parts:
+        earned = sum(row.points for row in rows[part.id] if row.result == "passed")
+        is_unsafe = any(row.is_unsafe for row in rows[part.id])
+        if is_unsafe and not has_paid:
+            has_paid = True
+            earned = max(0, earned - penalty(parts))
+        points[part.id] = earned
+    return points

@@ -1,0 +1,192 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "lab/tester/explain.h"
+
+#include "lab/labkit/language.h"
+#include "lab/tester/binding.h"
+#include "lab/tester/options.h"
+#include "lab/tester/wrap.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+const char *explain_command(const struct play *play)
+{
+	static char *command;
+	const int *limit = play->verdict->limit;
+	char size[32] = "", wait[32] = "";
+
+	if (limit[SCALE_SIZE])
+		snprintf(size, sizeof(size), " --size %d", limit[SCALE_SIZE]);
+	if (limit[SCALE_SECONDS])
+		snprintf(wait, sizeof(wait), " --wait %d", limit[SCALE_SECONDS]);
+	free(command);
+	if (asprintf(&command, "%s %s --seed %lu%s%s%s%s", options.program, play->test->name,
+		    play->seed, size, wait, options.quick ? " --quick" : "",
+ verdict_is_strict ? " --strict" : "") < 0)
+		abort();
+	return command;
+}
+
+static double seconds(long time)
+{
+	return (double)time / SECOND;
+}
+
+static void say_indented(const char *lines)
+{
+	while (*lines) {
+		size_t len = strcspn(lines, "\n");
+
+		wrap_printf("    %.*s\n", (int)len, lines);
+		lines += len + (lines[len] == '\n');
+	}
+}
+
+/* say_last shows the last `most` lines of a text, below a title if there is one. */
+static void say_last(const char *title, const char *lines, int most)
+{
+	const char *start;
+
+	if (!lines || !*lines || most == 0)
+		return;
+	for (start = lines + strlen(lines) - 1; start > lines; start--) {
+		most -= start[-1] == '\n';
+		if (most == 0)
+			break;
+	}
+	if (title)
+		wrap_printf("  %s\n", title);
+	if (start > lines)
+		say_indented("...");
+	say_indented(start);
+}
+
+static void say_output(const char *output, int most)
+{
+	say_last(WORDS("your code has printed:", "你的代码输出："), output, most);
+}
+
+static void say_rule(const struct verdict *v)
+{
+	bool zh = lab_chinese();
+
+	wrap_printf(WORDS("  %s, at %.3f s: %s\n    %s\n", "  %s，在 %.3f 秒时：%s\n    %s\n"),
+		course.first_rule[zh], seconds(v->broke.at), v->rule->place, v->rule->text[zh]);
+	if (strstr(v->text[zh], v->broken[zh]) !=
+		v->text[zh]) /* don't repeat the failure message */
+		wrap_printf("    %s\n", v->broken[zh]);
+}
+
+static void say_statics(void)
+{
+	wrap_printf("%s\n",
+		WORDS("  note: your code changes a static or global variable. Each server and client has "
+		      "its own copy, "
+		      "and a crash resets it. Keep state in your structs, save what must survive, "
+		      "and send what others must know.",
+			"  注意：你的代码修改了静态变量或全局变量。每个服务器和客户端各有一份副本，崩溃后恢复初值。\n"
+			"    请把状态放在结构体里；崩溃后还需要的要保存，别人需要知道的要发送。"));
+}
+
+/* say_debug prints a command that stops in the function that went wrong. */
+static void say_debug(const struct play *play, const struct run_point *run_point)
+{
+	char gdb[256] = "";
+
+	if (!binding)
+		snprintf(gdb, sizeof(gdb),
+			"gdb -q -iex 'set debuginfod enabled off' -ex 'break debug_moment' -ex run "
+			"-ex 'tbreak %s' -ex continue --args ",
+			run_point->function);
+	wrap_command("%s%s%s --debug %lu\n", WORDS("  debug:    ", "  调试：    "), gdb,
+		explain_command(play), run_point->number);
+}
+
+static void say_timeline(const struct play *play, const char *path)
+{
+	if (play->verdict->has_timeline)
+		wrap_command("%s%s\n", WORDS("  timeline: ", "  时间线：  "), path);
+}
+
+/* ---- A run that has passed ---- */
+
+/* The same line as MIT's tester prints. */
+void explain_pass(const struct play *play)
+{
+	static bool has_shown_output; /* it is similar in all tests */
+	const struct verdict *v = play->verdict;
+
+	printf("  ... Passed --  %5.1f  %d %5ld %8lld %4d\n", seconds(v->end.at), v->servers,
+		v->calls, v->bytes, v->entries);
+	if (has_shown_output || !play->output || !*play->output)
+		return;
+	has_shown_output = true;
+	say_output(play->output, INT_MAX);
+}
+
+void explain_warning(const struct play *play, const char *path)
+{
+	static bool has_explained;
+	const struct verdict *v = play->verdict;
+	bool zh = lab_chinese();
+
+	wrap_printf(WORDS("  warning: with seed %lu, the run breaks a rule at %.3f s: %s\n",
+			    "  警告：种子 %lu 的运行在 %.3f 秒时违反了一条规则：%s\n"),
+		play->seed, seconds(v->broke.at), v->rule->place);
+	if (has_explained)
+		return;
+	has_explained = true;
+	wrap_printf("    %s\n    %s\n", v->rule->text[zh], v->broken[zh]);
+	if (options.fields)
+		return;
+	say_timeline(play, path);
+	say_debug(play, &v->broke);
+}
+
+/* ---- A run that has failed ---- */
+
+void explain_failure(const struct play *play, const char *path, int most)
+{
+	const struct verdict *v = play->verdict;
+	const struct run_point *run_point = v->rule ? &v->broke : &v->end;
+	bool zh = lab_chinese();
+
+	wrap_printf(WORDS("  FAILED with seed %lu, after %.3f s: %s\n",
+			    "  失败：种子 %lu，%.3f 秒时：%s\n"),
+		play->seed, seconds(v->end.at), v->text[zh]);
+	if (v->memory_error[zh][0])
+		say_last(WORDS("the first memory error with this seed:", "这个种子的第一个内存错误："),
+			v->memory_error[zh], 1);
+	else
+		say_indented(v->note[zh]);
+	say_last(NULL, v->traceback, most);
+	if (v->rule)
+		say_rule(v);
+	say_last(WORDS("the events of this server:", "该服务器经历的事件："), v->events, most);
+	if (v->has_statics && most > 0)
+		say_statics();
+	say_output(play->output, most);
+	if (options.fields)
+		return;
+	say_timeline(play, path);
+	if (run_point->function[0])
+		say_debug(play, run_point);
+	wrap_command("%s%s\n", WORDS("  again:    ", "  重放：    "), explain_command(play));
+}
+
+int explain_rows(const struct play *play, const char *path, int most)
+{
+	wrap_begin_measuring();
+	explain_failure(play, path, most);
+	return wrap_end_measuring();
+}
+
+void explain_within(const struct play *play, const char *path, int rows)
+{
+	int most = rows;
+
+	while (most > 0 && explain_rows(play, path, most) > rows)
+		most--;
+	explain_failure(play, path, most);
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The points of a run of the tests. lab/grader/points.py gives the same points from the table.
+ *
+ * Each passed test gives its own points. A failure is unsafe if it can lose a confirmed write, elect
+ * two leaders, or make servers apply different commands. The first part with such a failure also
+ * pays a penalty, as far as it has points: half of the course's largest part. The penalty is the same
+ * in all parts. Otherwise it could grow when a student mends the earlier of two mistakes.
+ */
+#ifndef LAB_TESTER_POINTS_H
+#define LAB_TESTER_POINTS_H
+
+#include "lab/tester/tester.h"
+
+int points_of_test(const struct test *test);
+
+/* points_add notes the result of a test. */
+void points_add(const struct part *part, const struct test *test, const struct verdict *v);
+
+/* points_print prints the points of the parts whose tests have all run, if there are any. */
+void points_print(void);
+
+#endif

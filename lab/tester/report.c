@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "lab/tester/report.h"
+
+#include "lab/labkit/language.h"
+#include "lab/tester/binding.h"
+#include "lab/tester/explain.h"
+#include "lab/tester/fields.h"
+#include "lab/tester/options.h"
+#include "lab/tester/points.h"
+#include "lab/tester/process.h"
+#include "lab/tester/wrap.h"
+#include "raft/memory.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* Of a screen's 24 rows, the totals, make, --watch and the prompt each take one. */
+#define SCREEN_ROWS 20
+#define LISTED_FAILURES 16 /* the others are only counted */
+
+static struct result *results;
+static int n_results, n_failed;
+
+void result_free(struct result *result)
+{
+	play_free(&result->play);
+	if (result->warned.verdict)
+		play_free(&result->warned);
+	free(result->path);
+}
+
+static enum ending ending_of(const struct result *result)
+{
+	return result->play.verdict->ending;
+}
+
+/* A missing function is no mistake. */
+static bool is_mistake(const struct result *result)
+{
+	return ending_of(result) != PASSED && ending_of(result) != MISSING;
+}
+
+/* ---- During the run ---- */
+
+static bool is_single(void)
+{
+	int wanted = 0;
+
+	for (const struct part *p = course.parts; p->name; p++)
+		for (const struct test *t = p->tests; t->name; t++)
+			wanted += options_want(p, t);
+	return wanted == 1;
+}
+
+static void say_title(const struct part *part, const struct test *test)
+{
+	wrap_printf(WORDS("Test (%s): %s ...\n", "测试（%s）：%s ...\n"), part->name,
+		test_title(test));
+}
+
+static bool shows_progress(void)
+{
+	return isatty(STDOUT_FILENO) && !is_single();
+}
+
+void report_begin(const struct part *part, const struct test *test)
+{
+	if (is_single())
+		say_title(part, test);
+	if (shows_progress())
+		printf("%s ...", test->name);
+	fflush(stdout);
+}
+
+static void list_failure(const struct result *result)
+{
+	static int listed;
+
+	if (listed < LISTED_FAILURES)
+		printf(WORDS("%s has failed\n", "%s 未通过\n"), result->play.test->name);
+	if (listed == LISTED_FAILURES)
+		puts("...");
+	listed++;
+}
+
+void report_add(struct result result)
+{
+	if (shows_progress())
+		printf("\r%*s\r", (int)strlen(result.play.test->name) + 4, "");
+	results = raft_realloc(results, (size_t)(n_results + 1) * sizeof(*results));
+	results[n_results++] = result;
+	n_failed += ending_of(&result) != PASSED;
+	points_add(result.part, result.play.test, result.play.verdict);
+	if (is_mistake(&result) && !is_single())
+		list_failure(&result);
+	fflush(stdout);
+}
+
+/* ---- At its end ---- */
+
+/* A broken rule or a stopped function is nearer to the mistake than its effect on a cluster. */
+static bool is_specific(const struct result *result)
+{
+	const struct verdict *v = result->play.verdict;
+
+	return (v->rule && !v->is_harmless) || v->ending != FAILED;
+}
+
+/* Returns: the most specific mistake of the first part that has any; NULL if there is none. */
+static struct result *mistake_to_explain(void)
+{
+	struct result *first = NULL;
+
+	for (struct result *r = results; r < results + n_results; r++) {
+		if (!is_mistake(r))
+			continue;
+		if (first && strcmp(r->part->name, first->part->name) != 0)
+			break;
+		if (is_specific(r))
+			return r;
+		if (!first)
+			first = r;
+	}
+	return first;
+}
+
+static void say_passes(void)
+{
+	for (const struct result *r = results; r < results + n_results; r++) {
+		if (!is_single())
+			say_title(r->part, r->play.test);
+		if (ending_of(r) == PASSED)
+			explain_pass(&r->play);
+		if (r->warned.verdict)
+			explain_warning(&r->warned, r->path);
+	}
+}
+
+static bool has_warnings(void)
+{
+	for (int i = 0; i < n_results; i++)
+		if (results[i].warned.verdict)
+			return true;
+	return false;
+}
+
+/* say_end prints the lines between the explanation and the totals. */
+static void say_end(bool is_cut)
+{
+	const struct result *last = &results[n_results - 1];
+	bool zh = lab_chinese();
+
+	if (ending_of(last) == MISSING) {
+		wrap_printf("  %s\n", last->play.verdict->text[zh]);
+		wrap_printf("%s\n",
+			WORDS("Write that function first. The remaining tests did not run.",
+				"请先写出这个函数。其余测试没有运行。"));
+	} else if (is_cut) {
+		wrap_printf("%s\n", WORDS("The remaining tests did not run.", "其余测试没有运行。"));
+	}
+	if (binding)
+		binding->warn_if_slow();
+	if (n_failed == 0 && has_warnings())
+		wrap_printf("%s\n",
+			WORDS("All tests passed, but a run broke a rule. See the warning above.",
+				"所有测试都通过了，但有运行违反了一条规则。请看上面的警告。"));
+	if (n_failed == 0 && options.quick)
+		wrap_printf(
+			WORDS("This was a quick run, with fewer seeds and cases than the grader uses.\n"
+			      "Before you hand in your file, run them all: make SEEDS=%d\n",
+				"这是一次快速测试，种子和用例都比评分时少。\n提交之前请完整运行一次：make SEEDS=%d\n"),
+			SEEDS);
+	points_print();
+}
+
+/* Returns: the rows of the last screen that are left for an explanation, below its title. */
+static int rows_left(bool is_cut)
+{
+	wrap_begin_measuring();
+	say_end(is_cut);
+	return SCREEN_ROWS - 1 - wrap_end_measuring();
+}
+
+static void sanitize(struct play *play)
+{
+	if (!options.sanitized || play->verdict->ending == HANGS)
+		return;
+	if (!process_sanitize(options.sanitized, play))
+		wrap_printf("%s\n",
+			WORDS("note: the sanitizers do not work here, so no line of a memory error is known.",
+				"注意：sanitizer 在这里无法工作，因此无法给出内存错误所在的行。"));
+}
+
+/* A single test is explained in full. A terminal gets a summary of that, if it leaves the screen. */
+static void say_mistake(struct result *mistake, int rows)
+{
+	struct play *play = &mistake->play;
+
+	sanitize(play);
+	if (is_single()) {
+		explain_failure(play, mistake->path, INT_MAX);
+		if (!isatty(STDOUT_FILENO) || explain_rows(play, mistake->path, INT_MAX) <= rows)
+			return;
+	}
+	printf(WORDS("\nBegin with this failure, in %s:\n", "\n请先解决这个失败（%s）：\n"),
+		play->test->name);
+	explain_within(play, mistake->path, rows);
+}
+
+void report_end(bool is_cut)
+{
+	const struct result *last = &results[n_results - 1];
+	struct result *mistake = mistake_to_explain();
+
+	if (mistake)
+		say_mistake(mistake, rows_left(is_cut));
+	else
+		say_passes();
+	if (options.fields) {
+		if (ending_of(last) == MISSING)
+			say_end(is_cut);
+		fields_print(last->warned.verdict ? &last->warned : &last->play,
+			test_title(last->play.test));
+		return;
+	}
+	say_end(is_cut);
+	if (!is_cut)
+		printf(WORDS("%d passed, %d failed\n", "%d 个通过，%d 个失败\n"),
+			n_results - n_failed, n_failed);
+}

@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "lab/tester/sanitizer.h"
+
+#include "lab/tester/options.h"
+
+#include <execinfo.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define MAX_DISTANCE 64 /* entries after a log's end; a farther address is not about the log */
+#define PLACE_BYTES 200
+
+/* The interface of AddressSanitizer. Only a program with that sanitizer has these functions. */
+/* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
+__attribute__((weak)) void *__asan_get_report_address(void);
+__attribute__((weak)) int __asan_get_report_access_type(void);
+__attribute__((weak)) const char *__asan_get_report_description(void);
+__attribute__((weak)) int __asan_address_is_poisoned(const volatile void *address);
+__attribute__((weak)) void __sanitizer_symbolize_pc(
+	void *pc, const char *format, char *out, size_t size);
+
+/* The sanitizer calls these two. */
+__attribute__((used, visibility("default"))) const char *__asan_default_options(void);
+__attribute__((used, visibility("default"))) void __asan_on_error(void);
+
+/* An index below a snapshot may be far before the array, so each block gets a wide margin. */
+const char *__asan_default_options(void)
+{
+	return "redzone=512:handle_abort=1:handle_sigill=1";
+}
+
+/* ---- In the run ---- */
+
+void sanitizer_prepare(void)
+{
+	void *frame;
+
+	backtrace(&frame, 1); /* the first call loads a library */
+}
+
+/* The student may have saved a copy, and freed that. An empty log may point behind its array. */
+static bool is_allocated(const struct saved_log *log)
+{
+	const char *first = log->first;
+
+	return !__asan_address_is_poisoned(first) || !__asan_address_is_poisoned(first - 1);
+}
+
+static void note_index(struct bad_access *access, const void *address)
+{
+	struct saved_log log;
+	intptr_t offset, size, index;
+
+	if (!course.ops || !course.ops->find_log || !course.ops->find_log(&log))
+		return;
+	if (!is_allocated(&log))
+		return;
+	size = (intptr_t)log.entry_bytes;
+	offset = (intptr_t)address - (intptr_t)log.first;
+	index = log.first_index + (offset < 0 ? offset - size + 1 : offset) / size;
+	if (index < -1 || index > log.last_index + MAX_DISTANCE)
+		return;
+	access->server = log.server;
+	access->index = (int)index;
+	access->first_index = log.first_index;
+	access->last_index = log.last_index;
+}
+
+/* Without --memory, the sanitizer goes on, and prints its whole report. */
+void __asan_on_error(void)
+{
+	struct bad_access *access;
+	const char *kind = __asan_get_report_description();
+
+	if (!verdict)
+		return;
+	access = &verdict->access;
+	snprintf(access->kind, sizeof(access->kind), "%s", kind ? kind : "error");
+	access->is_write = __asan_get_report_access_type() == 1;
+	backtrace(access->frames, VERDICT_FRAMES);
+	if (strcmp(access->kind, "heap-buffer-overflow") == 0)
+		note_index(access, __asan_get_report_address());
+	if (options.memory)
+		_exit(1);
+}
+
+/* ---- In its parent ---- */
+
+static const char *base_name(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	return slash ? slash + 1 : path;
+}
+
+static bool is_in(const char *place, const char *file)
+{
+	return file && strncmp(place, file, strlen(file)) == 0;
+}
+
+static bool is_students(const char *place)
+{
+	return is_in(place, course.file) || is_in(place, course.file_below);
+}
+
+/* add_places adds the student's lines at one address, innermost first. Returns: the new count. */
+static int add_places(void *frame, char places[2][PLACE_BYTES], int count)
+{
+	char text[4096] = "";
+
+	/* The result has one string for each inlined function. */
+	__sanitizer_symbolize_pc(frame, "%s:%l (%f)", text, sizeof(text) - 1);
+	for (const char *one = text; *one && count < 2; one += strlen(one) + 1)
+		if (is_students(base_name(one)))
+			snprintf(places[count++], PLACE_BYTES, "%.190s", base_name(one));
+	return count;
+}
+
+/* Returns: what the code has done, in English and Chinese. */
+static const char *const *deed_of(const struct bad_access *access)
+{
+	static const char *const deeds[][3] = {
+		{"buffer-overflow", "accesses memory outside an array", "访问了数组之外的内存"},
+		{"buffer-underflow", "accesses memory before an array", "访问了数组之前的内存"},
+		{"use-after-free", "uses memory after free() or realloc()",
+			"使用了已被 free() 或 realloc() 释放的内存"},
+		{"double-free", "frees memory twice", "重复释放内存"},
+		{"bad-free", "frees memory that malloc() has not returned",
+			"释放了并非由 malloc() 分配的内存"},
+		{"null-deref", "follows a NULL pointer", "解引用了 NULL 指针"},
+		{"stack-overflow", "overflows the stack", "使栈溢出"},
+		{"negative-size", "passes a negative size", "传入了负的长度"},
+		{"overlap", "copies between ranges that overlap", "在重叠的区域之间复制"},
+		{"", "crashes", "崩溃"},
+	};
+	int i = 0;
+
+	while (!strstr(access->kind, deeds[i][0]))
+		i++;
+	return &deeds[i][1];
+}
+
+static void describe_access(struct verdict *v)
+{
+	const struct bad_access *a = &v->access;
+	char places[2][PLACE_BYTES];
+	int count = 0;
+
+	v->access.kind[sizeof(a->kind) - 1] = '\0'; /* the student's code could write to it */
+	for (int i = 0; i < VERDICT_FRAMES && a->frames[i]; i++)
+		count = add_places(a->frames[i], places, count);
+	if (count == 0)
+		return;
+	for (int zh = 0; zh < 2; zh++) {
+		FILE *out = fmemopen(v->memory_error[zh], VERDICT_TEXT_BYTES - 1, "w");
+		const char *const verb[][2] = {{"reads", "读取"}, {"writes", "写入"}};
+
+		if (!out)
+			return;
+		fprintf(out, "%s ", places[0]);
+		if (a->server)
+			fprintf(out, zh ? "%s了条目 %d，它不在日志数组中。" : "%s entry %d, which is outside the log.",
+				verb[a->is_write != 0][zh], a->index);
+		else
+			fprintf(out, zh ? "%s。" : "%s.", deed_of(a)[zh]);
+		if (a->server && a->index < a->first_index && a->first_index > 1)
+			fprintf(out, zh ? "服务器 %d 的快照止于条目 %d。" : " The snapshot of server %d ends at entry %d.",
+				a->server, a->first_index - 1);
+		else if (a->server && a->index > a->last_index)
+			fprintf(out, zh ? "服务器 %d 保存的日志止于条目 %d。" : " The saved log of server %d ends at entry %d.",
+				a->server, a->last_index);
+		if (count > 1)
+			fprintf(out, zh ? "调用者是 %s。" : " Its caller is %s.", places[1]);
+		fclose(out);
+	}
+}
+
+/* The sanitizer for undefined behaviour prints the line itself. */
+static void describe_output(struct play *play)
+{
+	const char *error = play->output ? strstr(play->output, ": runtime error: ") : NULL;
+	const char *line = error;
+
+	if (!error)
+		return;
+	while (line > play->output && line[-1] != '\n' && line[-1] != '/')
+		line--;
+	for (int zh = 0; zh < 2; zh++)
+		snprintf(play->verdict->memory_error[zh], VERDICT_TEXT_BYTES, "%.*s",
+			(int)strcspn(line, "\n"), line);
+}
+
+void sanitizer_describe(struct play *play)
+{
+	if (play->verdict->ending != ENDED_EARLY || !__sanitizer_symbolize_pc)
+		return;
+	if (play->verdict->access.kind[0])
+		describe_access(play->verdict);
+	else
+		describe_output(play);
+}
+/* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
