@@ -23,7 +23,7 @@ const char *explain_command(const struct play *play)
 	free(command);
 	if (asprintf(&command, "%s %s --seed %lu%s%s%s%s", options.program, play->test->name,
 		    play->seed, size, wait, options.quick ? " --quick" : "",
- verdict_is_strict ? " --strict" : "") < 0)
+		    verdict_is_strict ? " --strict" : "") < 0)
 		abort();
 	return command;
 }
@@ -156,7 +156,8 @@ void explain_failure(const struct play *play, const char *path, int most)
 			    "  失败：种子 %lu，%.3f 秒时：%s\n"),
 		play->seed, seconds(v->end.at), v->text[zh]);
 	if (v->memory_error[zh][0])
-		say_last(WORDS("the first memory error with this seed:", "这个种子的第一个内存错误："),
+		say_last(WORDS("the first memory error with this seed:",
+				 "这个种子的第一个内存错误："),
 			v->memory_error[zh], 1);
 	else
 		say_indented(v->note[zh]);

@@ -79,7 +79,8 @@ static unsigned long number(const char *text)
 	errno = 0;
 	n = strtoul(text, &end, 10);
 	if (errno || end == text || *end || strchr(text, '-') || n > 1000000000)
-		options_refuse(WORDS("not a number from 0 to 1000000000", "不是 0 到 1000000000 之间的数"),
+		options_refuse(
+			WORDS("not a number from 0 to 1000000000", "不是 0 到 1000000000 之间的数"),
 			text);
 	return n;
 }
@@ -95,8 +96,9 @@ static void check_wanted(void)
 				found = found || strcasecmp(options.wanted[i], t->name) == 0;
 		}
 		if (!found)
-			options_refuse(WORDS("there is no such part or test; --list shows all names",
-				       "没有这样的部分或测试；--list 列出所有名称"),
+			options_refuse(
+				WORDS("there is no such part or test; --list shows all names",
+					"没有这样的部分或测试；--list 列出所有名称"),
 				options.wanted[i]);
 	}
 }

@@ -56,8 +56,8 @@ static bool is_single(void)
 
 static void say_title(const struct part *part, const struct test *test)
 {
-	wrap_printf(WORDS("Test (%s): %s ...\n", "测试（%s）：%s ...\n"), part->name,
-		test_title(test));
+	wrap_printf(
+		WORDS("Test (%s): %s ...\n", "测试（%s）：%s ...\n"), part->name, test_title(test));
 }
 
 static bool shows_progress(void)
@@ -154,11 +154,12 @@ static void say_end(bool is_cut)
 
 	if (ending_of(last) == MISSING) {
 		wrap_printf("  %s\n", last->play.verdict->text[zh]);
-		wrap_printf("%s\n",
-			WORDS("Write that function first. The remaining tests did not run.",
-				"请先写出这个函数。其余测试没有运行。"));
+		wrap_printf(
+			"%s\n", WORDS("Write that function first. The remaining tests did not run.",
+					"请先写出这个函数。其余测试没有运行。"));
 	} else if (is_cut) {
-		wrap_printf("%s\n", WORDS("The remaining tests did not run.", "其余测试没有运行。"));
+		wrap_printf(
+			"%s\n", WORDS("The remaining tests did not run.", "其余测试没有运行。"));
 	}
 	if (binding)
 		binding->warn_if_slow();

@@ -161,15 +161,21 @@ static void describe_access(struct verdict *v)
 			return;
 		fprintf(out, "%s ", places[0]);
 		if (a->server)
-			fprintf(out, zh ? "%s了条目 %d，它不在日志数组中。" : "%s entry %d, which is outside the log.",
+			fprintf(out,
+				zh ? "%s了条目 %d，它不在日志数组中。"
+				   : "%s entry %d, which is outside the log.",
 				verb[a->is_write != 0][zh], a->index);
 		else
 			fprintf(out, zh ? "%s。" : "%s.", deed_of(a)[zh]);
 		if (a->server && a->index < a->first_index && a->first_index > 1)
-			fprintf(out, zh ? "服务器 %d 的快照止于条目 %d。" : " The snapshot of server %d ends at entry %d.",
+			fprintf(out,
+				zh ? "服务器 %d 的快照止于条目 %d。"
+				   : " The snapshot of server %d ends at entry %d.",
 				a->server, a->first_index - 1);
 		else if (a->server && a->index > a->last_index)
-			fprintf(out, zh ? "服务器 %d 保存的日志止于条目 %d。" : " The saved log of server %d ends at entry %d.",
+			fprintf(out,
+				zh ? "服务器 %d 保存的日志止于条目 %d。"
+				   : " The saved log of server %d ends at entry %d.",
 				a->server, a->last_index);
 		if (count > 1)
 			fprintf(out, zh ? "调用者是 %s。" : " Its caller is %s.", places[1]);

@@ -59,7 +59,7 @@ static bool fails_with(struct play *play, enum scale scale, int limit)
 	scale_limit[scale] = limit;
 	smaller = play_many(play->test, play->seed, play->seed, 1);
 	if (smaller.verdict->ending != play->verdict->ending ||
- smaller.verdict->is_unsafe != play->verdict->is_unsafe) {
+		smaller.verdict->is_unsafe != play->verdict->is_unsafe) {
 		scale_limit[scale] = before;
 		play_free(&smaller);
 		return false;

@@ -21,7 +21,9 @@ class Causes(Program):
 
     def test_figure_8_is_no_miscount(self):
         output = self.output("student-or-for-and-in-commit", "TestCommit3B")
-        self.assertRegex(output, r"s: the leader of term \d+ commits entry \d+, which is from an ea")
+        self.assertRegex(
+            output, r"s: the leader of term \d+ commits entry \d+, which is from an ea"
+        )
         self.assertNotIn("too few", output)
 
     @suite.slow
@@ -72,8 +74,7 @@ class MemoryErrors(Program):
     def test_a_read_below_the_snapshot_has_its_line_and_index(self):
         text, place = self.in_tick('if (r->snapshot) annotate("%d", entry_at(r, 4)->term);')
         expected = (
-            f"{place} (raft_tick) reads entry 4, which is outside the log. "
-            "The snapshot of server"
+            f"{place} (raft_tick) reads entry 4, which is outside the log. The snapshot of server"
         )
         self.assertIn(expected, self.finding(text, "TestSnapshotBasic3D"))
 

@@ -98,8 +98,9 @@ void durability_check(void)
 		fail_safety("at %.3f s, server %d has not kept its vote for server %d in term %d",
 			"在 %.3f 秒时，服务器 %d 没有保留它投给服务器 %d 的选票（任期 %d）",
 			seconds, loss.server, loss.before.vote, loss.before.vote_term);
-	fail_safety("at %.3f s, server %d has acknowledged entry %d, but its disk or its request for votes "
-	     "shows a shorter log",
+	fail_safety(
+		"at %.3f s, server %d has acknowledged entry %d, but its disk or its request for votes "
+		"shows a shorter log",
 		"在 %.3f 秒时，服务器 %d 已确认条目 %d，但它的磁盘或投票请求中的日志更短", seconds,
 		loss.server, loss.before.index);
 }

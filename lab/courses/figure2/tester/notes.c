@@ -45,7 +45,8 @@ static void note_disk(const struct server *s)
 	int begin = disk->last_included_index + 1;
 
 	if (begin > 1 && !disk->snapshot)
-		verdict_add_note("The saved log of server %d begins at entry %d, but the saved snapshot is NULL.",
+		verdict_add_note(
+			"The saved log of server %d begins at entry %d, but the saved snapshot is NULL.",
 			"服务器 %d 保存的日志从条目 %d 开始，但保存的快照是 NULL。", s->id, begin);
 	else if (disk->log_length == 1)
 		verdict_add_note("The saved log of server %d has only entry %d.",
@@ -69,7 +70,8 @@ void notes_on_snapshots(const struct server *s)
 		return;
 	note_origin(s);
 	if (h->received > s->service.last_applied)
-		verdict_add_note("Server %d has received the snapshot of entry %d, but has not applied it.",
+		verdict_add_note(
+			"Server %d has received the snapshot of entry %d, but has not applied it.",
 			"服务器 %d 收到了条目 %d 的快照，但没有应用。", s->id, h->received);
 	if (h->sent > 0 && h->sent >= s->service.last_snapshot)
 		verdict_add_note("Server %d has sent the snapshot of entry %d to server %d.",
@@ -87,18 +89,23 @@ bool notes_is_short(const struct append_entries_args *args)
 void notes_on_made_up(enum call_kind kind, const union call_args *args, int term)
 {
 	if (args->any.term < term)
-		verdict_add_note("The tester has made up the call: a call of an earlier term can arrive late.",
+		verdict_add_note(
+			"The tester has made up the call: a call of an earlier term can arrive late.",
 			"该调用由测试程序构造：更早任期的调用可能迟到。");
 	else if (kind == REQUEST_VOTE)
-		verdict_add_note("The tester has made up the call: a candidate with that log would send it.",
+		verdict_add_note(
+			"The tester has made up the call: a candidate with that log would send it.",
 			"该调用由测试程序构造：拥有那份日志的候选人就会这样请求。");
 	else if (kind == INSTALL_SNAPSHOT)
-		verdict_add_note("The tester has made up the call: a right leader's snapshot can arrive late, or twice.",
+		verdict_add_note(
+			"The tester has made up the call: a right leader's snapshot can arrive late, or twice.",
 			"该调用由测试程序构造：正确的领导者发出的快照可能迟到，也可能到达两次。");
 	else if (notes_is_short(&args->append_entries))
-		verdict_add_note("The tester has made up the call: a right leader may send fewer entries than it has committed, as in a heartbeat.",
+		verdict_add_note(
+			"The tester has made up the call: a right leader may send fewer entries than it has committed, as in a heartbeat.",
 			"该调用由测试程序构造：正确的领导者发送的条目可以少于它已提交的条目，例如心跳。");
 	else
-		verdict_add_note("The tester has made up the call: a right leader sends it from any nextIndex, and it can arrive late.",
+		verdict_add_note(
+			"The tester has made up the call: a right leader sends it from any nextIndex, and it can arrive late.",
 			"该调用由测试程序构造：正确的领导者可以从任何 nextIndex 发送，调用也可能迟到。");
 }

@@ -194,7 +194,8 @@ static void describe_replication(const struct submission *last, char text[2][VER
 		describe_application(last, unapplied, text);
 	else if (last->count == 0)
 		WRITE(text, "Leader %d reaches too few servers that have entry %d.",
-			"领导者 %d 能联系到的、拥有条目 %d 的服务器太少。", last->leader->id, last->index);
+			"领导者 %d 能联系到的、拥有条目 %d 的服务器太少。", last->leader->id,
+			last->index);
 	else
 		WRITE(text,
 			"raft_start() of leader %d returned index %d. Is the command at this index?",

@@ -87,8 +87,9 @@ static void ask_twice(void)
 	pass_time(2 * ELECTION_TIMEOUT);
 	server_get_state(&cluster->server[voter], &term);
 	if (ask(voter, candidate, term + 1) && !ask(voter, candidate, term + 1))
-		departs(REQUEST_VOTE_2, "server %d votes for server %d in term %d, but refuses when that "
-		     "candidate asks again",
+		departs(REQUEST_VOTE_2,
+			"server %d votes for server %d in term %d, but refuses when that "
+			"candidate asks again",
 			"服务器 %1$d 在任期 %3$d 投票给服务器 %2$d，该候选人再次请求时却拒绝了",
 			voter, candidate, term + 1);
 	for (int id = 1; id <= cluster->count; id++)

@@ -318,8 +318,9 @@ static int ask_in_same_term(int candidate)
 				return after(candidate, 3 - i);
 			ask_in_vain(id, candidate, term);
 		}
-	departs(FOLLOWERS_2, "a candidate that cannot win keeps asking for votes, and no other server becomes "
-	     "leader in 5 s",
+	departs(FOLLOWERS_2,
+		"a candidate that cannot win keeps asking for votes, and no other server becomes "
+		"leader in 5 s",
 		"一个不可能当选的候选人不断请求投票，5 秒内没有其他服务器成为领导者");
 	return 0;
 }
@@ -462,8 +463,9 @@ static void heartbeat(void)
 	}
 	server_get_state(call.to, &term);
 	if (term != call.args.append_entries.term)
-		departs(FOLLOWERS_2, "server %d refuses a call from its leader every 50 ms, and starts an "
-		     "election",
+		departs(FOLLOWERS_2,
+			"server %d refuses a call from its leader every 50 ms, and starts an "
+			"election",
 			"服务器 %d 每 50 毫秒拒绝一次领导者的调用，并发起了选举", old);
 	call.to->has_short_call = false;
 	verdict_drop_notes();

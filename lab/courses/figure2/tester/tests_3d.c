@@ -14,7 +14,8 @@ static long log_bytes(const struct persistent_state *state)
 	long bytes = 5L * (long)sizeof(int);
 
 	for (int i = 0; i < state->log_length; i++)
-		bytes += (long)sizeof(int) + (state->log[i].command ? state->log[i].command->size : 0);
+		bytes += (long)sizeof(int) +
+			 (state->log[i].command ? state->log[i].command->size : 0);
 	return bytes;
 }
 
@@ -111,7 +112,7 @@ static void snapshot_all_crash(void)
 		behind = agree(any_command(), 3);
 		if (behind <= before)
 			fail_safety("after a restart the next command gets index %d, but index %d "
-			     "was already committed",
+				    "was already committed",
 				"重启后下一条命令的索引是 %d，但索引 %d 早已提交", behind, before);
 	}
 }
@@ -152,12 +153,13 @@ static void give_snapshot(struct server *s, int leader, int index)
 	network_give(&call);
 	if (last_on_disk(s) < last)
 		fail_safety("server %d has entries up to %d, receives a snapshot of entry %d, and "
-		     "drops the entries after the snapshot",
+			    "drops the entries after the snapshot",
 			"服务器 %d 的日志到条目 %d，收到条目 %d 的快照后却丢弃了快照之后的条目",
 			s->id, last, index);
 	if (s->service.last_applied < applied)
-		fail_safety("server %d has applied entries up to %d, but goes back to a snapshot of "
-		     "entry %d",
+		fail_safety(
+			"server %d has applied entries up to %d, but goes back to a snapshot of "
+			"entry %d",
 			"服务器 %d 已应用至条目 %d，却退回到条目 %d 的快照", s->id, applied, index);
 	verdict_drop_notes();
 }

@@ -33,13 +33,14 @@ static void expect_range(
 static void report_early_commit(const struct model *m, int index)
 {
 	if (index > m->log.length)
-		trace_report(UNSAFE, LEADERS_3_4, "the leader commits entry %d, but its log ends at entry %d",
+		trace_report(UNSAFE, LEADERS_3_4,
+			"the leader commits entry %d, but its log ends at entry %d",
 			"领导者提交了条目 %d，但它的日志只到条目 %d", index, m->log.length);
 	if (model_copies(m, index) < MAJORITY)
 		trace_report(UNSAFE, LEADERS_3_4,
 			"the leader commits entry %d with too few copies: %d of %d servers are known to have it",
-			"领导者提交条目 %1$d 时副本太少：%3$d 个服务器中只有 %2$d 个确定有它", index,
-			model_copies(m, index), MODEL_SERVERS);
+			"领导者提交条目 %1$d 时副本太少：%3$d 个服务器中只有 %2$d 个确定有它",
+			index, model_copies(m, index), MODEL_SERVERS);
 	trace_report(UNSAFE, LEADERS_4,
 		"the leader of term %d commits entry %d, which is from an earlier term. A majority has "
 		"that entry, but a later leader can still replace it (Figure 8)",
@@ -104,10 +105,10 @@ static void compare_entries(struct model *m, const struct append_entries_args *a
 	/* A leader may limit leaderCommit to the entries that the follower has. */
 	int commit_min = min(before->commit_min, min(last, before->now.peer[peer].match_min));
 
-	expect_range(BLOCKS, LEADERS_3, "call_append_entries(prev_log_index)", m->installed, m->log.length,
-		prev);
-	expect_int(prev == 0 ? HARMLESS : BLOCKS, LEADERS_3, "call_append_entries(prev_log_term)", term_at(&m->log, prev),
-		args->prev_log_term);
+	expect_range(BLOCKS, LEADERS_3, "call_append_entries(prev_log_index)", m->installed,
+		m->log.length, prev);
+	expect_int(prev == 0 ? HARMLESS : BLOCKS, LEADERS_3, "call_append_entries(prev_log_term)",
+		term_at(&m->log, prev), args->prev_log_term);
 	expect_range(UNSAFE, LEADERS_3, "call_append_entries(n_entries)", 0, m->log.length - prev,
 		args->n_entries);
 	for (int i = 0; i < args->n_entries; i++)
@@ -115,10 +116,11 @@ static void compare_entries(struct model *m, const struct append_entries_args *a
 			LEADERS_3, m, prev + 1 + i, &args->entries[i], "call_append_entries()");
 	if (args->leader_commit > m->commit_max)
 		report_early_commit(m, args->leader_commit);
-	expect_range(HARMLESS, LEADER_COMMIT, "call_append_entries(leader_commit)", commit_min, m->commit_max,
-		args->leader_commit);
+	expect_range(HARMLESS, LEADER_COMMIT, "call_append_entries(leader_commit)", commit_min,
+		m->commit_max, args->leader_commit);
 	if (args->n_entries > 0 && prev + 1 < next_min(m, peer))
-		trace_report(HARMLESS, LEADERS_3, "the server sends entry %d to server %d, which has acknowledged it",
+		trace_report(HARMLESS, LEADERS_3,
+			"the server sends entry %d to server %d, which has acknowledged it",
 			"服务器把条目 %d 发给服务器 %d，而后者已确认该条目", prev + 1, peer);
 	m->unsent = min(m->unsent, m->log.length - last);
 }
@@ -131,12 +133,13 @@ static void compare_snapshot(
 	if (m->snapshot_max == 0)
 		trace_fail(LEADERS_3, "the server sends a snapshot, but has none",
 			"服务器发送了快照，但它没有快照");
-	expect_range(UNSAFE, LEADERS_3, "call_install_snapshot(last_included_index)", m->snapshot_min,
-		m->snapshot_max, index);
-	expect_int(UNSAFE, LEADERS_3, "call_install_snapshot(last_included_term)", term_at(&m->log, index),
-		args->last_included_term);
+	expect_range(UNSAFE, LEADERS_3, "call_install_snapshot(last_included_index)",
+		m->snapshot_min, m->snapshot_max, index);
+	expect_int(UNSAFE, LEADERS_3, "call_install_snapshot(last_included_term)",
+		term_at(&m->log, index), args->last_included_term);
 	if (args->snapshot != snapshot_after(index))
-		trace_report(UNSAFE, LEADERS_3, "the server sends a snapshot that is not the one of entry %d",
+		trace_report(UNSAFE, LEADERS_3,
+			"the server sends a snapshot that is not the one of entry %d",
 			"服务器发送的快照不是条目 %d 的快照", index);
 	if (index < next_min(m, peer))
 		trace_report(HARMLESS, LEADERS_3,
@@ -161,7 +164,8 @@ static void compare_call(struct model *m, const struct call *call)
 			"the server sends AppendEntries or InstallSnapshot, but is not the leader",
 			"服务器不是领导者，却发送了 AppendEntries 或 InstallSnapshot");
 	if (call->kind == INSTALL_SNAPSHOT) {
-		expect_range(BLOCKS, LEADERS_3, "call_install_snapshot(term)", before->term, m->term, term);
+		expect_range(BLOCKS, LEADERS_3, "call_install_snapshot(term)", before->term,
+			m->term, term);
 		expect_int(HARMLESS, LEADERS_3, "call_install_snapshot(leader_id)", id,
 			call->args.install_snapshot.leader_id);
 		compare_snapshot(m, &call->args.install_snapshot, call->to->id);
@@ -223,14 +227,16 @@ static bool must_stay(const struct model *m, int index)
 static void compare_saves(const struct model *m)
 {
 	if (saves.mixes_snapshots)
-		trace_report(UNSAFE, STATE, "the server has saved a snapshot that does not fit last_included_index",
+		trace_report(UNSAFE, STATE,
+			"the server has saved a snapshot that does not fit last_included_index",
 			"服务器保存的快照与 last_included_index 不符");
 	if (saves.loses_vote)
 		trace_report(UNSAFE, STATE,
 			"one of the server's saves lacks its term or its vote. It could crash then",
 			"服务器有一次保存缺少任期或投票，而它可能恰在此时崩溃");
 	if (must_stay(m, saves.shortest + 1))
-		trace_report(UNSAFE, STATE, "one of the server's saves lacks entry %d. It could crash then",
+		trace_report(UNSAFE, STATE,
+			"one of the server's saves lacks entry %d. It could crash then",
 			"服务器有一次保存缺少条目 %d，而它可能恰在此时崩溃", saves.shortest + 1);
 }
 
@@ -240,8 +246,8 @@ static void compare_term_and_vote(const struct persister *persister, const struc
 	const struct persistent_state *disk = &persister->state;
 	bool is_only_seen = m->vote == 0 && disk->current_term < m->term && !persister->changed;
 
-	expect_int(is_only_seen ? HARMLESS : UNSAFE, STATE, "persister_read()->current_term", m->term,
-		disk->current_term);
+	expect_int(is_only_seen ? HARMLESS : UNSAFE, STATE, "persister_read()->current_term",
+		m->term, disk->current_term);
 	if (is_only_seen || (m->now.leader && disk->voted_for == m->now.leader))
 		return;
 	expect_int(m->vote == 0 ? BLOCKS : UNSAFE, STATE, "persister_read()->voted_for", m->vote,
@@ -260,8 +266,8 @@ static void compare_disk(const struct server *s, struct model *m)
 	expect_range(UNSAFE, rule, "persister_read()->last_included_index", m->snapshot_min,
 		m->snapshot_max, snapshot);
 	m->snapshot_min = snapshot;
-	expect_int(snapshot == 0 ? HARMLESS : UNSAFE, rule, "persister_read()->last_included_term", term_at(&m->log, snapshot),
-		disk->last_included_term);
+	expect_int(snapshot == 0 ? HARMLESS : UNSAFE, rule, "persister_read()->last_included_term",
+		term_at(&m->log, snapshot), disk->last_included_term);
 	if (s->disk.changed)
 		m->unsent = 0;
 	expect_range(UNSAFE, rule, "persister_read()->log_length", m->kept - m->unsent - snapshot,
@@ -293,8 +299,8 @@ static void compare_applied(const struct server *s, struct model *m)
 	if (service->last_applied > m->commit_max)
 		report_early_apply(s, m);
 	if (snapshot != m->applied_snapshot && snapshot >= m->installed)
-		expect_int(HARMLESS, INSTALL_SNAPSHOT_7, "apply_snapshot(term)", term_at(&m->log, snapshot),
-			service->snapshot_term);
+		expect_int(HARMLESS, INSTALL_SNAPSHOT_7, "apply_snapshot(term)",
+			term_at(&m->log, snapshot), service->snapshot_term);
 	for (int index = known + 1; index <= service->last_applied; index++) {
 		if (agreed_at(index) != model_command(index, term_at(&m->log, index)))
 			trace_report(UNSAFE, ALL_1,
@@ -328,8 +334,10 @@ void compare_end(struct server *s, struct model *m, bool must_save)
 	int term = -1;
 	bool leads = server_get_state(s, &term);
 
-	expect_that(leads ? UNSAFE : BLOCKS, rule, "raft_get_state()", m->now.role == LEADER, leads);
-	expect_int(term < trace_before()->term ? UNSAFE : BLOCKS, rule, "currentTerm", m->term, term);
+	expect_that(
+		leads ? UNSAFE : BLOCKS, rule, "raft_get_state()", m->now.role == LEADER, leads);
+	expect_int(
+		term < trace_before()->term ? UNSAFE : BLOCKS, rule, "currentTerm", m->term, term);
 	compare_applied(s, m);
 	compare_calls(m);
 	if (features >= WITH_DISKS &&

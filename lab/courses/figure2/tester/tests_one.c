@@ -6,7 +6,8 @@
 bool one_ask(struct server *s, const struct question *q)
 {
 	const struct log *log = &q->log;
-	struct call call = {.kind = q->kind, .from = &cluster->server[q->sender], .to = s, .is_made_up = true};
+	struct call call = {
+		.kind = q->kind, .from = &cluster->server[q->sender], .to = s, .is_made_up = true};
 	static struct entry entries[LONGEST_LOG];
 
 	if (q->kind == REQUEST_VOTE) {
@@ -72,7 +73,8 @@ struct call *one_next_call(int peer)
 		ticks += model_tick_until_active(ONE, HEARTBEAT_TICKS);
 	}
 	trace_fail(one_is(LEADER) ? LEADERS_1 : CANDIDATES_1,
-		"the server has not called server %d for five seconds", "服务器五秒内没有调用服务器 %d", peer);
+		"the server has not called server %d for five seconds",
+		"服务器五秒内没有调用服务器 %d", peer);
 }
 
 void one_grant(int peer)

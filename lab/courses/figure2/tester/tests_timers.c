@@ -164,6 +164,7 @@ void check_timer_after_start(void)
 		if (one_is(FOLLOWER))
 			return;
 	}
-	trace_report(HARMLESS, FOLLOWERS_2, "the server starts an election at once, as after each restart",
+	trace_report(HARMLESS, FOLLOWERS_2,
+		"the server starts an election at once, as after each restart",
 		"服务器立即发起了选举，每次重启后都是如此");
 }

@@ -280,7 +280,8 @@ void trace_report_int(enum harm harm, const struct rule *rule, const char *what,
 	verdict_set_part(VERDICT_COMPARED, "%s", what);
 	verdict_set_part(VERDICT_EXPECTED, "%d", want);
 	verdict_set_part(VERDICT_SEEN, "%d", got);
-	trace_report(harm, rule, "%s should be %d, but is %d", "%s 应为 %d，实为 %d", what, want, got);
+	trace_report(
+		harm, rule, "%s should be %d, but is %d", "%s 应为 %d，实为 %d", what, want, got);
 }
 
 void trace_report_bool(enum harm harm, const struct rule *rule, const char *what, bool got)
@@ -291,7 +292,8 @@ void trace_report_bool(enum harm harm, const struct rule *rule, const char *what
 	if (is_known(harm))
 		return;
 	verdict_set_values(what, expected, seen);
-	trace_report(harm, rule, "%s should be %s, but is %s", "%s 应为 %s，实为 %s", what, expected, seen);
+	trace_report(harm, rule, "%s should be %s, but is %s", "%s 应为 %s，实为 %s", what,
+		expected, seen);
 }
 
 /* ---- Events ---- */

@@ -35,4 +35,5 @@ static const struct weight weights[] = {
 
 const struct course course = {"store.c", COURSE_C, parts,
 	{"the first rule that this run breaks", "此运行最先违反的规则"}, &cluster_tester_ops,
-	.has_no_time_limit = true, .max_static_bytes = 2 << 20, .file_below = "figure2.c", .weights = weights};
+	.has_no_time_limit = true, .max_static_bytes = 2 << 20, .file_below = "figure2.c",
+	.weights = weights};

@@ -373,7 +373,8 @@ static void judge_prepare(
 			"%s 得到 %s，但 PUT 的版本为 %d，而不存在的键的版本为 0", step_text(step),
 			status_text(reply->status), step->access.version);
 	if (!can)
-		unmet_safety(PARTICIPANT_2, "%s gets %s, but the PUT has version %d, and the key has %d",
+		unmet_safety(PARTICIPANT_2,
+			"%s gets %s, but the PUT has version %d, and the key has %d",
 			"%s 得到 %s，但 PUT 的版本为 %d，而键的版本为 %d", step_text(step),
 			status_text(reply->status), step->access.version, now.version);
 	if (reply->status != TXN_YES)
@@ -381,8 +382,9 @@ static void judge_prepare(
 			"%s 得到 %s，但该访问可以生效", step_text(step),
 			status_text(reply->status));
 	if (step->access.op == GET && !same_reply(&get, &now, &reply->read))
-		unmet_safety(PARTICIPANT_2, "%s reads %s, but should read %s", "%s 读到 %s，应为 %s",
-			step_text(step), reply_text(&get, &reply->read), reply_text(&get, &now));
+		unmet_safety(PARTICIPANT_2, "%s reads %s, but should read %s",
+			"%s 读到 %s，应为 %s", step_text(step), reply_text(&get, &reply->read),
+			reply_text(&get, &now));
 	if (!*link) {
 		*link = raft_calloc(1, sizeof(**link));
 		**link = (struct held){*step, *wrapped->executions > 0, NULL};

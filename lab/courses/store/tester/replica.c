@@ -62,11 +62,12 @@ static void judge_first(struct replica *r, const struct request *request)
 			r->server->cluster->is.number, got, wanted);
 	}
 	if (request->op == PUT)
-		violates_safety(STORE_1, "PUT %s=%s with version %d: the reply is %s, but should be %s",
+		violates_safety(STORE_1,
+			"PUT %s=%s with version %d: the reply is %s, but should be %s",
 			"PUT %s=%s，版本为 %d 时：应答为 %s，应为 %s", request->key, request->value,
 			request->version, got, wanted);
-	violates_safety(STORE_2, "GET %s: the reply is %s, but should be %s", "GET %s：应答为 %s，应为 %s",
-		request->key, got, wanted);
+	violates_safety(STORE_2, "GET %s: the reply is %s, but should be %s",
+		"GET %s：应答为 %s，应为 %s", request->key, got, wanted);
 }
 
 static void judge_again(

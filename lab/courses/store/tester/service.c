@@ -159,7 +159,8 @@ void answer(struct caller *caller, struct bytes result)
 			"服务器 %d 以 %s 应答了一个请求，但没有执行它：它的日志条目已被取代，或者尚未应用",
 			caller->server->id, text(caller, result));
 	if (result.size != caller->outcome.size)
-		violates_safety(RSM_2, "server %d answers a request with %d bytes, but the result had %d",
+		violates_safety(RSM_2,
+			"server %d answers a request with %d bytes, but the result had %d",
 			"服务器 %d 以 %d 字节应答了一个请求，而其结果有 %d 字节",
 			caller->server->id, result.size, caller->outcome.size);
 	if (!is_outcome(caller, result))

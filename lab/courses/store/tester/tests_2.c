@@ -54,7 +54,8 @@ static void reliable_put(void)
 	client_get(client, "k");
 	expect(OK, client);
 	if (strcmp(client->reply.value, "2") != 0 || client->reply.version != 2)
-		fail_safety("GET returns \"%s\" with version %d, but \"2\" with version 2 was written",
+		fail_safety(
+			"GET returns \"%s\" with version %d, but \"2\" with version 2 was written",
 			"GET 得到 \"%s\"（版本 %d），而写入的是 \"2\"（版本 2）",
 			client->reply.value, client->reply.version);
 }

@@ -84,7 +84,8 @@ static void check_all(int sum)
 		while (counted_by(id) != sum && clock_now() < until)
 			pass_time(10 * MS);
 		if (counted_by(id) != sum)
-			violates_safety(RSM_1, "server %d has counted to %d, but the sum should be %d",
+			violates_safety(RSM_1,
+				"server %d has counted to %d, but the sum should be %d",
 				"服务器 %d 计到 %d，而总数为 %d", id, counted_by(id), sum);
 	}
 	narrate("All servers have counted to %d", "所有服务器都计到 %d", sum);
@@ -526,7 +527,8 @@ static void leader_failure(void)
 	narrate("Server %d is cut off", "服务器 %d 被隔离", leader);
 	cluster_disconnect(leader);
 	if (count_one() != sum + 1)
-		violates_safety(RSM_1, "the new leader's sum does not continue from the old leader's",
+		violates_safety(RSM_1,
+			"the new leader's sum does not continue from the old leader's",
 			"新领导者的总数没有接上旧领导者的总数");
 	cluster_connect(leader);
 	check_all(count_one());
@@ -550,7 +552,8 @@ static void leader_partition(void)
 	pass_time(SECOND);
 	for (int i = 0; i < 100; i++)
 		if (callers[i]->end == ANSWERED)
-			violates_safety(RSM_2, "server %d answers a request, but cannot reach a majority",
+			violates_safety(RSM_2,
+				"server %d answers a request, but cannot reach a majority",
 				"服务器 %d 作了应答，却联系不到过半数的服务器", leader);
 	for (int i = 0; i < 5; i++)
 		sum = count_one();
@@ -574,7 +577,8 @@ static void restart_replay(void)
 	narrate("All servers restart", "所有服务器重启");
 	cluster_restart_all();
 	if (count_one() != sum + 1)
-		violates_safety(RSM_1, "after a restart the state machines have not replayed the log",
+		violates_safety(RSM_1,
+			"after a restart the state machines have not replayed the log",
 			"重启后状态机没有重放日志");
 	check_all(sum + 1);
 }

@@ -175,7 +175,8 @@ static void one_partition(void)
 	client_ask(reader, &get);
 	pass_long_time();
 	if (!inside->waits || !reader->waits)
-		violates_safety(RSM_2, "a client got a reply, but can reach only two of five servers",
+		violates_safety(RSM_2,
+			"a client got a reply, but can reach only two of five servers",
 			"客户端得到了应答，而它只能联系到五个服务器中的两个");
 	client_put(outside, "1", "15", 2);
 	narrate("The partition ends", "网络恢复");

@@ -35,8 +35,8 @@ static void write_keys(void)
 
 		longest_value_of(100 * i + versions[i], value);
 		if (client_put(user, key(i), value, versions[i]++)->error == WRONG_VERSION)
-			violates_safety(SHARD_1, "key %s has lost a write", "键 %s 丢失了写入的内容",
-				key(i));
+			violates_safety(SHARD_1, "key %s has lost a write",
+				"键 %s 丢失了写入的内容", key(i));
 	}
 }
 

@@ -120,7 +120,8 @@ static void receives(const struct client *client, struct reply want)
 	verdict_set_values(
 		"reply", reply_text(request, &want), reply_text(request, &client->reply));
 	if (request->op == PUT && client->reply.error == MAYBE) { /* MAYBE is never false */
-		unmet_harmlessly(CLERK_1, "the client receives MAYBE for its %s, but could receive %s",
+		unmet_harmlessly(CLERK_1,
+			"the client receives MAYBE for its %s, but could receive %s",
 			"客户端收到 MAYBE（请求为 %s），但本可以收到 %s", request_text(request),
 			reply_text(request, &want));
 		return;
@@ -155,7 +156,8 @@ static void is_quiet_since(struct client *client, int requests)
 		pass_time(5 * SECOND);
 	for (int i = requests; i < client->mock->count; i++)
 		if (client->mock->sent[i].to != 0)
-			unmet_harmlessly(DONE_1, "the clerk sends %s, but its client has no request",
+			unmet_harmlessly(DONE_1,
+				"the clerk sends %s, but its client has no request",
 				"clerk 发出了 %s，但客户端并没有请求",
 				request_text(&client->mock->sent[i].request));
 }

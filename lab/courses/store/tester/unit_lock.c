@@ -73,7 +73,8 @@ static void has_to_wait(struct client *client, long time)
 {
 	mock_for(client, executes, time);
 	if (!client->waits)
-		unmet_safety(LOCK_1, "lock_acquired() is called while another client holds the lock",
+		unmet_safety(LOCK_1,
+			"lock_acquired() is called while another client holds the lock",
 			"调用了 lock_acquired()，而锁仍在另一个客户端手中");
 }
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # needs: figure2 store
-"""Tests of the rule for points. `make check-COURSE` applies it to the course's answers."""
+"""Tests of the rule for points (lab/grader/points.py), in this course and in the one below."""
 
 import random
 import unittest
