@@ -402,7 +402,7 @@ static void leads_again(void)
 	cluster->net.host[first].rx_paused = false;
 	agree(any_command(), 5);
 
-	/* Later the same server leads again. Its new entry reaches only one other follower. */
+	/* Later the same server leads again. Its new entries reach only one other follower. */
 	if (!come_to_lead(first))
 		return;
 	agree(any_command(), 5);
@@ -411,9 +411,10 @@ static void leads_again(void)
 	for (int i = 1; i <= 4; i++)
 		if (i != 2)
 			cluster_disconnect(after(first, i));
-	network_deliver(&cluster->server[first]);
 	if (!start(first, any_command(), &index, &term))
 		return;
+	fill_log(first); /* so that the late answers name entries of this term */
+	network_deliver(&cluster->server[first]);
 	pass_time(2 * ELECTION_TIMEOUT);
 	check_not_committed(index);
 	for (int id = 1; id <= cluster->count; id++)

@@ -18,7 +18,8 @@
 /* ---- Keys ---- */
 
 static struct client *user;
-static int versions[KEYS];
+static int versions[KEYS];  /* if each PUT has taken place */
+static int confirmed[KEYS]; /* by a PUT or a GET */
 
 static const char *key(int i)
 {
@@ -28,25 +29,50 @@ static const char *key(int i)
 	return name;
 }
 
+/* A PUT that ended with MAYBE was never confirmed, so its loss destroys nothing. */
+static void read_key(int i)
+{
+	int version = client_get(user, key(i))->version;
+
+	if (version < confirmed[i] || version > versions[i])
+		violates_safety(SHARD_1, "key %s was written %d times, but has version %d",
+			"键 %s 写入了 %d 次，而版本为 %d", key(i), versions[i], version);
+	if (version < versions[i])
+		departs(CLERK_1, "a PUT of key %s ends with MAYBE, but no group has carried it out",
+			"键 %s 的 PUT 以 MAYBE 结束，但没有任何组执行过它", key(i));
+	confirmed[i] = version;
+	versions[i] = version;
+}
+
+static void write_key(int i)
+{
+	bool is_known = confirmed[i] == versions[i];
+	char value[VALUE_ROOM];
+	enum error error;
+
+	longest_value_of(100 * i + versions[i], value);
+	error = client_put(user, key(i), value, versions[i])->error;
+	if (error != WRONG_VERSION)
+		versions[i]++;
+	if (error == OK)
+		confirmed[i] = versions[i];
+	if (error == WRONG_VERSION && is_known)
+		violates_safety(
+			SHARD_1, "key %s has lost a write", "键 %s 丢失了写入的内容", key(i));
+	if (error == WRONG_VERSION)
+		read_key(i);
+}
+
 static void write_keys(void)
 {
-	for (int i = 0; i < KEYS; i++) {
-		char value[VALUE_ROOM];
-
-		longest_value_of(100 * i + versions[i], value);
-		if (client_put(user, key(i), value, versions[i]++)->error == WRONG_VERSION)
-			violates_safety(SHARD_1, "key %s has lost a write",
-				"键 %s 丢失了写入的内容", key(i));
-	}
+	for (int i = 0; i < KEYS; i++)
+		write_key(i);
 }
 
 static void read_keys(void)
 {
 	for (int i = 0; i < KEYS; i++)
-		if (client_get(user, key(i))->version != versions[i])
-			violates_safety(SHARD_1, "key %s was written %d times, but has version %d",
-				"键 %s 写入了 %d 次，而版本为 %d", key(i), versions[i],
-				user->reply.version);
+		read_key(i);
 }
 
 /* begin starts this number of groups. The first has all shards. */
