@@ -54,14 +54,15 @@ static bool replies(struct client *client, const struct sent *sent, struct reply
 	return sent->to == fixture.in_charge || fixture.refusal != OK;
 }
 
-/* A clerk may read the configuration while it has no request. That read always gets a reply. */
-static void answer_idle_reads(struct client *client)
+/* drop_requests ignores what the clerk has sent for a request that is done. But a read of the
+ * configuration gets its reply, because the clerk below it never gives up. */
+static void drop_requests(struct client *client)
 {
 	struct mock *mock = client->mock;
 	int count = mock->count;
 
-	while (client->shard_clerk && mock->next < count) {
-		if (mock->sent[mock->next].to == 0)
+	while (mock->next < count) {
+		if (client->shard_clerk && mock->sent[mock->next].to == 0)
 			mock_step(client, replies);
 		else
 			mock->next++;
@@ -72,7 +73,7 @@ static void ask(struct client *client, struct request request)
 {
 	static struct request lent;
 
-	answer_idle_reads(client);
+	drop_requests(client);
 	client->request = lent = request;
 	client->mock->next = client->mock->count;
 	fixture.asked = 0;
@@ -395,7 +396,7 @@ static void long_rest(struct client *client, long time)
 	int count = client->mock->count;
 
 	scene("the client makes no request for %ld s", "客户端 %ld 秒没有发出请求", time / SECOND);
-	client->mock->next = count;
+	drop_requests(client);
 	mock_long_wait(client, replies, time);
 	is_quiet_since(client, count);
 	is_certain(client, "k", target);

@@ -561,6 +561,13 @@ static struct reply expect(int g, struct request request, struct reply want)
 	if (same_reply(&request, &want, &got))
 		return got;
 	verdict_set_values("reply", reply_text(&request, &want), reply_text(&request, &got));
+	if (want.error == LATE && got.error == OK) { /* later requests show whether it has acted */
+		unmet_harmlessly(SHARD_3,
+			"%s_do() of group %d replies to %s with OK, but should reply LATE",
+			"组 %2$d 的 %1$s_do() 对 %3$s 的应答为 OK，应为 LATE", name, g,
+			request_text(&request));
+		return want;
+	}
 	/* A wrong refusal, or a wrong reply to a step of a move, has not shown a client wrong data. */
 	verdict->is_unsafe = (request.op == GET || request.op == PUT) && got.error != WRONG_GROUP;
 	if (copying != NO_COPY || has_restarted)
