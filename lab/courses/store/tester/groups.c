@@ -73,11 +73,22 @@ void group_restart_from_snapshots(int g)
 
 /* ---- Their clients ---- */
 
+/* A new clerk that reads the configuration at once does no harm: the reply comes later. */
+static bool is_early_read(int g, const struct request *request)
+{
+	bool is_new = running.function && strcmp(running.function, "shard_clerk_make") == 0;
+
+	return is_new && g == 0 && request->op == GET;
+}
+
 void ask_group(struct client *client, int g, const struct request *request)
 {
 	int turn = 0;
 
-	check_may_send();
+	if (is_early_read(g, request))
+		departs(DONE_2, "%s() sends a request", "%s() 发出了请求", running.function);
+	else
+		check_may_send();
 	if (client->mock) {
 		mock_sends(client, g, request);
 		return;
