@@ -97,9 +97,9 @@ static void say_penalty(const struct score *unsafe)
 			may_be_second = true;
 	wrap_printf(
 		may_be_second
-			? WORDS("%s can damage data. That costs %d more points, unless an earlier part can, too.\n",
+			? WORDS("Part %s can damage data. That costs %d more points, unless an earlier part can, too.\n",
 				  "%s 可能损坏数据。如果更早的部分不会如此，就再扣 %d 分。\n")
-			: WORDS("%s is the first part that can damage data. That costs %d more points.\n",
+			: WORDS("Part %s is the first that can damage data. That costs %d more points.\n",
 				  "%s 是第一个可能损坏数据的部分，因此再扣 %d 分。\n"),
 		unsafe->part, unsafe->earned - points_of_part(unsafe));
 }

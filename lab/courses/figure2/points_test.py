@@ -48,7 +48,7 @@ class Points(Program):
         total = sum(found.values())
         self.assertIn(f"\nEstimated points (SEEDS=20 gives the grader's): {total} of 100", output)
         self.assertIn(f"({parts})\n", output)
-        self.assertIn("3A is the first part that can damage data", output)
+        self.assertIn("Part 3A is the first that can damage data", output)
 
     def test_a_harmless_departure_gets_a_warning_unless_the_run_is_strict(self):
         program = self.build(answer("student-no-term-in-success"), "-w")
