@@ -83,7 +83,7 @@ struct config {
 	char *peer_trusted_ca_file, *peer_crl_file;
 	bool peer_client_cert_auth, peer_auto_tls, peer_skip_client_san_verification;
 	struct config_list peer_cert_allowed_cn, peer_cert_allowed_hostname; /* empty: any */
-	struct config_list cipher_suites;                                    /* empty: OpenSSL's */
+	struct config_list cipher_suites;                                    /* empty: etcd's */
 	char *tls_min_version, *tls_max_version;
 	struct config_list cors;           /* origins; empty or "*": all */
 	struct config_list host_whitelist; /* host names; empty or "*": all */

@@ -146,7 +146,7 @@ static const struct config_flag flags[] = {
 	FLAG_ONLY("peer-crl-file", FLAG_STRING, peer_crl_file, "",
 		"Path to the peer certificate revocation list file."),
 	FLAG("cipher-suites", FLAG_LIST, cipher_suites, "",
-		"Comma-separated list of supported TLS cipher suites (default: OpenSSL's)."),
+		"Comma-separated list of supported TLS cipher suites (default: etcd's)."),
 	FLAG("tls-min-version", FLAG_STRING, tls_min_version, "TLS1.2",
 		"Minimum TLS version, TLS1.2 or TLS1.3."),
 	FLAG("tls-max-version", FLAG_STRING, tls_max_version, "",
