@@ -39,7 +39,8 @@ class Answers(Program):
             tester.link(c_source, c_program, TESTER, "-w", "-O0", "-g0")
             for program in (c_program, self.program):
                 with self.subTest(entry.name, program=program.name):
-                    (row,) = tester.table(program, entry.fields["caught by"], "--jobs", "1")
+                    test = entry.fields["caught by"]
+                    (row,) = tester.table(program, test, "--strict", "--jobs", "1")
                     self.assertEqual(("failed", entry.fields["rule"]), (row.result, row.rule))
 
     def test_another_style_passes(self):
