@@ -69,6 +69,7 @@ ROLES = [
     "角色",
     "身份",
 ]
+STATUS = "status|statut|estado|stato|状态"  # a pattern for that column of Moodle's worksheet
 
 # The first of these columns that a student has gives the id. A student knows the early ones by
 # heart.
@@ -101,9 +102,17 @@ def columns_with(known: list[str], titles: list[str]) -> list[int]:
     return [titles.index(title) for title in known if title in titles]
 
 
+def is_anonymous_worksheet(header: list[str]) -> bool:
+    """Whether Moodle has left out the names. The status then follows the participant's number. In
+    each language, a worksheet has titles such as "Last modified (grade)"."""
+    if len(header) < 2 or not re.fullmatch(STATUS, bare(header[1])):
+        return False
+    return header[0] == "Identifier" or any(re.search("[(（]", title) for title in header[2:])
+
+
 def name_columns(header: list[str]) -> list[int]:
-    """The columns of the first and the last name, or that of the whole name. Empty if the row is no
-    header."""
+    """The columns of the first and the last name, or that of the whole name, or else that of
+    Moodle's "Participant 17". Empty if the row is no header."""
     titles = [bare(title) for title in header]
     first = columns_with(FIRST, titles)
     last = columns_with(LAST, titles)
@@ -112,7 +121,9 @@ def name_columns(header: list[str]) -> list[int]:
         return [first[0], last[0]]
     if first and whole and titles[whole[0]] in ("name", "nom"):  # as in "Name;Vorname"
         return [first[0], whole[0]]
-    return (whole or last or first)[:1]
+    if whole or last or first:
+        return (whole or last or first)[:1]
+    return [0] if is_anonymous_worksheet(header) else []
 
 
 @cache

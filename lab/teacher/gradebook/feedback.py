@@ -22,7 +22,7 @@ from lab.teacher.evidence import listed
 from lab.teacher.files import File
 from lab.teacher.gradebook import reasons
 from lab.teacher.gradebook.book import HUNT, Book, Column, Work
-from lab.teacher.gradebook.class_list import has_no_submission, participant_number
+from lab.teacher.gradebook.class_list import group_of, has_no_submission, participant_number
 from lab.teacher.platforms import prefix_of
 
 COLUMNS = 78
@@ -30,9 +30,13 @@ MOST_ROWS = 15  # a course with more steps gets a row for each part
 
 
 def text_for(student: Student, book: Book) -> bytes:
+    return text_on(book.columns, student, student.label, book)
+
+
+def text_on(columns: list[Column], student: Student, reader: str, book: Book) -> bytes:
     lang = book.lang
-    lines = [say(lang, "feedback-title", student=file_name(student.label))]
-    for column in book.columns:
+    lines = [say(lang, "feedback-title", student=file_name(reader))]
+    for column in columns:
         lines += ["", *section(student, column, book)]
     lines += ["", say(lang, "feedback-version", version=version()), ""]
     # Without the byte order mark, browsers and editors guess the encoding.
@@ -149,11 +153,13 @@ def reason(work: Work, lang: str) -> list[str]:
     lines += indented(rows)
 
     submission = work.submission
+    lines.append("")
     if submission.course.name == HUNT:
         advice = say(lang, "feedback-repeat-hunt")
     else:
+        lines += wrap(say(lang, "feedback-repeat-in-page", step=step.title(lang)), COLUMNS)
         advice = say(lang, "feedback-repeat", files=", ".join(submission.files))
-    return [*lines, "", *wrap(advice, COLUMNS), "  " + reasons.command(work)]
+    return [*lines, *wrap(advice, COLUMNS), "  " + reasons.command(work)]
 
 
 def missed_topics(student: Student, column: Column, lang: str) -> list[str]:
@@ -180,27 +186,65 @@ def participant_numbers(student: Student, book: Book) -> set[str]:
     # If the teacher has named the student, the folder may be somebody else's.
     numbers = {work.sender.participant for work in works if not work.sender.is_settled}
     has_sheet = any(student in column.sheet_of for column in book.columns)
-    if works or has_sheet or has_no_submission(student.columns):
+    is_concerned = works or has_sheet or has_no_submission(student.columns)
+    # A group assignment may read a participant's number as that of a group.
+    if is_concerned and not group_of(student.columns):
         numbers.add(participant_number(student.columns))
     return numbers - {""}
+
+
+def group_texts(book: Book) -> list[tuple[str, list[Student], bytes]]:
+    """(Moodle's number, the members, the text) for each group with a folder of its own. All members
+    get the same file, so it has only the group's work."""
+    senders = {}
+    columns: dict[str, list[Column]] = defaultdict(list)
+    for column in book.columns:
+        for student, (work, *_) in column.works_of.items():
+            sender = work.sender
+            if sender.group_number and not sender.is_settled and student == sender.students[0]:
+                senders[sender.group_number] = sender
+                columns[sender.group_number].append(column)
+
+    texts = []
+    for number, sender in senders.items():
+        text = text_on(columns[number], sender.students[0], sender.group, book)
+        texts.append((number, sender.students, text))
+    return texts
+
+
+def student_texts(
+    texts: dict[Student, bytes], book: Book
+) -> list[tuple[str, list[Student], bytes]]:
+    """The same for each student who has a number."""
+    numbered = []
+    for student, text in texts.items():
+        for number in sorted(participant_numbers(student, book)):
+            numbered.append((number, [student], text))
+    return numbered
 
 
 def moodle_zip(texts: dict[Student, bytes], book: Book) -> bytes:
     """Returns nothing if Moodle's numbers are unknown. Warns of graded students who lack one."""
     # Moodle replaces a file of the same name, so the name says what was graded.
     (name,) = file_names([" ".join(column.name or column.kind for column in book.columns)])
-    numbers = {student: participant_numbers(student, book) for student in texts}
-    if not any(numbers.values()):
+    # A group and a participant may have the same number, so no zip has both kinds.
+    numbered = group_texts(book)
+    if not numbered:
+        numbered = student_texts(texts, book)
+    elif len(book.columns) > 1:
+        book.warn("book-zip-of-groups")
+    if not numbered:
         return b""
 
     out = io.BytesIO()
+    reached: set[Student] = set()
     with zipfile.ZipFile(out, "w") as archive:
-        for student, text in texts.items():
-            for number in sorted(numbers[student]):
-                member = zipfile.ZipInfo(moodle_name(student, number, f"raftlab-{name}.txt"))
-                archive.writestr(member, text)
+        for number, readers, text in numbered:
+            member = zipfile.ZipInfo(moodle_name(readers[0], number, f"raftlab-{name}.txt"))
+            archive.writestr(member, text)
+            reached.update(readers)
 
     graded = {student for column in book.columns for student in column.points}
-    if missing := sorted(student.label for student in graded if not numbers[student]):
+    if missing := sorted(student.label for student in graded - reached):
         book.warn("book-not-in-zip", students="; ".join(missing))
     return out.getvalue()

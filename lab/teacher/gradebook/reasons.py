@@ -7,6 +7,7 @@ from typing import Any
 
 from lab.base.layout import GLUE, one_line
 from lab.base.words import say
+from lab.grader import notice
 from lab.grader import verdict as v
 from lab.grader.course import InRaft
 from lab.grader.explain import step_lines
@@ -58,8 +59,27 @@ def details(work: Work, lang: str) -> list[Line]:
 
     # The other notices list all differences from today's given code, and many of those are ours.
     main_file = work.submission.course.files[0]
-    texts["notice"] = " ".join(one for one in work.verdict.outside if one.startswith(main_file))
+    outside = [one for one in work.verdict.outside if one.startswith(main_file)]
+    texts["notice"] = " ".join([*overlooked(work, found, lang), *outside])
     return [(say(lang, f"label-{key}"), short(text)) for key, text in texts.items() if text]
+
+
+def overlooked(work: Work, found: v.StepVerdict, lang: str) -> list[str]:
+    """Mistakes that are hard to see, such as a no-break space."""
+    course = work.submission.course
+    files = work.submission.files
+    if isinstance(course, InRaft):
+        source = course.source(course.as_text(files), course.table)
+        return notice.notices(source, found.id, lang).splitlines()
+    if found.status != v.COMPILE_ERROR:
+        return []
+
+    messages = []
+    for name, text in files.items():
+        if name.endswith(".c"):
+            characters = notice.characters(text.removeprefix("\ufeff"), 1, lang)
+            messages += [f"{name}, {message}" for message in characters]
+    return messages
 
 
 def of_test(found: v.StepVerdict) -> dict[str, str]:
@@ -74,7 +94,7 @@ def of_test(found: v.StepVerdict) -> dict[str, str]:
         texts |= {"event": failure.event, "reference": failure.reference, "yours": failure.yours}
     if found.together:  # only the proof names the other steps
         texts["proof"] = found.proof
-    return texts | {"rule": getattr(failure, "rule", "")}
+    return texts | {"think": failure.think, "rule": getattr(failure, "rule", "")}
 
 
 def place_of(work: Work, found: v.StepVerdict) -> str:

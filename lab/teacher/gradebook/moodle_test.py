@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: Apache-2.0
+# reads: tree
+"""Tests of --grade --class with Moodle's anonymous submissions and group submissions. The layouts
+are those of mod/assign: gradingtable.php, classes/downloader.php and importziplib.php."""
+
+import csv
+import zipfile
+from pathlib import Path
+
+from lab.base import suite
+from lab.teacher.gradebook.gradebook_test import CODE, Class, code
+
+REST = "Grade,Maximum grade,Last modified (submission),Last modified (grade)"
+CELLS = ",20.00,-,-"
+IN_TIME = "Submitted for grading"
+LATE = "Submitted for grading - 2 hours late"
+TEAMS = {11: "Team 1", 12: "Team 1", 13: "R&D: a_b"}
+
+
+def folder(name):
+    return f"{name}_assignsubmission_file/raft.c"
+
+
+def uploaded():
+    """The texts in the zip for Moodle, by the number that Moodle reads."""
+    with zipfile.ZipFile("grades-feedback.zip") as archive:
+        return {name.split("_")[1]: archive.read(name).decode() for name in archive.namelist()}
+
+
+def group_worksheet(groups, late=()):
+    """groups: by the participant's number."""
+    lines = [f"Identifier,Full name,Email address,Status,Group,{REST}"]
+    for number, group in groups.items():
+        name = ("Ada Quill", "Bo Marsh", "Cy Dunn")[number % 10 - 1]
+        status = LATE if group in late else IN_TIME
+        lines.append(f"Participant {number},{name},{name[0]}@x.edu,{status},{group},{CELLS}")
+    return "\n".join(lines)
+
+
+class Anonymous(Class):
+    def test_the_number_finds_the_student(self):
+        worksheets = {
+            ("Participant ", "Identifier", "Grade"): f"Identifier,Status,{REST}",
+            ("Teilnehmer/in", "ID", "Bewertung"): "ID,Status,Bewertung,Bestwertung,A (x),B (y)",
+            ("参与者", "标识", "成绩"): "标识,状态,成绩,最高分,甲（一）,乙（二）",
+        }
+        for (word, key, grade), titles in worksheets.items():
+            self.enrol(titles, *(f"{word}{number},{IN_TIME},{CELLS}" for number in (1, 11, 12)))
+            prefix = word.strip().replace("/", "")
+            files = {folder(f"{prefix}_11"): code(), folder(f"{prefix}_1"): code("e5")}
+            self.pack("code.zip", files)
+            printed = self.grade("--class", "names.txt", "code.zip")
+            grades = {f"{word}1": "18.00", f"{word}11": "20.00"}
+            self.assertEqual(self.imported(grade, key), grades)
+            self.assertIn("100 of 100", uploaded()["11"])
+            self.assertIn("Upload grading worksheet", printed)
+            self.assertNotIn("Grades > Import", printed)
+
+    def test_another_assignment_gets_no_grade(self):
+        self.enrol(f"Identifier,Status,{REST}", f"Participant 11,{IN_TIME},{CELLS}")
+        self.pack("code.zip", {folder("Participant_21"): code()})
+        self.grade("--class", "names.txt", "code.zip", status=1)
+        self.assertEqual(self.imported("Grade", "Identifier"), {})
+
+
+class Groups(Class):
+    def points(self, files, *options, status=0):
+        self.pack("code.zip", {folder(name): text for name, text in files.items()})
+        self.grade("--class", "names.txt", *options, "code.zip", status=status)
+        cells = self.imported(CODE, "Email address")
+        return {address[0]: points for address, points in cells.items()}
+
+    def test_each_member_gets_the_points(self):
+        self.enrol(group_worksheet(TEAMS, late=["Team 1"]))
+        # The groups' numbers are also those of participants in the other group.
+        files = {"Team 1_13": code("e5"), "Ramp;D a b_11": code()}
+        self.assertEqual(self.points(files), {"A": "90", "B": "90", "C": "100"})
+        self.assertEqual(len(self.imported("Grade", "Identifier")), 3)
+
+        texts = uploaded()
+        self.assertCountEqual(texts, ["11", "13"])
+        self.assertRegex(texts["13"], r"(?s)feedback for Team 1\n.*90 of 100")
+        self.assertNotRegex(texts["13"], "Ada|Bo")
+
+        self.grade("--class", "names.txt", "--format", "csv", "code.zip")
+        late = self.imported("RaftLab late", "name")
+        self.assertEqual(late, {"Ada Quill": "1", "Bo Marsh": "1", "Cy Dunn": "0"})
+
+    def test_a_members_sheet_is_not_sent_to_the_group(self):
+        self.enrol(group_worksheet(TEAMS))
+        self.type_letters(1, 2, 3)
+        self.grade("--class", "names.txt", "out")
+        self.assertFalse(Path("grades-feedback.zip").exists())
+        self.points({"Team 1_5": code()}, "out")
+        self.assertEqual(list(uploaded()), ["5"])
+        self.assertNotIn("Sheet", uploaded()["5"])
+
+    def test_the_group_comes_before_a_name(self):
+        self.enrol(group_worksheet({11: "Cy Dunn", 12: "Cy Dunn", 13: "13"}))
+        files = {"Cy Dunn_13": code("e5"), "13_11": code()}
+        self.assertEqual(self.points(files), {"A": "90", "B": "90", "C": "100"})
+
+        # In another assignment, each student has a folder.
+        files = {"Cy Dunn_23": code("e5"), "Ada Quill_21": code()}
+        self.assertEqual(self.points(files), {"A": "100", "C": "90"})
+
+    def test_anonymous_groups(self):
+        rows = [f"Participant {number},{IN_TIME},Team 1,{CELLS}" for number in (11, 12)]
+        self.enrol(f"Identifier,Status,Group,{REST}", *rows)
+        # Up to Moodle 4.0, each member has a copy.
+        for names in (["Team 1_5"], ["Team 1-Participant_11", "Team 1-Participant_12"]):
+            self.pack("code.zip", {folder(name): code() for name in names})
+            self.grade("--class", "names.txt", "code.zip")
+            self.assertEqual(list(self.imported("Grade", "Identifier").values()), ["20.00"] * 2)
+            self.assertEqual(list(uploaded()), [name.split("_")[1] for name in names])
+
+    def test_an_unclear_group_gets_no_grade(self):
+        for groups, names in (
+            ({11: "A/B", 12: "AB", 13: "Team 1"}, ["AB_6"]),
+            ({11: "Twins", 12: "Twins", 13: "Team 1"}, ["Twins_6", "Twins_7"]),
+            ({11: "Default group", 12: "Default group", 13: "Team 1"}, ["Default group"]),
+            ({11: "Team 2", 12: "Team 2", 13: "Team 1"}, ["Team 3_11"]),
+        ):
+            self.enrol(group_worksheet(groups))
+            Path("grades-unmatched.csv").unlink(missing_ok=True)
+            files = dict.fromkeys(["Team 1_5", *names], code())
+            self.assertEqual(self.points(files, status=1), {"C": "100"}, names)
+            with open("grades-unmatched.csv", encoding="utf-8-sig") as file:
+                self.assertEqual(len(list(csv.DictReader(file))), len(names))
+
+    def test_two_worksheets_with_other_members(self):
+        self.enrol(group_worksheet(TEAMS))
+        other = group_worksheet({21: "Team 1", 22: "Team 2", 23: "Team 1"})
+        Path("other.csv").write_text(other, encoding="utf-8")
+        self.assertEqual(self.points({"Team 1_5": code()}, "--class", "other.csv", status=1), {})
+
+
+if __name__ == "__main__":
+    suite.main()
