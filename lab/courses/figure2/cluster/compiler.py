@@ -40,7 +40,7 @@ class Compiler:
             library = str(self.folder / f"{len(self.libraries)}.so")
             command = words_in("CC") or ["cc"]
             command += [*words_in("CPPFLAGS"), *words_in("CFLAGS"), *FLAGS, "-o", library]
-            command += [source, str(ADAPTER), *words_in("LDFLAGS")]
+            command += [source, str(ADAPTER), *words_in("LDFLAGS"), "-lm"]
             done = subprocess.run(command, capture_output=True, errors="replace", check=False)
             if done.returncode:
                 raise Fault("does-not-compile", source, done.stderr.rstrip())

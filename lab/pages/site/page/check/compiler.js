@@ -2,6 +2,7 @@
 // clang and lld in the page. They are one compressed WebAssembly program. Once it has loaded, all
 // calls are synchronous.
 import { concatenated } from "./bytes.js";
+import { compileLikeGcc } from "./like_gcc.js";
 
 export const TARGET = "--target=wasm32-wasip1";
 // Given code is compiled in the same way (site.mk).
@@ -91,6 +92,14 @@ export class Compiler {
 
 	// Compiles a text. In argv, the input is "-" and the output is "out". Returns: {ok, log, out}
 	compile(argv, text) {
+		return compileLikeGcc(
+			(flags) => this.#compileOnce(flags, text),
+			argv,
+			DECODER.decode(text),
+		);
+	}
+
+	#compileOnce(argv, text) {
 		const { command, error } = this.#commandOf([TARGET, "-Ilab/pages/site/system", ...argv]);
 		if (error) return { ok: false, log: error };
 		const made = this.#call(command, { ...this.headers }, text);

@@ -1,0 +1,123 @@
+// @ts-check
+// SPDX-License-Identifier: Apache-2.0
+// Makes the page's Clang refuse the code that the grader's gcc refuses, so that code which passes
+// in the page also compiles for its grade. ../../test/compilers_test.py has examples.
+
+/** @typedef {{ok: boolean, log: string, out?: Uint8Array}} Compiled */
+
+const GNU_SOURCE = "-D_GNU_SOURCE";
+const FLAGS = [
+	"-Werror=unicode-whitespace",
+	"-Wno-error=parentheses", // gcc only warns of a < b < c
+	// glibc has these functions only since 2.38.
+	"-Dstrlcpy=strlcpy_is_not_standard_C",
+	"-Dstrlcat=strlcat_is_not_standard_C",
+	// These warnings are for REFUSED. The student does not see them.
+	"-Wvla",
+	"-Wc23-extensions",
+	"-Wgnu-empty-struct",
+];
+const HIDDEN = /\[-W(?:vla|c23-extensions|gnu-empty-struct)\]$|uint64_t.*\[-Wformat\]$/;
+const WARNING = /^(.+):(\d+):(\d+): warning: (.*)$/;
+const NAME_CLASH = /error: (?:redefinition of|conflicting types for|static declaration of)/;
+
+// gcc refuses the code of these warnings. Clang's flags can't tell them from harmless ones. If a
+// rule has `before` or `after`, it must match the code before or from the warning's column.
+const REFUSED = [
+	{
+		warning: /^variable length array folded/,
+		error: "the size of this array is not a constant in C; use #define or enum, not const",
+	},
+	{
+		warning: /^variable length array used/,
+		after: /^[^;,]*\]\s*=\s*\{\s*\}/,
+		error: "an array of variable size can't have an initializer; use memset()",
+	},
+	{
+		warning: /^type specifier missing/,
+		before: /[(,]\s*$/,
+		error: "each parameter needs its own type",
+	},
+	{ warning: /fixed underlying type/, error: "an enum can't have a type in C11" },
+	{ warning: /non-local variable in 'for' loop/, error: "a loop's variable can't be static" },
+	{
+		warning: /^flexible array member/,
+		error: "an array without a size needs a member before it",
+	},
+];
+
+/**
+ * The line of a text that the compiler calls by this file and number.
+ * @param {string} text
+ * @param {string} file
+ * @param {number} number
+ */
+function lineOf(text, file, number) {
+	let current = { file: "<stdin>", number: 1 };
+	for (const line of text.split("\n")) {
+		const directive = /^#line (\d+)(?: "(.*)")?/.exec(line);
+		if (directive) {
+			current = { file: directive[2] ?? current.file, number: Number(directive[1]) };
+			continue;
+		}
+		if (current.file === file && current.number === number) return line;
+		current.number++;
+	}
+	return "";
+}
+
+/**
+ * The error that replaces a line of the compiler's log, or undefined.
+ * @param {string} logLine
+ * @param {string} text
+ */
+function errorFor(logLine, text) {
+	const [, file, number, column, message = ""] = WARNING.exec(logLine) ?? [];
+	const rule = REFUSED.find(({ warning }) => warning.test(message));
+	if (!rule) return undefined;
+
+	const code = lineOf(text, file, Number(number));
+	const at = Number(column) - 1;
+	if (rule.before && !rule.before.test(code.slice(0, at))) return undefined;
+	if (rule.after && !rule.after.test(code.slice(at))) return undefined;
+	return `${file}:${number}:${column}: error: ${rule.error}`;
+}
+
+/**
+ * @param {Compiled} compiled
+ * @param {string} text
+ * @returns {Compiled}
+ */
+function withRefusals(compiled, text) {
+	let { ok } = compiled;
+	const lines = [];
+	for (const line of compiled.log.split("\n")) {
+		const error = errorFor(line, text);
+		if (error) ok = false;
+		if (error || !HIDDEN.test(line)) lines.push(error ?? line);
+	}
+	// as_on_linux.h has this type, which students need not know.
+	const log = lines.join("\n").replace(/ \(aka '[^']*_BitInt\(64\)[^']*'\)/g, "");
+	return { ...compiled, ok, log };
+}
+
+/**
+ * Compiles a text with the grader's rules.
+ * @param {(argv: string[]) => Compiled} compile
+ * @param {string[]} argv
+ * @param {string} text
+ */
+export function compileLikeGcc(compile, argv, text) {
+	if (argv.includes("-E")) return compile(argv);
+	/** @param {string[]} more */
+	const attempt = (...more) => withRefusals(compile([...argv, ...FLAGS, ...more]), text);
+	// Without optimisation, gcc takes no const variable as a case label.
+	if (argv.includes(GNU_SOURCE)) return attempt("-Werror=gnu-folding-constant");
+
+	// As in lab/tester/compile.sh, a file may have its own random() or index.
+	const first = attempt(GNU_SOURCE);
+	if (first.ok || !NAME_CLASH.test(first.log)) return first;
+	if (/\bstrdup\s*\(/.test(text)) return first; // only glibc's needs _GNU_SOURCE
+	const second = attempt("-Werror=implicit-function-declaration");
+	return second.ok ? second : first;
+}
