@@ -44,7 +44,10 @@ export class Lab {
 			name: modules.size ? `${this.#course} again` : this.#course,
 		});
 		this.#worker.onmessage = ({ data }) => this.#take(data);
-		this.#worker.onerror = (event) => this.#take({ broken: event.message ?? "worker.js" });
+		this.#worker.onerror = ({ message }) => {
+			// If the thread's scripts don't arrive, the event has no message.
+			this.#take({ broken: message ?? "worker.js", isDownload: !message });
+		};
 		if (modules.size) this.#worker.postMessage({ modules });
 		if (this.#wanted) this.#worker.postMessage(this.#wanted);
 		else if (this.#written !== null) this.written(this.#written);

@@ -6,21 +6,20 @@
 const TYPES = { wasm: "application/wasm", js: "text/javascript", json: "application/json" };
 
 // Returns the unpacked file as a Response. progress(bytes) reports how much of the packed file has
-// arrived.
-export async function unpacked(url, progress = () => {}, ask = fetch) {
+// arrived. failed() is called if the download breaks off.
+export async function unpacked(url, progress = () => {}, ask = fetch, failed = () => {}) {
 	const response = await ask(`${url}.packed`);
 	if (!response.ok) throw new Error(`${url}: ${response.status}`);
-	const counted = response.body.pipeThrough(
-		new TransformStream({
-			transform(part, controller) {
-				progress(part.length);
-				controller.enqueue(part);
-			},
-		}),
-	);
+	const counter = new TransformStream({
+		transform(part, controller) {
+			progress(part.length);
+			controller.enqueue(part);
+		},
+	});
+	response.body.pipeTo(counter.writable).catch(failed);
 	const extension = String(url).split(".").pop();
 	const type = TYPES[extension] ?? "application/octet-stream";
-	return new Response(counted.pipeThrough(new DecompressionStream("gzip")), {
+	return new Response(counter.readable.pipeThrough(new DecompressionStream("gzip")), {
 		headers: { "content-type": type },
 	});
 }

@@ -10,7 +10,32 @@ import { unpacked } from "./packed.js";
 import { startWithBinding } from "../python/python_tester.js";
 import { Runners } from "../python/runners.js";
 
-const plainFetch = globalThis.fetch.bind(globalThis);
+const browserFetch = globalThis.fetch.bind(globalThis);
+const FOLDER = new URL(".", location.href).href;
+// The messages of Chromium, Firefox and WebKit.
+const IMPORT_FAILED = /dynamically imported module|Importing a module script failed/;
+
+// A file has not arrived. The message is its name.
+export class DownloadError extends Error {}
+
+// Pyodide ignores a failed download, and later fails in another way, or waits for ever.
+let reportFailedDownload;
+const failedDownload = new Promise((_resolve, reject) => {
+	reportFailedDownload = (name) => reject(new DownloadError(name));
+});
+
+const nameOf = (address) => new URL(address.url ?? address, FOLDER).href.replace(FOLDER, "");
+
+async function plainFetch(address, options) {
+	try {
+		const response = await browserFetch(address, options);
+		if (!response.ok) reportFailedDownload(`${nameOf(address)}: ${response.status}`);
+		return response;
+	} catch (error) {
+		reportFailedDownload(nameOf(address));
+		throw error;
+	}
+}
 
 // Resolves to the modules of earlier threads, by the hashes of their files.
 async function receiveModules() {
@@ -40,10 +65,8 @@ function progressReporter(packed, isNeeded) {
 // clang and Python fetch their files. The site stores those files packed, so they are unpacked
 // here. The file of a known module is not fetched: the response has only its hash.
 function unpackFiles({ packed, large }, modules, progress) {
-	const folder = new URL(".", location.href).href;
 	globalThis.fetch = async (address, options) => {
-		const url = new URL(address.url ?? address, location.href);
-		const name = url.href.replace(folder, "");
+		const name = nameOf(address);
 		if (!(name in packed)) return plainFetch(address, options);
 
 		const hash = large[`${name}.packed`] ?? "";
@@ -51,7 +74,9 @@ function unpackFiles({ packed, large }, modules, progress) {
 			progress(packed[name]);
 			return new Response("", { headers: { hash } });
 		}
-		const response = await unpacked(name, progress, plainFetch);
+		const response = await unpacked(name, progress, plainFetch, () =>
+			reportFailedDownload(name),
+		);
 		response.headers.set("hash", hash);
 		return response;
 	};
@@ -104,8 +129,7 @@ async function toolsForPython(binding) {
 	return { python: pyodide, runners: new Runners(layout, image, script) };
 }
 
-// Resolves to the Grader for a course of courses.js.
-export async function startGrader(course, isAgain) {
+async function loadGrader(course, isAgain) {
 	const modules = isAgain ? await receiveModules() : new Map();
 	reuseModules(modules);
 
@@ -126,4 +150,14 @@ export async function startGrader(course, isAgain) {
 	const objectsByName = Object.fromEntries(objects.map((name, i) => [name, linked[i]]));
 	const report = (known, wrong) => postMessage({ known, wrong });
 	return new Grader(python, others, course, objectsByName, report);
+}
+
+// Resolves to the Grader for a course of courses.js. Throws a DownloadError if a file is missing.
+export async function startGrader(course, isAgain) {
+	try {
+		return await Promise.race([failedDownload, loadGrader(course, isAgain)]);
+	} catch (error) {
+		if (IMPORT_FAILED.test(error?.message)) throw new DownloadError(error.message);
+		throw error;
+	}
 }

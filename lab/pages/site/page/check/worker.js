@@ -27,7 +27,7 @@
 // `first`. Then {interim} and {rest} come before the verdict, and an edit or {stop} ends the check
 // with {stopped}. All of these repeat the request's {serial}.
 import { COURSES } from "../courses.js";
-import { startGrader } from "./startup.js";
+import { DownloadError, startGrader } from "./startup.js";
 import { REACHED_DELAY_MS } from "../editor/reached.js";
 
 const PAUSE_MS = 400; // without typing
@@ -47,7 +47,7 @@ let running = null; // {text, serial, updates, rest, isWaiting} of the check tha
 const messageOf = (error) => String(error?.message ?? error);
 
 function reportBroken(error) {
-	postMessage({ broken: messageOf(error) });
+	postMessage({ broken: messageOf(error), isDownload: error instanceof DownloadError });
 }
 
 function doChore(name) {
