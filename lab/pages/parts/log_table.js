@@ -77,6 +77,7 @@ function logTableRow(log, indexes) {
 	for (const [column, index] of indexes.entries()) {
 		const cell = logEntry(index, log.entryAt(index, column));
 		cell.setAttribute("role", "cell");
+		if (cell.title) cell.ariaLabel = cell.title; // its look says whether it is committed
 		row.append(cell);
 	}
 	if (log.beside) row.append(el("span", { class: "log-beside", role: "cell" }, log.beside));

@@ -112,26 +112,24 @@ export function showPlaying(button, isPlaying) {
 	button.replaceChildren(icon(name));
 }
 
-// A short message that goes away by itself.
+// A short message that goes away by itself. Its element stays, because screen readers miss the
+// text of a live region that has only just appeared.
 export class Toast {
 	constructor(milliseconds) {
 		this.milliseconds = milliseconds;
 		this.element = el("p", {
-			class: "toast",
+			class: "toast unseen",
 			id: "toast",
 			role: "status",
 			"aria-live": "polite",
-			hidden: true,
 		});
 	}
 
 	show(text) {
 		this.element.textContent = text;
-		this.element.hidden = false;
+		this.element.classList.remove("unseen");
 		clearTimeout(this.later);
-		this.later = setTimeout(() => {
-			this.element.hidden = true;
-		}, this.milliseconds);
+		this.later = setTimeout(() => this.element.classList.add("unseen"), this.milliseconds);
 	}
 }
 
@@ -145,6 +143,11 @@ export function keyList(rows) {
 }
 
 export const hasModifier = (event) => event.ctrlKey || event.metaKey || event.altKey;
+
+// Whether a key of one character was pressed outside the picture, which has the attribute
+// data-shortcuts. Such a key must do nothing: it may be a dictated word (WCAG 2.1.4).
+export const missesPicture = ({ key, target }) =>
+	key?.length === 1 && !target.closest?.("[data-shortcuts]");
 
 // Calls actions[key](event) when a key is pressed, unless isTaken(event) says that the element in
 // focus needs it.

@@ -123,6 +123,7 @@ export class Logs {
 		if (this.key === key || !this.width) return;
 		this.key = key;
 		this.fillsWidth = isLecture && !scene.hasOnlyWrites;
+		this.button.hidden = Boolean(scene.hasOnlyWrites);
 		this.hasHeads = scene.shows("names");
 		this.element.dataset.without = hidden;
 
@@ -139,14 +140,17 @@ export class Logs {
 	}
 
 	#highestRow(scene, isLecture) {
-		if (scene.hasOnlyWrites) return Math.min(IN_LECTURE, this.width / BROAD_IN_TOUR);
+		const isTour = Boolean(scene.features);
+		if (isTour) return Math.min(IN_LECTURE, this.width / BROAD_IN_TOUR);
 		return Math.min(isLecture ? IN_LECTURE : HIGHEST, this.width / BROAD);
 	}
 
 	#explainStyles(scene) {
 		const usual = ["uncommitted", "committed"];
 		this.styles = new Set([...usual, "empty", ...this.styles, ...stylesIn(this.rows)]);
-		const styles = scene.hasOnlyWrites ? usual : [...this.styles];
+		let styles = [...this.styles];
+		if (scene.hasOnlyWrites) styles = [...new Set([...usual, ...stylesIn(this.rows)])];
+		if (scene.features) styles = usual;
 		refill(this.legend, styles.join(), () => [logLegend(styles)]);
 	}
 

@@ -18,7 +18,7 @@
 //	caption(node)           the word below the node: { text, tone }
 //	describe(node)          the node's state as text, for screen readers
 //	client()                { name, calls, state }, or null
-import { el } from "../parts/dom.js";
+import { el, setText } from "../parts/dom.js";
 import { linePath, Pen } from "../parts/pen.js";
 import { drawConfetti } from "./confetti.js";
 import { drawClient } from "./draw_client.js";
@@ -30,6 +30,7 @@ import {
 	drawWord,
 } from "./draw_messages.js";
 import { drawHalo, drawNode, drawNodeWords } from "./draw_node.js";
+import { pictureInWords } from "./in_words.js";
 import { pointOn, Ring } from "./ring.js";
 
 const LOST_SEEN = 0.9; // ticks
@@ -45,10 +46,12 @@ export class Stage {
 		this.choose = choose;
 		this.ring = new Ring();
 		this.canvas = el("canvas", { "aria-hidden": "true" });
+		this.inWords = el("p", { class: "unseen stage-words" });
 		this.element = el(
 			"div",
 			{ class: "stage", role: "group", "aria-label": label, id: "stage" },
 			this.canvas,
+			this.inWords,
 		);
 		this.buttons = new Map(); // place -> button
 		this.scars = new Map(); // "a b" -> the position of the cut, as a fraction from a to b
@@ -60,6 +63,12 @@ export class Stage {
 		this.pointed = null; // { place }, { link: [a, b] } or { message }
 		this.chosen = null; // like pointed
 		this.knife = null; // points of a stroke that is being drawn
+	}
+
+	// Lets the picture take the focus, in which keys of one character act (widgets.js).
+	takeShortcuts() {
+		this.element.tabIndex = 0;
+		this.element.toggleAttribute("data-shortcuts", true);
 	}
 
 	resized() {
@@ -183,8 +192,9 @@ export class Stage {
 			const line = ring.line(a, b);
 			const selected = same(this.pointed?.link, a, b) || same(this.chosen?.link, a, b);
 			const isWhole = there && back;
-			const stroke = isWhole ? colours.rule : colours.cut;
-			const style = selected ? { stroke: colours.accent, width: 4 } : { stroke, width: 2 };
+			let style = { stroke: colours.cut, width: 2 };
+			if (isWhole) style = { stroke: colours.faint, width: 1 }; // a contrast of 3:1
+			if (selected) style = { stroke: colours.accent, width: 4 };
 			if (isWhole) {
 				pen.line([pointOn(line, 0), pointOn(line, 1)], style);
 				continue;
@@ -290,6 +300,8 @@ export class Stage {
 
 	// Sets each node's text for screen readers, if it has changed.
 	nameButtons() {
+		if (!this.scene) return; // nothing was drawn yet
+		setText(this.inWords, pictureInWords(this.scene));
 		for (const [place, button] of this.buttons) {
 			const text = this.scene.describe(this.scene.nodes[place]);
 			if (button.getAttribute("aria-label") !== text) button.setAttribute("aria-label", text);

@@ -71,6 +71,7 @@ export class App {
 			"aria-label": say("diagram-hint"),
 			"aria-describedby": "read-out",
 			id: "diagram",
+			"data-shortcuts": true,
 		});
 		this.tip = el("div", { class: "tip", hidden: true, "aria-hidden": "true" });
 		this.callout = new Callout(this);
@@ -92,6 +93,11 @@ export class App {
 		this.nodes = new Nodes(this);
 		this.legend = new Legend(this);
 		this.help = new Help(this.run.source?.path);
+	}
+
+	// The nodes' places, in the order of their table.
+	get rowOrder() {
+		return this.run.ids.map((_, place) => place);
 	}
 
 	// ---- the current view

@@ -37,6 +37,11 @@ const KEYS = [
 	["?", "this help", "本帮助"],
 ];
 
+const IN_DIAGRAM = [
+	"Letters, digits and space act only while the diagram has the focus.",
+	"字母、数字和空格只在时空图获得焦点时起作用。",
+];
+
 const READING = [
 	[
 		"Each lane is a node. Its band shows the role: grey and flat for a follower, hollow " +
@@ -86,6 +91,7 @@ export class Help {
 			"div",
 			{ class: "help-body", tabindex: "0", "data-own-keys": true },
 			el("ul", { class: "reading" }, reading),
+			el("p", {}, inLanguage(IN_DIAGRAM)),
 			keyList(KEYS),
 		);
 

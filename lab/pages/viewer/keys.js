@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The keyboard.
+// The keyboard. Keys of one character need the focus on the diagram.
 import { toggleTheme } from "../parts/theme.js";
-import { watchKeys } from "../parts/widgets.js";
+import { missesPicture, watchKeys } from "../parts/widgets.js";
 
 const KEY_ZOOM = 1.5;
 
@@ -48,5 +48,5 @@ export function listenToKeys(app, target) {
 		"?": () => app.help.toggle(),
 		Escape: () => app.escape(),
 	};
-	watchKeys(actions, takesKey, target);
+	watchKeys(actions, (event) => missesPicture(event) || takesKey(event), target);
 }

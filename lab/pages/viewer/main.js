@@ -93,9 +93,10 @@ class TimelinePage extends App {
 	}
 
 	switchLanguage() {
+		const focused = document.activeElement === this.canvas ? "diagram" : "language";
 		switchLanguage();
 		this.build();
-		document.getElementById("language").focus();
+		document.getElementById(focused).focus();
 	}
 
 	show() {
@@ -131,6 +132,7 @@ try {
 	const app = new TimelinePage(run, root);
 	app.build();
 	app.begin();
+	if (parent === window) app.canvas.focus({ preventScroll: true }); // so that its keys work
 } catch (error) {
 	complain(root, error.message);
 	if (!(error instanceof BadRun || error instanceof SyntaxError)) throw error;

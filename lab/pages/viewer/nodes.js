@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // The state of each node at the cursor, with the logs one below the other, index by index, as in
 // the paper's figures.
-import { el } from "../parts/dom.js";
+import { el, refill } from "../parts/dom.js";
 import { say } from "../parts/words.js";
 import { confText } from "./describe.js";
-import { indexesFrom, logEntry, logLegend, logOfRun } from "../parts/log_table.js";
+import { indexesFrom, logEntry, logLegend, logOfRun, stylesIn } from "../parts/log_table.js";
 
 const CELL = 54; // pixels, as in parts.css
 const BESIDE = 76; // pixels for the labels in front of the cells, and padding
 const FACTS_WIDTH_GUESS = 480; // pixels, until the table has been laid out
 const FEWEST_CELLS = 5;
 const MOST_CELLS = 60;
-const LOG_LEGEND_KEYS = ["uncommitted", "committed", "unstable", "compacted", "empty"];
 const FACTS = ["term", "vote", "lead", "commit", "applied"];
 
 function isConfMember(view, id) {
@@ -52,10 +51,13 @@ export class Nodes {
 			},
 			el("table", {}, el("thead", {}, this.head), this.body),
 		);
+		this.legend = el("div");
+		// All that have occurred, so that the legend does not flicker.
+		this.styles = new Set(["uncommitted", "committed"]);
 		this.element = el(
 			"section",
 			{ class: "nodes" },
-			el("header", {}, el("h2", {}, say("nodes")), logLegend(LOG_LEGEND_KEYS)),
+			el("header", {}, el("h2", {}, say("nodes")), this.legend),
 			this.scroll,
 		);
 	}
@@ -80,7 +82,12 @@ export class Nodes {
 
 		const range = this.window(views);
 		this.head.replaceChildren(...this.headings(range));
-		this.body.replaceChildren(...views.map((view, place) => this.row(place, view, range)));
+		const rows = this.app.rowOrder.map((place) => this.row(place, views[place], range));
+		this.body.replaceChildren(...rows);
+
+		for (const style of stylesIn(this.body)) this.styles.add(style);
+		const styles = [...this.styles];
+		refill(this.legend, styles.join(), () => [logLegend(styles)]);
 	}
 
 	headings({ low, high }) {

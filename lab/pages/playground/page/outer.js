@@ -30,5 +30,5 @@ export function joinSite(game, follow) {
 	quiz.element.addEventListener("close", () => {
 		if (!quiz.element.open) game.header();
 	});
-	outerSite.join({ follow, match: copyFromSite });
+	outerSite.join({ follow, match: copyFromSite, focus: () => game.offerFocus() });
 }

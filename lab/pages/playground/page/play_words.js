@@ -18,6 +18,9 @@ learnWords({
 
 	"play": ["Continue (space)", "继续 (空格)"],
 	"pause": ["Stop time (space)", "暂停 (空格)"],
+	"details": ["Details", "详情"],
+	"details-why": ["Shows the timeline, the events, and the logs with all of etcd’s entries", "显示时间线、事件，以及包含 etcd 全部条目的日志"],
+	"keys-in-picture": ["Letters, digits and space act only while the picture has the focus. Click the picture, or go there with Tab.", "字母、数字和空格只在图获得焦点时起作用。点击图，或用 Tab 键转到那里。"],
 	"step-back": ["One event back (←)", "后退一个事件 (←)"],
 	"step-on": ["One event forward (→)", "前进一个事件 (→)"],
 	"speed": ["Speed", "速度"],
@@ -157,7 +160,7 @@ learnWords({
 	"hint-start": ["Start the stopped node again: it receives the entries that it missed.", "重新启动停止的节点：它会收到错过的日志条目。"],
 	"hint-knife": ["Drag a line across the links to cut them. (With a finger, hold still first.)", "划一条线穿过链路：它们会被切断。（用手指时：先按住不动。）"],
 	"hint-heal": ["See what both sides do. Then heal the links.", "看看两边各做什么，然后恢复链路。"],
-	"hint-past": ["Drag back along the timeline below to see the past.", "沿下方的时间线往回拖，可以查看过去。"],
+	"hint-past": ["Drag the slider below back to see the past.", "把下方的滑块往回拖，可以查看过去。"],
 	"hint-message": ["Choose a message in flight, and lose it.", "点选一条途中的消息，让它丢失。"],
 	"hint-missions": ["Ready for a mission?", "来做个任务吧？"],
 	"hint-close": ["No hint, thanks", "不用提示"],

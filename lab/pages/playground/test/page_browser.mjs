@@ -87,7 +87,7 @@ test("an action that is refused in the past leaves the future as it was", async 
 	await player.page.evaluate(() => {
 		const toast = document.getElementById("toast");
 		const note = () => {
-			window.wasToastVisible ||= toast.checkVisibility();
+			window.wasToastVisible ||= toast.checkVisibility() && toast.offsetWidth > 1;
 		};
 		new MutationObserver(note).observe(toast, { childList: true }); // it soon goes away
 	});

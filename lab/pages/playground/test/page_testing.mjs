@@ -26,13 +26,22 @@ export function hashOf(...actions) {
 	return `#r=${packed}`;
 }
 
+// Runs in the page. A lecture hides this button.
+function showDetails() {
+	document.querySelector("#details[aria-expanded=false]")?.click();
+}
+
 class Player {
 	constructor(page) {
 		this.page = page;
 	}
 
 	// Opens a page, paused unless `running` is set. With `elected`, waits for the first leader.
-	async open(name, { running = false, elected = true, speed = 3, hash = "" } = {}) {
+	// With `details`, the page shows the strip, the events and the whole logs.
+	async open(
+		name,
+		{ running = false, elected = true, speed = 3, hash = "", details = true } = {},
+	) {
 		await this.page.goto("about:blank");
 		// Pretend that the tour has been offered already.
 		await this.page.addInitScript(() => {
@@ -40,9 +49,19 @@ class Player {
 		});
 		await this.page.goto(`${pathToFileURL(join(folder, `${name}.html`))}${hash}`);
 		await this.page.waitForSelector(".page:not([inert])");
+		if (details) await this.page.evaluate(showDetails);
 		await this.set("#speed", speed);
 		if (elected) await this.says(/^Node \d leads|^节点 \d 是任期/);
-		if (!running) await this.click("#play");
+		if (running) return;
+		await this.click("#play");
+		await this.focusPicture();
+	}
+
+	// Keys of one character act only there.
+	focusPicture() {
+		return this.page
+			.locator("#stage")
+			.evaluate((stage) => stage.focus({ preventScroll: true }));
 	}
 
 	set(selector, value) {

@@ -51,6 +51,7 @@ const HELP_KEYS = [
 		"the messages on their way: lose, delay, repeat, deliver now",
 		"途中的消息：丢失、延迟、重复、立即到达",
 	],
+	["d", "details: the timeline, the events, the whole logs", "详情：时间线、事件、完整的日志"],
 	["z  Z", "undo, redo", "撤销、重做"],
 	[
 		"v",
@@ -116,6 +117,7 @@ export class Guide extends Dialog {
 			tour,
 			el("div", { class: "reading" }, paragraphs),
 			messageKindsLegend(this.game.colours),
+			el("p", {}, say("keys-in-picture")),
 			keyList(HELP_KEYS),
 			el("h3", {}, say("words")),
 			el("dl", { class: "words" }, meanings),

@@ -21,7 +21,7 @@ export class Controls {
 	}
 
 	// Lecture mode shows only nodes, logs and text. Two small buttons serve users without a
-	// keyboard.
+	// keyboard. The site's first picture has the one that stops time.
 	#buildLectureButtons() {
 		const { game } = this;
 		this.playInLecture = iconButton("pause", say("pause"), () => game.play(), {
@@ -70,12 +70,17 @@ export class Controls {
 		const speedName = el("span", {}, say("speed"));
 		const chooseDemo = (event) => game.input.chooseDemo(event.currentTarget);
 		const showTimeline = () => game.openTimeline();
+		this.details = textButton("details", () => game.showDetails(!game.hasDetails), {
+			id: "details",
+			title: `${say("details-why")} (d)`,
+		});
 		this.element = el(
 			"div",
 			{ class: "controls", role: "toolbar", "aria-label": say("time") },
 			buttons,
 			el("div", { class: "group grows" }, this.slider, this.clock),
 			el("label", { class: "group speed" }, speedName, this.speed, this.speedText),
+			this.details,
 			iconButton("fit", say("demos"), chooseDemo, { id: "demos", "aria-haspopup": "dialog" }),
 			iconButton("axis", say("as-timeline"), showTimeline, { id: "as-timeline" }),
 		);

@@ -162,6 +162,8 @@ export class Demos {
 		const { length } = cluster.done;
 		this.script = demo.script(() => new Scene(game.recording, game.time));
 		game.playing = true;
+		game.hasDemo = true;
+		if (document.hasFocus()) game.focusPicture(); // there, space goes on to the next stage
 		this.turn();
 		cluster.done.splice(length + 1); // one undo reverts the whole demonstration
 		return true;

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// The keyboard. Keys for time and the cluster work everywhere; keys for a node and its links need
-// the focus on it.
+// The keyboard. Keys of one character need the focus in the picture, and keys for a node and its
+// links need the focus on that node. The other keys work everywhere.
 import { el } from "../../../parts/dom.js";
 import { toggleTheme } from "../../../parts/theme.js";
-import { hasModifier } from "../../../parts/widgets.js";
+import { hasModifier, missesPicture } from "../../../parts/widgets.js";
 import { say } from "../../../parts/words.js";
 import { linkActions, nodeActions } from "./actions.js";
 import { DEMOS } from "./demos.js";
 
 const HALF_LINK_BUTTON_PX = 22;
 
-function everywhere(game) {
+function pageKeys(game) {
 	return {
+		" ": () => game.play(),
 		ArrowLeft: () => game.step(-1),
 		ArrowRight: () => game.step(1),
 		End: () => game.seek(Infinity),
@@ -26,7 +27,8 @@ function everywhere(game) {
 		v: () => game.openTimeline(),
 		z: () => game.undo(),
 		Z: () => game.undo(true),
-		n: () => game.logs.switchProgress(),
+		d: () => game.showDetails(!game.hasDetails),
+		n: () => game.switchProgress(),
 		L: () => game.setLecture(!game.isLecture),
 		...Object.fromEntries(DEMOS.map(({ name, key }) => [key, () => game.demos.start(name)])),
 		Q: () => game.quiz.open(),
@@ -144,7 +146,7 @@ function handleNodeKey(game, focus, event) {
 	return true;
 }
 
-function handlePageKey(game, keys, { key }) {
+function handlePageKey(game, keys, { key, repeat }) {
 	if (/^[1-9]$/.test(key)) {
 		const place = game.scene.run.placeOf.get(Number(key));
 		const button = game.stage.buttons.get(place);
@@ -152,42 +154,20 @@ function handlePageKey(game, keys, { key }) {
 		return Boolean(button);
 	}
 	if (!Object.hasOwn(keys, key)) return false;
-	keys[key]();
+	const isHeldSpace = key === " " && repeat;
+	if (!isHeldSpace) keys[key]();
 	return true;
 }
 
 function isKeyForElement({ target, key }) {
 	if (target.closest?.("dialog[open], .menu, input, select, textarea")) return true;
 	if (target.id === "log-scroll" && /^(Arrow|Home|End)/.test(key)) return true;
-	return key === "Enter" && Boolean(target.closest?.("button, a, summary"));
-}
-
-// in these elements, Space types a space
-const WRITING = "textarea, [contenteditable], input:not([type=range])";
-const isSpace = (event) =>
-	event.key === " " && !hasModifier(event) && !event.target.closest?.(`dialog[open], ${WRITING}`);
-
-// Space stops and starts time wherever the focus is, and Enter presses buttons. In a dialog, time
-// is stopped anyway.
-function watchSpace(game) {
-	const onKeyDown = (event) => {
-		if (!isSpace(event)) return;
-		event.preventDefault();
-		event.stopPropagation();
-		if (!event.repeat) game.play();
-	};
-	// Some browsers press buttons on keyup.
-	const onKeyUp = (event) => {
-		if (isSpace(event)) event.preventDefault();
-	};
-	addEventListener("keydown", onKeyDown, true);
-	addEventListener("keyup", onKeyUp, true);
+	return (key === "Enter" || key === " ") && Boolean(target.closest?.("button, a, summary"));
 }
 
 export function watchKeyboard(game) {
-	const keys = everywhere(game);
+	const keys = pageKeys(game);
 	const focus = new LinkFocus(game);
-	watchSpace(game);
 	document.addEventListener("keydown", (event) => {
 		if (isKeyForElement(event)) return;
 		const isUndo = (event.ctrlKey || event.metaKey) && event.key.toLowerCase() === "z";
@@ -196,7 +176,7 @@ export function watchKeyboard(game) {
 			game.undo(event.shiftKey);
 			return;
 		}
-		if (hasModifier(event) || event.defaultPrevented) return;
+		if (hasModifier(event) || event.defaultPrevented || missesPicture(event)) return;
 
 		game.draw(); // the last key may have changed the scene since the last frame
 		const handleStageKey = event.target === focus.button ? handleLinkKey : handleNodeKey;

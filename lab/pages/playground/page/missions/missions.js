@@ -50,6 +50,7 @@ export class Missions {
 			class: "missions",
 			id: "missions-panel",
 			"aria-label": say("missions"),
+			tabindex: "-1",
 		});
 		this.hints = 0;
 		this.state = null;
@@ -96,7 +97,14 @@ export class Missions {
 	build() {
 		this.element.hidden = !catalogue.length;
 		const content = this.current ? this.underWay() : this.list();
+		const hadFocus = this.element.contains(document.activeElement);
 		this.element.replaceChildren(...content);
+		if (hadFocus) this.focus();
+	}
+
+	// The panel keeps the focus when its buttons are replaced.
+	focus() {
+		this.element.focus({ preventScroll: true });
 	}
 
 	// ---- the list of missions

@@ -7,7 +7,13 @@
 // raft.c.
 import { el, iconButton } from "../../../parts/dom.js";
 import { toggleTheme, watchTheme } from "../../../parts/theme.js";
-import { hasModifier, pageHeader, textButton, Toast } from "../../../parts/widgets.js";
+import {
+	hasModifier,
+	missesPicture,
+	pageHeader,
+	textButton,
+	Toast,
+} from "../../../parts/widgets.js";
 import { languageName, say } from "../../../parts/words.js";
 import { Engine } from "../../../stage/engine.js";
 import { outerSite, readAddress, writeAddress } from "../sharing/address.js";
@@ -38,6 +44,13 @@ function quizEventLine(text) {
 	// An index or a term stays on one line with its value.
 	const rest = text.slice(number.length).replace(/(?<=index|term|索引|任期) (?=\d)/g, "\u00a0");
 	return el("p", { class: "quiz-event" }, el("b", {}, number), rest);
+}
+
+// Whether a key of one character is meant for the question. That has the focus on its title, on its
+// verdict, or on one of its options. Language and colours need the focus in the picture.
+function isForQuestion({ key, target }) {
+	if (key === "l" || key === "t") return false;
+	return Boolean(target.closest?.('.quiz-words [tabindex="-1"], .quiz-options'));
 }
 
 export class Quiz {
@@ -184,9 +197,11 @@ export class Quiz {
 	}
 
 	switchLanguage() {
+		const wasInPicture = this.player.stage.element.contains(document.activeElement);
 		this.game.switchLanguage();
 		this.build();
 		this.draw();
+		if (wasInPicture) this.player.stage.element.focus();
 	}
 
 	switchLecture() {
@@ -225,6 +240,7 @@ export class Quiz {
 		event.stopImmediatePropagation();
 		const pressesButton = ["Enter", " "].includes(key) && target.closest?.("button");
 		if (hasModifier(event) || target.closest?.("select") || pressesButton) return;
+		if (missesPicture(event) && !isForQuestion(event)) return;
 
 		const action = this.#actionOfKey(key);
 		if (!action) return;

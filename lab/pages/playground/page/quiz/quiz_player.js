@@ -130,6 +130,7 @@ export class QuizPlayer extends ClusterPlayer {
 		this.stage = new Stage(say("ask-stage"), () => {});
 		this.stage.element.removeAttribute("id");
 		this.stage.keepWords(true);
+		this.stage.takeShortcuts();
 		this.logs = new QuizLogs();
 		this.sizes.disconnect();
 		this.sizes.observe(this.stage.element);

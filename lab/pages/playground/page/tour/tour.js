@@ -196,7 +196,12 @@ export class Tour {
 		element.replaceChildren(...this.#content());
 
 		const takesFocus = isOpen || (shown && hadFocus);
-		if (takesFocus) element.querySelector(".main").focus({ preventScroll: true });
+		if (takesFocus) this.focus();
+		else if (hadFocus) game.focusPicture();
+	}
+
+	focus() {
+		this.element.querySelector(".main").focus({ preventScroll: true });
 	}
 
 	#content() {
@@ -270,10 +275,17 @@ export class Tour {
 		const nextProps = { id: "tour-next", class: "text-button main", title: "→" };
 		keys.push(textButton(nextWord, () => this.next(), nextProps));
 
+		const text = this.text(leadsOn ? "end" : name, values);
+		if (leadsOn && outerSite.inPython) {
+			const open = () => outerSite.openCourse(outerSite.inPython);
+			const props = { id: "tour-python", class: "tour-link" };
+			text.lastChild.append(" ", textButton("tour-python", open, props));
+		}
+
 		return [
 			this.way(),
 			iconButton("close", say("tour-leave"), () => this.leave(), { id: "tour-leave" }),
-			this.text(leadsOn ? "end" : name, values),
+			text,
 			el("div", { class: "tour-keys" }, keys),
 		];
 	}

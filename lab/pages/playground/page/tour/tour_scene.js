@@ -1,18 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// A moment of the tour. Its logs are those of the paper's figure 6: they begin at index 1, and hold
-// only the writes of clients. The run itself has etcd's logs, so you can share it, or play on.
-//
-// The picture has only the features that the tour has taught, and the messages of its step.
-import { indexesFrom } from "../../../parts/log_table.js";
+// A moment of the tour. The picture has only the features that the tour has taught, and the
+// messages of its step.
 import { say } from "../../../parts/words.js";
-import { Scene } from "../../../stage/scene.js";
+import { WritesScene } from "../writes_scene.js";
 import { endedSince } from "./tour_plan.js";
 
-const LEAST_TOUR_COLUMNS = 2; // an empty log shows where its entries will go
-
-export class TourScene extends Scene {
-	hasOnlyWrites = true;
-
+export class TourScene extends WritesScene {
 	// step is { begins, ends, features, messages }, as TourPlan finds it.
 	constructor(recording, time, step) {
 		super(recording, time);
@@ -118,34 +111,5 @@ export class TourScene extends Scene {
 		const cells = this.run.cellsAt(from, sentEvent, x.index + 1, x.last);
 		const writes = [...cells.values()].map(([, label]) => label).filter(Boolean);
 		return writes.length > 1 ? `… ${writes[0]}` : writes.join();
-	}
-
-	// ---- the logs
-
-	// The entries that clients wrote, including those in the node's snapshot.
-	#writesOf(node) {
-		const { committed } = this.recording.entries;
-		const indexes = indexesFrom(1, node.view.last);
-		const { entryAt } = super.logOf(node, indexes);
-		const isWrite = (index) => {
-			const { isCompacted, command } = entryAt(index);
-			return isCompacted ? committed[index]?.label : command;
-		};
-		return indexes.filter(isWrite).map(entryAt);
-	}
-
-	logRange() {
-		const lengths = this.nodes.map((node) => this.#writesOf(node).length);
-		return { first: 1, last: Math.max(LEAST_TOUR_COLUMNS, ...lengths) };
-	}
-
-	logOf(node) {
-		const writes = this.#writesOf(node);
-		return { name: node.name, role: node.view.role, entryAt: (index) => writes[index - 1] };
-	}
-
-	// The leader's indexes are those of the whole logs, so they have no place here.
-	progress() {
-		return new Map();
 	}
 }

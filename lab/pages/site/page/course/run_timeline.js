@@ -56,7 +56,7 @@ export class RunTimeline extends App {
 		this.explanation.current = -1; // so that it scrolls to the line at the cursor
 		const { workspace } = this.#page;
 		if (this.suspect) workspace.go({ file: workspace.names[0], line: this.suspect.line });
-		this.root.focus();
+		this.canvas.focus({ preventScroll: true });
 	}
 
 	close() {
@@ -78,6 +78,14 @@ export class RunTimeline extends App {
 		const name = this.#card.function;
 		const line = name && this.source.functionLine(name);
 		return line ? { name, line } : null;
+	}
+
+	// The window may have room for only one row, so the servers that broke the rule come first.
+	get rowOrder() {
+		const { failure, place } = this.run;
+		const guilty = [...failure.places, place[failure.event]];
+		const all = super.rowOrder;
+		return [...new Set([...guilty.filter((one) => all.includes(one)), ...all])];
 	}
 
 	// The timeline covers the card, so it repeats what went wrong, and the rule.
@@ -103,8 +111,8 @@ export class RunTimeline extends App {
 			"div",
 			{ class: "scroller" },
 			el("div", { class: "stage" }, this.#drawFailure(), this.frame, this.overview.element),
-			el("div", { class: "texts" }, this.now.element, this.explanation.element),
 			this.nodes.element,
+			el("div", { class: "texts" }, this.now.element, this.explanation.element),
 			this.legend.element,
 		);
 		this.root.style.setProperty("--lanes", this.run.ids.length);
@@ -128,7 +136,7 @@ export class RunTimeline extends App {
 
 	switchLanguage() {
 		this.#page.site.speak(languageName() === "en" ? "zh" : "en");
-		this.root.focus();
+		this.canvas.focus({ preventScroll: true });
 	}
 
 	showLine(line) {

@@ -2,6 +2,7 @@
 // Shows a playground as a part of this page. Its frame keeps its keys and styles apart from the
 // editor's. The address, the header, the language and the colours are those of this page
 // (lab/pages/playground/page/outer.js).
+import { COURSES } from "../courses.js";
 import { switchColours } from "../header/site_header.js";
 import { el } from "../../../parts/dom.js";
 import { RULES_PAGE } from "../../../parts/site_links.js";
@@ -26,7 +27,7 @@ function frameOf(html, title) {
 }
 
 export class PlaygroundFrame {
-	#inner = null; // the playground's { follow(), match() }, once it runs
+	#inner = null; // the playground's { follow(), match(), focus() }, once it runs
 	#tools;
 	#outer;
 
@@ -50,7 +51,10 @@ export class PlaygroundFrame {
 			watch: (target) => site.watch(target),
 			speak: (language) => site.speak(language),
 			prepare: () => site.prepare(),
-			openCourse: () => location.assign(new URL("#start", location.href)),
+			// The name of a course in Python, if the site has one.
+			inPython: Object.keys(COURSES).find((name) => COURSES[name].binding),
+			openCourse: (name) =>
+				location.assign(new URL(name ? `#course=${name}` : "#start", location.href)),
 			openRules: () => location.assign(new URL(RULES_PAGE, location.href)),
 			join: (inner) => {
 				this.#inner = inner;
@@ -77,6 +81,15 @@ export class PlaygroundFrame {
 
 	focus() {
 		this.element.contentWindow.focus();
+		this.#inner?.focus();
+	}
+
+	// Events in a frame don't reach this page by themselves.
+	listen(type, listener) {
+		const { element } = this;
+		element.addEventListener("load", () =>
+			element.contentWindow.addEventListener(type, listener),
+		);
 	}
 
 	// Gives the playground this page's language and colours.
