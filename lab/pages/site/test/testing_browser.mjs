@@ -101,7 +101,7 @@ export async function choose(page, course) {
 export async function download(page, name = "raft.c") {
 	const [file] = await Promise.all([
 		page.waitForEvent("download"),
-		inMenu(page, "Save as a file"),
+		inMenu(page, "Save to hand in"),
 	]);
 	equal(file.suggestedFilename(), name);
 	return readFileSync(await file.path(), "utf8");

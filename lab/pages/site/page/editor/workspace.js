@@ -30,6 +30,7 @@ export class Workspace {
 	#markers = null; // of the blanks, if the course has any
 	#remark = el("div", { class: "editor-remark", role: "status" });
 	#remarkTimer = 0;
+	#keyHelp = el("p", { class: "key-help", id: "key-help" });
 	saved = el("span", { class: "kept" });
 	languages = el("nav", { class: "code-languages" }); // header.js fills it
 	lockKey = null; // the menu's button, if the course has blanks
@@ -38,6 +39,7 @@ export class Workspace {
 		{ class: "workspace" },
 		el("div", { class: "workspace-top" }, this.#tabs, this.saved, this.languages),
 		this.#remark,
+		this.#keyHelp,
 	);
 
 	// text is the stored work, if there is any. The callbacks are the same as for Writing.
@@ -113,6 +115,7 @@ export class Workspace {
 
 	speak() {
 		this.#tabs.ariaLabel = say("files");
+		this.#keyHelp.textContent = say("editor-keys");
 		this.#drawLock();
 		const word = this.#visible === this.#shown ? "editor" : "header";
 		this.#of(this.#visible).label(say(word, { file: this.#visible }));
@@ -327,6 +330,8 @@ export class Workspace {
 		}
 	}
 }
+
+export const isJoined = (text) => SECTION.test(text);
 
 // Joins {name: text} into one text. Workspace.split() reverses this.
 export function joined(files) {

@@ -41,6 +41,29 @@ const USUAL_MARGIN_PX = 200;
 const USUAL_MARGIN_SHARE = 0.4;
 const LARGEST_MARGIN_SHARE = 0.7;
 
+// CodeMirror lets Tab leave the editor for only two seconds after Esc. Any other key ends this.
+const TAB_LEAVES_MS = 3600000;
+const patientEscape = EditorView.domEventObservers({
+	keyup({ key }, view) {
+		if (key === "Escape") view.setTabFocusMode(TAB_LEAVES_MS);
+	},
+	focus(_event, view) {
+		view.setTabFocusMode(false);
+	},
+});
+
+// An input method or a dictation program may insert several lines at once. The browser then
+// rearranges the lines around them, and CodeMirror reads those as a part of the input.
+const severalLines = EditorView.domEventHandlers({
+	beforeinput({ inputType, data }, view) {
+		const isSeveral = inputType === "insertText" && data?.includes("\n");
+		if (!isSeveral || view.state.readOnly) return false;
+		const effects = { userEvent: "input.paste", scrollIntoView: true };
+		view.dispatch(view.state.replaceSelection(data), effects);
+		return true;
+	},
+});
+
 const isTyped = (edit) => edit.isUserEvent("input") || edit.isUserEvent("delete");
 
 function editorKeys(press, isWritable) {
@@ -84,6 +107,8 @@ export class Writing {
 
 		const extensions = [
 			editorKeys(press, Boolean(changed)),
+			patientEscape,
+			severalLines,
 			lineMarks,
 			stepMarks,
 			paragraphs(given),
@@ -141,7 +166,11 @@ export class Writing {
 
 	// Sets the editor's name for screen readers.
 	label(text) {
-		const attributes = EditorView.contentAttributes.of({ "aria-label": text, tabindex: "0" });
+		const attributes = EditorView.contentAttributes.of({
+			"aria-label": text,
+			"aria-describedby": "key-help",
+			tabindex: "0",
+		});
 		this.#view.dispatch({ effects: this.#label.reconfigure(attributes) });
 	}
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The header of a course: the choice of the course, the row of its steps, and the menu File.
 import { COURSES } from "../courses.js";
-import { askVersions, download, editKeys, openFile } from "../saving/files.js";
+import { askVersions, editKeys } from "../saving/files.js";
+import { download, openFile } from "../saving/hand_in.js";
 import { redraw } from "../redraw.js";
 import { openShare } from "../sharing/sharing.js";
 import { sign } from "../task/signs.js";
@@ -22,7 +23,7 @@ export class Header {
 	#page;
 	#way = el("nav", { class: "way" });
 	element = el("header", { class: "top" });
-	saved = el("p", { class: "saved" }); // below "Save as a file"
+	saved = el("p", { class: "saved" }); // below "Save to hand in"
 
 	constructor(page) {
 		this.#page = page;
@@ -45,7 +46,7 @@ export class Header {
 		const file = menuOf(
 			"file",
 			inMenu && share,
-			key("download", () => download(page)),
+			key("download", () => download(page), { "aria-keyshortcuts": "Control+S" }),
 			this.saved,
 			key("open-file", () => openFile(page)),
 			key("versions", () => askVersions(page)),

@@ -10,8 +10,8 @@ const WORDS = {
 	"python-checking": ["Testing ...", "正在测试……"],
 	"python-in-this-page": ["Check runs a quick sample of seeds and cases. Full check runs all that the grader runs, and takes minutes.",
 		"“检查”只抽取部分种子和用例，很快就能完成。“完整检查”运行的内容与评分时相同，需要几分钟。"],
-	"python-on-file-text": ["Save {file}, and hand it in. In a handout of this course, it also runs as three real servers.",
-		"保存 {file} 并提交。在本课程的学生版中，它还可以作为三台真正的服务器运行。"],
+	"python-on-file-text": ["{file} has all your work. In a handout of this course, it also runs as three real servers.",
+		"{file} 包含你的全部作业。在本课程的学生版中，它还可以作为三台真正的服务器运行。"],
 };
 learnWords(WORDS);
 

@@ -1,39 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Saves and opens a student's code as files, and resets parts of it.
-import { el, saveFile } from "../../../parts/dom.js";
+// Resets parts of a student's code.
+import { el } from "../../../parts/dom.js";
 import { say } from "../../../parts/words.js";
-import { COURSES } from "../courses.js";
 
 export { askVersions } from "./versions.js";
-
-// Whether a text has the sign of a course's file (lab/grader/course.py).
-function has({ pattern, enough, unless }, text) {
-	const matches = [...text.matchAll(new RegExp(pattern, "gm"))];
-	const found = new Set(matches.map((match) => match.at(-1)));
-	return found.size >= enough && !new RegExp(unless).test(text);
-}
-
-export function download({ workspace }, name = workspace.shown) {
-	saveFile(workspace.textOf(name), name, name.endsWith(".py") ? "text/x-python" : "text/x-c");
-}
-
-export function openFile(page) {
-	const input = el("input", { type: "file", accept: ".c,.py,text/*" });
-	input.onchange = async () => {
-		const [file] = input.files;
-		const text = await file.text();
-		const { sign, first } = COURSES[page.name];
-		if (!has(sign, text)) {
-			const word = first ? "no-lab-file" : "other-file";
-			page.notify(say(word, { name: file.name, file: page.workspace.shown }));
-			return;
-		}
-		page.notify();
-		if (page.workspace.names.includes(file.name)) page.workspace.show(file.name);
-		page.replace(text.replace(/\r\n/g, "\n"));
-	};
-	input.click();
-}
 
 // Replaces the text. The old one stays as a version, and a remark offers to undo the change.
 function replaceWithRemark(page, text) {

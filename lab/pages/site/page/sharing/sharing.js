@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog Share of a course: it puts the code, the step and the run into a link. shared_view.js
 // opens such links.
-import { download } from "../saving/files.js";
+import { download } from "../saving/hand_in.js";
 import {
 	codeOf,
 	isShortRun,
@@ -70,7 +70,7 @@ async function copyLinkField(field) {
 function shareFooter(page, field) {
 	const main = { class: "text-button main", autofocus: true };
 	const status = el("span", { role: "status" });
-	const save = () => page.workspace.names.forEach((name) => download(page, name));
+	const save = () => download(page);
 	if (!field.value) return el("footer", {}, textButton("download", save, main), status);
 
 	const copy = async () => {

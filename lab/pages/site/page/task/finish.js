@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The end of a course: the student's success, and the ways to go on.
 import { COURSES } from "../courses.js";
-import { download } from "../saving/files.js";
+import { download, nameToHandIn } from "../saving/hand_in.js";
 import { el } from "../../../parts/dom.js";
 import { inLanguage, say } from "../../../parts/words.js";
 
@@ -9,8 +9,10 @@ const way = (title, text, onclick) =>
 	el("button", { "data-name": title, onclick }, el("b", {}, title), el("span", {}, text));
 
 function waysOn(page) {
-	const { course, workspace, nodes } = page;
-	const ways = [];
+	const { course, nodes } = page;
+	const kind = course.tested ? "file" : "server";
+	const handIn = page.say(`on-${kind}-text`, { file: nameToHandIn(page) });
+	const ways = [way(say("download"), handIn, () => download(page))];
 	if (nodes) {
 		const openMission = () => page.play(`mission=${course.mission}`);
 		const openQuestions = () => location.assign("#ask");
@@ -27,10 +29,6 @@ function waysOn(page) {
 		};
 		ways.push(way(say("on-course"), say("on-course-text", { name }), openCourse));
 	}
-
-	const kind = course.tested ? "file" : "server";
-	const save = () => workspace.names.forEach((name) => download(page, name));
-	ways.push(way(say(`on-${kind}`), page.say(`on-${kind}-text`), save));
 	return ways;
 }
 

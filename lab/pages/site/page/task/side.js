@@ -119,7 +119,6 @@ export class Side {
 			...this.#task(step, this.#heading(step, part, steps)),
 			el("div", { class: "folds" }, folds),
 			this.#links(step),
-			isFirst && el("p", { class: "key-help" }, say("editor-keys")),
 		];
 	}
 

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tests the page as a user with a keyboard, a screen reader or a large zoom, for access_test.py.
+// The numbers are the criteria of WCAG 2.1.
+//
+//	node access_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ [WORD...]
+import { deepEqual, equal, match, ok } from "node:assert/strict";
+import {
+	ARGUMENTS,
+	browser,
+	coursesAt,
+	newContext,
+	open,
+	press,
+	ready,
+	run,
+	textOf,
+	until,
+	withoutCompiler,
+} from "./testing_browser.mjs";
+
+const [address, ...words] = ARGUMENTS;
+const COURSES = Object.keys(await coursesAt(address));
+const ZOOMED = { viewport: { width: 320, height: 256 } }; // 1280 by 1024 at 400 %
+const CODEMIRROR_ESCAPE_MS = 2000; // for this time, it lets Tab leave
+
+async function explore(hash, options) {
+	const context = await newContext(options);
+	await withoutCompiler(context);
+	const page = await context.newPage();
+	await page.goto(address + hash);
+	await page.frameLocator("iframe").locator(".page:not([inert])").waitFor({ state: "attached" });
+	return { page, frame: page.frames()[1] };
+}
+
+const inCourse = async (hash, options) => open(await newContext(options), address + hash, false);
+const languageOf = (frame) => frame.evaluate(() => document.documentElement.lang);
+const isInEditor = (page) => page.evaluate(() => document.activeElement.isContentEditable);
+const indexesOf = (frame) => frame.locator("#logs .log-index").allTextContents();
+
+// Runs in the page. Whether scrolling brings the element's first and last line into sight.
+function canBeRead(element) {
+	return ["start", "end"].every((block) => {
+		element.scrollIntoView({ block });
+		const { left, top, bottom } = element.getBoundingClientRect();
+		const y = block === "start" ? top + 5 : bottom - 5;
+		return element.contains(document.elementFromPoint(left + 5, y));
+	});
+}
+
+const TESTS = {
+	"2.1.4: a letter acts only in the picture, and space presses a button": async () => {
+		for (const [hash, button, picture] of [
+			["#missions", "[data-mission]", "#stage"],
+			["#ask", ".quiz-options button", ".quiz .stage"],
+		]) {
+			const { page, frame } = await explore(hash);
+			await frame.locator(button).first().focus();
+			await page.keyboard.press("l");
+			equal(await languageOf(frame), "en", hash);
+			await frame.locator(picture).focus();
+			await page.keyboard.press("l");
+			match(await languageOf(frame), /^zh/, hash);
+			await page.keyboard.press("l");
+			equal(await languageOf(frame), "en", `the picture keeps the focus at ${hash}`);
+		}
+
+		const { page, frame } = await explore("#missions");
+		await frame.focus("[data-mission=first-write]");
+		await page.keyboard.press("Space");
+		await page.waitForURL(/mission=first-write/);
+		ok(await frame.evaluate(() => document.activeElement.matches(".missions")), "the focus");
+	},
+	"2.2.2: a button stops the first picture": async () => {
+		const { page, frame } = await explore("", { reducedMotion: "no-preference" });
+		await press(frame, "Stop time (space)");
+		await frame.getByRole("button", { name: "Continue (space)" }).waitFor();
+		await until(async () => {
+			const before = await page.screenshot();
+			await page.waitForTimeout(1000);
+			return before.equals(await page.screenshot());
+		});
+		ok(await frame.isVisible("#tour-take"), "the invitation stays");
+	},
+	"2.1.2: each editor names the way out, and Tab may come late": async () => {
+		for (const hash of [
+			...COURSES.map((name) => `#course=${name}`),
+			"#course=blanks&step=e3",
+		]) {
+			const page = await inCourse(hash);
+			await page.focus(".cm-content");
+			await page.getByText("press Esc, then Tab").waitFor();
+			await page.keyboard.press("Escape");
+			if (hash.includes("step")) await page.waitForTimeout(CODEMIRROR_ESCAPE_MS + 500);
+			await page.keyboard.press("Tab");
+			equal(await isInEditor(page), false, hash);
+
+			await page.focus(".cm-content");
+			await page.keyboard.press("Tab");
+			equal(await isInEditor(page), true, `Tab indents again at ${hash}`);
+			await page.context().close();
+		}
+	},
+	"1.4.10: at 400 %, each view can be read without scrolling sideways": async () => {
+		const views = [];
+		for (const name of COURSES) {
+			const page = await inCourse(`#course=${name}`);
+			await page.setViewportSize(ZOOMED.viewport);
+			views.push([page, ".side h1"], [page, ".side .task"]);
+		}
+		for (const [hash, text] of [
+			["#welcome", ".tour-text p"],
+			["#tour=12", ".tour-text p"],
+			["#mission=figure-8", ".missions h2"],
+			["#lecture", "#log-scroll"],
+		]) {
+			const { page, frame } = await explore(hash, ZOOMED);
+			views.push([frame, text], [page, "iframe"]);
+		}
+
+		for (const [view, text] of views) {
+			const what = `${text} at ${view.url()}`;
+			ok(await view.locator(text).evaluate(canBeRead), what);
+			ok(await view.evaluate(() => document.documentElement.scrollWidth <= innerWidth), what);
+		}
+	},
+	"1.1.1: the picture is also there as text": async () => {
+		for (const [step, text] of [
+			[12, /Votes for node 1: 1, 2\..*Message from node 4 to node 1: “✗ no”/],
+			[16, /Cut links: between \d and \d.*The client waits for the answer to a=2\./],
+		]) {
+			const { frame } = await explore(`#tour=${step}`);
+			await frame.locator(".stage-words", { hasText: text }).waitFor({ state: "attached" });
+			await frame
+				.getByRole("cell", { name: /index 1.*committed.*a=1/ })
+				.first()
+				.waitFor();
+		}
+	},
+	"1.4.1: a failed node's committed entry looks committed": async () => {
+		const { frame } = await explore("#tour=12");
+		await frame.waitForSelector("#logs .role-down");
+		const colours = await frame
+			.locator("#logs .log-row .entry.committed")
+			.evaluateAll((cells) => cells.map((cell) => getComputedStyle(cell).backgroundColor));
+		deepEqual(colours, [colours[0], colours[0], colours[0]]);
+	},
+	"a mission numbers its log as the tour does, and has details on request": async () => {
+		const { page, frame } = await explore("#mission=first-write");
+		const extras = () => frame.locator(":is(#strip, #event-log):visible").count();
+		await frame.getByRole("button", { name: /^Node 1: leader/ }).waitFor();
+		await frame.click("#write");
+		await frame
+			.getByRole("cell", { name: /^index 1, .*a=1/ })
+			.first()
+			.waitFor();
+		equal(await extras(), 0);
+
+		await frame.click("#details");
+		await frame
+			.getByRole("cell", { name: /^index 3, .*a=1/ })
+			.first()
+			.waitFor();
+		deepEqual(await indexesOf(frame), ["1", "2", "3"]);
+		equal(await extras(), 2);
+		await page.reload();
+		await page.frameLocator("iframe").locator("#strip").waitFor();
+	},
+	"the tour's end leads to Python": async () => {
+		const { page, frame } = await explore("#tour=20");
+		await press(frame, "Or write it in Python");
+		await page.waitForURL(/#course=figure2\.py/);
+	},
+	"two lines from an input method stay two lines": async () => {
+		const page = await inCourse("#course=blanks&step=e2");
+		await press(page, "Show in the editor");
+		const before = await textOf(page);
+		const lines = "int a = 0;\nint b = 1;";
+		await page.keyboard.insertText(lines);
+		await until(async () => (await textOf(page)) !== before);
+		equal((await textOf(page)).replace(lines, ""), before);
+	},
+	"a blocked download is named, and can be tried again": async () => {
+		for (const [blocked, reply] of [
+			["python_stdlib", (route) => route.abort()],
+			["tree.zip", (route) => route.fulfill({ status: 403 })],
+			["pyodide.js", (route) => route.abort()],
+		]) {
+			const context = await newContext();
+			await context.route(new RegExp(blocked), reply);
+			const page = await open(context, `${address}#course=figure2.py`);
+			await page.waitForSelector(".notice:not(:empty)");
+			match(await page.textContent(".notice"), new RegExp(`did not arrive .*${blocked}`));
+			await context.unrouteAll();
+			await press(page, "Try again");
+			await ready(page);
+			await context.close();
+		}
+	},
+};
+
+async function andClose(body) {
+	await body();
+	for (const context of browser.contexts()) await context.close();
+}
+
+await run(TESTS, andClose, words);
+await browser.close();

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// Opens each course's work in the page, and saves it to hand in, for hand_in_test.py.
+//
+//	node hand_in_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ WORKS.json
+//
+// A work is {course, files: {name: text}, folder}. Its download goes to that folder.
+import { deepEqual, equal, match } from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import {
+	ARGUMENTS,
+	browser,
+	inMenu,
+	newContext,
+	open,
+	openFile,
+	run,
+	textOf,
+} from "./testing_browser.mjs";
+
+const [address, listed] = ARGUMENTS;
+const WORKS = JSON.parse(readFileSync(listed, "utf8"));
+const SEVERAL = WORKS.find(({ files }) => Object.keys(files).length > 1);
+
+const openCourse = async (name) => open(await newContext(), `${address}#course=${name}`, false);
+const opened = (page, names) => page.getByText(`Opened as ${names}.`).waitFor();
+
+async function choose(page, files) {
+	const [chooser] = await Promise.all([
+		page.waitForEvent("filechooser"),
+		inMenu(page, "Open a file ..."),
+	]);
+	await chooser.setFiles(files.map(([name, buffer]) => ({ name, mimeType: "", buffer })));
+}
+
+async function savedByKey(page) {
+	await page.locator(".cm-content:visible").focus();
+	const [file] = await Promise.all([
+		page.waitForEvent("download"),
+		page.keyboard.press("Control+s"),
+	]);
+	return file;
+}
+
+async function textsOf(page) {
+	const texts = {};
+	for (const name of Object.keys(SEVERAL.files)) {
+		await page.click(`.file-tabs [data-name="${name}"]`);
+		texts[name] = await textOf(page);
+	}
+	return texts;
+}
+
+// No file has a name that tells what it is.
+async function handIn({ course, files, folder }) {
+	const page = await openCourse(course);
+	for (const [name, text] of Object.entries(files)) {
+		await openFile(page, text, "work (1).txt");
+		await opened(page, name);
+	}
+	const file = await savedByKey(page);
+	await file.saveAs(`${folder}/${file.suggestedFilename()}`);
+	await page.context().close();
+}
+
+const TESTS = {
+	"the saved zip opens in another browser, and a damaged one changes nothing": async () => {
+		const zip = readFileSync(`${SEVERAL.folder}/raftlab-${SEVERAL.course}.zip`);
+		const page = await openCourse(SEVERAL.course);
+		const before = await textsOf(page);
+		const flipped = Buffer.from(zip);
+		flipped[1000] ^= 1;
+		for (const [name, bytes] of Object.entries({ cut: zip.subarray(0, -30), flipped })) {
+			await choose(page, [[name, bytes]]);
+			await page.getByText(`${name} is damaged`).waitFor();
+			deepEqual(await textsOf(page), before);
+		}
+
+		await choose(page, [["work.zip", zip]]);
+		await opened(page, Object.keys(SEVERAL.files).join(", "));
+		deepEqual(await textsOf(page), SEVERAL.files);
+	},
+	"a zip that another program has compressed opens, too": async () => {
+		const page = await openCourse(SEVERAL.course);
+		await choose(page, [["work.zip", readFileSync(SEVERAL.compressed)]]);
+		await opened(page, Object.keys(SEVERAL.files).join(", "));
+		deepEqual(await textsOf(page), SEVERAL.files);
+	},
+	"the content decides which file is replaced, and not the name": async () => {
+		const page = await openCourse(SEVERAL.course);
+		const before = await textsOf(page);
+		const log = SEVERAL.files["log.c"];
+		const fromWindows = Buffer.from(`\ufeff${log.replaceAll("\n", "\r\n")}`, "utf16le");
+		await choose(page, [["raft.c", fromWindows]]);
+		await opened(page, "log.c");
+		deepEqual(await textsOf(page), { ...before, "log.c": log });
+
+		await choose(page, [
+			["log.c", Buffer.from(before["log.c"])],
+			["log (1).c", Buffer.from(log)],
+		]);
+		await page.waitForSelector(".notice:not(:empty)");
+		match(await page.textContent(".notice"), /two versions of log\.c/);
+		equal((await textsOf(page))["log.c"], log);
+	},
+};
+
+const saving = WORKS.map((work) => [`${work.course} is saved by Ctrl+S`, () => handIn(work)]);
+await run({ ...Object.fromEntries(saving), ...TESTS });
+await browser.close();
