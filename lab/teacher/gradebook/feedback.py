@@ -15,6 +15,7 @@ from lab.base.version import version
 from lab.base.words import read_on, say
 from lab.class_list.names import Student, file_names
 from lab.grader import verdict as v
+from lab.grader.points import penalty
 from lab.grader.steps import Step
 from lab.hunts.upload import moodle_name
 from lab.questions.compute import TOPICS
@@ -62,7 +63,11 @@ def section(student: Student, column: Column, book: Book) -> list[str]:
         return lines + without_grade(work, lang)
     lines += files(work, others, lang)
     lines += ["", *indented(point_rows(work.verdict, lang)), ""]
-    return lines + reason(work, lang)
+    lines += rule_of_points(work.verdict, lang)
+    lines += reason(work, lang)
+    if warning := reasons.warning(work):
+        lines += ["", *wrap(warning, COLUMNS)]
+    return lines
 
 
 def indented(rows: list[tuple[str, str]]) -> list[str]:
@@ -121,6 +126,24 @@ def files(work: Work, others: list[Work], lang: str) -> list[str]:
     return lines
 
 
+def has_lost_tests(found: v.StepVerdict) -> bool:
+    """Whether a part has failed, but its passed tests count."""
+    return found.status == v.FAILED and found.points is not None
+
+
+def result_of(found: v.StepVerdict, lang: str) -> str:
+    if not has_lost_tests(found):
+        return say(lang, found.status)
+    passed = found.tests - len(found.failures)
+    return say(lang, "feedback-tests", passed=passed, tests=found.tests)
+
+
+def rule_of_points(verdict: v.Verdict, lang: str) -> list[str]:
+    if not any(map(has_lost_tests, verdict.steps.values())):
+        return []
+    return [*wrap(say(lang, "feedback-penalty", penalty=penalty(verdict.table)), COLUMNS), ""]
+
+
 def point_rows(verdict: v.Verdict, lang: str) -> list[tuple[str, str]]:
     groups: dict[str, list[Step]] = defaultdict(list)
     for step in verdict.table:
@@ -130,9 +153,9 @@ def point_rows(verdict: v.Verdict, lang: str) -> list[tuple[str, str]]:
     for name, steps in groups.items():
         lost = [step for step in steps if verdict.steps[step.id].status != v.PASSED]
         most = sum(step.points for step in steps)
-        points = most - sum(step.points for step in lost)
+        points = sum(map(verdict.points_of, steps))
         if len(steps) == 1 or not lost:
-            result = say(lang, verdict.steps[steps[0].id].status)
+            result = result_of(verdict.steps[steps[0].id], lang)
         elif lost == steps:
             result = say(lang, "feedback-all-lost")
         else:
@@ -157,7 +180,11 @@ def reason(work: Work, lang: str) -> list[str]:
     if submission.course.name == HUNT:
         advice = say(lang, "feedback-repeat-hunt")
     else:
-        lines += wrap(say(lang, "feedback-repeat-in-page", step=step.title(lang)), COLUMNS)
+        # In Python, a plain check runs only a few seeds.
+        in_python = any(name.endswith(".py") for name in submission.files)
+        button = say(lang, "feedback-full-check" if in_python else "feedback-check")
+        in_page = say(lang, "feedback-repeat-in-page", step=step.title(lang), button=button)
+        lines += wrap(in_page, COLUMNS)
         advice = say(lang, "feedback-repeat", files=", ".join(submission.files))
     return [*lines, *wrap(advice, COLUMNS), "  " + reasons.command(work)]
 

@@ -12,9 +12,9 @@ from lab.grader import verdict as v
 from lab.grader.course import InRaft
 from lab.grader.explain import step_lines
 from lab.grader.tested import Tested
+from lab.teacher import message
 from lab.teacher.evidence import is_empty
 from lab.teacher.gradebook.book import HUNT, Work
-from lab.teacher.message import step_line
 
 LONGEST = 700  # characters of one text; a student's code can choose a message
 LINKER_ERROR = re.compile(r"(?:[\w.]+:\d+: )?(?:undefined reference to|multiple definition of) \S+")
@@ -40,6 +40,12 @@ def headline(work: Work, lang: str) -> str:
     return say(lang, "reason-first", step=step.name, title=step.title(lang), status=status)
 
 
+def warning(work: Work) -> str:
+    """The first departure from a rule that costs no points; "" if there is none."""
+    text = short(message.warning(work.verdict))
+    return text[:1].upper() + text[1:]
+
+
 def details(work: Work, lang: str) -> list[Line]:
     """The first failure, with its rule or line."""
     if not work.verdict.blamed:
@@ -54,7 +60,7 @@ def details(work: Work, lang: str) -> list[Line]:
     elif linker_error := LINKER_ERROR.search(found.diagnostics):
         texts["reason"] = linker_error[0]
     elif found.reason or found.diagnostics:
-        first_error = v.StepVerdict(found.id, found.status, reason=step_line(found, lang))
+        first_error = v.StepVerdict(found.id, found.status, reason=message.step_line(found, lang))
         texts["reason"] = " ".join(step_lines(step, first_error, lang, columns=LONGEST))
 
     # The other notices list all differences from today's given code, and many of those are ours.
@@ -78,7 +84,7 @@ def overlooked(work: Work, found: v.StepVerdict, lang: str) -> list[str]:
     for name, text in files.items():
         if name.endswith(".c"):
             characters = notice.characters(text.removeprefix("\ufeff"), 1, lang)
-            messages += [f"{name}, {message}" for message in characters]
+            messages += [f"{name}, {character}" for character in characters]
     return messages
 
 

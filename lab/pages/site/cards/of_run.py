@@ -97,5 +97,6 @@ def _add_facts(card: Card, fields: dict[str, str], lang: str) -> None:
     is_later = not fields["failure"].startswith(fields["broken"])
     if is_later and not fields["stopped"]:
         card.add_fact("later", fields["failure"], lang)
+    card.add_fact("details", fields["note"], lang)
     if fields["statics"]:
         card.add_fact("caution", say(lang, "statics"), lang)

@@ -14,6 +14,7 @@ WORDS = {
     "label-rule": ("Rule “{name}”", "规则“{name}”"),
     "label-when": ("When", "时间"),
     "label-earlier": ("Before that", "在此之前"),
+    "label-details": ("Details", "详情"),
     "label-later": ("Later", "随后"),
     # --- values
     "unset": ("(not set)", "（未赋值）"),

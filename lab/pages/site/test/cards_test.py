@@ -161,6 +161,11 @@ class Contents(unittest.TestCase):
         self.assertEqual(["tick() raises `a`."], card.cause)
         self.assertEqual((Place("a.py", 2), "second"), (card.place, card.code))
 
+    def test_a_failure_has_its_note(self):
+        output = "\f\nfailure\tno leader\nnote\tS1 has a snapshot.\nended-at\t1.000\n"
+        card = of_run.card_of(output, "a.c", "", "en")
+        self.assertEqual(["S1 has a snapshot."], card.facts[-1].text)
+
     def test_both_languages_have_the_same_names(self):
         def names(text):
             return {name for _, name, _, _ in Formatter().parse(text) if name}
