@@ -52,7 +52,7 @@ for (const [colorScheme, locale, viewport] of [
 			await check("sharing");
 			await player.press("Escape");
 			const language = await player.text("#headline");
-			await player.press("l");
+			await player.pressInPicture("l");
 			truth((await player.text("#headline")) !== language, "the other language is the same");
 		},
 		{ colorScheme, locale, viewport, touch: viewport.width < 900 },
@@ -118,7 +118,7 @@ for (const viewport of SMALL) {
 			});
 			await player.settle();
 			equal(
-				(await measure()).seen.map((row) => row[1]),
+				(await measure()).seen.map((row) => row[2]), // after a snapshot and an empty entry
 				Array(5).fill("a=1"),
 				"the oldest",
 			);

@@ -8,31 +8,24 @@ import { pathToFileURL } from "node:url";
 import { equal, test, truth } from "../../browser/harness.mjs";
 import { folder, hashOf, runPlayerTests } from "./page_testing.mjs";
 
-test("Space stops and starts time wherever the focus is", async (player) => {
+test("Space stops and starts time in the picture, and presses a button elsewhere", async (player) => {
 	await player.open("right", { running: true });
 	const stands = async () =>
 		/Continue/.test(await player.page.getAttribute("#play", "aria-label"));
-	for (const place of [
-		"#write",
-		"#speed",
-		"#time-slider",
-		"[data-place='1']",
-		"#log-scroll",
-		"#new",
-	]) {
-		const before = await stands();
+	for (const expected of [true, false]) {
+		await player.pressInPicture("Space");
+		equal(await stands(), expected, "whether time stands");
+	}
+	for (const place of ["#speed", "#log-scroll", "#write"]) {
 		await player.page.focus(place);
 		await player.press("Space");
-		truth((await stands()) !== before, `nothing comes of it at ${place}`);
+		truth(!(await stands()), `time stops at ${place}`);
 	}
-	truth(!(await stands()), "time stands");
-	await player.click("[data-place='1']");
+	equal((await player.done()).length, 1, "the writes");
+
+	await player.page.focus("[data-place='1']");
 	await player.press("Space");
-	truth(
-		!(await stands()) && !(await player.page.isVisible("#menu")),
-		"a menu keeps time standing",
-	);
-	equal(await player.done(), [], "what was done by it");
+	truth(await player.page.isVisible("#menu"), "the node has no menu");
 });
 
 test("addresses that one can read", async (player) => {

@@ -177,7 +177,7 @@ test("a run is a link and a file", async (player) => {
 	await player.page.setInputFiles("#file", path);
 	await player.logs(/Node 1 is stopped/);
 	equal(await player.text("#event-log"), eventLog, "what has happened, by the file");
-	await player.press("2", "s");
+	await player.pressInPicture("2", "s");
 	equal((await player.done()).slice(0, 2), done.slice(0, 2), "what was done before");
 });
 
@@ -216,7 +216,7 @@ test("a mission ticks off its stages, and ends with what one has understood", as
 	await player.click('[data-mission="new-leader"]');
 	await player.click("#tip");
 	truth((await player.text(".tip-text")).includes("stop it"), "no hint");
-	await player.press("1", "e");
+	await player.pressInPicture("1", "e");
 	equal(await player.page.locator(".stages .done").count(), 0, "stages at first");
 	await player.press("s");
 	await player.page.waitForFunction(
@@ -241,7 +241,7 @@ test("a bug is caught, and the page shows where it was", async (player) => {
 	await player.page.waitForSelector("#leave"); // until then, the other raft.c is running
 	await player.says(/Node 1 leads/);
 	await player.click("#play");
-	await player.press("2", "e", "3", "e");
+	await player.pressInPicture("2", "e", "3", "e");
 	await player.click("#play");
 	await player.page.waitForSelector(".changed");
 	truth(

@@ -91,6 +91,12 @@ class Player {
 		await this.settle();
 	}
 
+	// Presses keys after a button outside the picture has had the focus.
+	async pressInPicture(...keys) {
+		await this.focusPicture();
+		await this.press(...keys);
+	}
+
 	// Waits until the text of an element matches the pattern.
 	shows(selector, pattern) {
 		const matches = ([css, source]) =>

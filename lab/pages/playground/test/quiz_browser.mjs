@@ -113,6 +113,7 @@ test(
 			(await page.textContent(".quiz-options .wrong p")).includes(plain(wrong.why.en)),
 			"the reason is missing",
 		);
+		await page.focus(".quiz .stage");
 		await page.keyboard.press("l");
 		truth(
 			(await page.textContent(".quiz-options .wrong p")).includes(plain(wrong.why.zh)),

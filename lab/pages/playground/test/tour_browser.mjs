@@ -108,13 +108,14 @@ test("the timeline of five nodes has no spare nodes", async (visitor) => {
 	);
 });
 
-test("the tour's logs begin at index 1 and hold only writes, until you leave it", async (visitor) => {
+test("the tour's logs begin at index 1 and hold only writes, until you ask for details", async (visitor) => {
 	const texts = (selector) => visitor.page.locator(selector).allTextContents();
 	await visitor.open("right", "#tour=20");
 	await visitor.counts("[data-log] .committed", 10);
 	equal(await texts(".log-indexes > *"), ["index", "1", "2"], "the indexes");
 	equal(await texts('[data-log="1"] .entry > :is(b, i)'), ["a=1", "a=3"], "the commands");
 	await visitor.page.keyboard.press("Escape");
+	await visitor.page.click("#details");
 	await visitor.counts('[data-log="1"] .entry > i', 3);
 });
 
@@ -260,6 +261,7 @@ test(
 			await page.keyboard.press("ArrowRight");
 			await page.waitForSelector(`.tour-where[aria-label^="Step ${step} "]`);
 		}
+		await page.focus("#stage");
 		await page.keyboard.press("W");
 		await page.evaluate(() => window.resumeFrames());
 		await page.locator('[data-log="5"] .committed', { hasText: "a=1" }).waitFor();

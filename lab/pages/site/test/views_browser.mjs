@@ -2,7 +2,7 @@
 // Goes from each view of a course to each other one, for views_test.py.
 //
 //	node views_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/
-import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, notEqual, ok } from "node:assert/strict";
 import {
 	ARGUMENTS,
 	browser,
@@ -166,6 +166,10 @@ await run({
 		match(await page.innerText(".run-failure"), /RequestVote 2.*votes once per term/);
 		match(await page.innerText(".run-timeline .handler"), /raft_request_vote$/);
 		match(await page.innerText(".run-timeline .explanation li.now"), /votes for server/);
+		const [, guilty] = (await page.innerText(".run-failure")).match(/Server (\d) votes/);
+		const firstRow = page.locator(".run-timeline .nodes tbody tr").first();
+		match(await firstRow.innerText(), new RegExp(`^\\s*${guilty}`));
+		doesNotMatch(await page.innerText(".run-timeline .nodes header"), /empty/);
 		const lineAtCursor = ({ state }) => state.doc.lineAt(state.selection.main.head).text;
 		ok((await inEditor(page, lineAtCursor)).includes("raft_request_vote("));
 	},
