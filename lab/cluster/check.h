@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The hooks by which the cluster calls its judge. A program links one implementation of them:
- * lab/judge/, or the empty functions of lab/questions/compute/unjudged.c.
+ * lab/judge/check*.c, or the empty functions of lab/judge/unchecked.c.
  *
  * The judge checks Raft's promises (paper figure 3) after every step of every node.
  *
@@ -39,8 +39,8 @@ void sim_check_snapshot(struct sim *sim, struct sim_node *n, const struct raft_s
  * is a membership change, raft has been told. */
 void sim_check_apply(struct sim *sim, struct sim_node *n, const struct raft_entry *e);
 
-/* sim_check_entry finds a node's entry at index i without calling raft, which may panic.
- * Returns: NULL if there is none. */
+/* sim_check_entry finds a node's entry at index i without calling raft, which may panic. The
+ * cluster itself has this function. Returns: NULL if there is none. */
 const struct raft_entry *sim_check_entry(const struct sim_node *n, raft_index i);
 
 /* sim_check_history judges the clients' history (linearizable.h). With lease_reads, a read may be

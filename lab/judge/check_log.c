@@ -201,18 +201,6 @@ static void judge_gone(
 
 /* ---- Looking ----------------------------------------------------------------------- */
 
-const struct raft_entry *sim_check_entry(const struct sim_node *n, raft_index i)
-{
-	const struct unstable *u = n->rn ? &n->rn->raft->raft_log.unstable : NULL;
-	const struct raft_entries *disk = &n->disk.cached->ents;
-
-	if (u && i >= u->offset)
-		return i - u->offset < u->entries.len ? &u->entries.v[i - u->offset] : NULL;
-	if (i <= disk->v[0].index || i - disk->v[0].index >= disk->len)
-		return NULL;
-	return &disk->v[i - disk->v[0].index];
-}
-
 /* look_at_entry compares the entry at i with the previous check. Returns: false after a failure. */
 static bool look_at_entry(struct sim *sim, struct sim_node *n, raft_index i, bool leads)
 {

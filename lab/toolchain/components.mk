@@ -14,8 +14,12 @@ sources.labkit     := lab/labkit/% lab/process/%
 sources.labkit-core := lab/labkit/language.c lab/labkit/mask.c lab/labkit/seen.c lab/labkit/text.c
 
 # A simulated cluster with its checks and random faults. The questions need only the nodes and their network.
-sources.cluster      := lab/cluster/% lab/judge/% lab/sim/chaos/%
-sources.bare-cluster := lab/cluster/% -lab/cluster/trace%
+sources.cluster      := lab/cluster/% lab/judge/% lab/sim/chaos/% -lab/judge/unchecked.c
+sources.bare-cluster := lab/cluster/% lab/judge/unchecked.c -lab/cluster/trace%
+
+# A cluster that plays plans, and is judged only by its harm (lab/sim/search/plan.h). Its runs can be recorded.
+sources.harm := lab/cluster/% lab/judge/harm.c lab/judge/unchecked.c lab/sim/search/plan% lab/labkit/language.c \
+	lab/labkit/seen.c lab/labkit/text.c lab/timeline/% -lab/timeline/page.c
 
 sources.libsim := $(sources.cluster) $(sources.labkit-core) lab/labkit/record.c lab/labkit/departure.c \
 	lab/process/% lab/sim/% lab/timeline/%

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The probe has these empty functions in place of the judge and the record. Its clusters begin in
- * the middle of a run, and its wrong versions must go on after they have broken a promise.
+ * Link these empty functions in place of check*.c and progress.c, and a run goes on after it has
+ * broken an invariant. Only a panic ends it.
  */
 #include "lab/cluster/sim_internal.h"
 
@@ -30,18 +30,3 @@ void sim_check_apply(struct sim *sim, struct sim_node *n, const struct raft_entr
 void sim_check_history(struct sim *sim) {}
 
 void sim_calm(struct sim *sim, unsigned ticks, bool majority) {}
-
-void sim_trace_event(struct sim_trace *t, const struct sim_action *a) {}
-
-void sim_trace_line(struct sim_trace *t, bool note, const char *file, int line, const char *text) {}
-
-void sim_trace_node(struct sim_trace *t, const struct sim_node *n) {}
-
-void sim_trace_sent(struct sim_trace *t, const struct sim_packet *p, enum sim_fate delivery) {}
-
-void sim_trace_arrived(
-	struct sim_trace *t, const struct sim_packet *p, enum sim_fate delivery, bool copy)
-{
-}
-
-void sim_trace_answer(struct sim_trace *t, size_t op) {}

@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Compiles the nodes once, and a student's rules.c for each check."""
+
+import fcntl
+import hashlib
+import os
+import tempfile
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from lab.courses.rules.sealed import Files, write_out
+from lab.courses.rules.table import FILE, HEADER, HERE, RULES
+from lab.toolchain import native
+from lab.toolchain.native import NotBuilt
+
+COURSE = "lab/courses/rules"
+OUR_RULES = f"{COURSE}/{FILE}"
+COMPILE = native.TOP / "lab/tester/compile.sh"
+# Without -fno-pie, an address of the running program would not be one of the file.
+STUDENTS_FLAGS = (
+    *("-std=c11", "-O0", "-g", "-fno-pie", "-fwrapv", "-fno-stack-protector"),
+    *("-ffunction-sections", "-fdata-sections"),  # for purity.py
+    *("-Wall", "-Werror=return-type"),
+)
+
+
+def run(*command: native.Word, cwd: Path, lang: str = "en") -> str:
+    """Runs a tool that must not fail. Returns: its output."""
+    status, output = native.run_limited(command, cwd, env=native.ENV | {"RAFTLAB_LANG": lang})
+    if status:
+        raise NotBuilt(output)
+    return output
+
+
+def cached(folder: Path, name: str, files: Files, make: Callable[[Path, Path], None]) -> Path:
+    """A folder with the products of these files. If it is missing, make(tree, products) fills it
+    from a temporary tree that has the files."""
+    digest = hashlib.sha256(repr([native.compiler(), sorted(files)]).encode())
+    for path in sorted(files):
+        digest.update(files[path])
+    products = folder / f"{name}-{digest.hexdigest()[:16]}"
+
+    folder.mkdir(parents=True, exist_ok=True)
+    with open(folder / f"{name}.lock", "w", encoding="ascii") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if products.exists():
+            return products
+        with (
+            tempfile.TemporaryDirectory(prefix="raftlab.") as tree,
+            tempfile.TemporaryDirectory(dir=folder) as aside,
+        ):
+            write_out(files, Path(tree))
+            new = Path(aside, name)
+            new.mkdir()
+            make(Path(tree), new)
+            os.rename(new, products)
+    return products
+
+
+def checker_base(files: Files, folder: Path, waiting: Callable[[], None]) -> Path:
+    """One object with all of the checker but the student's rules. waiting() is called if it must
+    be compiled."""
+
+    def compile_one(name: str, tree: Path) -> str:
+        flags = [*native.LANGUAGE, "-O1", "-w", "-pipe", "-I."]
+        if name == OUR_RULES:
+            flags += [f"-D{rule.name}=our_{rule.name}" for rule in RULES]
+        run(*native.compiler(), *flags, "-c", "-o", name + ".o", name, cwd=tree)
+        return name + ".o"
+
+    def make(tree: Path, products: Path) -> None:
+        waiting()
+        sources = sorted(name for name in files if name.endswith(".c"))
+        with ThreadPoolExecutor(native.jobs()) as pool:
+            objects = list(pool.map(lambda name: compile_one(name, tree), sources))
+        run(*native.compiler(), "-nostdlib", "-r", "-o", products / "base.o", *objects, cwd=tree)
+
+    return cached(folder.absolute(), "checker", files, make) / "base.o"
+
+
+def compile_rules(source: bytes, folder: Path, lang: str) -> str:
+    """Makes rules.o in a scratch folder, with the original header. Only the eight rules stay
+    global. Returns: the compiler's warnings. Raises NotBuilt."""
+    (folder / FILE).write_bytes(source)
+    (folder / HEADER).write_bytes((HERE / HEADER).read_bytes())
+    exports = " ".join(rule.name for rule in RULES)
+    compiler = [*native.compiler(), *STUDENTS_FLAGS]
+    return run("sh", COMPILE, FILE, "rules.o", HEADER, exports, *compiler, cwd=folder, lang=lang)
+
+
+def link_checker(base: Path, folder: Path, *flags: str) -> Path:
+    """Links the rules.o of a folder."""
+    run(*native.compiler(), "-no-pie", *flags, "-o", "checker", "rules.o", base, cwd=folder)
+    return folder / "checker"

@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Checks a rules.c: each rule with our other seven, and then the student's rules together."""
+
+import json
+import re
+import signal
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from subprocess import CompletedProcess
+
+from lab.courses.rules import build, findings
+from lab.courses.rules.messages import words_in
+from lab.courses.rules.purity import CompiledRules
+from lab.courses.rules.table import FILE, HERE, RULES, Rule
+from lab.timeline.harm.history import Json
+from lab.toolchain import native
+from lab.toolchain.native import NotBuilt
+
+KEPT_RUNS = HERE / "runs.txt"
+# The search ends after so many events, so a verdict does not depend on the machine.
+EVENTS = 100_000
+# A right rule takes a fraction of a second. This limit ends only one that is absurdly slow.
+SECONDS_MAX = 15
+
+
+@dataclass(frozen=True)
+class Result:
+    """The result for a rule, or for several rules together."""
+
+    rule: Rule | None  # None: several rules together, which did no harm
+    runs: int = 0
+    harm: findings.Harm | None = None
+    problem: str = ""  # "rules.c:LINE: sentence", if the rule can't be run
+    args: tuple[int, ...] = ()  # of a call that crashed, or did not return
+    is_together: bool = False
+
+    @property
+    def passes(self) -> bool:
+        return not self.harm and not self.problem
+
+
+def kept_runs() -> dict[str, str]:
+    """The plans of runs.txt, by their names."""
+    text = KEPT_RUNS.read_text(encoding="utf-8")
+    return dict(re.findall(r"^([a-z][\w-]*)\s+(\d:.*\S)", text, re.M))
+
+
+class Checker:
+    """A student's rules, linked to the nodes in a scratch folder."""
+
+    def __init__(self, source: bytes, base: Path, folder: Path, lang: str) -> None:
+        """Raises NotBuilt with the compiler's message."""
+        self.text = source.decode(errors="replace")
+        self.folder = folder
+        self.words = words_in(lang)
+        self.plans = list(kept_runs().values())
+        self.warnings = build.compile_rules(source, folder, lang)
+        self.compiled = CompiledRules(folder)
+        for rule in RULES:
+            if rule.name not in self.compiled.defined:
+                raise NotBuilt(self.words("missing", rule=rule.name))
+
+        # A rule that calls an unknown function is never run, and the others keep their points.
+        flags = ["-Wl,--unresolved-symbols=ignore-all"] if self.compiled.impurities else []
+        self.program = build.link_checker(base, folder, *flags)
+
+    def results(self, rules: Sequence[Rule] = RULES) -> Iterator[Result]:
+        """A result for each rule. If several pass, a last result is for those together."""
+        like_ours, runs = self._like_ours(rules)
+        passed = []
+        for rule in rules:
+            result = Result(rule, runs) if rule in like_ours else self.check(rule)
+            if result.passes:
+                passed.append(result)
+            yield result
+
+        differing = [result.rule for result in passed if result.rule not in like_ours]
+        if len(differing) > 1:
+            yield self.search([result.rule for result in passed if result.rule])
+        elif len(passed) > 1:  # a search would repeat the longest so far
+            yield Result(None, max(result.runs for result in passed), is_together=True)
+
+    def _like_ours(self, rules: Sequence[Rule]) -> tuple[list[Rule], int]:
+        """The rules that answer as ours in all runs of a search, and the number of those runs. One
+        search for all of them saves time. A rule that crashes hides the result for the others."""
+        pure = [rule for rule in rules if not self.compiled.impurity_of(rule.name)]
+        done = self._run("compare", pure, EVENTS, seed=1)
+        last = {} if done.returncode else list(_objects(done.stdout))[-1]
+        if "differing" not in last:
+            return [], 0
+        return [rule for rule in pure if not rule.bit & last["differing"]], last["runs"]
+
+    def check(self, rule: Rule) -> Result:
+        impurity = self.compiled.impurity_of(rule.name)
+        if not impurity:
+            return self.search([rule])
+        sentence = self.words(impurity.kind, name=impurity.name)
+        return Result(rule, problem=self._placed(impurity.line, rule, sentence))
+
+    def _run(self, mode: str, rules: list[Rule], events: int, seed: int) -> CompletedProcess[str]:
+        bits = sum(rule.bit for rule in rules)
+        command: list[native.Word] = [self.program, mode, str(bits), str(events), str(seed)]
+        plans = "".join(plan + "\n" for plan in self.plans)
+        return native.run(*command, stdin=plans, seconds=SECONDS_MAX * events / EVENTS)
+
+    def search(self, rules: list[Rule], events: int = EVENTS, seed: int = 1) -> Result:
+        is_together = len(rules) > 1
+        done = self._run("search", rules, events, seed)
+        if done.returncode:
+            key = "slow" if done.returncode == -signal.SIGKILL else "broken"
+            sentence = self.words(key, rule=rules[0].name, status=done.returncode, seconds=SECONDS_MAX)
+            return Result(rules[0], problem=self._placed(0, rules[0], sentence))
+
+        *printed, last = _objects(done.stdout)
+        if "stopped" in last:
+            return self._stopped(last)
+        if not printed:
+            return Result(None if is_together else rules[0], last["runs"], is_together=is_together)
+        harm = findings.clearest(printed, self.words)
+        return Result(harm.rule, last["runs"], harm, is_together=is_together)
+
+    def _stopped(self, stop: Json) -> Result:
+        rule = RULES[stop["rule"]]
+        place = build.run("addr2line", "-e", "checker", hex(stop["address"]), cwd=self.folder)
+        found = re.search(rf"\b{re.escape(FILE)}:(\d+)", place)
+        sentence = self.words(stop["stopped"], call=rule.call(stop["args"]))
+        problem = self._placed(int(found[1]) if found else 0, rule, sentence)
+        return Result(rule, problem=problem, args=tuple(stop["args"]))
+
+    def _placed(self, line: int, rule: Rule, sentence: str) -> str:
+        return f"{FILE}:{line or rule.line_in(self.text)}: {sentence}"
+
+
+def _objects(text: str) -> Iterator[Json]:
+    """The objects of a text that has several, each of which may have many lines."""
+    decoder = json.JSONDecoder()
+    text = text.rstrip()
+    place = 0
+    while place < len(text):
+        found, place = decoder.raw_decode(text, text.index("{", place))
+        yield found

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Chooses between the student's rules and ours, and notes where their answers differ. A difference
+ * is no verdict. It guides the search, and it helps to mark the decision that caused a harm.
+ */
+#ifndef LAB_COURSES_RULES_CHECKER_DECIDE_H
+#define LAB_COURSES_RULES_CHECKER_DECIDE_H
+
+#include "lab/courses/rules/checker/hooks.h"
+#include "lab/sim/search/plan.h"
+
+#define DECISION_ARGS_MAX PLAN_NODES_MAX
+#define DECISIONS_MAX 48
+
+/* A call of a student's rule. */
+struct decision {
+	enum rule rule;
+	int64_t args[DECISION_ARGS_MAX];
+	size_t n;
+	int64_t answer, our_answer;
+	size_t call;  /* how many calls of the student's rules came before it in its run */
+	size_t event; /* of the trace */
+};
+
+struct decider {
+	unsigned students_rules; /* a bit for each rule that is the student's */
+	size_t calls;            /* of the student's rules */
+	unsigned differing_rules; /* a bit for each rule that has had a difference */
+	bool only_compares;       /* our answers count, and differences guide no search */
+	size_t differences;      /* calls whose answer differed from ours */
+
+	/* If trace is not NULL, the first differences are recorded. */
+	const struct sim_trace *trace;
+	struct decision recorded[DECISIONS_MAX];
+	size_t recorded_len;
+
+	/* If not NULL, our rule answers this call; with corrects_equal, all with its arguments. */
+	const struct decision *corrected;
+	bool corrects_equal;
+
+	size_t stop_before; /* decide_marked() is called before this call, from 1; 0: never */
+};
+
+extern struct decider decider;
+
+/* decide_marked does nothing. gdb has a breakpoint here. */
+void decide_marked(void);
+
+/* decision_json writes the rule and its arguments, as fields of an open object. */
+void decision_json(struct json *j, const struct decision *decision);
+
+#endif

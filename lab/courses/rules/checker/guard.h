@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Watches the calls of a student's rules. If one crashes or does not return, the program writes
+ * this line and ends:
+ *
+ *	{"stopped": "crash", "division" or "loop", "address": of the instruction, "rule", "args"}
+ */
+#ifndef LAB_COURSES_RULES_CHECKER_GUARD_H
+#define LAB_COURSES_RULES_CHECKER_GUARD_H
+
+#include "lab/courses/rules/checker/decide.h"
+
+/* guard_begin starts to watch, and confines the process. From now on, the output of the student's
+ * rules goes nowhere. Returns: the file for the results, which was standard output. */
+FILE *guard_begin(void);
+
+/* guard_enter is called before a rule. Returns: a copy of its arguments, which the rule may change.
+ * A read beyond their end crashes. */
+int64_t *guard_enter(const struct decision *decision);
+void guard_leave(void);
+
+#endif

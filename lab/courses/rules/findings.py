@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Turns the harmful runs that the checker has found into explanations, and chooses the clearest."""
+
+from dataclasses import dataclass
+
+from lab.courses.rules import marks
+from lab.courses.rules.table import Rule
+from lab.timeline.harm.explanation import Explainer, Explanation
+from lab.timeline.harm.history import History, Json
+from lab.timeline.harm.words import Words
+
+# A terminal has 24 lines. The command, a heading, the advice and the next prompt take the others.
+LINES_MAX = 19
+# These add to the cost of a plan (lab/sim/search/plan_shrink.c). Damaged data teaches most.
+HARM_COST = {"lost": 0, "two-leaders": 0, "diverged": 130, "panic": 400}
+STANDSTILL_COST = 300
+GAP_COST = 120
+LINE_COST = 10
+
+
+@dataclass(frozen=True)
+class Harm:
+    """A harmful run, and its explanation."""
+
+    kind: str
+    plan: str
+    decision: marks.Decision
+    explanation: Explanation
+    run: Json  # lab/timeline/format.md
+    nodes: list[int]  # at which the harm shows
+    cost: int  # for a reader
+
+    @property
+    def rule(self) -> Rule:
+        return self.decision.rule
+
+    @property
+    def fits(self) -> bool:
+        return self.explanation.is_whole and len(self.explanation.lines()) <= LINES_MAX
+
+
+def explained(found: Json, run: Json, words: Words) -> Harm:
+    """found and run: the two lines that the checker prints for a harm."""
+    history = History(run)
+    kind = found["harm"]["kind"]
+    decisions = [marks.Decision.from_json(one) for one in found["decisions"]]
+    if not decisions:
+        raise ValueError(f"our own rules do harm in this run, so the lab is wrong: {found['plan']}")
+
+    standstill_from = 0 if kind in HARM_COST else found["recovery"]
+    decision, mark, gaps = marks.choose(decisions, history, standstill_from, words)
+    explanation = Explainer(history, found["harm"], found["recovery"], words).explain(mark)
+    cost = found["cost"] + HARM_COST.get(kind, STANDSTILL_COST) + GAP_COST * gaps
+    cost += LINE_COST * len(explanation.lines())
+    return Harm(kind, found["plan"], decision, explanation, run, found["harm"]["nodes"], cost)
+
+
+def clearest(printed: list[Json], words: Words) -> Harm:
+    """printed: the checker's lines for one harm or more."""
+    pairs = zip(printed[::2], printed[1::2], strict=True)
+    harms = [explained(found, run, words) for found, run in pairs]
+    return min(harms, key=lambda harm: (not harm.fits, harm.cost))

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A rule's answer must depend only on its arguments. This module reads a compiled rules.c, and finds
+the variables that outlast a call, and the calls of functions such as rand()."""
+
+import re
+from collections import defaultdict
+from dataclasses import dataclass
+from pathlib import Path
+
+from lab.courses.rules.build import run
+
+# The functions of libc that a rule may use. A compiler may turn one into another.
+ALLOWED = re.compile(
+    r"_*(?:f?printf|f?puts|putchar|f?putc|fwrite|fflush|stdout|stderr|assert_fail|abort|qsort|"
+    r"bsearch|mem(?:cpy|move|set|cmp)|(?:l|ll|imax)?abs|malloc|calloc|realloc|free|"
+    r"GLOBAL_OFFSET_TABLE_|\w+[dt]i[23])(?:_chk)?"
+)
+WRITABLE = "bBdDCgGsS"  # nm's types of symbols
+RELOCATIONS = re.compile(r"^Relocation section '\.rela?(\S+)'|^[0-9a-f]+ +\S+ +\S+ +\S+ +(\S+)")
+SECTION = re.compile(r"^\.(?:text|rodata|t?bss|t?data(?:\.rel(?:\.ro)?(?:\.local)?)?)\.")
+
+
+@dataclass(frozen=True)
+class Impurity:
+    kind: str  # "variable" or "function"
+    name: str
+    line: int  # 0: unknown
+
+
+class CompiledRules:
+    """Requires: each function and variable has a section of its own."""
+
+    def __init__(self, folder: Path) -> None:
+        self.defined = set()
+        self.impurities = {}  # by symbol
+        for line in run("nm", "-P", "-l", "rules.o", cwd=folder).splitlines():
+            symbol, kind = line.split()[:2]
+            place = re.search(r":(\d+)$", line)
+            number = int(place[1]) if place else 0
+            if kind == "T":
+                self.defined.add(symbol)
+            elif kind in WRITABLE:
+                # A function's static variable is `count.0` for gcc, and `rule.count` for clang.
+                name = re.sub(r"\.\d+$", "", symbol).rpartition(".")[2]
+                self.impurities[symbol] = Impurity("variable", name, number)
+            elif kind in "Uw" and not ALLOWED.fullmatch(symbol):
+                self.impurities[symbol] = Impurity("function", symbol, number)
+
+        self.uses: dict[str, list[str]] = defaultdict(list)
+        user = ""
+        for line in run("readelf", "-rW", "rules.o", cwd=folder).splitlines():
+            found = RELOCATIONS.match(line)
+            if found and found[1]:
+                user = SECTION.sub("", found[1])
+            elif found:
+                self.uses[user].append(SECTION.sub("", found[2]))
+
+    def impurity_of(self, function: str) -> Impurity | None:
+        """The first that a function uses, itself or through the functions that it calls."""
+        reached = [function]
+        for symbol in reached:
+            if symbol in self.impurities:
+                return self.impurities[symbol]
+            reached += [other for other in self.uses[symbol] if other not in reached]
+        return None

@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The eight rules, from rules.h."""
+
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+HERE = Path(__file__).parent
+FILE = "rules.c"
+HEADER = "rules.h"
+DECLARATION = re.compile(r"^(bool|int64_t) (\w+)\((.*)\);$", re.M)
+COMMENT = re.compile(r"/\*.*?\*/|//[^\n]*", re.S)
+
+
+@dataclass(frozen=True)
+class Rule:
+    number: int  # from 1
+    name: str
+    result: str  # its type
+    parameters: tuple[tuple[str, str], ...]  # types and names
+
+    @property
+    def bit(self) -> int:
+        """Its bit in the checker's set of rules."""
+        return 1 << (self.number - 1)
+
+    def call(self, args: list[int]) -> str:
+        """Such as may_vote(voted_for=1, candidate=2). A line may break only after a comma."""
+        if self.parameters[0][1].endswith("[]"):
+            array = ", ".join(map(str, args))
+            return f"{self.name}(stored={{{array}}}, n={len(args)})"
+        pairs = zip(self.parameters, args, strict=True)
+        shown = ", ".join(f"{name}={as_c(kind, value)}" for (kind, name), value in pairs)
+        return f"{self.name}({shown})"
+
+    def definition(self, text: str) -> re.Match[str] | None:
+        """The rule's name and its parameters, up to the opening brace of its body."""
+        code = COMMENT.sub(lambda comment: re.sub(r"[^\n]", " ", comment[0]), text)
+        return re.search(rf"\b{self.name}\s*\([^;{{}}]*\)\s*\{{", code)
+
+    def line_in(self, text: str) -> int:
+        """The line at which a text defines the rule; 1 if that is not clear."""
+        found = self.definition(text)
+        return 1 + text.count("\n", 0, found.start()) if found else 1
+
+
+def as_c(kind: str, value: int) -> str:
+    return str(bool(value)).lower() if kind == "bool" else str(value)
+
+
+def _read() -> list[Rule]:
+    rules = []
+    header = (HERE / HEADER).read_text(encoding="utf-8")
+    for number, (result, name, parameters) in enumerate(DECLARATION.findall(header), 1):
+        pairs = tuple(re.findall(r"(\w+) ([\w\[\]]+)", parameters))
+        rules.append(Rule(number, name, result, pairs))
+    return rules
+
+
+RULES = _read()

@@ -1,0 +1,181 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Joins the facts of a run to sentences. The last sentence states the harm."""
+
+from dataclasses import dataclass, field, replace
+
+from lab.base.layout import wrap
+from lab.timeline.harm.drawing import COLUMNS, INDENT, draw
+from lab.timeline.harm.facts import COMMIT_KINDS, Clauses, Fact, facts_of, joined
+from lab.timeline.harm.history import Cluster, History, Json
+from lab.timeline.harm.words import Words
+
+SENTENCES_MAX = 6
+CLAUSES_MAX = 4  # in a sentence, unless that makes too many sentences
+# Texts in raft's panics, and the last sentence for each.
+PANICS = {
+    "tocommit(": "end-panic-commit",
+    "conflict with committed entry": "end-panic-delete",
+    "unstable.slice": "end-panic-gap",
+    "missing log entry": "end-panic-gap",
+}
+
+
+@dataclass(frozen=True)
+class Mark:
+    """The decision that has caused the harm. The caller knows what was decided, and words it."""
+
+    event: int
+    clause: str  # its subject is the event's node
+    code: str  # the call and its result
+    follows_log: bool = False  # it was made after the event had changed the node's log
+    covers: tuple[str, ...] = ()  # the kinds of the event's facts that the clause includes
+    also: list[int] = field(default_factory=list)  # other nodes that do the same
+
+
+@dataclass(frozen=True)
+class Sentence:
+    event: int  # the last that it describes
+    text: str
+    code: str = ""  # only the marked sentence has it
+
+
+@dataclass(frozen=True)
+class Explanation:
+    title: str
+    sentences: list[Sentence]
+    drawing: list[str]
+    is_whole: bool  # False: it leaves out the beginning of the run, or has too many sentences
+
+    def lines(self) -> list[str]:
+        lines = []
+        for number, sentence in enumerate(self.sentences, 1):
+            first, *rest = wrap(sentence.text, COLUMNS - 1 - len(INDENT))
+            lines.append(f"{'>' if sentence.code else ' '} {number}. {first}")
+            lines += [INDENT + line for line in rest]
+            if sentence.code:
+                lines += [INDENT + line for line in wrap(sentence.code, COLUMNS - 1 - len(INDENT))]
+        return [*lines, "", *self.drawing] if self.drawing else lines
+
+
+class Explainer:
+    """harm: as harm_json() writes it. recovery: the event from which all messages arrive, or 0."""
+
+    def __init__(self, history: History, harm: Json, recovery: int, words: Words) -> None:
+        self.history = history
+        self.harm = harm
+        self.words = words
+        self.facts = facts_of(history, harm, recovery)
+        forgets = any(fact.kind == "forgets" for fact in self.facts)
+        self.clauses = Clauses(history, words, forgets or harm["kind"] == "two-leaders")
+
+    def explain(self, mark: Mark) -> Explanation:
+        before, marked, after = self._split(mark)
+        for clauses_max in (CLAUSES_MAX, len(self.facts)):
+            first = self._sentences(before, clauses_max)
+            rest = [marked, *self._sentences(after, clauses_max), self._ending()]
+            if len(first) + len(rest) <= SENTENCES_MAX:
+                break
+
+        is_whole = len(first) + len(rest) <= SENTENCES_MAX
+        if not is_whole and len(first) > 1:
+            first = [Sentence(first[-1].event, self.words("omitted"))]
+        panels = [
+            (self.words("before", number=len(first) + 1), self._state_before(mark)),
+            (self.words("at-end"), self.history.as_last_seen(len(self.history.events) - 1)),
+        ]
+        title = self.words(self.harm["kind"])
+        return Explanation(title, first + rest, draw(panels, self.words), is_whole)
+
+    def _state_before(self, mark: Mark) -> Cluster:
+        cluster = self.history.as_last_seen(mark.event - 1)
+        if not mark.follows_log:
+            return cluster
+        node = replace(self.history.old(mark.event), log=self.history.new(mark.event).log)
+        return cluster | {self.history.node(mark.event): node}
+
+    def _split(self, mark: Mark) -> tuple[list[Fact], Sentence, list[Fact]]:
+        """The facts before the decision, its sentence, and the facts after it."""
+        before = [fact for fact in self.facts if fact.event < mark.event]
+        after = []
+        text = mark.clause
+        if mark.also:
+            key = "so-does" if len(mark.also) == 1 else "so-do"
+            text += self.words(key, nodes=self.words.nodes(mark.also))
+
+        for fact in self.facts[len(before) :]:
+            if fact.event > mark.event:
+                after.append(fact)
+            elif fact.kind in mark.covers:
+                continue
+            elif mark.follows_log and fact.kind not in COMMIT_KINDS:
+                before.append(fact)
+            elif mark.follows_log and not mark.also:
+                text += self.words("and-then", clause=self.clauses.of(fact))
+            else:
+                after.append(fact)
+        text = self.words("sentence", node=self.history.node(mark.event), clauses=text)
+        return before, Sentence(mark.event, text, mark.code), after
+
+    def _sentences(self, facts: list[Fact], clauses_max: int) -> list[Sentence]:
+        groups: list[list[Fact]] = []
+        for fact in joined(facts):
+            last = groups[-1] if groups else []
+            if last and last[0].subjects == fact.subjects and len(last) < clauses_max:
+                last.append(fact)
+            else:
+                groups.append([fact])
+        return [Sentence(group[-1].event, self._text(group)) for group in groups]
+
+    def _text(self, group: list[Fact]) -> str:
+        first = group[0]
+        noted = [self.clauses.of(fact) + self.clauses.minority_note(fact) for fact in group]
+        clauses = self.words.clauses(noted)
+        if len(first.subjects) > 1:
+            ids = self.words.listed(sorted(first.subjects))
+            return self.words("plural-sentence", ids=ids, clauses=clauses)
+
+        cluster = self.history.after[first.event]
+        subject = cluster[first.node]
+        is_deposed = any(node.role == "L" and node.term > subject.term for node in cluster.values())
+        is_stale = subject.role == "L" and is_deposed and first.kind != "wins"
+        key = "stale-sentence" if is_stale else "sentence"
+        return self.words(key, node=first.node, term=subject.term, clauses=clauses)
+
+    def _ending(self) -> Sentence:
+        return Sentence(len(self.history.events) - 1, self._harm_text())
+
+    def _harm_text(self) -> str:
+        kind = self.harm["kind"]
+        if kind == "no-leader":
+            return self.words("end-no-leader")
+
+        cluster = self.history.after[-1]
+        node = self.harm["nodes"][0]
+        other = self.harm["nodes"][-1]
+        if kind == "two-leaders":
+            return self.words("end-two-leaders", node=node, other=other, term=cluster[node].term)
+        if kind == "diverged":
+            index = self.harm["index"]
+            name = self.clauses.entry(cluster[node].at(index))
+            its = self.clauses.entry(cluster[other].at(index))
+            return self.words(
+                "end-diverged", index=index, node=node, name=name, other=other, its=its
+            )
+        if kind == "panic":
+            keys = [key for text, key in PANICS.items() if text in self.history.panic]
+            return self.words(keys[0] if keys else "end-panic", node=node, text=self.history.panic)
+
+        op = self.history.ops[self.harm["op"]]
+        if kind == "lost":
+            return self._lost(op, node)
+        return self.words("end-" + kind, node=node, name=self.history.name_of(op))
+
+    def _lost(self, op: Json, node: int) -> str:
+        name = self.history.name_of(op)
+        confirming_log = self.history.new(op["ret"]).log
+        index = 1 + [entry.name for entry in confirming_log].index(name)
+        leader = self.history.after[-1][node]
+        if index > leader.commit:
+            return self.words("end-lost-absent", name=name, node=node)
+        other = self.clauses.entry(leader.at(index))
+        return self.words("end-lost", name=name, node=node, other=other)
