@@ -22,16 +22,24 @@ EVENT_COLOURS = {
     "would-vote": "dim",
     "would-not-vote": "dim",
     "connected": "dim",
+    "is-cut": "warn",
 }
+# A member without a majority repeats these every second or two.
+REPEATED_EVENTS = ("times-out", "asks-at-once", "would-vote", "would-not-vote")
+# After these, such an event is shown again.
+TURNING_EVENTS = ("leads", "starts", "ended", "is-paused", "is-running", "is-cut", "is-healed")
 
 
 class Cluster(abc.ABC):
     quits_after_input = False  # whether Ctrl-D, or the end of piped commands, means `quit`
+    help = "help"  # the message that lists the commands
+    lists_commands_later = False  # whether the subclass shows that message when it is ready
 
     def __init__(self, members: list[Member], terminal: Terminal) -> None:
         self.members = members
         self.terminal = terminal
         self.leaders: dict[Member, int] = {}  # with their terms, until they step down or end
+        self.shown: set[tuple[Member, str]] = set()  # repeated events since the last turning one
 
     @abc.abstractmethod
     def introduce(self) -> None:
@@ -50,7 +58,8 @@ class Cluster(abc.ABC):
         """The key of its role, and [term, committed, applied]. None if it does not answer."""
 
     def event(self, member: Member, key: str, *values: str) -> None:
-        """Shows a message of words.py. "steps-down" is shown only for a leader."""
+        """Shows a message of words.py. "steps-down" is shown only for a leader, and a repeated
+        event only once."""
         if key == "steps-down" and member not in self.leaders:
             return
         if key == "leads":
@@ -58,13 +67,23 @@ class Cluster(abc.ABC):
         elif key in ("steps-down", "ended"):
             self.leaders.pop(member, None)
         text = self.terminal.text(key, *values)
+        if (member, text) in self.shown:
+            return
+        if key in REPEATED_EVENTS:
+            self.shown.add((member, text))
+        elif key in TURNING_EVENTS:
+            self.shown.clear()
         self.terminal.report(member.name, text, EVENT_COLOURS.get(key, ""))
 
     def active(self) -> list[Member]:
         return [member for member in self.members if member.is_active()]
 
+    def connected(self) -> list[Member]:
+        """The active members that can reach each other."""
+        return self.active()
+
     def has_majority(self) -> bool:
-        return len(self.active()) > len(self.members) // 2
+        return len(self.connected()) > len(self.members) // 2
 
     def leader(self) -> Member | None:
         """The leader with the highest term. It may be paused."""

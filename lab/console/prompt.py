@@ -34,10 +34,11 @@ class Prompt:
         try:
             word, *args = shlex.split(line)
         except ValueError:
-            self.terminal.say("help")
+            self.terminal.say(self.cluster.help)
             return
+        self.run(ALIASES.get(word, word), args)
 
-        word = ALIASES.get(word, word)
+    def run(self, word: str, args: list[str]) -> None:
         if word == "quit":
             raise KeyboardInterrupt
         if word == "status":
@@ -50,9 +51,9 @@ class Prompt:
             for member in self.choose_members(word, *args):
                 self.control(member, word)
         else:
-            self.terminal.say("help")
+            self.terminal.say(self.cluster.help)
 
-    def wait_for(self, condition: Callable[[], bool], seconds: int) -> None:
+    def wait_for(self, condition: Callable[[], bool], seconds: float) -> None:
         """Shows the cluster's events until the condition holds, or the time is over."""
         deadline = time.monotonic() + seconds
         while not condition() and time.monotonic() < deadline:
@@ -94,7 +95,8 @@ class Prompt:
             chosen = [member for member in members if not member.is_active()]
             reason = "all-up"
         elif command == "request":
-            chosen = [leader] if leader and leader.is_active() else self.cluster.active()[:1]
+            candidates = self.cluster.connected() or self.cluster.active()
+            chosen = [leader] if leader and leader in candidates else candidates[:1]
             reason = "none-runs"
         else:
             chosen = [leader] if leader else []
@@ -128,7 +130,7 @@ class Prompt:
 
     def is_election_over(self) -> bool:
         cluster = self.cluster
-        return cluster.leader() in cluster.active() or not cluster.has_majority()
+        return cluster.leader() in cluster.connected() or not cluster.has_majority()
 
     def request(self, key: str, value: str | None, name: str = "") -> None:
         cluster = self.cluster
@@ -141,6 +143,9 @@ class Prompt:
             else:
                 self.show_state(member)
 
+    def wait_for_answer(self, request: Request) -> None:
+        self.wait_for(request.is_answered, TIMEOUT_SECONDS)
+
     def send(self, member: Member, key: str, value: str | None) -> None:
         self.wait_for(lambda: member.listens() or not member.runs(), TIMEOUT_SECONDS)
         try:
@@ -148,7 +153,7 @@ class Prompt:
         except OSError as error:
             self.terminal.say("failed", self.terminal.translated(str(error)))
             return
-        self.wait_for(request.is_answered, TIMEOUT_SECONDS)
+        self.wait_for_answer(request)
         if not request.is_answered():
             request.connection.close()
             self.terminal.say("failed", self.terminal.text("no-answer"))

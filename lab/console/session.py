@@ -11,6 +11,7 @@ import tempfile
 from collections.abc import Iterator
 
 from lab.console.cluster import ENDS, Cluster
+from lab.console.editor import reader_for
 from lab.console.member import NAMES, Member
 from lab.console.ports import reserved_ports
 from lab.console.prompt import POLL_SECONDS, Prompt
@@ -45,44 +46,43 @@ def members(
         yield [Member(name, programs[i], port + 2 * i, folder) for i, name in enumerate(NAMES)]
 
 
-def obey_input(cluster: Cluster) -> bool:
+def obey_input(prompt: Prompt) -> bool:
     """Runs commands until the input ends. Returns: False if there is no input, as with nohup."""
-    prompt = Prompt(cluster)
-    rest = b""  # an incomplete last line
-    while not cluster.terminal.is_gone():
-        ready, _, _ = select.select([sys.stdin], [], [], POLL_SECONDS)
-        cluster.poll()
-        if not ready:
-            continue
-        try:
-            # Read without a buffer, which would hide lines from select().
-            typed = os.read(sys.stdin.fileno(), 1 << 16)
-        except OSError:  # in the background of a terminal
-            return False
-        if not typed:
-            prompt.obey(os.fsdecode(rest))
-            break
-        *lines, rest = (rest + typed).split(b"\n")
-        for line in lines:
-            prompt.obey(os.fsdecode(line))
+    with contextlib.closing(reader_for(prompt.terminal)) as reader:
+        while not prompt.terminal.is_gone():
+            while (line := reader.next_line()) is not None:
+                prompt.obey(line)
+            if reader.has_ended:
+                break
+            ready, _, _ = select.select([sys.stdin], [], [], POLL_SECONDS)
+            prompt.cluster.poll()
+            if not ready:
+                continue
+            try:
+                # Read without a buffer, which would hide lines from select().
+                reader.feed(os.read(sys.stdin.fileno(), 1 << 16))
+            except OSError:  # in the background of a terminal
+                return False
     return not os.path.samestat(os.fstat(sys.stdin.fileno()), os.stat(os.devnull))
 
 
-def run(cluster: Cluster) -> None:
+def run(cluster: Cluster, prompt_class: type[Prompt] = Prompt) -> None:
     """Starts the members, runs the user's commands, and stops the members."""
     terminal = cluster.terminal
+    prompt = prompt_class(cluster)
     try:
         terminal.say("folder", cluster.members[0].data.parent)
         cluster.introduce()
-        terminal.say("help")
+        if not cluster.lists_commands_later:
+            terminal.say(cluster.help)
         for member in cluster.members:
             cluster.start(member)
 
-        has_input = obey_input(cluster)
+        has_input = obey_input(prompt)
         if has_input and cluster.quits_after_input:
             return
         terminal.say("no-input", os.getpid())
-        Prompt(cluster).wait_for(terminal.is_gone, sys.maxsize)
+        prompt.wait_for(terminal.is_gone, sys.maxsize)
     finally:
         cluster.end()
         terminal.write_line()

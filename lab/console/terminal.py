@@ -8,6 +8,7 @@ from lab.base.layout import columns_of, wrap
 from lab.console.words import TRANSLATIONS, WORDS
 
 COLOURS = {"a": "36", "b": "33", "c": "35", "warn": "31", "dim": "2", "bold": "1"}
+ERASE_LINE = "\r\x1b[K"
 
 
 class Terminal:
@@ -19,6 +20,7 @@ class Terminal:
         self.coloured = sys.stdout.isatty() and "NO_COLOR" not in os.environ
         self.closed = False
         self.terminals = [fd for fd in (0, 1) if os.isatty(fd)]
+        self.last_line = ""  # the prompt and the unfinished command, below all other output
 
     def is_gone(self) -> bool:
         """SIGHUP may reach only make, which waits for us."""
@@ -33,13 +35,22 @@ class Terminal:
         end = "\x1b[0m"
         return begin + text.replace(end, end + begin) + end
 
-    def write_line(self, text: str = "") -> None:
+    def write(self, text: str) -> None:
         if self.closed:
             return
         try:
-            print(text, flush=True)
+            print(text, end="", flush=True)
         except OSError:
             self.closed = True
+
+    def write_line(self, text: str = "") -> None:
+        erase = ERASE_LINE if self.last_line else ""
+        self.write(f"{erase}{text}\n{self.last_line}")
+
+    def set_last_line(self, text: str) -> None:
+        if text != self.last_line:
+            self.last_line = text
+            self.write(ERASE_LINE + text)
 
     def text(self, key: str, *values: object) -> str:
         return self.words[key][self.lang == "zh"].format(*values)

@@ -106,6 +106,7 @@ struct config {
 	/* others, and unsafe */
 	bool enable_grpc_gateway;
 	bool lab_page;
+	char *lab_hold_file;
 	bool direct_dispatch;
 	char *feature_gates;
 	unsigned bootstrap_defrag_threshold_megabytes; /* 0: none */

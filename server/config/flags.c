@@ -185,6 +185,9 @@ static const struct config_flag flags[] = {
 	FLAG("lab-page", FLAG_BOOL, lab_page, "false",
 		"Serve the page /lab to clients: the cluster's members, their logs and messages, live.\n"
 		"    For a member without this flag, it shows what the others know."),
+	FLAG("lab-hold-file", FLAG_STRING, lab_hold_file, "",
+		"While this file exists, a leader counts no ticks: it sends no heartbeats, and does not\n"
+		"    step down without a majority. 'make cluster' uses this for a member that is cut off."),
 	FLAG("direct-dispatch", FLAG_BOOL, direct_dispatch, "true",
 		"Run raft in the thread that has work for it, which is faster. With false, or with\n"
 		"    --lab-page, raft runs only in the thread 'raft', which is easier to debug."),

@@ -12,6 +12,7 @@ import re
 import subprocess
 import sys
 import tempfile
+import time
 
 from lab.base.layout import width
 from server.test import testlib
@@ -72,6 +73,13 @@ class Terminal:
 
     def type(self, line):
         os.write(self.keyboard, line.encode() + b"\n")
+
+    def answer(self, command):
+        """The output of a command, in one line."""
+        before = len(self.text())
+        self.type(f"{command}\npause nobody")
+        until(lambda: "no such member" in self.text()[before:], f"{command} does not end")
+        return " ".join(self.text()[before:].split())
 
     def status(self):
         """Types `status`. Returns: {name: [role, term, committed, applied]}."""
@@ -180,6 +188,31 @@ def test_a_pause_leads_to_an_election_timeout():
 
         terminal.type("continue")
         until(lambda: terminal.put_at_each("ab", "2"), "they do not continue")
+
+
+def test_a_leader_that_is_cut_off_does_not_commit():
+    with (
+        tempfile.TemporaryDirectory(prefix="raftlab-") as folder,
+        contextlib.closing(Terminal(folder)) as terminal,
+    ):
+        terminal.wait_for("you can type", "the commands are not listed")
+        assert "LEADS" not in terminal.text_after("you can type"), terminal.text()
+        until(lambda: "commits (r4) OK" in terminal.answer("put x 1"), "no commit is described")
+
+        old = re.search(r"(\w) \| is cut off", terminal.answer("cut"))[1]
+        until(lambda: "LEADS" in terminal.text_after("is cut off"), "the others elect nobody")
+        time.sleep(2.5)  # without --lab-hold-file, it would step down meanwhile
+        answer = terminal.answer(f"put x 2 {old}")
+        entry = re.search(rf"{old} appends (\d+/\d+) ", answer)[1]
+        assert "1 of 3: not committed The request failed" in answer, answer
+        answer = terminal.answer("log")
+        equal(1, answer.count(f"{entry} x=2, not committed"))
+        assert "(empty)" in answer, answer
+        assert "is refused" not in terminal.text(), terminal.text()
+
+        terminal.type("heal")
+        until(lambda: "x=2" not in terminal.answer("log"), "the entry is not replaced")
+        until(lambda: "x 1" in terminal.answer(f"get x {old}"), "it does not catch up")
 
 
 def test_the_old_leader_follows_in_80_columns():
