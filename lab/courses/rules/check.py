@@ -32,7 +32,7 @@ class Result:
     runs: int = 0
     harm: findings.Harm | None = None
     problem: str = ""  # "rules.c:LINE: sentence", if the rule can't be run
-    args: tuple[int, ...] = ()  # of a call that crashed, or did not return
+    replay: tuple[str, ...] = ()  # the checker's arguments that stop before the faulty call
     is_together: bool = False
 
     @property
@@ -99,8 +99,7 @@ class Checker:
         return Result(rule, problem=self._placed(impurity.line, rule, sentence))
 
     def _run(self, mode: str, rules: list[Rule], events: int, seed: int) -> CompletedProcess[str]:
-        bits = sum(rule.bit for rule in rules)
-        command: list[native.Word] = [self.program, mode, str(bits), str(events), str(seed)]
+        command: list[native.Word] = [self.program, mode, _bits(rules), str(events), str(seed)]
         plans = "".join(plan + "\n" for plan in self.plans)
         return native.run(*command, stdin=plans, seconds=SECONDS_MAX * events / EVENTS)
 
@@ -118,7 +117,8 @@ class Checker:
         if not printed:
             return Result(None if is_together else rules[0], last["runs"], is_together=is_together)
         harm = findings.clearest(printed, self.words)
-        return Result(harm.rule, last["runs"], harm, is_together=is_together)
+        replay = ("replay", _bits(rules), str(harm.decision.call), harm.plan)
+        return Result(harm.rule, last["runs"], harm, replay=replay, is_together=is_together)
 
     def _stopped(self, stop: Json) -> Result:
         rule = RULES[stop["rule"]]
@@ -126,10 +126,15 @@ class Checker:
         found = re.search(rf"\b{re.escape(FILE)}:(\d+)", place)
         sentence = self.words(stop["stopped"], call=rule.call(stop["args"]))
         problem = self._placed(int(found[1]) if found else 0, rule, sentence)
-        return Result(rule, problem=problem, args=tuple(stop["args"]))
+        replay = ("ask", _bits([rule]), *map(str, stop["args"]))
+        return Result(rule, problem=problem, replay=replay)
 
     def _placed(self, line: int, rule: Rule, sentence: str) -> str:
         return f"{FILE}:{line or rule.line_in(self.text)}: {sentence}"
+
+
+def _bits(rules: list[Rule]) -> str:
+    return str(sum(rule.bit for rule in rules))
 
 
 def _objects(text: str) -> Iterator[Json]:

@@ -191,6 +191,7 @@ COMMANDS = {
         "Mend rules.c:{line}. Help: {script} hint {number} (or gdb {number}, timeline {number})",
         "请修改 rules.c:{line}。帮助：{script} hint {number}（或 gdb {number}、timeline {number}）",
     ),
+    "try-gdb": ("To stop in this call: {script} gdb {number}", "要停在这次调用中：{script} gdb {number}"),
     "no-harm": ("no harm in {runs:,} runs", "{runs:,} 次运行中没有危害"),
     "together": ("all eight together", "八条规则一起"),
     "passed": (

@@ -19,8 +19,7 @@ from lab.grader.reference import Reference
 from lab.mutants.mistakes import RAFT_C, Mistake
 from lab.pages import bundle
 from lab.pages.playground.build import in_script
-from lab.pages.rules.harm import Json, harms
-from lab.pages.rules.only_writes import with_only_writes
+from lab.pages.rules.only_writes import Json, harm_with_only_writes, with_only_writes
 from lab.pages.rules.rule import GROUPS, STEP_TICKS, Rule
 from lab.toolchain import components, native, simulator
 
@@ -72,13 +71,14 @@ def record(rule: Rule, switch: str, program: Path) -> Json:
     if done.returncode:
         raise ValueError(f"{where}: {done.stdout.strip()}")
 
-    # The recorder prints the broken promises, and then the run as JSON.
+    # The recorder prints the broken promises, a line with the harms, and then the run.
     lines = done.stdout.splitlines()
-    begin = next(n for n, line in enumerate(lines) if line.startswith("{"))
+    begin = next(n for n, line in enumerate(lines) if line.startswith("["))
     broken = set(lines[:begin])
-    run = with_only_writes(json.loads("".join(lines[begin:])))
+    whole_run = json.loads("".join(lines[begin + 1 :]))
+    run = with_only_writes(whole_run)
 
-    found = list(harms(run))
+    found = [harm_with_only_writes(harm, whole_run) for harm in json.loads(lines[begin])]
     harm = next((one for one in found if one["kind"] == rule.head["harm"]), None)
     if switch == "on" and (broken or found):
         raise ValueError(f"{where}: the run must end well, but has {sorted(broken)} and {found}")

@@ -5,8 +5,26 @@ etcd's logs begin with the cluster's members, and each leader adds an empty entr
 begin at index 1, and hold only the writes of clients."""
 
 import copy
+from typing import Any
 
-from lab.pages.rules.harm import Json, final_views
+Json = dict[str, Any]
+
+
+def final_views(run: Json) -> dict[int, Json]:
+    """The last view of each node. Its `entries` are (term, label) by index."""
+    views: dict[int, Json] = {node: {"entries": {}} for node in run["nodes"]}
+    for event in run["events"]:
+        view = views[event["n"]]
+        changes = event.get("s", {})
+        view |= changes
+
+        entries = view["entries"]
+        if "log" in changes:
+            log = changes["log"]
+            for index, cell in enumerate(log["cells"], start=log["from"]):
+                entries[index] = tuple(cell)
+        view["entries"] = {index: entries[index] for index in entries if index <= view["last"]}
+    return views
 
 
 def writes_up_to(view: Json, last: int) -> list[tuple[int, str]]:
@@ -27,6 +45,17 @@ def view_after(run: Json, number: int) -> Json:
     """The view of an event's node after that event."""
     events = run["events"][: number + 1]
     return final_views(run | {"events": events})[events[-1]["n"]]
+
+
+def harm_with_only_writes(harm: Json, run: Json) -> Json:
+    """The harm (lab/judge/harm.h) of a run, with the fields that its kind uses."""
+    shown = {"kind": harm["kind"], "nodes": harm["nodes"]}
+    if harm["kind"] == "diverged":
+        view = final_views(run)[harm["nodes"][0]]
+        shown["index"] = len(writes_up_to(view, harm["index"] - 1)) + 1
+    elif harm["kind"] != "two-leaders":
+        shown["op"] = harm["op"]
+    return shown
 
 
 def with_only_writes(run: Json) -> Json:

@@ -3,9 +3,10 @@
  * Plays the schedule on standard input to its end, even after a broken promise. The judge often
  * finds a mistake long before data is lost, and the gallery shows the loss.
  *
- * Prints a line for each promise that the judge finds broken, and then the run as one line of JSON
- * (lab/timeline/format.md). Link with --wrap=sim_fail and --wrap=sim_trace_node.
+ * Prints a line for each promise that the judge finds broken, a line with the harms at the end
+ * (lab/judge/harm.h), and the run as JSON (lab/timeline/format.md). Link with --wrap=sim_fail and --wrap=sim_trace_node.
  */
+#include "lab/judge/harm.h"
 #include "lab/sim/schedule/schedule.h"
 #include "lab/timeline/trace_json.h"
 
@@ -34,11 +35,24 @@ void __wrap_sim_trace_node(struct sim_trace *t, const struct sim_node *n)
 	t->last[n->id] = *view;
 }
 
+static void write_harms(const struct sim *sim)
+{
+	struct json j = json_to_file(stdout);
+
+	json_begin(&j, '[');
+	for (enum harm_kind kind = HARM_LOST; kind < HARM_KINDS_END; kind++) {
+		struct harm harm = harm_find(sim, kind);
+
+		if (harm.kind)
+			harm_json(&j, &harm);
+	}
+	json_end(&j, ']');
+	putchar('\n');
+}
+
 int main(void)
 {
-	struct sim_trace *trace = sim_trace_new();
 	struct sim_schedule s;
-	struct sim_failure panic;
 	char error[256];
 
 	if (!sim_schedule_read(stdin, "schedule", &s, error, sizeof(error))) {
@@ -46,12 +60,24 @@ int main(void)
 		return 1;
 	}
 	recording = true;
-	panic = sim_schedule_play(&s, trace, NULL);
-	if (panic.property)
-		fprintf(stderr, "%s\n", panic.text);
-	else
+
+	struct sim_trace *trace = sim_trace_new();
+	struct sim *sim = sim_new(&s.options);
+	sim_trace_begin(trace, sim);
+	for (size_t i = 0; i < s.actions.len; i++)
+		sim_do(sim, &s.actions.v[i]);
+	sim_finish(sim);
+	sim_trace_end(trace, sim);
+
+	bool has_panicked = sim->failure.property != SIM_NO_PROPERTY;
+	if (has_panicked) {
+		fprintf(stderr, "%s\n", sim->failure.text);
+	} else {
+		write_harms(sim);
 		sim_trace_json(stdout, trace, &(struct sim_trace_page){0});
+	}
+	sim_free(sim);
 	sim_trace_free(trace);
 	sim_schedule_free(&s);
-	return panic.property != SIM_NO_PROPERTY;
+	return has_panicked;
 }

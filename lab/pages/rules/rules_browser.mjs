@@ -107,6 +107,7 @@ test(
 		await open(page, "rules.html#rule=one-vote");
 		await shows(page, "Step 1 of 5");
 		equal(await page.getAttribute("#play", "aria-label"), "Play (space)", "the button");
+		await page.focus("[role=img][tabindex='0']");
 		for (const [key, text] of [
 			["ArrowLeft", "Step 1"],
 			["ArrowRight", "Step 2"],

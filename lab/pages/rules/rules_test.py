@@ -16,7 +16,7 @@ from lab.pages.browser.testing import (
     on_pages,
 )
 from lab.pages.rules.build import HERE, Recorders, page, record, recorded
-from lab.pages.rules.harm import final_views
+from lab.pages.rules.only_writes import final_views
 from lab.pages.rules.rule import GROUPS, RUNS, Rule
 
 

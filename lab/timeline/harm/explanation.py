@@ -46,6 +46,10 @@ class Explanation:
     drawing: list[str]
     is_whole: bool  # False: it leaves out the beginning of the run, or has too many sentences
 
+    @property
+    def marked(self) -> Sentence:
+        return next(sentence for sentence in self.sentences if sentence.code)
+
     def lines(self) -> list[str]:
         lines = []
         for number, sentence in enumerate(self.sentences, 1):

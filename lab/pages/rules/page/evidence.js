@@ -110,7 +110,7 @@ function evidenceLog(scene, node, indexes, showsDisks) {
 	const { harm } = scene;
 	const log = scene.logOf(node, indexes);
 	const entryAt = (index) => {
-		const hasDiverged = harm?.indexes?.includes(index) && harm.nodes[0] === node.id;
+		const hasDiverged = harm?.index === index && harm.nodes[0] === node.id;
 		return { ...log.entryAt(index), marks: hasDiverged ? ["harmed"] : [] };
 	};
 	const beside = [showsDisks && diskOf(scene, node), goneNote(scene, node, indexes)];

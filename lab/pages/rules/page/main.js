@@ -269,8 +269,9 @@ function follow(event) {
 }
 
 function rulesPageIgnores({ key, target }) {
-	if (!shown.rule) return key !== "t";
-	return key === " " && target.matches("button");
+	// Keys of one character act only on the picture, so that dictated words trigger nothing.
+	if (key.length === 1 && target !== player.stage.element) return true;
+	return !shown.rule;
 }
 
 const RULES_PAGE_KEYS = {

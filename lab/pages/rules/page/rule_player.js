@@ -28,6 +28,7 @@ export class RulePlayer extends Player {
 		this.evidence = el("div", { class: "evidence" });
 		this.caption = el("section", { class: "caption", id: "caption", "aria-live": "polite" });
 		this.stage.element.role = "img";
+		this.stage.element.tabIndex = 0;
 
 		const onResize = () => {
 			this.stage.resized();

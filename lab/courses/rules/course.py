@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The course for --grade. A rule gives its points or none."""
+
+import os
+import tempfile
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+from lab.base.description import Description
+from lab.courses.rules import build, report, sources
+from lab.courses.rules.check import SECONDS_MAX, Checker
+from lab.courses.rules.table import COMMENT, FILE, HERE, RULES
+from lab.grader import course
+from lab.grader import verdict as v
+from lab.grader.blanks import encode, read_source
+from lab.grader.build import BuildError
+from lab.grader.steps import Step, read_steps
+from lab.toolchain import native
+
+NAMES = "|".join(rule.name for rule in RULES)
+
+
+@dataclass(frozen=True)
+class RuleStep(Step):
+    TRY = ()
+
+
+def _code(text: str) -> list[str]:
+    return COMMENT.sub("", text.removeprefix("\ufeff")).split()
+
+
+class Course(course.Course):
+    """It is its own lab (lab/grader/prepared.py)."""
+
+    # Half of the rules, so that a file with a damaged definition still gets its compiler's message.
+    sign = course.Sign(rf"\b(?:bool|int64_t)\s+({NAMES})\s*\([^;{{}}]*\)\s*\{{", enough=4)
+
+    def __init__(self, described: Description) -> None:
+        super().__init__(described)
+        self.table = read_steps(os.path.join(HERE, "parts.tsv"), RuleStep)
+        self.nodes = Path()
+
+    @property
+    def course(self) -> "Course":
+        return self
+
+    def worked(self, text: str) -> bool:
+        return _code(text) != _code(read_source(HERE / "empty.c"))
+
+    def prepare(self, _lang: str, waiting: Callable[[], None] = lambda: None) -> None:
+        del waiting
+        try:
+            self.nodes = build.checker_base(sources.of_checker(), native.BUILT / self.name, lambda: None)
+        except native.NotBuilt as error:
+            raise BuildError("base-failed", str(error)) from error
+
+    def limit(self, seconds: float) -> float:
+        """The processor time for a file. Each search has a limit of its own."""
+        return seconds + SECONDS_MAX * (len(RULES) + 2)
+
+    def judge(self, files: dict[str, str], file: str, lang: str, _seconds: float = 0) -> v.Verdict:
+        started = time.monotonic()
+        verdict = v.Verdict(file, list(self.table), course=self.name)
+        if self.worked(files[FILE]):
+            verdict.steps = self._steps(files[FILE], lang)
+        else:
+            verdict.steps = v.all_alike(self.table, v.EMPTY)
+        verdict.seconds = time.monotonic() - started
+        return verdict
+
+    def _steps(self, text: str, lang: str) -> dict[str, v.StepVerdict]:
+        with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
+            try:
+                checker = Checker(encode(text), self.nodes, Path(scratch), lang)
+            except native.NotBuilt as error:
+                return dict(v.all_alike(self.table, v.COMPILE_ERROR, diagnostics=str(error)))
+
+            steps = {}
+            for result in checker.results():
+                # A harm of the rules together counts against the rule whose decision is marked.
+                if result.rule:
+                    id_ = str(result.rule.number)
+                    steps[id_] = v.StepVerdict(id_, v.PASSED, tests=result.runs)
+                    if not result.passes:
+                        steps[id_].status = v.FAILED
+                        steps[id_].reason = report.heading(result, checker.words)
+                        steps[id_].diagnostics = "\n".join(report.details(result))
+            return steps
+
+    def try_solution(self, name: str, lang: str) -> str:
+        """Judges our own file. Returns its first failure, or ""."""
+        steps = self._steps(read_source(HERE / name), lang).values()
+        failed = [step for step in steps if step.status != v.PASSED]
+        return f"{name}: {failed[0].reason} {failed[0].diagnostics}" if failed else ""

@@ -1,0 +1,42 @@
+# SPDX-License-Identifier: Apache-2.0
+# make test-all
+# exclusive: clock
+# reads: tree
+"""Types the README's finale into `make cluster`: real servers lose a confirmed write with the naive
+vote, and keep it with the right one."""
+
+import re
+
+from lab.base import suite
+from lab.courses.rules.folder_testing import SOLUTION, InFolder, run, solution_with
+from lab.courses.rules.table import HERE
+
+
+def commands_in(readme):
+    text = (HERE / readme).read_text(encoding="utf-8")
+    return re.search(r"```text\n(cut c\n.*?)```", text, re.S)[1]
+
+
+class Finale(InFolder):
+    def play(self, text, commands):
+        self.write(text)
+        status, output = run("make", "cluster", cwd=self.folder, typed=commands)
+        self.assertEqual(status, 0, output)
+        self.assertRegex(output, r"(?m)^OK$")
+        return output
+
+    def test_both_readmes_have_the_same_commands(self):
+        self.assertEqual(commands_in("README.md"), commands_in("README.zh.md"))
+
+    def test_the_naive_vote_loses_the_write(self):
+        output = self.play(solution_with(2, "return true;"), commands_in("README.md"))
+        self.assertIn("There is no such key.", output)
+
+    def test_the_right_vote_keeps_it(self):
+        output = self.play(SOLUTION, commands_in("README.md").replace("get x c\n", "get x c\n" * 5))
+        self.assertNotIn("There is no such key.", output)
+        self.assertRegex(output, r"(?m)^1$")
+
+
+if __name__ == "__main__":
+    suite.main()

@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A student's folder of this course, for tests."""
+
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from lab.base import suite
+from lab.courses.rules import bank
+from lab.courses.rules.table import FILE, HERE, RULES
+
+SOLUTION = (HERE / FILE).read_text(encoding="utf-8")
+NAIVE = (HERE / "empty.c").read_text(encoding="utf-8")
+ENV = os.environ | {"RAFTLAB_LANG": "en", "LC_ALL": "C.UTF-8"}
+
+
+def solution_with(number, body):
+    return bank.with_body(SOLUTION, RULES[number - 1], body)
+
+
+def run(*command, cwd=suite.TOP, typed=""):
+    """Returns: the exit status, and all output."""
+    done = subprocess.run(
+        command,
+        cwd=cwd,
+        env=ENV,
+        input=typed,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        encoding="utf-8",
+        check=False,
+    )
+    return done.returncode, done.stdout
+
+
+class InFolder(unittest.TestCase):
+    """The tests of a class share one folder. It gets the nodes that the tree has compiled."""
+
+    @classmethod
+    def setUpClass(cls):
+        scratch = tempfile.TemporaryDirectory(prefix="raftlab.")
+        cls.addClassCleanup(scratch.cleanup)
+        cls.scratch = Path(scratch.name)
+        cls.folder = cls.scratch / "Zoë's rules"
+        status, output = run("sh", "raftLab_test.sh", "start", HERE.name, cls.folder)
+        assert status == 0, output
+        nodes = bank.base().parent
+        shutil.copytree(nodes, cls.folder / "lab/build" / nodes.name)
+
+    def write(self, text):
+        (self.folder / FILE).write_text(text, encoding="utf-8")
+
+    def script(self, *args, status=0, typed=""):
+        found, output = run("sh", "raftLab_test.sh", *args, cwd=self.folder, typed=typed)
+        self.assertEqual(found, status, output)
+        return output
+
+    def assertSays(self, output, text):
+        """Line breaks don't count."""
+        self.assertIn(text, " ".join(output.split()))

@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The handout of this course. Its top has the student's file, its header, the README, the script and
+a Makefile. All else is in lab/: the Python of the check, and the C in two sealed files."""
+
+import shutil
+from pathlib import Path
+
+from lab.base.description import Description
+from lab.courses.rules import sealed, sources
+from lab.courses.rules.table import FILE, HEADER
+from lab.pages import bundle
+
+# The files of the course's folder that go to the top, with their names there.
+AT_TOP = {
+    "empty.c": FILE,
+    HEADER: HEADER,
+    "README.md": "README.md",
+    "README.zh.md": "README.zh.md",
+    "raftLab_test.sh": "raftLab_test.sh",
+    "students.mk": "Makefile",
+}
+MODULES = (
+    *("build", "check", "cluster", "findings", "hints", "local", "marks", "messages", "purity"),
+    *("report", "sealed", "table"),
+)
+OF_COURSE = (*(f"{name}.py" for name in MODULES), HEADER, "runs.txt", "hints.en.md", "hints.zh.md")
+OF_TREE = (
+    "lab/base/layout.py",
+    "lab/requirements.sh",
+    "lab/tester/compile.sh",
+    "lab/toolchain/components.py",
+    "lab/toolchain/cpu_limit.py",
+    "lab/toolchain/native.py",
+    "lab/version.sh",
+)
+EXPLAINER = "lab/timeline/harm"
+
+
+def hand_out(out: str, course: Description) -> None:
+    """Fills an empty folder."""
+    top = sources.TOP
+    places = {f"{course.folder}/{name}": to for name, to in AT_TOP.items()}
+    copies = [*places.items(), ("LICENSE", "lab/LICENSE"), ("NOTICE", "lab/NOTICE")]
+    same = [*OF_TREE, *(f"{course.folder}/{name}" for name in OF_COURSE)]
+    for path in sorted((top / EXPLAINER).glob("*.py")):
+        if not path.name.endswith("_test.py"):
+            same.append(f"{EXPLAINER}/{path.name}")
+    for name, to in copies + [(name, name) for name in same]:
+        Path(out, to).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(top / name, Path(out, to))
+
+    head, tail = bundle.page()
+    made = {
+        f"{course.folder}/{sealed.CHECKER}": sealed.seal(sources.of_checker()),
+        f"{course.folder}/{sealed.SERVER}": sealed.seal(sources.of_server()),
+        "lab/timeline/head.html": head.encode(),
+        "lab/timeline/tail.html": tail.encode(),
+        ".gitattributes": b"* -text\n",  # a clone with core.autocrlf would get broken scripts
+        ".gitignore": b"/lab/build/\n__pycache__/\n",
+    }
+    sealed.write_out(made, Path(out))

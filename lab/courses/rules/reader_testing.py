@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A reader who knows only the English sentences of an explanation, and works out what they imply.
+The tests compare that with the run. So no sentence may be missing, or name the wrong node."""
+
+import re
+from collections import defaultdict
+
+NAMES = r"((?:[A-Z](?: \(\d+ of them\))?(?:, | and )?\b)+)"
+NODES = r"nodes? ((?:\d(?:, | and )?)+)"
+
+
+def names(text):
+    return set(re.findall(r"\b[A-Z]\b", text or ""))
+
+
+def ids(text):
+    return [int(digit) for digit in re.findall(r"\d", text)]
+
+
+class Reader:
+    def __init__(self, sentences):
+        self.logs = defaultdict(set)  # the names of each node's writes
+        self.confirmed = set()
+        self.applied = defaultdict(set)
+        self.terms_won = defaultdict(list)
+        self.clauses = {
+            r"takes writes? " + NAMES: self._takes,
+            rf"copies {NAMES} to {NODES}(?: in place of {NAMES})?": self._copies,
+            rf"gets {NAMES} by a late message from node \d(?: in place of {NAMES})?": self._gets,
+            r"(?:deletes|restarts? without) " + NAMES: self._loses,
+            r"confirms " + NAMES: self._confirms,
+            r"(?:commits(?: and applies)?|applies(?: its own)?) " + NAMES: self._applies,
+            r"wins term (\d+)": self._wins,
+        }
+        for sentence in sentences:
+            self._read(sentence)
+
+    def _read(self, sentence):
+        subjects = ids(re.match(NODES, sentence, re.I)[1])
+        found = []
+        for pattern, method in self.clauses.items():
+            found += [(match, method) for match in re.finditer(pattern, sentence)]
+        for match, method in sorted(found, key=lambda pair: pair[0].start()):
+            for node in subjects:
+                method(node, *match.groups())
+
+    def _takes(self, node, written):
+        self.logs[node] |= names(written)
+
+    def _copies(self, node, copied, receivers, replaced):
+        assert names(copied) <= self.logs[node], f"node {node} copies {copied}, which it lacks"
+        for receiver in ids(receivers):
+            self._gets(receiver, copied, replaced)
+
+    def _gets(self, node, copied, replaced):
+        self._loses(node, replaced)
+        self.logs[node] |= names(copied)
+
+    def _loses(self, node, lost):
+        assert names(lost) <= self.logs[node], f"node {node} loses {lost}, which it lacks"
+        self.logs[node] -= names(lost)
+
+    def _confirms(self, node, written):
+        self._applies(node, written)
+        self.confirmed |= names(written)
+
+    def _applies(self, node, written):
+        assert names(written) <= self.logs[node], f"node {node} commits {written}, which it lacks"
+        self.applied[node] |= names(written)
+
+    def _wins(self, node, term):
+        self.terms_won[node].append(int(term))

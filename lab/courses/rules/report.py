@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The result for a rule, as lines for a terminal of 80 columns, and as a timeline."""
+
+import json
+
+from lab.base.layout import wrap
+from lab.courses.rules.check import Result
+from lab.courses.rules.findings import Harm
+from lab.timeline.harm.drawing import COLUMNS
+from lab.timeline.harm.history import History
+from lab.timeline.harm.words import Words
+
+
+def heading(result: Result, words: Words) -> str:
+    """Requires: the result is no pass."""
+    assert result.rule
+    title = result.harm.explanation.title if result.harm else words("stopped")
+    key = "head-together" if result.is_together else "head"
+    return words(key, number=result.rule.number, rule=result.rule.name, title=title)
+
+
+def details(result: Result) -> list[str]:
+    """The explanation of the harm, or the reason why the rule can't be run."""
+    return result.harm.explanation.lines() if result.harm else wrap(result.problem, COLUMNS - 1)
+
+
+def timeline_json(harm: Harm, words: Words) -> str:
+    """The run for the viewer (lab/timeline/format.md), with the sentences of its explanation. They
+    are in one language, and stand for both."""
+
+    def both(value: object) -> dict[str, object]:
+        return {"en": value, "zh": value}
+
+    sentences = harm.explanation.sentences
+    labels: dict[str, str] = {}
+    for label, name in History(harm.run).names.items():
+        labels.setdefault(name, label)
+    writes = ", ".join(f"{name} ({label})" for name, label in labels.items())
+    about = harm.explanation.marked.code
+    if writes:
+        about = words("timeline-about", writes=writes, code=about)
+
+    failure = {
+        "property": harm.rule.name,
+        "event": sentences[-1].event,
+        "nodes": harm.nodes,
+        "text": both(harm.explanation.title),
+        "detail": sentences[-1].text,
+    }
+    run = harm.run | {
+        "title": both(f"{harm.rule.name}: {harm.explanation.title}"),
+        "about": both(about),
+        "open": {"e": harm.decision.event, "a": "event"},
+        "failure": failure,
+        "story": both([{"e": one.event, "t": one.text} for one in sentences]),
+    }
+    return json.dumps(run).replace("<", "\\u003c")

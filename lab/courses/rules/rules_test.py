@@ -1,0 +1,185 @@
+# SPDX-License-Identifier: Apache-2.0
+# reads: tree
+"""The course as a student and a teacher use it: from the naive rules to a pass, with its guards, its
+helps, its update and its grades."""
+
+import json
+import re
+import shutil
+import subprocess
+import unittest
+
+from lab.base import suite
+from lab.base.layout import width
+from lab.base.suite import slow
+from lab.courses.rules import bank, hooks, messages, sources
+from lab.courses.rules.folder_testing import ENV, NAIVE, SOLUTION, InFolder, run, solution_with
+from lab.courses.rules.hints import hints_of
+from lab.courses.rules.table import FILE, HERE, RULES
+from lab.timeline.harm import words
+
+
+def line_of(text, part):
+    return 1 + text[: text.index(part)].count("\n")
+
+
+def body_of(text, rule):
+    begin = rule.definition(text).end()
+    return text[begin : text.index("\n}\n", begin)]
+
+
+class Texts(unittest.TestCase):
+    def test_each_hook_has_its_place(self):
+        hooked = b"".join((sources.of_server() | sources.of_checker()).values()).decode("latin-1")
+        for rule in RULES:
+            self.assertRegex(hooked, rf"(?i)rules_decide\(RULE_{rule.name}\b")
+
+    def test_a_change_in_raft_names_the_rule_that_it_unhooks(self):
+        log = (suite.TOP / "raft/log.c").read_text(encoding="utf-8")
+        changed = log.replace("their.term > our.term", "our.term < their.term")
+        with self.assertRaisesRegex(ValueError, "raft/log.c .* hook for log_is_new_enough"):
+            hooks.hooked({"raft/log.c": changed})
+
+    def test_the_readme_is_short(self):
+        self.assertLess(len((HERE / "README.md").read_text(encoding="utf-8").split()), 1000)
+
+    def test_each_rule_has_three_hints(self):
+        for rule in RULES:
+            self.assertEqual([len(hints_of(rule, lang)) for lang in ("en", "zh")], [3, 3])
+
+    def test_both_languages_use_the_same_values(self):
+        for key, pair in (messages.words_in("en").table | words.WORDS).items():
+            english, chinese = (set(re.findall(r"\{(\w+)", text)) for text in pair)
+            self.assertEqual(english, chinese, key)
+
+
+class Student(InFolder):
+    def test_the_first_harm_is_the_readmes_and_the_solution_passes(self):
+        shown = {path.name for path in self.folder.glob("[!.]*")}
+        readmes = {"README.md", "README.zh.md"}
+        self.assertEqual(shown, {FILE, "rules.h", "raftLab_test.sh", "Makefile", "lab", *readmes})
+
+        self.write(NAIVE)
+        for lang, readme in (("en", "README.md"), ("zh", "README.zh.md")):
+            *report, _advice = self.script("--lang", lang, status=1).splitlines()
+            self.assertIn("\n".join(report), (self.folder / readme).read_text(encoding="utf-8"))
+
+        self.write(SOLUTION)
+        self.assertRegex(self.script(), r"all eight together +no harm in [\d,]+ runs\n(.*\n)*PASS")
+
+    def test_no_answer_is_in_the_folder_as_text(self):
+        for path in self.folder.rglob("*"):
+            if path.is_file() and not {".git", "build"} & set(path.parts) and path.name != FILE:
+                self.assertNotRegex(path.read_bytes(), rb"voted_for == 0|RaftLab Election Step\d:")
+
+    @slow
+    def test_each_mended_rule_leads_to_the_next_harm(self):
+        text = NAIVE
+        for rule in RULES:
+            self.write(text)
+            lines = self.script(status=1).splitlines()
+            self.assertIn(f"Rule {rule.number} of 8, {rule.name}: ", lines[0])
+            self.assertIn(f"rules.c:{line_of(text, rule.name + '(')}.", lines[-1])
+            self.assertLessEqual(len(lines), 22)
+            self.assertLess(max(map(width, lines)), 80)
+            text = bank.with_body(text, rule, body_of(SOLUTION, rule))
+        self.write(text)
+        self.script()
+
+    @slow
+    def test_a_rule_that_cannot_run_gets_its_line(self):
+        for body, faulty, message in (
+            ("int64_t i = 0;\nwhile (i < n) i *= 2;\nreturn i;", "while", "endless loop"),
+            ("int64_t x = 0;\nx += stored[n];\nreturn x;", "x +=", "index outside an array"),
+            ("int64_t x = 0;\nreturn n / x;", "return n /", "divides by zero"),
+            ("n++;\nstatic int calls;\nreturn calls++;", "static", "`calls` keeps its value"),
+            ("int rand(void);\nreturn rand();", "return rand", "can't use `rand`"),
+        ):
+            text = solution_with(6, body)
+            self.write(text)
+            output = self.script("6", status=1)
+            self.assertSays(output, f"rules.c:{line_of(text, faulty)}: ")
+            self.assertSays(output, message)
+
+    @slow
+    def test_bad_input_gets_a_message(self):
+        self.write(SOLUTION.replace("entry_term == my_term;", "entry_term == my_term"))
+        self.assertRegex(self.script(status=1), r"does not compile:\n(.*\n)*rules.c:\d+")
+        self.write(SOLUTION.replace("bool may_commit", "bool may_comit"))
+        self.assertSays(self.script(status=1), "must define may_commit")
+        (self.folder / FILE).unlink()
+        self.assertSays(self.script(status=2), "can't read rules.c")
+        for args in (["9"], ["hint", "1", "4"], ["--lang", "fr"], ["cluster", "1"]):
+            self.assertSays(self.script(*args, status=2), "can't use")
+
+    @slow
+    def test_hint_and_timeline_are_about_the_first_harm(self):
+        self.write(solution_with(4, "return true;"))
+        self.assertSays(self.script("hint"), hints_of(RULES[3], "en")[0])
+        self.assertSays(self.script("hint", "may_vote", "3"), hints_of(RULES[0], "en")[2])
+
+        self.script("timeline")
+        page = (self.folder / "lab/build/timeline.html").read_text(encoding="utf-8")
+        recorded = json.loads(re.search(r'id="run">(.*?)</script>', page, re.S)[1])
+        opened = recorded["events"][recorded["open"]["e"]]
+        self.assertEqual(recorded["messages"][opened["m"]]["y"], "MsgApp")
+        self.assertIn("is lost", recorded["story"]["en"][-1]["t"])
+
+    @slow
+    def test_gdb_stops_in_the_marked_call(self):
+        if not shutil.which("gdb") or run("gdb", "-batch", "-ex", "run", "true")[0]:
+            suite.skip("gdb can't run programs here")
+        self.write(solution_with(7, "return true;"))
+        output = self.script("gdb", typed="quit\n")
+        self.assertSays(output, "your may_commit(entry_term=1, my_term=3): true")
+        self.assertRegex(output, r"may_commit \(entry_term=1, my_term=3\) at rules.c:\d+")
+
+    @slow
+    def test_watch_checks_again_after_a_save(self):
+        def read_report():
+            lines = []
+            while not lines or "Ctrl-C" not in lines[-1]:
+                lines.append(watch.stdout.readline())
+                self.assertTrue(lines[-1], lines)
+            return "".join(lines)
+
+        self.write("nonsense")
+        command = ["sh", "raftLab_test.sh", "--watch", "1"]
+        options = {"cwd": self.folder, "env": ENV, "stdout": subprocess.PIPE, "encoding": "utf-8"}
+        with subprocess.Popen(command, **options) as watch:
+            try:
+                self.assertIn("does not compile", read_report())
+                (self.scratch / FILE).write_text(SOLUTION, encoding="utf-8")
+                (self.scratch / FILE).replace(self.folder / FILE)
+                self.assertIn("PASS", read_report())
+            finally:
+                watch.terminate()
+
+    @slow
+    def test_update_keeps_the_students_rules(self):
+        runs = self.folder / "lab/courses" / HERE.name / "runs.txt"
+        runs.write_text("", encoding="ascii")  # as in an older handout
+        git = ["git", "-c", "user.name=T", "-c", "user.email=t@example.org"]
+        self.write(NAIVE)
+        self.assertEqual(run(*git, "commit", "-qa", "--amend", "--no-edit", cwd=self.folder)[0], 0)
+
+        self.write(SOLUTION)
+        self.script("update")
+        self.assertEqual((self.folder / FILE).read_text(encoding="utf-8"), SOLUTION)
+        self.assertEqual(runs.read_bytes(), (HERE / "runs.txt").read_bytes())
+
+    @slow
+    def test_a_rule_gives_its_points_or_none(self):
+        counter = "static int calls;\nstatic bool count(void) { return ++calls; }\n"
+        text = counter.join(["#include <stdbool.h>\n", solution_with(1, "return count();")])
+        self.write(bank.with_body(text, RULES[6], "return true;"))
+
+        _, output = run("sh", "raftLab_test.sh", "--grade", "--format", "gradescope", self.folder)
+        tests = json.loads(output[output.index("{") :])["tests"]
+        self.assertEqual([test["score"] for test in tests], [0, 15, 10, 10, 15, 15, 0, 10])
+        self.assertSays(tests[0]["output"], "`calls` keeps its value")
+        self.assertSays(tests[6]["output"], "So write A was confirmed, and is lost")
+
+
+if __name__ == "__main__":
+    suite.main()
