@@ -7,13 +7,14 @@ from typing import Any
 
 from lab.base.layout import GLUE, one_line
 from lab.base.words import say
+from lab.grader import notice
 from lab.grader import verdict as v
 from lab.grader.course import InRaft
 from lab.grader.explain import step_lines
 from lab.grader.tested import Tested
+from lab.teacher import message
 from lab.teacher.evidence import is_empty
 from lab.teacher.gradebook.book import HUNT, Work
-from lab.teacher.message import step_line
 
 LONGEST = 700  # characters of one text; a student's code can choose a message
 LINKER_ERROR = re.compile(r"(?:[\w.]+:\d+: )?(?:undefined reference to|multiple definition of) \S+")
@@ -39,6 +40,12 @@ def headline(work: Work, lang: str) -> str:
     return say(lang, "reason-first", step=step.name, title=step.title(lang), status=status)
 
 
+def warning(work: Work) -> str:
+    """The first departure from a rule that costs no points; "" if there is none."""
+    text = short(message.warning(work.verdict))
+    return text[:1].upper() + text[1:]
+
+
 def details(work: Work, lang: str) -> list[Line]:
     """The first failure, with its rule or line."""
     if not work.verdict.blamed:
@@ -53,13 +60,32 @@ def details(work: Work, lang: str) -> list[Line]:
     elif linker_error := LINKER_ERROR.search(found.diagnostics):
         texts["reason"] = linker_error[0]
     elif found.reason or found.diagnostics:
-        first_error = v.StepVerdict(found.id, found.status, reason=step_line(found, lang))
+        first_error = v.StepVerdict(found.id, found.status, reason=message.step_line(found, lang))
         texts["reason"] = " ".join(step_lines(step, first_error, lang, columns=LONGEST))
 
     # The other notices list all differences from today's given code, and many of those are ours.
     main_file = work.submission.course.files[0]
-    texts["notice"] = " ".join(one for one in work.verdict.outside if one.startswith(main_file))
+    outside = [one for one in work.verdict.outside if one.startswith(main_file)]
+    texts["notice"] = " ".join([*overlooked(work, found, lang), *outside])
     return [(say(lang, f"label-{key}"), short(text)) for key, text in texts.items() if text]
+
+
+def overlooked(work: Work, found: v.StepVerdict, lang: str) -> list[str]:
+    """Mistakes that are hard to see, such as a no-break space."""
+    course = work.submission.course
+    files = work.submission.files
+    if isinstance(course, InRaft):
+        source = course.source(course.as_text(files), course.table)
+        return notice.notices(source, found.id, lang).splitlines()
+    if found.status != v.COMPILE_ERROR:
+        return []
+
+    messages = []
+    for name, text in files.items():
+        if name.endswith(".c"):
+            characters = notice.characters(text.removeprefix("\ufeff"), 1, lang)
+            messages += [f"{name}, {character}" for character in characters]
+    return messages
 
 
 def of_test(found: v.StepVerdict) -> dict[str, str]:
@@ -74,7 +100,7 @@ def of_test(found: v.StepVerdict) -> dict[str, str]:
         texts |= {"event": failure.event, "reference": failure.reference, "yours": failure.yours}
     if found.together:  # only the proof names the other steps
         texts["proof"] = found.proof
-    return texts | {"rule": getattr(failure, "rule", "")}
+    return texts | {"think": failure.think, "rule": getattr(failure, "rule", "")}
 
 
 def place_of(work: Work, found: v.StepVerdict) -> str:
