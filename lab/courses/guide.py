@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Writes the first table of Documentation/courses.md from the courses' descriptions: make lab-guide
+"""Writes the first tables of README.md and Documentation/courses.md from the courses' descriptions:
+make lab-guide
 
 With the argument "check" nothing is written, and the exit status says whether the pages are up to
 date."""
@@ -14,15 +15,14 @@ from lab.base.description import TOP, read_all
 ROWS = re.compile(r"(?<=\|---\|\n)(?:\|.*\n)*")
 
 
-def update(page: str, parts: str, make: Callable[[str, Path], str]) -> int:
-    """Writes or checks a page of Documentation/ in both languages. make(language, path) gives its
+def update(
+    page: str, parts: str, make: Callable[[str, Path], str], folder: str = "Documentation/"
+) -> int:
+    """Writes or checks a page in both languages. make(language, path) gives its
     text, from the parts in that folder. Returns: the exit status."""
     status = 0
     try:
-        for lang, name in (
-            ("en", f"Documentation/{page}.md"),
-            ("zh", f"Documentation/{page}.zh.md"),
-        ):
+        for lang, name in (("en", f"{folder}{page}.md"), ("zh", f"{folder}{page}.zh.md")):
             path = Path(TOP, name)
             text = make(lang, path)
             if sys.argv[1:] != ["check"]:
@@ -36,16 +36,24 @@ def update(page: str, parts: str, make: Callable[[str, Path], str]) -> int:
     return status
 
 
-def with_table(lang: str, path: Path) -> str:
+def with_table(lang: str, path: Path, first_cell: int = 0) -> str:
     """The page with a row for each course. A course without a line `row` has its title there."""
+    # The other courses in raft/ repeat the first at greater length, so they come last.
+    courses = sorted(read_all().values(), key=lambda course: course.is_in_raft and not course.first)
     rows = ""
-    for name, course in read_all().items():
-        cells = course.row.get(lang)
-        if not cells:
-            cells = course.title.get(lang, "") + " | |"
-        rows += f"| `{name}` | {cells} |\n"
+    for course in courses:
+        cells = course.row.get(lang, "").split(" | ")[first_cell:]
+        if not any(cells):
+            cells = [course.title.get(lang, "") + " |" * (2 - first_cell)]
+        rows += f"| `{course.name}` | {' | '.join(cells)} |\n"
     return ROWS.sub(lambda _: rows, path.read_text(encoding="utf-8"), 1)
 
 
+def with_short_table(lang: str, path: Path) -> str:
+    """The README's table leaves out what students get."""
+    return with_table(lang, path, first_cell=1)
+
+
 if __name__ == "__main__":
-    sys.exit(update("courses", "lab/courses/*/course.txt", with_table))
+    PARTS = "lab/courses/*/course.txt"
+    sys.exit(update("courses", PARTS, with_table) | update("README", PARTS, with_short_table, ""))

@@ -53,10 +53,8 @@ static bool has_write(const struct sim_node *n, const struct sim_op *op)
 	return false;
 }
 
-static struct harm lost_write(const struct sim *sim)
+struct harm harm_lost_at(const struct sim *sim, raft_id lead)
 {
-	raft_id lead = established_leader(sim);
-
 	/* A snapshot does not say which writes it contains. */
 	if (!lead || first_index(&sim->node[lead]) > sim->options.start_index + 1)
 		return (struct harm){0};
@@ -166,7 +164,7 @@ struct harm harm_find(const struct sim *sim, enum harm_kind kind)
 	}
 	switch (kind) {
 	case HARM_LOST:
-		return lost_write(sim);
+		return harm_lost_at(sim, established_leader(sim));
 	case HARM_TWO_LEADERS:
 		return two_leaders(sim);
 	case HARM_DIVERGED:

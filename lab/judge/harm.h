@@ -44,6 +44,10 @@ struct harm {
 /* harm_find looks for harm of one kind. Returns: the kind HARM_NONE if there is none. */
 struct harm harm_find(const struct sim *sim, enum harm_kind kind);
 
+/* harm_lost_at looks for a confirmed write that this leader lacks; lead may be 0. harm_find() is
+ * more patient: it waits until the leader has committed an entry of its own term. */
+struct harm harm_lost_at(const struct sim *sim, raft_id lead);
+
 /* harm_worst returns the most serious harm that the cluster shows now. */
 struct harm harm_worst(const struct sim *sim);
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from lab.courses.rules import build, sources
 from lab.courses.rules.check import Checker
+from lab.courses.rules.program import Program
 from lab.courses.rules.table import FILE, HERE, RULES, Rule
 from lab.mutants.entries import read_folder
 from lab.toolchain import native
@@ -58,4 +59,4 @@ def base() -> Path:
 def checker_of(source: bytes, nodes: Path, lang: str = "en") -> Iterator[Checker]:
     """nodes: the result of base()."""
     with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
-        yield Checker(source, nodes, Path(scratch), lang)
+        yield Checker(Program(source, nodes, Path(scratch), lang), lang)

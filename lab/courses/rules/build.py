@@ -16,6 +16,7 @@ from lab.toolchain.native import NotBuilt
 
 COURSE = "lab/courses/rules"
 OUR_RULES = f"{COURSE}/{FILE}"
+AS_OURS = tuple(f"-D{rule.name}=our_{rule.name}" for rule in RULES)
 COMPILE = native.TOP / "lab/tester/compile.sh"
 # Without -fno-pie, an address of the running program would not be one of the file.
 STUDENTS_FLAGS = (
@@ -65,7 +66,7 @@ def checker_base(files: Files, folder: Path, waiting: Callable[[], None]) -> Pat
     def compile_one(name: str, tree: Path) -> str:
         flags = [*native.LANGUAGE, "-O1", "-w", "-pipe", "-I."]
         if name == OUR_RULES:
-            flags += [f"-D{rule.name}=our_{rule.name}" for rule in RULES]
+            flags += AS_OURS
         run(*native.compiler(), *flags, "-c", "-o", name + ".o", name, cwd=tree)
         return name + ".o"
 
@@ -91,5 +92,5 @@ def compile_rules(source: bytes, folder: Path, lang: str) -> str:
 
 def link_checker(base: Path, folder: Path, *flags: str) -> Path:
     """Links the rules.o of a folder."""
-    run(*native.compiler(), "-no-pie", *flags, "-o", "checker", "rules.o", base, cwd=folder)
+    run(*native.compiler(), "-no-pie", *flags, "-o", "checker", "rules.o", base, "-lm", cwd=folder)
     return folder / "checker"

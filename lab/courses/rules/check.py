@@ -6,16 +6,13 @@ import re
 import signal
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from pathlib import Path
 from subprocess import CompletedProcess
 
-from lab.courses.rules import build, findings
+from lab.courses.rules import findings
 from lab.courses.rules.messages import words_in
-from lab.courses.rules.purity import CompiledRules
+from lab.courses.rules.program import Program
 from lab.courses.rules.table import FILE, HERE, RULES, Rule
 from lab.timeline.harm.history import Json
-from lab.toolchain import native
-from lab.toolchain.native import NotBuilt
 
 KEPT_RUNS = HERE / "runs.txt"
 # The search ends after so many events, so a verdict does not depend on the machine.
@@ -47,23 +44,10 @@ def kept_runs() -> dict[str, str]:
 
 
 class Checker:
-    """A student's rules, linked to the nodes in a scratch folder."""
-
-    def __init__(self, source: bytes, base: Path, folder: Path, lang: str) -> None:
-        """Raises NotBuilt with the compiler's message."""
-        self.text = source.decode(errors="replace")
-        self.folder = folder
+    def __init__(self, program: Program, lang: str) -> None:
+        self.program = program
         self.words = words_in(lang)
         self.plans = list(kept_runs().values())
-        self.warnings = build.compile_rules(source, folder, lang)
-        self.compiled = CompiledRules(folder)
-        for rule in RULES:
-            if rule.name not in self.compiled.defined:
-                raise NotBuilt(self.words("missing", rule=rule.name))
-
-        # A rule that calls an unknown function is never run, and the others keep their points.
-        flags = ["-Wl,--unresolved-symbols=ignore-all"] if self.compiled.impurities else []
-        self.program = build.link_checker(base, folder, *flags)
 
     def results(self, rules: Sequence[Rule] = RULES) -> Iterator[Result]:
         """A result for each rule. If several pass, a last result is for those together."""
@@ -84,7 +68,7 @@ class Checker:
     def _like_ours(self, rules: Sequence[Rule]) -> tuple[list[Rule], int]:
         """The rules that answer as ours in all runs of a search, and the number of those runs. One
         search for all of them saves time. A rule that crashes hides the result for the others."""
-        pure = [rule for rule in rules if not self.compiled.impurity_of(rule.name)]
+        pure = [rule for rule in rules if not self.program.symbols.impurity_of(rule.name)]
         done = self._run("compare", pure, EVENTS, seed=1)
         last = {} if done.returncode else list(_objects(done.stdout))[-1]
         if "differing" not in last:
@@ -92,16 +76,16 @@ class Checker:
         return [rule for rule in pure if not rule.bit & last["differing"]], last["runs"]
 
     def check(self, rule: Rule) -> Result:
-        impurity = self.compiled.impurity_of(rule.name)
+        impurity = self.program.symbols.impurity_of(rule.name)
         if not impurity:
             return self.search([rule])
         sentence = self.words(impurity.kind, name=impurity.name)
         return Result(rule, problem=self._placed(impurity.line, rule, sentence))
 
     def _run(self, mode: str, rules: list[Rule], events: int, seed: int) -> CompletedProcess[str]:
-        command: list[native.Word] = [self.program, mode, _bits(rules), str(events), str(seed)]
+        arguments = [mode, _bits(rules), str(events), str(seed)]
         plans = "".join(plan + "\n" for plan in self.plans)
-        return native.run(*command, stdin=plans, seconds=SECONDS_MAX * events / EVENTS)
+        return self.program.run(arguments, plans, SECONDS_MAX * events / EVENTS)
 
     def search(self, rules: list[Rule], events: int = EVENTS, seed: int = 1) -> Result:
         is_together = len(rules) > 1
@@ -122,15 +106,13 @@ class Checker:
 
     def _stopped(self, stop: Json) -> Result:
         rule = RULES[stop["rule"]]
-        place = build.run("addr2line", "-e", "checker", hex(stop["address"]), cwd=self.folder)
-        found = re.search(rf"\b{re.escape(FILE)}:(\d+)", place)
         sentence = self.words(stop["stopped"], call=rule.call(stop["args"]))
-        problem = self._placed(int(found[1]) if found else 0, rule, sentence)
+        problem = self._placed(self.program.line_at(stop["address"]), rule, sentence)
         replay = ("ask", _bits([rule]), *map(str, stop["args"]))
         return Result(rule, problem=problem, replay=replay)
 
     def _placed(self, line: int, rule: Rule, sentence: str) -> str:
-        return f"{FILE}:{line or rule.line_in(self.text)}: {sentence}"
+        return f"{FILE}:{line or rule.line_in(self.program.text)}: {sentence}"
 
 
 def _bits(rules: list[Rule]) -> str:

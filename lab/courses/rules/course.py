@@ -9,8 +9,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from lab.base.description import Description
-from lab.courses.rules import build, report, sources
+from lab.courses.rules import build, report
 from lab.courses.rules.check import SECONDS_MAX, Checker
+from lab.courses.rules.program import Program
 from lab.courses.rules.table import COMMENT, FILE, HERE, RULES
 from lab.grader import course
 from lab.grader import verdict as v
@@ -41,6 +42,7 @@ class Course(course.Course):
         super().__init__(described)
         self.table = read_steps(os.path.join(HERE, "parts.tsv"), RuleStep)
         self.nodes = Path()
+        self.described = described
 
     @property
     def course(self) -> "Course":
@@ -51,6 +53,8 @@ class Course(course.Course):
 
     def prepare(self, _lang: str, waiting: Callable[[], None] = lambda: None) -> None:
         del waiting
+        # The web page lacks this module, whose hooks quote the answers.
+        sources = self.described.module("sources")
         try:
             self.nodes = build.checker_base(sources.of_checker(), native.BUILT / self.name, lambda: None)
         except native.NotBuilt as error:
@@ -73,7 +77,7 @@ class Course(course.Course):
     def _steps(self, text: str, lang: str) -> dict[str, v.StepVerdict]:
         with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
             try:
-                checker = Checker(encode(text), self.nodes, Path(scratch), lang)
+                checker = Checker(Program(encode(text), self.nodes, Path(scratch), lang), lang)
             except native.NotBuilt as error:
                 return dict(v.all_alike(self.table, v.COMPILE_ERROR, diagnostics=str(error)))
 

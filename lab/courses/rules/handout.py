@@ -21,7 +21,7 @@ AT_TOP = {
 }
 MODULES = (
     *("build", "check", "cluster", "findings", "hints", "local", "marks", "messages", "purity"),
-    *("report", "sealed", "table"),
+    *("program", "report", "sealed", "table"),
 )
 OF_COURSE = (*(f"{name}.py" for name in MODULES), HEADER, "runs.txt", "hints.en.md", "hints.zh.md")
 OF_TREE = (
@@ -36,15 +36,17 @@ OF_TREE = (
 EXPLAINER = "lab/timeline/harm"
 
 
+def of_explainer() -> list[str]:
+    names = sorted(path.name for path in (sources.TOP / EXPLAINER).glob("*.py"))
+    return [f"{EXPLAINER}/{name}" for name in names if not name.endswith("_test.py")]
+
+
 def hand_out(out: str, course: Description) -> None:
     """Fills an empty folder."""
     top = sources.TOP
     places = {f"{course.folder}/{name}": to for name, to in AT_TOP.items()}
     copies = [*places.items(), ("LICENSE", "lab/LICENSE"), ("NOTICE", "lab/NOTICE")]
-    same = [*OF_TREE, *(f"{course.folder}/{name}" for name in OF_COURSE)]
-    for path in sorted((top / EXPLAINER).glob("*.py")):
-        if not path.name.endswith("_test.py"):
-            same.append(f"{EXPLAINER}/{path.name}")
+    same = [*OF_TREE, *(f"{course.folder}/{name}" for name in OF_COURSE), *of_explainer()]
     for name, to in copies + [(name, name) for name in same]:
         Path(out, to).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(top / name, Path(out, to))

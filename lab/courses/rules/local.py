@@ -22,6 +22,7 @@ from lab.courses.rules import build, cluster, report, sealed
 from lab.courses.rules.check import Checker, Result
 from lab.courses.rules.hints import LEVELS, hints_of
 from lab.courses.rules.messages import words_in
+from lab.courses.rules.program import Program
 from lab.courses.rules.table import FILE, HERE, RULES, Rule
 from lab.timeline.harm.drawing import COLUMNS
 from lab.toolchain import native
@@ -84,7 +85,7 @@ class Commands:
         source = self._source()
         nodes = self._nodes()
         with tempfile.TemporaryDirectory(prefix="run-", dir=BUILT) as scratch:
-            yield Checker(source, nodes, Path(scratch), self.lang)
+            yield Checker(Program(source, nodes, Path(scratch), self.lang), self.lang)
 
     def show_compile_error(self, error: NotBuilt) -> None:
         self.say("no-compile")
@@ -99,14 +100,14 @@ class Commands:
 
     def check(self, rule: Rule | None, advises: bool = True) -> int:
         with self._checker() as checker:
-            warnings = re.findall(rf"^{FILE}:.*warning: .*", checker.warnings, re.M)
+            warnings = re.findall(rf"^{FILE}:.*warning: .*", checker.program.warnings, re.M)
             for warning in warnings[:WARNINGS_MAX]:
                 print("\n".join(wrap(warning, COLUMNS - 1)))
 
             passed = []
             for result in checker.results([rule] if rule else RULES):
                 if not result.passes:
-                    self._show_failure(result, checker.text, advises)
+                    self._show_failure(result, checker.program.text, advises)
                     return 1
                 passed.append(result)
 
@@ -188,30 +189,30 @@ class Commands:
             if not failure or not failure.rule or not failure.replay:
                 return self._has_no_run(failure)
 
-            self._show_failure(failure, checker.text, advises=False)
+            self._show_failure(failure, checker.program.text, advises=False)
             self.say("in-gdb")
             script = ["set confirm off", "set print thread-events off", "tbreak decide_marked"]
             script += ["commands", "silent", f"tbreak {failure.rule.name}", "continue", "end", "run"]
-            (checker.folder / "commands.gdb").write_text("\n".join(script), encoding="ascii")
+            (checker.program.folder / "commands.gdb").write_text("\n".join(script), encoding="ascii")
             command = ["gdb", "-q", "-x", "commands.gdb", "--args", "./checker", *failure.replay]
             env = native.environment_without(["DEBUGINFOD_URLS"]) | {"SHELL": "/bin/sh"}
             signal.signal(signal.SIGINT, lambda *_: None)  # Ctrl-C is for gdb
-            return subprocess.run(command, cwd=checker.folder, env=env, check=False).returncode
+            return subprocess.run(command, cwd=checker.program.folder, env=env, check=False).returncode
 
     def cluster(self) -> int:
         self._need("make", "make")
         with self._checker() as checker:
             for rule in RULES:
-                if checker.compiled.impurity_of(rule.name):
-                    self._show_failure(checker.check(rule), checker.text, advises=False)
+                if checker.program.symbols.impurity_of(rule.name):
+                    self._show_failure(checker.check(rule), checker.program.text, advises=False)
                     return 1
             files = sealed.unseal(HERE / sealed.SERVER)
             try:
                 base = cluster.server_base(files, BUILT, lambda: self._waiting("building-server"))
-                cluster.link(files, base, checker.folder)
+                cluster.link(files, base, checker.program.folder)
             except NotBuilt as error:
                 raise self._not_built(error) from error
-            return cluster.run_console(files, checker.folder, self.lang)
+            return cluster.run_console(files, checker.program.folder, self.lang)
 
     def pass_on(self, args: list[str]) -> int:
         """`start` and `update` are commands of the RaftLab that made this folder."""

@@ -4,7 +4,7 @@ the variables that outlast a call, and the calls of functions such as rand()."""
 
 import re
 from collections import defaultdict
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from lab.courses.rules.build import run
@@ -13,6 +13,7 @@ from lab.courses.rules.build import run
 ALLOWED = re.compile(
     r"_*(?:f?printf|f?puts|putchar|f?putc|fwrite|fflush|stdout|stderr|assert_fail|abort|qsort|"
     r"bsearch|mem(?:cpy|move|set|cmp)|(?:l|ll|imax)?abs|malloc|calloc|realloc|free|"
+    r"(?:floor|ceil|round|trunc|fmin|fmax|fabs)[fl]?|"
     r"GLOBAL_OFFSET_TABLE_|\w+[dt]i[23])(?:_chk)?"
 )
 WRITABLE = "bBdDCgGsS"  # nm's types of symbols
@@ -27,33 +28,22 @@ class Impurity:
     line: int  # 0: unknown
 
 
-class CompiledRules:
-    """Requires: each function and variable has a section of its own."""
+@dataclass
+class Symbols:
+    """The functions and variables of a compiled rules.c."""
 
-    def __init__(self, folder: Path) -> None:
-        self.defined = set()
-        self.impurities = {}  # by symbol
-        for line in run("nm", "-P", "-l", "rules.o", cwd=folder).splitlines():
-            symbol, kind = line.split()[:2]
-            place = re.search(r":(\d+)$", line)
-            number = int(place[1]) if place else 0
-            if kind == "T":
-                self.defined.add(symbol)
-            elif kind in WRITABLE:
-                # A function's static variable is `count.0` for gcc, and `rule.count` for clang.
-                name = re.sub(r"\.\d+$", "", symbol).rpartition(".")[2]
-                self.impurities[symbol] = Impurity("variable", name, number)
-            elif kind in "Uw" and not ALLOWED.fullmatch(symbol):
-                self.impurities[symbol] = Impurity("function", symbol, number)
+    defined: set[str] = field(default_factory=set)  # the global functions
+    impurities: dict[str, Impurity] = field(default_factory=dict)  # by symbol
+    uses: dict[str, list[str]] = field(default_factory=lambda: defaultdict(list))
 
-        self.uses: dict[str, list[str]] = defaultdict(list)
-        user = ""
-        for line in run("readelf", "-rW", "rules.o", cwd=folder).splitlines():
-            found = RELOCATIONS.match(line)
-            if found and found[1]:
-                user = SECTION.sub("", found[1])
-            elif found:
-                self.uses[user].append(SECTION.sub("", found[2]))
+    def add_variable(self, symbol: str, line: int) -> None:
+        # A function's static variable is `count.0` for gcc, and `rule.count` for clang.
+        name = re.sub(r"\.\d+$", "", symbol).rpartition(".")[2]
+        self.impurities[symbol] = Impurity("variable", name, line)
+
+    def add_undefined(self, symbol: str, line: int) -> None:
+        if not ALLOWED.fullmatch(symbol):
+            self.impurities[symbol] = Impurity("function", symbol, line)
 
     def impurity_of(self, function: str) -> Impurity | None:
         """The first that a function uses, itself or through the functions that it calls."""
@@ -63,3 +53,27 @@ class CompiledRules:
                 return self.impurities[symbol]
             reached += [other for other in self.uses[symbol] if other not in reached]
         return None
+
+
+def symbols_in(folder: Path) -> Symbols:
+    """Reads rules.o. Requires: each function and variable has a section of its own."""
+    symbols = Symbols()
+    for line in run("nm", "-P", "-l", "rules.o", cwd=folder).splitlines():
+        symbol, kind = line.split()[:2]
+        place = re.search(r":(\d+)$", line)
+        number = int(place[1]) if place else 0
+        if kind == "T":
+            symbols.defined.add(symbol)
+        elif kind in WRITABLE:
+            symbols.add_variable(symbol, number)
+        elif kind in "Uw":
+            symbols.add_undefined(symbol, number)
+
+    user = ""
+    for line in run("readelf", "-rW", "rules.o", cwd=folder).splitlines():
+        found = RELOCATIONS.match(line)
+        if found and found[1]:
+            user = SECTION.sub("", found[1])
+        elif found:
+            symbols.uses[user].append(SECTION.sub("", found[2]))
+    return symbols

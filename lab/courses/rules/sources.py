@@ -37,16 +37,22 @@ def _hooked(names: Iterable[str]) -> Files:
     return files | {name: text.encode() for name, text in hooks.hooked(texts).items()}
 
 
-def of_checker() -> Files:
-    """Raises ValueError if a hook has lost its place."""
+def of_nodes(*more: str) -> Files:
+    """All of the checker but its guard, and these files."""
     names = [name for name in components.sources("libraft") if not name.startswith(UNUSED)]
     names += components.sources("harm")
-    names += ["raft/simulation/disk.c", "lab/process/subprocess.c", "lab/process/filter.c"]
-    names += [f"{build.COURSE}/checker/{name}.c" for name in ("checker_main", "decide", "guard")]
+    names += ["raft/simulation/disk.c", *more]
+    names += [f"{build.COURSE}/checker/{name}.c" for name in ("checker_main", "decide")]
     names += [build.OUR_RULES]
     for pattern in HEADERS:
         names += [str(path.relative_to(TOP)) for path in TOP.glob(pattern)]
     return _hooked(name for name in names if not name.startswith("raft/test/"))
+
+
+def of_checker() -> Files:
+    """Raises ValueError if a hook has lost its place."""
+    guard = f"{build.COURSE}/checker/guard.c"
+    return of_nodes(guard, "lab/process/subprocess.c", "lab/process/filter.c")
 
 
 def of_server() -> Files:

@@ -38,6 +38,12 @@ class Rule:
         code = COMMENT.sub(lambda comment: re.sub(r"[^\n]", " ", comment[0]), text)
         return re.search(rf"\b{self.name}\s*\([^;{{}}]*\)\s*\{{", code)
 
+    def code_in(self, text: str) -> list[str]:
+        """The words of the rule's body, without comments."""
+        head = self.definition(text)
+        body = text[head.end() :].partition("\n}")[0] if head else ""
+        return COMMENT.sub("", body).split()
+
     def line_in(self, text: str) -> int:
         """The line at which a text defines the rule; 1 if that is not clear."""
         found = self.definition(text)

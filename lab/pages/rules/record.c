@@ -43,6 +43,9 @@ static void write_harms(const struct sim *sim)
 	for (enum harm_kind kind = HARM_LOST; kind < HARM_KINDS_END; kind++) {
 		struct harm harm = harm_find(sim, kind);
 
+		/* The gallery's runs end before the new leader commits. */
+		if (kind == HARM_LOST)
+			harm = harm_lost_at(sim, sim_leader(sim));
 		if (harm.kind)
 			harm_json(&j, &harm);
 	}

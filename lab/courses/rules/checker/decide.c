@@ -91,3 +91,16 @@ void decision_json(struct json *j, const struct decision *decision)
 		json_number(j, (uint64_t)decision->args[i]);
 	json_end(j, ']');
 }
+
+void decision_stopped(FILE *out, const struct decision *decision, const char *why, uintptr_t address)
+{
+	struct json j = json_to_file(out);
+
+	json_begin(&j, '{');
+	json_text_at(&j, "stopped", why);
+	json_number_at(&j, "address", address);
+	decision_json(&j, decision);
+	json_end(&j, '}');
+	fputc('\n', out);
+	fflush(out);
+}

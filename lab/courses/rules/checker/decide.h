@@ -49,4 +49,7 @@ void decide_marked(void);
 /* decision_json writes the rule and its arguments, as fields of an open object. */
 void decision_json(struct json *j, const struct decision *decision);
 
+/* decision_stopped writes the line of guard.h for a call that has not returned. */
+void decision_stopped(FILE *out, const struct decision *decision, const char *why, uintptr_t address);
+
 #endif

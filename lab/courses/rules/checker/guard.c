@@ -33,15 +33,7 @@ static uintptr_t address_of(const ucontext_t *context)
 /* No rule runs while a result is written, so this never interrupts a line. */
 static _Noreturn void stop(const char *reason, const ucontext_t *context)
 {
-	struct json j = json_to_file(results);
-
-	json_begin(&j, '{');
-	json_text_at(&j, "stopped", reason);
-	json_number_at(&j, "address", address_of(context));
-	decision_json(&j, running);
-	json_end(&j, '}');
-	fputc('\n', results);
-	fflush(results);
+	decision_stopped(results, running, reason, address_of(context));
 	_exit(0);
 }
 

@@ -21,6 +21,7 @@ function drawCard(page, card, stepThrough, fold) {
 		: stepThrough;
 	return [
 		...drawCause(card, (place) => page.show(place)),
+		card.harm && page.harm.sentences(card.harm),
 		drawComparison(card),
 		drawFacts(card),
 		question.length > 0 && el("p", { class: "question" }, drawText(question)),

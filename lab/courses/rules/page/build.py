@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Compiles the checker, without its guard, to one WebAssembly object, which the page links to a student's rules:
+
+python3 -B -m lab.courses.rules.page.build OBJECT COMPILER [FLAG...]"""
+
+import shutil
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from lab.courses.rules import build, sources
+from lab.toolchain import native
+
+# setjmp() is made of WebAssembly's exceptions.
+WITH_JUMPS = ("-mexception-handling", "-mllvm", "-wasm-enable-sjlj")
+FLAGS = {
+    build.OUR_RULES: build.AS_OURS,
+    f"{build.COURSE}/checker/checker_main.c": ("-Dmain=checker_main",),
+    "lab/cluster/escape.c": WITH_JUMPS,
+}
+OF_SITE = "lab/pages/site/system/**/*.h"
+
+
+def compiled(compiler: list[str]) -> Path:
+    files = sources.of_nodes()
+    for path in native.TOP.glob(OF_SITE):
+        files[str(path.relative_to(native.TOP))] = path.read_bytes()
+    files["compiler.txt"] = repr([compiler, FLAGS]).encode()  # for the name in the cache
+
+    def make(tree: Path, products: Path) -> None:
+        def compile_one(name: str) -> str:
+            build.run(*compiler, *FLAGS.get(name, ()), "-w", "-c", "-o", f"{name}.o", name, cwd=tree)
+            return f"{name}.o"
+
+        names = sorted(name for name in files if name.endswith(".c"))
+        with ThreadPoolExecutor(native.jobs()) as pool:
+            objects = list(pool.map(compile_one, names))
+        build.run("wasm-ld", "-r", "-o", products / "checker.o", *objects, cwd=tree)
+
+    return build.cached(native.BUILT / "rules", "page", files, make) / "checker.o"
+
+
+if __name__ == "__main__":
+    try:
+        shutil.copyfile(compiled(sys.argv[2:]), sys.argv[1])
+    except (native.NotBuilt, ValueError) as error:
+        sys.exit(f"the course rules for the page: {error}")

@@ -1,0 +1,145 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Checks a rules.c in the web page, with the terminal's Checker. JavaScript compiles and runs
+(lab/pages/site/page/check/grader.js)."""
+
+import json
+from collections.abc import Iterator
+from dataclasses import asdict
+from pathlib import Path
+from subprocess import CompletedProcess
+from typing import Any
+
+from lab.courses.rules import report
+from lab.courses.rules.check import Checker, Result
+from lab.courses.rules.page.llvm_ir import Module
+from lab.courses.rules.page.stage import for_stage
+from lab.courses.rules.program import Program, require_all_rules
+from lab.courses.rules.table import FILE, RULES, Rule
+from lab.grader import verdict as v
+from lab.grader.blanks import encode
+from lab.pages.site import in_page, in_parts
+from lab.pages.site.cards import of_run
+from lab.pages.site.cards.card import Card, place_at, sentence
+from lab.pages.site.in_page import host
+from lab.toolchain.native import NotBuilt
+
+NAIVE = Path(FILE).read_text(encoding="utf-8")
+NOT_CHECKED = "not-checked"  # a status of page/course/progress.js
+TO_TEXT = (
+    *("-std=c11", "-O0", "-g", "-fwrapv", "-Wall", "-Werror=return-type"),
+    *("-fno-caret-diagnostics", "-I.", "-Ilab/courses/rules"),
+    # As in lab/tester/compile.sh.
+    *("-Wno-error=implicit-function-declaration", "-Wno-error=implicit-int"),
+    *("-Wno-error=int-conversion", "-Wno-error=incompatible-pointer-types"),
+    *("-S", "-emit-llvm", "-x", "c"),
+)
+TO_OBJECT = ("-w", "-c", "-x", "ir")
+PROGRAM = "/tmp/checker"
+
+
+def compile_text(flags: tuple[str, ...], text: str, to: str) -> str:
+    """Returns: the compiler's warnings. Raises NotBuilt."""
+    ok, log = host.clang(json.dumps([*flags, "-o", "out", "-"]), encode(text), to).to_py()
+    if not ok:
+        raise NotBuilt(log)
+    return str(log)
+
+
+class PageProgram(Program):
+    """The page has one program at a time."""
+
+    def __init__(self, text: str, lang: str) -> None:
+        self.text = text
+        self.warnings = compile_text(TO_TEXT, f'#line 1 "{FILE}"\n{text}', f"{PROGRAM}.ll")
+        module = Module(Path(f"{PROGRAM}.ll").read_text(encoding="utf-8"))
+        self.symbols = module.symbols()
+        require_all_rules(self.symbols, lang)
+
+        compile_text(TO_OBJECT, module.guarded(self.symbols), f"{PROGRAM}.o")
+        linked = in_page.link(f"{PROGRAM}.o", PROGRAM)
+        if not linked.ok:
+            raise NotBuilt(linked.log)
+
+    def run(self, arguments: list[str], plans: str, seconds: float) -> CompletedProcess[str]:
+        """The student can stop a check, so it needs no time limit."""
+        del seconds
+        host.tester(PROGRAM, plans.encode())
+        status, _ = host.run_tester(json.dumps(arguments), "en").to_py()
+        return CompletedProcess(arguments, status, host.timeline())
+
+    def line_at(self, address: int) -> int:
+        return address
+
+
+class Check(in_parts.Check):
+    """The check of one text. It leaves out the naive rules, except the chosen one: a student should
+    meet one harm at a time."""
+
+    def __init__(self, text: str, lang: str) -> None:
+        super().__init__(lang)
+        self.text = text
+        self.checker = None
+        try:
+            self.checker = Checker(PageProgram(text, lang), lang)
+            self.log = self.checker.program.warnings
+        except NotBuilt as error:
+            self.log = str(error)
+        self.compiler = in_page.diagnostics(self.log, f"({FILE})")
+
+    def prepare(self) -> str:
+        return in_page.first_error(self.compiler)
+
+    def results(self, first: str) -> Iterator[in_parts.Update]:
+        rules = [rule for rule in RULES if rule.name == first or self._is_edited(rule)]
+        steps = {rule: {"id": rule.name, "status": NOT_CHECKED} for rule in RULES}
+        if self.checker:
+            for result in self.checker.results(rules):
+                if result.rule:
+                    steps[result.rule] |= self._of_result(result, self.checker)
+        else:
+            for rule in rules:
+                steps[rule] |= self._of_unbuilt()
+
+        passes = all(step["status"] == v.PASSED for step in steps.values())
+        whole = in_parts.result(list(steps.values()), compiler=self.compiler)
+        yield {"verdict": whole | {"verdict": "pass" if passes else "fail"}}
+
+    def _is_edited(self, rule: Rule) -> bool:
+        return rule.code_in(self.text) != rule.code_in(NAIVE)
+
+    def _of_unbuilt(self) -> dict[str, Any]:
+        error = json.loads(self.prepare())
+        verdict = v.StepVerdict("", v.COMPILE_ERROR, diagnostics=self.log)
+        if "\n" not in self.log:  # one of our own sentences
+            verdict.reason = self.log
+        card = of_run.card_of_unbuilt(verdict, error, self.text, self.lang)
+        return {"status": verdict.status, "card": asdict(card)}
+
+    def _of_result(self, result: Result, checker: Checker) -> dict[str, Any]:
+        words = checker.words
+        if result.passes:
+            card = Card()
+            card.add_fact("details", words("no-harm", runs=result.runs), self.lang)
+            return {"status": v.PASSED, "card": asdict(card)}
+
+        if not result.harm:
+            _, number, reason = result.problem.split(":", 2)
+            code = self.text.split("\n")[int(number) - 1 :][:1]
+            card = Card(sentence(reason.strip(), self.lang), place_at(FILE, int(number)))
+            card.code = "".join(code).strip()
+            return {"status": v.FAILED, "card": asdict(card)}
+
+        title = result.harm.explanation.title
+        if result.is_together:
+            title = report.heading(result, words)
+        card = Card(sentence(title, self.lang))
+        card.raw = "\n".join([report.heading(result, words), *report.details(result)])
+        return {"status": v.FAILED, "card": asdict(card) | {"harm": for_stage(result.harm)}}
+
+
+def warm_up() -> None:
+    """Runs clang once in advance, because the engine compiles clang's WebAssembly on first use."""
+    compile_text(TO_OBJECT, "", "/tmp/warm.o")
+
+
+check_of = Check
