@@ -15,8 +15,8 @@ from pathlib import Path
 from lab.base import suite
 from lab.grader import courses
 from lab.grader import verdict as v
+from lab.grader.course import InRaft
 from lab.grader.steps import TOP
-from lab.grader.tested import Tested
 from lab.teacher import grade
 from lab.teacher.gradebook.gradebook_test import Class
 from lab.teacher.students_test import packed
@@ -50,7 +50,7 @@ def tasks():
     """(course, the empty files, the solution) for each course and language."""
     found = []
     for course in courses.known():
-        if not isinstance(course, Tested):
+        if isinstance(course, InRaft):
             handed_out = course.handed_out()
             empty = {name: handed_out[name].decode() for name in course.files}
             solved = course.source(course.as_text(empty), course.table).graft(

@@ -7,7 +7,7 @@ import * as site from "./testing_browser.mjs";
 
 const [address, ...words] = site.ARGUMENTS;
 const COURSES = await site.coursesAt(address);
-const [FIRST, SECOND] = Object.keys(COURSES);
+const [FIRST] = Object.keys(COURSES);
 const SOLVED = site.inTree("raft/raft.c");
 const END = "/* RaftLab Election Step1 end */";
 const LINE = "r->election_elapsed++;";
@@ -185,7 +185,7 @@ const TESTS = {
 		await key("Undo");
 		equal(await text(), SOLVED);
 
-		const given = await open(SECOND);
+		const given = await open("functions");
 		await key("Show in the editor");
 		await page.keyboard.type("mine();");
 		await inMenu("Reset this step");

@@ -162,7 +162,7 @@ for (const course of Object.keys(COURSES).slice(1)) {
 		await page.until((name) => location.hash.startsWith(`#course=${name}&`), course);
 		await ready(page);
 		await check(page);
-		match(await textOf(page, ".state"), /^\d+ of \d+ tests passed/);
+		match(await textOf(page, ".state"), /^\d+ of \d+ (tests|steps) passed/);
 	};
 }
 

@@ -27,7 +27,7 @@ async function check(rule, text) {
 	if (text) await put(page, text);
 	await page.click(`.way [data-name=${rule}]`);
 	await page.click(".main-key");
-	await page.waitForSelector(".next-bar:not(.busy)");
+	await page.waitForSelector(".next-bar:not(.busy)", { state: "attached" });
 	equal(await page.locator(".notice:not(:empty)").count(), 0, await textOf(".notice"));
 }
 

@@ -276,11 +276,12 @@ export class Tour {
 		keys.push(textButton(nextWord, () => this.next(), nextProps));
 
 		const text = this.text(leadsOn ? "end" : name, values);
-		if (leadsOn && outerSite.inPython) {
-			const open = () => outerSite.openCourse(outerSite.inPython);
-			const props = { id: "tour-python", class: "tour-link" };
-			text.lastChild.append(" ", textButton("tour-python", open, props));
-		}
+		const linkTo = (course, word) => {
+			const open = () => outerSite.openCourse(course);
+			text.lastChild.append(" ", textButton(word, open, { id: word, class: "tour-link" }));
+		};
+		if (leadsOn && outerSite.hasCourse("rules")) linkTo("rules", "tour-decide");
+		if (leadsOn && outerSite.inPython) linkTo(outerSite.inPython, "tour-python");
 
 		return [
 			this.way(),

@@ -25,6 +25,7 @@ export const TOUR_WORDS = {
 	"tour-rules": ["Remove a rule", "去掉一条规则"],
 	"tour-end": ["That is Raft. Now write it", "这就是 Raft。现在动手写吧"],
 	"tour-end-why": ["You write it in C, in this page, one step at a time. A check shows which step is wrong, and why.", "就在此页面中，用 C 一步一步地写。检查会指出哪一步错了，以及为什么。"],
+	"tour-decide": ["Or decide its rules", "也可以自己决定它的规则"],
 	"tour-python": ["Or write it in Python", "也可以用 Python 写"],
 	"tour-play-on": ["Play on", "接着玩"],
 	"tour-mission": ["First mission", "第一个任务"],

@@ -53,6 +53,7 @@ export class PlaygroundFrame {
 			prepare: () => site.prepare(),
 			// The name of a course in Python, if the site has one.
 			inPython: Object.keys(COURSES).find((name) => COURSES[name].binding),
+			hasCourse: (name) => Object.hasOwn(COURSES, name),
 			openCourse: (name) =>
 				location.assign(new URL(name ? `#course=${name}` : "#start", location.href)),
 			openRules: () => location.assign(new URL(RULES_PAGE, location.href)),

@@ -11,7 +11,8 @@ const way = (title, text, onclick) =>
 function waysOn(page) {
 	const { course, nodes } = page;
 	const kind = course.tested ? "file" : "server";
-	const handIn = page.say(`on-${kind}-text`, { file: nameToHandIn(page) });
+	const usual = page.say(`on-${kind}-text`, { file: nameToHandIn(page) });
+	const handIn = course.finish ? inLanguage(course.finish.handIn) : usual;
 	const ways = [way(say("download"), handIn, () => download(page))];
 	if (nodes) {
 		const openMission = () => page.play(`mission=${course.mission}`);
@@ -21,7 +22,8 @@ function waysOn(page) {
 	}
 
 	const names = Object.keys(COURSES).filter((name) => !COURSES[name].binding);
-	const following = names[names.indexOf(COURSES[page.name].of ?? page.name) + 1];
+	const nextInList = names[names.indexOf(COURSES[page.name].of ?? page.name) + 1];
+	const following = names.includes(course.next) ? course.next : nextInList;
 	if (following) {
 		const name = inLanguage(COURSES[following].name);
 		const openCourse = () => {
@@ -35,7 +37,8 @@ function waysOn(page) {
 export function drawFinish(page) {
 	const { course, nodes } = page;
 	const score = el("p", { class: "where" }, say("all-pass", { all: course.steps.length }));
-	const title = el("h1", { tabindex: -1 }, say(course.tested ? "done-code" : "done"));
+	const usual = say(course.tested ? "done-code" : "done");
+	const title = el("h1", { tabindex: -1 }, course.finish ? inLanguage(course.finish.title) : usual);
 	return [
 		el("div", {}, score, title),
 		nodes && el("p", { class: "task" }, say("done-nodes")),
