@@ -22,6 +22,8 @@ NONE = 0
 APPEND_THREAD = (1 << 64) - 1
 APPLY_THREAD = (1 << 64) - 2
 MAX_SHOWN = 200  # entries or messages in one listing
+MAX_PUT_BYTES = 2 << 20
+REQUEST_PUT, REQUEST_HEADER = 4, 100  # fields of etcd's InternalRaftRequest
 # Ids that are printed as names. Other scripts may add to it.
 NAMES = {NONE: "None", APPEND_THREAD: "AppendThread", APPLY_THREAD: "ApplyThread"}
 
@@ -51,8 +53,53 @@ def payload(data, length):
     return '"%s"%s' % (text, "... (%d bytes)" % n if n > shown else "")
 
 
+def protobuf_fields(raw: bytes) -> dict[int, bytes]:
+    """The length-delimited fields of a message, by number. Raises ValueError if it is none."""
+    def varint(at: int) -> tuple[int, int]:
+        value = 0
+        for shift, byte in enumerate(raw[at:at + 10]):
+            value |= (byte & 0x7f) << 7 * shift
+            if byte < 0x80:
+                return value, at + shift + 1
+        raise ValueError("incomplete number")
+
+    fields, at = {}, 0
+    while at < len(raw):
+        tag, at = varint(at)
+        value, at = varint(at)
+        if tag & 7 == 2 and at + value <= len(raw):
+            fields[tag >> 3] = raw[at:at + value]
+            at += value
+        elif tag & 7 != 0:
+            raise ValueError("no field")
+    return fields
+
+
+def readable(raw: bytes) -> str:
+    text = raw.decode(errors="backslashreplace")
+    shown = "".join(c if c.isprintable() else ascii(c)[1:-1] for c in text[:40])
+    if len(text) > 40:
+        shown += "... (%d bytes)" % len(raw)
+    return shown.encode(gdb.host_charset(), "backslashreplace").decode(gdb.host_charset())
+
+
+def put_text(e: gdb.Value) -> str:
+    """Describes a put of bin/etcd (server/api/raft_request.h). Returns "" for any other entry."""
+    if not int(e["data"]) or not 0 < int(e["len"]) <= MAX_PUT_BYTES:
+        return ""
+    try:
+        request = protobuf_fields(gdb.selected_inferior().read_memory(int(e["data"]), int(e["len"])).tobytes())
+        put = protobuf_fields(request[REQUEST_PUT]) if REQUEST_HEADER in request else {}
+        return "put %s=%s" % (readable(put[1]), readable(put.get(2, b"")))
+    except (ValueError, KeyError, gdb.MemoryError):
+        return ""
+
+
 def entry_text(e):
     kind = str(e["type"])
+    put = put_text(e) if kind == "RAFT_ENTRY_NORMAL" else ""
+    if put:
+        return "%d/%d %s" % (int(e["term"]), int(e["index"]), put)
     name = {"RAFT_ENTRY_NORMAL": "EntryNormal", "RAFT_ENTRY_CONF_CHANGE": "EntryConfChange",
             "RAFT_ENTRY_CONF_CHANGE_V2": "EntryConfChangeV2"}.get(kind, kind)
     return "%d/%d %s %s" % (int(e["term"]), int(e["index"]), name, payload(e["data"], e["len"]))

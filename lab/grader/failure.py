@@ -4,6 +4,7 @@
 import re
 
 from lab.base import words
+from lab.grader import subjects
 from lab.grader.program import VALUES
 from lab.grader.verdict import Failure
 
@@ -14,12 +15,15 @@ RECORDED = re.compile("node |节点|it does|发生了")
 
 def rank(result, id_, sanitized=False):
     """The sort key that puts the most useful failure first. The step's own tests come first. Among them, a test that
-    states its expectation comes before one that only saw a difference from the reference, and a crash comes last. With
-    sanitizers, crashes come first."""
+    states its expectation, or has values that differ from the reference's, comes before one that only quotes its C. A
+    crash comes last. With sanitizers, crashes come first."""
     own = result.name.startswith(id_ + "_")
-    explicit = result.result == "fail" and result.message.startswith("expected: ")
+    explicit = result.result == "fail" and result.message.startswith("expected: ") and "\nseen: " in result.message
+    differs = bool(result.note("expected-values"))
+    if explicit and result.note("departs") and result.note("yours") in result.message:
+        explicit = differs  # otherwise it says only that the run has taken another path
     crash = sanitized and result.result == "crash"
-    return (not own, not crash, 0 if explicit else 1 if result.result == "fail" else 2)
+    return (not own, not crash, 2 if result.result != "fail" else 0 if explicit or differs else 1)
 
 
 def most_telling(results, id_, sanitized=False):
@@ -41,7 +45,7 @@ def make_failure(result, source, lang):
     failure = Failure(
         test=result.name, result=result.result, place=place_of(result, source), expectation=_in_test(result),
         about=result.note("about"), event=result.note("departs"), reference=result.note("reference"),
-        yours=result.note("yours"), think=result.note("think"), printed=own_words(result),
+        yours=result.note("yours"), think=subjects.question_of(result), printed=own_words(result),
         values=tuple(map(result.note, VALUES)))
     if result.result in ("fail", "reference"):
         failure.expected, failure.seen = _explicit(result.message)
@@ -71,7 +75,8 @@ def own_words(result):
     if result.san:
         text = re.split(r"^(?:=+\n)?==\d+==|^.*: runtime error: ", text, maxsplit=1, flags=re.M)[0]
     last = text.rstrip("\n").rpartition("\n")[2]
-    if last and result.message in (last, f"Aborted: {last}"):
+    is_logged_panic = result.result == "panic" and last.endswith(result.message.split(": ", 1)[-1])
+    if last and (is_logged_panic or result.message in (last, f"Aborted: {last}")):
         text = text.rstrip("\n")[:-len(last)]
     return text
 

@@ -16,6 +16,7 @@ TYPES = {
     "bool": "BOOL",
     "enum raft_message_type": "MESSAGE_TYPE",
     "struct raft_message": "MESSAGE",
+    "enum raft_error": "ERROR",
     "int": "SIGNED",
     "long": "SIGNED",
     "long long": "SIGNED",
@@ -37,6 +38,7 @@ DECLARATION = re.compile(rf"(?:(?:const|static) )*({ANY_TYPE}) (\w+) ([=;,])")
 LOOKAHEAD = 8  # tokens that are enough to recognise a DECLARATION
 OWN = "~"  # begins the name of a variable that the blank declares
 GIVEN = "&"  # begins the name of a variable of the given code
+RESULT = "lab_result"  # the given variable that has the result of a whole function
 EARLIER_ELEMENTS = 2  # of a given array, besides the element [i]
 CLOSE = "\n\n;} lab_is_complete = true;\n"
 

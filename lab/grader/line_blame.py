@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import NamedTuple
 
-from lab.grader.instrument import GIVEN, OWN
+from lab.grader.instrument import GIVEN, OWN, RESULT
 from lab.grader.line_runs import MORE, OUTBOX, OUTSIDE, Run, Step, Values
 
 # A right line gives these a wrong value if an earlier line is missing. So they are blamed last, in
@@ -54,7 +54,7 @@ def compare(yours: Run, reference: Run, nth: int) -> Comparison:
     wrong = []
     for name in _differing(mine, theirs):
         matters = are_variables_read if name[0] == GIVEN else name in at_end.wrong
-        if matters:
+        if matters or name == GIVEN + RESULT:
             wrong.append(name)
         else:
             del expected[name]
@@ -82,8 +82,9 @@ def _differing(mine: Values, theirs: Values) -> list[str]:
     return names
 
 
-def find(yours: Run, reference: Run, is_copied: IsCopied) -> Finding | None:
-    """The first wrong value of the first run of the blank that has one."""
+def find(yours: Run, reference: Run, is_copied: IsCopied, is_whole: bool = False) -> Finding | None:
+    """The first wrong value of the first run of the blank that has one. is_whole: the blank is a
+    whole function, so values that change after its end are the work of its caller."""
     for nth in range(len(yours.exits)):
         wrong = compare(yours, reference, nth).wrong
         if wrong and any(step.nth == nth for step in yours.steps):
@@ -91,7 +92,7 @@ def find(yours: Run, reference: Run, is_copied: IsCopied) -> Finding | None:
             return _stray_message(findings, yours, is_copied) or _best(findings)
 
     wrong = _compare_ends(yours, reference).wrong
-    if yours.is_cut or not wrong:
+    if yours.is_cut or not wrong or is_whole:
         return None
     if finding := _early_exit(yours, reference, wrong):
         return finding
@@ -147,6 +148,9 @@ def _of_value(
     at = changes[-1]
     if not steps[at].line:
         return None
+
+    if name == GIVEN + RESULT:
+        return Finding("returned", name, at, names)
 
     # If the reference sets that value on its way, this line is right, and a later one is missing.
     if _ever_sets(reference, nth, name, value) and not _ever_sets(yours, nth, name, expected):

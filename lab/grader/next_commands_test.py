@@ -68,6 +68,16 @@ class Commands(unittest.TestCase):
         with mock.patch("lab.grader.handed_out.source", return_value=""):
             self.assertIn("in a clone of RaftLab", " ".join(next_commands.finished("en", 1000)))
 
+    def test_a_clone_points_to_the_students_folder(self):
+        with tempfile.TemporaryDirectory() as top, mock.patch.object(next_commands, "TOP", top):
+            os.chdir(top)
+            self.assertIn(
+                "    ./raftLab_test.sh start", next_commands.solutions("en", 80, "blanks")
+            )
+            os.makedirs("my-blanks/lab/HANDOUT")
+            lines = next_commands.solutions("en", 80, "blanks")
+            self.assertIn("    cd ./my-blanks && ./raftLab_test.sh", lines)
+
     def test_lines_of_a_narrow_terminal(self):
         for lang in ("en", "zh"):
             for line in next_commands.finished(lang, 60):

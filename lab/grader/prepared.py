@@ -7,7 +7,7 @@ import errno
 import os
 
 from lab.base.words import say
-from lab.grader import courses, handed_out, line_trace
+from lab.grader import courses, handed_out
 from lab.grader.build import Build, BuildError
 from lab.grader.reference import RAFT_C, NoReference
 from lab.grader.steps import TOP
@@ -91,7 +91,7 @@ class Lab:
             verdict = case.verdict()
             verdict.is_exhausted = self.build.is_exhausted
             if own_outside:
-                line_trace.add(case, self.course, 1)
+                self.course.trace(case, 1)
             return verdict
 
 

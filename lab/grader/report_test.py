@@ -44,6 +44,7 @@ class Lines(unittest.TestCase):
 
     def test_pass_with_the_solutions(self):
         self.is_handout.return_value = False
+        testing.enter(self, mock.patch("lab.grader.next_commands.OWN_PREFIX", "no-such-"))  # this clone may have a my-blanks
         self.assertRegex(self.text(self.verdict()),
                          r"\n\nThese are the solutions(?s:.*)raftLab_test.sh start\n(?s:.*)PASS$")
 

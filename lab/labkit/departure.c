@@ -223,8 +223,24 @@ static void say_hidden(struct lab_text *t, const struct lab_outcome *o, const st
 			lab_text_add(t, " reject_hint %llu", m->reject_hint);
 		if (m->reject != n->reject)
 			lab_text_add(t, " reject %u", m->reject);
+		if (m->len != n->len)
+			lab_text_add(t, " entries.len %u", m->len);
+		if (m->context_len != n->context_len)
+			lab_text_add(t, " context.len %u", m->context_len);
 		return;
 	}
+}
+
+/* Names the bytes that differ although all numbers are equal. */
+static void say_bytes(struct lab_text *t, const struct lab_outcome *o, const struct lab_outcome *other)
+{
+	for (uint64_t i = 0; i < o->nmsgs && i < other->nmsgs; i++) {
+		if (!same_message(&o->msgs[i], &other->msgs[i]) && o->msgs[i].len == 0) {
+			lab_text_either(t, ", but with other bytes in its context", "，但 context 的内容不同");
+			return;
+		}
+	}
+	lab_text_either(t, ", but an entry has another payload or type", "，但某个日志条目的内容或类型不同");
 }
 
 static void depart(struct lab_departure *d, const struct lab_outcome *reference,
@@ -239,7 +255,7 @@ static void depart(struct lab_departure *d, const struct lab_outcome *reference,
 		say_hidden(&d->yours, yours, reference);
 	}
 	if (strcmp(d->reference.s, d->yours.s) == 0)
-		lab_text_either(&d->yours, " with other contents", "（内容不同）");
+		say_bytes(&d->yours, yours, reference);
 }
 
 /* The event itself differs from the record. Something that is not recorded has made the test take

@@ -24,7 +24,7 @@
 static enum lab_phase phase;
 
 /* Copies of the texts for the student. The heap may be corrupt when the notes are written. */
-static char about[1024], think[1024];
+static char about[1024], think[1024], think_about[256];
 
 enum lab_phase lab_phase(void)
 {
@@ -74,6 +74,7 @@ static void write_notes(void)
 	note(notes, size, "about", about);
 	note(notes, size, "think", think);
 	if (is_quiet()) {
+		note(notes, size, "think-about", think_about);
 		note(notes, size, "event-values", lab_values.event.s);
 		note(notes, size, "expected-values", lab_values.expected.s);
 		note(notes, size, "seen-values", lab_values.seen.s);
@@ -93,6 +94,12 @@ void lab_about(const char *text)
 
 void lab_think(const char *question)
 {
+	lab_think_about("", question);
+}
+
+void lab_think_about(const char *values, const char *question)
+{
+	snprintf(think_about, sizeof(think_about), "%s", values);
 	snprintf(think, sizeof(think), "%s", question);
 	write_notes();
 }
@@ -153,7 +160,7 @@ static bool check(void)
 static void begin_phase(enum lab_phase p, unsigned long long mask)
 {
 	phase = p;
-	about[0] = think[0] = '\0';
+	about[0] = think[0] = think_about[0] = '\0';
 	lab_event_forget();
 	lab_call_forget();
 	lab_departure_forget();

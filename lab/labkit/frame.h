@@ -23,10 +23,16 @@ extern const struct runner_kit lab_kit;
  * test's file and line. */
 _Noreturn void lab_fail(const char *file, int line, const char *expected, const char *seen);
 
-/* lab_about describes the situation, and is the first statement of each test. lab_think asks the
- * student a question, which must not give the answer away. You can call both again: a failure shows
- * the latest texts. */
+/* lab_about describes the situation, and is the first statement of each test. You can call it and
+ * the next two functions again: a failure shows the latest texts. */
 void lab_about(const char *text);
+
+/* lab_think_about asks the student a question, which must not give the answer away. The student
+ * sees it only if one of the values differs from the reference's. `values` has their names, with
+ * spaces between them (lab/grader/subjects.py): "vote lead". */
+void lab_think_about(const char *values, const char *question);
+
+/* lab_think asks a question that fits every failure of the test. */
 void lab_think(const char *question);
 
 enum lab_phase {

@@ -8,7 +8,8 @@
  *
  *             lab_about(SAY("Node 1, in term 3, becomes a candidate.",
  *                     "节点 1 在任期 3 成为候选人。"));
- *             lab_think(SAY("Which term does an election belong to?", "一次选举属于哪个任期？"));
+ *             lab_think_about("term",
+ *                     SAY("Which term does an election belong to?", "一次选举属于哪个任期？"));
  *             LAB_DO(r, "raft_become_candidate", raft_become_candidate(r));
  *             LAB_EXPECT(r->term == 4,
  *                     SAY("the candidate raises its term by one, from 3 to 4",
@@ -26,7 +27,7 @@
  * events that go through it: lab_tick, lab_step, lab_propose, LAB_DO, lab_net_*. Use these in
  * tests, never r->tick(r) or raft_step().
  *
- *     frame.h          LAB_TEST, LAB_EXPECT, lab_about, lab_think
+ *     frame.h          LAB_TEST, LAB_EXPECT, lab_about, lab_think_about
  *     words.h          SAY, and descriptions of messages, logs and nodes
  *     node.h           one node, in a state that the test sets up
  *     event.h          events at a node: lab_tick, lab_step, LAB_DO, ...

@@ -126,6 +126,8 @@ static void put_messages(const struct raft_messages *ms, uint32_t before, const 
 		if (i < ms->len) {
 			lab_see_message(&ms->v[i], &m);
 			lab_text_message(&t, &m);
+			if (m.context_len)
+				lab_text_add(&t, " context.len %u", m.context_len);
 			lab_values_message(&json, &m);
 		}
 		put_text(i < ms->len ? name : NULL, &t);
@@ -176,6 +178,19 @@ static void text_message(struct lab_text *t, const volatile struct raft_message 
 	lab_text_add(&json, "}");
 }
 
+static const char *error_name(unsigned long long error)
+{
+	switch (error) {
+#define X(name, text)                                                                              \
+	case name:                                                                                 \
+		return #name;
+		RAFT_ERRORS(X)
+#undef X
+	default:
+		return "?";
+	}
+}
+
 static void text_variable(struct lab_text *t, struct variable *v)
 {
 	unsigned long long n = v->size == 8   ? *(const volatile uint64_t *)v->at
@@ -191,6 +206,8 @@ static void text_variable(struct lab_text *t, struct variable *v)
 		text_message(t, v->at);
 	else if (v->type == LAB_LINES_MESSAGE_TYPE)
 		lab_text_add(t, "%s", raft_message_type_name((enum raft_message_type)n));
+	else if (v->type == LAB_LINES_ERROR)
+		lab_text_add(t, "%s", error_name(n));
 	else if (v->type == LAB_LINES_BOOL)
 		lab_text_add(t, "%s", n ? "true" : "false");
 	else if (v->type == LAB_LINES_SIGNED)

@@ -33,6 +33,7 @@ enum lab_lines_type {
 	LAB_LINES_BOOL,
 	LAB_LINES_MESSAGE_TYPE,
 	LAB_LINES_MESSAGE,
+	LAB_LINES_ERROR,
 	LAB_LINES_SIGNED_UNSET, /* has no initialiser; becomes LAB_LINES_SIGNED when it changes */
 };
 

@@ -228,10 +228,6 @@ void lab_members_runs(const char *file, int line, uint64_t first, uint64_t last)
 {
 	static struct members_run run;
 
-	lab_think(SAY(
-		"What is special here? Which nodes are voters or learners, and where does this node's log begin?",
-		"这里有什么特殊之处？哪些节点有投票权，哪些是 learner？这个节点的日志从哪里开"
-		"始？"));
 	for (uint64_t seed = first; seed <= last; seed++) {
 		lab_about(SAY(
 			"Random run %llu of a cluster whose members change. The reference ran first, then your code. "

@@ -11,9 +11,6 @@
 static inline void cluster_random_runs(
 	uint64_t first, uint64_t last, bool fault_free, bool proposals)
 {
-	lab_think(SAY(
-		"What should this node do at this event? See the figure that the step refers to.",
-		"这个节点在这个事件中应该做什么？请看该步骤提到的那张图。"));
 	for (uint64_t seed = first; seed <= last; seed++) {
 		struct lab_schedule s = lab_schedule(seed);
 

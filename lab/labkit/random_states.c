@@ -393,8 +393,6 @@ static void compare(const char *file, int line, size_t place, enum raft_error er
 void lab_random_states(
 	const char *file, int line, enum lab_states_kind kind, uint64_t first, uint64_t last)
 {
-	lab_think(SAY("What does this node know at this point, and which messages must it send?",
-		"此刻这个节点知道什么？它必须发送哪些消息？"));
 	for (uint64_t seed = first; seed <= last; seed++) {
 		struct random_state now = {.rng = {seed}, .kind = kind};
 

@@ -64,6 +64,7 @@ void lab_see_message(const struct raft_message *m, struct lab_seen_message *seen
 	seen->hash = seen_hash_bytes(seen_hash_entries(m->entries.v, m->entries.len),
 		raft_context_data(&m->context), m->context.len);
 	seen->len = m->entries.len;
+	seen->context_len = m->context.len;
 	for (uint32_t i = 0; i < m->entries.len && i < LAB_SEEN_ENTRIES; i++)
 		seen->entries[i] = seen_entry(&m->entries.v[i]);
 }

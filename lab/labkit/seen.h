@@ -25,7 +25,8 @@ struct lab_seen_message {
 	raft_term term, log_term;
 	raft_index index, commit, reject_hint;
 	uint64_t hash; /* of entries with payloads, and of the context */
-	uint64_t len;  /* entries */
+	uint32_t len;  /* entries */
+	uint32_t context_len;
 	struct lab_seen_entry entries[LAB_SEEN_ENTRIES];
 };
 

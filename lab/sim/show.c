@@ -52,6 +52,7 @@ void show_nodes(FILE *out, const struct sim *sim)
 	}
 }
 
+/* show_explanation leaves some events out. The others keep their numbers. */
 static void show_explanation(
 	FILE *out, const struct sim_trace *t, const struct sim_trace_left *left)
 {
@@ -59,11 +60,16 @@ static void show_explanation(
 
 	sim_explain(t, lab_chinese(), &explanation);
 	for (size_t i = 0; i < explanation.len; i++) {
+		size_t event = explanation.line[i].event;
 		/* The last line is no event: it says what went wrong. */
-		bool here =
-			left && left->event == explanation.line[i].event && i + 1 < explanation.len;
+		bool is_event = i + 1 < explanation.len;
+		bool here = is_event && left && left->event == event;
 
-		fprintf(out, "  %2zu. %s%s\n", i + 1, explanation.line[i].text,
+		if (is_event && event >= t->nodes)
+			fprintf(out, "  %2zu. ", event + 1 - t->nodes);
+		else
+			fputs("      ", out);
+		fprintf(out, "%s%s\n", explanation.line[i].text,
 			here ? WORDS("  <-- first difference from the reference",
 				       "  <-- 从这里起与参考实现不同")
 			     : "");
@@ -71,7 +77,7 @@ static void show_explanation(
 	sim_explanation_free(&explanation);
 }
 
-/* show_events numbers the events as the timeline does. An explanation leaves some of them out. */
+/* show_events numbers the events as the timeline does. */
 static void show_events(FILE *out, const struct sim_trace *t)
 {
 	for (size_t i = t->nodes; i < t->events_len; i++) {

@@ -9,6 +9,11 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))
 if sys.path[0] != TOP:
     sys.path[0] = TOP
 
+# Compiling the grader's modules takes a fifth of a check, so a student's folder keeps their bytecode. A new handout must
+# stay unchanged until its tests are built.
+if os.path.exists(os.path.join(TOP, "lab", "HANDOUT")) and os.path.isdir(os.path.join(TOP, "build", "lab")):
+    sys.dont_write_bytecode = False
+
 from lab.student import local  # noqa: E402  pylint: disable=wrong-import-position
 
 if __name__ == "__main__":

@@ -62,7 +62,9 @@ def main(argv: list[str], lang: str, course: Any) -> int:
         return 1
 
     wants_whole_step = step and "-" not in wanted
-    if not wants_whole_step:
+    if not wanted:
+        questions = [one for one in questions if not one.kind.startswith(course.untaught)]
+    elif not wants_whole_step:
         questions = matching(questions, wanted, lang)
     question = least_recent(questions)
     if not terminal.ask(question):

@@ -102,6 +102,11 @@ class Asking(unittest.TestCase):
         self.assertEqual(["grant-1", "grant-2", "winner-1"], sorted(names[:3]))
         self.assertEqual(names[:3], names[3:])
 
+    def test_only_its_name_gives_a_topic_that_the_course_does_not_teach(self):
+        self.pool.return_value = [POOL[0], question("read-value", 1, "reads")]
+        self.assertNotIn("read-value", self.asked() + self.asked())
+        self.assertIn("read-value", self.asked("reads"))
+
     def test_a_folder_that_cannot_be_written(self):
         self.folder.touch()
         self.assertIn("Question count-1", self.asked("COUNT"))

@@ -118,6 +118,15 @@ class Flags(Case):
         for setting in ("OPT=-O2", "CFLAGS=-O2"):
             self.assertEqual([], unoptimised("bin/etcd", setting), setting)
 
+    def test_a_students_programs_are_not_optimised_unless_they_are_measured(self):
+        def unoptimised(goal):
+            return unoptimised_sources(self.make("-n", goal, "HANDOUT=lab/HANDOUT"))
+
+        for source in ("raft/log.c", "server/main.c", "client/main.c"):
+            self.assertIn(source, unoptimised("programs"))
+        for goal in ("bench-server", f"{self.build}/libraft.a"):
+            self.assertEqual([], unoptimised(goal), goal)
+
     def test_only_the_server_needs_raft_c(self):
         clients = self.make("-n", f"{self.build}/bin/etcdctl", f"{self.build}/bin/etcdutl")
         self.assertNotRegex(clients, r"raft/raft\.c|live\.html")
@@ -146,7 +155,7 @@ class Help(Case):
         refused = {"handout", "deb", "test-all"}
         refused.update(re.findall(r'"([\w-]+): this is a handout', makefiles))
         self.assertEqual(set(), refused & listed)
-        self.assertNotRegex(output, r"COURSE=|\.sh start")
+        self.assertNotRegex(output, r"COURSE=|\.sh start|bench-|fuzz|\n  install")
 
 
 class Progress(Case):

@@ -68,7 +68,8 @@ Asks a question about Raft, takes your answer, and shows the run that proves the
 Each try gives another question. Your answers are not stored, and never change a grade.
 
 After a step has passed, `ask STEP` asks about your own code in it. All other questions
-also work while the blanks are empty. The topics, and their kinds of questions:
+also work while the blanks are empty. A plain `ask` leaves out what your course does not
+teach. The topics, and their kinds of questions:
 
 {topics}""", """\
 用法：./raftLab_test.sh ask [主题 | 题型 | 问题 | 步骤]
@@ -77,7 +78,7 @@ also work while the blanks are empty. The topics, and their kinds of questions:
 每次都会换一道题。你的答案不会保存，也不影响成绩。
 
 某一步通过之后，`ask 步骤` 会就你自己在这一步写的代码提问。其他问题在填空还空着时
-也能做。主题及其题型有：
+也能做。不带参数的 `ask` 不会问你的课程没有讲的内容。主题及其题型有：
 
 {topics}"""),
 }

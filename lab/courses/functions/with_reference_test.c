@@ -15,7 +15,7 @@ LAB_TEST(TestLeaderIsLeftAlone2AA)
 
 		lab_about(SAY("%d nodes elect a leader, and run without faults for 60 ticks.",
 			"%d 个节点选出领导者，随后 60 个 tick 一切正常。", n));
-		lab_think(
+		lab_think_about("election_elapsed",
 			SAY("What keeps a follower from campaigning?", "是什么让跟随者不去竞选？"));
 		raft_id lead = lab_net_elect(net);
 		raft_term term = lab_net_raft(net, lead)->term;

@@ -83,7 +83,11 @@ def _unset_fields(code: Code, declared: Match) -> Iterator[Cause]:
 
 def _set_too_late(code: Code, declared: Match, uses: list[Match]) -> Iterator[Cause]:
     name = declared["name"]
-    if code.find(rf"{SENDS}& {name} ") and WRITE.match(code.text, uses[-1].end()):
+    sends = code.find(rf"{SENDS}& {name} ")
+    if not sends or not WRITE.match(code.text, uses[-1].end()):
+        return
+    is_other_path = re.search(r"\b(?:return|else)\b", code.text[sends[-1].end() : uses[-1].start()])
+    if not is_other_path:
         yield code.cause("too-late", uses[-1], name=name)
 
 

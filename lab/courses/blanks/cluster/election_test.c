@@ -32,10 +32,6 @@ static void election_expect_sent(struct lab_net *net, enum raft_message_type typ
 
 static void election_ask(void)
 {
-	lab_think(SAY(
-		"Trace one election on paper. Which messages does each node send, in which term, and with "
-		"what result?",
-		"在纸上推演一次选举。每个节点在哪个任期发送哪些消息？结果如何？"));
 }
 
 /* Elects the first leader. Most tests begin with this. */
@@ -45,10 +41,6 @@ static raft_id election_begins(struct lab_net *net)
 
 	lab_about(SAY("%d nodes start and elect their first leader.",
 		"%d 个节点启动，选出第一个领导者。", net->n));
-	lab_think(SAY(
-		"Trace one election on paper. Which messages does each node send, in which term, and with "
-		"what result?",
-		"在纸上推演一次选举。每个节点在哪个任期发送哪些消息？结果如何？"));
 	lead = lab_net_elect(net);
 	lab_expect_no_departure(net);
 	return lead;
@@ -99,9 +91,6 @@ LAB_TEST(election_takes_so_many_messages)
 			lab_about(SAY("Node %d of %d nodes campaigns, with pre-vote %s.",
 				"节点 %d（共 %d 个节点）竞选，pre-vote %s。", last, n,
 				pre_vote ? WORDS("on", "启用") : WORDS("off", "未启用")));
-			lab_think(SAY(
-				"Which messages are needed until all nodes have committed the new leader's first entry?",
-				"到所有节点都提交新领导者的第一个日志条目为止，需要哪些消息？"));
 			lab_net_campaign(net, (raft_id)last);
 			election_expect_leader(net, (raft_id)last, 1);
 			election_expect_sent(net, MSG_PRE_VOTE, pre_vote ? others : 0);
@@ -124,7 +113,8 @@ LAB_TEST(election_winner_is_left_alone)
 
 	lab_about(SAY("Five nodes have a leader; 50 ticks pass.",
 		"五个节点有了领导者；50 个 tick 过去。"));
-	lab_think(SAY("What keeps a follower from campaigning?", "是什么让跟随者不去竞选？"));
+	lab_think_about("election_elapsed",
+		SAY("What keeps a follower from campaigning?", "是什么让跟随者不去竞选？"));
 	for (int i = 0; i < 50; i++)
 		lab_net_tick(net);
 	election_expect_leader(net, lead, term);
@@ -137,8 +127,9 @@ LAB_TEST(election_split_vote_is_tried_again)
 
 	lab_about(SAY("Two nodes time out at the same tick, and each votes for itself.",
 		"两个节点在同一个 tick 超时，各自投票给自己。"));
-	lab_think(SAY("What does a candidate do if it gets no majority?",
-		"得不到过半数的选票的候选人怎么办？"));
+	lab_think_about("election_elapsed tick",
+		SAY("What does a candidate do if it gets no majority?",
+			"得不到过半数的选票的候选人怎么办？"));
 	for (raft_id id = 1; id <= 2; id++)
 		lab_net_raft(net, id)->randomized_election_timeout = 10;
 	for (int i = 0; i < 10; i++)
@@ -167,8 +158,9 @@ LAB_TEST(election_lost_leader_is_replaced)
 
 		lab_about(SAY("The leader of term %2$llu, node %1$llu, is cut off.",
 			"任期 %2$llu 的领导者节点 %1$llu 与大家断开。", old, term));
-		lab_think(SAY(
-			"How and when does a follower notice?", "跟随者怎样、什么时候发觉？"));
+		lab_think_about("election_elapsed",
+			SAY(
+				"How and when does a follower notice?", "跟随者怎样、什么时候发觉？"));
 		net->cut[old] = true;
 		lead = lab_net_elect(net);
 		LAB_EXPECT(lead != old && lab_net_raft(net, lead)->term > term,
@@ -185,8 +177,9 @@ LAB_TEST(election_minority_elects_nobody)
 
 	lab_about(SAY("Three of five nodes are cut off. 60 ticks pass.",
 		"五个节点中有三个断开；60 个 tick 过去。"));
-	lab_think(SAY("How many votes does a leader need in a cluster of five?",
-		"五个节点需要几票才能选出领导者？"));
+	lab_think_about("state",
+		SAY("How many votes does a leader need in a cluster of five?",
+			"五个节点需要几票才能选出领导者？"));
 	net->cut[1] = net->cut[2] = net->cut[3] = true;
 	for (int i = 0; i < 60; i++)
 		lab_net_tick(net);
@@ -208,8 +201,9 @@ LAB_TEST(election_old_leader_steps_down)
 		"Leader %llu is cut off, and the others elect a new leader. Then the old leader "
 		"reconnects.",
 		"领导者节点 %llu 断开，其他节点选出新的领导者。然后原来的领导者重新连上。", old));
-	lab_think(SAY("What does a leader do when it sees a higher term?",
-		"领导者看到更高的任期时会怎样？"));
+	lab_think_about("state term",
+		SAY("What does a leader do when it sees a higher term?",
+			"领导者看到更高的任期时会怎样？"));
 	net->cut[old] = true;
 	lead = lab_net_elect(net);
 	net->cut[old] = false;
@@ -230,9 +224,10 @@ LAB_TEST(election_can_be_handed_over)
 			"are %s.",
 			"领导者节点 %llu 把领导权移交给节点 %llu；pre-vote 和 check-quorum %s。",
 			old, next, on ? WORDS("on", "启用") : WORDS("off", "未启用")));
-		lab_think(SAY(
-			"Followers with an active leader ignore vote requests. Why not here?",
-			"领导者仍活跃时，跟随者会忽略投票请求。为什么这里例外？"));
+		lab_think_about("m.contents",
+			SAY(
+				"Followers with an active leader ignore vote requests. Why not here?",
+				"领导者仍活跃时，跟随者会忽略投票请求。为什么这里例外？"));
 		memset(net->sent, 0, sizeof(net->sent));
 		lab_net_transfer(net, old, next);
 		election_expect_leader(net, next, term + 1);
@@ -252,8 +247,9 @@ LAB_TEST(election_lease_protects_the_leader)
 	lab_about(SAY("With check-quorum on, node %llu campaigns although leader %llu is active.",
 		"启用 check-quorum；尽管领导者节点 %2$llu 还在，节点 %1$llu 仍去竞选。", other,
 		lead));
-	lab_think(SAY("Which MsgVote gets a response although the leader is active?",
-		"领导者仍活跃时，哪种 MsgVote 会得到响应？"));
+	lab_think_about("m.contents",
+		SAY("Which MsgVote gets a response although the leader is active?",
+			"领导者仍活跃时，哪种 MsgVote 会得到响应？"));
 	memset(net->sent, 0, sizeof(net->sent));
 	lab_net_campaign(net, other);
 	LAB_EXPECT(lab_net_raft(net, lead)->state == RAFT_STATE_LEADER &&
@@ -273,7 +269,8 @@ LAB_TEST(election_lonely_leader_steps_down)
 
 	lab_about(SAY("With check-quorum on, leader %llu can reach nobody for 20 ticks.",
 		"启用 check-quorum；领导者节点 %llu 有 20 个 tick 联系不到任何节点。", lead));
-	lab_think(SAY("When does a leader consider another node active?", "领导者什么时候认为另一个节点是活跃的？"));
+	lab_think_about("match/next",
+		SAY("When does a leader consider another node active?", "领导者什么时候认为另一个节点是活跃的？"));
 	for (raft_id id = 1; id <= 3; id++)
 		net->link_down[lead][id] = net->link_down[id][lead] = true;
 	for (int i = 0; i < 20; i++)

@@ -13,10 +13,6 @@ static struct lab_net *replication_net(int n, bool pre_vote, bool check_quorum)
 
 static void replication_ask(void)
 {
-	lab_think(SAY(
-		"Trace one proposal on paper. Which messages are sent until all nodes have applied "
-		"it?",
-		"在纸上推演一个提议。到所有节点都应用它为止，要发送哪些消息？"));
 }
 
 static void replication_expect(struct lab_net *net, raft_id id, const char *want)
@@ -51,10 +47,6 @@ static raft_id replication_begins(struct lab_net *net)
 
 	lab_about(SAY("%d nodes start and elect their first leader.",
 		"%d 个节点启动，选出第一个领导者。", net->n));
-	lab_think(SAY(
-		"Trace one election on paper. Which messages does each node send, in which term, and with "
-		"what result?",
-		"在纸上推演一次选举。每个节点在哪个任期发送哪些消息？结果如何？"));
 	lead = lab_net_elect(net);
 	lab_expect_no_departure(net);
 	return lead;
@@ -88,10 +80,11 @@ LAB_TEST(replication_takes_so_many_messages)
 
 		lab_about(SAY("An entry is proposed to node %2$llu, leader of %1$d nodes.",
 			"向 %d 个节点的领导者节点 %llu 提议一个日志条目。", n, lead));
-		lab_think(SAY(
-			"Which two things must the leader send each follower? How does the follower "
-			"respond?",
-			"要告诉每个跟随者的是哪两件事？它对每件事怎样响应？"));
+		lab_think_about("unsent",
+			SAY(
+				"Which two things must the leader send each follower? How does the follower "
+				"respond?",
+				"要告诉每个跟随者的是哪两件事？它对每件事怎样响应？"));
 		memset(net->sent, 0, sizeof(net->sent));
 		lab_net_propose(net, lead, 'x');
 		replication_expect_all(net, "x");
@@ -128,8 +121,9 @@ LAB_TEST(replication_forwards_to_the_leader)
 
 	lab_about(SAY("An entry is proposed to follower %llu; the leader is node %llu.",
 		"向跟随者节点 %llu 提议一个日志条目；领导者是节点 %llu。", other, lead));
-	lab_think(SAY("How does a follower know whom to forward a proposal to?",
-		"跟随者怎样知道该把提议转发给谁？"));
+	lab_think_about("lead",
+		SAY("How does a follower know whom to forward a proposal to?",
+			"跟随者怎样知道该把提议转发给谁？"));
 	lab_net_propose(net, other, 'f');
 	replication_expect_all(net, "f");
 	lab_expect_no_departure(net);
@@ -165,7 +159,8 @@ LAB_TEST(replication_minority_commits_nothing)
 	lab_about(SAY("Leader %llu of three is cut off from its followers. An entry is proposed to "
 	              "it.",
 		"三个节点的领导者节点 %llu 与跟随者断开；向它提议一个日志条目。", lead));
-	lab_think(SAY("When may an entry be committed?", "日志条目什么时候可以提交？"));
+	lab_think_about("committed",
+		SAY("When may an entry be committed?", "日志条目什么时候可以提交？"));
 	for (raft_id id = 1; id <= 3; id++)
 		net->cut[id] = id != lead;
 	lab_net_propose(net, lead, 'n');
@@ -186,8 +181,9 @@ LAB_TEST(replication_survives_the_leader)
 		"领导者节点 %llu 提交 \"p\" 后断开，又把 \"l\" 只追加到自己的日志。其他节点选出新的领导者并提交 \"q\"。然后原来的领导者重新连"
 		"上。",
 		old));
-	lab_think(SAY("What happens to an entry that its leader could not commit?",
-		"领导者没能提交的日志条目会怎样？"));
+	lab_think_about("log",
+		SAY("What happens to an entry that its leader could not commit?",
+			"领导者没能提交的日志条目会怎样？"));
 	lab_net_propose(net, old, 'p');
 	net->cut[old] = true;
 	lab_net_propose(net, old, 'l');
@@ -210,7 +206,8 @@ LAB_TEST(replication_node_that_is_behind_is_not_elected)
 		"%llu.",
 		"节点 %llu 断开期间，\"a\" 被提交；它回来之后与领导者节点 %llu 竞争。", behind,
 		lead));
-	lab_think(SAY("What does a node compare before it grants a vote?", "投票者在赞成之前比较什么？"));
+	lab_think_about("m.reject",
+		SAY("What does a node compare before it grants a vote?", "投票者在赞成之前比较什么？"));
 	net->cut[behind] = true;
 	lab_net_propose(net, lead, 'a');
 	net->cut[behind] = false;
@@ -234,7 +231,8 @@ LAB_TEST(replication_leader_is_left_alone)
 		"Three nodes have a leader, node %llu. In 100 ticks an entry is proposed every tenth tick.",
 		"三个节点有了领导者，节点 %llu。100 个 tick 里，每十个 tick 提议一个日志条目。",
 		lead));
-	lab_think(SAY("What keeps a follower from campaigning?", "是什么让跟随者不去竞选？"));
+	lab_think_about("election_elapsed",
+		SAY("What keeps a follower from campaigning?", "是什么让跟随者不去竞选？"));
 	memset(net->sent, 0, sizeof(net->sent));
 	for (int i = 0; i < 100; i++) {
 		lab_net_tick(net);
@@ -255,7 +253,8 @@ LAB_TEST(replication_survives_restarts)
 
 	lab_about(SAY("Three times in a row, three nodes commit an entry, crash and restart.",
 		"三个节点提交一个日志条目，全部崩溃后重启；如此三次。"));
-	lab_think(SAY("What does a node still know after a restart?", "节点重启之后还知道什么？"));
+	lab_think_about("vote",
+		SAY("What does a node still know after a restart?", "节点重启之后还知道什么？"));
 	for (int i = 0; i < 3; i++) {
 		lab_net_propose(net, lab_net_elect(net), (char)('a' + i));
 		for (raft_id id = 1; id <= 3; id++)

@@ -34,9 +34,10 @@ static void e1_let_ticks_pass(struct raft *r, int n)
 
 static void e1_ask(void)
 {
-	lab_think(SAY(
-		"Which field of struct raft is the timer, and which fields are its limits?",
-		"struct raft 的哪个字段是计时器？哪些字段是它的上限？"));
+	lab_think_about("election_elapsed heartbeat_elapsed election_timeout randomized_election_timeout",
+		SAY(
+			"Which field of struct raft is the timer, and which fields are its limits?",
+			"struct raft 的哪个字段是计时器？哪些字段是它的上限？"));
 }
 
 LAB_TEST(e1_follower_counts_every_tick)
@@ -95,9 +96,10 @@ LAB_TEST(e1_clock_runs_up_to_the_random_timeout)
 
 	lab_about(SAY("Node 9 waits for its random timeout of 17 ticks; election_timeout is 10.",
 		"节点 9 等待它的随机超时，17 个 tick；election_timeout 是 10。"));
-	lab_think(SAY(
-		"Which function compares the timer with its limit? Should a tick ever stop the timer?",
-		"哪个函数比较计时器和上限？tick 应该让计时器停下吗？"));
+	lab_think_about("election_elapsed",
+		SAY(
+			"Which function compares the timer with its limit? Should a tick ever stop the timer?",
+			"哪个函数比较计时器和上限？tick 应该让计时器停下吗？"));
 	r->randomized_election_timeout = 17;
 	e1_let_ticks_pass(r, 17);
 	LAB_EXPECT(raft_past_election_timeout(r),
@@ -134,8 +136,9 @@ LAB_TEST(e1_heartbeat_makes_the_count_begin_anew)
 		"Three ticks pass at node 1. A MsgHeartbeat from its leader, node 2, resets the timer "
 		"to 0. Then four more ticks pass.",
 		"节点 1 经过三个 tick。领导者节点 2 的 MsgHeartbeat 让计时器归零。之后又经过四个 tick。"));
-	lab_think(SAY("Which field counts the ticks, and which other code changes that field?",
-		"哪个字段记录 tick 数？还有哪些代码会修改这个字段？"));
+	lab_think_about("election_elapsed",
+		SAY("Which field counts the ticks, and which other code changes that field?",
+			"哪个字段记录 tick 数？还有哪些代码会修改这个字段？"));
 	r->lead = 2;
 	e1_let_ticks_pass(r, 3);
 	lab_step(r, (struct raft_message){.type = MSG_HEARTBEAT, .from = 2, .to = 1, .term = 3});
@@ -152,9 +155,10 @@ LAB_TEST(e1_election_comes_with_the_tenth_tick)
 		"becomes a candidate, and gets no response.",
 		"节点 1 处在任期 3，收不到它的领导者节点 2 的消息。它的超时是 10 个 tick。之后它成为候选人，又一直"
 		"没有收到响应。"));
-	lab_think(SAY(
-		"What does the code below the blank do? When is its condition true?",
-		"填空下面的代码做什么？它的条件什么时候成立？"));
+	lab_think_about("leaves",
+		SAY(
+			"What does the code below the blank do? When is its condition true?",
+			"填空下面的代码做什么？它的条件什么时候成立？"));
 	r->lead = 2;
 	for (int i = 1; i <= 20; i++) {
 		raft_term want = 3 + (raft_term)(i / 10);
@@ -178,8 +182,9 @@ LAB_TEST(e1_votes_may_come_late)
 		"the vote of node 3.",
 		"五个节点中的候选人节点 1，随机超时是 17 个 tick；它得到节点 2 的票，14 个 tick 之后又得到节点 3 的"
 		"票。"));
-	lab_think(SAY("May a tick change anything besides the timer?",
-		"除了计时器，tick 还可以改变别的吗？"));
+	lab_think_about("state term vote lead votes log committed heartbeat_elapsed election_timeout randomized_election_timeout surplus",
+		SAY("May a tick change anything besides the timer?",
+			"除了计时器，tick 还可以改变别的吗？"));
 	lab_be_candidate(r);
 	r->randomized_election_timeout = 17;
 	for (raft_id id = 2; id <= 3; id++) {
@@ -201,7 +206,8 @@ LAB_TEST(e1_tick_does_not_choose_how_to_campaign)
 	lab_about(SAY("Node 1, in term 3, receives no message and times out after 10 ticks. "
 	              "Pre-vote is on.",
 		"节点 1 处在任期 3，没有收到消息，10 个 tick 之后超时。pre-vote 已启用。"));
-	lab_think(SAY("What does the code below the blank do?", "填空下面的代码做什么？"));
+	lab_think_about("leaves",
+		SAY("What does the code below the blank do?", "填空下面的代码做什么？"));
 	r->pre_vote = true;
 	for (int i = 1; i <= 10; i++)
 		lab_tick(r);
@@ -222,9 +228,10 @@ LAB_TEST(e1_learner_counts_until_its_leader_is_lost)
 		"requests until node 2 has been silent for 10 ticks.",
 		"节点 4 是 learner，在任期 3 跟随节点 2。启用 check-quorum 时，它忽略投票请求，直到连续 10 个 tick "
 		"没有收到节点 2 的消息。"));
-	lab_think(SAY(
-		"Does a node that never campaigns need a timer?", "从不竞选的节点也需要计时器"
-		                                                  "吗？"));
+	lab_think_about("election_elapsed",
+		SAY(
+			"Does a node that never campaigns need a timer?", "从不竞选的节点也需要计时器"
+			                                                  "吗？"));
 	steps_add_learner(r, 4);
 	r->check_quorum = true;
 	r->lead = 2;
@@ -254,8 +261,9 @@ LAB_TEST(e1_learner_votes_however_long_its_leader_is_lost)
 			"节点 4 是 learner，在任期 3 跟随节点 2，启用了 check-quorum。%d 个 tick 里没有收到节点 2 "
 			"的消息；然后节点 1 请求 pre-vote。",
 			silence));
-		lab_think(SAY("Should the timer ever return to 0 if no code resets it?",
-			"如果没有代码重置计时器，它应该自己归零吗？"));
+		lab_think_about("election_elapsed",
+			SAY("Should the timer ever return to 0 if no code resets it?",
+				"如果没有代码重置计时器，它应该自己归零吗？"));
 		lab_tick(r);
 		if (silence < 10)
 			continue;
@@ -280,7 +288,8 @@ LAB_TEST(e1_long_timeouts_come_to_their_end)
 
 	lab_about(SAY("Node 1 receives no message for its whole election timeout of %d ticks.",
 		"节点 1 在整个选举超时（%d 个 tick）内都没有收到消息。", timeout));
-	lab_think(SAY("How far can the timer count?", "计时器能数到多少？"));
+	lab_think_about("election_elapsed",
+		SAY("How far can the timer count?", "计时器能数到多少？"));
 	r->election_timeout = 300;
 	r->randomized_election_timeout = timeout;
 	for (int i = 1; i < timeout; i++)
@@ -307,7 +316,7 @@ LAB_TEST(e1_clock_runs_while_a_snapshot_waits_for_the_disk)
 		"Node 2 has received a snapshot from its leader, node 1. Five ticks pass while node "
 		"2 writes the snapshot to its slow disk.",
 		"节点 2 从它的领导者节点 1 得到一份快照，正写入很慢的磁盘；这期间五个 tick 过去。"));
-	lab_think(
+	lab_think_about("election_elapsed",
 		SAY("Is there any reason for a node not to count a tick?", "节点有理由不计入某个 tick "
 		                                                  "吗？"));
 	lab_step(r, (struct raft_message){.type = MSG_SNAP,

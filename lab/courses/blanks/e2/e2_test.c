@@ -38,8 +38,9 @@ LAB_TEST(e2_due_election_is_started)
 		"Node 1 follows node 2 in term 3. The tenth tick passes without a message from "
 		"node 2.",
 		"节点 1 在任期 3 跟随节点 2；第十个 tick 过去，仍没有节点 2 的消息。"));
-	lab_think(SAY("Which function handles every message, including a node's local messages?",
-		"哪个函数处理所有消息，包括节点的本地消息？"));
+	lab_think_about("state unsent surplus",
+		SAY("Which function handles every message, including a node's local messages?",
+			"哪个函数处理所有消息，包括节点的本地消息？"));
 	e2_tick_when_due(r);
 	LAB_EXPECT(!lab_to_itself(r, MSG_HUP) && lab_count(r, MSG_HUP, 0) == 0,
 		SAY("MsgHup is a local message: node 1 handles it at once, and never puts it into the "
@@ -68,9 +69,10 @@ LAB_TEST(e2_timeout_is_no_transfer)
 		"Node 1 follows node 2 in term 3. The tenth tick passes without a message from "
 		"node 2.",
 		"节点 1 在任期 3 跟随节点 2；第十个 tick 过去，仍没有节点 2 的消息。"));
-	lab_think(SAY(
-		"Why can a node campaign (enum campaign_type)? Which reason applies here?",
-		"节点竞选可以有哪些原因（enum campaign_type）？这里是哪一个？"));
+	lab_think_about("m.contents",
+		SAY(
+			"Why can a node campaign (enum campaign_type)? Which reason applies here?",
+			"节点竞选可以有哪些原因（enum campaign_type）？这里是哪一个？"));
 	e2_tick_when_due(r);
 	LAB_EXPECT(LAB_SENT(r, MSG_VOTE, 2)->context.len == 0,
 		SAY("nobody asked node 1 to campaign, so its MsgVote has no context",
@@ -85,8 +87,9 @@ LAB_TEST(e2_pre_vote_comes_first_where_it_is_on)
 
 	lab_about(SAY("Pre-vote is on. Node 1 is in term 3, and its election timeout expires.",
 		"pre-vote 已启用。节点 1 处在任期 3，它的选举超时到了。"));
-	lab_think(SAY("Which function decides whether an election begins with a pre-vote?",
-		"选举是否从 pre-vote 开始，由哪个函数决定？"));
+	lab_think_about("state m.type",
+		SAY("Which function decides whether an election begins with a pre-vote?",
+			"选举是否从 pre-vote 开始，由哪个函数决定？"));
 	e2_tick_when_due(r);
 	LAB_EXPECT(r->state == RAFT_STATE_PRE_CANDIDATE && r->term == 3 && r->vote == 2 &&
 			   r->lead == RAFT_NONE,
@@ -98,9 +101,10 @@ LAB_TEST(e2_pre_vote_comes_first_where_it_is_on)
 		SAY("one MsgPreVote to node 2, one to node 3, and nothing else",
 			"给节点 2 和节点 3 各一条 MsgPreVote，此外没有别的"),
 		lab_outbox(r));
-	lab_think(SAY(
-		"No node responds. When should node 1 ask again, and when will it?",
-		"没有节点响应。节点 1 应当在什么时候再次请求？实际会在什么时候？"));
+	lab_think_about("election_elapsed",
+		SAY(
+			"No node responds. When should node 1 ask again, and when will it?",
+			"没有节点响应。节点 1 应当在什么时候再次请求？实际会在什么时候？"));
 	e2_expect_clock_at_0(r);
 }
 
@@ -110,8 +114,9 @@ LAB_TEST(e2_next_try_comes_one_timeout_later)
 		"No node responds to node 1, and two more election timeouts pass. The test runs without "
 		"pre-vote, then with it.",
 		"没有节点响应节点 1，又过了两个选举超时。测试先不启用 pre-vote，再启用。"));
-	lab_think(SAY("When does the timer for the next attempt start?",
-		"下一次尝试的计时从什么时候开始？"));
+	lab_think_about("election_elapsed",
+		SAY("When does the timer for the next attempt start?",
+			"下一次尝试的计时从什么时候开始？"));
 	for (int pre_vote = 0; pre_vote <= 1; pre_vote++) {
 		struct raft *r = e2_node(3, pre_vote);
 		enum raft_message_type type = pre_vote ? MSG_PRE_VOTE : MSG_VOTE;
@@ -149,8 +154,9 @@ LAB_TEST(e2_pending_membership_change_forbids_to_campaign)
 		"Node 1 follows node 2 in term 3. Entry 1 is a membership change that is committed but not yet "
 		"applied. The election timeout expires.",
 		"节点 1 在任期 3 跟随节点 2。日志条目 1 是成员变更，已提交但尚未应用。这时选举超时到了。"));
-	lab_think(SAY("What does a node check after a MsgHup, before it campaigns?",
-		"节点收到 MsgHup 之后、开始竞选之前，要检查什么？"));
+	lab_think_about("state term",
+		SAY("What does a node check after a MsgHup, before it campaigns?",
+			"节点收到 MsgHup 之后、开始竞选之前，要检查什么？"));
 	ms->ents.v[1].type = RAFT_ENTRY_CONF_CHANGE;
 	raft_log_commit_to(&r->raft_log, 1);
 	r->lead = r->vote = 2;
@@ -175,8 +181,9 @@ LAB_TEST(e2_other_pending_entries_do_not_matter)
 		"Node 1 is in term 3. Entry 1 is a normal entry that is committed but not yet applied. The "
 		"election timeout expires.",
 		"节点 1 处在任期 3。日志条目 1 是普通条目，已提交但尚未应用。这时选举超时到了。"));
-	lab_think(SAY("What does a node check after a MsgHup, before it campaigns?",
-		"节点收到 MsgHup 之后、开始竞选之前，要检查什么？"));
+	lab_think_about("state term",
+		SAY("What does a node check after a MsgHup, before it campaigns?",
+			"节点收到 MsgHup 之后、开始竞选之前，要检查什么？"));
 	raft_log_commit_to(&r->raft_log, 1);
 	e2_tick_when_due(r);
 	LAB_EXPECT(r->state == RAFT_STATE_CANDIDATE && r->term == 4,
@@ -191,7 +198,7 @@ LAB_TEST(e2_node_that_is_alone_elects_itself)
 
 	lab_about(SAY("Node 1, in term 3, is the only node of its cluster. Its timeout expires.",
 		"节点 1 处在任期 3，是集群里唯一的节点。它的选举超时到了。"));
-	lab_think(
+	lab_think_about("state",
 		SAY("Can any node lead without an election?", "节点可以不经选举就成为领"
 		                                                         "导者吗？"));
 	e2_tick_when_due(r);
@@ -214,8 +221,9 @@ LAB_TEST(e2_timeouts_stay_random)
 	lab_about(SAY(
 		"Node 1 starts twenty elections in a row, first without pre-vote, then with it.",
 		"节点 1 连续发起二十次选举，先不启用 pre-vote，再启用。"));
-	lab_think(SAY("What happens to nodes whose timeouts are all the same?",
-		"如果各个节点的超时完全一样，会发生什么？"));
+	lab_think_about("randomized_election_timeout",
+		SAY("What happens to nodes whose timeouts are all the same?",
+			"如果各个节点的超时完全一样，会发生什么？"));
 	for (int pre_vote = 0; pre_vote <= 1; pre_vote++) {
 		struct raft *r = e2_node(3, pre_vote);
 		int shortest = 0;

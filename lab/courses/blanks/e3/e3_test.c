@@ -33,7 +33,8 @@ LAB_TEST(e3_candidate_is_in_its_state)
 	struct raft *r;
 
 	e3_about();
-	lab_think(SAY("Which field holds a node's role?", "哪个字段保存节点的角色？"));
+	lab_think_about("state",
+		SAY("Which field holds a node's role?", "哪个字段保存节点的角色？"));
 	r = e3_candidate();
 	LAB_EXPECT(r->state == RAFT_STATE_CANDIDATE,
 		SAY("node 3 is a candidate in term 4", "节点 3 是任期 4 的候选人"),
@@ -45,12 +46,14 @@ LAB_TEST(e3_candidate_enters_the_next_term)
 	struct raft *r;
 
 	e3_about();
-	lab_think(SAY("Does raft_reset() increase the term by itself?",
-		"raft_reset() 会自己增加任期吗？"));
+	lab_think_about("term",
+		SAY("Does raft_reset() increase the term by itself?",
+			"raft_reset() 会自己增加任期吗？"));
 	r = e3_candidate();
 	if (r->lead == 2)
-		lab_think(SAY("Which function enters a term, and clears the state of the old term?",
-			"哪个函数进入新任期，并清除旧任期的状态？"));
+		lab_think_about("term",
+			SAY("Which function enters a term, and clears the state of the old term?",
+				"哪个函数进入新任期，并清除旧任期的状态？"));
 	LAB_EXPECT(r->term == 4,
 		SAY("the candidate raises its term by one, from 3 to 4",
 			"候选人把任期加一，从 3 到 4"),
@@ -62,8 +65,9 @@ LAB_TEST(e3_candidate_votes_for_itself)
 	struct raft *r;
 
 	e3_about();
-	lab_think(SAY("What does raft_reset() do to the vote, and when do you set it?",
-		"raft_reset() 对已投的票做了什么？你又是在什么时候设置它的？"));
+	lab_think_about("vote",
+		SAY("What does raft_reset() do to the vote, and when do you set it?",
+			"raft_reset() 对已投的票做了什么？你又是在什么时候设置它的？"));
 	r = e3_candidate();
 	LAB_EXPECT(r->vote == 3,
 		SAY("candidate 3 votes for itself in its new term",
@@ -76,8 +80,9 @@ LAB_TEST(e3_candidate_knows_no_leader)
 	struct raft *r;
 
 	e3_about();
-	lab_think(SAY("Who leads a term whose election has only begun?",
-		"选举才刚刚开始的任期，由谁领导？"));
+	lab_think_about("lead",
+		SAY("Who leads a term whose election has only begun?",
+			"选举才刚刚开始的任期，由谁领导？"));
 	r = e3_candidate();
 	LAB_EXPECT(r->lead == RAFT_NONE,
 		SAY("in term 4 there is no leader yet", "任期 4 还没有领导者"), lab_state_of(r));
@@ -88,8 +93,9 @@ LAB_TEST(e3_candidate_starts_its_clock_anew)
 	struct raft *r;
 
 	e3_about();
-	lab_think(SAY(
-		"What does raft_reset() do to the timer?", "raft_reset() 对计时器做了什么？"));
+	lab_think_about("election_elapsed",
+		SAY(
+			"What does raft_reset() do to the timer?", "raft_reset() 对计时器做了什么？"));
 	r = e3_candidate();
 	LAB_EXPECT(r->election_elapsed == 0,
 		SAY("the candidate's election timer restarts", "候选人的选举计时器归零"),
@@ -101,7 +107,8 @@ LAB_TEST(e3_old_votes_do_not_count)
 	struct raft *r;
 
 	e3_about();
-	lab_think(SAY("Which votes count in an election?", "在一次选举里，哪些票算数？"));
+	lab_think_about("votes",
+		SAY("Which votes count in an election?", "在一次选举里，哪些票算数？"));
 	r = e3_candidate();
 	lab_step(r,
 		(struct raft_message){.type = MSG_VOTE_RESP, .from = 5, .to = 3, .term = r->term});
@@ -117,7 +124,7 @@ LAB_TEST(e3_becoming_a_candidate_sends_nothing)
 	struct raft *r;
 
 	e3_about();
-	lab_think(
+	lab_think_about("surplus",
 		SAY("Which function sends the requests for votes?", "投票请求是哪个函数发送的？"));
 	r = e3_candidate();
 	LAB_EXPECT(r->msgs.len + r->msgs_after_append.len == 0,
@@ -132,8 +139,9 @@ LAB_TEST(e3_candidate_has_its_step_function)
 	struct raft *r;
 
 	e3_about();
-	lab_think(SAY("Which function handles the messages that a candidate receives?",
-		"候选人收到的消息由哪个函数处理？"));
+	lab_think_about("step",
+		SAY("Which function handles the messages that a candidate receives?",
+			"候选人收到的消息由哪个函数处理？"));
 	r = e3_candidate();
 	LAB_EXPECT(r->step == raft_step_candidate,
 		SAY("raft_step_candidate() handles the messages that a candidate receives",
@@ -149,8 +157,9 @@ LAB_TEST(e3_candidate_has_its_tick_function)
 	struct raft *r = lab_node(3, 5, 3, NULL, 0);
 
 	e3_about();
-	lab_think(SAY("What must a candidate do if it gets no votes?",
-		"候选人没有得到选票时，必须做什么？"));
+	lab_think_about("tick",
+		SAY("What must a candidate do if it gets no votes?",
+			"候选人没有得到选票时，必须做什么？"));
 	r->tick = raft_tick_heartbeat; /* to detect code that does not set r->tick */
 	e3_become_candidate(r);
 	LAB_EXPECT(r->tick == raft_tick_election,
@@ -167,7 +176,7 @@ LAB_TEST(e3_every_campaign_has_a_term_of_its_own)
 
 	lab_about(SAY("Candidate 3 of term 4 gets no majority, and becomes a candidate again.",
 		"任期 4 的候选人节点 3 没有得到过半数的选票，再次成为候选人。"));
-	lab_think(
+	lab_think_about("state term",
 		SAY("Does the node's previous role matter?", "节点之前是什么角色，有关系吗？"));
 	r = e3_candidate();
 	e3_become_candidate(r);
@@ -184,9 +193,10 @@ LAB_TEST(e3_pre_candidate_becomes_a_candidate)
 	lab_about(SAY(
 		"Node 1 was a pre-candidate in term 3, got the pre-votes of nodes 2 and 3, and becomes a candidate.",
 		"节点 1 在任期 3 是预候选人，得到了节点 2 和 3 的 pre-vote，现在成为候选人。"));
-	lab_think(SAY(
-		"Has a pre-candidate already entered the next term? Do pre-votes count as votes?",
-		"预候选人已经进入下一个任期了吗？pre-vote 算作选票吗？"));
+	lab_think_about("term votes",
+		SAY(
+			"Has a pre-candidate already entered the next term? Do pre-votes count as votes?",
+			"预候选人已经进入下一个任期了吗？pre-vote 算作选票吗？"));
 	r->pre_vote = r->check_quorum = true;
 	LAB_AS_REFERENCE(raft_become_pre_candidate(r));
 	tracker_record_vote(&r->trk, 2, true);
@@ -211,7 +221,8 @@ LAB_TEST(e3_node_that_is_alone_votes_for_itself)
 
 	lab_about(SAY("Node 1 is new and the only node of its cluster. It becomes a candidate.",
 		"节点 1 刚刚建立，是集群里唯一的节点；它成为候选人。"));
-	lab_think(SAY("Does it matter how many nodes there are?", "有几个节点，有关系吗？"));
+	lab_think_about("state",
+		SAY("Does it matter how many nodes there are?", "有几个节点，有关系吗？"));
 	e3_become_candidate(r);
 	LAB_EXPECT(r->term == 1 && r->vote == 1 && r->state == RAFT_STATE_CANDIDATE,
 		SAY("it is a candidate in term 1 with its own vote",
@@ -228,8 +239,9 @@ LAB_TEST(e3_own_vote_does_not_count_before_it_is_saved)
 		"Node 1 becomes a candidate in term 4. Node 2's vote arrives before node 1 has written its own "
 		"vote to disk.",
 		"节点 1 成为任期 4 的候选人。节点 2 的票到达时，节点 1 还没有把自己的票写入磁盘。"));
-	lab_think(SAY("What if node 1 crashed now, and restarted without its vote?",
-		"如果节点 1 此刻崩溃，重启之后忘了自己投的票，会怎样？"));
+	lab_think_about("votes",
+		SAY("What if node 1 crashed now, and restarted without its vote?",
+			"如果节点 1 此刻崩溃，重启之后忘了自己投的票，会怎样？"));
 	e3_become_candidate(r);
 	lab_step(r,
 		(struct raft_message){.type = MSG_VOTE_RESP, .from = 2, .to = 1, .term = r->term});
@@ -246,8 +258,9 @@ LAB_TEST(e3_each_candidacy_draws_a_timeout)
 
 	lab_about(SAY("Node 1 becomes a candidate twenty times in a row.",
 		"节点 1 接连二十次成为候选人。"));
-	lab_think(SAY("What keeps two candidates from splitting the vote every time?",
-		"是什么避免了两个候选人每次都平分选票？"));
+	lab_think_about("randomized_election_timeout",
+		SAY("What keeps two candidates from splitting the vote every time?",
+			"是什么避免了两个候选人每次都平分选票？"));
 	for (int i = 0; i < 20; i++) {
 		int before = drawn;
 

@@ -29,9 +29,10 @@ static void e4_expect_requests(struct raft *r, int n, raft_term term)
 	const struct raft_message *own = lab_to_itself(r, MSG_VOTE_RESP);
 
 	if (r->state != RAFT_STATE_CANDIDATE)
-		lab_think(SAY("Which role must a node have to ask for votes? Which function sets "
-		              "it?",
-			"节点请求投票时必须是什么角色？哪个函数设置这个角色？"));
+		lab_think_about("state",
+			SAY("Which role must a node have to ask for votes? Which function sets "
+			              "it?",
+				"节点请求投票时必须是什么角色？哪个函数设置这个角色？"));
 	LAB_EXPECT(r->state == RAFT_STATE_CANDIDATE && r->term == term && r->vote == 1 &&
 			   r->lead == RAFT_NONE,
 		SAY("node 1 is a candidate in term %llu with its own vote",
@@ -45,9 +46,10 @@ static void e4_expect_requests(struct raft *r, int n, raft_term term)
 		const struct raft_message *m = LAB_SENT(r, MSG_VOTE, (raft_id)to);
 
 		if (m->term != term)
-			lab_think(SAY("In which term does node 1 send its requests? Where does the call below "
-			              "the blank get that term?",
-				"节点 1 在哪个任期发送请求？填空下面的调用从哪里得到这个任期？"));
+			lab_think_about("&term",
+				SAY("In which term does node 1 send its requests? Where does the call below "
+				              "the blank get that term?",
+					"节点 1 在哪个任期发送请求？填空下面的调用从哪里得到这个任期？"));
 		LAB_EXPECT(m->term == term && m->index == 2 && m->log_term == 3,
 			SAY("the MsgVote to node %d asks for term %llu, and says that the log ends in 3/2 (term/index)",
 				"给节点 %d 的 MsgVote 请求任期 %llu 的票，并说明日志止于 3/2（任期/索引）",
@@ -68,9 +70,10 @@ LAB_TEST(e4_candidate_asks_every_other_node)
 
 	lab_about(SAY("Node 1 of three, in term 5, campaigns.",
 		"三个节点中的节点 1 处在任期 5，开始竞选。"));
-	lab_think(SAY("Which message type asks for a real vote? Where does the call below the blank get "
-	              "it?",
-		"哪种消息请求真正的投票？填空下面的调用从哪里得到它？"));
+	lab_think_about("&vote_msg",
+		SAY("Which message type asks for a real vote? Where does the call below the blank get "
+		              "it?",
+			"哪种消息请求真正的投票？填空下面的调用从哪里得到它？"));
 	e4_campaign(r, CAMPAIGN_ELECTION);
 	e4_expect_requests(r, 3, 6);
 }
@@ -81,8 +84,9 @@ LAB_TEST(e4_cluster_may_have_any_size)
 
 	lab_about(SAY("Node 1, in term 5, campaigns in clusters of 1, 2, 4, 5 and 7 nodes.",
 		"节点 1 处在任期 5，分别在 1、2、4、5、7 个节点的集群里竞选。"));
-	lab_think(SAY("Which lines of raft_campaign() depend on the number of nodes?",
-		"raft_campaign() 的哪几行与节点的个数有关？"));
+	lab_think_about("state",
+		SAY("Which lines of raft_campaign() depend on the number of nodes?",
+			"raft_campaign() 的哪几行与节点的个数有关？"));
 	for (size_t i = 0; i < sizeof(sizes) / sizeof(sizes[0]); i++) {
 		struct raft *r = e4_node(sizes[i]);
 
@@ -97,8 +101,9 @@ LAB_TEST(e4_candidate_that_lost_asks_for_the_next_term)
 
 	lab_about(SAY("Node 1 is already a candidate in term 6, and campaigns again.",
 		"节点 1 已经是任期 6 的候选人，再次竞选。"));
-	lab_think(SAY("What is r->term when raft_become_candidate() returns?",
-		"raft_become_candidate() 返回时，r->term 是多少？"));
+	lab_think_about("&term",
+		SAY("What is r->term when raft_become_candidate() returns?",
+			"raft_become_candidate() 返回时，r->term 是多少？"));
 	lab_be_candidate(r);
 	e4_campaign(r, CAMPAIGN_ELECTION);
 	e4_expect_requests(r, 3, 7);
@@ -112,9 +117,10 @@ LAB_TEST(e4_won_pre_vote_leads_to_a_real_election)
 		"Pre-vote is on. Pre-candidate 1 of term 5 gets its own pre-vote and node 2's, and starts the real "
 		"election.",
 		"启用 pre-vote；任期 5 的预候选人节点 1 得到自己和节点 2 的赞成，进入真正的选举。"));
-	lab_think(SAY(
-		"With pre-vote on, raft_campaign() runs twice. What is different the second time?",
-		"启用 pre-vote 时 raft_campaign() 运行两次。第二次有什么不同？"));
+	lab_think_about("&vote_msg &term",
+		SAY(
+			"With pre-vote on, raft_campaign() runs twice. What is different the second time?",
+			"启用 pre-vote 时 raft_campaign() 运行两次。第二次有什么不同？"));
 	r->pre_vote = r->check_quorum = true;
 	LAB_AS_REFERENCE(raft_campaign(r, CAMPAIGN_PRE_ELECTION));
 	lab_forget_messages(r);
@@ -139,8 +145,9 @@ LAB_TEST(e4_own_vote_counts_once_it_is_saved)
 		"Node 1 campaigns for term 6. Node 2's vote arrives before node 1 has written its own vote "
 		"to disk.",
 		"节点 1 竞选任期 6。节点 2 的票到达时，节点 1 还没有把自己的票写入磁盘。"));
-	lab_think(SAY("Which message delivers a candidate's own vote?",
-		"候选人通过哪条消息得知自己的一票？"));
+	lab_think_about("votes",
+		SAY("Which message delivers a candidate's own vote?",
+			"候选人通过哪条消息得知自己的一票？"));
 	e4_campaign(r, CAMPAIGN_ELECTION);
 	e4_expect_requests(r, 3, 6);
 	own = *lab_to_itself(r, MSG_VOTE_RESP);
@@ -163,8 +170,9 @@ LAB_TEST(e4_ordinary_campaign_is_no_transfer)
 
 	lab_about(SAY("Node 1, in term 5, campaigns because its timeout has expired.",
 		"节点 1 处在任期 5，因超时而竞选。"));
-	lab_think(SAY("Which code reads the context of a MsgVote? What does it allow?",
-		"哪段代码读取 MsgVote 的 context？它允许什么？"));
+	lab_think_about("m.contents",
+		SAY("Which code reads the context of a MsgVote? What does it allow?",
+			"哪段代码读取 MsgVote 的 context？它允许什么？"));
 	e4_campaign(r, CAMPAIGN_ELECTION);
 	LAB_EXPECT(!e4_says_transfer(LAB_SENT(r, MSG_VOTE, 2)),
 		SAY("the MsgVote is not marked as a leadership transfer",
@@ -180,8 +188,9 @@ LAB_TEST(e4_transfer_is_a_real_election)
 		"The leader of term 5 transfers leadership to node 1, so node 1 campaigns "
 		"(CAMPAIGN_TRANSFER).",
 		"任期 5 的领导者把领导权移交给节点 1，节点 1 为此竞选（CAMPAIGN_TRANSFER）。"));
-	lab_think(SAY(
-		"Which types of campaign reach this branch?", "哪几种竞选会进入这个分支？"));
+	lab_think_about("m.contents",
+		SAY(
+			"Which types of campaign reach this branch?", "哪几种竞选会进入这个分支？"));
 	r->pre_vote = r->check_quorum = true;
 	e4_campaign(r, CAMPAIGN_TRANSFER);
 	e4_expect_requests(r, 3, 6);
@@ -201,7 +210,8 @@ LAB_TEST(e4_pre_vote_stays_as_it_was)
 
 	lab_about(SAY("Node 1, in term 5, campaigns in a pre-vote.",
 		"节点 1 处在任期 5，进行 pre-vote。"));
-	lab_think(SAY("Is your code in the right branch?", "你的代码在正确的分支里吗？"));
+	lab_think_about("state &vote_msg",
+		SAY("Is your code in the right branch?", "你的代码在正确的分支里吗？"));
 	e4_campaign(r, CAMPAIGN_PRE_ELECTION);
 	m = LAB_SENT(r, MSG_PRE_VOTE, 2);
 	LAB_EXPECT(r->state == RAFT_STATE_PRE_CANDIDATE && r->term == 5 && m->term == 6,

@@ -36,11 +36,13 @@ static void e6_expect_candidate(struct raft *r, int votes, int n)
 static void e6_expect_leader(struct raft *r, const raft_id *others, int n)
 {
 	if (r->state != RAFT_STATE_LEADER)
-		lab_think(SAY("Which role does a candidate get when it wins? Which function sets it?",
-			"候选人胜出后成为什么角色？哪个函数设置这个角色？"));
+		lab_think_about("state",
+			SAY("Which role does a candidate get when it wins? Which function sets it?",
+				"候选人胜出后成为什么角色？哪个函数设置这个角色？"));
 	else if (n > 0 && lab_count(r, MSG_APP, 0) == 0)
-		lab_think(SAY("Which nodes still count ticks? How do they learn who has won?",
-			"哪些节点还在数 tick？它们怎样得知谁胜出了？"));
+		lab_think_about("unsent",
+			SAY("Which nodes still count ticks? How do they learn who has won?",
+				"哪些节点还在数 tick？它们怎样得知谁胜出了？"));
 	LAB_EXPECT(r->state == RAFT_STATE_LEADER && r->term == 4 && r->lead == 1 && r->vote == 1,
 		SAY("node 1 leads in term 4, in which it voted for itself",
 			"节点 1 是任期 4 的领导者，它在该任期投票给自己"),
@@ -78,9 +80,10 @@ LAB_TEST(e6_winner_leads_and_says_so_at_once)
 	lab_about(SAY(
 		"Candidate 1 of three has its own vote in term 4. Then node 2's vote arrives.",
 		"任期 4 的候选人节点 1 有自己的一票；三个节点中节点 2 的票到达。"));
-	lab_think(SAY(
-		"Which message do the other nodes need? What must happen before it is sent?",
-		"其他节点需要收到哪条消息？发送之前必须先做什么？"));
+	lab_think_about("unsent m.type",
+		SAY(
+			"Which message do the other nodes need? What must happen before it is sent?",
+			"其他节点需要收到哪条消息？发送之前必须先做什么？"));
 	e6_vote(r, 2, false);
 	e6_expect_leader(r, e6_others, 2);
 }
@@ -92,8 +95,9 @@ LAB_TEST(e6_majority_of_any_size_wins)
 	lab_about(SAY(
 		"Candidate 1 of term 4 gets votes one by one, in clusters of 2, 4, 5 and 7 nodes.",
 		"任期 4 的候选人节点 1 在 2、4、5、7 个节点的集群里逐一得到选票。"));
-	lab_think(SAY("Which function has already counted the votes before the blank?",
-		"在填空之前，哪个函数已经统计了选票？"));
+	lab_think_about("state",
+		SAY("Which function has already counted the votes before the blank?",
+			"在填空之前，哪个函数已经统计了选票？"));
 	for (int i = 0; i < 4; i++) {
 		int n = sizes[i], quorum = n / 2 + 1;
 		struct raft *r = e6_candidate(n);
@@ -114,8 +118,9 @@ LAB_TEST(e6_node_that_is_alone_wins)
 	lab_about(SAY(
 		"Node 1, alone in its cluster, campaigns for term 4, and its own vote is on disk.",
 		"节点 1 是集群里唯一的节点，竞选任期 4，自己的一票已写入磁盘。"));
-	lab_think(SAY("In which cluster is one vote a majority?", "在什么样的集群里，一票就已过半"
-	                                                      "数？"));
+	lab_think_about("state",
+		SAY("In which cluster is one vote a majority?", "在什么样的集群里，一票就已过半"
+		                                                      "数？"));
 	LAB_AS_REFERENCE(raft_campaign(r, CAMPAIGN_ELECTION));
 	lab_forget_messages(r);
 	e6_vote(r, 1, false);
@@ -130,8 +135,9 @@ LAB_TEST(e6_first_leader_of_all_says_so_too)
 	lab_about(SAY(
 		"Three new nodes have empty logs. Candidate 1 of term 1 wins with the vote of node 2.",
 		"三个节点刚刚建立，日志都是空的。任期 1 的候选人节点 1 因节点 2 的票而胜出。"));
-	lab_think(SAY("Does a new leader have anything to send if its log was empty?",
-		"之前还没有任何日志条目，新领导者有东西可发吗？"));
+	lab_think_about("unsent",
+		SAY("Does a new leader have anything to send if its log was empty?",
+			"之前还没有任何日志条目，新领导者有东西可发吗？"));
 	lab_be_candidate(r);
 	lab_step(r, (struct raft_message){.type = MSG_VOTE_RESP, .from = 2, .to = 1, .term = 1});
 	m = LAB_SENT(r, MSG_APP, 3);
@@ -148,8 +154,9 @@ LAB_TEST(e6_winning_commits_nothing_and_forgets_nothing)
 	lab_about(SAY(
 		"Candidate 1 of term 4, which has committed up to 2, wins with the vote of node 2.",
 		"任期 4 的候选人节点 1 已提交到 2，因节点 2 的票而胜出。"));
-	lab_think(SAY("Which entries are committed at the moment of an election?",
-		"选举的那一刻，哪些日志条目是已提交的？"));
+	lab_think_about("committed",
+		SAY("Which entries are committed at the moment of an election?",
+			"选举的那一刻，哪些日志条目是已提交的？"));
 	raft_log_commit_to(&r->raft_log, 2);
 	e6_vote(r, 2, false);
 	LAB_EXPECT(r->raft_log.committed == 2, SAY("the commit index stays 2", "提交索引仍是 2"),
@@ -169,8 +176,9 @@ LAB_TEST(e6_own_vote_may_come_last)
 		"Node 1 campaigns for term 4. Its disk is slow, so its own vote arrives after node "
 		"2's.",
 		"节点 1 竞选任期 4；它的磁盘很慢，自己的票比节点 2 的票到得晚。"));
-	lab_think(SAY(
-		"Does it matter which vote completes the majority?", "是哪一票使票数过半，有关系吗？"));
+	lab_think_about("state unsent",
+		SAY(
+			"Does it matter which vote completes the majority?", "是哪一票使票数过半，有关系吗？"));
 	LAB_AS_REFERENCE(raft_campaign(r, CAMPAIGN_ELECTION));
 	lab_forget_messages(r);
 	e6_vote(r, 2, false);
@@ -187,8 +195,9 @@ LAB_TEST(e6_some_may_say_no)
 		"Candidate 1 of five is in term 4. Nodes 2 and 4 reject it, and nodes 3 and 5 vote for it. Pre-vote and "
 		"check-quorum are on.",
 		"五个节点中的节点 1 是任期 4 的候选人。节点 2 和 4 拒绝它，节点 3 和 5 投票给它。pre-vote 和 check-quorum 已启用。"));
-	lab_think(SAY("Which function has already counted the votes before the blank?",
-		"在填空之前，哪个函数已经统计了选票？"));
+	lab_think_about("state",
+		SAY("Which function has already counted the votes before the blank?",
+			"在填空之前，哪个函数已经统计了选票？"));
 	r->pre_vote = r->check_quorum = true;
 	e6_vote(r, 2, true);
 	e6_vote(r, 3, false);
@@ -205,8 +214,9 @@ LAB_TEST(e6_leader_first_then_its_messages)
 
 	lab_about(SAY("Candidate 1 of term 4 wins with the vote of node 2.",
 		"任期 4 的候选人节点 1 因节点 2 的票而胜出。"));
-	lab_think(SAY("If the node sent a MsgApp before it became leader, what would it contain?",
-		"如果在成为领导者之前就发出 MsgApp，里面会有什么？"));
+	lab_think_about("m.contents",
+		SAY("If the node sent a MsgApp before it became leader, what would it contain?",
+			"如果在成为领导者之前就发出 MsgApp，里面会有什么？"));
 	lab_watch(r, "became leader at term", MSG_APP);
 	e6_vote(r, 2, false);
 	LAB_EXPECT(lab_watched(r) >= 0,
@@ -229,8 +239,9 @@ LAB_TEST(e6_every_member_hears_of_the_leader)
 		"The members are changing from 1, 2, 3 to 1, 2, 7, and node 9 is a learner. Candidate 1 of term 4 wins "
 		"with the vote of node 2.",
 		"成员正从 1、2、3 变为 1、2、7，节点 9 是 learner。任期 4 的候选人节点 1 因节点 2 的票而胜出。"));
-	lab_think(SAY("Do only the voters need the leader's entries?",
-		"只有能投票的节点才需要领导者的日志条目吗？"));
+	lab_think_about("unsent",
+		SAY("Do only the voters need the leader's entries?",
+			"只有能投票的节点才需要领导者的日志条目吗？"));
 	steps_change_members(r);
 	lab_be_candidate(r);
 	e6_vote(r, 2, false);
@@ -244,8 +255,9 @@ LAB_TEST(e6_late_vote_changes_nothing)
 	lab_about(SAY(
 		"Node 1 has won term 4 with the vote of node 2. Then node 3's vote arrives, too.",
 		"节点 1 已凭节点 2 的票赢得任期 4；现在节点 3 的票也到了。"));
-	lab_think(SAY("Which function handles the messages that a leader receives?",
-		"领导者收到的消息由哪个函数处理？"));
+	lab_think_about("step",
+		SAY("Which function handles the messages that a leader receives?",
+			"领导者收到的消息由哪个函数处理？"));
 	e6_vote(r, 2, false);
 	lab_forget_messages(r);
 	e6_vote(r, 3, false);
@@ -263,8 +275,9 @@ LAB_TEST(e6_new_leader_does_a_leaders_work)
 
 	lab_about(SAY("Node 1 has just won term 4. Node 3 acknowledges its MsgApp. A tick passes.",
 		"节点 1 刚刚赢得任期 4。节点 3 确认了它的 MsgApp，然后经过一个 tick。"));
-	lab_think(SAY("Which three fields change together with a node's role?",
-		"节点的角色变化时，哪三个字段一起变化？"));
+	lab_think_about("state step tick",
+		SAY("Which three fields change together with a node's role?",
+			"节点的角色变化时，哪三个字段一起变化？"));
 	e6_vote(r, 2, false);
 	e6_expect_leader(r, e6_others, 2);
 	lab_step(r, *lab_to_itself(r, MSG_APP_RESP));
@@ -293,8 +306,9 @@ LAB_TEST(e6_new_leader_has_to_hear_from_a_quorum)
 		"receives no message for an election timeout (10 ticks).",
 		"节点 1 刚刚凭节点 2 的票赢得任期 4；check-quorum 已启用。此后一个选举超时（10 个 tick）里没有收到任何"
 		"节点的消息。"));
-	lab_think(SAY("When does a leader consider another node active?",
-		"领导者什么时候认为另一个节点是活跃的？"));
+	lab_think_about("match/next",
+		SAY("When does a leader consider another node active?",
+			"领导者什么时候认为另一个节点是活跃的？"));
 	r->check_quorum = true;
 	e6_vote(r, 2, false);
 	for (int i = 0; i < 10; i++)
@@ -317,8 +331,9 @@ LAB_TEST(e6_new_leader_waits_with_membership_changes)
 	lab_about(SAY(
 		"Node 1 has just won term 4, and has not applied entries 1 and 2. A membership change is proposed.",
 		"节点 1 刚刚赢得任期 4，日志条目 1 和 2 还没有应用；这时有人提议变更成员。"));
-	lab_think(SAY("What does raft_become_leader() store? What do you change after the call?",
-		"raft_become_leader() 记下了什么？你在它之后又改了什么？"));
+	lab_think_about("pending_conf_index",
+		SAY("What does raft_become_leader() store? What do you change after the call?",
+			"raft_become_leader() 记下了什么？你在它之后又改了什么？"));
 	e6_vote(r, 2, false);
 	prop.from = 1;
 	lab_step(r, prop);
@@ -336,7 +351,8 @@ LAB_TEST(e6_loser_becomes_a_follower)
 
 	lab_about(SAY("Nodes 2 and 3 both reject candidate 1 of term 4.",
 		"节点 2 和 3 都拒绝了任期 4 的候选人节点 1。"));
-	lab_think(SAY("Is your code in the right branch?", "你的代码在正确的分支里吗？"));
+	lab_think_about("state",
+		SAY("Is your code in the right branch?", "你的代码在正确的分支里吗？"));
 	e6_vote(r, 2, true);
 	e6_vote(r, 3, true);
 	LAB_EXPECT(r->state == RAFT_STATE_FOLLOWER && r->term == 4 && steps_messages(r) == 0,

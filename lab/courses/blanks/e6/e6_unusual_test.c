@@ -16,8 +16,9 @@ LAB_TEST(e6_joint_quorum_may_have_as_many_against_it)
 		"The members are changing from 1, 2, 3 to 1, 2, 7. Nodes 3 and 7 reject candidate 1, and node 2 votes for "
 		"it.",
 		"成员正从 1、2、3 变为 1、2、7。候选人节点 1 收到节点 3 和 7 的反对票，以及节点 2 的赞成票。"));
-	lab_think(SAY("Which two majorities are needed? Which function has already checked them?",
-		"这里需要哪两组过半数的节点？哪个函数已经检查过了？"));
+	lab_think_about("state",
+		SAY("Which two majorities are needed? Which function has already checked them?",
+			"这里需要哪两组过半数的节点？哪个函数已经检查过了？"));
 	steps_change_members(r);
 	lab_be_candidate(r);
 	for (int i = 0; i < 3; i++)

@@ -48,8 +48,9 @@ static void r1_expect_log(struct raft *r, const char *want)
 	const struct raft_entries *new = &r->raft_log.unstable.entries;
 
 	if (new->len > 0 && new->v[new->len - 1].term != r->term)
-		lab_think(SAY("In which term is an entry created? Which field holds that term?",
-			"日志条目是在哪个任期创建的？哪个字段保存这个任期？"));
+		lab_think_about("&es.term",
+			SAY("In which term is an entry created? Which field holds that term?",
+				"日志条目是在哪个任期创建的？哪个字段保存这个任期？"));
 	LAB_EXPECT(strcmp(want, got) == 0,
 		SAY("then the log of leader 1 is (term/index) %s",
 			"之后领导者节点 1 的日志是（任期/索引）%s", want),
@@ -63,8 +64,9 @@ LAB_TEST(r1_entries_continue_the_log)
 	lab_about(SAY(
 		"The log of node 1, leader of term 4, is 1/1 2/2 2/3 (term/index); it appends three entries.",
 		"任期 4 的领导者节点 1 的日志是 1/1 2/2 2/3（任期/索引）；它追加三个日志条目。"));
-	lab_think(SAY("Where does the log end when i is 0, and when i is 1?",
-		"i 为 0 时日志止于哪里？i 为 1 时呢？"));
+	lab_think_about("&es.index &li",
+		SAY("Where does the log end when i is 0, and when i is 1?",
+			"i 为 0 时日志止于哪里？i 为 1 时呢？"));
 	r1_append(r, 3);
 	r1_expect_log(r, "[1/1 2/2 2/3 4/4 4/5 4/6]");
 }
@@ -75,7 +77,8 @@ LAB_TEST(r1_first_index_is_one)
 
 	lab_about(SAY("The log of node 1, leader of term 4, is empty; it appends three entries.",
 		"任期 4 的领导者节点 1 的日志是空的；它追加三个日志条目。"));
-	lab_think(SAY("What is li when the log is empty?", "日志为空时 li 是多少？"));
+	lab_think_about("&es.index",
+		SAY("What is li when the log is empty?", "日志为空时 li 是多少？"));
 	r1_append(r, 3);
 	r1_expect_log(r, "[4/1 4/2 4/3]");
 }
@@ -87,8 +90,9 @@ LAB_TEST(r1_one_entry_is_a_batch_too)
 	lab_about(SAY(
 		"Node 1, leader of term 4, appends one entry to its log 1/1 2/2 2/3 (term/index).",
 		"任期 4 的领导者节点 1 给日志 1/1 2/2 2/3（任期/索引）追加一个日志条目。"));
-	lab_think(SAY("Does the number of entries in the batch matter?",
-		"一批里有几个日志条目，有关系吗？"));
+	lab_think_about("&es.index",
+		SAY("Does the number of entries in the batch matter?",
+			"一批里有几个日志条目，有关系吗？"));
 	r1_append(r, 1);
 	r1_expect_log(r, "[1/1 2/2 2/3 4/4]");
 }
@@ -101,9 +105,10 @@ LAB_TEST(r1_batches_follow_each_other)
 	lab_about(SAY(
 		"Node 1, leader of term 4, appends batches of three, one and two entries to its empty log.",
 		"任期 4 的领导者节点 1 向空日志追加三批日志条目，分别是三个、一个和两个。"));
-	lab_think(SAY(
-		"What is li for the second batch, while the first is neither on disk nor committed?",
-		"第一批还没有写入磁盘，也没有提交；对第二批来说 li 是多少？"));
+	lab_think_about("&es.index",
+		SAY(
+			"What is li for the second batch, while the first is neither on disk nor committed?",
+			"第一批还没有写入磁盘，也没有提交；对第二批来说 li 是多少？"));
 	r1_append(r, 3);
 	r1_append(r, 1);
 	r1_append(r, 2);
@@ -117,7 +122,8 @@ LAB_TEST(r1_term_is_the_leaders_own)
 	lab_about(SAY(
 		"Node 1 leads in term 4 and appends an entry; it leads again in term 7, and appends two more.",
 		"节点 1 在任期 4 是领导者，追加一个日志条目；它在任期 7 又是领导者，再追加两条。"));
-	lab_think(SAY("Which term does a new entry get?", "新的日志条目得到哪个任期？"));
+	lab_think_about("&es.term",
+		SAY("Which term does a new entry get?", "新的日志条目得到哪个任期？"));
 	r1_append(r, 1);
 	r->term = 7;
 	lab_be_leader(r);
@@ -135,7 +141,8 @@ LAB_TEST(r1_numbers_may_be_large)
 		SAY("Node 1 leads in term 5000000000, and its log has 300 entries; it appends two.",
 			"节点 1 在任期 5000000000 是领导者，日志有 300 个日志条目；它再追加两"
 			"条。"));
-	lab_think(SAY("Which C type do terms and indexes have?", "任期和索引是什么 C 类型？"));
+	lab_think_about("&es.term &es.index",
+		SAY("Which C type do terms and indexes have?", "任期和索引是什么 C 类型？"));
 	for (int i = 0; i < 300; i++)
 		log[i] = 1;
 	r = lab_node(1, 3, 5000000000, log, 300);
@@ -155,8 +162,9 @@ LAB_TEST(r1_leader_acknowledges_its_own_entries)
 
 	lab_about(SAY("Node 1, leader of term 4, appends three entries to its log of three.",
 		"任期 4 的领导者节点 1 的日志有三个日志条目，它再追加三条。"));
-	lab_think(SAY("What does the code after the loop do? Does it happen only once?",
-		"循环之后的代码做什么？这件事只做了一次吗？"));
+	lab_think_about("leaves",
+		SAY("What does the code after the loop do? Does it happen only once?",
+			"循环之后的代码做什么？这件事只做了一次吗？"));
 	r1_append(r, 3);
 	m = lab_to_itself(r, MSG_APP_RESP);
 	LAB_EXPECT(m && m->index == 6 && r->msgs_after_append.len == 1 && steps_messages(r) == 0,
@@ -178,9 +186,10 @@ LAB_TEST(r1_payload_and_type_stay)
 		"\"b\", and an empty entry.",
 		"任期 4 的领导者节点 1 追加一条内容为 \"a\" 的日志条目、一条内容为 \"b\" 的成员变更，和一个空日志条"
 		"目。"));
-	lab_think(SAY(
-		"Which fields does an entry have? Which are not yet set before the blank?",
-		"日志条目有哪些字段？在填空之前，哪些还没有设置？"));
+	lab_think_about("log",
+		SAY(
+			"Which fields does an entry have? Which are not yet set before the blank?",
+			"日志条目有哪些字段？在填空之前，哪些还没有设置？"));
 	lab_push_letter(&es, 'a');
 	lab_push_letter(&es, 'b');
 	raft_entries_push(&es, &(struct raft_entry){0});
@@ -209,7 +218,6 @@ LAB_TEST(r1_limit_of_uncommitted_bytes_holds)
 	lab_about(SAY(
 		"Node 1, leader of term 4, may hold four uncommitted bytes. It gets three proposals of two bytes each.",
 		"任期 4 的领导者节点 1 最多可以有四个未提交的字节。它收到三个提议，每个两字节。"));
-	lab_think(SAY("Which function counts the bytes?", "哪个函数统计字节数？"));
 	r->max_uncommitted_size = 4;
 	for (int i = 0; i < 3; i++) {
 		enum raft_error err = lab_propose(r, 2);

@@ -13,9 +13,10 @@ LAB_TEST(r1_batch_may_have_very_many_entries)
 
 	lab_about(SAY("Leader 1, in term 4, has entries 1 and 2, and appends %d new ones at once.",
 		"任期 4 的领导者节点 1 有日志条目 1 和 2，一次追加 %d 个新的。", R1_MANY));
-	lab_think(SAY("What is the largest value of your variable's type?",
-		"你所用的变量类型最大能表示多"
-		"少？"));
+	lab_think_about(
+		"&es.term &es.index", SAY("What is the largest value of your variable's type?",
+					      "你所用的变量类型最大能表示多"
+					      "少？"));
 	lab_be_leader(r);
 	LAB_DO(r, "raft_append_entry", raft_append_entry(r, es, R1_MANY));
 	for (raft_index i = 0; i < R1_MANY; i++)

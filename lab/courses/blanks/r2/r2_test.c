@@ -51,7 +51,7 @@ static void r2_expect_sent(
 
 static void r2_ask(void)
 {
-	lab_think(
+	lab_think_about("unsent",
 		SAY("Without this step, how and when would the entry reach the followers?",
 			"没有这一步，日志条目会通过什么途径、在什么时候到达跟随者？"));
 }
@@ -78,7 +78,8 @@ LAB_TEST(r2_batch_takes_one_message)
 
 	lab_about(SAY("Leader 1 receives one MsgProp with three entries.",
 		"领导者节点 1 收到一条带有三个日志条目的 MsgProp。"));
-	lab_think(SAY("How many entries go into a MsgApp?", "一条 MsgApp 里有几个日志条目？"));
+	lab_think_about("m.contents",
+		SAY("How many entries go into a MsgApp?", "一条 MsgApp 里有几个日志条目？"));
 	lab_propose(r, 3);
 	r2_expect_sent(r, 2, 3, r2_others, 2);
 }
@@ -89,9 +90,10 @@ LAB_TEST(r2_cluster_may_have_any_size)
 
 	lab_about(SAY("An entry is proposed to node 1, leader of term 4 among 2, 4, 5 and 7 nodes.",
 		"分别在 2、4、5、7 个节点的集群里，向任期 4 的领导者节点 1 提议一个日志条目。"));
-	lab_think(SAY(
-		"Which nodes need the entry, and which node has it?", "哪些节点需要这个日志条目？哪个节点"
-		                                                "已经有了？"));
+	lab_think_about("unsent m.to",
+		SAY(
+			"Which nodes need the entry, and which node has it?", "哪些节点需要这个日志条目？哪个节点"
+			                                                "已经有了？"));
 	for (int i = 0; i < 4; i++) {
 		struct raft *r = r2_leader(sizes[i]);
 
@@ -107,8 +109,9 @@ LAB_TEST(r2_proposals_do_not_wait_for_answers)
 	lab_about(SAY(
 		"Leader 1 receives three proposals in a row. No follower has responded yet.",
 		"三个提议先后到达领导者节点 1；还没有跟随者响应。"));
-	lab_think(SAY("What does the leader record when it sends an entry to a follower?",
-		"领导者给跟随者发送日志条目时，记下了什么？"));
+	lab_think_about("match/next",
+		SAY("What does the leader record when it sends an entry to a follower?",
+			"领导者给跟随者发送日志条目时，记下了什么？"));
 	for (raft_index after = 2; after < 5; after++) {
 		lab_propose(r, 1);
 		r2_expect_sent(r, after, 1, r2_others, 2);
@@ -125,8 +128,9 @@ LAB_TEST(r2_every_member_gets_it)
 		"The members are changing from 1, 2, 3 to 1, 2, 7, and node 9 is a learner. An entry is proposed to "
 		"node 1, leader of term 4.",
 		"成员正从 1、2、3 变为 1、2、7，节点 9 是 learner。有人向任期 4 的领导者节点 1 提议一个日志条目。"));
-	lab_think(SAY("Do only the voters need the leader's entries?",
-		"只有能投票的节点才需要领导者的日志条目吗？"));
+	lab_think_about("unsent",
+		SAY("Do only the voters need the leader's entries?",
+			"只有能投票的节点才需要领导者的日志条目吗？"));
 	steps_change_members(r);
 	lab_be_leader(r);
 	lab_propose(r, 1);
@@ -143,8 +147,9 @@ LAB_TEST(r2_any_kind_of_entry_is_sent)
 	lab_about(SAY(
 		"Node 2 forwards an entry without a payload to leader 1. Then a membership change is proposed.",
 		"节点 2 向领导者节点 1 转发一条没有内容的日志条目；随后有人提议变更成员。"));
-	lab_think(SAY("Does it matter what is proposed, and by whom?",
-		"提议的内容、提议的来源，有关系吗？"));
+	lab_think_about("unsent",
+		SAY("Does it matter what is proposed, and by whom?",
+			"提议的内容、提议的来源，有关系吗？"));
 	raft_entries_push(&prop.entries, &(struct raft_entry){0});
 	prop.from = 2;
 	lab_step(r, prop);
@@ -166,8 +171,9 @@ LAB_TEST(r2_flow_control_stays)
 		"Leader 1 has no recent message from its four followers. It probes node 2, and waits for node 3 to answer "
 		"a probe. An entry is proposed.",
 		"领导者节点 1 最近没有收到四个跟随者的消息。它在探测节点 2，还在等节点 3 响应一次探测。有人提议一个日志条目。"));
-	lab_think(SAY("Which function decides which nodes may get a MsgApp now?",
-		"现在可以给哪些节点发 MsgApp，由哪个函数决定？"));
+	lab_think_about("unsent surplus",
+		SAY("Which function decides which nodes may get a MsgApp now?",
+			"现在可以给哪些节点发 MsgApp，由哪个函数决定？"));
 	tracker_for_each(&r->trk, pr)
 		pr->recent_active = pr->id == 1;
 	progress_become_probe(probed);
@@ -186,8 +192,9 @@ LAB_TEST(r2_leader_acknowledges_an_entry_once)
 	lab_about(
 		SAY("An entry is proposed to leader 1. Its message to itself waits for the disk.",
 			"有人向领导者节点 1 提议一个日志条目；它给自己的消息等待写入磁盘。"));
-	lab_think(SAY("What has raft_append_entry() already done?",
-		"raft_append_entry() 已经做了什么？"));
+	lab_think_about("surplus",
+		SAY("What has raft_append_entry() already done?",
+			"raft_append_entry() 已经做了什么？"));
 	lab_propose(r, 1);
 	own = lab_to_itself(r, MSG_APP_RESP);
 	LAB_EXPECT(own && own->index == 3 && r->msgs_after_append.len == 1,
@@ -205,8 +212,9 @@ LAB_TEST(r2_clocks_of_the_leader_run_on)
 		"responds for a whole election timeout.",
 		"领导者节点 1 每三个 tick 发送一次心跳。在第 2 和第 3 个 tick 之间，有人提议一个日志条目。整个"
 		"选举超时内都没有节点响应。"));
-	lab_think(SAY("Should a proposal change the leader's timers?",
-		"提议应该改变领导者的计时器吗？"));
+	lab_think_about("election_elapsed heartbeat_elapsed",
+		SAY("Should a proposal change the leader's timers?",
+			"提议应该改变领导者的计时器吗？"));
 	r->heartbeat_timeout = 3;
 	tracker_for_each(&r->trk, pr)
 		pr->recent_active = pr->id == 1;
@@ -238,8 +246,9 @@ LAB_TEST(r2_waiting_read_makes_no_difference)
 		"A read waits for leader 1 to confirm that it still leads. Meanwhile an entry is "
 		"proposed.",
 		"一个读请求在等待领导者节点 1 确认自己仍是领导者；这时有人提议一个日志条目。"));
-	lab_think(SAY("Should a waiting read delay a proposal?",
-		"等待中的读请求应该推迟提议吗？"));
+	lab_think_about("unsent",
+		SAY("Should a waiting read delay a proposal?",
+			"等待中的读请求应该推迟提议吗？"));
 	raft_log_commit_to(&r->raft_log, 2);
 	lab_push_letter(&read.entries, 'r');
 	lab_step(r, read);
@@ -260,7 +269,8 @@ LAB_TEST(r2_dropped_proposal_is_not_sent)
 
 	lab_about(SAY("An entry is proposed while leader 1 transfers leadership to node 2.",
 		"领导者节点 1 正在把领导权移交给节点 2，这时有人提议一个日志条目。"));
-	lab_think(SAY("Is your code after the checks?", "你的代码在各项检查之后吗？"));
+	lab_think_about("surplus",
+		SAY("Is your code after the checks?", "你的代码在各项检查之后吗？"));
 	r->lead_transferee = 2;
 	err = lab_propose(r, 1);
 	LAB_EXPECT(err == RAFT_ERR_PROPOSAL_DROPPED && steps_messages(r) == 0,

@@ -65,15 +65,18 @@ static void r3_expect_answer(struct raft *r, bool reject, raft_index index)
 static void r3_expect_follows(struct raft *r, raft_id vote)
 {
 	if (r->vote != vote)
-		lab_think(SAY(
-			"When does a node vote: on a vote request, or on a message from a leader?",
-			"节点什么时候投票：收到投票请求时，还是收到领导者的消息时？"));
+		lab_think_about("vote",
+			SAY(
+				"When does a node vote: on a vote request, or on a message from a leader?",
+				"节点什么时候投票：收到投票请求时，还是收到领导者的消息时？"));
 	else if (r->lead != 1)
-		lab_think(SAY("Which node sends a MsgApp? Where must node %llu forward proposals?",
-			"MsgApp 是哪个节点发送的？节点 %llu 必须把提议转发给谁？", r->id));
+		lab_think_about("lead",
+			SAY("Which node sends a MsgApp? Where must node %llu forward proposals?",
+				"MsgApp 是哪个节点发送的？节点 %llu 必须把提议转发给谁？", r->id));
 	else if (r->election_elapsed != 0)
-		lab_think(SAY("What does the election timer measure? What has just happened?",
-			"选举计时器记录的是什么？刚刚发生了什么？"));
+		lab_think_about("election_elapsed",
+			SAY("What does the election timer measure? What has just happened?",
+				"选举计时器记录的是什么？刚刚发生了什么？"));
 	LAB_EXPECT(
 		r->state == RAFT_STATE_FOLLOWER && r->term == 4 && r->lead == 1 && r->vote == vote,
 		SAY("node %llu follows node 1 in term 4, and has voted for %s",
@@ -96,8 +99,9 @@ LAB_TEST(r3_entries_are_appended_and_answered)
 		"Node 1, leader of term 4, sends two entries and commit index 1 to node 2, whose log "
 		"is empty.",
 		"任期 4 的领导者节点 1 给日志为空的节点 2 发送两个日志条目，并告知提交到 1。"));
-	lab_think(SAY("Which function appends the entries of a MsgApp and sends the response?",
-		"哪个函数追加 MsgApp 带来的日志条目并响应？"));
+	lab_think_about("unsent log",
+		SAY("Which function appends the entries of a MsgApp and sends the response?",
+			"哪个函数追加 MsgApp 带来的日志条目并响应？"));
 	r3_append(r, 0, 0, 2, 1);
 	r3_expect_log(r, "[4/1 4/2]", 1);
 	r3_expect_answer(r, false, 2);
@@ -111,7 +115,7 @@ LAB_TEST(r3_leader_is_noted)
 		"Node 2, in term 4, voted for node 3 and knows no leader. It receives a MsgApp of term 4 from node "
 		"1.",
 		"节点 2 处在任期 4，不知道领导者；它投票给了节点 3，但任期 4 的 MsgApp 来自节点 1。"));
-	lab_think(
+	lab_think_about("lead",
 		SAY("Which node can send a MsgApp of term 4? Does node 2's vote matter?",
 			"哪个节点能发送任期 4 的 MsgApp？这和节点 2 的票有关系吗？"));
 	r->vote = 3;
@@ -126,7 +130,8 @@ LAB_TEST(r3_clock_starts_anew)
 		"without a known leader, and with and without pre-vote and check-quorum.",
 		"节点 2 处在任期 4，等了 7 个 tick 之后收到节点 1 的 MsgApp。测试涵盖已知和未知领导者，以及启用和"
 		"不启用 pre-vote、check-quorum 的情况。"));
-	lab_think(SAY("What does election_elapsed count?", "election_elapsed 数的是什么？"));
+	lab_think_about("election_elapsed",
+		SAY("What does election_elapsed count?", "election_elapsed 数的是什么？"));
 	for (int i = 0; i < 4; i++) {
 		struct raft *r = r3_follower(NULL, 0);
 
@@ -143,7 +148,8 @@ LAB_TEST(r3_following_is_not_voting)
 
 	lab_about(SAY("Node 2 has not voted in term 4. It receives a MsgApp from leader 1.",
 		"节点 2 在任期 4 还没有投票。它收到领导者节点 1 的 MsgApp。"));
-	lab_think(SAY("Which message asks for a vote?", "请求投票用的是哪种消息？"));
+	lab_think_about("vote",
+		SAY("Which message asks for a vote?", "请求投票用的是哪种消息？"));
 	r3_append(r, 0, 0, 1, 0);
 	r3_expect_follows(r, RAFT_NONE);
 }
@@ -159,9 +165,10 @@ LAB_TEST(r3_message_without_entries_counts_as_well)
 		"index 2.",
 		"节点 1 和 2 的日志都是 4/1 4/2（任期/索引）。领导者节点 1 发送一条不带日志条目的 MsgApp：提交到 2"
 		"。"));
-	lab_think(SAY(
-		"What does a MsgApp contain besides entries?", "除了日志条目，MsgApp 还包含什"
-		                                               "么？"));
+	lab_think_about("committed",
+		SAY(
+			"What does a MsgApp contain besides entries?", "除了日志条目，MsgApp 还包含什"
+			                                               "么？"));
 	r3_append(r, 2, 4, 0, 2);
 	r3_expect_log(r, "[4/1 4/2]", 2);
 	r3_expect_answer(r, false, 2);
@@ -177,8 +184,9 @@ LAB_TEST(r3_news_may_be_none)
 		"Leader 1 sends node 2 a MsgApp with nothing new: no entry, and no higher commit index.",
 		"领导者节点 1 给节点 2 发送一条没有任何新内容的 MsgApp：没有日志条目，提交索引也没有提"
 		"高。"));
-	lab_think(SAY("What does the leader learn from the response?",
-		"领导者能从响应中得知什么？"));
+	lab_think_about("unsent m.contents",
+		SAY("What does the leader learn from the response?",
+			"领导者能从响应中得知什么？"));
 	r3_append(r, 2, 4, 0, 0);
 	r3_expect_log(r, "[4/1 4/2]", 0);
 	r3_expect_answer(r, false, 2);
@@ -192,8 +200,9 @@ LAB_TEST(r3_gap_is_rejected)
 	lab_about(SAY(
 		"Leader 1 sends two entries after 4/5 (term/index), but the log of node 2 is empty.",
 		"领导者节点 1 发送 4/5（任期/索引）之后的两个日志条目，而节点 2 的日志是空的。"));
-	lab_think(SAY("Is node 1 still the leader if its entries do not fit?",
-		"日志条目接不上时，节点 1 还是领导者吗？"));
+	lab_think_about("lead election_elapsed",
+		SAY("Is node 1 still the leader if its entries do not fit?",
+			"日志条目接不上时，节点 1 还是领导者吗？"));
 	r3_append(r, 5, 4, 2, 6);
 	r3_expect_log(r, lab_whole_log(r3_follower(NULL, 0)), 0);
 	r3_expect_answer(r, true, 5);
@@ -209,8 +218,9 @@ LAB_TEST(r3_other_term_before_the_entries_is_rejected)
 		"Leader 1 sends an entry after 4/2 (term/index), but node 2's entry 2 has term 3.",
 		"领导者节点 1 发送 4/2（任期/索引）之后的一个日志条目，而节点 2 的日志条目 2 属于任期 3"
 		"。"));
-	lab_think(SAY("What does the consistency check of section 5.3 compare?",
-		"5.3 节的一致性检查比较的是什么？"));
+	lab_think_about("log m.reject",
+		SAY("What does the consistency check of section 5.3 compare?",
+			"5.3 节的一致性检查比较的是什么？"));
 	r3_append(r, 2, 4, 1, 0);
 	r3_expect_log(r, "[2/1 3/2]", 0);
 	r3_expect_answer(r, true, 2);
@@ -227,8 +237,9 @@ LAB_TEST(r3_conflicting_entries_give_way)
 		"index 2.",
 		"节点 2 的日志是 2/1 3/2 3/3（任期/索引）。领导者节点 1 发送 2/1 之后的日志条目 4/2，并告知提交到 2"
 		"。"));
-	lab_think(SAY("Which function decides which entries the follower keeps?",
-		"跟随者保留哪些日志条目，由哪个函数决定？"));
+	lab_think_about("log",
+		SAY("Which function decides which entries the follower keeps?",
+			"跟随者保留哪些日志条目，由哪个函数决定？"));
 	r3_append(r, 1, 2, 1, 2);
 	r3_expect_log(r, "[2/1 4/2]", 2);
 	r3_expect_answer(r, false, 2);
@@ -243,8 +254,9 @@ LAB_TEST(r3_old_message_takes_nothing_away)
 		"The log of node 2 is 4/1 4/2 4/3 (term/index). A late MsgApp from leader 1 contains entry 4/1 again.",
 		"节点 2 的日志是 4/1 4/2 4/3（任期/索引）。领导者节点 1 的一条迟到的 MsgApp 再次带来日志条目 4/1"
 		"。"));
-	lab_think(SAY("Do the later entries in the log conflict with the message?",
-		"日志里更靠后的条目与这条消息冲突吗？"));
+	lab_think_about("log",
+		SAY("Do the later entries in the log conflict with the message?",
+			"日志里更靠后的条目与这条消息冲突吗？"));
 	r3_append(r, 0, 0, 1, 0);
 	r3_expect_log(r, "[4/1 4/2 4/3]", 0);
 	r3_expect_answer(r, false, 1);
@@ -260,8 +272,9 @@ LAB_TEST(r3_message_from_before_the_commit_is_answered)
 		"Node 2 has committed up to 3. A late MsgApp from leader 1 contains entry 4/1 (term/index) again.",
 		"节点 2 已提交到 3。领导者节点 1 的一条迟到的 MsgApp 再次带来日志条目 4/1（任期/索"
 		"引）。"));
-	lab_think(SAY("The leader may not know node 2's progress. What should node 2 respond?",
-		"领导者可能不知道节点 2 的进度。节点 2 应当怎样响应？"));
+	lab_think_about("unsent m.contents",
+		SAY("The leader may not know node 2's progress. What should node 2 respond?",
+			"领导者可能不知道节点 2 的进度。节点 2 应当怎样响应？"));
 	raft_log_commit_to(&r->raft_log, 3);
 	r3_append(r, 0, 0, 1, 1);
 	r3_expect_log(r, "[4/1 4/2 4/3]", 3);
@@ -280,8 +293,9 @@ LAB_TEST(r3_commit_stops_at_the_last_new_entry)
 		"4/1 (term/index).",
 		"节点 2 的日志是 4/1 4/2 和第三个日志条目。领导者节点 1 已提交到 9，发送 4/1（任期/索引）之后的日志条目 4/2"
 		"。"));
-	lab_think(SAY("Up to which index does node 2 know that its log matches the leader's?",
-		"节点 2 知道自己的日志直到哪个索引与领导者的相同？"));
+	lab_think_about("committed",
+		SAY("Up to which index does node 2 know that its log matches the leader's?",
+			"节点 2 知道自己的日志直到哪个索引与领导者的相同？"));
 	r3_append(r, 1, 4, 1, 9);
 	r3_expect_log(r, "[4/1 4/2 3/3]", 2);
 	r3_expect_answer(r, false, 2);
@@ -295,9 +309,10 @@ LAB_TEST(r3_leader_of_a_new_term_is_followed)
 		"Node 2 voted for node 3 in term 3, and follows it. Then it receives a MsgApp from node 1, leader of term "
 		"4.",
 		"节点 2 处在任期 3，跟随它投过票的节点 3；任期 4 的领导者节点 1 的 MsgApp 到来。"));
-	lab_think(SAY(
-		"What has raft_step() already done before the blank? What is left to do?",
-		"执行到填空之前，raft_step() 做了什么？还剩下什么要做？"));
+	lab_think_about("term state",
+		SAY(
+			"What has raft_step() already done before the blank? What is left to do?",
+			"执行到填空之前，raft_step() 做了什么？还剩下什么要做？"));
 	r->vote = r->lead = 3;
 	r3_append(r, 0, 0, 2, 1);
 	r3_expect_log(r, "[4/1 4/2]", 1);
@@ -311,8 +326,9 @@ LAB_TEST(r3_learner_follows_like_anyone)
 
 	lab_about(SAY("Node 4, a learner in term 4, gets a MsgApp with two entries from node 1.",
 		"节点 4 是 learner，处在任期 4，收到节点 1 带来两个日志条目的 MsgApp。"));
-	lab_think(SAY("How does a learner differ from other followers?",
-		"learner 与其他跟随者有什么不同？"));
+	lab_think_about("lead election_elapsed unsent",
+		SAY("How does a learner differ from other followers?",
+			"learner 与其他跟随者有什么不同？"));
 	steps_add_learner(r, 4);
 	r->election_elapsed = 7;
 	r3_append(r, 0, 0, 2, 1);

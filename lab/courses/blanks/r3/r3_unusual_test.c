@@ -12,7 +12,8 @@ LAB_TEST(r3_leader_may_be_a_stranger)
 	lab_about(SAY(
 		"Node 3 knows only nodes 1, 2 and 3. Node 7 was added later, and leads term 4. Its first MsgApp arrives.",
 		"节点 3 知道节点 1、2、3。后来加入的节点 7 是任期 4 的领导者；它的第一条 MsgApp 到达。"));
-	lab_think(SAY("How does a node learn who the members are?", "节点怎样得知成员有哪些？"));
+	lab_think_about("lead",
+		SAY("How does a node learn who the members are?", "节点怎样得知成员有哪些？"));
 	r->election_elapsed = 7;
 	lab_step(r,
 		(struct raft_message){

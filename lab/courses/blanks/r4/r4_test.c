@@ -69,8 +69,9 @@ LAB_TEST(r4_entry_on_a_majority_is_committed_and_told)
 	lab_about(SAY(
 		"Node 1 leads three nodes in term 4, and has three entries of term 4. Node 2 acknowledges all three.",
 		"节点 1 在任期 4 领导三个节点，有三个任期 4 的日志条目。节点 2 确认了全部三个。"));
-	lab_think(SAY("What does raft_maybe_commit() do, and what does it leave to you?",
-		"raft_maybe_commit() 做了什么？又把什么留给了你？"));
+	lab_think_about("committed unsent",
+		SAY("What does raft_maybe_commit() do, and what does it leave to you?",
+			"raft_maybe_commit() 做了什么？又把什么留给了你？"));
 	r4_has(r, 2, 3);
 	r4_expect_told(r, 3, r4_others, 2);
 	LAB_EXPECT(r->raft_log.applied == 0,
@@ -86,8 +87,9 @@ LAB_TEST(r4_every_move_is_told_once)
 	lab_about(SAY(
 		"Node 1 leads three nodes. Node 2 acknowledges entry 1, then 2, then 3. Then node 3 does the same.",
 		"节点 1 领导三个节点。节点 2 先后确认日志条目 1、2、3。随后节点 3 也一样。"));
-	lab_think(SAY("After which responses do the followers need a message?",
-		"收到哪些响应之后，需要通知跟随者？"));
+	lab_think_about("unsent surplus",
+		SAY("After which responses do the followers need a message?",
+			"收到哪些响应之后，需要通知跟随者？"));
 	for (raft_index i = 1; i <= 3; i++) {
 		r4_has(r, 2, i);
 		r4_expect_told(r, i, r4_others, 2);
@@ -105,7 +107,7 @@ LAB_TEST(r4_majority_is_counted_in_any_size)
 	lab_about(SAY(
 		"In clusters of 2, 4, 5 and 7 nodes, the followers of leader 1 acknowledge entry 3 one by one.",
 		"在 2、4、5、7 个节点的集群里，跟随者逐个向领导者节点 1 确认日志条目 3。"));
-	lab_think(
+	lab_think_about("committed",
 		SAY("Which function knows how many nodes are a majority?", "哪个函数知道多少个节点才过半"
 		                                                "数？"));
 	for (int i = 0; i < 4; i++) {
@@ -133,8 +135,9 @@ LAB_TEST(r4_commit_is_what_a_majority_has)
 	lab_about(SAY(
 		"Node 1 leads five nodes. Node 2 acknowledges entry 1, then node 3 entry 3, then node 4 entry 2.",
 		"节点 1 领导五个节点。节点 2 确认日志条目 1，然后节点 3 确认条目 3，节点 4 确认条目 2。"));
-	lab_think(SAY("Which index does a majority have? Is it the index in the last response?",
-		"过半数的节点拥有哪个索引？是最后一条响应里的索引吗？"));
+	lab_think_about("committed",
+		SAY("Which index does a majority have? Is it the index in the last response?",
+			"过半数的节点拥有哪个索引？是最后一条响应里的索引吗？"));
 	r4_has(r, 2, 1);
 	r4_expect_nothing_told(r, 0);
 	r4_has(r, 3, 3);
@@ -152,7 +155,8 @@ LAB_TEST(r4_node_that_is_alone_commits)
 		"Node 1, alone in its cluster, leads in term 4. It has written the proposed entry 4 to "
 		"disk.",
 		"节点 1 是集群里唯一的节点，在任期 4 是领导者；提议的日志条目 4 已写入它的磁盘。"));
-	lab_think(SAY("Whose responses reach this blank?", "哪些节点的响应会执行到填空？"));
+	lab_think_about("committed",
+		SAY("Whose responses reach this blank?", "哪些节点的响应会执行到填空？"));
 	lab_propose(r, 1);
 	own = *lab_to_itself(r, MSG_APP_RESP);
 	lab_step(r, own);
@@ -168,8 +172,9 @@ LAB_TEST(r4_own_disk_may_be_the_last)
 		"Entry 4 is proposed to leader 1 of three. Node 2 acknowledges it before the leader has written it to its own slow "
 		"disk.",
 		"有人向三个节点的领导者节点 1 提议日志条目 4。节点 2 先有了它；然后它才写入领导者自己那很慢的磁盘。"));
-	lab_think(SAY("Does it matter which response completes the majority?",
-		"是哪条响应使数量过半，有关系吗？"));
+	lab_think_about("committed",
+		SAY("Does it matter which response completes the majority?",
+			"是哪条响应使数量过半，有关系吗？"));
 	lab_propose(r, 1);
 	own = *lab_to_itself(r, MSG_APP_RESP);
 	lab_step(r, (struct raft_message){
@@ -201,9 +206,10 @@ LAB_TEST(r4_older_terms_are_not_counted)
 		"Node 1 leads in term 4, but its entries 2/1 3/2 3/3 (term/index) are from older terms. Node 2 has all "
 		"of them.",
 		"节点 1 在任期 4 是领导者，但它的日志 2/1 3/2 3/3（任期/索引）属于旧的任期。节点 2 全都有。"));
-	lab_think(SAY(
-		"Why can an entry of an older term be lost although a majority has it (figure 8)?",
-		"为什么旧任期的日志条目即使已在过半数的节点上，也可能丢失（图 8）？"));
+	lab_think_about("committed",
+		SAY(
+			"Why can an entry of an older term be lost although a majority has it (figure 8)?",
+			"为什么旧任期的日志条目即使已在过半数的节点上，也可能丢失（图 8）？"));
 	r4_has(r, 2, 3);
 	r4_expect_nothing_told(r, 0);
 	r4_has(r, 3, 3);
@@ -218,8 +224,9 @@ LAB_TEST(r4_older_terms_come_along)
 		"Node 1 leads five nodes in term 4, its log is 3/1 4/2 4/3 (term/index). Nodes 2 and 3 have entry 1, then entry 2.",
 		"节点 1 在任期 4 领导五个节点，日志是 3/1 4/2 4/3（任期/索引）。节点 2 和 3 先有了日志条目 1，再有了日志条目 2"
 		"。"));
-	lab_think(SAY("How does an entry of an older term get committed?",
-		"旧任期的日志条目是怎样提交的？"));
+	lab_think_about("committed",
+		SAY("How does an entry of an older term get committed?",
+			"旧任期的日志条目是怎样提交的？"));
 	r4_has(r, 2, 1);
 	r4_has(r, 3, 1);
 	r4_expect_nothing_told(r, 0);
@@ -238,8 +245,9 @@ LAB_TEST(r4_members_decide_and_all_are_told)
 		"The members are changing from 1, 2, 3 to 1, 2, 7, and node 9 is a learner. Nodes 9, 3 and 7 acknowledge entry 3 to "
 		"leader 1.",
 		"成员正从 1、2、3 变为 1、2、7，节点 9 是 learner。节点 9、3、7 先后向领导者节点 1 确认日志条目 3。"));
-	lab_think(SAY("Which nodes count for the majority? Which nodes need the commit index?",
-		"哪些节点计入过半数？哪些节点需要知道提交索引？"));
+	lab_think_about("committed unsent",
+		SAY("Which nodes count for the majority? Which nodes need the commit index?",
+			"哪些节点计入过半数？哪些节点需要知道提交索引？"));
 	steps_change_members(r);
 	lab_be_leader(r);
 	r4_has(r, 9, 3);
@@ -260,8 +268,9 @@ LAB_TEST(r4_slow_followers_are_told_as_well)
 		"Leader 1 of five probes node 5, whose log may differ, and has no recent message from node 4. Nodes 2 and 3 "
 		"acknowledge entry 3.",
 		"五个节点的领导者节点 1 在探测节点 5，它的日志可能不同；最近也没有收到节点 4 的消息。节点 2 和 3 有了日志条目 3。"));
-	lab_think(SAY("Which function decides which nodes may get a MsgApp now?",
-		"现在可以给哪些节点发 MsgApp，由哪个函数决定？"));
+	lab_think_about("unsent surplus",
+		SAY("Which function decides which nodes may get a MsgApp now?",
+			"现在可以给哪些节点发 MsgApp，由哪个函数决定？"));
 	tracker_get(&r->trk, 4)->recent_active = false;
 	progress_become_probe(probed);
 	probed->next = 4;
@@ -280,8 +289,9 @@ LAB_TEST(r4_commit_reaches_who_could_not_be_told)
 		"Leader 1 of five waits for node 5 to answer a probe. Nodes 2 and 3 acknowledge entry 3. Then node 5 acknowledges it, "
 		"too.",
 		"五个节点的领导者节点 1 在等节点 5 响应探测。节点 2 和 3 确认日志条目 3。然后节点 5 也确认了它。"));
-	lab_think(SAY("What does the code after the blank do? Which values does it read?",
-		"填空之后的代码做什么？它读取哪些值？"));
+	lab_think_about("leaves",
+		SAY("What does the code after the blank do? Which values does it read?",
+			"填空之后的代码做什么？它读取哪些值？"));
 	progress_become_probe(probed);
 	probed->next = 4;
 	probed->msg_app_flow_paused = true;
@@ -301,8 +311,9 @@ LAB_TEST(r4_probed_follower_gets_the_rest)
 	lab_about(SAY(
 		"Leader 1 of five probes node 5 with entry 1. Node 5 acknowledges it, which commits nothing.",
 		"五个节点的领导者节点 1 用日志条目 1 探测节点 5。节点 5 确认了它，但提交索引不因此改变。"));
-	lab_think(SAY("What does the code after the blank do? Does your code let it run?",
-		"填空之后的代码做什么？你的代码会让它执行吗？"));
+	lab_think_about("leaves",
+		SAY("What does the code after the blank do? Does your code let it run?",
+			"填空之后的代码做什么？你的代码会让它执行吗？"));
 	progress_become_probe(probed);
 	probed->match = 0;
 	probed->next = 1;
@@ -327,8 +338,9 @@ LAB_TEST(r4_waiting_reads_begin_with_the_first_commit)
 	lab_about(SAY(
 		"A read waits at leader 1, which has committed nothing in term 4 yet. Node 2 acknowledges entry 3.",
 		"领导者节点 1 在任期 4 还没有提交过；有一个读请求在等待。节点 2 确认了日志条目 3。"));
-	lab_think(SAY("What does the code after the blank do when the commit index changes?",
-		"提交索引改变时，填空之后的代码做什么？"));
+	lab_think_about("leaves",
+		SAY("What does the code after the blank do when the commit index changes?",
+			"提交索引改变时，填空之后的代码做什么？"));
 	lab_push_letter(&read.entries, 'r');
 	lab_step(r, read);
 	r4_has(r, 2, 3);
@@ -347,8 +359,9 @@ LAB_TEST(r4_transfer_goes_on)
 		"Leader 1 of three is transferring leadership to node 2, which must first have all entries. Now node 2 has "
 		"them.",
 		"三个节点的领导者节点 1 正把领导权移交给节点 2，在等它拥有全部日志条目。现在节点 2 都有了。"));
-	lab_think(SAY("What does the code after the blank do? Does your code let it run?",
-		"填空之后的代码做什么？你的代码会让它执行吗？"));
+	lab_think_about("leaves",
+		SAY("What does the code after the blank do? Does your code let it run?",
+			"填空之后的代码做什么？你的代码会让它执行吗？"));
 	r->lead_transferee = 2;
 	r4_has(r, 2, 3);
 	LAB_EXPECT(r->raft_log.committed == 3 && lab_count(r, MSG_APP, 0) == 2 &&
@@ -367,8 +380,9 @@ LAB_TEST(r4_clocks_of_the_leader_run_on)
 		"arrives.",
 		"领导者节点 1 每三个 tick 发送一次心跳。在第 2 和第 3 个 tick 之间，节点 2 确认日志条目 3。此外没有收"
 		"到别的消息。"));
-	lab_think(SAY("Should a commit change the leader's timers?",
-		"提交应该改变领导者的计时器吗？"));
+	lab_think_about("election_elapsed heartbeat_elapsed",
+		SAY("Should a commit change the leader's timers?",
+			"提交应该改变领导者的计时器吗？"));
 	r->heartbeat_timeout = 3;
 	lab_tick(r);
 	lab_tick(r);

@@ -59,8 +59,8 @@ LAB_TEST(r4_each_half_needs_a_majority_of_its_own)
 		"The members are changing from 1, 2, 3 to 1, 4, 5, 6, 7. Nodes 4, 5, 6, 7 and then 2 acknowledge "
 		"the entry of leader 1.",
 		"成员正从 1、2、3 变为 1、4、5、6、7。节点 4、5、6、7 和 2 先后确认领导者节点 1 的日志条目。"));
-	lab_think(SAY("What would happen if nodes 2 and 3 elected a leader now?",
-		"如果节点 2 和 3 此刻选出一个领导者，会发生什么？"));
+	lab_think_about("committed", SAY("What would happen if nodes 2 and 3 elected a leader now?",
+					     "如果节点 2 和 3 此刻选出一个领导者，会发生什么？"));
 	r4_change(r, to_new, 6);
 	lab_be_leader(r);
 	for (raft_id id = 4; id <= 7; id++)
@@ -89,7 +89,8 @@ LAB_TEST(r4_leader_that_was_removed_does_not_count)
 	lab_about(SAY(
 		"Leader 1 has been removed; nodes 2, 3 and 4 are left. It still leads until they have its last entry.",
 		"领导者节点 1 已被移除，剩下节点 2、3、4。在它们得到最后的日志条目之前，它仍是领导者。"));
-	lab_think(SAY("Which nodes count for the majority now?", "现在哪些节点计入过半数？"));
+	lab_think_about("committed",
+		SAY("Which nodes count for the majority now?", "现在哪些节点计入过半数？"));
 	lab_be_leader(r);
 	r4_change(r, &remove, 1);
 	r4_has_it(r, 2, 0);
@@ -102,7 +103,8 @@ LAB_TEST(r4_cluster_may_be_large)
 
 	lab_about(SAY("Node 1 leads %d nodes. The followers acknowledge its entry one by one.",
 		"节点 1 领导 %d 个节点。跟随者逐个确认它的日志条目。", RAFT_MAX_MEMBERS));
-	lab_think(SAY("How many nodes can a cluster have?", "一个集群可以有多少个节点？"));
+	lab_think_about("committed",
+		SAY("How many nodes can a cluster have?", "一个集群可以有多少个节点？"));
 	lab_be_leader(r);
 	for (raft_id id = 2; id <= RAFT_MAX_MEMBERS; id++)
 		r4_has_it(r, id, id > RAFT_MAX_MEMBERS / 2);
