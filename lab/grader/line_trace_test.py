@@ -101,6 +101,18 @@ class Lines(unittest.TestCase):
             }
         )
 
+    def test_a_question_is_about_the_wrong_value(self):
+        found = traced(
+            {
+                "e6": "raft_become_leader(r);\nr->vote = RAFT_NONE;\nraft_bcast_append(r);",
+                "r4": "raft_index n = tracker_committed(&r->trk);\n"
+                "if (n > r->raft_log.committed) {\n"
+                "r->raft_log.committed = n;\nraft_bcast_append(r);\n}",
+            }
+        )
+        self.assertEqual("", found["e6"][0].failures[0].think)
+        self.assertIn("figure 8", found["r4"][0].failures[0].think)
+
     def test_two_lines_share_a_value(self):
         code = "r->term++;\n" + RESET + CANDIDATE + VOTE
         sentence = "{0} changed the term from 3 to 4, and then line {second} changed it to 5"

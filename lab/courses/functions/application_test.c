@@ -177,8 +177,6 @@ static void clusters(unsigned voters, const struct sim_fault_profile *w, const c
 	int reads = 0;
 
 	lab_about(about);
-	lab_think(SAY("The power may fail between any two steps. Which must be first?",
-		"任何两步之间都可能断电。哪一步必须先做？"));
 	lab_call_ignore();
 	sim_node_application = handle_ready;
 	o.voters = voters;

@@ -14,10 +14,13 @@ enum {
 	SOON = 100,  /* enough ticks for all idle groups to fall asleep */
 };
 
+/* EXPECT_SHARED is for a check that many tests make. Their questions are not about it. */
+#define EXPECT_SHARED(cond, expected, seen) LAB_EXPECT(cond, (lab_think(""), (expected)), seen)
+
 /* elect has each group elect a leader. */
 static void elect(struct groups *all)
 {
-	LAB_EXPECT(groups_until(all, groups_led, SOON) <= SOON,
+	EXPECT_SHARED(groups_until(all, groups_led, SOON) <= SOON,
 		SAY("each group elects a leader", "每个组都选出领导者"),
 		SAY("after %u ticks %u of %u groups have no leader",
 			"%1$u 个 tick 之后，%3$u 个组中有 %2$u 个没有领导者", SOON,
@@ -38,7 +41,7 @@ static struct groups *begin(const char *about, const char *think)
 /* fall_asleep advances time until all groups are asleep. */
 static void fall_asleep(struct groups *all)
 {
-	LAB_EXPECT(groups_until(all, groups_asleep, SOON) <= SOON,
+	EXPECT_SHARED(groups_until(all, groups_asleep, SOON) <= SOON,
 		SAY("idle groups fall asleep", "空闲的组会休眠"),
 		SAY("after %u ticks node 1 still has %u groups awake, node 2 has %u, and node 3 has %u",
 			"%u 个 tick 之后，节点 1 还有 %u 个组醒着，节点 2 有 %u 个，节点 3 有 %u 个",
@@ -50,7 +53,7 @@ static void fall_asleep(struct groups *all)
 static void expect_answers(struct groups *all, unsigned writes)
 {
 	groups_settle(all);
-	LAB_EXPECT(groups_unanswered(all) == 0,
+	EXPECT_SHARED(groups_unanswered(all) == 0,
 		SAY("all writes are answered", "所有写入都得到回答"),
 		SAY("%u of %u are not answered", "%2$u 个中有 %1$u 个没有", groups_unanswered(all),
 			writes));
@@ -81,8 +84,6 @@ LAB_TEST(TestNoPromiseLeavesBeforeTheDiskHasIt3B)
 	lab_about(SAY(
 		"Groups elect leaders, and clients write. Whenever a message is sent, the power may fail.",
 		"各组选出领导者，客户端写入。每当有消息发出，都可能断电。"));
-	lab_think(SAY("What does the sender of this message promise, and what if it forgets?",
-		"这条消息的发送者承诺了什么？如果它忘了呢？"));
 	all->strict = true;
 	elect(all);
 	write_to_leaders(all);

@@ -80,6 +80,34 @@ static const char *say_ready(const struct raft_ready *rd)
 	return lab_say("%s", t.s);
 }
 
+/* One field of a text of say_ready(), or "". */
+static const char *field_in(const char *ready, const char *name)
+{
+	const char *at = ready;
+
+	while (*at && strncmp(at, name, strlen(name)) != 0) {
+		at += strcspn(at, ";");
+		at += *at == ';';
+	}
+	return lab_say("%.*s", (int)strcspn(at, ";"), at);
+}
+
+/* The first field in which a text of say_ready() differs from another. */
+static const char *say_difference(const char *ready, const char *other)
+{
+	static const char *const fields[] = {" soft_state", " hard_state", " entries:", " snapshot",
+		" committed_entries", " read_states", " must_sync", " messages"};
+
+	for (size_t i = 0; i < sizeof(fields) / sizeof(*fields); i++) {
+		const char *mine = field_in(ready, fields[i]);
+		int name_len = (int)strcspn(fields[i], ":");
+
+		if (strcmp(mine, field_in(other, fields[i])) != 0)
+			return *mine ? mine : SAY(" no%.*s", " 没有%.*s", name_len, fields[i]);
+	}
+	return ready;
+}
+
 /* --- applications --------------------------------------------------------------------------- */
 
 /* Executes a message to a storage thread. */
@@ -145,8 +173,9 @@ static void take_ready(struct run *run, raft_id id)
 		lab_values_ready(&lab_values.seen, rd);
 	}
 	LAB_EXPECT(strcmp(is, should) == 0,
-		SAY("the Ready of node %llu has%s", "节点 %llu 的 Ready 有%s", id, should),
-		SAY("it has%s", "它有%s", is));
+		SAY("the Ready of node %llu has%s", "节点 %llu 的 Ready：%s", id,
+			say_difference(should, is)),
+		SAY("it has%s", "实际是：%s", say_difference(is, should)));
 	send(run, rd);
 	work(&run->yours, id, rd);
 	work(&run->twins, id, wanted);
@@ -287,7 +316,6 @@ LAB_TEST(TestAnyReady2AC)
 	static struct run run;
 
 	refuse_configuration();
-	lab_think(SAY("What has the application not been told yet?", "还有什么没有告诉应用？"));
 	for (uint64_t seed = 1; seed <= RUNS; seed++) {
 		begin(&run, seed);
 		lab_about(SAY(

@@ -34,7 +34,7 @@ static void e1_let_ticks_pass(struct raft *r, int n)
 
 static void e1_ask(void)
 {
-	lab_think_about("election_elapsed heartbeat_elapsed election_timeout randomized_election_timeout",
+	lab_think_about("heartbeat_elapsed election_timeout randomized_election_timeout",
 		SAY(
 			"Which field of struct raft is the timer, and which fields are its limits?",
 			"struct raft 的哪个字段是计时器？哪些字段是它的上限？"));

@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: Apache-2.0
+# make test-all
+"""The explanation of a wrong function has the field, both values and the student's line."""
+
+import unittest
+
+from lab.base import suite
+from lab.grader import courses
+from lab.grader.explain import brief_lines
+
+COURSE = courses.make("functions")
+REFERENCE = COURSE.reference()
+
+
+def explanation(function, old, new):
+    """In one line. The place of the changed text is written as HERE."""
+    assert old in REFERENCE.texts[function], old
+    body = REFERENCE.texts[function].replace(old, f"{new} /* here */")
+    text = REFERENCE.source.graft({function: body})
+    with COURSE.case(text, "x", REFERENCE, "en", {function}, courses.build(COURSE)) as case:
+        found = case.verdict().steps[function]
+        COURSE.trace(case, 1)
+    blank = case.source.blanks[function]
+    line = blank.ends - blank.text.count("\n", blank.text.index("/* here */"))
+    step = next(step for step in COURSE.table if step.id == function)
+    lines = brief_lines(step, found, "en", columns=1000)
+    return " ".join(" ".join(lines).split()).replace(f"{blank.file}:{line} ", "HERE ")
+
+
+class Explanations(unittest.TestCase):
+    def test_a_field(self):
+        text = explanation("raft_become_follower", "r->lead = lead;", "r->lead = r->id;")
+        self.assertRegex(text, r"trace HERE changed the leader \(lead\) from nobody to \d")
+        self.assertNotRegex(text, "seen expected|think")
+
+    def test_a_result(self):
+        text = explanation("raft_log_is_up_to_date", "return ", "return true || ")
+        self.assertIn("trace HERE returned true; expected false", text)
+
+    def test_the_context_of_a_message(self):
+        copy = "raft_context_copy(&resp.context, &m->context);"
+        text = explanation("raft_handle_heartbeat", copy, ";")
+        self.assertRegex(text, r"expected .* context\.len [1-9].* seen .* context\.len 0")
+
+
+if __name__ == "__main__":
+    suite.main()
