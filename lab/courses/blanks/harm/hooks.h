@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The settings of the next runs. hooks.c implements the hooks of lab/cluster/check.h with them. It
+ * checks no invariant, so a run goes on until its users see harm.
+ */
+#ifndef LAB_COURSES_BLANKS_HARM_HOOKS_H
+#define LAB_COURSES_BLANKS_HARM_HOOKS_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#define HARM_ALL_EVENTS SIZE_MAX
+
+struct harm_hooks {
+	unsigned long long students; /* the mask of the student's blanks (lab/labkit/mask.h) */
+	size_t students_events;      /* after so many events of a run, the reference takes over */
+	size_t events_max;           /* a longer run ends with SIM_HANG */
+	unsigned entries_per_msg;    /* 0: no limit */
+};
+
+extern struct harm_hooks harm_hooks;
+
+#endif

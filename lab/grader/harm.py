@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The line `harm`: the effect of a wrong step on the users of a cluster.
+
+A course's search runs simulated clusters with the student's code, after the verdict.
+lab/courses/blanks/harm/search.c describes its notes, and this module puts them into words. If the
+search does not end in order, the student sees no line."""
+
+import json
+import math
+from dataclasses import dataclass, field
+from typing import Any
+
+from lab.grader.harm_words import WORDS
+from lab.grader.verdict import FAILED, StepVerdict
+from lab.timeline.harm.explanation import Explainer, Mark
+from lab.timeline.harm.facts import Fact
+from lab.timeline.harm.history import EMPTY, History, Json
+from lab.timeline.harm.words import Words
+
+SEARCH = "search_for_harm"  # the name of its test
+STANDSTILLS = ("no-leader", "no-commit", "lagging")
+# A figure is a cost if it is so many times the reference's. Election timeouts are random.
+COST_FACTORS = {"confirm": 1.25, "apply": 1.25, "election": 1.5, "messages": 1.25}
+
+
+@dataclass(frozen=True)
+class Harm:
+    text: str  # one sentence, or the title of the story
+    story: list[str] = field(default_factory=list)  # its sentences
+    marked: int = 0  # the place of the sentence in which the student's code causes the harm
+    drawing: list[str] = field(default_factory=list)  # the lines of a drawing of the logs
+
+
+def steps_to_run(found: StepVerdict) -> list[str]:
+    """The steps that keep the student's code in the search. There are none if the tests were
+    stopped: a crash or an endless loop is its own harm."""
+    if found.status != FAILED or not found.failures or found.failures[0].result != "fail":
+        return []
+    return list(found.together) or [found.id]
+
+
+def wanted(case: Any, course: Any) -> list[str]:
+    """steps_to_run() of the step that the report on a judged Case explains first."""
+    blamed = case.result.blamed
+    if not course.harm_base or not blamed or case.build.san:
+        return []
+    return steps_to_run(blamed[0])
+
+
+def search(case: Any, course: Any, steps: list[str]) -> Harm | None:
+    """Links the student's code of a judged Case to the course's search, and runs it."""
+    obj = case.path("raft_dual.o")
+    program = case.build.program_with(course.harm_base, obj, case.path("harm"), case.lang)
+    results = program.run(steps, ["=" + SEARCH]) if program else []
+    if not results or not results[0].passed:
+        return None
+    return from_notes("\n".join(results[0].notes), steps, case.lang)
+
+
+def from_notes(notes: str, steps: list[str], lang: str) -> Harm | None:
+    words = Words(lang, WORDS)
+    try:
+        found = json.loads(notes)
+        if found["found"] == "timed":
+            return _of_timed_run(found, words)
+        if found["found"] == "plan":
+            return _of_plan(found, words.listed(steps), words)
+        if found["found"] == "figures":
+            return _of_figures(found["yours"], found["reference"], words)
+    except (ValueError, LookupError):
+        pass  # the student's code has overwritten the notes, or has left logs that make no sense
+    return None
+
+
+def _of_timed_run(found: Json, words: Words) -> Harm:
+    when = "calm"
+    if found["preVote"]:
+        when = "pre-vote"
+    elif found["lostLeader"]:
+        when = "leader-lost"
+    kind = found["harm"]["kind"]
+    what = words("what-" + kind if kind in STANDSTILLS else kind)
+    return Harm(words("timed", when=words("when-" + when), what=what))
+
+
+def _of_figures(yours: Json, reference: Json, words: Words) -> Harm:
+    if yours["unstable"] and not reference["unstable"]:
+        return Harm(words("cost-unstable", yours=yours["unstable"], runs=yours["runs"]))
+    for name, factor in COST_FACTORS.items():
+        if yours[name] >= factor * reference[name]:
+            return Harm(words("cost-" + name, yours=yours[name], reference=reference[name]))
+    return Harm(words("none"))
+
+
+def _of_plan(found: Json, steps: str, words: Words) -> Harm | None:
+    if found["harm"]["kind"] in STANDSTILLS:
+        return Harm(words("timed", when=words("when-faults"), what=words("what-stuck")))
+    history = History(found["run"])
+    if found["cause"] < len(history.nodes):
+        return None  # the reference does the same harm, so the run proves nothing
+
+    explainer = Explainer(history, found["harm"], found["recovery"], words)
+    explainer.facts = _without_routine(explainer.facts, found["cause"])
+    explanation = explainer.explain(_mark(explainer, found["cause"], steps))
+    cause = explanation.marked
+    story = [sentence.text for sentence in explanation.sentences]
+    marked = explanation.sentences.index(cause)
+    story[marked] += ("" if words.is_chinese else " ") + cause.code
+    title = explanation.title[0].upper() + explanation.title[1:]
+    return Harm(words("title", title=title), story, marked, explanation.drawing)
+
+
+def _without_routine(facts: list[Fact], cause: int) -> list[Fact]:
+    """Every leader copies and commits an empty entry. That matters only between the cause and the
+    next election, or if the entry replaces another."""
+    elections = [fact.event for fact in facts if fact.kind == "wins" and fact.event > cause]
+    next_election = min(elections, default=math.inf)
+    kept = []
+    for fact in facts:
+        is_routine = fact.kind in ("copies", "commits") and fact.names == [EMPTY]
+        if not is_routine or fact.deleted or cause <= fact.event < next_election:
+            kept.append(fact)
+    return kept
+
+
+def _mark(explainer: Explainer, event: int, steps: str) -> Mark:
+    """Describes the event by its visible effects. An event without any is named."""
+    history = explainer.history
+    words = explainer.words
+    code = words("cause", steps=steps)
+    facts = [fact for fact in explainer.facts if fact.event == event]
+    own = [fact for fact in facts if fact.node == history.node(event)]
+    if own:
+        clauses = explainer.clauses
+        texts = [clauses.of(fact) + clauses.minority_note(fact) for fact in own]
+        return Mark(event, words.clauses(texts), code, covers=tuple(fact.kind for fact in own))
+
+    if message := history.message(event):
+        return Mark(event, words("gets", sender=message["f"], type=message["y"]), code)
+    is_campaign = history.events[event]["k"] == "campaign"
+    return Mark(event, words("campaigns" if is_campaign else "acts"), code)

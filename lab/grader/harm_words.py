@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The words of the line `harm`, in English and Chinese. lab/timeline/harm/words.py has those of a
+story. The times are those of lab/courses/blanks/harm/timed.h."""
+
+WORDS = {
+    "label": ("harm", "危害"),
+    # Harm in a run with clocks.
+    "timed": ("{when}{what}.", "{when}{what}。"),
+    "when-calm": ("In a cluster without faults, ", "在没有故障的集群中，"),
+    "when-leader-lost": ("After the leader crashes, ", "领导者崩溃之后，"),
+    "when-pre-vote": ("With pre-vote, which bin/etcd uses, ", "启用预投票时（bin/etcd 就是如此），"),
+    "when-faults": ("After lost messages or crashes, ", "消息丢失或节点崩溃之后，"),
+    "what-no-leader": ("no leader is elected in 30 s", "30 秒内选不出领导者"),
+    "what-no-commit": ("a write is not confirmed in 30 s", "一次写入 30 秒内得不到确认"),
+    "what-lagging": ("a node does not apply a write in 30 s", "一个节点 30 秒内没有应用一次写入"),
+    "what-stuck": (
+        "the cluster can get stuck: a write does not reach all running nodes in 30 s",
+        "集群可能停滞：一次写入 30 秒内到不了所有运行中的节点",
+    ),
+    # Costs.
+    "cost-unstable": (
+        "In {yours} of {runs} runs without faults, an election interrupts a working leader.",
+        "在 {runs} 次没有故障的运行中，有 {yours} 次正常工作的领导者被选举打断。",
+    ),
+    "cost-confirm": (
+        "A client waits {yours} ms for a write instead of {reference} ms (simulated).",
+        "客户端等待一次写入要 {yours} 毫秒，而不是 {reference} 毫秒（模拟）。",
+    ),
+    "cost-apply": (
+        "Followers apply a write after {yours} ms instead of {reference} ms (simulated).",
+        "跟随者 {yours} 毫秒后才应用写入，而不是 {reference} 毫秒（模拟）。",
+    ),
+    "cost-messages": (
+        "A write needs {yours} messages instead of {reference}.",
+        "一次写入需要 {yours} 条消息，而不是 {reference} 条。",
+    ),
+    "cost-election": (
+        "The cluster waits {yours} ms for a leader instead of {reference} ms (simulated).",
+        "集群等待领导者要 {yours} 毫秒，而不是 {reference} 毫秒（模拟）。",
+    ),
+    "none": (
+        "Our runs found no harm, but the step asks for the expected behaviour above.",
+        "我们的运行没有发现危害，但这一步要求的是上面期望的行为。",
+    ),
+    # A story.
+    "title": ("{title}.", "{title}。"),
+    "gets": ("gets node {sender}'s {type}", "收到节点 {sender} 的 {type}"),
+    "campaigns": ("starts an election", "发起选举"),
+    "acts": ("runs your code", "运行你的代码"),
+    "cause": ("(Your {steps} causes the harm here.)", "（你的 {steps} 在这里造成了危害。）"),
+    "more": ("{title} All of it: {command}", "{title}完整经过：{command}"),
+}
