@@ -7,14 +7,14 @@ search does not end in order, the student sees no line."""
 
 import json
 import math
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from lab.grader.harm_words import WORDS
-from lab.grader.verdict import FAILED, StepVerdict
+from lab.grader.verdict import FAILED, StepVerdict, Verdict
 from lab.timeline.harm.explanation import Explainer, Mark
 from lab.timeline.harm.facts import Fact
-from lab.timeline.harm.history import EMPTY, History, Json
+from lab.timeline.harm.history import EMPTY, History, Json, names_of
 from lab.timeline.harm.words import Words
 
 SEARCH = "search_for_harm"  # the name of its test
@@ -39,12 +39,9 @@ def steps_to_run(found: StepVerdict) -> list[str]:
     return list(found.together) or [found.id]
 
 
-def wanted(case: Any, course: Any) -> list[str]:
-    """steps_to_run() of the step that the report on a judged Case explains first."""
-    blamed = case.result.blamed
-    if not course.harm_base or not blamed or case.build.san:
-        return []
-    return steps_to_run(blamed[0])
+def wanted(verdict: Verdict, course: Any) -> list[str]:
+    """steps_to_run() of the step that the report explains first."""
+    return steps_to_run(verdict.blamed[0]) if course.harm_base and verdict.blamed else []
 
 
 def search(case: Any, course: Any, steps: list[str]) -> Harm | None:
@@ -67,7 +64,7 @@ def from_notes(notes: str, steps: list[str], lang: str) -> Harm | None:
             return _of_plan(found, words.listed(steps), words)
         if found["found"] == "figures":
             return _of_figures(found["yours"], found["reference"], words)
-    except (ValueError, LookupError):
+    except (ValueError, LookupError, TypeError):
         pass  # the student's code has overwritten the notes, or has left logs that make no sense
     return None
 
@@ -130,12 +127,21 @@ def _mark(explainer: Explainer, event: int, steps: str) -> Mark:
     code = words("cause", steps=steps)
     facts = [fact for fact in explainer.facts if fact.event == event]
     own = [fact for fact in facts if fact.node == history.node(event)]
+    if own and own[0].kind == "confirms" and history.new(event).role == "L":
+        own.insert(0, replace(own[0], kind="commits"))  # the commit is the decision
+    deleted = names_of(history.old(event).not_in(history.new(event)))
+    if own and deleted and not any(fact.deleted or fact.kind == "deletes" for fact in own):
+        own.append(Fact(event, history.node(event), "deletes", deleted))
     if own:
         clauses = explainer.clauses
-        texts = [clauses.of(fact) + clauses.minority_note(fact) for fact in own]
-        return Mark(event, words.clauses(texts), code, covers=tuple(fact.kind for fact in own))
+        text = words.clauses([clauses.of(fact) for fact in own]) + clauses.minority_note(own[-1])
+        return Mark(event, text, code, covers=tuple(fact.kind for fact in own))
 
     if message := history.message(event):
         return Mark(event, words("gets", sender=message["f"], type=message["y"]), code)
-    is_campaign = history.events[event]["k"] == "campaign"
-    return Mark(event, words("campaigns" if is_campaign else "acts"), code)
+    if history.events[event]["k"] != "campaign":
+        return Mark(event, words("acts"), code)
+    node = history.new(event)
+    lacks_own_vote = node.role == "C" and node.vote != history.node(event)
+    key = "campaigns-without-vote" if lacks_own_vote else "campaigns"
+    return Mark(event, words(key, term=node.term), code)

@@ -46,7 +46,11 @@ WORDS = {
     "title": ("{title}.", "{title}。"),
     "gets": ("gets node {sender}'s {type}", "收到节点 {sender} 的 {type}"),
     "campaigns": ("starts an election", "发起选举"),
+    "campaigns-without-vote": (
+        "campaigns in term {term}, but has not recorded its own vote",
+        "在任期 {term} 竞选，却没有记下自己的选票",
+    ),
     "acts": ("runs your code", "运行你的代码"),
-    "cause": ("(Your {steps} causes the harm here.)", "（你的 {steps} 在这里造成了危害。）"),
+    "cause": ("(Cause: your {steps}.)", "（起因：你的 {steps}。）"),
     "more": ("{title} All of it: {command}", "{title}完整经过：{command}"),
 }

@@ -7,7 +7,7 @@ import errno
 import os
 
 from lab.base.words import say
-from lab.grader import courses, handed_out
+from lab.grader import courses, handed_out, harm
 from lab.grader.build import Build, BuildError
 from lab.grader.reference import RAFT_C, NoReference
 from lab.grader.steps import TOP
@@ -83,6 +83,12 @@ class Lab:
         steps to check."""
         with _told(lang):
             return self.verdict(text, RAFT_C, self.reference, lang, set(only) if only else None, True, parts)
+
+    def harm_own(self, text, lang, steps):
+        """The Harm of failed steps in a text of the tree's own raft.c, or None."""
+        with _told(lang), self.course.case(text, RAFT_C, self.reference, lang, set(steps), self.build) as case:
+            case.prepare()
+            return harm.search(case, self.course, steps)
 
     def verdict(self, text, file, reference, lang, only=None, own_outside=False, parts=()):
         """The Verdict on a text; judge.Case explains the arguments."""

@@ -10,6 +10,7 @@ import signal
 import sys
 import tempfile
 
+from lab.grader import harm
 from lab.grader import worker as workers
 from lab.grader.blanks import Source
 from lab.grader.prepared import Lab, LabError
@@ -89,12 +90,27 @@ class Watch:
                 self.report.first(verdict, self.source)
             else:
                 self.report.whole(verdict, self.source)
+                return self.show_harm(verdict)
         return True
+
+    def show_harm(self, verdict):
+        """Adds the harm to a screen that can be drawn again. False if the file was saved meanwhile."""
+        steps = self.report.tty and harm.wanted(verdict, self.lab.course)
+        if not steps:
+            return True
+        text = self.file.text
+        found = self.in_worker(lambda: [self.lab.harm_own(text, self.lang, steps)])
+        if isinstance(found, list):
+            self.report.add_harm(found[0])
+        return found is not None
 
     def call(self, only):
         """The Verdict, or how judging failed as a text, or None if the file was saved meanwhile."""
         text = self.file.text
-        self.worker = workers.Worker(lambda: self.lab.judge_own(text, self.lang, only, *filter(None, [self.parts])), self.scratch)
+        return self.in_worker(lambda: self.lab.judge_own(text, self.lang, only, *filter(None, [self.parts])))
+
+    def in_worker(self, work):
+        self.worker = workers.Worker(work, self.scratch)
         while True:
             if workers.wait_for([self.worker], INTERVAL) and self.worker.finished():
                 workers.kill_strays([])

@@ -14,6 +14,7 @@ from lab.base.words import say
 from lab.student.keyboard import Keyboard
 
 CLEAR = "\033[H\033[2J\033[3J"
+OTHER_ROWS = 4  # beside a failure: the bar, a gap, the keys and the cursor
 
 
 class WatchReport:
@@ -21,6 +22,7 @@ class WatchReport:
         self.verbose = verbose
         self.keyboard = Keyboard()
         self.report = None  # on the file as it is now
+        self.harm = None  # of its first failure
         self.printed = []  # the output of the changed steps that passed
         self.hint_levels = {}  # step id -> the last hint that was shown
         self.kind = kind
@@ -65,12 +67,20 @@ class WatchReport:
 
     def whole(self, verdict, source):
         self.report = self.kind(verdict, source, self.lang, self.out)
+        self.harm = None
+        self.draw(self.verbose)
+
+    def add_harm(self, harm):
+        self.harm = harm
         self.draw(self.verbose)
 
     def draw(self, verbose):
         report = self.report
         report.verbose = verbose
         failure = report.first_failed()
+        if failure and self.harm:
+            room = shutil.get_terminal_size().lines - OTHER_ROWS - len(failure)
+            failure += filter(None, report.harm_lines(self.harm, failure[1:], [], room))
         lines = [report.bar(), *failure, *report.outside()]
         if self.tty:
             lines += self.printed

@@ -31,7 +31,7 @@
 /* Rival candidates, a leader with a stale log, and a leader that is cut off. */
 static const char *const kept_plans[] = {
 	"3: elect 1 3 1, elect 2 3 0",
-	"3: elect 1 - 1, elect 2 - 0",
+	"3: elect 1 - 1, elect 2 1 0, late 1 3 0",
 	"3: elect 1 2 1, elect 2 3 0",
 	"3: elect 1 2 1, restart 1 2 0, elect 2 3 0",
 	"3: elect 1 2 1, write 1 - 1, elect 2 3 1, write 2 - 1, copy 2 13 0, beat 2 13 0",
@@ -40,6 +40,7 @@ static const char *const kept_plans[] = {
 	"3: elect 1 2 1, write 1 - 1, write 1 - 1, late 1 2 2, elect 3 2 1, write 3 - 1, copy 3 2 0",
 	"5: elect 1 23 1, write 1 - 1, copy 1 2 0, elect 3 45 1, write 3 - 1, copy 3 45 0",
 	"5: elect 1 2 1, elect 3 45 0",
+	"5: elect 1 2 1, elect 1 3 1, elect 2 45 0",
 	"5: recover 1 45 0",
 };
 

@@ -178,6 +178,9 @@ struct timed_result timed_runs(bool pre_vote)
 		t.sim = sim_new(&options);
 		t.sim->on_send = count_message;
 		t.sim->on_send_arg = &t;
+		/* One run begins with a split vote. */
+		for (raft_id id = 1; options.seed == SEEDS && id <= t.sim->nodes; id++)
+			sim_do(t.sim, &SIM_ACTION(SIM_CAMPAIGN, .node = id));
 		run(&t);
 		sim_free(t.sim);
 	}

@@ -10,6 +10,7 @@ from lab.base import words as terminal
 from lab.grader import verdict as v
 from lab.grader.explain import printed_text
 from lab.grader.failure import own_words
+from lab.grader.harm import steps_to_run
 from lab.grader.line_blame import Finding
 from lab.grader.line_runs import OUTBOX
 from lab.grader.notice import notices
@@ -64,6 +65,7 @@ def card_of(found: v.StepVerdict, source: Any, lang: str, raw: str = "") -> Card
         return Card(printed=printed_text(own_words(found.prints), PRINTED))
     if found.failures:
         card = FailedStep(found, source, lang).card()
+        card.harm_steps = steps_to_run(found)
     elif found.reason:
         card = _of_reason(found, source, lang)
     else:

@@ -34,6 +34,13 @@ const TESTS = {
 			ok(await page.isVisible(".step-through"), id);
 		}
 	},
+	"the harm follows the verdict": async () => {
+		await choose("e3");
+		await page.getByText("One term has two leaders.").waitFor();
+		match(await page.textContent(".harm-story strong"), /Cause: your e3/);
+		await choose("r2");
+		await page.locator(".harm", { hasText: "A client waits" }).waitFor();
+	},
 	"keys and slider step through the classic mistake": async () => {
 		await open("e3");
 		await keyboard.press("ArrowRight");

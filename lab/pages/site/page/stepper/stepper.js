@@ -209,7 +209,9 @@ export function closeStepper(page) {
 export function stepperButton(page, step) {
 	const { trace } = page.progress.foundOf(step);
 	const open = steppers.get(page);
-	if (open && open.trace !== trace) open.close();
+	// A later result of the same check brings a copy of the trace.
+	const isOutdated = open && JSON.stringify(open.trace) !== JSON.stringify(trace);
+	if (isOutdated) open.close();
 	steppers.get(page)?.draw();
 	if (!trace) return false;
 

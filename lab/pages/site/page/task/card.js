@@ -95,11 +95,22 @@ export function drawComparison({ rows, logs }) {
 	return parts.length > 0 && el("div", { class: "comparison" }, parts);
 }
 
-/** @param {{facts: Fact[], printed: string}} card */
-export function drawFacts({ facts, printed }) {
-	const items = facts.map(({ name, label, text }) =>
-		el("div", { class: name }, el("dt", {}, label), el("dd", {}, drawText(text))),
-	);
+/**
+ * @param {string[]} story
+ * @param {number} cause the place of the sentence about the student's code
+ */
+function drawStory(story, cause) {
+	const items = story.map((text, i) => el("li", {}, i === cause ? el("strong", {}, text) : text));
+	return items.length > 0 && el("ol", { class: "harm-story" }, items);
+}
+
+/** @param {{facts: Fact[], printed: string, story: string[], cause_in_story: number}} card */
+export function drawFacts({ facts, printed, story, cause_in_story: cause }) {
+	const items = facts.map(({ name, label, text }) => {
+		const below = name === "harm" && drawStory(story, cause);
+		const content = el("dd", {}, drawText(text), below);
+		return el("div", { class: name }, el("dt", {}, label), content);
+	});
 	if (printed) {
 		const output = el("dd", {}, el("pre", { tabindex: 0 }, printed));
 		items.push(el("div", { class: "printed" }, el("dt", {}, say("card-printed")), output));

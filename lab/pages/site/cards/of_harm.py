@@ -1,0 +1,23 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Adds the harm (lab/grader/harm.py) to the card of a failed step. page/check/grader.js runs the
+search after it has sent the verdict."""
+
+import json
+from dataclasses import asdict
+
+from lab.grader import harm
+from lab.grader.harm_words import WORDS
+from lab.pages.site.cards.card import Fact
+from lab.timeline.harm.words import Words
+
+
+def with_harm(card_json: str, notes: str, lang: str) -> str:
+    """The card as JSON, with the harm that the notes of the search describe."""
+    card = json.loads(card_json)
+    found = harm.from_notes(notes, card["harm_steps"], lang)
+    if found:
+        label = Words(lang, WORDS)("label").capitalize()
+        card["facts"].append(asdict(Fact("harm", label, [found.text])))
+        card["story"] = found.story
+        card["cause_in_story"] = found.marked
+    return json.dumps(card)
