@@ -43,6 +43,12 @@ class Viewer {
 		await this.settle();
 	}
 
+	// Keys of one character need the focus there.
+	async pressInDiagram(...keys) {
+		await this.page.locator("#diagram").evaluate((one) => one.focus({ preventScroll: true }));
+		await this.press(...keys);
+	}
+
 	async click(selector) {
 		await this.page.click(selector);
 		await this.settle();
@@ -366,7 +372,7 @@ test("a line of the explanation goes to its event; j and k from line to line", a
 	equal(await v.cursor(), explanation.en[1].e, "the second line's event");
 	const classes = await v.page.getAttribute(".chapters li:nth-child(2)", "class");
 	truth(classes.includes("now"), "the line is not marked");
-	await v.press("j");
+	await v.pressInDiagram("j");
 	equal(await v.cursor(), explanation.en[2].e, "j");
 	await v.press("k", "k");
 	equal(await v.cursor(), explanation.en[0].e, "k k");
@@ -491,7 +497,7 @@ test("the source opens at the line that logged, or at the event's handler", asyn
 	await v.page.locator(".handler .source-link").click();
 	truth((await v.text(".line.at .text")).includes("step_vote("), "another function");
 	await v.press("Escape");
-	await v.press("s");
+	await v.pressInDiagram("s");
 	truth(await v.page.locator(".drawer").isVisible(), "s does not open it");
 });
 
@@ -532,7 +538,7 @@ test("everything is translated into Chinese", async (v) => {
 	const english = cells.filter((text) => /[a-z]{4,}/i.test(text.replace(untranslated, "")));
 	equal(english, [], "what is still English");
 	equal(await v.page.evaluate(() => document.activeElement.id), "language", "where the focus is");
-	await v.press("l");
+	await v.pressInDiagram("l");
 	equal(await v.page.getAttribute("html", "lang"), "en", "back");
 });
 
@@ -560,7 +566,7 @@ for (const colorScheme of ["light", "dark"]) {
 			await v.click("#theme");
 			truth((await ground()) !== before, "the other theme looks the same");
 			equal(await v.page.evaluate(POOR), [], "poor contrast after the change");
-			await v.press("?");
+			await v.pressInDiagram("?");
 			equal(await v.page.evaluate(POOR), [], "poor contrast in the help");
 		},
 		{ colorScheme },

@@ -129,7 +129,7 @@ const TESTS = {
 		match(await site.download(page, COURSE), /args\):\n {8}args\.entries/);
 
 		await site.openFile(page, '#include "figure2.h"\n', "figure2.c");
-		await shows(page, ".notice", /is not the figure2.py/);
+		await shows(page, ".notice", /is not a file of this course \(figure2.py\)/);
 		await site.openFile(page, `\ufeff${SOLUTION.replaceAll("\n", "\r\n")}`, COURSE);
 		await site.until(async () => (await site.textOf(page)) === SOLUTION);
 		await site.saved(page);

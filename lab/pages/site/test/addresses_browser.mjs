@@ -140,7 +140,7 @@ const TESTS = {
 		const question = first.slice("#ask=".length);
 		await inner(page).locator(`[data-question="${question}"]`).waitFor();
 
-		await page.keyboard.press("t");
+		await inner(page).locator(".quiz .stage").press("t");
 		await page.locator("html[data-theme=dark]").waitFor();
 		await page.click("[data-name=language]");
 		await page.click("header > .icon-button");

@@ -80,7 +80,7 @@ return n;
 }}
 """
 BLANK = (
-    "r->election_elapsed++;\nint n = r->id;\nif (n == 77777) {{\n{statements}\nr->term = n;\n}}\n"
+    "r->election_elapsed++;\nint n = r->id;\nif (n > 77777) {{\n{statements}\nr->term = n;\n}}\n"
 )
 
 
