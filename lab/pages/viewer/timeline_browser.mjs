@@ -140,7 +140,7 @@ test("the first difference is marked, with the step that causes it", async (v) =
 	truth(card.includes("node 2 says yes"), "what the code does is missing");
 	await v.click("#jump-left");
 	equal(await v.cursor(), left.event, "after the jump");
-	await v.press("End", "p");
+	await v.pressInDiagram("End", "p");
 	equal(await v.cursor(), left.event, "after the key");
 	await v.click(".left-here .source-link");
 	equal(await v.text(".source-place"), "raft/raft.c:17", "the step's place");
@@ -312,7 +312,8 @@ test("? shows help, Escape ends it", async (v) => {
 
 test("the parts are reached in order by Tab, and the focus is seen", async (v) => {
 	await v.open("failed");
-	const order = [];
+	await v.page.focus("#language"); // the page opens with the focus on its diagram
+	const order = ["language"];
 	for (let i = 0; i < 60; i++) {
 		await v.page.keyboard.press("Tab");
 		const [id, outline] = await v.page.evaluate(() => {

@@ -7,7 +7,6 @@
 
 const GNU_SOURCE = "-D_GNU_SOURCE";
 const FLAGS = [
-	"-Werror=unicode-whitespace",
 	"-Wno-error=parentheses", // gcc only warns of a < b < c
 	// glibc has these functions only since 2.38.
 	"-Dstrlcpy=strlcpy_is_not_standard_C",
@@ -21,9 +20,13 @@ const HIDDEN = /\[-W(?:vla|c23-extensions|gnu-empty-struct)\]$|uint64_t.*\[-Wfor
 const WARNING = /^(.+):(\d+):(\d+): warning: (.*)$/;
 const NAME_CLASH = /error: (?:redefinition of|conflicting types for|static declaration of)/;
 
-// gcc refuses the code of these warnings. Clang's flags can't tell them from harmless ones. If a
-// rule has `before` or `after`, it must match the code before or from the warning's column.
+// gcc refuses the code of these warnings. Clang's flags can't tell all of them from harmless ones.
+// If a rule has `before` or `after`, it must match the code before or from the warning's column.
 const REFUSED = [
+	{
+		warning: /^treating Unicode character as whitespace/,
+		error: "a character here only looks like a space; delete it, and type a plain space",
+	},
 	{
 		warning: /^variable length array folded/,
 		error: "the size of this array is not a constant in C; use #define or enum, not const",
