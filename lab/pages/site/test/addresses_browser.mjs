@@ -174,8 +174,10 @@ const TESTS = {
 		await page.getByText("has no page #%3Cb%3Enowhere").waitFor();
 		for (const hash of ["#mission=none", "#show=none"]) {
 			await go(page, hash);
-			await inner(page).getByText("This address can’t be read").waitFor();
-			await inner(page).getByText("This address can’t be read").waitFor({ state: "hidden" });
+			const hasText = "This address can’t be read";
+			const toast = inner(page).locator("#toast:not(.unseen)", { hasText });
+			await toast.waitFor();
+			await toast.waitFor({ state: "hidden" });
 		}
 		for (const hash of ["#course=none", "#step=none", "#course=__proto__"]) {
 			await go(page, hash);

@@ -7,6 +7,7 @@
 
 const GNU_SOURCE = "-D_GNU_SOURCE";
 const FLAGS = [
+	"-DLAB_LIKE_GCC", // for ../../system/stdlib.h
 	"-Wno-error=parentheses", // gcc only warns of a < b < c
 	// glibc has these functions only since 2.38.
 	"-Dstrlcpy=strlcpy_is_not_standard_C",
