@@ -2,7 +2,7 @@
 // A moment of the tour. The picture has only the features that the tour has taught, and the
 // messages of its step.
 import { say } from "../../../parts/words.js";
-import { WritesScene } from "../writes_scene.js";
+import { WritesScene } from "./writes_scene.js";
 import { endedSince } from "./tour_plan.js";
 
 export class TourScene extends WritesScene {
