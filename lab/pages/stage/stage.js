@@ -30,7 +30,7 @@ import {
 	drawWord,
 } from "./draw_messages.js";
 import { drawHalo, drawNode, drawNodeWords } from "./draw_node.js";
-import { pictureInWords } from "./in_words.js";
+import { pictureInWords } from "./as_text.js";
 import { pointOn, Ring } from "./ring.js";
 
 const LOST_SEEN = 0.9; // ticks

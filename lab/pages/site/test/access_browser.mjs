@@ -19,7 +19,10 @@ import {
 } from "./testing_browser.mjs";
 
 const [address, ...words] = ARGUMENTS;
-const COURSES = Object.keys(await coursesAt(address));
+const DESCRIBED = await coursesAt(address);
+const COURSES = Object.keys(DESCRIBED);
+const FIRST = COURSES.find((name) => DESCRIBED[name].first);
+const IN_PYTHON = COURSES.find((name) => DESCRIBED[name].binding);
 const ZOOMED = { viewport: { width: 320, height: 256 } }; // 1280 by 1024 at 400 %
 const CODEMIRROR_ESCAPE_MS = 2000; // for this time, it lets Tab leave
 
@@ -84,7 +87,7 @@ const TESTS = {
 	"2.1.2: each editor names the way out, and Tab may come late": async () => {
 		for (const hash of [
 			...COURSES.map((name) => `#course=${name}`),
-			"#course=blanks&step=e3",
+			`#course=${FIRST}&step=e3`,
 		]) {
 			const page = await inCourse(hash);
 			await page.focus(".cm-content");
@@ -168,10 +171,10 @@ const TESTS = {
 	"the tour's end leads to Python": async () => {
 		const { page, frame } = await explore("#tour=20");
 		await press(frame, "Or write it in Python");
-		await page.waitForURL(/#course=figure2\.py/);
+		await page.waitForURL(({ hash }) => hash.startsWith(`#course=${IN_PYTHON}`));
 	},
 	"two lines from an input method stay two lines": async () => {
-		const page = await inCourse("#course=blanks&step=e2");
+		const page = await inCourse(`#course=${FIRST}&step=e2`);
 		await press(page, "Show in the editor");
 		const before = await textOf(page);
 		const lines = "int a = 0;\nint b = 1;";
@@ -187,7 +190,7 @@ const TESTS = {
 		]) {
 			const context = await newContext();
 			await context.route(new RegExp(blocked), reply);
-			const page = await open(context, `${address}#course=figure2.py`);
+			const page = await open(context, `${address}#course=${IN_PYTHON}`);
 			await page.waitForSelector(".notice:not(:empty)");
 			match(await page.textContent(".notice"), new RegExp(`did not arrive .*${blocked}`));
 			await context.unrouteAll();

@@ -22,6 +22,7 @@ from lab.pages.browser.chromium import playwright
 from lab.pages.browser.testing import Event, is_selected, main, outcome
 from lab.pages.site.test.browser_testing import as_file, built_site, in_chromium, served
 
+TESTED = courses.make(courses.WITH_TESTERS[0])  # it begins with an empty file
 ACCEPTED = "accepted"
 REFUSED = "refused"
 # The page refuses it, but some or all versions of gcc accept it. That costs no student a point.
@@ -34,7 +35,7 @@ class Example:
 
     name: str
     statements: str
-    in_figure2: str
+    in_own_file: str
     in_blank: str = ""
     above: str = ""
 
@@ -70,7 +71,7 @@ EXAMPLES = (
     Example("a pointer to uint64_t", "uint64_t a = n; raft_index *p = &a; n = *p;", "", REFUSED),
     Example("a nested function", "int f(int x) { return x; } n = f(n);", STRICT, STRICT),
 )
-FIGURE2 = """\
+OWN_FILE = """\
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -96,11 +97,11 @@ class Trial:
 
 
 def trials(blanks: Lab) -> Iterator[Trial]:
-    empty = Path(courses.make("figure2").empty).read_text(encoding="utf-8")
+    empty = Path(TESTED.empty).read_text(encoding="utf-8")
     for example in EXAMPLES:
-        if example.in_figure2:
-            text = FIGURE2.format(empty=empty, **vars(example))
-            yield Trial(f"figure2, {example.name}", "figure2", text, example.in_figure2)
+        if example.in_own_file:
+            text = OWN_FILE.format(empty=empty, **vars(example))
+            yield Trial(f"{TESTED.name}, {example.name}", TESTED.name, text, example.in_own_file)
 
     reference = blanks.reference
     for example in EXAMPLES:
@@ -120,12 +121,13 @@ def at_school(trial: Trial, blanks: Lab, handout: Path) -> dict[str, str]:
         verdict = blanks.judge({RAFT_C: trial.text}, RAFT_C, "en")
         return {"grader": word_for(verdict.steps["e1"].status != COMPILE_ERROR)}
 
-    verdict = courses.make("figure2").judge({"figure2.c": trial.text}, "figure2.c", "en")
-    (handout / "figure2.c").write_text(trial.text, encoding="utf-8")
-    command = ["make", "-s", "-j2", "build/figure2"]
+    (file,) = TESTED.files
+    verdict = TESTED.judge({file: trial.text}, file, "en")
+    (handout / file).write_text(trial.text, encoding="utf-8")
+    command = ["make", "-s", "-j2", f"build/{TESTED.name}"]
     made = subprocess.run(command, cwd=handout, capture_output=True, check=False)
     return {
-        "grader": word_for(verdict.steps["3a"].status != COMPILE_ERROR),
+        "grader": word_for(verdict.steps[TESTED.table[0].id].status != COMPILE_ERROR),
         "make": word_for(made.returncode == 0),
     }
 
@@ -134,9 +136,9 @@ def tests(scratch: Path) -> Iterator[Event]:
     playwright()  # without a browser, build nothing
     blanks = Lab(own=True)
     blanks.prepare("en")
-    courses.make("figure2").prepare("en")
+    TESTED.prepare("en")
     handout = scratch / "handout"
-    command = ["python3", "-B", "lab/handout.py", "--course", "figure2", str(handout)]
+    command = ["python3", "-B", "lab/handout.py", "--course", TESTED.name, str(handout)]
     subprocess.run(command, cwd=TOP, check=True, capture_output=True)
     waiting = [trial for trial in trials(blanks) if is_selected(trial.name)]
     listed = as_file(scratch, [vars(trial) for trial in waiting])

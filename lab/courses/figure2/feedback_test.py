@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # reads: tree
-"""Tests of --grade --class in a course whose tests have their own points."""
+"""Tests of --grade --class in this course, whose tests have their own points."""
 
 from pathlib import Path
 from unittest import mock

@@ -33,7 +33,8 @@ function electionInWords(scene) {
 	}
 	if (scene.shows("timers") && waiting.length) {
 		/** @param {any} node */
-		const timer = (node) => say("told-timer", node.name, Math.round(10 * scene.clockLeft(node)) * 10);
+		const timer = (node) =>
+			say("told-timer", node.name, Math.round(10 * scene.clockLeft(node)) * 10);
 		sentences.push(say("told-timers", waiting.map(timer).join(say("comma"))));
 	}
 	return sentences;
@@ -51,7 +52,11 @@ function messagesInWords(scene) {
 
 /** @param {any} scene */
 export function pictureInWords(scene) {
-	const sentences = [...linksInWords(scene), ...electionInWords(scene), ...messagesInWords(scene)];
+	const sentences = [
+		...linksInWords(scene),
+		...electionInWords(scene),
+		...messagesInWords(scene),
+	];
 	const request = scene.client()?.state;
 	if (request) {
 		const word = { "✓": "told-answered", "✗": "told-refused" }[String(request.at(-1))];
