@@ -22,7 +22,7 @@ from lab.pages.browser.chromium import playwright
 from lab.pages.browser.testing import Event, is_selected, main, outcome
 from lab.pages.site.test.browser_testing import as_file, built_site, in_chromium, served
 
-TESTED = courses.make(courses.WITH_TESTERS[0])  # it begins with an empty file
+TESTED = courses.make(next(iter(courses.WITH_TESTERS)))  # it begins with an empty file
 ACCEPTED = "accepted"
 REFUSED = "refused"
 # The page refuses it, but some or all versions of gcc accept it. That costs no student a point.
