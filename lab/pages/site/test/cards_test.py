@@ -100,7 +100,7 @@ class Answers(unittest.TestCase):
 
     def test_whole_functions(self):
         for course in courses.known():
-            if course.name not in (FIRST.name, *courses.WITH_TESTERS):
+            if courses.ALL[course.name].has_labs:
                 self.expect_plain_steps(course, read_answers(course))
 
     def test_runs_of_testers(self):
