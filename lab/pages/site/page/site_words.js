@@ -75,6 +75,7 @@ learnWords({
 	"play-crashed": ["The tab ended while this code ran, so the playground stays closed. If the tab crashed, check your pointers and indexes.",
 		"运行这段代码时标签页意外结束，所以演练场没有打开。如果是标签页崩溃，请检查指针和下标。"],
 	"passed-warned": ["passed, with a warning that costs no points", "通过，但有一条不扣分的警告"],
+	"harm-how": ["How it happens", "它是怎样发生的"],
 	warned: ["warning", "警告"],
 	"playground-title": ["Play with five nodes that run this raft.c", "用这份 raft.c 运行五个节点，可以动手试验"],
 	tasks: ["Back to the steps", "返回步骤"],

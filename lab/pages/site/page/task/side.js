@@ -83,6 +83,15 @@ export class Side {
 		target.focus();
 	}
 
+	// In a low window, the sentences on a harm would push the task out of sight.
+	#foldHarm(verdict) {
+		const sentences = verdict.querySelector(".harm-story");
+		if (!sentences) return;
+		const fact = sentences.parentElement;
+		const isTall = matchMedia("(min-height: 920px)").matches;
+		fact.append(this.#fold("harm", [say("harm-how")], sentences, isTall));
+	}
+
 	// A fold stays as the student left it. isOpen applies until then.
 	#fold(name, summary, content, isOpen = false) {
 		const key = `${this.#page.progress.step.id} ${name}`;
@@ -138,6 +147,7 @@ export class Side {
 		const text = inLanguage(step.text);
 		const task = html("task", text.task);
 		const verdict = drawVerdict(this.#page, step, (...all) => this.#fold(...all));
+		if (verdict) this.#foldHarm(verdict);
 		if (this.#page.progress.shapeOf(step) === "failed") {
 			return [el("div", { class: "wrong-step" }, heading, this.#outside(), verdict, task)];
 		}
