@@ -166,7 +166,8 @@ await run({
 		match(await page.innerText(".run-failure"), /RequestVote 2.*votes once per term/);
 		match(await page.innerText(".run-timeline .handler"), /raft_request_vote$/);
 		match(await page.innerText(".run-timeline .explanation li.now"), /votes for server/);
-		const [, guilty] = (await page.innerText(".run-failure")).match(/Server (\d) votes/);
+		const event = await page.innerText(".run-timeline .explanation li.now");
+		const [, guilty] = event.match(/server (\d)/i);
 		const firstRow = page.locator(".run-timeline .nodes tbody tr").first();
 		match(await firstRow.innerText(), new RegExp(`^\\s*${guilty}`));
 		doesNotMatch(await page.innerText(".run-timeline .nodes header"), /empty/);
