@@ -43,6 +43,12 @@ class Viewer {
 		await this.settle();
 	}
 
+	// Keys of one character need the focus there.
+	async pressInDiagram(...keys) {
+		await this.page.locator("#diagram").evaluate((one) => one.focus({ preventScroll: true }));
+		await this.press(...keys);
+	}
+
 	async click(selector) {
 		await this.page.click(selector);
 		await this.settle();
@@ -134,7 +140,7 @@ test("the first difference is marked, with the step that causes it", async (v) =
 	truth(card.includes("node 2 says yes"), "what the code does is missing");
 	await v.click("#jump-left");
 	equal(await v.cursor(), left.event, "after the jump");
-	await v.press("End", "p");
+	await v.pressInDiagram("End", "p");
 	equal(await v.cursor(), left.event, "after the key");
 	await v.click(".left-here .source-link");
 	equal(await v.text(".source-place"), "raft/raft.c:17", "the step's place");
@@ -306,7 +312,8 @@ test("? shows help, Escape ends it", async (v) => {
 
 test("the parts are reached in order by Tab, and the focus is seen", async (v) => {
 	await v.open("failed");
-	const order = [];
+	await v.page.focus("#language"); // the page opens with the focus on its diagram
+	const order = ["language"];
 	for (let i = 0; i < 60; i++) {
 		await v.page.keyboard.press("Tab");
 		const [id, outline] = await v.page.evaluate(() => {
@@ -366,7 +373,7 @@ test("a line of the explanation goes to its event; j and k from line to line", a
 	equal(await v.cursor(), explanation.en[1].e, "the second line's event");
 	const classes = await v.page.getAttribute(".chapters li:nth-child(2)", "class");
 	truth(classes.includes("now"), "the line is not marked");
-	await v.press("j");
+	await v.pressInDiagram("j");
 	equal(await v.cursor(), explanation.en[2].e, "j");
 	await v.press("k", "k");
 	equal(await v.cursor(), explanation.en[0].e, "k k");
@@ -491,7 +498,7 @@ test("the source opens at the line that logged, or at the event's handler", asyn
 	await v.page.locator(".handler .source-link").click();
 	truth((await v.text(".line.at .text")).includes("step_vote("), "another function");
 	await v.press("Escape");
-	await v.press("s");
+	await v.pressInDiagram("s");
 	truth(await v.page.locator(".drawer").isVisible(), "s does not open it");
 });
 
@@ -532,7 +539,7 @@ test("everything is translated into Chinese", async (v) => {
 	const english = cells.filter((text) => /[a-z]{4,}/i.test(text.replace(untranslated, "")));
 	equal(english, [], "what is still English");
 	equal(await v.page.evaluate(() => document.activeElement.id), "language", "where the focus is");
-	await v.press("l");
+	await v.pressInDiagram("l");
 	equal(await v.page.getAttribute("html", "lang"), "en", "back");
 });
 
@@ -560,7 +567,7 @@ for (const colorScheme of ["light", "dark"]) {
 			await v.click("#theme");
 			truth((await ground()) !== before, "the other theme looks the same");
 			equal(await v.page.evaluate(POOR), [], "poor contrast after the change");
-			await v.press("?");
+			await v.pressInDiagram("?");
 			equal(await v.page.evaluate(POOR), [], "poor contrast in the help");
 		},
 		{ colorScheme },

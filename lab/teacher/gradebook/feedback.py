@@ -15,6 +15,7 @@ from lab.base.version import version
 from lab.base.words import read_on, say
 from lab.class_list.names import Student, file_names
 from lab.grader import verdict as v
+from lab.grader.points import penalty
 from lab.grader.steps import Step
 from lab.hunts.upload import moodle_name
 from lab.questions.compute import TOPICS
@@ -22,7 +23,7 @@ from lab.teacher.evidence import listed
 from lab.teacher.files import File
 from lab.teacher.gradebook import reasons
 from lab.teacher.gradebook.book import HUNT, Book, Column, Work
-from lab.teacher.gradebook.class_list import has_no_submission, participant_number
+from lab.teacher.gradebook.class_list import group_of, has_no_submission, participant_number
 from lab.teacher.platforms import prefix_of
 
 COLUMNS = 78
@@ -30,9 +31,13 @@ MOST_ROWS = 15  # a course with more steps gets a row for each part
 
 
 def text_for(student: Student, book: Book) -> bytes:
+    return text_on(book.columns, student, student.label, book)
+
+
+def text_on(columns: list[Column], student: Student, reader: str, book: Book) -> bytes:
     lang = book.lang
-    lines = [say(lang, "feedback-title", student=file_name(student.label))]
-    for column in book.columns:
+    lines = [say(lang, "feedback-title", student=file_name(reader))]
+    for column in columns:
         lines += ["", *section(student, column, book)]
     lines += ["", say(lang, "feedback-version", version=version()), ""]
     # Without the byte order mark, browsers and editors guess the encoding.
@@ -58,7 +63,11 @@ def section(student: Student, column: Column, book: Book) -> list[str]:
         return lines + without_grade(work, lang)
     lines += files(work, others, lang)
     lines += ["", *indented(point_rows(work.verdict, lang)), ""]
-    return lines + reason(work, lang)
+    lines += rule_of_points(work.verdict, lang)
+    lines += reason(work, lang)
+    if warning := reasons.warning(work):
+        lines += ["", *wrap(warning, COLUMNS)]
+    return lines
 
 
 def indented(rows: list[tuple[str, str]]) -> list[str]:
@@ -117,6 +126,24 @@ def files(work: Work, others: list[Work], lang: str) -> list[str]:
     return lines
 
 
+def has_lost_tests(found: v.StepVerdict) -> bool:
+    """Whether a part has failed, but its passed tests count."""
+    return found.status == v.FAILED and found.points is not None
+
+
+def result_of(found: v.StepVerdict, lang: str) -> str:
+    if not has_lost_tests(found):
+        return say(lang, found.status)
+    passed = found.tests - len(found.failures)
+    return say(lang, "feedback-tests", passed=passed, tests=found.tests)
+
+
+def rule_of_points(verdict: v.Verdict, lang: str) -> list[str]:
+    if not any(map(has_lost_tests, verdict.steps.values())):
+        return []
+    return [*wrap(say(lang, "feedback-penalty", penalty=penalty(verdict.table)), COLUMNS), ""]
+
+
 def point_rows(verdict: v.Verdict, lang: str) -> list[tuple[str, str]]:
     groups: dict[str, list[Step]] = defaultdict(list)
     for step in verdict.table:
@@ -126,9 +153,9 @@ def point_rows(verdict: v.Verdict, lang: str) -> list[tuple[str, str]]:
     for name, steps in groups.items():
         lost = [step for step in steps if verdict.steps[step.id].status != v.PASSED]
         most = sum(step.points for step in steps)
-        points = most - sum(step.points for step in lost)
+        points = sum(map(verdict.points_of, steps))
         if len(steps) == 1 or not lost:
-            result = say(lang, verdict.steps[steps[0].id].status)
+            result = result_of(verdict.steps[steps[0].id], lang)
         elif lost == steps:
             result = say(lang, "feedback-all-lost")
         else:
@@ -149,11 +176,17 @@ def reason(work: Work, lang: str) -> list[str]:
     lines += indented(rows)
 
     submission = work.submission
+    lines.append("")
     if submission.course.name == HUNT:
         advice = say(lang, "feedback-repeat-hunt")
     else:
+        # In Python, a plain check runs only a few seeds.
+        in_python = any(name.endswith(".py") for name in submission.files)
+        button = say(lang, "feedback-full-check" if in_python else "feedback-check")
+        in_page = say(lang, "feedback-repeat-in-page", step=step.title(lang), button=button)
+        lines += wrap(in_page, COLUMNS)
         advice = say(lang, "feedback-repeat", files=", ".join(submission.files))
-    return [*lines, "", *wrap(advice, COLUMNS), "  " + reasons.command(work)]
+    return [*lines, *wrap(advice, COLUMNS), "  " + reasons.command(work)]
 
 
 def missed_topics(student: Student, column: Column, lang: str) -> list[str]:
@@ -180,27 +213,65 @@ def participant_numbers(student: Student, book: Book) -> set[str]:
     # If the teacher has named the student, the folder may be somebody else's.
     numbers = {work.sender.participant for work in works if not work.sender.is_settled}
     has_sheet = any(student in column.sheet_of for column in book.columns)
-    if works or has_sheet or has_no_submission(student.columns):
+    is_concerned = works or has_sheet or has_no_submission(student.columns)
+    # A group assignment may read a participant's number as that of a group.
+    if is_concerned and not group_of(student.columns):
         numbers.add(participant_number(student.columns))
     return numbers - {""}
+
+
+def group_texts(book: Book) -> list[tuple[str, list[Student], bytes]]:
+    """(Moodle's number, the members, the text) for each group with a folder of its own. All members
+    get the same file, so it has only the group's work."""
+    senders = {}
+    columns: dict[str, list[Column]] = defaultdict(list)
+    for column in book.columns:
+        for student, (work, *_) in column.works_of.items():
+            sender = work.sender
+            if sender.group_number and not sender.is_settled and student == sender.students[0]:
+                senders[sender.group_number] = sender
+                columns[sender.group_number].append(column)
+
+    texts = []
+    for number, sender in senders.items():
+        text = text_on(columns[number], sender.students[0], sender.group, book)
+        texts.append((number, sender.students, text))
+    return texts
+
+
+def student_texts(
+    texts: dict[Student, bytes], book: Book
+) -> list[tuple[str, list[Student], bytes]]:
+    """The same for each student who has a number."""
+    numbered = []
+    for student, text in texts.items():
+        for number in sorted(participant_numbers(student, book)):
+            numbered.append((number, [student], text))
+    return numbered
 
 
 def moodle_zip(texts: dict[Student, bytes], book: Book) -> bytes:
     """Returns nothing if Moodle's numbers are unknown. Warns of graded students who lack one."""
     # Moodle replaces a file of the same name, so the name says what was graded.
     (name,) = file_names([" ".join(column.name or column.kind for column in book.columns)])
-    numbers = {student: participant_numbers(student, book) for student in texts}
-    if not any(numbers.values()):
+    # A group and a participant may have the same number, so no zip has both kinds.
+    numbered = group_texts(book)
+    if not numbered:
+        numbered = student_texts(texts, book)
+    elif len(book.columns) > 1:
+        book.warn("book-zip-of-groups")
+    if not numbered:
         return b""
 
     out = io.BytesIO()
+    reached: set[Student] = set()
     with zipfile.ZipFile(out, "w") as archive:
-        for student, text in texts.items():
-            for number in sorted(numbers[student]):
-                member = zipfile.ZipInfo(moodle_name(student, number, f"raftlab-{name}.txt"))
-                archive.writestr(member, text)
+        for number, readers, text in numbered:
+            member = zipfile.ZipInfo(moodle_name(readers[0], number, f"raftlab-{name}.txt"))
+            archive.writestr(member, text)
+            reached.update(readers)
 
     graded = {student for column in book.columns for student in column.points}
-    if missing := sorted(student.label for student in graded if not numbers[student]):
+    if missing := sorted(student.label for student in graded - reached):
         book.warn("book-not-in-zip", students="; ".join(missing))
     return out.getvalue()

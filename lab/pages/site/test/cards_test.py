@@ -100,7 +100,7 @@ class Answers(unittest.TestCase):
 
     def test_whole_functions(self):
         for course in courses.known():
-            if course.name not in (FIRST.name, *courses.WITH_TESTERS):
+            if courses.ALL[course.name].has_labs:
                 self.expect_plain_steps(course, read_answers(course))
 
     def test_runs_of_testers(self):
@@ -160,6 +160,11 @@ class Contents(unittest.TestCase):
         card = of_run.card_of(output, "a.py", "first\n  second\n", "en")
         self.assertEqual(["tick() raises `a`."], card.cause)
         self.assertEqual((Place("a.py", 2), "second"), (card.place, card.code))
+
+    def test_a_failure_has_its_note(self):
+        output = "\f\nfailure\tno leader\nnote\tS1 has a snapshot.\nended-at\t1.000\n"
+        card = of_run.card_of(output, "a.c", "", "en")
+        self.assertEqual(["S1 has a snapshot."], card.facts[-1].text)
 
     def test_both_languages_have_the_same_names(self):
         def names(text):

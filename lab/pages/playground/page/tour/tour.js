@@ -196,7 +196,12 @@ export class Tour {
 		element.replaceChildren(...this.#content());
 
 		const takesFocus = isOpen || (shown && hadFocus);
-		if (takesFocus) element.querySelector(".main").focus({ preventScroll: true });
+		if (takesFocus) this.focus();
+		else if (hadFocus) game.focusPicture();
+	}
+
+	focus() {
+		this.element.querySelector(".main").focus({ preventScroll: true });
 	}
 
 	#content() {
@@ -270,10 +275,18 @@ export class Tour {
 		const nextProps = { id: "tour-next", class: "text-button main", title: "→" };
 		keys.push(textButton(nextWord, () => this.next(), nextProps));
 
+		const text = this.text(leadsOn ? "end" : name, values);
+		const linkTo = (course, word) => {
+			const open = () => outerSite.openCourse(course);
+			text.lastChild.append(" ", textButton(word, open, { id: word, class: "tour-link" }));
+		};
+		if (leadsOn && outerSite.hasCourse("rules")) linkTo("rules", "tour-decide");
+		if (leadsOn && outerSite.inPython) linkTo(outerSite.inPython, "tour-python");
+
 		return [
 			this.way(),
 			iconButton("close", say("tour-leave"), () => this.leave(), { id: "tour-leave" }),
-			this.text(leadsOn ? "end" : name, values),
+			text,
 			el("div", { class: "tour-keys" }, keys),
 		];
 	}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The end of a course: the student's success, and the ways to go on.
 import { COURSES } from "../courses.js";
-import { download } from "../saving/files.js";
+import { download, nameToHandIn } from "../saving/hand_in.js";
 import { el } from "../../../parts/dom.js";
 import { inLanguage, say } from "../../../parts/words.js";
 
@@ -9,8 +9,11 @@ const way = (title, text, onclick) =>
 	el("button", { "data-name": title, onclick }, el("b", {}, title), el("span", {}, text));
 
 function waysOn(page) {
-	const { course, workspace, nodes } = page;
-	const ways = [];
+	const { course, nodes } = page;
+	const kind = course.tested ? "file" : "server";
+	const usual = page.say(`on-${kind}-text`, { file: nameToHandIn(page) });
+	const handIn = course.finish ? inLanguage(course.finish.handIn) : usual;
+	const ways = [way(say("download"), handIn, () => download(page))];
 	if (nodes) {
 		const openMission = () => page.play(`mission=${course.mission}`);
 		const openQuestions = () => location.assign("#ask");
@@ -19,7 +22,8 @@ function waysOn(page) {
 	}
 
 	const names = Object.keys(COURSES).filter((name) => !COURSES[name].binding);
-	const following = names[names.indexOf(COURSES[page.name].of ?? page.name) + 1];
+	const nextInList = names[names.indexOf(COURSES[page.name].of ?? page.name) + 1];
+	const following = names.includes(course.next) ? course.next : nextInList;
 	if (following) {
 		const name = inLanguage(COURSES[following].name);
 		const openCourse = () => {
@@ -27,17 +31,14 @@ function waysOn(page) {
 		};
 		ways.push(way(say("on-course"), say("on-course-text", { name }), openCourse));
 	}
-
-	const kind = course.tested ? "file" : "server";
-	const save = () => workspace.names.forEach((name) => download(page, name));
-	ways.push(way(say(`on-${kind}`), page.say(`on-${kind}-text`), save));
 	return ways;
 }
 
 export function drawFinish(page) {
 	const { course, nodes } = page;
 	const score = el("p", { class: "where" }, say("all-pass", { all: course.steps.length }));
-	const title = el("h1", { tabindex: -1 }, say(course.tested ? "done-code" : "done"));
+	const usual = say(course.tested ? "done-code" : "done");
+	const title = el("h1", { tabindex: -1 }, course.finish ? inLanguage(course.finish.title) : usual);
 	return [
 		el("div", {}, score, title),
 		nodes && el("p", { class: "task" }, say("done-nodes")),
