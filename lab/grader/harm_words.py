@@ -8,7 +8,10 @@ WORDS = {
     "timed": ("{when}{what}.", "{when}{what}。"),
     "when-calm": ("In a cluster without faults, ", "在没有故障的集群中，"),
     "when-leader-lost": ("After the leader crashes, ", "领导者崩溃之后，"),
-    "when-pre-vote": ("With pre-vote, which bin/etcd uses, ", "启用预投票时（bin/etcd 就是如此），"),
+    "when-pre-vote": (
+        "With pre-vote, which bin/etcd uses, ",
+        "启用预投票时（bin/etcd 就是如此），",
+    ),
     "when-faults": ("After lost messages or crashes, ", "消息丢失或节点崩溃之后，"),
     "what-no-leader": ("no leader is elected in 30 s", "30 秒内选不出领导者"),
     "what-no-commit": ("a write is not confirmed in 30 s", "一次写入 30 秒内得不到确认"),

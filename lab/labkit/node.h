@@ -3,6 +3,7 @@
 #ifndef LAB_NODE_H
 #define LAB_NODE_H
 
+#include "lab/labkit/mask.h"
 #include "raft/raft_internal.h"
 
 #define LAB_ELECTION_TICK 10 /* the election timeout of every node */
@@ -31,7 +32,6 @@ void lab_be_leader(struct raft *r);
 		__VA_ARGS__;                                                                       \
 		lab_mask_swap(lab_mask_);                                                          \
 	} while (0)
-unsigned long long lab_mask_swap(unsigned long long mask);
 
 /* lab_push_letter adds an entry with one letter as its payload. */
 void lab_push_letter(struct raft_entries *ents, char letter);

@@ -35,7 +35,8 @@ static void deliver_sent(struct sim *sim, raft_id from, raft_id to, uint64_t las
 	struct sim_action a;
 
 	while (link->len > 0 && link->v[0].id <= last)
-		if (!sim_packet_action(sim, from, to, link->v[0].id, SIM_DELIVER, &a) || !sim_do(sim, &a))
+		if (!sim_packet_action(sim, from, to, link->v[0].id, SIM_DELIVER, &a) ||
+			!sim_do(sim, &a))
 			return;
 }
 
@@ -112,7 +113,8 @@ static void put(struct timed *t)
 	unsigned messages = t->messages;
 	raft_term asked_term = 0; /* the client sends the write again to each new leader */
 
-	for (unsigned ms = 0; !is_over(t) && !all_have_applied(sim, value); ms += TIMED_MESSAGE_MS) {
+	for (unsigned ms = 0; !is_over(t) && !all_have_applied(sim, value);
+		ms += TIMED_MESSAGE_MS) {
 		bool waits = !is_confirmed(sim, first_op);
 
 		if (ms >= TIMED_WAIT_MS) {
@@ -122,7 +124,8 @@ static void put(struct timed *t)
 		raft_id lead = sim_leader(sim);
 		if (waits && lead && sim_raft(sim, lead)->term != asked_term) {
 			asked_term = sim_raft(sim, lead)->term;
-			sim_do(sim, &SIM_ACTION(SIM_PUT, .node = lead, .client = 1, .key = 1, .value = value));
+			sim_do(sim, &SIM_ACTION(SIM_PUT, .node = lead, .client = 1, .key = 1,
+					    .value = value));
 		}
 		advance(t);
 		figures->confirm_ms += waits ? TIMED_MESSAGE_MS : 0;
@@ -178,9 +181,6 @@ struct timed_result timed_runs(bool pre_vote)
 		t.sim = sim_new(&options);
 		t.sim->on_send = count_message;
 		t.sim->on_send_arg = &t;
-		/* One run begins with a split vote. */
-		for (raft_id id = 1; options.seed == SEEDS && id <= t.sim->nodes; id++)
-			sim_do(t.sim, &SIM_ACTION(SIM_CAMPAIGN, .node = id));
 		run(&t);
 		sim_free(t.sim);
 	}

@@ -22,9 +22,9 @@ struct timed_figures {
 };
 
 struct timed_result {
-	enum harm_kind harm;   /* the first; it ends the runs */
-	bool is_cut;           /* a run had too many events */
-	bool has_lost_leader;  /* the harm came after the leader's crash */
+	enum harm_kind harm;  /* the first; it ends the runs */
+	bool is_cut;          /* a run had too many events */
+	bool has_lost_leader; /* the harm came after the leader's crash */
 	struct timed_figures figures;
 };
 

@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: Apache-2.0
+# make test-all
+"""Each unit of course.mk compiles as one file. Otherwise a student's first check is slower, or a
+compiler without -Wredundant-decls joins two static variables of the same name."""
+
+import shutil
+import subprocess
+import unittest
+
+from lab.base import suite
+from lab.base.suite import TOP
+from lab.grader.build import BUILD, FOREIGN
+from lab.toolchain import native
+
+SHOW = "show-units: ; @$(foreach name,$(UNITS) $(HARM_UNITS),echo $(unit.$(name));)"
+
+
+@unittest.skipUnless(shutil.which("gcc"), "there is no gcc")
+class Units(unittest.TestCase):
+    def test_no_two_files_have_the_same_static_name_or_macro(self):
+        command = ["make", "-s", f"BUILD={BUILD}", "--eval", SHOW, "show-units"]
+        env = native.environment_without(FOREIGN)
+        units = subprocess.check_output(command, cwd=TOP, env=env, text=True).splitlines()
+        self.assertGreater(len(units), 1)
+
+        compiler = ["gcc", *native.LANGUAGE, "-I.", "-Wredundant-decls", "-Werror", "-fsyntax-only"]
+        for unit in units:
+            text = "".join(f'#include "{name}"\n' for name in unit.split())
+            done = subprocess.run(
+                [*compiler, "-x", "c", "-"], cwd=TOP, input=text, text=True, capture_output=True
+            )
+            self.assertEqual("", done.stderr)
+
+
+if __name__ == "__main__":
+    suite.main()
