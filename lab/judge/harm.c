@@ -38,7 +38,8 @@ static raft_id established_leader(const struct sim *sim)
 		if (sim->node[id].disk.cached->hard_state.term > term)
 			return RAFT_NONE;
 
-	const struct raft_entry *newest = sim_check_entry(&sim->node[lead], sim->node[lead].applied);
+	const struct raft_entry *newest =
+		sim_check_entry(&sim->node[lead], sim->node[lead].applied);
 	return newest && newest->term == term ? lead : RAFT_NONE;
 }
 
@@ -75,8 +76,10 @@ static struct harm two_leaders(const struct sim *sim)
 		if (!leads(sim, one))
 			continue;
 		for (raft_id other = one + 1; other <= sim->nodes; other++)
-			if (leads(sim, other) && sim_raft(sim, other)->term == sim_raft(sim, one)->term)
-				return (struct harm){.kind = HARM_TWO_LEADERS, .node = one, .other = other};
+			if (leads(sim, other) &&
+				sim_raft(sim, other)->term == sim_raft(sim, one)->term)
+				return (struct harm){
+					.kind = HARM_TWO_LEADERS, .node = one, .other = other};
 	}
 	return (struct harm){0};
 }
@@ -110,8 +113,10 @@ static struct harm diverged(const struct sim *sim)
 				continue;
 			raft_index index = first_difference(&sim->node[one], &sim->node[other]);
 			if (index)
-				return (struct harm){
-					.kind = HARM_DIVERGED, .node = one, .other = other, .index = index};
+				return (struct harm){.kind = HARM_DIVERGED,
+					.node = one,
+					.other = other,
+					.index = index};
 		}
 	}
 	return (struct harm){0};
@@ -133,7 +138,8 @@ static bool is_stale(const struct sim *sim, const struct sim_op *read)
 	for (size_t i = 0; i < sim->ops_len; i++) {
 		const struct sim_op *source = &sim->ops[i];
 
-		if (source->kind != SIM_OP_PUT || source->key != read->key || source->value != read->value)
+		if (source->kind != SIM_OP_PUT || source->key != read->key ||
+			source->value != read->value)
 			continue;
 		for (size_t k = i + 1; k < sim->ops_len; k++)
 			if (follows(&sim->ops[k], source) && sim->ops[k].ret < read->call)

@@ -30,7 +30,7 @@ enum harm_kind {
 #define X(name, word) name,
 	HARM_KINDS(X)
 #undef X
-	HARM_KINDS_END
+		HARM_KINDS_END
 };
 
 /* HARM_KINDS says which fields a kind uses. The others are 0. */

@@ -7,9 +7,10 @@ import re
 
 from lab.base import suite
 from lab.base.layout import width
-from lab.courses.rules import bank, check, findings
+from lab.courses.rules import bank, check
 from lab.courses.rules.messages import words_in
 from lab.courses.rules.reader_testing import Reader
+from lab.timeline.harm.explanation import LINES_MAX
 from lab.timeline.harm.history import History, names_of
 
 SAMPLE = ("commit-any-term", "delete-always", "majority-all", "save-not-vote", "majority-half")
@@ -43,7 +44,7 @@ def check_follows(harm):
 def check_fits(harm):
     lines = harm.explanation.lines()
     assert len(harm.explanation.sentences) <= 6
-    assert len(lines) <= findings.LINES_MAX
+    assert len(lines) <= LINES_MAX
     assert max(map(width, lines)) < 80
 
 

@@ -92,7 +92,9 @@ class Checker:
         done = self._run("search", rules, events, seed)
         if done.returncode:
             key = "slow" if done.returncode == -signal.SIGKILL else "broken"
-            sentence = self.words(key, rule=rules[0].name, status=done.returncode, seconds=SECONDS_MAX)
+            sentence = self.words(
+                key, rule=rules[0].name, status=done.returncode, seconds=SECONDS_MAX
+            )
             return Result(rules[0], problem=self._placed(0, rules[0], sentence))
 
         *printed, last = _objects(done.stdout)

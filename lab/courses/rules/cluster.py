@@ -49,7 +49,9 @@ def link(files: Files, base: Path, folder: Path) -> None:
     libraries = re.findall(r"^SERVER_LIBS := (.*)", files["Makefile"].decode(), re.M)[0].split()
     libraries.append("-lm")
     parts = [base / RAFT, *(base / Path(part).name for part in PARTS)]
-    build.run(*native.compiler(), "-no-pie", "-o", "etcd", "rules.o", *parts, *libraries, cwd=folder)
+    build.run(
+        *native.compiler(), "-no-pie", "-o", "etcd", "rules.o", *parts, *libraries, cwd=folder
+    )
     (folder / "etcdctl").symlink_to(base / "etcdctl")
 
 

@@ -56,7 +56,9 @@ class Course(course.Course):
         # The web page lacks this module, whose hooks quote the answers.
         sources = self.described.module("sources")
         try:
-            self.nodes = build.checker_base(sources.of_checker(), native.BUILT / self.name, lambda: None)
+            self.nodes = build.checker_base(
+                sources.of_checker(), native.BUILT / self.name, lambda: None
+            )
         except native.NotBuilt as error:
             raise BuildError("base-failed", str(error)) from error
 

@@ -53,7 +53,8 @@ int64_t follower_commit(int64_t leader_commit, int64_t checked, int64_t my_last)
 }
 
 /* Rule 6. I lead n nodes, myself included; n is 3, 4 or 5. Node i + 1 has acknowledged my log up
- * to the index stored[i]. Up to which index has a majority stored it? You may change the array.
+ * to the index stored[i]. What is the highest index that a majority has stored? You may change the
+ * array.
  *
  * Promise: a committed entry survives, and writes go on, while any minority is down. */
 int64_t stored_by_majority(int64_t stored[], int64_t n)

@@ -5,12 +5,10 @@ from dataclasses import dataclass
 
 from lab.courses.rules import marks
 from lab.courses.rules.table import Rule
-from lab.timeline.harm.explanation import Explainer, Explanation
+from lab.timeline.harm.explanation import LINES_MAX, Explainer, Explanation
 from lab.timeline.harm.history import History, Json
 from lab.timeline.harm.words import Words
 
-# A terminal has 24 lines. The command, a heading, the advice and the next prompt take the others.
-LINES_MAX = 19
 # These add to the cost of a plan (lab/sim/search/plan_shrink.c). Damaged data teaches most.
 HARM_COST = {"lost": 0, "two-leaders": 0, "diverged": 130, "panic": 400}
 STANDSTILL_COST = 300
@@ -52,6 +50,7 @@ def explained(found: Json, run: Json, words: Words) -> Harm:
     explanation = Explainer(history, found["harm"], found["recovery"], words).explain(mark)
     cost = found["cost"] + HARM_COST.get(kind, STANDSTILL_COST) + GAP_COST * gaps
     cost += LINE_COST * len(explanation.lines())
+    cost += GAP_COST * sum(";" in one.text or "；" in one.text for one in explanation.sentences)
     return Harm(kind, found["plan"], decision, explanation, run, found["harm"]["nodes"], cost)
 
 

@@ -192,12 +192,23 @@ class Commands:
             self._show_failure(failure, checker.program.text, advises=False)
             self.say("in-gdb")
             script = ["set confirm off", "set print thread-events off", "tbreak decide_marked"]
-            script += ["commands", "silent", f"tbreak {failure.rule.name}", "continue", "end", "run"]
-            (checker.program.folder / "commands.gdb").write_text("\n".join(script), encoding="ascii")
+            script += [
+                "commands",
+                "silent",
+                f"tbreak {failure.rule.name}",
+                "continue",
+                "end",
+                "run",
+            ]
+            (checker.program.folder / "commands.gdb").write_text(
+                "\n".join(script), encoding="ascii"
+            )
             command = ["gdb", "-q", "-x", "commands.gdb", "--args", "./checker", *failure.replay]
             env = native.environment_without(["DEBUGINFOD_URLS"]) | {"SHELL": "/bin/sh"}
             signal.signal(signal.SIGINT, lambda *_: None)  # Ctrl-C is for gdb
-            return subprocess.run(command, cwd=checker.program.folder, env=env, check=False).returncode
+            return subprocess.run(
+                command, cwd=checker.program.folder, env=env, check=False
+            ).returncode
 
     def cluster(self) -> int:
         self._need("make", "make")

@@ -206,7 +206,9 @@ def choose(
 
     def rank(pair: tuple[Decision, Mark]) -> tuple[bool, ...]:
         decision, mark = pair
-        is_fitting = decision.event >= standstill_from if standstill_from else not decision.is_cautious
+        is_fitting = (
+            decision.event >= standstill_from if standstill_from else not decision.is_cautious
+        )
         is_cause = decision.is_cause and not standstill_from
         return (bool(mark.clause), is_fitting, is_cause, decision.is_cause_with_equal)
 

@@ -81,8 +81,8 @@ DECISIONS = {
         "试图提交到索引 {index}，可它的日志是空的",
     ),
     "commits-unchecked": (
-        "applies its own {names}, never compared with the leader's log, when node {leader} reports "
-        "index {index} as committed",
+        "hears from node {leader} that index {index} is committed, and so applies its own {names}, "
+        "never compared with the leader's log",
         "得知节点 {leader} 已提交到索引 {index}，便应用了自己的 {names}，"
         "而它还没有与领导者的日志比较过",
     ),
@@ -147,7 +147,10 @@ DECISIONS = {
 }
 
 GUARDS = {
-    "loop": ("{call} does not return: it is in an endless loop.", "{call} 不返回：它陷入了死循环。"),
+    "loop": (
+        "{call} does not return: it is in an endless loop.",
+        "{call} 不返回：它陷入了死循环。",
+    ),
     "division": ("{call} crashes: it divides by zero.", "{call} 崩溃了：它除以了零。"),
     "crash": (
         "{call} crashes. Does it use an index outside an array or a wrong pointer, or call itself "
@@ -191,12 +194,15 @@ COMMANDS = {
         "Mend rules.c:{line}. Help: {script} hint {number} (or gdb {number}, timeline {number})",
         "请修改 rules.c:{line}。帮助：{script} hint {number}（或 gdb {number}、timeline {number}）",
     ),
-    "try-gdb": ("To stop in this call: {script} gdb {number}", "要停在这次调用中：{script} gdb {number}"),
+    "try-gdb": (
+        "To stop in this call: {script} gdb {number}",
+        "要停在这次调用中：{script} gdb {number}",
+    ),
     "no-harm": ("no harm in {runs:,} runs", "{runs:,} 次运行中没有危害"),
     "together": ("all eight together", "八条规则一起"),
     "passed": (
         "Our runs found no harm. That is evidence, not a proof.\n"
-        "Now run real servers on your rules: see \"The finale\" in README.md.",
+        'Now run real servers on your rules: see "The finale" in README.md.',
         "我们的运行没有发现危害。这是证据，不是证明。\n"
         "现在让真正的服务器按你的规则运行：见 README.zh.md 的“终章”。",
     ),
@@ -223,7 +229,10 @@ COMMANDS = {
         "Save rules.c to check again; Ctrl-C ends this. Help: {script} hint",
         "保存 rules.c 后会再次检查；按 Ctrl-C 结束。帮助：{script} hint",
     ),
-    "hint": ("Hint {level} of 3 for rule {number}, {rule}:", "规则 {number}（{rule}）的提示 {level}/3："),
+    "hint": (
+        "Hint {level} of 3 for rule {number}, {rule}:",
+        "规则 {number}（{rule}）的提示 {level}/3：",
+    ),
     "next-hint": ("More: {script} hint {number} {level}", "更多：{script} hint {number} {level}"),
     "nothing-to-show": (
         "Our runs found no harm, so there is nothing to show.",

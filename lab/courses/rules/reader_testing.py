@@ -33,7 +33,8 @@ class Reader:
             r"wins term (\d+)": self._wins,
         }
         for sentence in sentences:
-            self._read(sentence)
+            for part in sentence.split("; "):
+                self._read(part)
 
     def _read(self, sentence):
         subjects = ids(re.match(NODES, sentence, re.I)[1])

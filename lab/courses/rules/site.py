@@ -16,7 +16,7 @@ MODULES = (
     *("build", "check", "course", "findings", "marks", "messages", "program", "purity", "report"),
     *("sealed", "table", "page/in_page", "page/llvm_ir", "page/stage"),
 )
-PART = {"id": "rules", "name": {"en": "Eight rules", "zh": "八条规则"}}
+PART = {"id": "rules", "name": {"en": "Rules", "zh": "规则"}}
 STEPS = {
     "en": """\
 Raft's safety rests on eight small decisions. Each begins as a naive rule.

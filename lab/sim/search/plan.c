@@ -24,9 +24,8 @@ static raft_term highest_term(const struct plan_run *run)
 {
 	raft_term highest = 0;
 
-	for_each_node(run, id)
-		if (raft_of(run, id))
-			highest = RAFT_MAX(highest, raft_of(run, id)->term);
+	for_each_node(run, id) if (raft_of(run, id)) highest =
+		RAFT_MAX(highest, raft_of(run, id)->term);
 	return highest;
 }
 
@@ -39,7 +38,8 @@ static bool majority_has_last_applied(const struct plan_run *run, raft_id lead)
 	const struct raft_entry *entry = sim_check_entry(&sim->node[lead], index);
 	unsigned copies = 0;
 
-	for_each_node(run, id) {
+	for_each_node(run, id)
+	{
 		const struct raft_entry *its = sim_check_entry(&sim->node[id], index);
 		copies += entry && its && its->term == entry->term;
 	}
@@ -123,9 +123,8 @@ static void elect(struct plan_run *run, const struct plan_move *move)
 			return;
 	} while (raft_of(run, move->node)->term < term && run->sim->packets > since);
 
-	for_each_node(run, id)
-		if (move->others & PLAN_BIT(id))
-			deliver(run, request(run, newest(run, move->node, id, MSG_VOTE, since)));
+	for_each_node(run, id) if (move->others & PLAN_BIT(id))
+		deliver(run, request(run, newest(run, move->node, id, MSG_VOTE, since)));
 }
 
 /* The first four writes are a=1, b=2, c=3 and d=4. */
@@ -134,8 +133,9 @@ static void take_writes(struct plan_run *run, raft_id lead, unsigned count)
 	size_t before = run->sim->ops_len;
 
 	if (plan_leads(run, lead))
-		act(run, SIM_ACTION(SIM_PUT, .node = lead, .client = 1, .key = 1 + before % SIM_KEYS,
-				 .value = before + 1, .times = count));
+		act(run,
+			SIM_ACTION(SIM_PUT, .node = lead, .client = 1, .key = 1 + before % SIM_KEYS,
+				.value = before + 1, .times = count));
 }
 
 /* beat delivers a heartbeat. Returns: its response, or NULL. */
@@ -216,8 +216,10 @@ static const struct sim_packet *oldest_after(const struct plan_run *run, uint64_
 {
 	const struct sim_packet *oldest = NULL;
 
-	for_each_node(run, from) {
-		for_each_node(run, to) {
+	for_each_node(run, from)
+	{
+		for_each_node(run, to)
+		{
 			const struct sim_link *link = &run->sim->link[from][to];
 
 			if (!raft_of(run, to))
@@ -266,9 +268,10 @@ static struct harm standstill(const struct plan_run *run, raft_id lead)
 
 	if (sim->ops[op].ret == UINT64_MAX)
 		return (struct harm){.kind = HARM_NO_COMMIT, .node = lead, .op = op};
-	for_each_node(run, id)
-		if (raft_of(run, id) && sim->node[id].applied < sim->node[lead].applied)
-			return (struct harm){.kind = HARM_LAGGING, .node = id, .op = op};
+	for_each_node(
+		run, id) if (raft_of(run, id) &&
+			     sim->node[id].applied < sim->node[lead].applied) return (struct harm){
+		.kind = HARM_LAGGING, .node = id, .op = op};
 	return (struct harm){0};
 }
 
@@ -277,9 +280,8 @@ static struct harm recover(struct plan_run *run, const struct plan_move *move)
 	uint64_t since = run->sim->packets;
 
 	run->recovery = run->sim->trace ? run->sim->trace->events_len : 0;
-	for_each_node(run, id)
-		if (move->others & PLAN_BIT(id))
-			act(run, SIM_ACTION(SIM_CRASH, .node = id));
+	for_each_node(run, id) if (move->others & PLAN_BIT(id))
+		act(run, SIM_ACTION(SIM_CRASH, .node = id));
 
 	raft_id lead = elect_anybody(run, move->node, since);
 	if (run->harm.kind)
@@ -342,9 +344,7 @@ void plan_do(struct plan_run *run, const struct plan_move *move)
 		run->recovered = true;
 		break;
 	default:
-		for_each_node(run, id)
-			if (move->others & PLAN_BIT(id))
-				do_with(run, move, id);
+		for_each_node(run, id) if (move->others & PLAN_BIT(id)) do_with(run, move, id);
 	}
 }
 

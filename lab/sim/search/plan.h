@@ -18,28 +18,28 @@
 #include "lab/judge/harm.h"
 
 /* X(name, word) */
-#define PLAN_MOVES(X)                                                                              \
-	/* The node asks the others for votes, in the highest term so far plus `number`. */        \
-	X(PLAN_ELECT, "elect")                                                                     \
-	/* The node, a leader, takes `number` writes. */                                           \
-	X(PLAN_WRITE, "write")                                                                     \
-	/* It copies its log to the others. If `number` is 1, their last answers don't arrive. */  \
-	X(PLAN_COPY, "copy")                                                                       \
-	/* Its heartbeat reaches the others. */                                                    \
-	X(PLAN_BEAT, "beat")                                                                       \
-	/* An old request of the node arrives at the others: the newest but `number`. */           \
-	X(PLAN_LATE, "late")                                                                       \
-	/* The others crash and restart. */                                                        \
-	X(PLAN_RESTART, "restart")                                                                 \
+#define PLAN_MOVES(X)                                                                                \
+	/* The node asks the others for votes, in the highest term so far plus `number`. */          \
+	X(PLAN_ELECT, "elect")                                                                       \
+	/* The node, a leader, takes `number` writes. */                                             \
+	X(PLAN_WRITE, "write")                                                                       \
+	/* It copies its log to the others. If `number` is 1, their last answers don't arrive. */    \
+	X(PLAN_COPY, "copy")                                                                         \
+	/* Its heartbeat reaches the others. */                                                      \
+	X(PLAN_BEAT, "beat")                                                                         \
+	/* An old request of the node arrives at the others: the newest but `number`. */             \
+	X(PLAN_LATE, "late")                                                                         \
+	/* The others crash and restart. */                                                          \
+	X(PLAN_RESTART, "restart")                                                                   \
 	/* The others, a minority, go down. All new messages arrive. The nodes must elect a        \
-	 * leader, beginning with this node, and all must apply a write. That ends the run. */     \
+	 * leader, beginning with this node, and all must apply a write. That ends the run. */ \
 	X(PLAN_RECOVER, "recover")
 
 enum plan_move_kind {
 #define X(name, word) name,
 	PLAN_MOVES(X)
 #undef X
-	PLAN_MOVE_KINDS
+		PLAN_MOVE_KINDS
 };
 
 #define PLAN_NODES_MIN 3
@@ -77,8 +77,8 @@ struct plan_run {
 	/* How often a leader has committed an entry that only a minority has. Each needs a reason,
 	 * so a run with fewer is easier to explain. */
 	unsigned minority_commits;
-	bool recovered;   /* a move PLAN_RECOVER has ended the run */
-	size_t recovery;  /* the event of the trace with which that move began; 0: none */
+	bool recovered;  /* a move PLAN_RECOVER has ended the run */
+	size_t recovery; /* the event of the trace with which that move began; 0: none */
 	/* [from][to]: the newest MsgApp that has arrived. Only PLAN_LATE delivers older ones. */
 	uint64_t newest_append[PLAN_NODES_MAX + 1][PLAN_NODES_MAX + 1];
 };

@@ -152,15 +152,18 @@ static bool replace_last(struct plan *plan, enum harm_kind kind)
 	if (is_plain || kind > HARM_PANIC || plan->len + 2 > PLAN_MOVES_MAX)
 		return false;
 	for (unsigned node = 1; node <= plan->nodes; node++) {
-		for (unsigned others = PLAN_BIT(1); others < PLAN_BIT(plan->nodes + 1); others += 2) {
+		for (unsigned others = PLAN_BIT(1); others < PLAN_BIT(plan->nodes + 1);
+			others += 2) {
 			if (others & PLAN_BIT(node) || plan_count(others) != plan->nodes / 2)
 				continue;
 			struct plan changed = without_move(plan, plan->len - 1);
 			unsigned election = changed.len;
 
-			changed.moves[changed.len++] = (struct plan_move){PLAN_ELECT, node, others, 1};
+			changed.moves[changed.len++] =
+				(struct plan_move){PLAN_ELECT, node, others, 1};
 			changed.moves[changed.len++] = (struct plan_move){PLAN_WRITE, node, 0, 1};
-			changed.moves[changed.len++] = (struct plan_move){PLAN_COPY, node, others, 0};
+			changed.moves[changed.len++] =
+				(struct plan_move){PLAN_COPY, node, others, 0};
 			struct plan unelected = without_move(&changed, election);
 			struct plan only_copy = without_move(&unelected, election);
 			if (adopt(plan, &only_copy, kind) || adopt(plan, &unelected, kind) ||

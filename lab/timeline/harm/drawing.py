@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Draws the logs of a cluster at one or two times, side by side:
 
-           before 3     at the end
-    index   1    2       1    2
-    node 1 [A1]  B1     [A1]  B1
-    node 2  A1          [A1] [C2]"""
+       before 3     at the end
+index   1    2       1    2
+node 1 [A1]  B1     [A1]  B1
+node 2  A1          [A1] [C2]"""
 
 from lab.base.layout import pad, width
 from lab.timeline.harm.history import EMPTY, Cluster, Node

@@ -2,6 +2,7 @@
 """Joins the facts of a run to sentences. The last sentence states the harm."""
 
 from dataclasses import dataclass, field, replace
+from itertools import pairwise
 
 from lab.base.layout import wrap
 from lab.timeline.harm.drawing import COLUMNS, INDENT, draw
@@ -10,6 +11,9 @@ from lab.timeline.harm.history import Cluster, History, Json
 from lab.timeline.harm.words import Words
 
 SENTENCES_MAX = 6
+# A terminal has 24 lines. The command, a heading, the advice and the next prompt take the others.
+LINES_MAX = 19
+JOINS_MAX = 2  # pairs of sentences that become one, so that the beginning can stay
 CLAUSES_MAX = 4  # in a sentence, unless that makes too many sentences
 # Texts in raft's panics, and the last sentence for each.
 PANICS = {
@@ -80,9 +84,31 @@ class Explainer:
             if len(first) + len(rest) <= SENTENCES_MAX:
                 break
 
-        is_whole = len(first) + len(rest) <= SENTENCES_MAX
-        if not is_whole and len(first) > 1:
+        excess = len(first) + len(rest) - SENTENCES_MAX
+        if excess <= 0:
+            return self._drawn(mark, first, rest, is_whole=True)
+        if excess <= JOINS_MAX and excess < len(first):
+            whole = self._drawn(mark, self._shortened(first, excess), rest, is_whole=True)
+            if len(whole.lines()) <= LINES_MAX:
+                return whole
+        if len(first) > 1:
             first = [Sentence(first[-1].event, self.words("omitted"))]
+        return self._drawn(mark, first, rest, is_whole=False)
+
+    def _shortened(self, sentences: list[Sentence], joins: int) -> list[Sentence]:
+        """Joins the shortest pair of neighbours, so many times."""
+        result = list(sentences)
+        for _ in range(joins):
+            lengths = [len(one.text + other.text) for one, other in pairwise(result)]
+            at = lengths.index(min(lengths))
+            text = self.words.one_sentence(result[at].text, result[at + 1].text)
+            result[at : at + 2] = [Sentence(result[at + 1].event, text)]
+        return result
+
+    def _drawn(
+        self, mark: Mark, first: list[Sentence], rest: list[Sentence], is_whole: bool
+    ) -> Explanation:
+        """rest begins with the marked sentence."""
         panels = [
             (self.words("before", number=len(first) + 1), self._state_before(mark)),
             (self.words("at-end"), self.history.as_last_seen(len(self.history.events) - 1)),

@@ -23,7 +23,7 @@ class Fact:
     names: list[str] = field(default_factory=list)  # of entries
     others: list[int] = field(default_factory=list)  # voters, receivers or the sender
     deleted: list[str] = field(default_factory=list)
-    forgotten: tuple[str, int] | None = None  # in a crash: "vote" or "term", and the term
+    forgotten: tuple[str, int] | None = None  # in a crash: "vote", "term" or "both"; the term
 
     @property
     def subjects(self) -> list[int]:
@@ -44,6 +44,8 @@ def _log_facts(history: History, event: int) -> Iterator[Fact]:
         forgotten = None
         if (old.term, old.vote) != (new.term, new.vote):
             forgotten = ("vote" if old.vote else "term", old.term)
+        if old.vote and 0 < new.term < old.term:
+            forgotten = ("both", old.term)
         if deleted or forgotten:
             yield Fact(event, node, "forgets", deleted=deleted, forgotten=forgotten)
     elif added and not message:
@@ -202,6 +204,6 @@ class Clauses:
             things.append(self.words("forgot-entries", names=self.names(fact.deleted)))
         if fact.forgotten:
             kind, term = fact.forgotten
-            key = f"forgot-vote-{number}" if kind == "vote" else "forgot-term"
+            key = "forgot-term" if kind == "term" else f"forgot-{kind}-{number}"
             things.append(self.words(key, term=term))
         return self.words(f"forgets-{number}", things=self.words.listed(things))

@@ -38,8 +38,8 @@ WORDS = {
         "凭{voters} 的选票赢得任期 {term}",
     ),
     "newer": (
-        " (its log ends in term {own}, which beats term {other})",
-        "（它的日志止于任期 {own}，比任期 {other} 新）",
+        " (the winner's log ends in term {own}, which beats term {other})",
+        "（当选者的日志止于任期 {own}，比任期 {other} 新）",
     ),
     "takes-write": ("takes write {names}", "收到写入 {names}"),
     "takes-writes": ("takes writes {names}", "收到写入 {names}"),
@@ -54,7 +54,7 @@ WORDS = {
     "commits": ("commits {names}", "提交 {names}"),
     "confirms": ("confirms {names} to the client", "向客户端确认 {names}"),
     "applies": (
-        "applies {names} when node {sender} reports index {index} as committed",
+        "hears from node {sender} that index {index} is committed, and so applies {names}",
         "从节点 {sender} 得知索引 {index} 已提交，于是应用 {names}",
     ),
     "applies-early": ("commits and applies {names}", "提交并应用 {names}"),
@@ -67,6 +67,8 @@ WORDS = {
     "forgot-entries": ("{names}", " {names}"),
     "forgot-vote-single": ("its vote in term {term}", "任期 {term} 的投票"),
     "forgot-vote-plural": ("their votes in term {term}", "任期 {term} 的投票"),
+    "forgot-both-single": ("term {term} and its vote there", "任期 {term} 和其中的投票"),
+    "forgot-both-plural": ("term {term} and their votes there", "任期 {term} 和其中的投票"),
     "forgot-term": ("knowing of term {term}", "任期 {term}"),
     "goes-down": ("goes down for good", "永久宕机"),
     "go-down": ("go down for good", "永久宕机"),
@@ -125,7 +127,10 @@ WORDS = {
     "before": ("before {number}", "第 {number} 句之前"),
     "at-end": ("at the end", "最后"),
     "index": ("index", "索引"),
-    "legend-write": ("{cell}: write {name}, from term {term}.", "{cell}：写入 {name}，任期 {term}。"),
+    "legend-write": (
+        "{cell}: write {name}, from term {term}.",
+        "{cell}：写入 {name}，任期 {term}。",
+    ),
     "legend-empty": ("-: an empty entry.", "-：空条目。"),
     "legend-commit": ("[ ]: committed.", "[ ]：已提交。"),
     "legend-more": ("..: more of the same.", "..：相同的条目。"),
@@ -158,6 +163,12 @@ class Words:
         if len(first) == 1 and " and " not in first[0] + last:
             return f"{first[0]} and {last}"
         return ", ".join([*first, "and " + last]) if first else last
+
+    def one_sentence(self, first: str, second: str) -> str:
+        """Joins two sentences with a semicolon."""
+        if self.is_chinese:
+            return f"{first[:-1]}；{second}"
+        return f"{first[:-1]}; {second[0].lower()}{second[1:]}"
 
     def nodes(self, ids: Iterable[int]) -> str:
         ordered = sorted(ids)

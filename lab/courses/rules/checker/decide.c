@@ -92,7 +92,8 @@ void decision_json(struct json *j, const struct decision *decision)
 	json_end(j, ']');
 }
 
-void decision_stopped(FILE *out, const struct decision *decision, const char *why, uintptr_t address)
+void decision_stopped(
+	FILE *out, const struct decision *decision, const char *why, uintptr_t address)
 {
 	struct json j = json_to_file(out);
 

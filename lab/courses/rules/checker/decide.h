@@ -23,11 +23,11 @@ struct decision {
 };
 
 struct decider {
-	unsigned students_rules; /* a bit for each rule that is the student's */
-	size_t calls;            /* of the student's rules */
+	unsigned students_rules;  /* a bit for each rule that is the student's */
+	size_t calls;             /* of the student's rules */
 	unsigned differing_rules; /* a bit for each rule that has had a difference */
 	bool only_compares;       /* our answers count, and differences guide no search */
-	size_t differences;      /* calls whose answer differed from ours */
+	size_t differences;       /* calls whose answer differed from ours */
 
 	/* If trace is not NULL, the first differences are recorded. */
 	const struct sim_trace *trace;
@@ -50,6 +50,7 @@ void decide_marked(void);
 void decision_json(struct json *j, const struct decision *decision);
 
 /* decision_stopped writes the line of guard.h for a call that has not returned. */
-void decision_stopped(FILE *out, const struct decision *decision, const char *why, uintptr_t address);
+void decision_stopped(
+	FILE *out, const struct decision *decision, const char *why, uintptr_t address);
 
 #endif

@@ -60,7 +60,8 @@ static int64_t *protected_page(void)
 
 	if (!page) {
 		size_t size = (size_t)sysconf(_SC_PAGESIZE);
-		char *two = mmap(NULL, 2 * size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+		char *two = mmap(
+			NULL, 2 * size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
 		if (two == MAP_FAILED || mprotect(two + size, size, PROT_NONE) != 0)
 			abort();

@@ -27,7 +27,8 @@ enum rule {
 int64_t rules_decide(enum rule rule, const int64_t *args, size_t n);
 
 #define RULES_DECIDE(rule, ...)                                                                    \
-	rules_decide(rule, (int64_t[]){__VA_ARGS__}, sizeof((int64_t[]){__VA_ARGS__}) / sizeof(int64_t))
+	rules_decide(rule, (int64_t[]){__VA_ARGS__},                                               \
+		sizeof((int64_t[]){__VA_ARGS__}) / sizeof(int64_t))
 
 /* rules_index turns a rule's answer into an index. */
 static inline uint64_t rules_index(int64_t answer)

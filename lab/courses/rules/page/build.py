@@ -29,7 +29,9 @@ def compiled(compiler: list[str]) -> Path:
 
     def make(tree: Path, products: Path) -> None:
         def compile_one(name: str) -> str:
-            build.run(*compiler, *FLAGS.get(name, ()), "-w", "-c", "-o", f"{name}.o", name, cwd=tree)
+            build.run(
+                *compiler, *FLAGS.get(name, ()), "-w", "-c", "-o", f"{name}.o", name, cwd=tree
+            )
             return f"{name}.o"
 
         names = sorted(name for name in files if name.endswith(".c"))

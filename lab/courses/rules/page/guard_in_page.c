@@ -97,7 +97,8 @@ EXPORT("play") void export_play(char *words)
 	char *argv[ARGUMENTS_MAX + 1] = {0};
 	int argc = 0;
 
-	for (char *word = strtok(words, "\n"); word && argc < ARGUMENTS_MAX; word = strtok(NULL, "\n"))
+	for (char *word = strtok(words, "\n"); word && argc < ARGUMENTS_MAX;
+		word = strtok(NULL, "\n"))
 		argv[argc++] = word;
 	_exit(checker_main(argc, argv));
 }

@@ -46,6 +46,8 @@ const TESTS = {
 		await page.click(".harm #back");
 		await captionMatches(/Step 3 of 6/);
 		equal(await page.locator(".harm .log-table .committed").count(), 0);
+		await page.keyboard.press("ArrowLeft");
+		await captionMatches(/Step 2 of 6/);
 		await page.click(".harm-sentences li:last-child button");
 		await captionMatches(/So write A was confirmed, and is lost/);
 		equal(await page.locator(".harm [data-log='2'] .committed b").first().textContent(), "B");
@@ -101,7 +103,8 @@ TESTS["the tour's end leads to the course"] = async () => {
 	await page.goto(`${address}#tour`);
 	const frame = page.frameLocator("iframe");
 	await frame.locator(".tour-where button").last().click();
-	while (!(await frame.locator("#tour-decide").count())) await frame.locator("#tour-next").click();
+	while (!(await frame.locator("#tour-decide").count()))
+		await frame.locator("#tour-next").click();
 	await frame.locator("#tour-decide").click();
 	await page.waitForURL(/#course=rules/);
 };

@@ -105,9 +105,9 @@ for (const course of OTHERS) {
 	});
 
 	await idle();
-	const hasTester = COURSES[course].python.includes("tested");
+	const isWholeFile = COURSES[course].python !== COURSES[FIRST].python;
 	const file = COURSES[course].binding ? course : `${course}.c`;
-	const text = hasTester ? inTree(`lab/courses/${COURSES[course].of}/${file}`) : solved;
+	const text = isWholeFile ? inTree(`lab/courses/${COURSES[course].of}/${file}`) : solved;
 	await row("the first result there, after pasting the solution and *Check*", () => check(text));
 	await put(page, `${text}\n`); // stops the check
 }

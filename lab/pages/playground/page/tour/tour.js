@@ -278,7 +278,8 @@ export class Tour {
 		const text = this.text(leadsOn ? "end" : name, values);
 		const linkTo = (course, word) => {
 			const open = () => outerSite.openCourse(course);
-			text.lastChild.append(" ", textButton(word, open, { id: word, class: "tour-link" }));
+			const gap = text.querySelector(".tour-link") ? " · " : " ";
+			text.lastChild.append(gap, textButton(word, open, { id: word, class: "tour-link" }));
 		};
 		if (leadsOn && outerSite.hasCourse("rules")) linkTo("rules", "tour-decide");
 		if (leadsOn && outerSite.inPython) linkTo(outerSite.inPython, "tour-python");

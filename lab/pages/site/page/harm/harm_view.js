@@ -5,6 +5,7 @@
 import { drawSentence, HarmPlayer } from "./harm_player.js";
 import { el } from "../../../parts/dom.js";
 import { stillness } from "../../../parts/theme.js";
+import { hasModifier } from "../../../parts/widgets.js";
 import { learnWords, say } from "../../../parts/words.js";
 import "../../../rules/page/rules_words.js";
 
@@ -37,7 +38,25 @@ export class HarmView {
 	/** @param {any} page The Page of course/page.js. */
 	constructor(page) {
 		this.#page = page;
-		this.#player.stage.element.tabIndex = -1; // it has no keys here
+		this.element.addEventListener("keydown", (event) => this.#pressKey(event));
+	}
+
+	/** @param {KeyboardEvent} event */
+	#pressKey(event) {
+		const player = this.#player;
+		/** @type {Record<string, () => void>} */
+		const actions = {
+			ArrowLeft: () => player.choose(player.step - 1),
+			ArrowRight: () => player.choose(player.step + 1),
+			Home: () => player.replay(),
+		};
+		// On a button, the space bar presses that button.
+		if (event.target === player.stage.element) actions[" "] = () => player.toggle();
+
+		const action = actions[event.key];
+		if (!action || hasModifier(event) || !this.#shown?.run) return;
+		event.preventDefault();
+		action();
 	}
 
 	// Shows the harm of the chosen step. A new harm begins to play.

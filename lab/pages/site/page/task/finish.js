@@ -38,7 +38,11 @@ export function drawFinish(page) {
 	const { course, nodes } = page;
 	const score = el("p", { class: "where" }, say("all-pass", { all: course.steps.length }));
 	const usual = say(course.tested ? "done-code" : "done");
-	const title = el("h1", { tabindex: -1 }, course.finish ? inLanguage(course.finish.title) : usual);
+	const title = el(
+		"h1",
+		{ tabindex: -1 },
+		course.finish ? inLanguage(course.finish.title) : usual,
+	);
 	return [
 		el("div", {}, score, title),
 		nodes && el("p", { class: "task" }, say("done-nodes")),
