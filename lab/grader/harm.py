@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The line `harm`: the effect of a wrong step on the users of a cluster.
 
-A course's search runs simulated clusters with the student's code, after the verdict.
-lab/courses/blanks/harm/search.c describes its notes, and this module puts them into words. If the
-search does not end in order, the student sees no line."""
+A course's search runs simulated clusters with the student's code, after the verdict. Its
+harm/search.c describes its notes, and this module puts them into words. If the search does not end
+in order, the student sees no line."""
 
 import json
 import math
@@ -25,8 +25,8 @@ COST_FACTORS = {"confirm": 1.25, "apply": 1.25, "election": 1.5, "messages": 1.2
 
 @dataclass(frozen=True)
 class Harm:
-    text: str  # one sentence, or the title of the story
-    story: list[str] = field(default_factory=list)  # its sentences
+    text: str  # one sentence, or the title of the explanation
+    sentences: list[str] = field(default_factory=list)  # the explanation
     marked: int = 0  # the place of the sentence in which the student's code causes the harm
     drawing: list[str] = field(default_factory=list)  # the lines of a drawing of the logs
 
@@ -100,11 +100,11 @@ def _of_plan(found: Json, steps: str, words: Words) -> Harm | None:
     explainer.facts = _without_routine(explainer.facts, found["cause"])
     explanation = explainer.explain(_mark(explainer, found["cause"], steps))
     cause = explanation.marked
-    story = [sentence.text for sentence in explanation.sentences]
+    sentences = [sentence.text for sentence in explanation.sentences]
     marked = explanation.sentences.index(cause)
-    story[marked] += ("" if words.is_chinese else " ") + cause.code
+    sentences[marked] += ("" if words.is_chinese else " ") + cause.code
     title = explanation.title[0].upper() + explanation.title[1:]
-    return Harm(words("title", title=title), story, marked, explanation.drawing)
+    return Harm(words("title", title=title), sentences, marked, explanation.drawing)
 
 
 def _without_routine(facts: list[Fact], cause: int) -> list[Fact]:

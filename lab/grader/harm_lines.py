@@ -23,16 +23,16 @@ def _item(margin: str, text: str, columns: int) -> list[str]:
 def harm_forms(
     harm: Harm, lang: str, indent: str, column: int, columns: int, command: str
 ) -> list[list[str]]:
-    """The lines of a harm in several lengths: with the drawing, with the story, with its cause and
-    end, and with the title only. The command shows the longest."""
+    """The lines of a harm in several lengths: with the drawing, with all sentences, with its cause
+    and end, and with the title only. The command shows the longest."""
     words = Words(lang, WORDS)
     label = pad(indent + words("label") + "  ", column)
     title = _item(label, harm.text, columns)
-    if not harm.story:
+    if not harm.sentences:
         return [title, title]
 
     sentences = []
-    for place, text in enumerate(harm.story):
+    for place, text in enumerate(harm.sentences):
         sign = ">" if place == harm.marked else " "
         sentences.append(_item(f"{indent[2:]}{sign} {place + 1}. ", text, columns))
     whole = title + [line for sentence in sentences for line in sentence]

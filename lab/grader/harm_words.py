@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The words of the line `harm`, in English and Chinese. lab/timeline/harm/words.py has those of a
-story. The times are those of lab/courses/blanks/harm/timed.h."""
+"""The words of the line `harm`, in English and Chinese. lab/timeline/harm/words.py has those of an
+explanation. The times are those of harm/timed.h in the course's folder."""
 
 WORDS = {
     "label": ("harm", "危害"),
@@ -45,7 +45,7 @@ WORDS = {
         "Our runs found no harm, but the step asks for the expected behaviour above.",
         "我们的运行没有发现危害，但这一步要求的是上面期望的行为。",
     ),
-    # A story.
+    # An explanation in several sentences.
     "title": ("{title}.", "{title}。"),
     "gets": ("gets node {sender}'s {type}", "收到节点 {sender} 的 {type}"),
     "campaigns": ("starts an election", "发起选举"),

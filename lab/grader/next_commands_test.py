@@ -10,7 +10,7 @@ from unittest import mock
 
 from lab.base import layout, suite, testing
 from lab.grader import courses, next_commands
-from lab.grader.steps import TOP, read_steps
+from lab.grader.steps import FIRST, TOP, read_steps
 
 
 def lookup_of(command):
@@ -71,11 +71,9 @@ class Commands(unittest.TestCase):
     def test_a_clone_points_to_the_students_folder(self):
         with tempfile.TemporaryDirectory() as top, mock.patch.object(next_commands, "TOP", top):
             os.chdir(top)
-            self.assertIn(
-                "    ./raftLab_test.sh start", next_commands.solutions("en", 80, "blanks")
-            )
+            self.assertIn("    ./raftLab_test.sh start", next_commands.solutions("en", 80, FIRST))
             os.makedirs("my-blanks/lab/HANDOUT")
-            lines = next_commands.solutions("en", 80, "blanks")
+            lines = next_commands.solutions("en", 80, FIRST)
             self.assertIn("    cd ./my-blanks && ./raftLab_test.sh", lines)
 
     def test_lines_of_a_narrow_terminal(self):

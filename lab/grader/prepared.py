@@ -84,6 +84,9 @@ class Lab:
         with _told(lang):
             return self.verdict(text, RAFT_C, self.reference, lang, set(only) if only else None, True, parts)
 
+    def harm_steps(self, verdict):
+        return harm.wanted(verdict, self.course)
+
     def harm_own(self, text, lang, steps):
         """The Harm of failed steps in a text of the tree's own raft.c, or None."""
         with _told(lang), self.course.case(text, RAFT_C, self.reference, lang, set(steps), self.build) as case:

@@ -71,15 +71,17 @@ class Screen(unittest.TestCase):
                 (self.folder / name).write_text(part, encoding="utf-8")
             self.expect_on_screen(["sh", "raftLab_test.sh", *args], OF_A_STEP, len(chosen))
 
-    def test_blanks(self):
-        course = self.start("blanks")
+    def test_the_first_course(self):
+        course = self.start(courses.FIRST)
         answers = read_blank_answers(TOP, course.table)
         self.check_steps(course, [one for one in answers if one.verdict == "fail"])
 
-    def test_functions(self):
-        course = self.start("functions")
-        wrong = [one for one in read_answers(course) if one.is_wrong]
-        self.check_steps(course, [one for one in wrong if one.step != "raft_new"], "2aa")
+    def test_other_courses_in_raft(self):
+        for name, described in courses.ALL.items():
+            if described.is_in_raft and name != courses.FIRST:
+                course = self.start(name)
+                wrong = [one for one in read_answers(course) if one.is_wrong]
+                self.check_steps(course, [one for one in wrong if one.step != "raft_new"], "2aa")
 
     def test_courses_with_a_tester(self):
         for name in courses.WITH_TESTERS:

@@ -10,7 +10,6 @@ import signal
 import sys
 import tempfile
 
-from lab.grader import harm
 from lab.grader import worker as workers
 from lab.grader.blanks import Source
 from lab.grader.prepared import Lab, LabError
@@ -95,7 +94,7 @@ class Watch:
 
     def show_harm(self, verdict):
         """Adds the harm to a screen that can be drawn again. False if the file was saved meanwhile."""
-        steps = self.report.tty and harm.wanted(verdict, self.lab.course)
+        steps = self.report.tty and self.lab.harm_steps(verdict)
         if not steps:
             return True
         text = self.file.text

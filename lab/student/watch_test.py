@@ -135,6 +135,9 @@ class FakeLab:
         self.table = TABLE
         self.busy = busy
 
+    def harm_steps(self, _verdict):
+        return []
+
     def judge_own(self, text, lang, only=None):
         self.busy(only)
         steps = {}

@@ -7,6 +7,7 @@ import http.client
 import pathlib
 import sys
 import time
+from functools import partial
 
 from lab.base.layout import columns_of, wrap
 from lab.console.cluster import Cluster
@@ -105,7 +106,7 @@ class EtcdPrompt(Prompt):
         leader = self.cluster.leader()
         if leader and leader.is_active() and not self.has_waited_for_setup:
             self.has_waited_for_setup = True
-            self.wait_for(lambda: knows_version(leader), VERSION_TIMEOUT_SECONDS)
+            self.wait_for(partial(knows_version, leader), VERSION_TIMEOUT_SECONDS)
 
     # --- cut and heal ----------------------------------------------------------------------
 

@@ -62,15 +62,15 @@ class Replication:
             if line["term"] != self.term:
                 continue
             index = line.get("index", 0)
+            last_index = index + line.get("entries", 0)
             if line.get("heard") == "MsgHeartbeatResp":
                 answered_heartbeat.add(line["from"])
             elif line.get("heard") == "MsgAppResp":
                 if index >= self.index and not line.get("reject"):
                     self.stored_by.add(line["from"])
-            elif line.get("sent") == "MsgApp":
-                if index < self.index <= index + line.get("entries", 0):
-                    self.is_sent = True
-                    self.is_sent_at_once |= line["to"] not in answered_heartbeat
+            elif line.get("sent") == "MsgApp" and index < self.index <= last_index:
+                self.is_sent = True
+                self.is_sent_at_once |= line["to"] not in answered_heartbeat
             # Under load, a member leaves messages out of its report, but no states.
             for follower, match, *_ in line.get("followers", []):
                 if match >= self.index and follower != self.leader.id:
@@ -124,7 +124,9 @@ class Wording:
         elif len(followers) == 1:
             clauses.append(self.clause("stores", "r3", *followers))
         else:
-            clauses.append(self.clause("store", "r3", ", ".join(followers[:-1]), followers[-1]))
+            clauses.append(
+                self.clause("several-store", "r3", ", ".join(followers[:-1]), followers[-1])
+            )
 
         copies = 1 + len(followers)
         if replication.is_committed:

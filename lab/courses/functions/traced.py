@@ -48,8 +48,8 @@ def _reporting(source: Functions, ids: list[str], is_reference: bool) -> Functio
             bit = [function.id for function in source.table].index(id_)
             text = instrument.reference(body, body.text, bit, variables)
         else:
-            body = instrument.traced(body, variables)
-            text = body.macros + body.text
+            traced = instrument.traced(body, variables)
+            text = traced.macros + traced.text
         bodies[id_] = declaration + text
     return Functions(source.graft(bodies), source.table)
 

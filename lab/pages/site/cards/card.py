@@ -59,8 +59,8 @@ class Card:
     logs: dict[str, list[Cell]] = field(default_factory=dict)  # "expected" and "seen"
     question: Text = field(default_factory=list)
     harm_steps: list[str] = field(default_factory=list)  # the search for harm runs their code
-    story: list[str] = field(default_factory=list)  # the sentences below the fact "harm"
-    cause_in_story: int = 0  # the place of the sentence about the student's code
+    sentences: list[str] = field(default_factory=list)  # below the fact "harm"
+    marked_sentence: int = 0  # the place of the sentence about the student's code
     printed: str = ""  # by the student's code
     raw: str = ""  # the terminal's explanation, for the fold
     timeline: str = ""  # lab/timeline/format.md

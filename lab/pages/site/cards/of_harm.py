@@ -18,6 +18,6 @@ def with_harm(card_json: str, notes: str, lang: str) -> str:
     if found:
         label = Words(lang, WORDS)("label").capitalize()
         card["facts"].append(asdict(Fact("harm", label, [found.text])))
-        card["story"] = found.story
-        card["cause_in_story"] = found.marked
+        card["sentences"] = found.sentences
+        card["marked_sentence"] = found.marked
     return json.dumps(card)

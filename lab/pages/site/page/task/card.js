@@ -96,18 +96,20 @@ export function drawComparison({ rows, logs }) {
 }
 
 /**
- * @param {string[]} story
+ * @param {string[]} sentences
  * @param {number} cause the place of the sentence about the student's code
  */
-function drawStory(story, cause) {
-	const items = story.map((text, i) => el("li", {}, i === cause ? el("strong", {}, text) : text));
+function drawSentences(sentences, cause) {
+	const items = sentences.map((text, i) =>
+		el("li", {}, i === cause ? el("strong", {}, text) : text),
+	);
 	return items.length > 0 && el("ol", { class: "harm-story" }, items);
 }
 
-/** @param {{facts: Fact[], printed: string, story: string[], cause_in_story: number}} card */
-export function drawFacts({ facts, printed, story, cause_in_story: cause }) {
+/** @param {{facts: Fact[], printed: string, sentences: string[], marked_sentence: number}} card */
+export function drawFacts({ facts, printed, sentences, marked_sentence: cause }) {
 	const items = facts.map(({ name, label, text }) => {
-		const below = name === "harm" && drawStory(story, cause);
+		const below = name === "harm" && drawSentences(sentences, cause);
 		const content = el("dd", {}, drawText(text), below);
 		return el("div", { class: name }, el("dt", {}, label), content);
 	});
