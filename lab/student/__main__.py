@@ -9,10 +9,10 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))
 if sys.path[0] != TOP:
     sys.path[0] = TOP
 
-# Compiling the grader's modules takes a fifth of a check, so a student's folder keeps their bytecode. A new handout must
-# stay unchanged until its tests are built.
+# A new handout must stay unchanged until its tests are built.
 if os.path.exists(os.path.join(TOP, "lab", "HANDOUT")) and os.path.isdir(os.path.join(TOP, "build", "lab")):
-    sys.dont_write_bytecode = False
+    from lab.student import bytecode
+    bytecode.keep_in(os.path.join(TOP, "build", "lab", "bytecode"), os.path.join(TOP, "lab"))
 
 from lab.student import local  # noqa: E402  pylint: disable=wrong-import-position
 

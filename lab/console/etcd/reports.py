@@ -24,7 +24,7 @@ RETRY_SECONDS = 0.05
 
 @dataclasses.dataclass
 class Report:
-    """What one member has reported."""
+    """The reports of one member."""
 
     name: str
     id: str = ""
