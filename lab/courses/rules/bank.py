@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The wrong and right rules of answers/, in the format of lab/mutants/entries.py. An entry's text is
-the body of the function that its field `rule` names. It also has the field `wrong` or `right`."""
+"""The wrong and right rules of answers/, in the format of lab/mutants/entries.py. An entry's text
+is the body of the function that its field `rule` names. It also has the field `wrong` or
+`right`."""
 
 import tempfile
 from collections.abc import Iterator

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Each wrong rule of answers/ gets a short explanation whose end follows from its sentences, and each
-right rule passes. `make test` and `make test-ci` try a sample."""
+"""Each wrong rule of answers/ gets a short explanation whose end follows from its sentences, and
+each right rule passes. `make test` and `make test-ci` try a sample."""
 
 import functools
 import re

@@ -37,6 +37,11 @@ class Harm:
         return self.explanation.is_whole and len(self.explanation.lines()) <= LINES_MAX
 
 
+def _least_cost(found: Json) -> int:
+    """The part of a harm's cost that is known without its explanation."""
+    return int(found["cost"]) + HARM_COST.get(found["harm"]["kind"], STANDSTILL_COST)
+
+
 def explained(found: Json, run: Json, words: Words) -> Harm:
     """found and run: the two lines that the checker prints for a harm."""
     history = History(run)
@@ -48,7 +53,7 @@ def explained(found: Json, run: Json, words: Words) -> Harm:
     standstill_from = 0 if kind in HARM_COST else found["recovery"]
     decision, mark, gaps = marks.choose(decisions, history, standstill_from, words)
     explanation = Explainer(history, found["harm"], found["recovery"], words).explain(mark)
-    cost = found["cost"] + HARM_COST.get(kind, STANDSTILL_COST) + GAP_COST * gaps
+    cost = _least_cost(found) + GAP_COST * gaps
     cost += LINE_COST * len(explanation.lines())
     cost += GAP_COST * sum(";" in one.text or "；" in one.text for one in explanation.sentences)
     return Harm(kind, found["plan"], decision, explanation, run, found["harm"]["nodes"], cost)
@@ -57,5 +62,11 @@ def explained(found: Json, run: Json, words: Words) -> Harm:
 def clearest(printed: list[Json], words: Words) -> Harm:
     """printed: the checker's lines for one harm or more."""
     pairs = zip(printed[::2], printed[1::2], strict=True)
-    harms = [explained(found, run, words) for found, run in pairs]
-    return min(harms, key=lambda harm: (not harm.fits, harm.cost))
+    first, *others = sorted(pairs, key=lambda pair: _least_cost(pair[0]))
+    best = explained(*first, words)
+    for found, run in others:
+        if best.fits and _least_cost(found) >= best.cost:
+            break  # a run with long logs takes long to explain
+        harm = explained(found, run, words)
+        best = min(best, harm, key=lambda one: (not one.fits, one.cost))
+    return best

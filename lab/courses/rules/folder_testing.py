@@ -17,11 +17,11 @@ NAIVE = (HERE / "empty.c").read_text(encoding="utf-8")
 ENV = os.environ | {"RAFTLAB_LANG": "en", "LC_ALL": "C.UTF-8"}
 
 
-def solution_with(number, body):
+def solution_with(number: int, body: str) -> str:
     return bank.with_body(SOLUTION, RULES[number - 1], body)
 
 
-def run(*command, cwd=suite.TOP, typed=""):
+def run(*command: str | Path, cwd: Path = suite.TOP, typed: str = "") -> tuple[int, str]:
     """Returns: the exit status, and all output."""
     done = subprocess.run(
         command,
@@ -39,8 +39,11 @@ def run(*command, cwd=suite.TOP, typed=""):
 class InFolder(unittest.TestCase):
     """The tests of a class share one folder. It gets the nodes that the tree has compiled."""
 
+    scratch: Path
+    folder: Path
+
     @classmethod
-    def setUpClass(cls):
+    def setUpClass(cls) -> None:
         scratch = tempfile.TemporaryDirectory(prefix="raftlab.")
         cls.addClassCleanup(scratch.cleanup)
         cls.scratch = Path(scratch.name)
@@ -50,14 +53,14 @@ class InFolder(unittest.TestCase):
         nodes = bank.base().parent
         shutil.copytree(nodes, cls.folder / "lab/build" / nodes.name)
 
-    def write(self, text):
+    def write(self, text: str) -> None:
         (self.folder / FILE).write_text(text, encoding="utf-8")
 
-    def script(self, *args, status=0, typed=""):
+    def script(self, *args: str, status: int = 0, typed: str = "") -> str:
         found, output = run("sh", "raftLab_test.sh", *args, cwd=self.folder, typed=typed)
         self.assertEqual(found, status, output)
         return output
 
-    def assertSays(self, output, text):
+    def assertSays(self, output: str, text: str) -> None:
         """Line breaks don't count."""
         self.assertIn(text, " ".join(output.split()))

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The handout of this course. Its top has the student's file, its header, the README, the script and
-a Makefile. All else is in lab/: the Python of the check, and the C in two sealed files."""
+"""The handout of this course. Its top has the student's file, its header, the README, the script
+and a Makefile. All else is in lab/: the Python of the check, and the C in two sealed files."""
 
 import shutil
 from pathlib import Path

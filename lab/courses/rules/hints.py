@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads hints.en.md and hints.zh.md, which have a heading for each rule, and three numbered hints."""
+"""Reads hints.en.md and hints.zh.md, which have a heading for each rule, and three numbered
+hints."""
 
 import re
 

@@ -43,7 +43,8 @@ HOOKS = (
         "raft/log.c",
         "log_is_new_enough",
         "return their.term > our.term || (their.term == our.term && their.index >= our.index);",
-        "return RULES_DECIDE(RULE_LOG_IS_NEW_ENOUGH, their.term, their.index, our.term, our.index);",
+        "return RULES_DECIDE(RULE_LOG_IS_NEW_ENOUGH, "
+        "their.term, their.index, our.term, our.index);",
     ),
     Hook(
         "raft/log.c",
@@ -92,7 +93,8 @@ HOOKS = (
         "may_commit",
         "if (at.term == 0 || at.index <= l->committed || !raft_log_match_term(l, at))",
         "if (at.term == 0 || at.index <= l->committed || at.index > raft_log_last_index(l) || "
-        "!RULES_DECIDE(RULE_MAY_COMMIT, raft_log_zero_term_on_out_of_bounds(l, at.index), at.term))",
+        "!RULES_DECIDE(RULE_MAY_COMMIT, raft_log_zero_term_on_out_of_bounds(l, at.index), "
+        "at.term))",
     ),
     Hook(
         "raft/rawnode.c",

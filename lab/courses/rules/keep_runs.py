@@ -4,8 +4,8 @@
     python3 -B -m lab.courses.rules.keep_runs [NAME...]
 
 For each wrong rule of answers/, or for the named ones, it searches much longer than a check does,
-beginning with the runs that are kept. It keeps the run with the clearest explanation, under the name
-of the first wrong rule that needs it. That takes some seconds for each rule."""
+beginning with the runs that are kept. It keeps the run with the clearest explanation, under the
+name of the first wrong rule that needs it. That takes some seconds for each rule."""
 
 import argparse
 import sys
@@ -15,7 +15,7 @@ from lab.courses.rules import bank, check
 EFFORT = 10  # times that of a check
 HEAD = """\
 # The runs that every check plays first, in several orders of the nodes. Each is named after a wrong
-# rule whose harm it shows. lab/sim/search/plan.h explains the moves, and keep_runs.py writes this file.
+# rule whose harm it shows. lab/sim/search/plan.h explains the moves. keep_runs.py writes this file.
 """
 
 

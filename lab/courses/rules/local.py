@@ -2,6 +2,7 @@
 """./raftLab_test.sh in a student's folder of this course."""
 
 import contextlib
+import io
 import os
 import re
 import shlex
@@ -292,7 +293,8 @@ def take_language(args: list[str]) -> str:
 
 def main(args: list[str]) -> int:
     for stream in (sys.stdout, sys.stderr):
-        stream.reconfigure(encoding="utf-8", errors="backslashreplace")  # type: ignore[union-attr]
+        if isinstance(stream, io.TextIOWrapper):
+            stream.reconfigure(encoding="utf-8", errors="backslashreplace")
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)  # with SIG_IGN, every command seems to succeed
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda received, _: sys.exit(128 + received))

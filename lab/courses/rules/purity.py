@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A rule's answer must depend only on its arguments. This module reads a compiled rules.c, and finds
-the variables that outlast a call, and the calls of functions such as rand()."""
+"""A rule's answer must depend only on its arguments. This module reads a compiled rules.c, and
+finds the variables that outlast a call, and the calls of functions such as rand()."""
 
 import re
 from collections import defaultdict

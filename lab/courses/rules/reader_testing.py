@@ -4,26 +4,27 @@ The tests compare that with the run. So no sentence may be missing, or name the 
 
 import re
 from collections import defaultdict
+from collections.abc import Callable
 
 NAMES = r"((?:[A-Z](?: \(\d+ of them\))?(?:, | and )?\b)+)"
 NODES = r"nodes? ((?:\d(?:, | and )?)+)"
 
 
-def names(text):
+def names(text: str | None) -> set[str]:
     return set(re.findall(r"\b[A-Z]\b", text or ""))
 
 
-def ids(text):
+def ids(text: str) -> list[int]:
     return [int(digit) for digit in re.findall(r"\d", text)]
 
 
 class Reader:
-    def __init__(self, sentences):
-        self.logs = defaultdict(set)  # the names of each node's writes
-        self.confirmed = set()
-        self.applied = defaultdict(set)
-        self.terms_won = defaultdict(list)
-        self.clauses = {
+    def __init__(self, sentences: list[str]) -> None:
+        self.logs: dict[int, set[str]] = defaultdict(set)  # the names of each node's writes
+        self.confirmed: set[str] = set()
+        self.applied: dict[int, set[str]] = defaultdict(set)
+        self.terms_won: dict[int, list[int]] = defaultdict(list)
+        self.clauses: dict[str, Callable[..., None]] = {
             r"takes writes? " + NAMES: self._takes,
             rf"copies {NAMES} to {NODES}(?: in place of {NAMES})?": self._copies,
             rf"gets {NAMES} by a late message from node \d(?: in place of {NAMES})?": self._gets,
@@ -36,38 +37,39 @@ class Reader:
             for part in sentence.split("; "):
                 self._read(part)
 
-    def _read(self, sentence):
-        subjects = ids(re.match(NODES, sentence, re.I)[1])
+    def _read(self, sentence: str) -> None:
+        subject = re.match(NODES, sentence, re.I)
+        assert subject, f"no node is the subject of: {sentence}"
         found = []
         for pattern, method in self.clauses.items():
             found += [(match, method) for match in re.finditer(pattern, sentence)]
         for match, method in sorted(found, key=lambda pair: pair[0].start()):
-            for node in subjects:
+            for node in ids(subject[1]):
                 method(node, *match.groups())
 
-    def _takes(self, node, written):
+    def _takes(self, node: int, written: str) -> None:
         self.logs[node] |= names(written)
 
-    def _copies(self, node, copied, receivers, replaced):
+    def _copies(self, node: int, copied: str, receivers: str, replaced: str) -> None:
         assert names(copied) <= self.logs[node], f"node {node} copies {copied}, which it lacks"
         for receiver in ids(receivers):
             self._gets(receiver, copied, replaced)
 
-    def _gets(self, node, copied, replaced):
+    def _gets(self, node: int, copied: str, replaced: str) -> None:
         self._loses(node, replaced)
         self.logs[node] |= names(copied)
 
-    def _loses(self, node, lost):
+    def _loses(self, node: int, lost: str) -> None:
         assert names(lost) <= self.logs[node], f"node {node} loses {lost}, which it lacks"
         self.logs[node] -= names(lost)
 
-    def _confirms(self, node, written):
+    def _confirms(self, node: int, written: str) -> None:
         self._applies(node, written)
         self.confirmed |= names(written)
 
-    def _applies(self, node, written):
+    def _applies(self, node: int, written: str) -> None:
         assert names(written) <= self.logs[node], f"node {node} commits {written}, which it lacks"
         self.applied[node] |= names(written)
 
-    def _wins(self, node, term):
+    def _wins(self, node: int, term: str) -> None:
         self.terms_won[node].append(int(term))

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # reads: tree
-"""The course as a student and a teacher use it: from the naive rules to a pass, with its guards, its
-helps, its update and its grades."""
+"""The course as a student and a teacher use it: from the naive rules to a pass, with its guards,
+its helps, its update and its grades."""
 
 import json
 import re
@@ -63,6 +63,9 @@ class Student(InFolder):
         for lang, readme in (("en", "README.md"), ("zh", "README.zh.md")):
             *report, _advice = self.script("--lang", lang, status=1).splitlines()
             self.assertIn("\n".join(report), (self.folder / readme).read_text(encoding="utf-8"))
+
+            clones = (suite.TOP / readme).read_text(encoding="utf-8")
+            self.assertIn("\n    ".join(report), clones)
 
         self.write(SOLUTION)
         self.assertRegex(self.script(), r"all eight together +no harm in [\d,]+ runs\n(.*\n)*PASS")

@@ -32,8 +32,8 @@ Raft 的安全性建立在八个小决定之上。每个决定起初都是一条
 FINISH = {
     "title": {"en": "Our runs found no harm", "zh": "我们的运行没有发现危害"},
     "handIn": {
-        "en": "rules.c has all your work. In a handout, make cluster runs three real servers on it.",
-        "zh": "rules.c 包含你的全部作业。在学生版中，make cluster 会按它运行三个真正的服务器。",
+        "en": "rules.c has all your work. In a handout, make cluster runs real servers on it.",
+        "zh": "rules.c 包含你的全部作业。在学生版中，make cluster 会按它运行真正的服务器。",
     },
 }
 
@@ -45,7 +45,7 @@ def paths() -> list[str]:
 
 
 def task_of(rule: Rule, lang: str) -> str:
-    """Markdown. The English task is the rule's comment, and the Chinese one its row in the README."""
+    """As Markdown: the rule's comment, or its row in the Chinese README."""
     if lang == "zh":
         text = (HERE / "README.zh.md").read_text(encoding="utf-8")
         question, promise = re.findall(rf"^\| `{rule.name}` \| (.*) \| (.*) \|$", text, re.M)[0]

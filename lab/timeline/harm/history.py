@@ -37,6 +37,8 @@ class Node:
 
     def not_in(self, other: "Node") -> list[Entry]:
         """The entries that the other node lacks at their index."""
+        if self.log == other.log[: len(self.log)]:  # the usual case, and much faster
+            return []
         return [entry for i, entry in enumerate(self.log, 1) if other.at(i) != entry]
 
     @property
@@ -65,7 +67,7 @@ def _name_writes(ops: list[Json]) -> dict[str, str]:
     for labels in proposals.values():
         groups += [labels] if len(labels) > NAMED_MAX else [[label] for label in labels]
 
-    names = {}
+    names: dict[str, str] = {}
     for number, group in enumerate(groups):
         names |= dict.fromkeys(group, NAMES[number % len(NAMES)])
     return names

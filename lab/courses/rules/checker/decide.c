@@ -93,12 +93,12 @@ void decision_json(struct json *j, const struct decision *decision)
 }
 
 void decision_stopped(
-	FILE *out, const struct decision *decision, const char *why, uintptr_t address)
+	FILE *out, const struct decision *decision, const char *reason, uintptr_t address)
 {
 	struct json j = json_to_file(out);
 
 	json_begin(&j, '{');
-	json_text_at(&j, "stopped", why);
+	json_text_at(&j, "stopped", reason);
 	json_number_at(&j, "address", address);
 	decision_json(&j, decision);
 	json_end(&j, '}');

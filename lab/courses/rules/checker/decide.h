@@ -51,6 +51,6 @@ void decision_json(struct json *j, const struct decision *decision);
 
 /* decision_stopped writes the line of guard.h for a call that has not returned. */
 void decision_stopped(
-	FILE *out, const struct decision *decision, const char *why, uintptr_t address);
+	FILE *out, const struct decision *decision, const char *reason, uintptr_t address);
 
 #endif

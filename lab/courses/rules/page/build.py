@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compiles the checker, without its guard, to one WebAssembly object, which the page links to a student's rules:
+"""Compiles the checker, without its guard, to one WebAssembly object, which the page links to a
+student's rules:
 
 python3 -B -m lab.courses.rules.page.build OBJECT COMPILER [FLAG...]"""
 

@@ -31,11 +31,11 @@ static int64_t arguments[DECISION_ARGS_MAX + PROTECTED];
 
 /* ---- The guard --------------------------------------------------------------------------- */
 
-static _Noreturn void stop(const char *why)
+static _Noreturn void stop(const char *reason)
 {
 	if (!running)
 		_exit(STATUS_BROKEN);
-	decision_stopped(results, running, why, line);
+	decision_stopped(results, running, reason, line);
 	_exit(0);
 }
 
@@ -128,7 +128,7 @@ EXPORT("forbidden") void export_forbidden(const char *name)
 	stop("crash");
 }
 
-EXPORT("room") char *export_room(unsigned len)
+EXPORT("room") char *export_input_buffer(unsigned len)
 {
 	return calloc(len + 1, 1);
 }

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads and changes a student's rules.c as LLVM's text, compiled with -O0 -g. The web page has no nm,
-objcopy or addr2line, so this module does their work."""
+"""Reads and changes a student's rules.c as LLVM's text, compiled with -O0 -g. The web page has no
+nm, objcopy or addr2line, so this module does their work."""
 
 import re
 

@@ -103,8 +103,9 @@ TESTS["the tour's end leads to the course"] = async () => {
 	await page.goto(`${address}#tour`);
 	const frame = page.frameLocator("iframe");
 	await frame.locator(".tour-where button").last().click();
-	while (!(await frame.locator("#tour-decide").count()))
+	while (!(await frame.locator("#tour-decide").count())) {
 		await frame.locator("#tour-next").click();
+	}
 	await frame.locator("#tour-decide").click();
 	await page.waitForURL(/#course=rules/);
 };

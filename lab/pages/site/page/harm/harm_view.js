@@ -38,7 +38,7 @@ export class HarmView {
 	/** @param {any} page The Page of course/page.js. */
 	constructor(page) {
 		this.#page = page;
-		this.element.addEventListener("keydown", (event) => this.#pressKey(event));
+		this.element.addEventListener("keydown", this.#pressKey.bind(this));
 	}
 
 	/** @param {KeyboardEvent} event */
