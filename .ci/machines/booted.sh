@@ -57,7 +57,7 @@ add_checks() {
 use_installed="sh /opt/installed.sh $(sed -n '1s/.*(\(.*\)).*/\1/p' server/debian/changelog) /opt/counter_main.c"
 
 courses=$(python3 -B -c 'from lab.grader import courses; print(*courses.ALL)')
-unwritten='not filled in yet|not written yet|Write that function first'
+unwritten='not filled in yet|Rule 1 of 8|not written yet|Write that function first'
 
 debian() {
 	kept=$CACHE/$1/${2:-base}

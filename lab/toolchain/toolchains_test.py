@@ -148,7 +148,8 @@ class Toolchains(unittest.TestCase):
             return
 
         for file in course.files:
-            shutil.copy(TOP / file, folder / file)
+            home = TOP / course.folder if course.standalone else TOP
+            shutil.copy(home / file, folder / file)
         self.assertRegex(self.run_in(folder, "./raftLab_test.sh"), "\nPASS$")
         if course.first and has_turn:
             self.run_in(folder, *MAKE, "raft", "sim", "lab-test", "SEEDS=20")

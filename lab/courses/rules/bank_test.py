@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """Each wrong rule of answers/ gets a short explanation whose end follows from its sentences, and
-each right rule passes. `make test` and `make test-ci` try a sample."""
+each right rule passes. `make test-ci` tries a sample."""
 
 import functools
 import re

@@ -8,6 +8,10 @@ import * as site from "./testing_browser.mjs";
 const [address, ...words] = site.ARGUMENTS;
 const COURSES = await site.coursesAt(address);
 const [FIRST] = Object.keys(COURSES);
+// The course in which students write whole functions has the first course's grader.
+const FUNCTIONS = Object.keys(COURSES).findLast(
+	(name) => COURSES[name].python === COURSES[FIRST].python,
+);
 const SOLVED = site.inTree("raft/raft.c");
 const END = "/* RaftLab Election Step1 end */";
 const LINE = "r->election_elapsed++;";
@@ -185,7 +189,7 @@ const TESTS = {
 		await key("Undo");
 		equal(await text(), SOLVED);
 
-		const given = await open("functions");
+		const given = await open(FUNCTIONS);
 		await key("Show in the editor");
 		await page.keyboard.type("mine();");
 		await inMenu("Reset this step");

@@ -281,7 +281,7 @@ export class Tour {
 			const gap = text.querySelector(".tour-link") ? " · " : " ";
 			text.lastChild.append(gap, textButton(word, open, { id: word, class: "tour-link" }));
 		};
-		if (leadsOn && outerSite.hasCourse("rules")) linkTo("rules", "tour-decide");
+		if (leadsOn && outerSite.ofRules) linkTo(outerSite.ofRules, "tour-decide");
 		if (leadsOn && outerSite.inPython) linkTo(outerSite.inPython, "tour-python");
 
 		return [

@@ -53,7 +53,8 @@ export class PlaygroundFrame {
 			prepare: () => site.prepare(),
 			// The name of a course in Python, if the site has one.
 			inPython: Object.keys(COURSES).find((name) => COURSES[name].binding),
-			hasCourse: (name) => Object.hasOwn(COURSES, name),
+			// The name of the course in which students decide the rules, if the site has it.
+			ofRules: Object.keys(COURSES).find((name) => COURSES[name].standalone),
 			openCourse: (name) =>
 				location.assign(new URL(name ? `#course=${name}` : "#start", location.href)),
 			openRules: () => location.assign(new URL(RULES_PAGE, location.href)),

@@ -9,7 +9,7 @@ import { ballotsOf } from "../../../rules/page/evidence.js";
 import { RulePlayer } from "../../../rules/page/rule_player.js";
 
 /**
- * lab/courses/rules/page/stage.py makes a Harm.
+ * The course's page/stage.py makes a Harm.
  * @typedef {{text: string, code: string}} Sentence
  * @typedef {{sentences: Sentence[], drawing: string[], run: any}} Harm
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The course `rules` in the page. rules_test.py starts this script.
+// The course `rules` in the page. page_test.py starts this script.
 import { equal, match, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import {
@@ -11,7 +11,7 @@ import {
 	ready,
 	run,
 	until,
-} from "./testing_browser.mjs";
+} from "../../../pages/site/test/testing_browser.mjs";
 
 const [address, givenFile] = ARGUMENTS;
 const given = JSON.parse(readFileSync(givenFile, "utf8"));

@@ -4,7 +4,7 @@
 """Takes the course `rules` in a browser. For a sample of its answers, the page must print what the
 terminal prints.
 
-    [SITE=dir] [SEED=n] python3 -m lab.pages.site.test.rules_test [all]"""
+    [SITE=dir] [SEED=n] python3 -m lab.courses.rules.page.page_test [all]"""
 
 import os
 import sys
@@ -57,7 +57,8 @@ def tests(scratch: Path) -> Iterator[Event]:
         ],
     }
     with served(built_site()) as address:
-        events = in_chromium("rules_browser.mjs", address, as_file(scratch, given))
+        script = str(Path(__file__).with_name("page_browser.mjs"))
+        events = in_chromium(script, address, as_file(scratch, given))
         yield from sequence("rules", events)
 
 
