@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The course `rules` in the page. rules_test.py starts this script.
+// The course `rules` in the page. page_test.py starts this script.
 import { equal, match, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import {
@@ -11,7 +11,7 @@ import {
 	ready,
 	run,
 	until,
-} from "./testing_browser.mjs";
+} from "../../../pages/site/test/testing_browser.mjs";
 
 const [address, givenFile] = ARGUMENTS;
 const given = JSON.parse(readFileSync(givenFile, "utf8"));
@@ -103,8 +103,9 @@ TESTS["the tour's end leads to the course"] = async () => {
 	await page.goto(`${address}#tour`);
 	const frame = page.frameLocator("iframe");
 	await frame.locator(".tour-where button").last().click();
-	while (!(await frame.locator("#tour-decide").count()))
+	while (!(await frame.locator("#tour-decide").count())) {
 		await frame.locator("#tour-next").click();
+	}
 	await frame.locator("#tour-decide").click();
 	await page.waitForURL(/#course=rules/);
 };
