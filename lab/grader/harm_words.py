@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The words of the line `harm`, in English and Chinese. lab/timeline/harm/words.py has those of a
-story. The times are those of lab/courses/blanks/harm/timed.h."""
+"""The words of the line `harm`, in English and Chinese. lab/timeline/harm/words.py has those of an
+explanation. The times are those of harm/timed.h in the course's folder."""
 
 WORDS = {
     "label": ("harm", "危害"),
@@ -8,7 +8,10 @@ WORDS = {
     "timed": ("{when}{what}.", "{when}{what}。"),
     "when-calm": ("In a cluster without faults, ", "在没有故障的集群中，"),
     "when-leader-lost": ("After the leader crashes, ", "领导者崩溃之后，"),
-    "when-pre-vote": ("With pre-vote, which bin/etcd uses, ", "启用预投票时（bin/etcd 就是如此），"),
+    "when-pre-vote": (
+        "With pre-vote, which bin/etcd uses, ",
+        "启用预投票时（bin/etcd 就是如此），",
+    ),
     "when-faults": ("After lost messages or crashes, ", "消息丢失或节点崩溃之后，"),
     "what-no-leader": ("no leader is elected in 30 s", "30 秒内选不出领导者"),
     "what-no-commit": ("a write is not confirmed in 30 s", "一次写入 30 秒内得不到确认"),
@@ -42,7 +45,7 @@ WORDS = {
         "Our runs found no harm, but the step asks for the expected behaviour above.",
         "我们的运行没有发现危害，但这一步要求的是上面期望的行为。",
     ),
-    # A story.
+    # An explanation in several sentences.
     "title": ("{title}.", "{title}。"),
     "gets": ("gets node {sender}'s {type}", "收到节点 {sender} 的 {type}"),
     "campaigns": ("starts an election", "发起选举"),

@@ -1,15 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Each wrong rule of answers/ gets a short explanation whose end follows from its sentences, and each
-right rule passes. `make test` and `make test-ci` try a sample."""
+# make test-ci
+"""Each wrong rule of answers/ gets a short explanation whose end follows from its sentences, and
+each right rule passes. `make test-ci` tries a sample."""
 
 import functools
 import re
 
 from lab.base import suite
 from lab.base.layout import width
-from lab.courses.rules import bank, check, findings
+from lab.courses.rules import bank, check
 from lab.courses.rules.messages import words_in
 from lab.courses.rules.reader_testing import Reader
+from lab.timeline.harm.explanation import LINES_MAX
 from lab.timeline.harm.history import History, names_of
 
 SAMPLE = ("commit-any-term", "delete-always", "majority-all", "save-not-vote", "majority-half")
@@ -43,7 +45,7 @@ def check_follows(harm):
 def check_fits(harm):
     lines = harm.explanation.lines()
     assert len(harm.explanation.sentences) <= 6
-    assert len(lines) <= findings.LINES_MAX
+    assert len(lines) <= LINES_MAX
     assert max(map(width, lines)) < 80
 
 

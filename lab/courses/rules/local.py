@@ -2,6 +2,7 @@
 """./raftLab_test.sh in a student's folder of this course."""
 
 import contextlib
+import io
 import os
 import re
 import shlex
@@ -192,12 +193,23 @@ class Commands:
             self._show_failure(failure, checker.program.text, advises=False)
             self.say("in-gdb")
             script = ["set confirm off", "set print thread-events off", "tbreak decide_marked"]
-            script += ["commands", "silent", f"tbreak {failure.rule.name}", "continue", "end", "run"]
-            (checker.program.folder / "commands.gdb").write_text("\n".join(script), encoding="ascii")
+            script += [
+                "commands",
+                "silent",
+                f"tbreak {failure.rule.name}",
+                "continue",
+                "end",
+                "run",
+            ]
+            (checker.program.folder / "commands.gdb").write_text(
+                "\n".join(script), encoding="ascii"
+            )
             command = ["gdb", "-q", "-x", "commands.gdb", "--args", "./checker", *failure.replay]
             env = native.environment_without(["DEBUGINFOD_URLS"]) | {"SHELL": "/bin/sh"}
             signal.signal(signal.SIGINT, lambda *_: None)  # Ctrl-C is for gdb
-            return subprocess.run(command, cwd=checker.program.folder, env=env, check=False).returncode
+            return subprocess.run(
+                command, cwd=checker.program.folder, env=env, check=False
+            ).returncode
 
     def cluster(self) -> int:
         self._need("make", "make")
@@ -281,7 +293,8 @@ def take_language(args: list[str]) -> str:
 
 def main(args: list[str]) -> int:
     for stream in (sys.stdout, sys.stderr):
-        stream.reconfigure(encoding="utf-8", errors="backslashreplace")  # type: ignore[union-attr]
+        if isinstance(stream, io.TextIOWrapper):
+            stream.reconfigure(encoding="utf-8", errors="backslashreplace")
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)  # with SIG_IGN, every command seems to succeed
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda received, _: sys.exit(128 + received))

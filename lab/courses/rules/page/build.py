@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compiles the checker, without its guard, to one WebAssembly object, which the page links to a student's rules:
+"""Compiles the checker, without its guard, to one WebAssembly object, which the page links to a
+student's rules:
 
 python3 -B -m lab.courses.rules.page.build OBJECT COMPILER [FLAG...]"""
 
@@ -29,7 +30,9 @@ def compiled(compiler: list[str]) -> Path:
 
     def make(tree: Path, products: Path) -> None:
         def compile_one(name: str) -> str:
-            build.run(*compiler, *FLAGS.get(name, ()), "-w", "-c", "-o", f"{name}.o", name, cwd=tree)
+            build.run(
+                *compiler, *FLAGS.get(name, ()), "-w", "-c", "-o", f"{name}.o", name, cwd=tree
+            )
             return f"{name}.o"
 
         names = sorted(name for name in files if name.endswith(".c"))

@@ -31,11 +31,11 @@ static int64_t arguments[DECISION_ARGS_MAX + PROTECTED];
 
 /* ---- The guard --------------------------------------------------------------------------- */
 
-static _Noreturn void stop(const char *why)
+static _Noreturn void stop(const char *reason)
 {
 	if (!running)
 		_exit(STATUS_BROKEN);
-	decision_stopped(results, running, why, line);
+	decision_stopped(results, running, reason, line);
 	_exit(0);
 }
 
@@ -97,7 +97,8 @@ EXPORT("play") void export_play(char *words)
 	char *argv[ARGUMENTS_MAX + 1] = {0};
 	int argc = 0;
 
-	for (char *word = strtok(words, "\n"); word && argc < ARGUMENTS_MAX; word = strtok(NULL, "\n"))
+	for (char *word = strtok(words, "\n"); word && argc < ARGUMENTS_MAX;
+		word = strtok(NULL, "\n"))
 		argv[argc++] = word;
 	_exit(checker_main(argc, argv));
 }
@@ -127,7 +128,7 @@ EXPORT("forbidden") void export_forbidden(const char *name)
 	stop("crash");
 }
 
-EXPORT("room") char *export_room(unsigned len)
+EXPORT("room") char *export_input_buffer(unsigned len)
 {
 	return calloc(len + 1, 1);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The course `rules` in the page. rules_test.py starts this script.
+// The course `rules` in the page. page_test.py starts this script.
 import { equal, match, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import {
@@ -11,7 +11,7 @@ import {
 	ready,
 	run,
 	until,
-} from "./testing_browser.mjs";
+} from "../../../pages/site/test/testing_browser.mjs";
 
 const [address, givenFile] = ARGUMENTS;
 const given = JSON.parse(readFileSync(givenFile, "utf8"));
@@ -46,6 +46,8 @@ const TESTS = {
 		await page.click(".harm #back");
 		await captionMatches(/Step 3 of 6/);
 		equal(await page.locator(".harm .log-table .committed").count(), 0);
+		await page.keyboard.press("ArrowLeft");
+		await captionMatches(/Step 2 of 6/);
 		await page.click(".harm-sentences li:last-child button");
 		await captionMatches(/So write A was confirmed, and is lost/);
 		equal(await page.locator(".harm [data-log='2'] .committed b").first().textContent(), "B");
@@ -101,7 +103,9 @@ TESTS["the tour's end leads to the course"] = async () => {
 	await page.goto(`${address}#tour`);
 	const frame = page.frameLocator("iframe");
 	await frame.locator(".tour-where button").last().click();
-	while (!(await frame.locator("#tour-decide").count())) await frame.locator("#tour-next").click();
+	while (!(await frame.locator("#tour-decide").count())) {
+		await frame.locator("#tour-next").click();
+	}
 	await frame.locator("#tour-decide").click();
 	await page.waitForURL(/#course=rules/);
 };
