@@ -33,7 +33,7 @@ class Finale(InFolder):
         self.assertIn("There is no such key.", output)
 
     def test_the_right_vote_keeps_it(self):
-        output = self.play(SOLUTION, commands_in("README.md").replace("get x c\n", "get x c\n" * 5))
+        output = self.play(SOLUTION, commands_in("README.md").replace("get x\n", "get x\n" * 5))
         self.assertNotIn("There is no such key.", output)
         self.assertRegex(output, r"(?m)^1$")
 
