@@ -75,7 +75,7 @@ class Student(InFolder):
             if path.is_file() and not {".git", "build"} & set(path.parts) and path.name != FILE:
                 self.assertNotRegex(path.read_bytes(), rb"voted_for == 0|RaftLab Election Step\d:")
 
-    @slow
+    @suite.thorough("it makes nine checks")
     def test_each_mended_rule_leads_to_the_next_harm(self):
         text = NAIVE
         for rule in RULES:
@@ -115,7 +115,7 @@ class Student(InFolder):
         for args in (["9"], ["hint", "1", "4"], ["--lang", "fr"], ["cluster", "1"]):
             self.assertSays(self.script(*args, status=2), "can't use")
 
-    @slow
+    @suite.thorough("it makes two more checks")
     def test_hint_and_timeline_are_about_the_first_harm(self):
         self.write(solution_with(4, "return true;"))
         self.assertSays(self.script("hint"), hints_of(RULES[3], "en")[0])
@@ -128,7 +128,7 @@ class Student(InFolder):
         self.assertEqual(recorded["messages"][opened["m"]]["y"], "MsgApp")
         self.assertIn("is lost", recorded["story"]["en"][-1]["t"])
 
-    @slow
+    @suite.thorough("it starts gdb")
     def test_gdb_stops_in_the_marked_call(self):
         if not shutil.which("gdb") or run("gdb", "-batch", "-ex", "run", "true")[0]:
             suite.skip("gdb can't run programs here")
