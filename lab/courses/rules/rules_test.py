@@ -55,11 +55,11 @@ class Texts(unittest.TestCase):
 
 class Student(InFolder):
     def test_the_first_harm_is_the_readmes_and_the_solution_passes(self):
+        self.write(NAIVE)  # another test may have deleted the file
         shown = {path.name for path in self.folder.glob("[!.]*")}
         readmes = {"README.md", "README.zh.md"}
         self.assertEqual(shown, {FILE, "rules.h", "raftLab_test.sh", "Makefile", "lab", *readmes})
 
-        self.write(NAIVE)
         for lang, readme in (("en", "README.md"), ("zh", "README.zh.md")):
             *report, _advice = self.script("--lang", lang, status=1).splitlines()
             self.assertIn("\n".join(report), (self.folder / readme).read_text(encoding="utf-8"))
