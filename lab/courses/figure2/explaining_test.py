@@ -50,6 +50,7 @@ class Causes(Program):
         output = self.output("student-last-applied-after-snapshot", "TestSnapshotInstall3D")
         self.assertRegex(output, r"has applied a leader's snapshot of entry \d+\. The saved log")
 
+    @suite.slow
     def test_a_run_with_many_failures_fits_two_screens(self):
         output = self.output("student-start-never-true", "--seed", "2")
         self.assertLessEqual(len(re.findall(r"[^\n]{1,80}", output)), TWO_SCREENS, output)

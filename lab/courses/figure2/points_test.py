@@ -29,6 +29,7 @@ class Points(Program):
         done = native.run(script, "--grade", "--json", *options, self.folder / "figure2.c")
         return json.loads(done.stdout.splitlines()[-1])
 
+    @suite.slow
     def test_a_stub_gets_nothing(self):
         self.assertEqual(0, sum(self.points(STUB).values()))
 
@@ -38,6 +39,7 @@ class Points(Program):
         self.assertEqual(20, found["3a"])
         self.assertLessEqual(sum(found.values()), 22)
 
+    @suite.slow
     def test_the_tester_prints_the_points_of_the_grader(self):
         text = answer("student-votes-of-earlier-term")
         found = self.points(text)

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 # needs: figure2 store
 """Tests of the rule for points (lab/grader/points.py), in this course and in the one below."""
 

@@ -222,7 +222,8 @@ class Words(unittest.TestCase):
 
         for key, (english, chinese) in WORDS.items():
             self.assertEqual(values_in(english), values_in(chinese), key)
-            self.assertTrue(re.search("[\u4e00-\u9fff]", chinese), key)
+            has_words = re.search("[A-Za-z]", re.sub(r"\{.*?\}", "", english))
+            self.assertRegex(chinese, "[\u4e00-\u9fff]" if has_words else "[^ -~]", key)
 
     def test_known_errors_are_translated(self):
         error = "etcdserver: request timed out, possibly due to connection lost"
