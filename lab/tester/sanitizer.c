@@ -119,9 +119,9 @@ static int add_places(void *frame, char places[2][PLACE_BYTES], int count)
 }
 
 /* Returns: what the code has done, in English and Chinese. */
-static const char *const *deed_of(const struct bad_access *access)
+static const char *const *action_of(const struct bad_access *access)
 {
-	static const char *const deeds[][3] = {
+	static const char *const actions[][3] = {
 		{"buffer-overflow", "accesses memory outside an array", "访问了数组之外的内存"},
 		{"buffer-underflow", "accesses memory before an array", "访问了数组之前的内存"},
 		{"use-after-free", "uses memory after free() or realloc()",
@@ -137,9 +137,9 @@ static const char *const *deed_of(const struct bad_access *access)
 	};
 	int i = 0;
 
-	while (!strstr(access->kind, deeds[i][0]))
+	while (!strstr(access->kind, actions[i][0]))
 		i++;
-	return &deeds[i][1];
+	return &actions[i][1];
 }
 
 static void describe_access(struct verdict *v)
@@ -166,7 +166,7 @@ static void describe_access(struct verdict *v)
 				   : "%s entry %d, which is outside the log.",
 				verb[a->is_write != 0][zh], a->index);
 		else
-			fprintf(out, zh ? "%s。" : "%s.", deed_of(a)[zh]);
+			fprintf(out, zh ? "%s。" : "%s.", action_of(a)[zh]);
 		if (a->server && a->index < a->first_index && a->first_index > 1)
 			fprintf(out,
 				zh ? "服务器 %d 的快照止于条目 %d。"

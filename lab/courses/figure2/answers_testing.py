@@ -30,7 +30,7 @@ CALL(request_vote) CALL(append_entries) CALL(install_snapshot)
 """
 
 
-def with_mistakes(*names):
+def with_mistakes(*names: str) -> str:
     """The solution with these answers of answers/ or answers/memory/."""
     folders = (TESTER.course / "answers", TESTER.course / "answers/memory")
     patches = {entry.name: entry.text for folder in folders for entry in read_folder(folder)}
@@ -40,11 +40,11 @@ def with_mistakes(*names):
     return text
 
 
-def answer(name):
+def answer(name: str) -> str:
     return with_mistakes(name)
 
 
-def of_3a():
+def of_3a() -> str:
     """The solution, but it takes no command, stores no entry, and saves nothing."""
     text = SOLUTION
     for old, new in (
@@ -61,15 +61,15 @@ class Program(unittest.TestCase):
     """Builds the tester with other versions of figure2.c."""
 
     @classmethod
-    def setUpClass(cls):
+    def setUpClass(cls) -> None:
         native.make("figure2")
 
-    def setUp(self):
+    def setUp(self) -> None:
         scratch = tempfile.TemporaryDirectory(prefix="raftlab-figure2.")
         self.addCleanup(scratch.cleanup)
         self.folder = pathlib.Path(scratch.name)
 
-    def build(self, text, *flags):
+    def build(self, text: str, *flags: str) -> pathlib.Path:
         """Returns: the program."""
         source = self.folder / "figure2.c"
         source.write_text(text, encoding="utf-8")

@@ -3,7 +3,6 @@
 """Tests that the tester names the cause of mistakes that real students have made."""
 
 import re
-import unittest
 
 from lab.base import suite
 from lab.courses.figure2.answers_testing import SOLUTION, TESTER, Program, answer

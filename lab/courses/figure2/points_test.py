@@ -4,7 +4,6 @@
 
 import json
 import re
-import unittest
 
 from lab.base import suite
 from lab.courses.figure2.answers_testing import STUB, Program, answer, of_3a, with_mistakes
