@@ -23,6 +23,7 @@ ROWS = 23  # the shell's prompt takes the last one
 # The first line of an explanation, in English or Chinese.
 OF_A_STEP = re.compile(r"^\S.* (?:failed|未通过) .*\n {6}\S", re.M)
 OF_A_TESTER = re.compile(r"^ *(?:FAILED|失败)", re.M)
+OF_A_RULE = re.compile(r"^(?:Rule|规则) \d", re.M)
 ANSWERS_OF_A_TESTER = 4
 
 
@@ -91,6 +92,13 @@ class Screen(unittest.TestCase):
                 (self.folder / course.files[0]).write_text(answer.text, encoding="utf-8")
                 command = ["make", "-s", f"ARGS={answer.caught_by[0]}"]
                 self.expect_on_screen(command, OF_A_TESTER, answer.name)
+
+    def test_courses_that_begin_with_a_wrong_answer(self):
+        for name, described in courses.ALL.items():
+            if not described.is_in_raft and not described.has_tester:
+                course = self.start(name)
+                for step in course.table:
+                    self.expect_on_screen(["sh", "raftLab_test.sh", step.id], OF_A_RULE, step.id)
 
 
 if __name__ == "__main__":
