@@ -3,6 +3,7 @@
 
 import contextlib
 import os
+import subprocess
 import sys
 import textwrap
 import time
@@ -96,3 +97,15 @@ def _processes_of(scratch: str) -> list[int]:
 def main(module: Any) -> int:
     """Runs the tests that the command line names, or all, and prints the last line. Returns the exit status."""
     return suite.run(suite.tests_in(vars(module)), sys.argv[1:]).finish()
+
+
+def on_terminal(*command: Any, cwd: Any = suite.TOP, **env: str) -> str:
+    """Returns: what the command prints to a terminal, also on standard error."""
+    ours, theirs = os.openpty()
+    output = b""
+    with subprocess.Popen(command, stdout=theirs, stderr=theirs, cwd=cwd, env=os.environ | env):
+        os.close(theirs)
+        with open(ours, "rb") as terminal, contextlib.suppress(OSError):  # EIO at the end
+            for line in terminal:
+                output += line
+    return output.decode()

@@ -3,7 +3,6 @@
 """In every course, the explained failure is on a screen of 80 by 24 when the command ends."""
 
 import math
-import os
 import re
 import subprocess
 import tempfile
@@ -20,9 +19,10 @@ from lab.quality import prebuilt
 
 COLUMNS = 80
 ROWS = 23  # the shell's prompt takes the last one
+COLOUR = re.compile(r"\x1b\[[0-9;]*[mK]")
 # The first line of an explanation, in English or Chinese.
 OF_A_STEP = re.compile(r"^\S.* (?:failed|未通过) .*\n {6}\S", re.M)
-OF_A_TESTER = re.compile(r"^ *(?:FAILED|失败)", re.M)
+OF_A_TESTER = re.compile(r"^ *(?:FAILED|失败|warning: with seed|警告：种子)", re.M)
 OF_A_RULE = re.compile(r"^(?:Rule|规则) \d", re.M)
 ANSWERS_OF_A_TESTER = 4
 
@@ -31,7 +31,8 @@ def screen_after(output):
     """The last lines. A long line takes several rows."""
     shown = []
     rows = 0
-    for line in reversed(output.splitlines()):
+    for written in reversed(COLOUR.sub("", output).rstrip().split("\r\n")):
+        line = written.rpartition("\r")[2]  # the rest has been overwritten
         rows += max(1, math.ceil(width(line) / COLUMNS))
         if rows > ROWS:
             break
@@ -48,17 +49,10 @@ class Screen(unittest.TestCase):
 
     def expect_on_screen(self, command, explanation, what):
         for lang in ("en", "zh"):
-            done = subprocess.run(
-                command,
-                cwd=self.folder,
-                env=os.environ | {"COLUMNS": str(COLUMNS), "RAFTLAB_LANG": lang},
-                stdout=subprocess.PIPE,
-                stderr=subprocess.STDOUT,
-                text=True,
-                check=False,
-            )
+            env = {"COLUMNS": str(COLUMNS), "RAFTLAB_LANG": lang}
+            output = testing.on_terminal(*command, cwd=self.folder, **env)
             with self.subTest(answer=what, lang=lang):
-                self.assertRegex(screen_after(done.stdout), explanation)
+                self.assertRegex(screen_after(output), explanation)
 
     def check_steps(self, course, answers, *args):
         """One wrong step among empty ones, and then several wrong steps."""
