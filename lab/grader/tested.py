@@ -218,7 +218,8 @@ class Tested(Course):
             except tester.TooLong as error:
                 rows[part.id] = error.rows
                 steps[part.id] = judge_slow_part(part, error.rows, lang, seconds)
-        if not self.is_all_or_nothing:
+        has_weights = any(row.points for of_part in rows.values() for row in of_part)
+        if has_weights and not self.is_all_or_nothing:
             for name, points in points_by_part(self.table, rows).items():
                 steps[name].points = points
         return steps

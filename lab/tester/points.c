@@ -21,7 +21,9 @@ static int n_scores;
 
 int points_of_test(const struct test *test)
 {
-	for (const struct weight *w = course.weights; w && w->test; w++)
+	if (!course.weights)
+		return 0;
+	for (const struct weight *w = course.weights; w->test; w++)
 		if (strcmp(w->test, test->name) == 0)
 			return w->points;
 	return 1;
@@ -121,7 +123,7 @@ void points_print(void)
 		earned += points_of_part(s);
 		most += s->most;
 	}
-	if (parts == 0)
+	if (most == 0)
 		return;
 	if (unsafe && points_of_part(unsafe) < unsafe->earned)
 		say_penalty(unsafe);

@@ -12,6 +12,7 @@
 
 #include "lab/tester/tester.h"
 
+/* Returns: 0 in a course without weights. */
 int points_of_test(const struct test *test);
 
 /* points_add notes the result of a test. */

@@ -80,7 +80,7 @@ struct course {
 	bool has_no_time_limit;       /* its tests limit each wait, not the whole run */
 	size_t max_static_bytes;      /* more static variables fail each test; 0: no limit */
 	const char *file_below;       /* of the course that this one builds on; NULL: none */
-	const struct weight *weights; /* {0} ends the list; NULL: each test gives one point */
+	const struct weight *weights; /* {0} ends the list; NULL: only whole parts give points */
 };
 
 extern const struct course course;
