@@ -23,7 +23,9 @@ def rank(result, id_, sanitized=False):
     if explicit and result.note("departs") and result.note("yours") in result.message:
         explicit = differs  # otherwise it says only that the run has taken another path
     crash = sanitized and result.result == "crash"
-    return (not own, not crash, 2 if result.result != "fail" else 0 if explicit or differs else 1)
+    is_stopped = result.result != "fail"
+    only_quotes_c = not is_stopped and not (explicit or differs)
+    return (not own, not crash, is_stopped, only_quotes_c)
 
 
 def most_telling(results, id_, sanitized=False):
@@ -76,7 +78,8 @@ def own_words(result):
         text = re.split(r"^(?:=+\n)?==\d+==|^.*: runtime error: ", text, maxsplit=1, flags=re.M)[0]
     last = text.rstrip("\n").rpartition("\n")[2]
     is_logged_panic = result.result == "panic" and last.endswith(result.message.split(": ", 1)[-1])
-    if last and (is_logged_panic or result.message in (last, f"Aborted: {last}")):
+    is_message = result.message in (last, f"Aborted: {last}")
+    if last and (is_logged_panic or is_message):
         text = text.rstrip("\n")[:-len(last)]
     return text
 
