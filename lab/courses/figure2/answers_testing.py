@@ -40,10 +40,6 @@ def with_mistakes(*names: str) -> str:
     return text
 
 
-def answer(name: str) -> str:
-    return with_mistakes(name)
-
-
 def of_3a() -> str:
     """The solution, but it takes no command, stores no entry, and saves nothing."""
     text = SOLUTION

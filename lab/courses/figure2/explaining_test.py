@@ -5,7 +5,7 @@
 import re
 
 from lab.base import suite
-from lab.courses.figure2.answers_testing import SOLUTION, TESTER, Program, answer
+from lab.courses.figure2.answers_testing import SOLUTION, TESTER, Program, with_mistakes
 from lab.grader import courses, tester
 from lab.mutants.entries import read_folder
 from lab.toolchain import native
@@ -16,7 +16,7 @@ TWO_SCREENS = 48
 
 class Causes(Program):
     def output(self, name, *arguments):
-        return native.run(self.build(answer(name), "-w", "-O0"), *arguments).stdout
+        return native.run(self.build(with_mistakes(name), "-w", "-O0"), *arguments).stdout
 
     def test_figure_8_is_no_miscount(self):
         output = self.output("student-or-for-and-in-commit", "TestCommit3B")
@@ -34,7 +34,7 @@ class Causes(Program):
         self.assertIn("s: the leader is late: 3 of 4", output)
 
     def test_a_call_that_the_tester_made_up_is_called_so(self):
-        program = self.build(answer("student-commit-to-end-of-log"), "-w", "-O0")
+        program = self.build(with_mistakes("student-commit-to-end-of-log"), "-w", "-O0")
         for row in tester.table(program, "TestHeartbeat3B", "TestAppendEntries3B"):
             self.assertIn("made up the call: a right leader may send fewer entries", row.message)
             self.assertFalse(row.is_unsafe)
@@ -109,7 +109,7 @@ class MemoryErrors(Program):
     def test_the_seeds_after_a_pass_find_each_student_s_error(self):
         for entry in read_folder(TESTER.course / "answers/memory"):
             with self.subTest(entry.name):
-                self.assertRegex(self.finding(answer(entry.name), "3D"), r"^figure2\.c:\d+")
+                self.assertRegex(self.finding(with_mistakes(entry.name), "3D"), r"^figure2\.c:\d+")
 
 
 if __name__ == "__main__":

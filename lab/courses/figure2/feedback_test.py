@@ -6,7 +6,7 @@ from pathlib import Path
 from unittest import mock
 
 from lab.base import suite
-from lab.courses.figure2.answers_testing import answer
+from lab.courses.figure2.answers_testing import with_mistakes
 from lab.grader import verdict as v
 from lab.grader.tested import FailedRun
 from lab.questions.sheets import testing as sheets
@@ -58,7 +58,7 @@ class Sanitizers(sheets.Case):
     def test_the_text_has_the_line(self):
         source = self.top / "code/Ada/figure2.c"
         source.parent.mkdir(parents=True)
-        source.write_text(answer("student-old-call-below-snapshot"), encoding="utf-8")
+        source.write_text(with_mistakes("student-old-call-below-snapshot"), encoding="utf-8")
         (self.top / "list.csv").write_text("Name\nAda\n", encoding="utf-8")
         options = ("--lang", "en", "--output", self.top / "grades.csv")
         script = native.TOP / "raftLab_test.sh"

@@ -6,9 +6,10 @@ import json
 import re
 
 from lab.base import suite
-from lab.courses.figure2.answers_testing import STUB, Program, answer, of_3a, with_mistakes
+from lab.courses.figure2.answers_testing import STUB, Program, of_3a, with_mistakes
 from lab.grader import courses, tester
 from lab.grader.points import points_by_part
+from lab.grader.tested import judge_part
 from lab.toolchain import native
 
 FIGURE2 = courses.make("figure2")
@@ -40,7 +41,7 @@ class Points(Program):
 
     @suite.slow
     def test_the_tester_prints_the_points_of_the_grader(self):
-        text = answer("student-votes-of-earlier-term")
+        text = with_mistakes("student-votes-of-earlier-term")
         found = self.points(text)
         self.assertLessEqual(found["3a"], 10)
 
@@ -52,7 +53,7 @@ class Points(Program):
         self.assertIn("Part 3A is the first that can damage data", output)
 
     def test_a_harmless_departure_gets_a_warning_unless_the_run_is_strict(self):
-        program = self.build(answer("student-no-term-in-success"), "-w")
+        program = self.build(with_mistakes("student-no-term-in-success"), "-w")
         done = native.run(program, "3A")
         self.assertEqual(0, done.returncode, done.stdout)
         self.assertRegex(done.stdout, r"warning: .*\n.*\n *reply->term should be \d+, but is 0")
@@ -72,23 +73,42 @@ class Points(Program):
             "student-last-applied-after-snapshot",
             "student-commit-to-end-of-log",
         )
-        alone = {name: sum(self.points(answer(name)).values()) for name in names}
+        alone = {name: sum(self.points(with_mistakes(name)).values()) for name in names}
         for i, first in enumerate(names):
             for second in names[i + 1 :]:
                 both = sum(self.points(with_mistakes(first, second)).values())
                 self.assertLessEqual(both, min(alone[first], alone[second]), (first, second))
 
+    @suite.thorough("it runs all tests twice for four files")
+    def test_the_tester_and_the_grader_begin_with_the_same_failure(self):
+        for name in (
+            "student-votes-of-earlier-term",
+            "student-or-for-and-in-commit",
+            "student-commit-to-end-of-log",
+            "student-old-call-below-snapshot",
+        ):
+            program = self.build(with_mistakes(name), "-w")
+            rows = tester.table(program, *FEW_SEEDS)
+            verdicts = [judge_part(part, rows, "en") for part in FIGURE2.table]
+            at_school = next(verdict.failures[0] for verdict in verdicts if verdict.failures)
+            at_home = native.run(program, *FEW_SEEDS).stdout
+            self.assertIn(f"Begin with this failure, in {at_school.test}:", at_home, name)
+
     @suite.thorough("it grades three files with all seeds")
     def test_a_teacher_can_keep_the_points_of_whole_parts(self):
-        text = answer("student-no-term-in-success")
+        text = with_mistakes("student-no-term-in-success")
         found = self.grade(text)
         self.assertEqual(("pass", 100), (found["verdict"], found["points"]))
         self.assertRegex(found["message"], "^warning.*reply->term")
         self.assertEqual(0, self.grade(text, "--points", "parts")["points"])
 
-        printed = native.run(self.build(answer("student-or-for-and-in-commit"), "-w"), "3A", "3B")
+        printed = native.run(
+            self.build(with_mistakes("student-or-for-and-in-commit"), "-w"), "3A", "3B"
+        )
         at_home = re.search(r"Points: (\d+) of 50", printed.stdout)[1]
-        at_school = FIGURE2.judge({"figure2.c": answer("student-or-for-and-in-commit")}, "", "en")
+        at_school = FIGURE2.judge(
+            {"figure2.c": with_mistakes("student-or-for-and-in-commit")}, "", "en"
+        )
         self.assertEqual(int(at_home), sum(map(at_school.points_of, FIGURE2.table[:2])))
 
 
