@@ -27,12 +27,15 @@ def folders(*names: str) -> tuple[str, ...]:
 
 # No area claims these files, although they are in the areas' folders: each make reads them.
 OF_THE_BUILD = ("*.mk", "lab/version.sh", "lab/requirements.sh", "lab/courses/*/course.txt")
+OF_THE_LINTERS = (".ci/lint.py", ".ci/english.py", ".ci/vocabulary.py", ".ci/npm/*")
+# These give a suite its command, which is an input itself.
+LISTS = (".ci/runner/lists.py", ".ci/unlinted.txt")
 
 # A file belongs to the first area that claims it.
 AREAS = {
     # Tests of the whole tree: the linters, and fresh machines.
     "tree": Area(
-        claims=(*folders(".ci/test", ".ci/machines"), "lab/files.txt"),
+        claims=(*folders(".ci/test", ".ci/machines"), *OF_THE_LINTERS, *LISTS, "lab/files.txt"),
         below=("manual",),
     ),
     "pages": Area(

@@ -94,6 +94,7 @@ class Lists(unittest.TestCase):
                 )
 
 
+@suite.thorough("only remembered passes depend on it")
 class InputsOfSuites(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -154,6 +155,8 @@ class InputsOfSuites(unittest.TestCase):
             ("lab/grader/judge_test.py", watched[2:]),
             ("lab/grader/blame_test.py", ()),
             ("Documentation/testing.md", ()),
+            (".ci/runner/run.py", watched),
+            (".ci/runner/lists.py", ()),
         ):
             self.assertIn(path, self.tree)
             inputs = {name: self.inputs.files_of(by_name[name]) for name in watched}
