@@ -15,7 +15,8 @@ FOLDERS = ("server", "client", "Documentation", "lab", ".ci")
 # The parts of `make test-all`. Documentation/testing.md says what each has.
 PARTS = (
     *("raft", "server", "sanitizers", "clock", "clusters", "faults"),
-    *("lab", "courses", "banks", "pages", "site", "site-python", "engines"),
+    *("lab", "courses", "banks"),
+    *("pages", "site", "site-verdicts", "site-python", "engines"),
     *("bookworm", "trixie", "machines"),
 )
 UNIT_TESTS = {
@@ -195,8 +196,9 @@ def test_ci(build: Build) -> list[Suite]:
     finds = f"sh raft/test/checker/finds_test.sh {checker}"
     suites = [
         LINT,
-        *unit_suites(build, "address"),
-        # These two check less under ASan. They take long to build, so `make test` leaves them out.
+        *unit_suites(build, "address", "server_test", "raft_test", "client_test"),
+        # These two take long to build, so `make test` leaves them out. They check less under ASan,
+        # which they get in `make test-all`.
         *unit_suites(build, "", "sim_test", "labkit_test"),
         installed_library(build),
         checker_suite(build, "random runs", "--nodes=5 --walks=15000 --seed=$SEED"),

@@ -67,6 +67,7 @@ GROWN = f"{LIST} has not grown"
 UP = "each file uses only its layer and lower ones"
 RETIRED = "no name has a retired word"
 NO_HISTORY = "git does not have its history"
+SLOW_TOOLS = suite.thorough("it starts slow linters several times")
 
 
 @functools.cache
@@ -155,6 +156,7 @@ class Files(Case):
         self.assertIn("again: make lint ARGS=untyped.py\n", self.lint(fails=FOUND))
 
 
+@SLOW_TOOLS
 class Format(Case):
     def test_it_formats_all_but_unlinted_files_and_catalogues(self):
         exempt = {
@@ -180,6 +182,7 @@ class Format(Case):
         self.assertEqual("new.c\n", self.read("lab/files.txt"))
 
 
+@SLOW_TOOLS
 class Cache(Case):
     def record_clang_tidy(self):
         """From now on, build/runs gets a line for each file that clang-tidy checks."""
@@ -211,6 +214,7 @@ class Cache(Case):
         self.lint(fails={"clang-tidy-19 one.c", "clang-format-19 one.c"})
 
 
+@SLOW_TOOLS
 class JavaScript(Case):
     def test_only_new_sources_need_types(self):
         script = "export const same = (x) => x;\n"

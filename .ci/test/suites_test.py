@@ -145,6 +145,7 @@ class Order(Case):
         self.assertEqual(["short", "long", "new", "long", "short"], order)
 
 
+@suite.thorough("only remembered passes depend on it")
 class Memory(Case):
     """Each toy suite notes its run in build/runs, and fails if build/fail has its name."""
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-# exclusive: site
+# exclusive: site-verdicts
 """Takes the course `rules` in a browser. For a sample of its answers, the page must print what the
 terminal prints.
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-# exclusive: site
+# exclusive: site-verdicts
 """Tests that the page, make and the grader agree on C that only one of gcc and Clang accepts.
 
     [SITE=dir] python3 -m lab.pages.site.test.compilers_test [NAME...]

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-# exclusive: site
+# exclusive: site-verdicts
 """Takes each course's solution through the page: it is opened there, saved to hand in, and graded
 as a part of Moodle's download.
 
