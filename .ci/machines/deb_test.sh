@@ -125,6 +125,8 @@ install_and_remove() {
 		does "the course $course" "cd /home/student; runuser -u student -- raftlab-lab --course $course new-$course
 			cd new-$course; runuser -u student ./raftLab_test.sh | grep -E '$unwritten'"
 	done
+	does "rules with a solution" 'cd /home/student/new-rules; cp /src/lab/courses/rules/rules.c .
+		runuser -u student ./raftLab_test.sh | grep PASS'
 	does "purge leaves nothing" 'apt-get purge -y "raftlab-*" "libraftlab*"; rests; not getent passwd raftlab-etcd
 		[ -z "$(find /etc /usr /var/lib -path /var/lib/dpkg -prune -o -path /var/lib/apt -prune -o -name "*raftlab*" -print)" ]'
 	does "make uninstall stops the service, and leaves only the data" 'find /usr/local /etc/systemd >/tmp/before

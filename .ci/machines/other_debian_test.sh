@@ -64,6 +64,11 @@ start() { # start COURSE
 		as "$user" "~$user/my-$1" ./raftLab_test.sh | grep -E "$unwritten"
 }
 
+solve_rules() {
+	as "$user" "~$user/my-rules" 'cp /src/lab/courses/rules/rules.c .' &&
+		as "$user" "~$user/my-rules" ./raftLab_test.sh | grep PASS
+}
+
 webassembly() {
 	outside "$m" '/src/build.sh --deps playground' && as_user 'make site-parts' && as_user './raftLab_test.sh play'
 }
@@ -94,6 +99,7 @@ for release in ${RELEASE:-bookworm trixie}; do
 		for course in $courses; do
 			check "start $course" start "$course"
 		done
+		check "rules with a solution" solve_rules
 		check "the lab as WebAssembly" webassembly
 		check "make install" install_and_delete_the_tree
 		check "root's installation works" as student / "$use_installed /usr/local/bin"
