@@ -47,13 +47,13 @@ TEST(log_journal_gets_lines_with_priorities)
 	EXPECT(strstr(received(journal), "\nPRIORITY=6\n"));
 	log_error("e");
 	EXPECT(strstr(received(journal), "\nPRIORITY=3\n"));
-	log_at(LOG_FATAL, "f");
-	EXPECT(strstr(received(journal), "\nPRIORITY=2\n"));
 	/* the journal restarts */
 	close(journal);
 	journal = listen_at(path);
 	log_info("again");
 	EXPECT(strstr(received(journal), "again"));
+	log_at(LOG_FATAL, "f");
+	EXPECT(strstr(received(journal), "\nPRIORITY=2\n"));
 	close(journal);
 	log_setup(LOG_INFO, "default");
 	free(path);

@@ -34,6 +34,7 @@ static const uint64_t stall_timeout_ns = 1000000000, timeout_ns = 5000000000;
 struct log_output {
 	int fd;
 	bool has_thread;
+	bool has_fatal_line;
 	struct log_queue queue;
 	pthread_cond_t filled;
 	/* Atomic, because log_output_flush reads them in signal handlers, where it cannot lock. */
@@ -250,6 +251,20 @@ static void write_now(struct log_output *o, enum log_level level, const char *ca
 	(void)ignored;
 }
 
+/* Other threads go on until the process has exited, but the log must end with the reason for that.
+ * Requires: the lock. */
+static void enqueue(struct log_output *o, enum log_level level, const char *caller,
+	const char *text, size_t len)
+{
+	if (o->has_fatal_line && level < LOG_PANIC)
+		return;
+	if (level == LOG_FATAL)
+		o->has_fatal_line = true;
+	log_queue_put(&o->queue, level, caller, text, len);
+	o->busy = true;
+	pthread_cond_signal(&o->filled);
+}
+
 void log_output_put(struct log_output *o, enum log_level level, const char *caller,
 	const char *text, size_t len)
 {
@@ -257,11 +272,8 @@ void log_output_put(struct log_output *o, enum log_level level, const char *call
 
 	if (pthread_mutex_lock(&lock) == 0) {
 		queued = queueing && (o->has_thread || start(o));
-		if (queued) {
-			log_queue_put(&o->queue, level, caller, text, len);
-			o->busy = true;
-			pthread_cond_signal(&o->filled);
-		}
+		if (queued)
+			enqueue(o, level, caller, text, len);
 		pthread_mutex_unlock(&lock);
 	}
 	if (!queued)

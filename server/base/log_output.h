@@ -23,8 +23,8 @@ const char *log_output_open(const char *name, struct log_output **o);
  * program. */
 void log_output_queue(void);
 
-/* log_output_put submits a line of len bytes that ends in a newline. caller is its file:number. Any
- * thread. */
+/* log_output_put submits a line of len bytes that ends in a newline. caller is its file:number. After
+ * a fatal line, it drops the lines below LOG_PANIC. Any thread. */
 void log_output_put(struct log_output *o, enum log_level level, const char *caller,
 	const char *text, size_t len);
 

@@ -192,6 +192,23 @@ static void leave(void)
 	log_fatal("counted", LOG_I64("n", 1000));
 }
 
+TEST(log_output_ends_with_the_fatal_line)
+{
+	char *dir = testdir_make(), *file = xasprintf("%s/log", dir);
+
+	EXPECT(!log_setup(LOG_INFO, file));
+	log_at(LOG_FATAL, "the reason");
+	log_error("another thread goes on");
+	log_flush();
+
+	char *text = testdir_read(file, NULL);
+	EXPECT(strstr(text, "the reason"));
+	EXPECT(!strstr(text, "another thread"));
+	free(text);
+	free(file);
+	testdir_remove(dir);
+}
+
 /* Queued lines are flushed, however the program ends. */
 TEST(log_output_has_the_last_words)
 {
