@@ -124,9 +124,10 @@ install_and_remove() {
 	for course in $courses; do
 		does "the course $course" "cd /home/student; runuser -u student -- raftlab-lab --course $course new-$course
 			cd new-$course; runuser -u student ./raftLab_test.sh | grep -E '$unwritten'"
+		[ -f "$(solution_of "$course")" ] || continue
+		does "the solution of $course" "cd /home/student/new-$course; cp /src/$(solution_of "$course") .
+			runuser -u student ./raftLab_test.sh"
 	done
-	does "rules with a solution" 'cd /home/student/new-rules; cp /src/lab/courses/rules/rules.c .
-		runuser -u student ./raftLab_test.sh | grep PASS'
 	does "purge leaves nothing" 'apt-get purge -y "raftlab-*" "libraftlab*"; rests; not getent passwd raftlab-etcd
 		[ -z "$(find /etc /usr /var/lib -path /var/lib/dpkg -prune -o -path /var/lib/apt -prune -o -name "*raftlab*" -print)" ]'
 	does "make uninstall stops the service, and leaves only the data" 'find /usr/local /etc/systemd >/tmp/before

@@ -64,9 +64,8 @@ start() { # start COURSE
 		as "$user" "~$user/my-$1" ./raftLab_test.sh | grep -E "$unwritten"
 }
 
-solve_rules() {
-	as "$user" "~$user/my-rules" 'cp /src/lab/courses/rules/rules.c .' &&
-		as "$user" "~$user/my-rules" ./raftLab_test.sh | grep PASS
+solve() { # solve COURSE
+	as "$user" "~$user/my-$1" "cp /src/$(solution_of "$1") ." && as "$user" "~$user/my-$1" ./raftLab_test.sh
 }
 
 webassembly() {
@@ -98,8 +97,8 @@ for release in ${RELEASE:-bookworm trixie}; do
 		check "make test" typed "make test$slow${only:+ ONLY='$only'}"
 		for course in $courses; do
 			check "start $course" start "$course"
+			[ ! -f "$(solution_of "$course")" ] || check "the solution of $course" solve "$course"
 		done
-		check "rules with a solution" solve_rules
 		check "the lab as WebAssembly" webassembly
 		check "make install" install_and_delete_the_tree
 		check "root's installation works" as student / "$use_installed /usr/local/bin"
