@@ -102,13 +102,10 @@ class Points(Program):
         self.assertRegex(found["message"], "^warning.*reply->term")
         self.assertEqual(0, self.grade(text, "--points", "parts")["points"])
 
-        printed = native.run(
-            self.build(with_mistakes("student-or-for-and-in-commit"), "-w"), "3A", "3B"
-        )
+        unsafe = with_mistakes("student-or-for-and-in-commit")
+        printed = native.run(self.build(unsafe, "-w"), "3A", "3B")
         at_home = re.search(r"Points: (\d+) of 50", printed.stdout)[1]
-        at_school = FIGURE2.judge(
-            {"figure2.c": with_mistakes("student-or-for-and-in-commit")}, "", "en"
-        )
+        at_school = FIGURE2.judge({"figure2.c": unsafe}, "", "en")
         self.assertEqual(int(at_home), sum(map(at_school.points_of, FIGURE2.table[:2])))
 
 
