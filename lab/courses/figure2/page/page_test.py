@@ -16,7 +16,6 @@ import re
 import sys
 import unittest
 import zipfile
-from dataclasses import asdict
 from io import BytesIO
 from pathlib import Path
 
@@ -34,6 +33,8 @@ HERE = Path(__file__).parent
 ANSWERS = TESTER.course / "answers/python"
 WHOLE = bool(os.environ.get("WHOLE"))
 SAMPLE = () if WHOLE else ("--quick",)
+# Of --table. The page shows no points, so it does not ask for the columns of --points.
+COLUMNS = ("test", "result", "seed", "rule", "message")
 RANDOM = "import random\nassert random.random() > 0.001, {*random.sample(range(999), 9)}"
 
 
@@ -69,7 +70,8 @@ def compare(verdict, program, part):
     rows = tester.table(program, *part.split(), *SAMPLE)
     in_page = [test for tests in verdict["tests"].values() for test in tests]
     for row, test in zip(rows, in_page, strict=True):
-        check.assertEqual(asdict(row), {name: test.get(name) for name in asdict(row)})
+        in_terminal = {name: getattr(row, name) for name in COLUMNS}
+        check.assertEqual(in_terminal, {name: test.get(name) for name in COLUMNS})
 
     failed = next((row for row in rows if row.result != "passed"), None)
     if failed:
