@@ -12,6 +12,7 @@ class Editor(editor_testing.WithGrader):
     course = "functions"
     step = "step_vote"
     candidate = "raft_become_candidate"
+    failure = "peers[1]->state: want "  # of etcd's TestLeaderElection
     files = (
         "raft/raft.c",
         "raft/log.c",
