@@ -15,7 +15,7 @@
 #ifndef SERVER_NET_CONN_H
 #define SERVER_NET_CONN_H
 
-#include <openssl/ssl.h>
+#include <openssl/types.h>
 #include <sys/queue.h>
 
 #include "server/net/net.h"

@@ -5,7 +5,7 @@
 #ifndef SERVER_NET_DIAL_H
 #define SERVER_NET_DIAL_H
 
-#include <openssl/ssl.h>
+#include <openssl/types.h>
 
 #include "server/config/config.h"
 #include "server/net/net.h"

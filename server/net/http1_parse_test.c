@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/net/http1_parse.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "raft/test/runner.h"

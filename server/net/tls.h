@@ -4,7 +4,7 @@
 #ifndef SERVER_NET_TLS_H
 #define SERVER_NET_TLS_H
 
-#include <openssl/ssl.h>
+#include <openssl/types.h>
 
 #include "server/config/config.h"
 

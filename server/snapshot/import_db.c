@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <endian.h>
 #include <inttypes.h>
+#include <openssl/evp.h>
 #include <string.h>
 #include <sys/param.h>
 

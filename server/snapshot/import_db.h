@@ -5,7 +5,7 @@
 #ifndef SERVER_SNAPSHOT_IMPORT_DB_H
 #define SERVER_SNAPSHOT_IMPORT_DB_H
 
-#include <openssl/evp.h>
+#include <openssl/types.h>
 
 #include "server/snapshot/stored_db.h"
 
