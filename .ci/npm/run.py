@@ -37,6 +37,8 @@ TSC_FLAGS = (
 # These two scripts import packages, so they run from copies next to node_modules.
 ESLINT_CONFIG = INSTALLED / "eslint.config.mjs"
 RUFF = INSTALLED / "ruff.mjs"
+# With more room for new objects, the garbage collector runs less often.
+NODE = ("node", "--max-semi-space-size=64")
 # Optimising all of ruff's WebAssembly would take longer than checking the whole tree.
 RUN_RUFF = ("node", "--liftoff-only", str(RUFF))
 NPM_TIMEOUT_S = 300
@@ -80,7 +82,7 @@ def install() -> None:
 
 
 def node(*args: str | Path) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(["node", *args], stdout=subprocess.PIPE, encoding="utf-8", check=False)
+    return subprocess.run([*NODE, *args], stdout=subprocess.PIPE, encoding="utf-8", check=False)
 
 
 def eslint(files: list[str]) -> int:
@@ -95,7 +97,7 @@ def eslint(files: list[str]) -> int:
 
 def prettier(files: list[str]) -> int:
     ran = subprocess.run(
-        ["node", PRETTIER, "--no-color", "--list-different", "--", *files],
+        [*NODE, PRETTIER, "--no-color", "--list-different", "--", *files],
         capture_output=True,
         encoding="utf-8",
         check=False,
