@@ -414,7 +414,7 @@ TEST(runner_files_are_out_of_reach)
 	expect_result("pass", naughty_close_all);
 }
 
-TEST_TIMEOUT(runner_handlers_can_be_changed, 20)
+TEST_SLOW(runner_handlers_can_be_changed, 20)
 {
 	EXPECT_STR_EQ("timeout", run_endless(naughty_handlers).result);
 }

@@ -24,6 +24,17 @@ static uint64_t draw(uint64_t *seed)
 	return *seed;
 }
 
+/* Appends random bytes, until the text has len of them. */
+static void fill(struct strbuf *text, size_t len, uint64_t *seed)
+{
+	while (text->len < len) {
+		uint64_t bytes = draw(seed);
+		size_t missing = len - text->len;
+
+		strbuf_append(text, (char *)&bytes, missing < sizeof(bytes) ? missing : sizeof(bytes));
+	}
+}
+
 /* The i-th pair: keys begin with eight bytes that ascend. */
 static void make_pair(const struct recipe *r, size_t i, struct strbuf *key, struct strbuf *value)
 {
@@ -35,10 +46,8 @@ static void make_pair(const struct recipe *r, size_t i, struct strbuf *key, stru
 	strbuf_clear(value);
 	for (int shift = 56; shift >= 0; shift -= 8)
 		strbuf_putc(key, (char)((uint64_t)i >> shift));
-	while (key->len < key_len)
-		strbuf_putc(key, (char)draw(&seed));
-	while (value->len < value_len)
-		strbuf_putc(value, (char)draw(&seed));
+	fill(key, key_len, &seed);
+	fill(value, value_len, &seed);
 }
 
 static void write_buckets(struct bbolt_writer *w, const struct recipe *r, size_t n)
