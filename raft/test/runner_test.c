@@ -245,7 +245,7 @@ TEST_TIMEOUT(runner_loop_is_a_timeout_with_its_place, 20)
 #endif
 }
 
-TEST_TIMEOUT(runner_deaf_loop_is_a_timeout, 20)
+TEST_SLOW(runner_deaf_loop_is_a_timeout, 20)
 {
 	EXPECT_STR_EQ("timeout", run_endless(naughty_deaf_loop).result);
 }

@@ -335,7 +335,7 @@ TEST(jwt_without_claims)
 }
 
 /* Algorithm confusion: the public key must not work as an HMAC secret. */
-TEST_TIMEOUT(jwt_method_confusion, 60)
+TEST_SLOW(jwt_method_confusion, 60)
 {
 	struct keys k = make_keys(EVP_RSA_gen(2048));
 	struct jwt_tokens *real = open_with("sign-method=RS256,pub-key=%s%.0s", k.pub, "");

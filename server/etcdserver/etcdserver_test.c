@@ -334,7 +334,7 @@ TEST(etcdserver_bad_requests)
 
 /* Entries too large for the WAL are refused before they are proposed: a put that the flags allow,
  * and peer URLs that grow sixfold as JSON. */
-TEST(etcdserver_too_large_for_the_wal)
+TEST_SLOW(etcdserver_too_large_for_the_wal, 0)
 {
 	enum { VALUE = 11 << 20, URL = 15 << 17 };
 	unsigned char *request = xcalloc(1, VALUE + 32), *end_of_request;

@@ -61,7 +61,7 @@ static void *read_twice(void *arg)
 
 /* The file can grow only when nobody looks at it: who writes must not wait for that while
  * he holds the lock that the reader wants. */
-TEST(kvstore_behind_and_the_file_grows)
+TEST_SLOW(kvstore_behind_and_the_file_grows, 0)
 {
 	struct testdb db = testdb_make(1 << 20);
 	struct backend *b = db.b;

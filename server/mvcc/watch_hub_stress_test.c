@@ -340,7 +340,7 @@ TEST_TIMEOUT(watch_hub_stress, 120)
 	stress(false);
 }
 
-TEST_TIMEOUT(watch_hub_stress_compacting, 120)
+TEST_SLOW(watch_hub_stress_compacting, 120)
 {
 	stress(true);
 }

@@ -214,7 +214,7 @@ static void die_everywhere(int at_least)
 	expect_kept();
 }
 
-TEST_TIMEOUT(takeover_killed_at_each_step, 60)
+TEST_SLOW(takeover_killed_at_each_step, 60)
 {
 	setup_etcd();
 	die_everywhere(6);
