@@ -14,6 +14,7 @@ so does a run without a test. The output has a line for each test, which .ci/sui
     FAIL NAME, then indented details, and the command that repeats the test
     N passed, N failed[, N skipped]"""
 
+import gc
 import os
 import re
 import shlex
@@ -35,6 +36,9 @@ SETTINGS = ("GATE", "BIN_DIR", "SEED", "REAL")
 REPORT_MAX_LINES = 80
 REPORT_MAX_COLUMNS = 500
 INDENT = " " * 5
+
+# By default, Python looks for cycles after 700 new objects, which costs a suite much time.
+gc.set_threshold(20_000)
 
 
 def thorough(reason: str) -> Callable[[Any], Any]:
