@@ -37,9 +37,6 @@ REPORT_MAX_LINES = 80
 REPORT_MAX_COLUMNS = 500
 INDENT = " " * 5
 
-# By default, Python looks for cycles after 700 new objects, which costs a suite much time.
-gc.set_threshold(20_000)
-
 
 def thorough(reason: str) -> Callable[[Any], Any]:
     """Marks a test, or a class of tests, that only `make test-all` runs."""
@@ -214,5 +211,6 @@ def main(more: Iterable[unittest.TestCase] = ()) -> NoReturn:
     if "-h" in words or "--help" in words:
         print(module.__doc__)
         sys.exit()
+    gc.set_threshold(20_000)  # by default, Python looks for cycles after 700 new objects
     tests = [*tests_in(vars(module)), *more]
     sys.exit(run(tests, words).finish())
