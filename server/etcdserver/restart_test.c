@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Restarts with complete data, incomplete data, or another member's data. */
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "server/snapshot/offline.h"
 #include "server/test/testclient.h"
@@ -90,6 +91,56 @@ TEST(restart_where_a_restore_has_not_ended)
 	free(config.data_dir);
 	config.data_dir = kept;
 	start();
+	teardown();
+}
+
+/* Leaves the database as a crash before its first commit does. */
+static void lose_the_database(void)
+{
+	char *path = db_path();
+
+	EXPECT(unlink(path) == 0);
+	free(path);
+}
+
+static void expect_origin_after_each_start(void)
+{
+	start();
+	EXPECT_EQ(1, server->raft.log.fingerprint.origin);
+	ASK("{}", "Put", "{`key`:'b'}");
+	stop();
+	start();
+	EXPECT_EQ(1, server->raft.log.fingerprint.origin);
+}
+
+/* Without its origin, a member could connect to members that were restored from a snapshot. */
+TEST(restart_before_the_first_commit_keeps_the_origin)
+{
+	setup(NULL);
+	ASK("{}", "Put", "{`key`:'a'}");
+	stop();
+	lose_the_database();
+	expect_origin_after_each_start();
+	teardown();
+}
+
+TEST(restart_before_the_first_entry_keeps_the_origin)
+{
+	struct wal *w;
+	struct wal_fault fault;
+
+	setup(NULL);
+	struct wal_metadata ids = {server->member_id, server->members.cluster_id};
+	stop();
+	lose_the_database();
+	char *path = xasprintf("%s/member/wal", config.data_dir);
+	char *aside = xasprintf("%s/old-wal", dir);
+	EXPECT(rename(path, aside) == 0);
+	EXPECT_EQ(WAL_OK, wal_create(path, &ids, &w, &fault));
+	EXPECT_EQ(WAL_OK, wal_close(w, &fault));
+	expect_origin_after_each_start();
+	free(aside);
+	free(path);
 	teardown();
 }
 
