@@ -35,8 +35,9 @@ tree() {
 	fi
 }
 
+# Without --foreground, timeout makes a process group of its own, which an interrupt does not reach.
 as() { # as USER FOLDER COMMAND
-	outside "$m" "cd $2; HOME=~$1 exec setpriv --reuid $1 --regid $1 --clear-groups timeout 7200 $3"
+	outside "$m" "cd $2; HOME=~$1 exec setpriv --reuid $1 --regid $1 --clear-groups timeout --foreground 7200 $3"
 }
 
 as_user() { # as_user COMMAND
