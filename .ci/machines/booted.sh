@@ -128,9 +128,10 @@ reboot() {
 	halt "$1" && boot "$1"
 }
 
+# Without --foreground, an interrupt does not reach the shell, and the machine then fails to halt.
 inside() {
 	first=$(first_process "$1")
-	[ "$first" ] && timeout 1800 nsenter -a -t "$first" $clean sh -euc "cd /; $2"
+	[ "$first" ] && timeout --foreground 1800 nsenter -a -t "$first" $clean sh -euc "cd /; $2"
 }
 
 outside() {
