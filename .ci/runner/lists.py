@@ -201,8 +201,8 @@ def test_ci(build: Build) -> list[Suite]:
         # which they get in `make test-all`.
         *unit_suites(build, "", "sim_test", "labkit_test"),
         installed_library(build),
-        checker_suite(build, "random runs", "--nodes=5 --walks=7500 --seed=$SEED"),
-        checker_suite(build, "one fault", "--nodes=3 --sample=216"),
+        checker_suite(build, "random runs", "--nodes=5 --walks=15000 --seed=$SEED"),
+        checker_suite(build, "one fault", "--nodes=3 --sample=108"),
         Suite("raft_checker: a known fault", finds, (checker,), "raft"),
     ]
     sanitized = gate_under_asan()
@@ -291,7 +291,6 @@ def raft_suites(build: Build) -> list[Suite]:
         "raft",
         make_suite("check-mutations", "tree", "tests"),
         checker_suite(build, "one fault", "--nodes=4 --sample=36"),
-        checker_suite(build, "one fault, three nodes", "--nodes=3 --sample=108"),
         checker_suite(build, "two faults", "--nodes=2 --faults=2 --sample=54"),
         checker_suite(build, "random runs", "--nodes=5 --walks=300000 --seed=$SEED"),
         LINT,

@@ -143,7 +143,6 @@ class Files(Case):
     def test_an_unlinted_file_is_checked_if_it_is_named(self):
         self.lint("old.c", fails={"clang-tidy-19 old.c"})
 
-    @SLOW_TOOLS
     def test_a_missing_file_is_reported(self):
         self.lint("none.c", fails={"source files are named"})
 
@@ -332,7 +331,6 @@ class Layers(Case):
         self.write({"server/base/low.h": '#include "server/unheard_of/x.h"\n'})
         self.assertIn("LAYERS in .ci/layers.py", self.lint(fails={UP}))
 
-    @SLOW_TOOLS
     def test_forbidden_imports_are_found(self):
         bad = {
             "def f():\n    from lab.pages import high": "lab/pages/high.py, from above",
@@ -364,7 +362,6 @@ class Layers(Case):
         self.assertCountEqual(bad, re.findall(rf"^ +({page}\S+)", self.lint(fails={UP}), re.M))
 
 
-@SLOW_TOOLS
 class English(Case):
     def setUp(self):
         super().setUp()
@@ -386,7 +383,6 @@ class English(Case):
             self.assertIn(sentence, output)
 
 
-@SLOW_TOOLS
 class Vocabulary(Case):
     def setUp(self):
         super().setUp()

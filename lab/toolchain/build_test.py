@@ -80,7 +80,6 @@ class Case(unittest.TestCase):
         return self.output_of(status, "make", "V=1", f"BUILD={self.build}", *arguments, **env)
 
 
-@suite.thorough("it runs make dozens of times")
 class Flags(Case):
     def test_each_change_rebuilds_once(self):
         settings = []

@@ -51,7 +51,7 @@ def write_script(path, body):
     path.chmod(0o755)
 
 
-@testlib.thorough("it installs everything twice")
+@testlib.slow
 def test_install_and_uninstall():
     with tempfile.TemporaryDirectory(prefix="raftlab ") as stage:
         where = ["DESTDIR=" + stage, "PREFIX=/my place", "PROGRAMS=" + " ".join(PROGRAMS)]
