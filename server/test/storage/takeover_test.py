@@ -192,8 +192,11 @@ def facts(s):
         "member list",
         "alarm list",
     ):
-        output = ok(s.ctl(*ROOT_LOGIN, *args.split()))
-        found[args] = output.replace(s.url, "CLIENT")
+        found[args] = ok(s.ctl(*ROOT_LOGIN, *args.split()))
+    # The peer URL comes from the data, so the client URL after it can be the same by chance.
+    before, client_url, after = found["member list"].rpartition(s.url)
+    assert client_url, found["member list"]
+    found["member list"] = f"{before}CLIENT{after}"
     response = json.loads(ok(s.ctl(*ROOT_LOGIN, "get", "k1", "-w", "json")))
     found["auth"] = response["header"]["cluster_id"]
 
