@@ -35,9 +35,17 @@ function namesOf({ declaration, specifiers }) {
 	return declarations.map(({ id }) => id.name);
 }
 
-function exportsOf(path, { parser, ecmaVersion }) {
+function parseExports(path, { parser, ecmaVersion }) {
 	const program = parser.parse(readFileSync(path, "utf8"), { ecmaVersion, sourceType: "module" });
 	return program.body.filter(({ type }) => type === "ExportNamedDeclaration").flatMap(namesOf);
+}
+
+// Many files import the same module, so it is parsed only once.
+const exportsByPath = new Map();
+
+function exportsOf(path, options) {
+	if (!exportsByPath.has(path)) exportsByPath.set(path, parseExports(path, options));
+	return exportsByPath.get(path);
 }
 
 function checkImport(context, { source, specifiers }) {

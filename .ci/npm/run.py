@@ -37,8 +37,9 @@ TSC_FLAGS = (
 # These two scripts import packages, so they run from copies next to node_modules.
 ESLINT_CONFIG = INSTALLED / "eslint.config.mjs"
 RUFF = INSTALLED / "ruff.mjs"
-# With more room for new objects, the garbage collector runs less often.
-NODE = ("node", "--max-semi-space-size=64")
+# With more room for new objects, the garbage collector runs less often. A run is so short that
+# inlining costs more than it saves.
+NODE = ("node", "--max-semi-space-size=64", "--no-turbo-inlining")
 # Optimising all of ruff's WebAssembly would take longer than checking the whole tree.
 RUN_RUFF = ("node", "--liftoff-only", str(RUFF))
 NPM_TIMEOUT_S = 300
