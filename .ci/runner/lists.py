@@ -291,6 +291,7 @@ def raft_suites(build: Build) -> list[Suite]:
         "raft",
         make_suite("check-mutations", "tree", "tests"),
         checker_suite(build, "one fault", "--nodes=4 --sample=36"),
+        checker_suite(build, "one fault, three nodes", "--nodes=3 --sample=108"),
         checker_suite(build, "two faults", "--nodes=2 --faults=2 --sample=54"),
         checker_suite(build, "random runs", "--nodes=5 --walks=300000 --seed=$SEED"),
         LINT,
