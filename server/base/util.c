@@ -9,6 +9,7 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <time.h>
+#include <unistd.h>
 
 enum { SMALL_PIECE = 1024 };
 
@@ -31,13 +32,14 @@ void *xcalloc(size_t n, size_t size)
 
 void *xmalloc_whole(size_t size)
 {
-	enum { PAGE = 4096, LARGE = 256 << 10 };
+	enum { LARGE = 256 << 10 };
 	char *p = xmalloc(size);
 
 	if (size >= LARGE) {
-		uintptr_t from = ((uintptr_t)p + PAGE - 1) & ~(uintptr_t)(PAGE - 1);
+		uintptr_t page = (uintptr_t)sysconf(_SC_PAGESIZE);
+		uintptr_t from = ((uintptr_t)p + page - 1) & ~(page - 1);
 		/* if that cannot be had (Linux 5.14 and later know it), there are the faults */
-		madvise((void *)from, ((uintptr_t)p + size - from) & ~(size_t)(PAGE - 1),
+		madvise((void *)from, ((uintptr_t)p + size - from) & ~(page - 1),
 			MADV_POPULATE_WRITE);
 	}
 	return p;

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/socket.h>
 
 #include "server/net/http.h"
@@ -28,7 +27,6 @@ enum {
 	STRIKES_MAX = 2,
 	IDLE_PING_SECONDS = 2 * 3600,
 	FIELDS = 16,
-	PAGE = 4096,
 };
 
 struct stream {
@@ -495,42 +493,8 @@ static void closed(struct conn *c)
 	free(h);
 }
 
-static void *take_memory(size_t size, void *arg)
-{
-	(void)arg;
-	return malloc(size);
-}
-
-static void *take_cleared(size_t n, size_t size, void *arg)
-{
-	(void)arg;
-	return calloc(n, size);
-}
-
-/* Each session allocates a buffer for a full frame, but most frames are short. MADV_DONTNEED
- * releases the buffer's pages, so only the pages that are used cost memory. */
-static void *resize_memory(void *p, size_t size, void *arg)
-{
-	size_t whole = (size + PAGE - 1) / PAGE * PAGE;
-
-	(void)arg;
-	if (p || size < FRAME)
-		return realloc(p, size);
-	p = aligned_alloc(PAGE, whole);
-	if (p)
-		madvise(p, whole, MADV_DONTNEED);
-	return p;
-}
-
-static void free_memory(void *p, void *arg)
-{
-	(void)arg;
-	free(p);
-}
-
 static nghttp2_session *new_session(struct http2 *h)
 {
-	nghttp2_mem memory = {NULL, take_memory, free_memory, take_cleared, resize_memory};
 	nghttp2_session_callbacks *cb;
 	nghttp2_option *option;
 	nghttp2_session *session = NULL;
@@ -551,7 +515,7 @@ static nghttp2_session *new_session(struct http2 *h)
 	nghttp2_option_set_no_closed_streams(option, 1);
 	nghttp2_option_set_max_continuations(option, CONTINUATIONS_MAX);
 	nghttp2_option_set_stream_reset_rate_limit(option, RESETS, RESETS_A_SECOND);
-	if (nghttp2_session_server_new3(&session, cb, h, option, &memory) != 0)
+	if (nghttp2_session_server_new2(&session, cb, h, option) != 0)
 		abort();
 	nghttp2_session_callbacks_del(cb);
 	nghttp2_option_del(option);
