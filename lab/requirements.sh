@@ -1,20 +1,33 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# requirements.sh [c] [python] checks that the lab can work on this system. If it can't, the script prints one sentence
-# and exits with 2. A compiler or Python that is not installed at all is left to the caller, which may install it.
+# requirements.sh [c] [python] [compiler] checks that the lab can work on this system. If it can't, the script prints one
+# sentence and exits with 2. `c` and `python` accept a program that is not installed at all, because the caller may
+# install it. `compiler` does not.
+#
+#	requirements.sh --path       prints the PATH in which the lab finds its tools. The checks use it, too.
+#	requirements.sh --packages   prints the folder into which build.sh unpacks packages for a user without root
 
+cache=${XDG_CACHE_HOME:-${HOME:-}/.cache}/raftlab
+
+# refuse ENGLISH CHINESE
 refuse() {
 	case ${RAFTLAB_LANG:-${LC_ALL:-${LC_MESSAGES:-${LANG:-}}}} in
-	zh*) echo "RaftLab 需要 $1，但这里是 $2：请${4:-使用容器（见 README）}。" ;;
-	*) echo "RaftLab needs $1, but this is $2: ${3:-use the container (see \"On a Mac or on Windows\" in README.md)}." ;;
+	zh*) echo "$2" ;;
+	*) echo "$1" ;;
 	esac
 	exit 2
 }
 
+# needs WHAT FOUND [ENGLISH_ADVICE CHINESE_ADVICE]
+needs() {
+	refuse "RaftLab needs $1, but this is $2: ${3:-use the container (see \"On a Mac or on Windows\" in README.md)}." \
+		"RaftLab 需要 $1，但这里是 $2：请${4:-使用容器（见 README）}。"
+}
+
 check_linux() {
 	system=$(uname -s 2>/dev/null) || return 0
-	[ "$system" = Linux ] || refuse Linux "$system"
+	[ "$system" = Linux ] || needs Linux "$system"
 }
 
 # The compiler may use another C library than the system's programs.
@@ -23,18 +36,72 @@ check_c() {
 		grep '^libc ')
 	case ${2:-} in
 	'') ;;
-	__GLIBC__) refuse 'glibc 2.34+' 'another C library, such as musl' ;;
-	2) [ "$3" -ge 34 ] || refuse 'glibc 2.34+' "glibc 2.$3" ;;
+	__GLIBC__) needs 'glibc 2.34+' 'another C library, such as musl' ;;
+	2) [ "$3" -ge 34 ] || needs 'glibc 2.34+' "glibc 2.$3" ;;
 	esac
 }
 
+check_compiler() {
+	eval "set -- ${CC:-cc}"
+	command -v "$1" >/dev/null || refuse "$1 is missing (on Debian: apt-get install gcc libc6-dev)" \
+		"缺少 $1（在 Debian 上：apt-get install gcc libc6-dev）"
+}
+
 check_python() {
-	version=$(python3 -V 2>/dev/null) || return 0
-	case $version in
-	'Python 3.'[0-9].*) refuse 'Python 3.10+' "$version" 'install a newer python3, or use the container (see README.md)' \
-		'安装较新的 python3，或者使用容器（见 README）' ;;
+	[ -z "$old_python" ] || needs 'Python 3.10+' "$old_python" \
+		'install a newer python3, or use the container (see README.md)' '安装较新的 python3，或者使用容器（见 README）'
+}
+
+# Sets $packages. Different systems may share one home. An empty RAFTLAB_PACKAGES means that there is no such folder.
+find_packages() {
+	[ ! -r /etc/os-release ] || . /etc/os-release
+	packages=${RAFTLAB_PACKAGES-$cache/packages/${ID:-linux}-${VERSION_CODENAME:-}-$(uname -m 2>/dev/null)}
+}
+
+# The system's own programs come first. The folder need not exist: a command of the same make may create it.
+add_packages_to_path() {
+	case :$PATH: in
+	*":$packages/root/launchers:"*) ;;
+	*) PATH=$PATH${packages:+:$packages/root/launchers} ;;
 	esac
 }
+
+# Prints the program of the first Python 3.10 or later in the PATH.
+newer_python() (
+	IFS=:
+	for folder in $PATH; do
+		for program in "$folder"/python3 "$folder"/python3.[1-9][0-9]; do
+			found=$("$program" -Ic 'import sys; assert sys.version_info >= (3, 10); print(sys.executable)' 2>/dev/null)
+			[ ! -x "$found" ] || exec printf '%s\n' "$found"
+		done
+	done
+	exit 1
+)
+
+# If python3 is too old, a link to a newer one hides it. If there is no newer one, $old_python is the old version.
+add_python_to_path() {
+	old_python=
+	version=$(python3 -V 2>/dev/null)
+	case $version in
+	'Python 3.'[0-9].*) old_python=$version ;;
+	*) return ;;
+	esac
+	newer=$(newer_python) || return
+	links=$cache/python/$(printf %s "$newer" | cksum | tr ' ' -)
+	mkdir -p "$links" 2>/dev/null && ln -s "$newer" "$links/python3" 2>/dev/null
+	[ -x "$links/python3" ] || return
+	PATH=$links:$PATH
+	old_python=
+}
+
+find_packages
+[ "${1:-}" != --packages ] || exec printf '%s\n' "$packages"
+add_packages_to_path
+add_python_to_path
+if [ "${1:-}" = --path ]; then
+	printf '%s\n' "$PATH"
+	exit
+fi
 
 check_linux
 for what; do

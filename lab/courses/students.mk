@@ -19,6 +19,11 @@ FLAGS  := $(GRADER_FLAGS) -D_GNU_SOURCE -g -I. \
 	$(if $(SAN),-fsanitize=$(SAN)$(comma)undefined -fno-sanitize-recover=all)
 PAGE   := lab/timeline
 
+# The flags in a shell are for other projects: conda's turn assert() off. Only those on make's command line count.
+CPPFLAGS :=
+CFLAGS   :=
+LDFLAGS  :=
+
 # clang fails if its temporary folder does not exist.
 unexport $(foreach name,TMPDIR TEMP TMP,$(shell [ -w "$$$(name)" ] || echo $(name)))
 
@@ -29,7 +34,9 @@ FILE      := $(or $(filter $(GIVEN),$(PRESENT)),$(PRESENT),$(GIVEN))
 OTHER     := $(filter-out $(FILE),$(PRESENT))
 IN_PYTHON := $(filter %.py,$(FILE))
 
-refusal := $(shell CC='$(CC)' sh lab/requirements.sh c $(if $(IN_PYTHON),python))
+export PATH := $(shell sh lab/requirements.sh --path)
+needed  := c $(if $(IN_PYTHON),python) $(if $(filter clean,$(MAKECMDGOALS)),,compiler)
+refusal := $(shell CC='$(CC)' sh lab/requirements.sh $(needed))
 $(if $(refusal),$(error $(refusal)))
 
 # Your file, and the file of the course that this course builds on, if any.

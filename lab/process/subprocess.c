@@ -97,14 +97,26 @@ static void handle(int sig, subprocess_handler *handler, int flags)
 	sigaction(sig, &sa, NULL);
 }
 
+static subprocess_handler *crash_handler;
+
+static void on_crash_signal(int sig, siginfo_t *info, void *context)
+{
+#ifdef __aarch64__
+	if (sig == SIGTRAP) /* see DIVISION_TRAP in lab/toolchain/native.py */
+		sig = SIGFPE;
+#endif
+	crash_handler(sig, info, context);
+}
+
 void subprocess_catch(subprocess_handler *crashed)
 {
 	static const int signals[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP, SIGSYS};
 	static char stack[HANDLER_STACK];
 
+	crash_handler = crashed;
 	sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = sizeof(stack)}, NULL);
 	for (size_t i = 0; i < sizeof(signals) / sizeof(*signals); i++)
-		handle(signals[i], crashed, SA_NODEFER | (int)SA_RESETHAND);
+		handle(signals[i], on_crash_signal, SA_NODEFER | (int)SA_RESETHAND);
 }
 
 void subprocess_every(int clock, double seconds, subprocess_handler *handler)

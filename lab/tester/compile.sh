@@ -55,10 +55,17 @@ for warning in implicit-function-declaration implicit-int int-conversion incompa
 done
 set -- "$@" -fno-lto -c -o "$object" "$source"
 
+# On arm64, a division by zero gives 0: see DIVISION_TRAP in lab/toolchain/native.py.
+case "$(uname -m) $* " in
+*" -fsanitize="*) division_trap= ;;
+aarch64*) division_trap='-fsanitize=integer-divide-by-zero -fsanitize-undefined-trap-on-error' ;;
+*) division_trap= ;;
+esac
+
 # A file may have its own random() or index. The web page has the same two attempts (like_gcc.js).
-if output=$("$@" -D_GNU_SOURCE 2>&1); then
+if output=$("$@" $division_trap -D_GNU_SOURCE 2>&1); then
 	[ -z "$output" ] || printf '%s\n' "$output" >&2
-elif ! "$@" -U_GNU_SOURCE -Werror=implicit-function-declaration 2>/dev/null; then
+elif ! "$@" $division_trap -U_GNU_SOURCE -Werror=implicit-function-declaration 2>/dev/null; then
 	printf '%s\n' "$output" >&2
 	exit 1
 fi

@@ -10,6 +10,7 @@ import pty
 import re
 import signal
 import subprocess
+import sys
 import tempfile
 import unittest
 
@@ -108,6 +109,16 @@ class Flags(Case):
             self.assertRegex(output, r"-I\. .*-DMINE .*-O2 .*-O3 .* raft/ids\.c")
             self.assertRegex(output, r"-O3 -Wl,-z,now -shared")
 
+    def test_a_shells_flags_spare_assertions_and_gdb(self):
+        conda = {"CPPFLAGS": "-DNDEBUG -O2", "CFLAGS": "-O2 -DNDEBUG=1"}
+        plan = self.make("-n", "programs", **conda)
+        self.assertEqual(["raft/raft.c"], unoptimised_sources(plan))
+        self.assertNotRegex(plan, "NDEBUG.* -MMD ")
+        self.assertIn("NDEBUG", self.make("-n", self.object, "CPPFLAGS=-DNDEBUG"))
+
+    def test_a_shells_build_is_not_ours(self):
+        self.assertIn("rm -rf build bin", self.output_of(0, "make", "-n", "clean", BUILD="other"))
+
     def test_only_bin_etcd_is_made_for_gdb(self):
         def unoptimised(goal, *settings):
             return unoptimised_sources(self.make("-n", f"{self.build}/{goal}", *settings))
@@ -173,11 +184,20 @@ class Progress(Case):
 
 
 class Systems(Case):
-    def expect_refusal(self, program, script, words):
-        """With this program in the PATH, each command refuses with one sentence."""
+    def path_with(self, program, script):
+        """Returns: a PATH with this program, and without a second Python."""
         (self.folder / program).write_text("#!/bin/sh\n" + script, encoding="utf-8")
         (self.folder / program).chmod(0o755)
-        path = f"{self.folder}:{os.environ['PATH']}"
+        for place in os.get_exec_path():
+            for other in pathlib.Path(place).absolute().glob("*"):
+                link = self.folder / other.name
+                if not other.name.startswith("python3.") and not os.path.lexists(link):
+                    link.symlink_to(other)
+        return str(self.folder)
+
+    def expect_refusal(self, program, script, words):
+        """With this program in the PATH, each command refuses with one sentence."""
+        path = self.path_with(program, script)
         for command in (["./raftLab_test.sh"], ["./build.sh"], ["make", "test"], ["make"]):
             output = self.output_of(2, *command, PATH=path)
             self.assertRegex(output, rf"\A.*RaftLab needs {words}.*container.*\n\Z")
@@ -198,6 +218,14 @@ class Systems(Case):
 
     def test_an_old_python(self):
         self.expect_refusal("python3", "echo Python 3.9.2", r"Python 3\.10.* 3\.9\.2")
+
+    def test_an_old_python_hides_a_newer_one(self):
+        path = self.path_with("python3", "echo Python 3.9.2")
+        (self.folder / "python3.12").symlink_to(sys.executable)
+        shell = {"PATH": path, "XDG_CACHE_HOME": str(self.folder / "Ada's cache")}
+        self.assertIn("--watch", self.output_of(0, "./raftLab_test.sh", "-h", **shell))
+        rule = "ask: ; @python3 -c 'print(6 * 7)'"
+        self.assertEqual("42\n", self.make("-s", "--eval", rule, "ask", **shell))
 
 
 class IgnoredSigchld(Case):

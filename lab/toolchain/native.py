@@ -19,7 +19,15 @@ BUILD = os.environ.get("BUILD", "build")
 BUILT = TOP / BUILD
 # Settings of an outer make must not affect this build.
 OUTER_SETTINGS = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "SAN", "RAFTLAB_LANG")
-LANGUAGE = ("-std=c11", "-D_GNU_SOURCE")
+# A plain char is signed on x86-64 and in WebAssembly, but unsigned on arm64.
+LANGUAGE = ("-std=c11", "-fsigned-char", "-D_GNU_SOURCE")
+# On arm64, a division by zero gives 0. With these flags it raises SIGTRAP, which our programs
+# report as SIGFPE. They would silence UBSan. lab/tester/compile.sh has the same flags.
+DIVISION_TRAP = (
+    ("-fsanitize=integer-divide-by-zero", "-fsanitize-undefined-trap-on-error")
+    if os.uname().machine == "aarch64"
+    else ()
+)
 # Warnings do not stop a student's build, except those that always mean an error.
 ERRORS = (
     "-Werror=implicit-function-declaration",

@@ -261,6 +261,8 @@ static void child_on_signal(int sig, siginfo_t *info, void *context)
 	enum runner_result result;
 	const char *msg;
 
+	if (sig == SIGTRAP) /* a division by zero: see child_catch() */
+		sig = SIGFPE;
 	if (sig == SIGABRT && child_panic_armed)
 		siglongjmp(child_panic_jump, 1);
 	if (sig == SIGXFSZ) {
@@ -336,6 +338,10 @@ static void child_catch(void)
 	sigaction(SIGBUS, &sa, NULL);
 	sigaction(SIGFPE, &sa, NULL);
 	sigaction(SIGILL, &sa, NULL);
+#ifdef __aarch64__
+	/* This processor divides by zero without a fault, so the lab compiles a trap in. */
+	sigaction(SIGTRAP, &sa, NULL);
+#endif
 }
 
 /* --- running ---------------------------------------------------------------- */

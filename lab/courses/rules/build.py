@@ -20,7 +20,7 @@ AS_OURS = tuple(f"-D{rule.name}=our_{rule.name}" for rule in RULES)
 COMPILE = native.TOP / "lab/tester/compile.sh"
 # Without -fno-pie, an address of the running program would not be one of the file.
 STUDENTS_FLAGS = (
-    *("-std=c11", "-O0", "-g", "-fno-pie", "-fwrapv", "-fno-stack-protector"),
+    *("-std=c11", "-fsigned-char", "-O0", "-g", "-fno-pie", "-fwrapv", "-fno-stack-protector"),
     *("-ffunction-sections", "-fdata-sections"),  # for purity.py
     *("-Wall", "-Werror=return-type"),
 )

@@ -12,6 +12,7 @@ from .events import Fault
 ADAPTER = Path(__file__).resolve().with_name("adapter.c")
 FLAGS = [
     "-std=c11",
+    "-fsigned-char",
     "-D_GNU_SOURCE",
     "-O0",  # for exact lines
     "-gdwarf-4",  # an old addr2line can't read version 5
