@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <grpc/support/log.h>
 #include <grpc/support/time.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "client/endpoint.h"
@@ -27,12 +28,24 @@ static void rpc_tls_certificates(
 		pairs = grpc_tls_identity_pairs_create();
 		grpc_tls_identity_pairs_add_pair(pairs, tls->key, tls->cert);
 	}
+#ifdef HAVE_GRPC_IN_MEMORY_PROVIDER /* it has replaced the static provider; the Makefile looks */
+	provider = grpc_tls_certificate_provider_in_memory_create();
+	if (root) {
+		grpc_tls_certificate_provider_in_memory_set_root_certificate(provider, root);
+		grpc_tls_credentials_options_set_root_certificate_provider(options, provider);
+	}
+	if (tls->cert) {
+		grpc_tls_certificate_provider_in_memory_set_identity_certificate(provider, pairs);
+		grpc_tls_credentials_options_set_identity_certificate_provider(options, provider);
+	}
+#else
 	provider = grpc_tls_certificate_provider_static_data_create(root ? root : "", pairs);
 	grpc_tls_credentials_options_set_certificate_provider(options, provider);
 	if (root)
 		grpc_tls_credentials_options_watch_root_certs(options);
 	if (tls->cert)
 		grpc_tls_credentials_options_watch_identity_key_cert_pairs(options);
+#endif
 	grpc_tls_certificate_provider_release(provider);
 }
 
@@ -68,17 +81,30 @@ enum {
 	RPC_BACKOFF_MAX_MS = 1000,
 };
 
-static void rpc_log_nothing(gpr_log_func_args *args)
+/* Only the environment sets the verbosity in all versions of gRPC, which reads it once. The
+ * commands that `lock` and `watch` start must get the user's value. */
+static void rpc_set_verbosity(const char *level)
 {
-	(void)args;
+	static const char name[] = "GRPC_VERBOSITY";
+	const char *value = getenv(name);
+	char *saved = value ? xstrdup(value) : NULL;
+
+	setenv(name, level, 1);
+	gpr_log_verbosity_init();
+	if (saved)
+		setenv(name, saved, 1);
+	else
+		unsetenv(name);
+	free(saved);
 }
 
 void rpc_init(bool verbose)
 {
-	if (verbose)
-		gpr_set_log_verbosity(GPR_LOG_SEVERITY_DEBUG);
-	else
-		gpr_set_log_function(rpc_log_nothing);
+	static bool has_started; /* then gRPC has threads, which may read the environment */
+
+	if (!has_started)
+		rpc_set_verbosity(verbose ? "DEBUG" : "NONE");
+	has_started = true;
 	grpc_init();
 }
 

@@ -57,10 +57,10 @@ static const char *cert_names(struct pool *p, const SSL *ssl)
  * in the text. */
 static const char *diagnose_dates(struct pool *p, const X509 *cert, const char *whose)
 {
-	if (X509_cmp_current_time(X509_get0_notAfter(cert)) < 0)
+	if (ASN1_TIME_cmp_time_t(X509_get0_notAfter(cert), time(NULL) + 1) == -1)
 		return pool_printf(p, "%s certificate expired on %s. Replace it.", whose,
 			cert_time_text(p, X509_get0_notAfter(cert)));
-	if (X509_cmp_current_time(X509_get0_notBefore(cert)) > 0)
+	if (ASN1_TIME_cmp_time_t(X509_get0_notBefore(cert), time(NULL)) == 1)
 		return pool_printf(p,
 			"%s certificate is not valid before %s. Check the clock of this machine.",
 			whose, cert_time_text(p, X509_get0_notBefore(cert)));

@@ -4,6 +4,9 @@
 #define CLIENT_TLS_VERIFIER_H
 
 #include <grpc/grpc_security.h>
+#if __has_include(<grpc/credentials.h>) /* newer versions have moved declarations there */
+#include <grpc/credentials.h>
+#endif
 
 /* gRPC's error text contains this if the verifier has refused a server. */
 #define TLS_VERIFIER_REFUSAL "tls: failed to verify certificate"

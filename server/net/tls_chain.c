@@ -38,7 +38,11 @@ static X509 *last_of(const STACK_OF(X509) * chain)
 
 /* Makes OpenSSL follow our chain. By itself it requires matching key identifiers, which are only
  * hints to Go. They may name the serial number that an authority had before its renewal. */
+#if OPENSSL_VERSION_MAJOR >= 4
+static int is_next_in_chain(X509_STORE_CTX *ctx, const X509 *cert, const X509 *issuer)
+#else
 static int is_next_in_chain(X509_STORE_CTX *ctx, X509 *cert, X509 *issuer)
+#endif
 {
 	const STACK_OF(X509) *chain = X509_STORE_CTX_get0_untrusted(ctx);
 

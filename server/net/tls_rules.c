@@ -323,7 +323,8 @@ static int certificate_fault(X509 *cert, uint32_t purpose)
 	if (!has_usable_key(cert))
 		return TLS_ERR_KEY;
 	for (int i = 0; i < X509_get_ext_count(cert); i++) {
-		X509_EXTENSION *extension = X509_get_ext(cert, i);
+		/* OpenSSL 4 returns it as const, but version 3 can't read a const one. */
+		X509_EXTENSION *extension = (X509_EXTENSION *)X509_get_ext(cert, i);
 		if (X509_EXTENSION_get_critical(extension) && !is_handled(extension))
 			return X509_V_ERR_UNHANDLED_CRITICAL_EXTENSION;
 	}

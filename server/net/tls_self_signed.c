@@ -58,10 +58,12 @@ static X509 *make_certificate(EVP_PKEY *key, const struct config_urls *urls, uns
 	X509_set_version(cert, X509_VERSION_3);
 	X509_gmtime_adj(X509_getm_notBefore(cert), 0);
 	X509_time_adj_ex(X509_getm_notAfter(cert), (int)(years * 365), 0, NULL);
-	X509_NAME *name = X509_get_subject_name(cert);
+	X509_NAME *name = X509_NAME_new();
 	X509_NAME_add_entry_by_txt(
 		name, "O", MBSTRING_ASC, (const unsigned char *)"etcd", -1, -1, 0);
+	X509_set_subject_name(cert, name);
 	X509_set_issuer_name(cert, name);
+	X509_NAME_free(name);
 	X509_set_pubkey(cert, key);
 	add_extension(cert, NID_basic_constraints, "critical,CA:FALSE");
 	add_extension(cert, NID_key_usage, "critical,digitalSignature,keyEncipherment");

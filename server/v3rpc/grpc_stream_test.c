@@ -5,6 +5,9 @@
 #include <grpc/grpc.h>
 #include <grpc/grpc_posix.h>
 #include <grpc/grpc_security.h>
+#if __has_include(<grpc/credentials.h>) /* newer versions have moved declarations there */
+#include <grpc/credentials.h>
+#endif
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
