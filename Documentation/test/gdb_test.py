@@ -115,6 +115,9 @@ def printed(top, start, steps):
 def check(top, start, steps):
     """(passed, failed) of a session."""
     output = printed(top, start, steps)
+    if "cannot record on this processor" in output:  # lab/student/gdb_step_test.py tests that case
+        print("skip %s: gdb cannot record on this processor" % start)
+        return 0, 0
     text, failed = MARK % 0 + "\n" + output, 0
     for number, (command, expected, *prompt) in enumerate(steps):
         begin, end = MARK % number + "\n", "\n" + MARK % (number + 1)

@@ -15,6 +15,15 @@ from lab.base.suite import TOP
 MISTAKE = "r->vote += 70;"
 # After Election Step5, the given code changes the vote once more.
 RECIPE = "disable 1\ncontinue\nwatch -l r->vote\nreverse-continue\nreverse-continue\nquit\n"
+# Where gdb cannot record, you go back first. A watchpoint then stops after the line.
+WITHOUT_RECORDING = "disable 1\ncontinue\nreverse-continue\nwatch -l r->vote\ncontinue\nquit\n"
+
+
+def session(top, step, typed):
+    command = ["sh", "raftLab_test.sh", "gdb", step]
+    return subprocess.check_output(
+        command, cwd=top, input=typed, stderr=subprocess.STDOUT, text=True, timeout=600
+    )
 
 
 class Backwards(unittest.TestCase):
@@ -34,12 +43,17 @@ class Backwards(unittest.TestCase):
             begin = text.index("*/", text.index(f"/* RaftLab {name}:"))
             end = text.index(f"/* RaftLab {name} end")
             (top / "raft/raft.c").write_text(f"{text[:begin]}*/\n{MISTAKE}\n{text[end:]}")
-            command = ["sh", "raftLab_test.sh", "gdb", step]
-            output = subprocess.check_output(
-                command, cwd=top, input=RECIPE, stderr=subprocess.STDOUT, text=True, timeout=600
-            )
+            output = session(top, step, RECIPE)
             with self.subTest(step):
-                self.assertIn(MISTAKE, output.partition("Old value")[2], output)
+                if "cannot record on this processor" in output:
+                    self.check_repeated_run(session(top, step, WITHOUT_RECORDING))
+                else:
+                    self.assertIn(MISTAKE, output.partition("Old value")[2], output)
+
+    def check_repeated_run(self, output):
+        self.assertIn(MISTAKE, output.partition("The test ran again")[2], output)
+        old, new = re.findall(r"(?:Old|New) value = (\d+)", output)
+        self.assertEqual(int(old) + 70, int(new), output)
 
 
 if __name__ == "__main__":
