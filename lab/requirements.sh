@@ -10,6 +10,11 @@
 
 cache=${XDG_CACHE_HOME:-${HOME:-}/.cache}/raftlab
 
+answer() {
+	printf '%s\n' "$1"
+	exit 0
+}
+
 # refuse ENGLISH CHINESE
 refuse() {
 	case ${RAFTLAB_LANG:-${LC_ALL:-${LC_MESSAGES:-${LANG:-}}}} in
@@ -72,7 +77,7 @@ newer_python() (
 	for folder in $PATH; do
 		for program in "$folder"/python3 "$folder"/python3.[1-9][0-9]; do
 			found=$("$program" -Ic 'import sys; assert sys.version_info >= (3, 10); print(sys.executable)' 2>/dev/null)
-			[ ! -x "$found" ] || exec printf '%s\n' "$found"
+			[ ! -x "$found" ] || answer "$found"
 		done
 	done
 	exit 1
@@ -95,13 +100,10 @@ add_python_to_path() {
 }
 
 find_packages
-[ "${1:-}" != --packages ] || exec printf '%s\n' "$packages"
+[ "${1:-}" != --packages ] || answer "$packages"
 add_packages_to_path
 add_python_to_path
-if [ "${1:-}" = --path ]; then
-	printf '%s\n' "$PATH"
-	exit
-fi
+[ "${1:-}" != --path ] || answer "$PATH"
 
 check_linux
 for what; do

@@ -28,6 +28,11 @@ completion() { # completion PROGRAM SHELL FILE
 	put 644 "$share/$3" <"$scratch"
 }
 
+# Succeeds if a program loads libraries that build.sh has unpacked into a user's cache.
+needs_cache() {
+	grep -qsaE '/raftlab/packages/[^/]+/root/usr/lib/' "$bin/$1" "${OPTIMISED:-$bin}/$1"
+}
+
 add() {
 	from=${OPTIMISED:-$bin}
 	[ -x "$from/$1" ] || from=$bin
@@ -84,6 +89,14 @@ remove() {
 	prune "$share" bash-completion/completions zsh/site-functions fish/vendor_completions.d
 	prune "$share/man" man1
 }
+
+for program; do
+	if [ -z "${REMOVE:-}" ] && needs_cache "$program"; then
+		echo "install: $bin/$program needs libraries in a user's cache, which may be deleted at any time." >&2
+		echo "Let root install them (sudo ./build.sh --deps), and type the command again. Or use the programs in $bin/." >&2
+		exit 1
+	fi
+done
 
 scratch=$(mktemp)
 trap 'rm -f "$scratch"' EXIT

@@ -149,10 +149,20 @@ def users_node() -> str:
     return os.fsdecode(ran.stdout).strip() if ran.returncode == 0 else ""
 
 
-def make_path(folder: str, groups: list[str]) -> bool:
-    """Fills a folder with links to the programs. Returns: False on a system without dpkg, where
-    nothing is known."""
+def has_debians_tools(groups: list[str]) -> bool:
+    """Whether dpkg has installed all of these groups, and no other toolchain hides it."""
     if not is_debian():
+        return False
+    wanted = output("sh", "build.sh", "--list", *groups).split()
+    present = {name.partition(":")[0] for name in packages_of(*groups)}
+    tools = [os.path.realpath(shutil.which(name) or "") for name in ("cc", "protoc")]
+    return present.issuperset(wanted) and all(path.startswith("/usr/bin/") for path in tools)
+
+
+def make_path(folder: str, groups: list[str]) -> bool:
+    """Fills a folder with links to the programs. Returns: False if the tools come from elsewhere
+    than dpkg, so that nothing is known."""
+    if not has_debians_tools(groups):
         return False
     found = programs(groups)
     # The user's Python. Its name in the PATH may be a wrapper that needs the rest of that PATH.

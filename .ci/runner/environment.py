@@ -16,7 +16,7 @@ CORES = len(os.sched_getaffinity(0))
 # A suite that runs make or the compiler must build as the outer make has.
 BUILD_VARIABLES = re.compile(
     r"PATH|CC|CXX|AR|OBJCOPY|OPT|WERROR|(C|CPP|LD|MAKE)FLAGS|MAKELEVEL|(SIMULATION_)?BUILD"
-    r"|CPATH|(LD_)?LIBRARY_PATH|PKG_CONFIG_PATH|LLVM_PROFILE_FILE"
+    r"|CPATH|(LD_)?LIBRARY_PATH|PKG_CONFIG_PATH|LLVM_PROFILE_FILE|RAFTLAB_PACKAGES"
 )
 # Documentation/testing.md explains these.
 TEST_VARIABLES = re.compile(r"GATE|SEED|REAL|WHOLE|RAFTLAB_CONFORMANCE")

@@ -35,7 +35,7 @@ def main(command: str, args: Sequence[str], lang: str, course: Any) -> int:
     if options.command != "test":
         raise command_line.no_step(args[0], course.table, lang)
     if not debugger.is_there():
-        screen.show(say(lang, "tools-missing", tools="gdb", packages="gdb"))
+        screen.show(say(lang, "gdb-missing"))
         return 2
 
     try:

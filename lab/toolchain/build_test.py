@@ -228,6 +228,34 @@ class Systems(Case):
         self.assertEqual("42\n", self.make("-s", "--eval", rule, "ask", **shell))
 
 
+class Packages(Case):
+    """.ci/machines/no_root_test.sh tests the download for a user without root."""
+
+    def deps(self, status, *groups, dpkg, **variables):
+        scripts = {"dpkg-query": dpkg, "id": "echo 1000", "sudo": "exit 1", "apt-get": "exit 100"}
+        for name, script in scripts.items():
+            (self.folder / name).write_text(f"#!/bin/sh\n{script}\n", encoding="ascii")
+            (self.folder / name).chmod(0o755)
+        variables["PATH"] = f"{self.folder}:{os.environ['PATH']}"
+        return self.output_of(status, "sh", "build.sh", "--deps", *groups, **variables)
+
+    def without_lmdb(self):
+        (self.folder / "lmdb.h").write_text("#error\n", encoding="ascii")
+        return {"CPATH": str(self.folder)}
+
+    def test_libraries_that_work_need_no_dpkg(self):
+        self.assertEqual("", self.deps(0, "test", dpkg="exit 1"))
+
+    def test_a_library_that_apt_cannot_bring_is_named(self):
+        output = self.deps(1, dpkg="echo install ok installed", **self.without_lmdb())
+        self.assertEqual(["lmdb.h"], re.findall("<(.*)>", output))
+        self.assertIn("lab/environment.yml", output)
+
+    def test_other_packages_need_root(self):
+        output = self.deps(1, "playground", dpkg="exit 1")
+        self.assertRegex(output, r"apt-get install .* wasi-libc \n\Z")
+
+
 class IgnoredSigchld(Case):
     """A program can inherit an ignored SIGCHLD. Then wait() reports no exit status."""
 

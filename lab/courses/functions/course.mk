@@ -14,7 +14,7 @@ FUNCTIONS_RAFT := $(filter-out $(shell sed -n 's/^file //p' lab/courses/function
 FUNCTIONS_O := $(call objects,$(FUNCTIONS_SIM) $(filter lab/courses/functions/%,$(LAB_C)) $(FUNCTIONS_TESTS) \
 	$(filter-out raft/test/datadriven/%,$(call plain,$(RTEST_C))))
 # Students read the variables of a failed test in gdb. -Og would lose them.
-$(filter %_test.o,$(FUNCTIONS_O)): EXTRA = -O0
+$(filter %_test.o,$(FUNCTIONS_O)): EXTRA = $(UNOPTIMISED)
 $(B)/functions_base.o: $(LABKIT_O) $(FUNCTIONS_O) $(call objects,$(FUNCTIONS_RAFT))
 	$(call say,LINK,$@)$(CC) -nostdlib -r $(if $(RAFT_LTO),-flinker-output=nolto-rel) -o $@ $^
 

@@ -2,7 +2,9 @@
 """`make cluster`: three bin/etcd on a student's rules. The server is compiled once, in a temporary
 tree. Each start only links it to the rules."""
 
+import os
 import re
+import shlex
 import shutil
 import signal
 import subprocess
@@ -21,17 +23,31 @@ PARTS = ("obj/server/main.o", "obj/version.o", "libserver.a")
 RAFT = "raft.o"  # libraft with its hooks, without rules
 
 
+def get_libraries(files: Files) -> list[str]:
+    """Lets build.sh get the libraries that are missing. Returns: the flags to link with them."""
+    with tempfile.TemporaryDirectory(prefix="raftlab.") as tree:
+        write_out({name: data for name, data in files.items() if name.endswith(".sh")}, Path(tree))
+        if subprocess.run(["sh", "build.sh", "--deps", "build"], cwd=tree, check=False).returncode:
+            raise NotBuilt("")  # build.sh has named the missing packages
+        answer = subprocess.check_output(["sh", "build.sh", "--unpacked"], cwd=tree)
+
+    flags = shlex.split(os.environ.get("LDFLAGS", ""))
+    if unpacked := os.fsdecode(answer).removesuffix("\n"):
+        flags.append(f"@{unpacked}/link.flags")
+    return flags
+
+
 def server_base(files: Files, folder: Path, waiting: Callable[[], None]) -> Path:
     """A folder with etcdctl, and with all parts of etcd but the rules."""
 
     def make(tree: Path, products: Path) -> None:
         waiting()
         env = native.ENV | {"BUILD": "build"}
-        if subprocess.run(["sh", "build.sh", "--deps", "build"], cwd=tree, check=False).returncode:
-            raise NotBuilt("")  # build.sh has named the missing packages
+        env["CFLAGS"] = env.get("CFLAGS", "") + " -O0 -g0 -U_FORTIFY_SOURCE"
+        get_libraries(files)
 
         targets = ["bin/etcdctl", "build/libraft.o", *(f"build/{part}" for part in PARTS)]
-        command = ["make", "-s", f"-j{native.jobs()}", "OPT=-O0", "CFLAGS=-g0", *targets]
+        command = ["make", "-s", f"-j{native.jobs()}", "OPT=-O0", *targets]
         done = subprocess.run(command, cwd=tree, env=env, capture_output=True, check=False)
         if done.returncode:
             raise NotBuilt(done.stderr.decode(errors="replace"))
@@ -47,7 +63,7 @@ def server_base(files: Files, folder: Path, waiting: Callable[[], None]) -> Path
 def link(files: Files, base: Path, folder: Path) -> None:
     """Makes etcd and etcdctl in a folder that has rules.o."""
     libraries = re.findall(r"^SERVER_LIBS := (.*)", files["Makefile"].decode(), re.M)[0].split()
-    libraries.append("-lm")
+    libraries += get_libraries(files)
     parts = [base / RAFT, *(base / Path(part).name for part in PARTS)]
     build.run(
         *native.compiler(), "-no-pie", "-o", "etcd", "rules.o", *parts, *libraries, cwd=folder

@@ -26,6 +26,7 @@ MODULES = (
 OF_COURSE = (*(f"{name}.py" for name in MODULES), HEADER, "runs.txt", "hints.en.md", "hints.zh.md")
 OF_TREE = (
     "lab/base/layout.py",
+    "lab/environment.yml",
     "lab/requirements.sh",
     "lab/tester/compile.sh",
     "lab/toolchain/components.py",

@@ -106,15 +106,24 @@ other_is_not_hidden() {
 		"$@" "$prefix" lib "libraft.so.$abi" 2>"$scratch/said" && grep -q "^Note: " "$scratch/said"
 }
 
+command -v pkg-config >/dev/null || {
+	echo "skipped: pkg-config is not installed"
+	echo "0 passed, 0 failed"
+	exit
+}
 check "make install-libraft into a stage" stage
 check "make install-libraft" make_install
 export PKG_CONFIG_PATH="$lib/pkgconfig"
 cc=${CC:-cc} cxx=${CXX:-c++}
 check "build with the shared library" build program "$cc -std=c11"
 check "run with the shared library" shared program
-check "build as C++11" build cxx11 "$cxx -x c++ -std=c++11"
-check "run what C++ has built" shared cxx11
-check "build as C++20" build cxx20 "$cxx -x c++ -std=c++20 -Wpedantic"
+if command -v "${cxx%% *}" >/dev/null; then
+	check "build as C++11" build cxx11 "$cxx -x c++ -std=c++11"
+	check "run what C++ has built" shared cxx11
+	check "build as C++20" build cxx20 "$cxx -x c++ -std=c++20 -Wpedantic"
+else
+	echo "skipped: $cxx is not installed"
+fi
 mkdir "$scratch/next.static" && mv "$lib"/libraft.so* "$scratch/next.static"
 check "build with the static library" build static "$cc" --static
 check "run with the static library" "$scratch/static"

@@ -53,6 +53,8 @@ def write_script(path, body):
 
 @testlib.slow
 def test_install_and_uninstall():
+    if run("sh", "build.sh", "--unpacked"):
+        testlib.skip("make install needs installed libraries, and these are in the user's cache")
     with tempfile.TemporaryDirectory(prefix="raftlab ") as stage:
         where = ["DESTDIR=" + stage, "PREFIX=/my place", "PROGRAMS=" + " ".join(PROGRAMS)]
         for _ in range(2):  # the second time, over an existing installation
@@ -166,7 +168,7 @@ def test_installing_packages_waits_for_the_lock_of_apt():
         for name, script in scripts.items():
             write_script(Path(place, name), script)
 
-        run("env", "PATH=%s:%s" % (place, os.environ["PATH"]), "./build.sh", "--deps", "lab")
+        run("env", "PATH=%s:%s" % (place, os.environ["PATH"]), "./build.sh", "--deps", "faults")
         commands = [re.search("install|update", line)[0] for line in text(log).splitlines()]
         equal(["install", "install", "update", "update", "install"], commands)
 
