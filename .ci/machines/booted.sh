@@ -3,7 +3,8 @@
 # To be sourced: Debians of their own, in which systemd is booted. A machine is a layer over a root
 # that debootstrap has made once. While it runs, it has no network but its own loopback.
 #
-#	needs TOOL...              end this test, and say why, where no machine can be made
+#	skip REASON                end this test, and say why
+#	needs TOOL...              skip it where no machine can be made
 #	check NAME COMMAND...      a check: it counts in $passed or $failed, which shows what it said
 #	this_tree                  the files of this tree, committed or not, as a tar
 #	$use_installed BIN         a command for a machine in which add_checks DIR has put installed.sh
@@ -21,16 +22,17 @@ clean='env -i HOME=/root LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive
 
 passed=0 failed=0
 
-needs() {
-	why=
-	[ "$(id -u)" = 0 ] || why="a system can only be made by root"
-	for tool; do
-		command -v "$tool" >/dev/null || why=${why:-"$tool is not installed (./build.sh --deps test-all)"}
-	done
-	[ "$why" ] || return 0
-	echo "skipped: $why"
+skip() {
+	echo "skipped: $1"
 	echo "0 passed, 0 failed"
 	exit
+}
+
+needs() {
+	[ "$(id -u)" = 0 ] || skip "a system can only be made by root"
+	for tool; do
+		command -v "$tool" >/dev/null || skip "$tool is not installed (./build.sh --deps test-all)"
+	done
 }
 
 check() {

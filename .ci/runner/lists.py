@@ -17,7 +17,7 @@ PARTS = (
     *("raft", "server", "sanitizers", "clock", "clusters", "faults"),
     *("lab", "courses", "banks"),
     *("pages", "site", "site-verdicts", "site-python", "engines"),
-    *("bookworm", "trixie", "machines"),
+    *("bookworm", "trixie", "no-root", "conda", "arm64", "machines"),
 )
 UNIT_TESTS = {
     "server_test": "server",
@@ -121,6 +121,10 @@ def checker_suite(build: Build, name: str, options: str) -> Suite:
     return Suite(f"raft_checker: {name}", f"{checker} {options}", (checker,), "raft")
 
 
+def three_nodes(build: Build) -> Suite:
+    return checker_suite(build, "one fault, three nodes", "--nodes=3 --sample=108")
+
+
 def make_suite(target: str, area: str, *needs: str, arguments: str = "") -> Suite:
     return Suite(target, f"make -s {target} {arguments}".rstrip(), needs, area)
 
@@ -202,7 +206,7 @@ def test_ci(build: Build) -> list[Suite]:
         *unit_suites(build, "", "sim_test", "labkit_test"),
         installed_library(build),
         checker_suite(build, "random runs", "--nodes=5 --walks=15000 --seed=$SEED"),
-        checker_suite(build, "one fault", "--nodes=3 --sample=108"),
+        three_nodes(build),
         Suite("raft_checker: a known fault", finds, (checker,), "raft"),
     ]
     sanitized = gate_under_asan()
@@ -291,7 +295,7 @@ def raft_suites(build: Build) -> list[Suite]:
         "raft",
         make_suite("check-mutations", "tree", "tests"),
         checker_suite(build, "one fault", "--nodes=4 --sample=36"),
-        checker_suite(build, "one fault, three nodes", "--nodes=3 --sample=108"),
+        three_nodes(build),
         checker_suite(build, "two faults", "--nodes=2 --faults=2 --sample=54"),
         checker_suite(build, "random runs", "--nodes=5 --walks=300000 --seed=$SEED"),
         LINT,
@@ -330,6 +334,12 @@ def machine_suites() -> list[Suite]:
             Suite(f"Debian packages: {release}", packages),
             exclusive=True,
         )
+    for part, name, script in (
+        ("no-root", "a Debian without root", "no_root_test.sh"),
+        ("conda", "an activated conda environment", "conda_test.sh"),
+        ("arm64", "an emulated arm64", "arm64_test.sh"),
+    ):
+        suites += in_part(part, Suite(name, f"sh .ci/machines/{script}"), exclusive=True)
     # The first one fetches the Python 3.10 that the second uses.
     compilers = "python3 -B -m lab.toolchain.toolchains_test"
     return suites + in_part(

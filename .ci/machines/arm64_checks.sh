@@ -1,0 +1,85 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+#
+# arm64_checks.sh NAME runs check_NAME in the guest of arm64_test.sh, and stops at the first command that fails.
+# It writes /share/NAME.log, and /share/NAME.passed. The longest checks come first.
+exec >"/share/$1.log" 2>&1
+set -eux
+tree=$HOME/tree
+said=$HOME/$1.said
+
+# says PATTERN COMMAND...: the command prints the pattern, whatever its status.
+says() {
+	pattern=$1
+	shift
+	"$@" >"$said" 2>&1 || true
+	cat "$said"
+	grep -qE "$pattern" "$said"
+}
+
+# edited SOLUTION SED_SCRIPT prints a file of the tree, which the script must change.
+edited() {
+	sed "$2" "$tree/$1" | tee "$said"
+	! cmp -s "$said" "$tree/$1"
+}
+
+check_server() {
+	cd "$tree"
+	[ "$(getconf PAGESIZE)" = 16384 ]
+	sh server/demo.sh bin
+	for suite in raft server client; do
+		GATE=1 build/${suite}_test --skip-slow --timeout=1200
+	done
+}
+
+check_blanks() {
+	cd blanks
+	cp "$tree/raft/raft.c" raft/
+	./raftLab_test.sh
+
+	edited raft/raft.c 's|^\tr->vote = r->id;$|r->vote = r->id + r->id / r->lead;|' >raft/raft.c
+	says 'Floating point exception' ./raftLab_test.sh e3
+
+	# The blank raises the term. After going back, it must be the old one.
+	edited raft/raft.c '/^\tr->vote = r->id;$/d' >raft/raft.c
+	printf '%s\n' 'set $before = r->term' 'disable 1' continue reverse-continue 'print r->term == $before' quit |
+		says '\$1 = 1' ./raftLab_test.sh gdb e3
+	grep -q 'The test ran again' "$said"
+}
+
+check_functions() {
+	cd functions
+	for file in $(sed -n 's/^file //p' "$tree/lab/courses/functions/course.txt"); do
+		cp "$tree/$file" "$file"
+	done
+	./raftLab_test.sh
+}
+
+check_figure2() {
+	cd figure2
+	solution=lab/courses/figure2/figure2.c
+	edited $solution '/r->voted_for = r->me;/a { volatile char nobody = -1; if (nobody != -1) abort(); }' >figure2.c
+	make 3A SEEDS=1
+
+	edited $solution '/r->voted_for = r->me;/a { volatile int none = 0; r->voted_for += r->me / none; }' >figure2.c
+	says 'Floating point exception|by zero' make TestInitialElection3A SEEDS=1
+	grep -q '^0 passed, 1 failed' "$said"
+}
+
+check_store() {
+	cd store
+	cp "$tree/lab/courses/store/store.c" .
+	make TestStoreDo SEEDS=1
+}
+
+check_rules() {
+	cd rules
+	cp "$tree/lab/courses/rules/rules.c" .
+	./raftLab_test.sh
+
+	edited lab/courses/rules/rules.c 's|return its_term > my_term;|return its_term / my_term > 0 \|\| !my_term;|' >rules.c
+	says 'divides by zero' ./raftLab_test.sh 2
+}
+
+"check_$1"
+: >"/share/$1.passed"

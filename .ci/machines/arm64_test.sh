@@ -1,0 +1,59 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+#
+# arm64_test.sh [CHECK...] runs the checks of arm64_checks.sh on an emulated arm64 with pages of 16 KiB. The guest
+# compiles the courses itself, and clang cross-compiles the server. The guest stays in ~/.cache/raftlab (2 GB).
+set -u
+CDPATH= cd "$(dirname "$0")/../.."
+. .ci/machines/booted.sh
+needs qemu-system-aarch64 apt-get mke2fs cpio depmod xzcat clang ld.lld llvm-ar llvm-objcopy
+. .ci/machines/arm64_guest.sh
+
+release=arm64
+build=build/arm64
+scratch=$(mktemp -d /var/tmp/raftlab-XXXXXX)
+trap 'rm -rf "$scratch"' EXIT
+trap 'exit 1' HUP INT TERM
+
+cross_compile() {
+	ln -sfn "$guest/root" $build/root &&
+		make -s -j"$(nproc)" BUILD=$build SAN= OPT=-O1 CFLAGS=-g0 CPPFLAGS= LDFLAGS= AR=llvm-ar OBJCOPY=llvm-objcopy \
+			CC="clang --target=aarch64-linux-gnu --sysroot=$build/root -fuse-ld=lld -Qunused-arguments" \
+			programs $build/raft_test $build/server_test $build/client_test
+}
+
+# The guest's home gets the tree with its programs, and a student's folder for each course.
+pack_home() {
+	home=$scratch/home
+	mkdir -p "$home/tree/build" && this_tree | tar -x -C "$home/tree" &&
+		cp -r $build/bin "$home/tree" && cp $build/*_test "$home/tree/build" || return
+	for course in $courses; do
+		sh raftLab_test.sh start "$course" "$home/$course" || return
+	done
+	tar -cf "$scratch/home.tar" -C "$home" .
+}
+
+# Shows the log of a check of the guest.
+has_passed() {
+	cat "$scratch/$1.log" || cat "$scratch/console"
+	[ -e "$scratch/$1.passed" ]
+}
+
+make_guest >"$scratch/guest.log" 2>&1
+[ ! -e "$guest/complete" ] || : >"$scratch/guest.passed"
+mkdir -p $build
+check "the guest" has_passed guest
+[ $failed != 0 ] || check "the server is cross-compiled" cross_compile
+[ $failed != 0 ] || check "the students' folders" pack_home
+if [ $failed = 0 ]; then
+	checks=${*:-$(sed -n 's/^check_\(.*\)() {$/\1/p' .ci/machines/arm64_checks.sh | xargs)}
+	echo "tar -xf /share/home.tar && echo $checks | xargs -n 1 -P 2 sh tree/.ci/machines/arm64_checks.sh" >"$scratch/command"
+	chmod 644 "$scratch/home.tar" "$scratch/command"
+	chown 1000 "$scratch"
+	run_guest "$scratch" 6000 >"$scratch/console" 2>&1
+	for one in $checks; do
+		check "$one" has_passed "$one"
+	done
+fi
+echo "$passed passed, $failed failed"
+[ $failed -eq 0 ]
