@@ -6,6 +6,7 @@ set -eu
 bin=$1
 # The user's variables are meant for another etcd.
 unset $(env | LC_ALL=C sed -n 's/^\(ETCD\(CTL\)\{0,1\}_[A-Za-z0-9_]*\)=.*/\1/p')
+export ETCDCTL_DIAL_TIMEOUT=60s # an emulated processor needs seconds for a connection
 dir=$(mktemp -d 2>/dev/null || mktemp -d "$bin/demo.XXXXXX")
 pid=
 trap '[ -z "$pid" ] || kill "$pid" 2>/dev/null || true; wait; rm -rf "$dir"' EXIT
@@ -38,7 +39,7 @@ for try in 1 2 3 4 5 6 7 8 9 10; do
 			exit 1
 		fi
 		if grep -q 'serving client traffic' "$dir/log"; then
-			reason=$("$bin/etcdctl" --endpoints $client --command-timeout 1s endpoint health 2>&1) && break 2
+			reason=$("$bin/etcdctl" --endpoints $client --command-timeout $((seconds + 1))s endpoint health 2>&1) && break 2
 		else
 			reason=$(tail -n 1 "$dir/log")
 		fi
@@ -60,7 +61,7 @@ done
 
 say "$bin/etcd --data-dir $dir/data --listen-client-urls $client --advertise-client-urls $client ..."
 echo "started, process $pid"
-export ETCDCTL_ENDPOINTS=$client
+export ETCDCTL_ENDPOINTS=$client ETCDCTL_COMMAND_TIMEOUT=60s
 say "$bin/etcdctl put greeting 'hello, raft'"
 "$bin/etcdctl" put greeting 'hello, raft'
 say "$bin/etcdctl get greeting"
