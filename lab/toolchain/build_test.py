@@ -150,8 +150,17 @@ class Flags(Case):
 
 
 class Help(Case):
+    def test_the_usual_targets_fit_one_screen(self):
+        usual = self.make("-s", "help")
+        self.assertLess(usual.count("\n"), 24)
+        self.assertLessEqual(max(map(len, usual.splitlines())), 80)
+        targets = re.findall(r"^make (\S+)", usual, re.M)
+        self.assertEqual(["demo", "test"], targets[:2])
+        listed = re.findall(r"^  (\S+)", self.make("-s", "help-all"), re.M)
+        self.assertEqual({"help-all"}, set(targets) - set(listed))
+
     def test_it_fits_and_names_the_lab(self):
-        output = self.make("-s", "help")
+        output = self.make("-s", "help-all")
         self.assertEqual([], [line for line in output.splitlines() if len(line) > 100])
         self.assertIn("\n  ./raftLab_test.sh  ", output)
         is_teachers_tree = not (TOP / "lab/HANDOUT").exists()
