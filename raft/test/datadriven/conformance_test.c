@@ -84,6 +84,6 @@ TEST_TIMEOUT(conformance_shared_scripts, 60)
 	if (is_directory(path))
 		run_scripts(path);
 	else
-		runner_warn("skipped conformance_shared_scripts: there is no ../shared/conformance, "
-			    "nor does RAFTLAB_CONFORMANCE name one");
+		runner_warn("skipped conformance_shared_scripts: set RAFTLAB_CONFORMANCE to "
+			    "a folder with etcd's own scripts");
 }
