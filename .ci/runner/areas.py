@@ -90,6 +90,11 @@ def area_of(path: str) -> str:
     return ""
 
 
+def is_prose(path: str) -> bool:
+    """Whether a file is a page of the manual. The texts of a course are not: programs read them."""
+    return path.endswith(".md") and area_of(path) == "manual"
+
+
 def with_lower(name: str) -> set[str]:
     """An area, and all areas below it."""
     return {name}.union(*map(with_lower, AREAS[name].below))

@@ -125,10 +125,16 @@ class Inputs:
     def files_of(self, suite: Suite) -> list[File]:
         named = [word for word in (suite.area, *suite.reads) if word in areas.AREAS]
         wanted = {""}.union(*map(areas.with_lower, named))
-        if "tree" in wanted:
-            return self.files
-
         paths = tuple(word for word in suite.reads if word not in areas.AREAS)
+        if "tree" in wanted and "manual" in named:
+            return self.files
+        if "tree" in wanted:
+            return [
+                file
+                for file in self.files
+                if not areas.is_prose(file.path) or file.path.startswith(paths)
+            ]
+
         found = []
         for file in self.files:
             is_in_area = areas.area_of(file.path) in wanted and not self.is_private(file.path)

@@ -163,11 +163,11 @@ def small_suites(build: Build) -> list[Suite]:
     ]
 
 
-LINT = make_suite("lint", "tree", "proto-headers")
+LINT = replace(make_suite("lint", "tree", "proto-headers"), reads=("manual",))
 
 
 def check_lab(*needs: str) -> Suite:
-    return replace(make_suite("check-lab", "lab", *needs), reads=("tree",))
+    return replace(make_suite("check-lab", "lab", *needs), reads=("tree", "manual"))
 
 
 # --- the lists ----------------------------------------------------------------------------------

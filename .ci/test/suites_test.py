@@ -212,6 +212,14 @@ class Memory(Case):
             self.write(name, "edited")
             self.assertEqual(expected, self.ran("--continue"), name)
 
+    def test_prose_repeats_only_the_manuals_suites(self):
+        self.suites += [self.toy("manual", "area=manual"), self.toy("tree", "area=tree")]
+        self.ran()
+        self.write("README.md", "edited")
+        self.assertEqual(["manual"], self.ran("--continue"))
+        self.write("lab/hints.md", "edited")
+        self.assertEqual(["lab", "manual", "tree"], self.ran("--continue"))
+
     def test_a_suite_that_is_imported_counts_for_its_area(self):
         self.write("server/b_test.py", "from server.a_test import helper\n")
         self.ran()
