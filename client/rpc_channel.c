@@ -16,33 +16,40 @@
 /* The library exports this, but not all versions declare it. */
 grpc_channel_credentials *grpc_tls_credentials_create(grpc_tls_credentials_options *options);
 
-static void rpc_tls_certificates(
-	grpc_tls_credentials_options *options, const struct rpc_tls *tls, const char *root)
+/* gRPC insists on an authority, although only our verifier checks the server. This certificate has
+ * expired, and nobody has its key. gRPC would add real authorities to our own chain. Without any,
+ * it would look for the system's, and fail where there are none. */
+static const char rpc_placeholder_root[] =
+	"-----BEGIN CERTIFICATE-----\n"
+	"MIHJMH2gAwIBAgIBATAFBgMrZXAwDzENMAsGA1UEAwwEbm9uZTAeFw0wMDAxMDEw\n"
+	"MDAwMDBaFw0wMDAxMDIwMDAwMDBaMA8xDTALBgNVBAMMBG5vbmUwKjAFBgMrZXAD\n"
+	"IQC41dd9V4Yu4q4xGozFc9bfMQhD3f+MQJ+ott/AIIZCvzAFBgMrZXADQQDSHNRW\n"
+	"KMMGWAeiiB3VUMxponJdk7F5d7FNgJLz7k+WbSS2DPVIz0kSvk74p9MN4H+VF13f\n"
+	"NJrFjnX9Y9+WUesG\n"
+	"-----END CERTIFICATE-----\n";
+
+static void rpc_tls_certificates(grpc_tls_credentials_options *options, const struct rpc_tls *tls)
 {
+	const char *root = rpc_placeholder_root;
 	grpc_tls_certificate_provider *provider;
 	grpc_tls_identity_pairs *pairs = NULL;
 
-	if (!root && !tls->cert)
-		return;
 	if (tls->cert) {
 		pairs = grpc_tls_identity_pairs_create();
 		grpc_tls_identity_pairs_add_pair(pairs, tls->key, tls->cert);
 	}
 #ifdef HAVE_GRPC_IN_MEMORY_PROVIDER /* it has replaced the static provider; the Makefile looks */
 	provider = grpc_tls_certificate_provider_in_memory_create();
-	if (root) {
-		grpc_tls_certificate_provider_in_memory_set_root_certificate(provider, root);
-		grpc_tls_credentials_options_set_root_certificate_provider(options, provider);
-	}
+	grpc_tls_certificate_provider_in_memory_set_root_certificate(provider, root);
+	grpc_tls_credentials_options_set_root_certificate_provider(options, provider);
 	if (tls->cert) {
 		grpc_tls_certificate_provider_in_memory_set_identity_certificate(provider, pairs);
 		grpc_tls_credentials_options_set_identity_certificate_provider(options, provider);
 	}
 #else
-	provider = grpc_tls_certificate_provider_static_data_create(root ? root : "", pairs);
+	provider = grpc_tls_certificate_provider_static_data_create(root, pairs);
 	grpc_tls_credentials_options_set_certificate_provider(options, provider);
-	if (root)
-		grpc_tls_credentials_options_watch_root_certs(options);
+	grpc_tls_credentials_options_watch_root_certs(options);
 	if (tls->cert)
 		grpc_tls_credentials_options_watch_identity_key_cert_pairs(options);
 #endif
@@ -58,8 +65,7 @@ static grpc_channel_credentials *rpc_credentials(struct pool *p, const struct rp
 		tls->skip_verify ? grpc_tls_certificate_verifier_no_op_create()
 				 : tls_verifier_new(root);
 
-	/* gRPC would add the authorities that it trusts to our chain. Only the verifier needs them. */
-	rpc_tls_certificates(options, tls, tls->cert ? tls->cert : root);
+	rpc_tls_certificates(options, tls);
 	/* The verifier replaces gRPC's checks of the chain and of the host. */
 	grpc_tls_credentials_options_set_certificate_verifier(options, verifier);
 	grpc_tls_certificate_verifier_release(verifier);
