@@ -9,7 +9,7 @@
 #	FOLDER/root/wanted          the packages that this call and the earlier ones have asked for
 #	FOLDER/root/launchers/      a script for each program; lab/requirements.sh puts them into the PATH
 #	FOLDER/root/compile.flags   options for the compiler, to be given as @FILE
-#	FOLDER/root/link.flags      the same for linking
+#	FOLDER/root/link.flags      further options, for a program that loads the unpacked libraries
 set -eu
 folder=$1
 shift
@@ -97,20 +97,21 @@ quoted() {
 
 # Unlike a RUNPATH, an RPATH also applies to the libraries that our libraries need.
 write_flags() {
-	quoted -idirafter "$root/usr/include/$triplet" -idirafter "$root/usr/include" >"$new/compile.flags"
-	quoted "-B$libraries" "-L$libraries" -Wl,--disable-new-dtags -Xlinker -rpath -Xlinker "$libraries" >"$new/link.flags"
+	quoted "-B$libraries" -idirafter "$root/usr/include/$triplet" -idirafter "$root/usr/include" >"$new/compile.flags"
+	quoted "-L$libraries" -Wl,--disable-new-dtags -Xlinker -rpath -Xlinker "$libraries" >"$new/link.flags"
 }
 
-write_launcher() { # write_launcher NAME PROGRAM [ARGUMENT...]
+write_launcher() { # write_launcher NAME PROGRAM [LINE...]
 	launcher=$new/launchers/$1
-	shift
+	program=$2
+	shift 2
 	cat >"$launcher" <<-END
 		#!/bin/sh
-		libraries=$(quoted "$libraries:$root/usr/lib")
-		launchers=$(quoted "$root/launchers")
-		export LD_LIBRARY_PATH="\${LD_LIBRARY_PATH:+\$LD_LIBRARY_PATH:}\$libraries"
-		case :\$PATH: in *":\$launchers:"*) ;; *) export PATH="\$PATH:\$launchers" ;; esac
-		exec $(quoted "$@" | tr '\n' ' ')"\$@"
+		unpacked=$(quoted "$root")
+		export LD_LIBRARY_PATH="\${LD_LIBRARY_PATH:+\$LD_LIBRARY_PATH:}\$unpacked/usr/lib/$triplet:\$unpacked/usr/lib"
+		case :\$PATH: in *":\$unpacked/launchers:"*) ;; *) export PATH="\$PATH:\$unpacked/launchers" ;; esac
+		$(printf '%s\n' "$@")
+		exec "\$unpacked/usr/bin/$program" "\$@"
 	END
 	chmod +x "$launcher"
 }
@@ -118,13 +119,15 @@ write_launcher() { # write_launcher NAME PROGRAM [ARGUMENT...]
 write_launchers() {
 	mkdir "$new/launchers"
 	for name in $(ls "$new/usr/bin"); do
-		write_launcher "$name" "$root/usr/bin/$name"
-	done
-	[ -L "$new/usr/bin/gcc" ] || return 0
-	# The system may have a part of gcc: desktops install its preprocessor.
-	for name in cc gcc; do
-		write_launcher $name "$root/usr/bin/gcc" -B/usr/lib/gcc/ -B/usr/libexec/gcc/ \
-			"@$root/compile.flags" "@$root/link.flags"
+		case $name in
+		gcc)
+			# The system may have a part of gcc: desktops install its preprocessor.
+			write_launcher gcc gcc 'set -- -B/usr/lib/gcc/ -B/usr/libexec/gcc/ "@$unpacked/compile.flags" "$@"' \
+				'case $* in *-fsanitize=*) set -- "@$unpacked/link.flags" "$@" ;; esac'
+			ln -s gcc "$new/launchers/cc" ;;
+		openssl) write_launcher openssl openssl 'export OPENSSL_CONF="${OPENSSL_CONF:-$unpacked/etc/ssl/openssl.cnf}"' ;;
+		*) write_launcher "$name" "$name" ;;
+		esac
 	done
 }
 
