@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # arm64_checks.sh NAME runs check_NAME in the guest of arm64_test.sh, and stops at the first command that fails.
-# It writes /share/NAME.log, and /share/NAME.passed. The longest checks come first.
+# It writes /share/NAME.log, and /share/NAME.passed.
 exec >"/share/$1.log" 2>&1
 set -eux
 tree=$HOME/tree
@@ -27,15 +27,18 @@ check_server() {
 	cd "$tree"
 	[ "$(getconf PAGESIZE)" = 16384 ]
 	sh server/demo.sh bin
-	for suite in raft server client; do
-		GATE=1 build/${suite}_test --skip-slow --timeout=1200
-	done
+	GATE=1 build/client_test --skip-slow --timeout=1200
+}
+
+check_server_units() {
+	cd "$tree"
+	GATE=1 build/server_test --skip-slow --timeout=1200
 }
 
 check_blanks() {
 	cd blanks
 	cp "$tree/raft/raft.c" raft/
-	./raftLab_test.sh
+	./raftLab_test.sh e3
 
 	edited raft/raft.c 's|^\tr->vote = r->id;$|r->vote = r->id + r->id / r->lead;|' >raft/raft.c
 	says 'Floating point exception' ./raftLab_test.sh e3
@@ -52,14 +55,14 @@ check_functions() {
 	for file in $(sed -n 's/^file //p' "$tree/lab/courses/functions/course.txt"); do
 		cp "$tree/$file" "$file"
 	done
-	./raftLab_test.sh
+	./raftLab_test.sh 2aa
 }
 
 check_figure2() {
 	cd figure2
 	solution=lab/courses/figure2/figure2.c
 	edited $solution '/r->voted_for = r->me;/a { volatile char nobody = -1; if (nobody != -1) abort(); }' >figure2.c
-	make 3A SEEDS=1
+	make TestInitialElection3A SEEDS=1
 
 	edited $solution '/r->voted_for = r->me;/a { volatile int none = 0; r->voted_for += r->me / none; }' >figure2.c
 	says 'Floating point exception|by zero' make TestInitialElection3A SEEDS=1

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# To be sourced after booted.sh: a Debian 13 on an emulated arm64, whose kernel has pages of 16 KiB. It has no network
-# but its own loopback. Programs run about 20 times slower than on the host.
+# To be sourced after booted.sh: a Debian 13 on an emulated arm64. It has no network but its own loopback. Programs run
+# about 20 times slower than on the host.
 #
-#	make_guest                 makes the guest, once. $guest/root has its files, for a cross compiler.
-#	run_guest SHARE SECONDS    boots it, and runs SHARE/command as a user. The guest sees SHARE as /share.
+#	make_guest               makes the guest, once. $guest/root has its files, for a cross compiler.
+#	run_guest KERNEL SHARE   boots it, and runs the script SHARE/KERNEL.sh as a user. The guest sees SHARE as /share.
+#	                         The kernel arm64 has pages of 4 KiB, and arm64-16k of 16 KiB. Both may run at once.
 
 guest_packages="$(sh build.sh --list build gdb) mawk busybox-static"
 guests=$CACHE/arm64
@@ -23,8 +24,6 @@ download_guest() {
 	echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >"$work/sources.list"
 	guest_apt update
 	guest_apt --download-only install '?essential' $guest_packages
-	kernel=$(guest_apt --simulate install linux-image-arm64-16k | grep -om 1 'linux-image-[0-9][^ ]*')
-	(cd "$work" && guest_apt download "$kernel")
 }
 
 # The packages' own scripts can't run here, so this function makes their links and users.
@@ -53,32 +52,35 @@ make_disk() (
 		busybox ifconfig lo up
 		ldconfig
 		cd $HOME
-		setpriv --reuid 1000 --regid 1000 --clear-groups sh /share/command
+		setpriv --reuid 1000 --regid 1000 --clear-groups sh "/share/$flavour.sh"
 		busybox poweroff -f
 	END
 	chmod +x init
 	mke2fs -q -t ext4 -d . "$guest/disk" 6G
 )
 
-make_initrd() (
-	dpkg-deb -x "$work"/linux-image-*.deb "$work/kernel"
-	ln -s usr/lib "$work/kernel/lib"
-	cp "$work"/kernel/boot/vmlinuz-* "$guest/kernel"
-	version=$(ls "$work/kernel/lib/modules")
-	depmod -b "$work/kernel" "$version"
+make_kernel() ( # make_kernel KERNEL
+	package=$(guest_apt --simulate install "linux-image-$1" | grep -om 1 'linux-image-[0-9][^ ]*')
+	version=${package#linux-image-}
+	mkdir -p "$work/$1/initrd/new" "$work/$1/initrd/dev"
+	cd "$work/$1"
+	guest_apt download "$package"
+	dpkg-deb -x ./*.deb files
+	ln -s usr/lib files/lib
+	cp files/boot/vmlinuz-* "$guest/$1.kernel"
+	depmod -b files "$version"
 
-	mkdir -p "$work/initrd/new" "$work/initrd/dev"
-	cd "$work/initrd"
+	cd initrd
 	cp "$guest/root/usr/bin/busybox" .
 	printf '%s\n' '#!/busybox sh' '/busybox mount -t devtmpfs dev /dev' >init
-	modprobe -d "$work/kernel" -S "$version" -aD virtio_mmio virtio_blk crc32c_generic ext4 9pnet_virtio 9p |
+	modprobe -d "$work/$1/files" -S "$version" -aD virtio_mmio virtio_blk crc32c_generic ext4 9pnet_virtio 9p |
 		awk '/^insmod/ && !seen[$0]++' | while read -r _ module; do
 		xzcat -f "$module" >"${module##*/}"
 		echo "/busybox insmod ${module##*/}" >>init
 	done
 	printf '%s\n' '/busybox mount -t ext4 /dev/vda /new' 'exec /busybox switch_root /new /init' >>init
 	chmod +x init
-	find . | cpio --quiet -o -H newc >"$guest/initrd"
+	find . | cpio --quiet -o -H newc >"$guest/$1.initrd"
 )
 
 # It stops at the first error only if it is not called as a condition.
@@ -89,16 +91,17 @@ make_guest() (
 	work=$guest/work
 	download_guest
 	make_disk
-	make_initrd
+	make_kernel arm64
+	make_kernel arm64-16k
 	rm -rf "$work"
 	: >"$guest/complete"
 )
 
 # Like an Apple processor, this one has pointer authentication and no SVE.
 run_guest() {
-	TMPDIR=$1 timeout --foreground "$2" qemu-system-aarch64 -M virt -cpu max,sve=off,sme=off,pauth-impdef=on \
-		-smp 2 -m 4G -nic none -nographic -no-reboot -monitor none \
-		-kernel "$guest/kernel" -initrd "$guest/initrd" -append 'quiet loglevel=1 panic=-1' \
+	TMPDIR=$2 timeout --foreground 6000 qemu-system-aarch64 -M virt -cpu max,sve=off,sme=off,pauth-impdef=on \
+		-m 3G -nic none -nographic -no-reboot -monitor none \
+		-kernel "$guest/$1.kernel" -initrd "$guest/$1.initrd" -append "quiet loglevel=1 panic=-1 flavour=$1" \
 		-drive "file=$guest/disk,format=raw,if=none,id=disk,snapshot=on" -device virtio-blk-device,drive=disk \
-		-fsdev "local,id=share,path=$1,security_model=none" -device virtio-9p-device,fsdev=share,mount_tag=share </dev/null
+		-fsdev "local,id=share,path=$2,security_model=none" -device virtio-9p-device,fsdev=share,mount_tag=share </dev/null
 }

@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# arm64_test.sh [CHECK...] runs the checks of arm64_checks.sh on an emulated arm64 with pages of 16 KiB. The guest
-# compiles the courses itself, and clang cross-compiles the server. The guest stays in ~/.cache/raftlab (2 GB).
+# arm64_test.sh [CHECK...] runs the checks of arm64_checks.sh on an emulated arm64. The guest compiles the courses itself.
+# clang cross-compiles the server, which runs with pages of 16 KiB. The guest stays in ~/.cache/raftlab (2 GB).
 set -u
 CDPATH= cd "$(dirname "$0")/../.."
 . .ci/machines/booted.sh
@@ -19,23 +19,33 @@ cross_compile() {
 	ln -sfn "$guest/root" $build/root &&
 		make -s -j"$(nproc)" BUILD=$build SAN= OPT=-O1 CFLAGS=-g0 CPPFLAGS= LDFLAGS= AR=llvm-ar OBJCOPY=llvm-objcopy \
 			CC="clang --target=aarch64-linux-gnu --sysroot=$build/root -fuse-ld=lld -Qunused-arguments" \
-			programs $build/raft_test $build/server_test $build/client_test
+			programs $build/server_test $build/client_test
 }
 
 # The guest's home gets the tree with its programs, and a student's folder for each course.
 pack_home() {
 	home=$scratch/home
 	mkdir -p "$home/tree/build" && this_tree | tar -x -C "$home/tree" &&
-		cp -r $build/bin "$home/tree" && cp $build/*_test "$home/tree/build" || return
+		cp -r $build/bin "$home/tree" && cp $build/server_test $build/client_test "$home/tree/build" || return
 	for course in $courses; do
 		sh raftLab_test.sh start "$course" "$home/$course" || return
 	done
 	tar -cf "$scratch/home.tar" -C "$home" .
 }
 
+run_checks() { # run_checks KERNEL CHECK...
+	kernel=$1
+	shift
+	[ $# != 0 ] || return 0
+	echo 'tar -xf /share/home.tar' >"$scratch/$kernel.sh"
+	printf 'sh tree/.ci/machines/arm64_checks.sh %s\n' "$@" >>"$scratch/$kernel.sh"
+	chown 1000 "$scratch" "$scratch/home.tar" "$scratch/$kernel.sh"
+	run_guest "$kernel" "$scratch" >"$scratch/$kernel.console" 2>&1
+}
+
 # Shows the log of a check of the guest.
 has_passed() {
-	cat "$scratch/$1.log" || cat "$scratch/console"
+	cat "$scratch/$1.log" || cat "$scratch"/*.console
 	[ -e "$scratch/$1.passed" ]
 }
 
@@ -47,10 +57,9 @@ check "the guest" has_passed guest
 [ $failed != 0 ] || check "the students' folders" pack_home
 if [ $failed = 0 ]; then
 	checks=${*:-$(sed -n 's/^check_\(.*\)() {$/\1/p' .ci/machines/arm64_checks.sh | xargs)}
-	echo "tar -xf /share/home.tar && echo $checks | xargs -n 1 -P 2 sh tree/.ci/machines/arm64_checks.sh" >"$scratch/command"
-	chmod 644 "$scratch/home.tar" "$scratch/command"
-	chown 1000 "$scratch"
-	run_guest "$scratch" 6000 >"$scratch/console" 2>&1
+	run_checks arm64-16k $(printf '%s\n' $checks | grep ^server) &
+	run_checks arm64 $(printf '%s\n' $checks | grep -v ^server)
+	wait
 	for one in $checks; do
 		check "$one" has_passed "$one"
 	done

@@ -19,7 +19,8 @@
 #include "server/test/testdir.h"
 #include "server/test/testdisk.h"
 
-enum { KEYS = 300, VALUE = 1500, PAGE = 4096 };
+enum { KEYS = 300, VALUE = 1500 };
+#define PAGE ((off_t)backend_page_bytes())
 
 static char *root, *path;
 /* The owner's lock against readers. It prefers the writer. */

@@ -19,9 +19,17 @@ enum {
 	/* so that the lock file has room for them: 64 bytes each, and its head */
 	LOCK_BYTES = 17 * 4096,
 	SMALLEST_MAP = 1 << 20,
+	LMDB_PAGE_MAX_BYTES = 32 << 10,
 };
 
 size_t backend_map_size = (size_t)1 << (sizeof(size_t) > 4 ? 40 : 30);
+
+size_t backend_page_bytes(void)
+{
+	size_t bytes = (size_t)sysconf(_SC_PAGESIZE);
+
+	return bytes < LMDB_PAGE_MAX_BYTES ? bytes : LMDB_PAGE_MAX_BYTES;
+}
 
 static const char *const bucket_names[] = {
 #define X(id, name) name,

@@ -146,7 +146,7 @@ char *import_db_run(const struct import_db *i)
 
 char *import_db_check_quota(uint64_t quota, uint64_t before, uint64_t after)
 {
-	if (before >= quota || after <= before + BACKEND_OVERHEAD_BYTES)
+	if (before >= quota || after <= before + BACKEND_OVERHEAD_PAGES * backend_page_bytes())
 		return NULL;
 	uint64_t free_before = quota - before;
 	uint64_t free_after = after < quota ? quota - after : 0;

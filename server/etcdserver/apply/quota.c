@@ -53,8 +53,9 @@ uint64_t quota_limit(const struct config *cfg)
 static bool fits(struct etcdserver *s, uint64_t cost)
 {
 	uint64_t quota = quota_limit(etcdserver_config(s));
+	uint64_t overhead = BACKEND_OVERHEAD_PAGES * backend_page_bytes();
 	/* So a quota of a few pages holds as much data as in etcd. */
-	uint64_t more = quota < BACKEND_OVERHEAD_BYTES ? quota : BACKEND_OVERHEAD_BYTES;
+	uint64_t more = quota < overhead ? quota : overhead;
 
 	return cost == 0 || quota == UINT64_MAX ||
 	       backend_size(etcdserver_backend(s)) + cost < quota + more;

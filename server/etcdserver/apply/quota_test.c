@@ -2,6 +2,7 @@
 /* How large the database may become; see also methods_without_space in v3rpc/methods_test.c. */
 #include <inttypes.h>
 
+#include "server/mvcc/backend.h"
 #include "server/test/testclient.h"
 
 #define NO_SPACE "etcdserver: mvcc: database space exceeded"
@@ -9,13 +10,12 @@
 /* A quota of 13 pages, as tests of clients give, has room for data; after a compaction, too. */
 TEST(quota_of_a_few_pages)
 {
-	enum { BASE64 = 5460 }; /* 4095 bytes */
-	char put[BASE64 + 100];
+	int page = (int)backend_page_bytes();
+	char *put = xasprintf("{`key`:'b',`value`:`%0*d`}", page / 3 * 4, 0); /* a page in base64 */
 	int puts = 0;
 
 	setup(NULL);
-	config.quota_backend_bytes = 13 * 4096;
-	snprintf(put, sizeof put, "{`key`:'b',`value`:`%0*d`}", BASE64, 0);
+	config.quota_backend_bytes = 13 * page;
 	while (!strstr(ask("Put", put), NO_SPACE))
 		puts++;
 	EXPECT(puts >= 3);
@@ -27,6 +27,7 @@ TEST(quota_of_a_few_pages)
 			etcdserver_member_id(server));
 	ask("Alarm", disarm);
 	ASK("{}", "Put", "{`key`:'c',`value`:'1'}");
+	free(put);
 	free(disarm);
 	free(compact);
 	teardown();
