@@ -5,6 +5,7 @@
 # It writes /share/NAME.log, and /share/NAME.passed.
 exec >"/share/$1.log" 2>&1
 set -eux
+export RAFTLAB_TIME_FACTOR=40
 tree=$HOME/tree
 said=$HOME/$1.said
 
@@ -27,12 +28,12 @@ check_server() {
 	cd "$tree"
 	[ "$(getconf PAGESIZE)" = 16384 ]
 	sh server/demo.sh bin
-	GATE=1 build/client_test --skip-slow --timeout=1200
+	GATE=1 build/client_test --skip-slow --timeout=120
 }
 
 check_server_units() {
 	cd "$tree"
-	GATE=1 build/server_test --skip-slow --timeout=1200
+	GATE=1 build/server_test --skip-slow --timeout=120
 }
 
 check_blanks() {

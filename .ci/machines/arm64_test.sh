@@ -29,36 +29,43 @@ pack_home() {
 		cp -r $build/bin "$home/tree" && cp $build/server_test $build/client_test "$home/tree/build" || return
 	for course in $courses; do
 		sh raftLab_test.sh start "$course" "$home/$course" || return
+		tar -cf "$scratch/$course.tar" --exclude=.git -C "$home" "$course" || return
 	done
-	tar -cf "$scratch/home.tar" -C "$home" .
+	tar -cf "$scratch/tree.tar" -C "$home" tree
 }
 
-run_checks() { # run_checks KERNEL CHECK...
-	kernel=$1
-	shift
-	[ $# != 0 ] || return 0
-	echo 'tar -xf /share/home.tar' >"$scratch/$kernel.sh"
-	printf 'sh tree/.ci/machines/arm64_checks.sh %s\n' "$@" >>"$scratch/$kernel.sh"
-	chown 1000 "$scratch" "$scratch/home.tar" "$scratch/$kernel.sh"
-	run_guest "$kernel" "$scratch" >"$scratch/$kernel.console" 2>&1
+# Each check has a guest of its own. Two of these loops share the checks, by making their folders.
+run_checks() {
+	for one in $checks; do
+		share=$scratch/$one
+		mkdir "$share" 2>/dev/null || continue
+		case $one in
+		server*) kernel=arm64-16k ;;
+		*) kernel=arm64 ;;
+		esac
+		ln "$scratch/tree.tar" "$share"
+		[ ! -f "$scratch/$one.tar" ] || ln "$scratch/$one.tar" "$share"
+		echo "cat /share/*.tar | tar -xi && sh tree/.ci/machines/arm64_checks.sh $one" >"$share/$kernel.sh"
+		chown -R 1000 "$share"
+		run_guest $kernel "$share" >"$share/console" 2>&1
+	done
 }
 
 # Shows the log of a check of the guest.
 has_passed() {
-	cat "$scratch/$1.log" || cat "$scratch"/*.console
-	[ -e "$scratch/$1.passed" ]
+	cat "$scratch/$1/$1.log" || cat "$scratch/$1/console"
+	[ -e "$scratch/$1/$1.passed" ]
 }
 
-make_guest >"$scratch/guest.log" 2>&1
-[ ! -e "$guest/complete" ] || : >"$scratch/guest.passed"
+make_guest
 mkdir -p $build
-check "the guest" has_passed guest
+check "the guest" test -e "$guest/complete"
 [ $failed != 0 ] || check "the server is cross-compiled" cross_compile
 [ $failed != 0 ] || check "the students' folders" pack_home
 if [ $failed = 0 ]; then
 	checks=${*:-$(sed -n 's/^check_\(.*\)() {$/\1/p' .ci/machines/arm64_checks.sh | xargs)}
-	run_checks arm64-16k $(printf '%s\n' $checks | grep ^server) &
-	run_checks arm64 $(printf '%s\n' $checks | grep -v ^server)
+	run_checks &
+	run_checks
 	wait
 	for one in $checks; do
 		check "$one" has_passed "$one"

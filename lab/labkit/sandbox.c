@@ -17,6 +17,7 @@ static bool in_sandbox;
 
 void lab_sandbox_time(double seconds)
 {
+	seconds *= runner_time_factor();
 	time_t s = (time_t)seconds;
 
 	if (!in_sandbox)

@@ -112,6 +112,10 @@ void runner_note_callers(void);
  * sanitized, else 1. */
 unsigned runner_slowness(void);
 
+/* runner_time_factor returns $RAFTLAB_TIME_FACTOR, or 1. It multiplies each limit on time, for an
+ * emulated processor. */
+unsigned runner_time_factor(void);
+
 /* runner_cases returns how many of n random cases a test should try: a fifth if the program is
  * sanitized or run by `make test` (GATE=1), else all. */
 unsigned runner_cases(unsigned n);

@@ -351,7 +351,7 @@ static void child_catch(void)
  * which cannot. */
 static void child_limit_cpu(double seconds)
 {
-	double whole = seconds * runner_slowness();
+	double whole = seconds * runner_slowness() * runner_time_factor();
 	time_t s = (time_t)whole;
 	struct itimerval timer = {.it_value = {s, (suseconds_t)((whole - (double)s) * 1e6)}};
 	struct rlimit limit = {.rlim_cur = (rlim_t)s + 1, .rlim_max = (rlim_t)s + 2};

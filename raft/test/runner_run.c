@@ -93,6 +93,14 @@ unsigned runner_slowness(void)
 	return 1;
 }
 
+unsigned runner_time_factor(void)
+{
+	const char *text = getenv("RAFTLAB_TIME_FACTOR");
+	long factor = text ? strtol(text, NULL, 10) : 1;
+
+	return factor >= 1 && factor <= 1000 ? (unsigned)factor : 1;
+}
+
 static bool run_traced(void)
 {
 	FILE *f = fopen("/proc/self/status", "re");
@@ -154,7 +162,7 @@ static void run_start(struct run_job *j, const struct runner_options *o, const s
 
 	j->out = run_output_file();
 	run_prepare(j);
-	j->deadline = j->started + (limit > 0 ? limit : 10) * runner_slowness();
+	j->deadline = j->started + (limit > 0 ? limit : 10) * runner_slowness() * runner_time_factor();
 	fflush(NULL);
 	j->pid = fork();
 	if (j->pid < 0)
