@@ -15,12 +15,15 @@ if not __package__:  # the editor starts this file, and .vscode cannot be a pack
     sys.path[0] = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 
 from lab.base import temporary, words
-from lab.grader import courses, options
+from lab.base.commands import UsageError
+from lab.grader import courses
 from lab.grader.blanks import SourceError
 from lab.grader.build import BuildError
 from lab.grader.reference import RAFT_C, NoReference
 from lab.grader.steps import TOP
 from lab.student import debugger
+from lab.student.command_line import CommandLine
+from lab.student.local import Local
 
 OUT = Path(TOP, "build", "editor")
 # lab-gdb.py stops silently, and an editor needs to know the reason for a stop. So its commands are
@@ -50,8 +53,9 @@ def install(program: str, commands: str, env: dict[str, str]) -> None:
 def build_step(name: str, lang: str) -> str:
     """Returns: the error message, or "" if the program was built."""
     argv = ["gdb", *name.split()]
-    course = courses.choose(argv)
-    ids = options.parse(argv, course.table).ids
+    local = Local(lang, argv)
+    course = local.course
+    ids = CommandLine(local).parse(argv).ids
     if len(ids) != 1:
         return words.say(lang, "gdb-which")
     step = ids[0]
@@ -85,7 +89,7 @@ def main(argv: list[str]) -> str:
         return build_step(" ".join(argv), lang)
     except BuildError as error:
         return str(error.say(lang, "    "))
-    except (options.UsageError, SourceError, NoReference, OSError) as error:
+    except (UsageError, SourceError, NoReference, OSError) as error:
         return str(error)
 
 

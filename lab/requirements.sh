@@ -1,9 +1,9 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# requirements.sh [c] [python] [compiler] checks that the lab can work on this system. If it can't, the script prints one
-# sentence and exits with 2. `c` and `python` accept a program that is not installed at all, because the caller may
-# install it. `compiler` does not.
+# requirements.sh [c] [python] [compiler] [interpreter] [gdb] checks that the lab can work on this system. If it can't,
+# the script prints one line and exits with 2. `c` and `python` accept a program that is not installed at all, because
+# the caller may install it. The others do not.
 #
 #	requirements.sh --path       prints the PATH in which the lab finds its tools. The checks use it, too.
 #	requirements.sh --packages   prints the folder into which build.sh unpacks packages for a user without root
@@ -46,10 +46,25 @@ check_c() {
 	esac
 }
 
+# installed PROGRAM PACKAGES
+installed() {
+	command -v "$1" >/dev/null || refuse \
+		"$1 is missing (on Debian: apt-get install $2). Without root, type this in a clone of RaftLab: ./build.sh --deps lab gdb" \
+		"缺少 $1（在 Debian 上：apt-get install $2）。没有 root 权限时，请在 RaftLab 的克隆目录里输入：./build.sh --deps lab gdb"
+}
+
 check_compiler() {
 	eval "set -- ${CC:-cc}"
-	command -v "$1" >/dev/null || refuse "$1 is missing (on Debian: apt-get install gcc libc6-dev)" \
-		"缺少 $1（在 Debian 上：apt-get install gcc libc6-dev）"
+	installed "$1" 'gcc libc6-dev'
+}
+
+check_interpreter() {
+	installed python3 python3
+	check_python
+}
+
+check_gdb() {
+	installed gdb gdb
 }
 
 check_python() {

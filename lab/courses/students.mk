@@ -35,7 +35,7 @@ OTHER     := $(filter-out $(FILE),$(PRESENT))
 IN_PYTHON := $(filter %.py,$(FILE))
 
 export PATH := $(shell sh lab/requirements.sh --path)
-needed  := c $(if $(IN_PYTHON),python) $(if $(filter clean,$(MAKECMDGOALS)),,compiler)
+needed  := c $(if $(filter clean,$(MAKECMDGOALS)),,compiler $(if $(IN_PYTHON),interpreter))
 refusal := $(shell CC='$(CC)' sh lab/requirements.sh $(needed))
 $(if $(refusal),$(error $(refusal)))
 

@@ -14,7 +14,7 @@ if os.path.exists(os.path.join(TOP, "lab", "HANDOUT")) and os.path.isdir(os.path
     from lab.student import bytecode
     bytecode.keep_in(os.path.join(TOP, "build", "lab", "bytecode"), os.path.join(TOP, "lab"))
 
-from lab.student import local  # noqa: E402  pylint: disable=wrong-import-position
+from lab.student import main  # noqa: E402  pylint: disable=wrong-import-position
 
 if __name__ == "__main__":
-    sys.exit(local.main(sys.argv[1:]))
+    sys.exit(main.main(sys.argv[1:]))

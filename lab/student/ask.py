@@ -14,13 +14,13 @@ from pathlib import Path
 from typing import Any
 
 from lab.base import screen
+from lab.base.commands import UsageError
 from lab.base.layout import GLUE, Paint, columns_of, file_name, pad, table, width, wrap
 from lab.base.words import say
 from lab.grader import courses, handed_out, next_commands
 from lab.grader.blanks import SourceError
 from lab.grader.build import Build, BuildError
 from lab.grader.course import InRaft
-from lab.grader.options import UsageError
 from lab.grader.reference import RAFT_C, NoReference
 from lab.grader.steps import TOP
 from lab.grader.verdict import PASSED

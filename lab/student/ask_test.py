@@ -14,7 +14,7 @@ from lab.base import suite, testing
 from lab.grader import courses
 from lab.questions import pool
 from lab.questions.question import FollowUp, Log, Option, Question
-from lab.student import ask, local
+from lab.student import ask, main
 
 COURSE = courses.make(courses.FIRST)
 
@@ -65,7 +65,7 @@ class Asking(unittest.TestCase):
             contextlib.redirect_stdout(out),
             contextlib.redirect_stderr(out),
         ):
-            self.assertEqual(status, local.main(["ask", *argv]))
+            self.assertEqual(status, main.main(["ask", *argv]))
         out.seek(0)
         return out.read()
 

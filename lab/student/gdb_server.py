@@ -15,7 +15,6 @@ from typing import Any
 
 from lab.base import screen
 from lab.base.words import say
-from lab.grader import options as command_line
 from lab.grader.blanks import Blank, SourceError
 from lab.grader.build import Build
 from lab.grader.steps import TOP
@@ -26,25 +25,15 @@ LIBRARY = os.path.join("build", "libsimulation.so")
 EACH_TICK = "e1"  # this step runs at each tick, so it stops a cluster only during the start
 
 
-def main(command: str, args: Sequence[str], lang: str, course: Any) -> int:
-    """command: "gdb-server" or "gdb-cluster". Returns: the exit status. Raises UsageError."""
-    options = command_line.parse(["--lang", lang, *args], course.table)
-    if options.help:
-        screen.show_help(say(lang, "usage-" + command))
-        return 0
-    if options.command != "test":
-        raise command_line.no_step(args[0], course.table, lang)
-    if not debugger.is_there():
-        screen.show(say(lang, "gdb-missing"))
-        return 2
-
+def main(command: str, ids: Sequence[str], lang: str, course: Any) -> int:
+    """command: "gdb-server" or "gdb-cluster". Returns: the exit status."""
     try:
         found = course.source(course.read()).blanks
     except SourceError as error:
         print(str(error).replace(TOP + os.sep, ""))
         return 2
     blanks = [found[step.id] for step in course.table if step.id in found]
-    settings = blank_settings(blanks, options.ids)
+    settings = blank_settings(blanks, ids)
 
     if not build(lang):
         return 2

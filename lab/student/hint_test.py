@@ -16,8 +16,8 @@ sys.path.insert(0, TOP)
 
 from lab.base import testing  # noqa: E402 (the path comes first)
 from lab.grader.blanks import Source, read_source  # noqa: E402
-from lab.grader.options import UsageError  # noqa: E402
-from lab.student import hint  # noqa: E402
+from lab.base.commands import UsageError  # noqa: E402
+from lab.student import hint, main  # noqa: E402
 from lab.grader.steps import read_steps  # noqa: E402
 
 STEPS = read_steps()
@@ -29,7 +29,7 @@ def run(*argv, lang="en"):
     out = io.StringIO()
     with contextlib.redirect_stdout(out):
         try:
-            status = hint.main(list(argv), lang)
+            status = main.run(["--lang", lang, "hint", *argv])
         except UsageError as error:
             return 2, out.getvalue(), str(error)
     return status, out.getvalue(), ""
@@ -179,15 +179,16 @@ class Command(unittest.TestCase):
         for name in ("E5", "election-5", "Election Step5"):
             self.assertEqual(run(name), run("e5"))
 
-    def test_without_a_step_it_says_how_it_is_used(self):
-        status, out, _ = run()
-        self.assertEqual(status, 2)
+    def test_several_steps_are_listed(self):
+        status, out, _ = run("all")
+        self.assertEqual(status, 0)
         for step in STEPS:
             self.assertIn(f"{step.id}  {step.marker}: {step.title_en}\n", out)
         self.assertEqual(run("-h")[0], 0)
 
     def test_what_there_is_not(self):
-        for argv, said in ((["e9"], 'no step "e9"; the steps are e1 e2'), (["e5", "4"], 'no hint "4"'),
+        for argv, said in ((["e9"], '"e9": there is no such'), (["e9"], "the steps are election replication e1 e2"),
+                           (["e5", "4"], 'no hint "4"'),
                            (["e5", "0"], 'no hint "0"'), (["e5", "r1"], "one step at a time"),
                            (["e5", "1", "2"], "one step at a time")):
             status, out, err = run(*argv)

@@ -128,11 +128,11 @@ def _interrupted(_number, _frame):
     sys.exit(0)
 
 
-def main(wanted, lang, course, parts=(), verbose=False):
+def main(wanted, lang, course, parts=(), verbose=False, remember=lambda _step: None):
     """The command behind --watch. wanted: ids of steps; none: all. Returns the exit status."""
     signal.signal(signal.SIGINT, _interrupted)
     lab = Lab(own=True, course=course)
-    report = WatchReport(sys.stdout, lang, " ".join(course.files), course.report, verbose)
+    report = WatchReport(sys.stdout, lang, " ".join(course.files), course.report, verbose, remember)
     scratch = tempfile.mkdtemp(prefix="raftlab-watch.")
     watch = None
     try:

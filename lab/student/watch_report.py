@@ -18,7 +18,8 @@ OTHER_ROWS = 4  # beside a failure: the bar, a gap, the keys and the cursor
 
 
 class WatchReport:
-    def __init__(self, out, lang, file, kind=Report, verbose=False):
+    def __init__(self, out, lang, file, kind=Report, verbose=False, remember=lambda _step: None):
+        self.remember = remember  # gets the id of the step that is explained
         self.verbose = verbose
         self.keyboard = Keyboard()
         self.report = None  # on the file as it is now
@@ -66,6 +67,7 @@ class WatchReport:
             self.print(*filter(None, [report.headline(step), *printed]))
 
     def whole(self, verdict, source):
+        self.remember(verdict.blamed[0].id if verdict.blamed else "")
         self.report = self.kind(verdict, source, self.lang, self.out)
         self.harm = None
         self.draw(self.verbose)

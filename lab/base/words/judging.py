@@ -142,8 +142,8 @@ WORDS = {
                      "请不要改动标记填空开始和结束的注释。git diff raft/raft.c 可以看到它们与学生版的差别。"),
     "tools-missing": ("{tools} is missing (on Debian: apt-get install {packages})",
                       "缺少 {tools}（在 Debian 上：apt-get install {packages}）"),
-    "gdb-missing": ("gdb is missing (on Debian: apt-get install gdb, or without root: ./build.sh --deps gdb)",
-                    "缺少 gdb（在 Debian 上：apt-get install gdb；没有 root 权限时：./build.sh --deps gdb）"),
+    "without-root": (". Without root, type this in a clone of RaftLab: ./build.sh --deps lab gdb",
+                     "。没有 root 权限时，请在 RaftLab 的克隆目录里输入：./build.sh --deps lab gdb"),
     "no-folder-for-programs": (
         "The lab found no temporary folder in which programs may run: "
         "set TMPDIR to a writable folder that is not mounted noexec.",

@@ -16,7 +16,6 @@ AT_TOP = {
     HEADER: HEADER,
     "README.md": "README.md",
     "README.zh.md": "README.zh.md",
-    "raftLab_test.sh": "raftLab_test.sh",
     "students.mk": "Makefile",
 }
 MODULES = (
@@ -33,6 +32,9 @@ OF_TREE = (
     "lab/toolchain/cpu_limit.py",
     "lab/toolchain/native.py",
     "lab/version.sh",
+    "raftLab_test.sh",
+    *(f"lab/base/{name}.py" for name in ("commands", "description", "screen", "version")),
+    *(f"lab/student/{name}" for name in ("__main__.py", "command_line.py", "main.py", "verbs.tsv")),
 )
 EXPLAINER = "lab/timeline/harm"
 
@@ -48,6 +50,7 @@ def hand_out(out: str, course: Description) -> None:
     places = {f"{course.folder}/{name}": to for name, to in AT_TOP.items()}
     copies = [*places.items(), ("LICENSE", "lab/LICENSE"), ("NOTICE", "lab/NOTICE")]
     same = [*OF_TREE, *(f"{course.folder}/{name}" for name in OF_COURSE), *of_explainer()]
+    same.append(f"{course.folder}/course.txt")
     for name, to in copies + [(name, name) for name in same]:
         Path(out, to).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(top / name, Path(out, to))

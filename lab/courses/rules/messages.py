@@ -249,41 +249,6 @@ COMMANDS = {
         "`quit` to leave.",
         "gdb 会停在被标记的调用中。输入 `next` 执行一行，`finish` 查看回答，`quit` 退出。",
     ),
-    "bad-command": (
-        "can't use `{word}` here. Rules have the numbers 1 to 8, and hints 1 to 3. For help: "
-        "{script} -h",
-        "这里不能使用 `{word}`。规则的编号是 1 到 8，提示是 1 到 3。帮助：{script} -h",
-    ),
-    "no-source": (
-        "can't find the RaftLab that made this folder. In a clone, type: {script} update {folder}",
-        "找不到生成这个目录的 RaftLab。请在克隆的仓库中输入：{script} update {folder}",
-    ),
-    "usage": (
-        """{script}                  check your rules, up to the first that does harm
-{script} RULE             check one rule: a number from 1 to 8, or a name
-{script} --watch          check again whenever you save rules.c
-{script} hint [RULE [N]]  hint 1, 2 or 3
-{script} gdb [RULE]       stop in the marked call
-{script} timeline [RULE]  write a page with every message of the harmful run
-{script} cluster          run three bin/etcd on your rules, as `make cluster`
-{script} update           carry your rules into a newer RaftLab
-{script} start COURSE     make the folder for another course
-
-Without RULE, a command takes the first rule that does harm.
---lang zh or --lang en chooses the language. --version prints the version.""",
-        """{script}                  检查你的规则，直到第一条有危害的规则
-{script} 规则             检查一条规则：1 到 8 的编号，或者名字
-{script} --watch          每次保存 rules.c 后再次检查
-{script} hint [规则 [N]]  第 1、2 或 3 条提示
-{script} gdb [规则]       停在被标记的调用中
-{script} timeline [规则]  生成一个网页，显示那次运行的每条消息
-{script} cluster          按你的规则运行三个 bin/etcd，同 `make cluster`
-{script} update           把你的规则带到更新的 RaftLab 中
-{script} start 课程       为另一门课程生成目录
-
-不指定规则时，命令针对第一条有危害的规则。
---lang zh 或 --lang en 选择语言。--version 显示版本。""",
-    ),
 }
 
 

@@ -50,7 +50,7 @@ def refusals(tally: Tally, course: Course, handout: Handout) -> None:
         (("--lang=fr", course.ids[0]), "fr"),
         (("--lang",), "--lang"),
         (("--no-such",), "--no-such"),
-        (("gdb",), "gdb"),
+        (("gdb", "x7"), "x7"),
         (("hint", "x7"), "x7"),
         (("hint", course.ids[0], "4"), "4"),
         (("--grade",), "--grade"),

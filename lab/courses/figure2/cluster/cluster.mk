@@ -8,11 +8,9 @@
 
 ifeq ($(filter zh%,$(or $(RAFTLAB_LANG),$(LC_ALL),$(LC_MESSAGES),$(LANG))),)
 CLUSTER_LANG := en
-NO_PYTHON    := make cluster needs Python 3.10 or later (on Debian: apt install python3)
 TRY_CLUSTER  := Next, run your Raft as three real servers: make cluster
 else
 CLUSTER_LANG := zh
-NO_PYTHON    := make cluster 需要 Python 3.10 或更高的版本（Debian 上：apt install python3）
 TRY_CLUSTER  := 接下来，把你的 Raft 作为三台真正的服务器运行：make cluster
 endif
 
@@ -24,7 +22,6 @@ option = $(if $(and $(filter command,$(origin $(2))),$(value $(2))),--$(1)='$(su
 
 .PHONY: cluster
 cluster:
-	@command -v python3 >/dev/null || { echo '$(NO_PYTHON)' >&2; exit 2; }
-	@sh lab/requirements.sh python >&2
+	@sh lab/requirements.sh interpreter >&2
 	@PYTHONPATH=. exec python3 -B -S -X utf8 -m cluster.main $(FILE) --lang=$(CLUSTER_LANG) \
 		$(call option,other,WITH) $(call option,data,DATA) $(call option,port,PORT)
