@@ -109,6 +109,63 @@ static void say_timeline(const struct play *play, const char *path)
 		wrap_command("%s%s\n", WORDS("  timeline: ", "  时间线：  "), path);
 }
 
+static const char *part_of(const struct test *test)
+{
+	for (const struct part *p = course.parts; p->name; p++)
+		for (const struct test *t = p->tests; t->name; t++)
+			if (t == test)
+				return p->name;
+	abort();
+}
+
+static const struct run_point *point_to_debug(const struct verdict *v)
+{
+	return v->rule ? &v->broke : &v->end;
+}
+
+void explain_remember(const struct play *play, const char *path)
+{
+	const struct verdict *v = play->verdict;
+	const char *make_flags = getenv("MAKEFLAGS");
+	FILE *out = options.remember ? fopen(options.remember, "w") : NULL;
+
+	if (!out)
+		return;
+	fprintf(out, "Part: %s\nTest: %s\n", part_of(play->test), play->test->name);
+	fprintf(out, "Command: %s\n", explain_command(play));
+	fprintf(out, "Make: %s\n", make_flags ? make_flags : "");
+	if (v->ending != MISSING)
+		fprintf(out, "Function: %s\nCall: %lu\n", point_to_debug(v)->function,
+			point_to_debug(v)->number);
+	if (v->has_timeline)
+		fprintf(out, "Timeline: %s\n", path);
+	fclose(out);
+}
+
+/* say_commands ends an explanation. */
+static void say_commands(const struct play *play, const char *path)
+{
+	const struct verdict *v = play->verdict;
+	bool has_call = point_to_debug(v)->function[0] != '\0';
+
+	if (options.fields)
+		return;
+	if (options.brief) {
+		wrap_command(WORDS("Help: ./raftLab_test.sh hint (or %s%s-v %s)\n",
+				     "帮助：./raftLab_test.sh hint（或 %s%s-v %s）\n"),
+			has_call ? WORDS("gdb, ", "gdb、") : "",
+			v->has_timeline ? WORDS("timeline, ", "timeline、") : "",
+			part_of(play->test));
+		return;
+	}
+	say_timeline(play, path);
+	if (has_call)
+		say_debug(play, point_to_debug(v));
+	if (v->ending != PASSED)
+		wrap_command(
+			"%s%s\n", WORDS("  again:    ", "  重放：    "), explain_command(play));
+}
+
 /* ---- A run that has passed ---- */
 
 /* The same line as MIT's tester prints. */
@@ -138,10 +195,8 @@ void explain_warning(const struct play *play, const char *path)
 		return;
 	has_explained = true;
 	wrap_printf("    %s\n    %s\n", v->rule->text[zh], v->broken[zh]);
-	if (options.fields)
-		return;
-	say_timeline(play, path);
-	say_debug(play, &v->broke);
+	say_commands(play, path);
+	explain_remember(play, path);
 }
 
 /* ---- A run that has failed ---- */
@@ -149,7 +204,6 @@ void explain_warning(const struct play *play, const char *path)
 void explain_failure(const struct play *play, const char *path, int most)
 {
 	const struct verdict *v = play->verdict;
-	const struct run_point *run_point = v->rule ? &v->broke : &v->end;
 	bool zh = lab_chinese();
 
 	wrap_printf(WORDS("  FAILED with seed %lu, after %.3f s: %s\n",
@@ -168,12 +222,7 @@ void explain_failure(const struct play *play, const char *path, int most)
 	if (v->has_statics && most > 0)
 		say_statics();
 	say_output(play->output, most);
-	if (options.fields)
-		return;
-	say_timeline(play, path);
-	if (run_point->function[0])
-		say_debug(play, run_point);
-	wrap_command("%s%s\n", WORDS("  again:    ", "  重放：    "), explain_command(play));
+	say_commands(play, path);
 }
 
 int explain_rows(const struct play *play, const char *path, int most)

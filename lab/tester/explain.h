@@ -10,6 +10,9 @@
 /* Returns: the command that repeats a run. It is valid until the next call. */
 const char *explain_command(const struct play *play);
 
+/* explain_remember stores a run for the verbs hint, gdb and timeline of raftLab_test.sh. */
+void explain_remember(const struct play *play, const char *path);
+
 /* explain_pass prints MIT's five numbers. The first run with any output also shows that. */
 void explain_pass(const struct play *play);
 

@@ -44,6 +44,9 @@ static const char usage[] =
 	"  --fields      for the web page: end a report with its fields, not with commands\n"
 	"  --memory      in a program with sanitizers: use a few seeds, and print only their findings\n"
 	"  --sanitized P repeat the first failure with P, the same program with sanitizers\n"
+	"  --remember F  write the explained run to the file F, for raftLab_test.sh\n"
+	"  --brief       end an explanation with the verbs of raftLab_test.sh, not with commands\n"
+	"  --verbose     do not cut an explanation to fit the screen\n"
 	"  --list        print the names of all tests\n"
 	"\n"
 	"RAFTLAB_LANG=zh: 用中文\n";
@@ -120,6 +123,9 @@ void options_read(int argc, char **argv)
 		MEMORY,
 		SANITIZED,
 		QUICK,
+		REMEMBER,
+		BRIEF,
+		VERBOSE,
 		LIST,
 		HELP
 	};
@@ -138,6 +144,9 @@ void options_read(int argc, char **argv)
 		{"memory", no_argument, NULL, MEMORY},
 		{"sanitized", required_argument, NULL, SANITIZED},
 		{"quick", no_argument, NULL, QUICK},
+		{"remember", required_argument, NULL, REMEMBER},
+		{"brief", no_argument, NULL, BRIEF},
+		{"verbose", no_argument, NULL, VERBOSE},
 		{"list", no_argument, NULL, LIST},
 		{"help", no_argument, NULL, HELP},
 		{0},
@@ -194,6 +203,15 @@ void options_read(int argc, char **argv)
 			break;
 		case QUICK:
 			options.quick = binding != NULL;
+			break;
+		case REMEMBER:
+			options.remember = optarg;
+			break;
+		case BRIEF:
+			options.brief = true;
+			break;
+		case VERBOSE:
+			options.verbose = true;
 			break;
 		case LIST:
 			exit(list());

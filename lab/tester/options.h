@@ -13,11 +13,12 @@
 struct tester_options {
 	const char *program;
 	const char *sanitized; /* the same program with sanitizers; NULL: none */
+	const char *remember;  /* the file for explain_remember(); NULL: none */
 	unsigned long first, last;
 	int jobs;
 	unsigned long debug; /* the call to stop at; 0: none */
 	int limit[SCALES];   /* see scale_limit */
-	bool table, points, fields, memory, quick;
+	bool table, points, fields, memory, quick, brief, verbose;
 	bool has_seeds; /* the command line says how many seeds to run */
 	char **wanted;  /* names of parts and tests; none: all */
 	int n_wanted;

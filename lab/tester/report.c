@@ -200,6 +200,7 @@ static void say_mistake(struct result *mistake, int rows)
 	struct play *play = &mistake->play;
 
 	sanitize(play);
+	explain_remember(play, mistake->path);
 	if (is_single()) {
 		explain_failure(play, mistake->path, INT_MAX);
 		if (!isatty(STDOUT_FILENO) || explain_rows(play, mistake->path, INT_MAX) <= rows)
@@ -215,8 +216,10 @@ void report_end(bool is_cut)
 	const struct result *last = &results[n_results - 1];
 	struct result *mistake = mistake_to_explain();
 
+	if (ending_of(last) == MISSING) /* a mistake or a warning replaces it */
+		explain_remember(&last->play, NULL);
 	if (mistake)
-		say_mistake(mistake, rows_left(is_cut));
+		say_mistake(mistake, options.verbose ? INT_MAX : rows_left(is_cut));
 	else
 		say_passes();
 	if (options.fields) {
