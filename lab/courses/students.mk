@@ -6,6 +6,7 @@
 #
 # with SEED=17      run one seed; SEEDS=1000 runs 1000 seeds instead of 20
 # with SAN=address  use the sanitizers, which find memory errors and undefined behaviour
+# with VERBOSE=1    show all details of a failure, and the commands that repeat it
 #
 # For a file in Python, make runs a quick sample unless you give SEED or SEEDS. SEEDS=20 runs what the grader runs.
 
@@ -23,6 +24,7 @@ PAGE   := lab/timeline
 CPPFLAGS :=
 CFLAGS   :=
 LDFLAGS  :=
+VERBOSE  :=
 
 # clang fails if its temporary folder does not exist.
 unexport $(foreach name,TMPDIR TEMP TMP,$(shell [ -w "$$$(name)" ] || echo $(name)))
@@ -57,6 +59,9 @@ ARGS   := $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(if $(IN
 # Every other goal is the name of a part or a test.
 ASKED  := $(filter-out test clean $(wildcard cluster) $(B)/%,$(MAKECMDGOALS))
 
+# ./raftLab_test.sh reads this file for hint, gdb and timeline.
+LAST_FAILURE := build/last-failure
+REPORT := --remember $(LAST_FAILURE) $(if $(VERBOSE),--verbose,--brief)
 LOG    := $(B)/sanitized.log
 NO_LEAKS := ASAN_OPTIONS="$$ASAN_OPTIONS:detect_leaks=0"
 ifeq ($(filter zh%,$(or $(RAFTLAB_LANG),$(LC_ALL),$(LC_MESSAGES),$(LANG))),)
@@ -73,17 +78,20 @@ endif
 $(if $(filter $(FILE),$(PRESENT))$(filter clean,$(MAKECMDGOALS)),,$(error $(NO_FILE)))
 $(if $(and $(SAN),$(IN_PYTHON)),$(error $(ONLY_C)))
 
-.PHONY: test clean $(ASKED)
-test $(ASKED): $(B)/$(NAME) $(if $(SAN)$(IN_PYTHON),,$(LOG))
+.PHONY: test clean $(LAST_FAILURE) $(ASKED)
+test $(ASKED): $(B)/$(NAME) $(if $(SAN)$(IN_PYTHON),,$(LOG)) $(LAST_FAILURE)
 	@$(if $(OTHER),echo '$(TWO_FILES)' >&2)
 ifeq ($(SAN)$(IN_PYTHON),)
-	@$(NO_LEAKS) $< $(filter-out test,$@) $(ARGS) --sanitized $(B)/sanitized
+	@$(NO_LEAKS) $< $(filter-out test,$@) $(ARGS) $(REPORT) --sanitized $(B)/sanitized
 	@[ -x $(B)/sanitized ] && $(NO_LEAKS) \
 		$(B)/sanitized --memory $(filter-out test,$@) $(ARGS) 2>$(LOG) || echo '$(UNCHECKED)' >&2
 else
-	@$< $(filter-out test,$@) $(ARGS)
+	@$< $(filter-out test,$@) $(ARGS) $(REPORT)
 endif
 	@$(if $(NEXT_STEP),echo '$(NEXT_STEP)' >&2)
+
+$(LAST_FAILURE): $(B)/$(NAME)
+	@rm -f $@
 
 include $(wildcard cluster/cluster.mk)
 

@@ -100,7 +100,7 @@ class Verdicts(Program):
     @more
     def test_each_mistake_gets_its_sentence(self):
         for code, pattern in (
-            ("breakpoint()", "command after `debug:`"),
+            ("breakpoint()", "raftLab_test.sh gdb"),
             ("import threading", "need no threads"),
             ("from time import sleep; sleep(1)", r"time.sleep\(\) .* Count the calls of tick"),
             ("open('state', 'w')", r"Use persister.save\(\)"),

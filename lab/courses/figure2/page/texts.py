@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The README's texts for the web page of a student who writes Python."""
+"""The README's texts and the hints, for a student who writes Python."""
 
 import re
 

@@ -64,9 +64,9 @@ WORDS: dict[str, Text] = {
                  "测试中不允许 {name}。状态请用 persister.save() 保存，记录信息请用 print() 或 annotate()"),
     "no-network": ("{name} is not allowed in a test. Call other servers with the methods of peers",
                    "测试中不允许 {name}。请用 peers 的方法调用其他服务器"),
-    "no-debugger": ("{name} needs a terminal, and a test has none. Run the command after `debug:`, which starts pdb. "
+    "no-debugger": ("{name} needs a terminal, and a test has none. Run `./raftLab_test.sh gdb`, which starts pdb. "
                     "breakpoint() works there",
-                    "{name} 需要终端，而测试没有终端。请运行“调试：”后面的命令，它会启动 pdb，在那里可以使用 breakpoint()"),
+                    "{name} 需要终端，而测试没有终端。请运行 `./raftLab_test.sh gdb`，它会启动 pdb，在那里可以使用 breakpoint()"),
     "no-debugger-in-page": ("{name} needs a terminal, and this page has none. Use print() or annotate()",
                             "{name} 需要终端，而此页面没有终端。请使用 print() 或 annotate()"),
     "no-module": ("{name} is not allowed in a test. Keep all your code in figure2.py, and use only the modules that "
