@@ -40,7 +40,7 @@ AREAS = {
     ),
     "pages": Area(
         claims=(
-            *folders("lab/pages/site", "lab/pages/rules", "lab/courses/*/page"),
+            *folders("lab/pages/site", "lab/pages/counterexamples", "lab/courses/*/page"),
             "Documentation/site.md",
             "Documentation/img/playground.png",
         ),

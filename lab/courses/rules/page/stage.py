@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A harmful run for the stage of the web page (lab/pages/site/page/harm/), in the form of
-lab/pages/rules/page/timing.js. Step 0 is the new cluster, and step n is sentence n."""
+lab/pages/counterexamples/page/timing.js. Step 0 is the new cluster, and step n is sentence n."""
 
 from lab.courses.rules.findings import Harm
 from lab.timeline.harm.history import History, Json

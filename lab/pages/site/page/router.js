@@ -6,7 +6,7 @@
 //	#course=NAME&step=ID, #start        a course (page.js), with the editor and the compiler
 //	#shared=...                         somebody's shared code (shared_view.js)
 //	#welcome, #play, #tour=8, #ask, ... the playground on the finished raft.c (explore.js)
-//	#rules, #rule=NAME                  the gallery of rules (lab/pages/rules/)
+//	#rules, #rule=NAME                  the gallery of rules (lab/pages/counterexamples/)
 //
 // A view has: elements; follow(words), which shows an address and returns false if it has no such
 // address; speak(), which redraws its texts; skip(), which moves the focus past the header; and

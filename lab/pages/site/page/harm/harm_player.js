@@ -5,8 +5,8 @@ import { el, refill } from "../../../parts/dom.js";
 import { indexesFrom, logLegend, logOfRun, logTable, stylesIn } from "../../../parts/log_table.js";
 import { showPlaying } from "../../../parts/widgets.js";
 import { languageName, say } from "../../../parts/words.js";
-import { ballotsOf } from "../../../rules/page/evidence.js";
-import { RulePlayer } from "../../../rules/page/rule_player.js";
+import { ballotsOf } from "../../../counterexamples/page/evidence.js";
+import { RulePlayer } from "../../../counterexamples/page/rule_player.js";
 
 /**
  * The course's page/stage.py makes a Harm.

@@ -7,7 +7,7 @@ import { el } from "../../../parts/dom.js";
 import { stillness } from "../../../parts/theme.js";
 import { hasModifier } from "../../../parts/widgets.js";
 import { learnWords, say } from "../../../parts/words.js";
-import "../../../rules/page/rules_words.js";
+import "../../../counterexamples/page/rules_words.js";
 
 /** @typedef {import("./harm_player.js").Harm} Harm */
 

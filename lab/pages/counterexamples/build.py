@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Builds the gallery of rules as one file. `make site` includes it.
 
-    python3 -B -m lab.pages.rules.build OUT.html
+    python3 -B -m lab.pages.counterexamples.build OUT.html
 
 Each rule's schedule is played twice: by Raft with the rule's mistake, and by the right Raft. The
 page gets only the two recordings, so it needs no compiler and contains no solution."""
@@ -18,9 +18,9 @@ from lab.grader.build import write_whole
 from lab.grader.reference import Reference
 from lab.mutants.mistakes import RAFT_C, Mistake
 from lab.pages import bundle
+from lab.pages.counterexamples.only_writes import Json, harm_with_only_writes, with_only_writes
+from lab.pages.counterexamples.rule import GROUPS, STEP_TICKS, Rule
 from lab.pages.playground.build import in_script
-from lab.pages.rules.only_writes import Json, harm_with_only_writes, with_only_writes
-from lab.pages.rules.rule import GROUPS, STEP_TICKS, Rule
 from lab.toolchain import components, native, simulator
 
 HERE = Path(__file__).parent
@@ -66,7 +66,7 @@ def for_page(event: Json, tick: int) -> Json:
 
 def record(rule: Rule, switch: str, program: Path) -> Json:
     """Plays a rule's run. Raises ValueError unless the run does what the page says about it."""
-    where = f"lab/pages/rules/runs/{rule.name}.sim, with the rule {switch}"
+    where = f"lab/pages/counterexamples/runs/{rule.name}.sim, with the rule {switch}"
     done = native.run(program, stdin=rule.schedule(), seconds=10)
     if done.returncode:
         raise ValueError(f"{where}: {done.stdout.strip()}")

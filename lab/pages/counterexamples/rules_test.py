@@ -15,9 +15,9 @@ from lab.pages.browser.testing import (
     main,
     on_pages,
 )
-from lab.pages.rules.build import HERE, Recorders, page, record, recorded
-from lab.pages.rules.only_writes import final_views
-from lab.pages.rules.rule import GROUPS, RUNS, Rule
+from lab.pages.counterexamples.build import HERE, Recorders, page, record, recorded
+from lab.pages.counterexamples.only_writes import final_views
+from lab.pages.counterexamples.rule import GROUPS, RUNS, Rule
 
 
 @locked("site")  # its build makes the same recordings
