@@ -2,7 +2,7 @@
 #include "commits.h"
 
 #include "raft/memory.h"
-#include "rules.h"
+#include "specification.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The referee finds the first rule of the figure that a run breaks (rules.h).
+ * The referee finds the first rule of the figure that a run breaks (specification.h).
  *
  * It sees the servers only from outside: their messages, their disks, the entries that they apply,
  * and whether they believe that they lead. So it misses some mistakes. The referee never fails a

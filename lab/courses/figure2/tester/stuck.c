@@ -2,7 +2,7 @@
 #include "stuck.h"
 
 #include "notes.h"
-#include "rules.h"
+#include "specification.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
  * 3A: electing a leader.
  */
 #include "checks.h"
-#include "rules.h"
+#include "specification.h"
 
 static void initial_election(void)
 {

@@ -4,7 +4,7 @@
  */
 #include "checks.h"
 #include "notes.h"
-#include "rules.h"
+#include "specification.h"
 
 static void expect_index(int index, int want)
 {

@@ -11,7 +11,7 @@
 #define FIGURE2_TESTS_MODEL_H
 
 #include "checks.h"
-#include "rules.h"
+#include "specification.h"
 #include "sizes.h"
 #include "tests_log.h"
 

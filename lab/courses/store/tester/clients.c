@@ -5,7 +5,7 @@
 #include "faults.h"
 #include "history.h"
 #include "pending_reply.h"
-#include "rules.h"
+#include "specification.h"
 #include "raft/memory.h"
 #include "model.h"
 #include "service.h"

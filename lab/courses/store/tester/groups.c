@@ -5,7 +5,7 @@
 #include "faults.h"
 #include "pending_reply.h"
 #include "replica.h"
-#include "rules.h"
+#include "specification.h"
 #include "raft/memory.h"
 #include "service.h"
 

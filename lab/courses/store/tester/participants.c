@@ -3,7 +3,7 @@
 
 #include "groups.h"
 #include "raft/memory.h"
-#include "rules.h"
+#include "specification.h"
 #include "unit.h"
 
 #include <stdio.h>

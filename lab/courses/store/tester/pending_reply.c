@@ -2,7 +2,7 @@
 #include "pending_reply.h"
 
 #include "replica.h"
-#include "rules.h"
+#include "specification.h"
 
 static double seconds(long time)
 {

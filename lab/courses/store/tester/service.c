@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "service.h"
 
-#include "rules.h"
+#include "specification.h"
 #include "raft/memory.h"
 #include "model.h"
 #include "replica.h"

@@ -6,7 +6,7 @@
 #include "faults.h"
 #include "lab/tester/process.h"
 #include "history.h"
-#include "rules.h"
+#include "specification.h"
 #include "model.h"
 #include "replica.h"
 #include "service.h"

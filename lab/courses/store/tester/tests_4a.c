@@ -6,7 +6,7 @@
 #include "faults.h"
 #include "pending_reply.h"
 #include "replica.h"
-#include "rules.h"
+#include "specification.h"
 #include "service.h"
 
 #include "raft/memory.h"

@@ -5,7 +5,7 @@
 #include "unit.h"
 #include "faults.h"
 #include "history.h"
-#include "rules.h"
+#include "specification.h"
 #include "load.h"
 #include "service.h"
 

@@ -6,7 +6,7 @@
 #include "faults.h"
 #include "groups.h"
 #include "history.h"
-#include "rules.h"
+#include "specification.h"
 #include "load.h"
 #include "service.h"
 

@@ -2,7 +2,7 @@
 #include "unit.h"
 
 #include "model.h"
-#include "rules.h"
+#include "specification.h"
 #include "lab/labkit/language.h"
 #include "raft/memory.h"
 

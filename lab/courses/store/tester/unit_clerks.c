@@ -5,7 +5,7 @@
 #include "unit.h"
 #include "groups.h"
 #include "model.h"
-#include "rules.h"
+#include "specification.h"
 
 #include <string.h>
 

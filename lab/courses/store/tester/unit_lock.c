@@ -4,7 +4,7 @@
  */
 #include "unit.h"
 #include "model.h"
-#include "rules.h"
+#include "specification.h"
 
 #include <string.h>
 

@@ -3,8 +3,8 @@
  * The rules of a service on Raft. A test stops at the moment when a rule is broken, because the
  * rule tells a student more than "the history is not linearizable" does.
  */
-#ifndef STORE_RULES_H
-#define STORE_RULES_H
+#ifndef STORE_SPECIFICATION_H
+#define STORE_SPECIFICATION_H
 
 #include "lab/tester/verdict.h"
 

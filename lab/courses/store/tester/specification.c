@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "rules.h"
+#include "specification.h"
 
 const struct rule STORE_1[] = {{"Store 1",
 	{"A PUT takes place if and only if its version matches the key's. The version then increases by one.",

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "rules.h"
+#include "specification.h"
 
 const struct rule STATE[] = {
 	{"State", {"A server saves its term, its vote and its log before it reports them to "

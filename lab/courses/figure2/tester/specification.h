@@ -3,8 +3,8 @@
  * The rules of the figure that can be checked from outside. Each is an array of one element, so you
  * can use its name as a pointer.
  */
-#ifndef FIGURE2_RULES_H
-#define FIGURE2_RULES_H
+#ifndef FIGURE2_SPECIFICATION_H
+#define FIGURE2_SPECIFICATION_H
 
 #include "lab/tester/verdict.h"
 
