@@ -7,6 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
+from lab.base import out_folder
 from lab.class_list.names import Student, read_class, tidy
 from lab.questions.question import Question, Words
 from lab.questions.sheets import draw, key, online, paper
@@ -75,6 +76,7 @@ def parse(args: list[str], source: Source) -> Settings:
 
     replaces = _replace(given["REPLACE"])
     out = Path(given["OUT"]).expanduser()
+    out_folder.check_without_tree(out)
     keeps_sheets = given["FORMAT"].lower() == "paper" and not replaces
     earlier = _earlier_key(out) if keeps_sheets else None
     if earlier:
