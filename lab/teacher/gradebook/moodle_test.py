@@ -8,12 +8,13 @@ import zipfile
 from pathlib import Path
 
 from lab.base import suite
-from lab.teacher.gradebook.gradebook_test import CODE, Class, code
+from lab.teacher.gradebook.gradebook_test import CODE, Class, answer, code
 
 REST = "Grade,Maximum grade,Last modified (submission),Last modified (grade)"
 CELLS = ",20.00,-,-"
 IN_TIME = "Submitted for grading"
 LATE = "Submitted for grading - 2 hours late"
+RULES = (suite.TOP / "lab/courses/rules/rules.c").read_text(encoding="utf-8")
 TEAMS = {11: "Team 1", 12: "Team 1", 13: "R&D: a_b"}
 
 
@@ -35,6 +36,76 @@ def group_worksheet(groups, late=()):
         status = LATE if group in late else IN_TIME
         lines.append(f"Participant {number},{name},{name[0]}@x.edu,{status},{group},{CELLS}")
     return "\n".join(lines)
+
+
+class Worksheet(Class):
+    def test_dates_are_written_as_moodle_reads_them(self):
+        dates = {
+            "Donnerstag, 31. Dezember 2026, 03:22": "2026-12-31 03:22",
+            "Montag, 1. März 2027, 12:05": "2027-03-01 12:05",
+            "2026年12月31日 星期四 03:22": "2026-12-31 03:22",
+            "2027年 01月 5日 星期二 下午 3:22": "2027-01-05 15:22",
+            "martes, 2 de febrero de 2027, 23:59": "2027-02-02 23:59",
+            "lundi 2 août 2027, 08:00": "2027-08-02 08:00",
+            "Friday, 1 January 2027, 12:10 AM": "2027-01-01 00:10",
+            "Friday, January 1, 2027, 12:10\u202fPM": "2027-01-01 12:10",
+            "-": "-",
+            "01/02/2027 10:00": "01/02/2027 10:00",
+        }
+        rows = [f'Teilnehmer/in{at},x,,20,-,"{date}",' for at, date in enumerate(dates, 1)]
+        self.enrol("ID,Status,Bewertung,Bestwertung,A (x),B (y),Kommentar", *rows)
+        self.pack("code.zip", {folder(f"Teilnehmerin_{at + 1}"): code() for at in range(len(rows))})
+        printed = self.grade("--class", "names.txt", "code.zip")
+        self.assertEqual(list(self.imported("B (y)", "ID").values()), list(dates.values()))
+        self.assertRegex(printed, r"unknown form: Teilnehmer/in10\. .*Allow updating")
+
+    def test_only_other_columns_need_a_grade_item(self):
+        self.enrol(group_worksheet(TEAMS))
+        self.pack("code.zip", {folder("Team 1_5"): code()})
+        printed = self.grade("--class", "names.txt", "code.zip")
+        self.assertRegex(printed, "grades.csv: .*Upload grading worksheet")
+        self.assertNotRegex(printed, "grade item|Anonymous")
+
+        self.type_letters(1, 2, 3)
+        printed = self.grade("--class", "names.txt", "code.zip", "out")
+        self.assertRegex(printed, '(?s)Upload grading worksheet.*grade item "RaftLab sheet')
+        self.assertNotIn(CODE, printed)
+
+    def test_a_student_without_a_sum_is_named(self):
+        rows = [f"Participant {at},{name},x,{CELLS}" for at, name in enumerate(("Ada", "Bo"), 1)]
+        self.enrol(f"Identifier,Full name,Status,{REST}", *rows)
+        hunt = {"Ada_1_assignsubmission_file/hunt/answer.txt": answer("Ada")}
+        self.pack("code.zip", {folder("Ada_1"): code(), folder("Bo_2"): code(), **hunt})
+        self.assertIn("by hand: Bo", self.grade("--class", "names.txt", "code.zip"))
+
+
+class StrayCourse(Class):
+    def hand_in(self, adas, status=1):
+        """Bo and Cy take the course blanks. Returns: the rows of grades.csv."""
+        names = enumerate(("Ada", "Bo", "Cy"), 1)
+        rows = [f"Participant {at},{name},{name}@x.edu,x,{CELLS}" for at, name in names]
+        self.enrol(f"Identifier,Full name,Email address,Status,{REST}", *rows)
+        files = {f"Ada_1_assignsubmission_file/{name}": text for name, text in adas.items()}
+        self.pack("code.zip", files | {folder("Bo_2"): code(), folder("Cy_3"): code()})
+        self.grade("--class", "names.txt", "code.zip", status=status)
+        self.assertNotRegex(uploaded()["2"], "no grade|no work")
+        return {row[1]: row[4] for row in self.rows()[1:]}
+
+    def test_the_class_keeps_its_grades(self):
+        unmatched = Path("grades-unmatched.csv")
+        others = {"Bo": "20.00", "Cy": "20.00"}
+        for adas, grades in (
+            ({"rules.c": RULES}, others),
+            ({f"v{at}/rules.c": f"{RULES} int v{at};" for at in range(3)}, others),
+            ({"answer.txt": answer("Ada")}, others),
+            ({"rules.c": RULES, "raft.c": code("e5")}, others | {"Ada": "18.00"}),
+        ):
+            with self.subTest(files=list(adas)):
+                unmatched.unlink(missing_ok=True)
+                self.assertEqual(self.hand_in(adas), grades)
+                self.assertRegex(unmatched.read_text(encoding="utf-8"), "Ada_1.*file of the course")
+                self.settle("Ada")
+                self.assertEqual(self.hand_in(adas, status=None), grades)
 
 
 class Anonymous(Class):
