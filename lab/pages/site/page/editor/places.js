@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds steps and names in the text of a source file. All positions are offsets into that text.
 import { markerPair, markersIn, openingMarker, withoutMarkers } from "../../../parts/markers.js";
+import { definitionsIn } from "./functions.js";
 
 const lineStart = (text, at) => text.lastIndexOf("\n", at - 1) + 1;
 const lineEnd = (text, at) => (text.includes("\n", at) ? text.indexOf("\n", at) : text.length);
@@ -106,19 +107,18 @@ export function blankIn(text, marker) {
 // A pattern for the head of a function that has a body.
 const definition = (name) => new RegExp(`^[a-z][\\w *]*\\b${name}\\([^;{]*\\{`, "m");
 
-// The place of a function, or null if it is lost.
+// The place of a function, or null if it is lost or its end is not clear.
 export function functionIn(text, name) {
-	const head = definition(name).exec(text);
-	if (!head) return null;
-	const lastBreak = text.indexOf("\n}", head.index);
-	if (lastBreak < 0) return null;
+	const found = definitionsIn(text).find((one) => one.name === name);
+	if (!found || found.close < 0) return null;
 
-	const end = lastBreak + 1;
-	const open = head.index + head[0].length;
-	const task = /^\s*\/\* Your code here[^]*?\*\//.exec(text.slice(open, end));
-	const begin = lineEnd(text, open + (task?.[0].length ?? 0)) + 1;
+	const { from, open, close: end } = found;
+	const [given] = /^(?:\s*\/\* Your code here[^]*?\*\/)?(?:[ \t]*\n)?/.exec(
+		text.slice(open, end),
+	);
+	const begin = open + given.length;
 	return place(text, {
-		from: head.index,
+		from,
 		begin,
 		end,
 		to: end + 1,
