@@ -53,6 +53,19 @@ done
 for warning in implicit-function-declaration implicit-int int-conversion incompatible-pointer-types; do
 	set -- "$@" "-Wno-error=$warning"
 done
+
+# Nor must the grade depend on what a compiler makes of an overflow. With sanitizers, an overflow stays a finding.
+case " $* " in
+*" -fsanitize="*) ;;
+*) set -- "$@" -fwrapv ;;
+esac
+# A local variable without a value is 0, since gcc 12 and Clang 16. Two of gcc's optimisations would ignore that.
+for passes in '-fno-tree-fre -fno-tree-pta' ''; do
+	if "$@" -ftrivial-auto-var-init=zero $passes -E -x c /dev/null >/dev/null 2>&1; then
+		set -- "$@" -ftrivial-auto-var-init=zero $passes
+		break
+	fi
+done
 set -- "$@" -fno-lto -c -o "$object" "$source"
 
 # On arm64, a division by zero gives 0: see DIVISION_TRAP in lab/toolchain/native.py.
