@@ -26,9 +26,9 @@ STUDENTS_FLAGS = (
 )
 
 
-def run(*command: native.Word, cwd: Path, lang: str = "en") -> str:
+def run(*command: native.Word, cwd: Path, lang: str = "en", **env: str) -> str:
     """Runs a tool that must not fail. Returns: its output."""
-    status, output = native.run_limited(command, cwd, env=native.ENV | {"RAFTLAB_LANG": lang})
+    status, output = native.run_limited(command, cwd, env=native.ENV | env | {"RAFTLAB_LANG": lang})
     if status:
         raise NotBuilt(output)
     return output
@@ -80,14 +80,16 @@ def checker_base(files: Files, folder: Path, waiting: Callable[[], None]) -> Pat
     return cached(folder.absolute(), "checker", files, make) / "base.o"
 
 
-def compile_rules(source: bytes, folder: Path, lang: str) -> str:
+def compile_rules(source: bytes, folder: Path, lang: str, *flags: str) -> str:
     """Makes rules.o in a scratch folder, with the original header. Only the eight rules stay
     global. Returns: the compiler's warnings. Raises NotBuilt."""
     (folder / FILE).write_bytes(source)
     (folder / HEADER).write_bytes((HERE / HEADER).read_bytes())
     exports = " ".join(rule.name for rule in RULES)
-    compiler = [*native.compiler(), *STUDENTS_FLAGS]
-    return run("sh", COMPILE, FILE, "rules.o", HEADER, exports, *compiler, cwd=folder, lang=lang)
+    compiler = [*native.compiler(), *STUDENTS_FLAGS, *flags]
+    arguments = [FILE, "rules.o", HEADER, exports, *compiler]
+    # With -fsanitize, the script hides the other names only for the grader.
+    return run("sh", COMPILE, *arguments, cwd=folder, lang=lang, RAFTLAB_IS_GRADER="1")
 
 
 def link_checker(base: Path, folder: Path, *flags: str) -> Path:

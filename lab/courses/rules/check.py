@@ -102,14 +102,23 @@ class Checker:
             return self._stopped(last)
         if not printed:
             return Result(None if is_together else rules[0], last["runs"], is_together=is_together)
+        if not findings.are_repeatable(printed):
+            sentence = self.words("unstable", rule=rules[0].name)
+            return Result(rules[0], problem=self._placed(0, rules[0], sentence))
         harm = findings.clearest(printed, self.words)
         replay = ("replay", _bits(rules), str(harm.decision.call), harm.plan)
         return Result(harm.rule, last["runs"], harm, replay=replay, is_together=is_together)
 
     def _stopped(self, stop: Json) -> Result:
         rule = RULES[stop["rule"]]
-        sentence = self.words(stop["stopped"], call=rule.call(stop["args"]))
-        problem = self._placed(self.program.line_at(stop["address"]), rule, sentence)
+        call = rule.call(stop["args"])
+        if stop["variable"]:
+            variable = self.program.unset[stop["variable"] - 1]
+            sentence = self.words("unset", call=call, name=variable.name)
+            return Result(rule, problem=self._placed(variable.line, rule, sentence))
+
+        line = stop["line"] or self.program.line_at(stop["address"])
+        problem = self._placed(line, rule, self.words(stop["stopped"], call=call, rule=rule.name))
         replay = ("ask", _bits([rule]), *map(str, stop["args"]))
         return Result(rule, problem=problem, replay=replay)
 

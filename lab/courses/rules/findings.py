@@ -11,6 +11,7 @@ from lab.timeline.harm.words import Words
 
 # These add to the cost of a plan (lab/sim/search/plan_shrink.c). Damaged data teaches most.
 HARM_COST = {"lost": 0, "two-leaders": 0, "diverged": 130, "panic": 400}
+NO_HARM = "none"
 STANDSTILL_COST = 300
 GAP_COST = 120
 LINE_COST = 10
@@ -42,14 +43,17 @@ def _least_cost(found: Json) -> int:
     return int(found["cost"]) + HARM_COST.get(found["harm"]["kind"], STANDSTILL_COST)
 
 
+def are_repeatable(printed: list[Json]) -> bool:
+    """Whether the replay of each harmful run had a harm, and a decision to blame. A rule that uses
+    stray memory may answer differently in a replay."""
+    return all(found["decisions"] and found["harm"]["kind"] != NO_HARM for found in printed[::2])
+
+
 def explained(found: Json, run: Json, words: Words) -> Harm:
     """found and run: the two lines that the checker prints for a harm."""
     history = History(run)
     kind = found["harm"]["kind"]
     decisions = [marks.Decision.from_json(one) for one in found["decisions"]]
-    if not decisions:
-        raise ValueError(f"our own rules do harm in this run, so the lab is wrong: {found['plan']}")
-
     standstill_from = 0 if kind in HARM_COST else found["recovery"]
     decision, mark, gaps = marks.choose(decisions, history, standstill_from, words)
     explanation = Explainer(history, found["harm"], found["recovery"], words).explain(mark)
@@ -60,7 +64,7 @@ def explained(found: Json, run: Json, words: Words) -> Harm:
 
 
 def clearest(printed: list[Json], words: Words) -> Harm:
-    """printed: the checker's lines for one harm or more."""
+    """printed: the checker's lines for one harm or more. Requires: are_repeatable(printed)."""
     pairs = zip(printed[::2], printed[1::2], strict=True)
     first, *others = sorted(pairs, key=lambda pair: _least_cost(pair[0]))
     best = explained(*first, words)

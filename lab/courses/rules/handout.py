@@ -20,7 +20,7 @@ AT_TOP = {
 }
 MODULES = (
     *("build", "check", "cluster", "findings", "hints", "local", "marks", "messages", "purity"),
-    *("program", "report", "sealed", "table"),
+    *("program", "report", "sealed", "table", "unset"),
 )
 OF_COURSE = (*(f"{name}.py" for name in MODULES), HEADER, "runs.txt", "hints.en.md", "hints.zh.md")
 OF_TREE = (

@@ -157,6 +157,18 @@ GUARDS = {
         "without end?",
         "{call} 崩溃了。它是否用了越界的下标或错误的指针，或者无休止地调用自己？",
     ),
+    "outside": ("{call} uses an index outside an array.", "{call} 用了越界的下标。"),
+    "unset": (
+        "`{name}` has no initial value, so the answer of {call} depends on garbage in memory. Set "
+        "a value before you read it.",
+        "`{name}` 没有初始值，所以 {call} 的回答取决于内存中的垃圾值。请先赋值，再读取。",
+    ),
+    "unstable": (
+        "{rule} answers differently when a run is repeated. Does it use memory without a value, "
+        "freed memory, or an index outside an array?",
+        "重复同一次运行时，{rule} 给出了不同的回答。它是否用了没有赋值的内存、已释放的内存，"
+        "或者越界的下标？",
+    ),
     "slow": (
         "{rule} is too slow: the check has ended it after {seconds} seconds.",
         "{rule} 太慢了：检查在 {seconds} 秒后终止了它。",

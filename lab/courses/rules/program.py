@@ -5,12 +5,15 @@ import re
 from pathlib import Path
 from subprocess import CompletedProcess
 
-from lab.courses.rules import build
+from lab.courses.rules import build, unset
 from lab.courses.rules.messages import words_in
 from lab.courses.rules.purity import Symbols, symbols_in
 from lab.courses.rules.table import FILE, RULES
 from lab.toolchain import native
 from lab.toolchain.native import NotBuilt
+
+# checker/decide.c has the handlers, so this needs no library.
+CHECKS = "-fsanitize=bounds,integer-divide-by-zero"
 
 
 class Program:
@@ -24,9 +27,24 @@ class Program:
         self.symbols = symbols_in(folder)
         require_all_rules(self.symbols, lang)
 
+        self.add_checks()
+        (folder / FILE).write_bytes(source)  # for gdb
+
         # A rule that calls an unknown function is never run, and the others keep their points.
         flags = ["-Wl,--unresolved-symbols=ignore-all"] if self.symbols.impurities else []
         self.path = build.link_checker(base, folder, *flags)
+
+    def add_checks(self) -> None:
+        """Compiles the rules again, so that the usual undefined behaviour has the same result with
+        each compiler."""
+        text, self.unset = unset.filled(self.text)
+        try:
+            self.compile_checked(text)
+        except NotBuilt:
+            self.compile_checked(self.text)
+
+    def compile_checked(self, text: str) -> None:
+        build.compile_rules(text.encode(), self.folder, "en", CHECKS)
 
     def run(self, arguments: list[str], plans: str, seconds: float) -> CompletedProcess[str]:
         """Runs checker/checker_main.c."""

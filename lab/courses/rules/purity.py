@@ -12,7 +12,7 @@ from lab.courses.rules.build import run
 # The functions of libc that a rule may use. A compiler may turn one into another.
 ALLOWED = re.compile(
     r"_*(?:f?printf|f?puts|putchar|f?putc|fwrite|fflush|stdout|stderr|assert_fail|abort|qsort|"
-    r"bsearch|mem(?:cpy|move|set|cmp)|(?:l|ll|imax)?abs|malloc|calloc|realloc|free|"
+    r"qsort_wide|bsearch|mem(?:cpy|move|set|cmp)|(?:l|ll|imax)?abs|malloc|calloc|realloc|free|"
     r"(?:floor|ceil|round|trunc|fmin|fmax|fabs)[fl]?|"
     r"GLOBAL_OFFSET_TABLE_|\w+[dt]i[23])(?:_chk)?"
 )

@@ -14,7 +14,7 @@ from lab.pages.site.courses import LANGS, beside, readme, step_of, to_html
 GRADER = "lab.courses.rules.page.in_page"
 MODULES = (
     *("build", "check", "course", "findings", "marks", "messages", "program", "purity", "report"),
-    *("sealed", "table", "page/in_page", "page/llvm_ir", "page/stage"),
+    *("sealed", "table", "unset", "page/in_page", "page/llvm_ir", "page/stage"),
 )
 PART = {"id": "rules", "name": {"en": "Rules", "zh": "规则"}}
 STEPS = {

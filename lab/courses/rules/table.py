@@ -10,6 +10,15 @@ FILE = "rules.c"
 HEADER = "rules.h"
 DECLARATION = re.compile(r"^(bool|int64_t) (\w+)\((.*)\);$", re.M)
 COMMENT = re.compile(r"/\*.*?\*/|//[^\n]*", re.S)
+STRING = r'"(?:\\.|[^"\\\n])*"'
+CHARACTER = r"'(?:\\.|[^'\\\n])*'"
+DIRECTIVE = r"^[ \t]*#(?:\\\r?\n|/\*.*?\*/|[^\n])*"
+NO_CODE = re.compile(f"{COMMENT.pattern}|{STRING}|{CHARACTER}|{DIRECTIVE}", re.S | re.M)
+
+
+def only_code(text: str) -> str:
+    """The text with spaces in place of its comments, literals and directives."""
+    return NO_CODE.sub(lambda part: re.sub(r"[^\n]", " ", part[0]), text)
 
 
 @dataclass(frozen=True)
@@ -35,14 +44,18 @@ class Rule:
 
     def definition(self, text: str) -> re.Match[str] | None:
         """The rule's name and its parameters, up to the opening brace of its body."""
-        code = COMMENT.sub(lambda comment: re.sub(r"[^\n]", " ", comment[0]), text)
-        return re.search(rf"\b{self.name}\s*\([^;{{}}]*\)\s*\{{", code)
+        return re.search(rf"\b{self.name}\s*\([^;{{}}]*\)\s*\{{", only_code(text))
 
     def code_in(self, text: str) -> list[str]:
         """The words of the rule's body, without comments."""
         head = self.definition(text)
-        body = text[head.end() :].partition("\n}")[0] if head else ""
-        return COMMENT.sub("", body).split()
+        body = only_code(text)[head.end() :] if head else ""
+        depth = 1
+        for brace in re.finditer("[{}]", body):
+            depth += 1 if brace[0] == "{" else -1
+            if depth == 0:
+                return body[: brace.start()].split()
+        return body.split()
 
     def line_in(self, text: str) -> int:
         """The line at which a text defines the rule; 1 if that is not clear."""

@@ -4,6 +4,8 @@
 #include "lab/courses/rules/rules.h"
 
 #include <assert.h>
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* A standstill repeats one decision many times. Record it so often, and leave space for others. */
@@ -56,6 +58,105 @@ static bool is_corrected(const struct decision *decision)
 	return decider.corrected->call == decision->call;
 }
 
+/* ---- Undefined behaviour ---- */
+
+/* This makes a number large, and is a valid bool. */
+#define GARBAGE_BYTE 1
+#define NO_VARIABLE UINT_MAX
+/* A right rule may have a huge array, and must not become too slow. */
+#define FILLED_BYTES_MAX 4096
+#define QUESTIONS_MAX 4093 /* that is_new_question() remembers; a prime */
+
+static unsigned
+	last_garbage; /* the variables up to this one get garbage; 0 between two decisions */
+static unsigned first_zeroed; /* the lowest variable that has got zeros in this call */
+static unsigned faulty_line;  /* at which a check of the compiler has failed, or 0 */
+
+void *decide_fill(unsigned variable, void *memory, size_t size)
+{
+	if (size > FILLED_BYTES_MAX)
+		size = FILLED_BYTES_MAX;
+	if (variable <= last_garbage)
+		return memset(memory, GARBAGE_BYTE, size);
+	if (variable < first_zeroed)
+		first_zeroed = variable;
+	return memset(memory, 0, size);
+}
+
+void *decide_malloc(unsigned variable, size_t size)
+{
+	void *memory = malloc(size);
+
+	return memory ? decide_fill(variable, memory, size) : NULL;
+}
+
+/* The variable is not at fault if the answer with zeros has changed, too. */
+static _Noreturn void stop_changed(const struct decision *decision, int64_t first_answer)
+{
+	unsigned suspect = last_garbage;
+
+	last_garbage = 0;
+	if (call_student(decision->rule, guard_enter(decision), decision->n) != first_answer)
+		guard_stop("unstable");
+	last_garbage = suspect;
+	guard_stop("unset");
+}
+
+/* Most calls repeat an earlier question, and need no second try with garbage. */
+static bool is_new_question(const struct decision *decision)
+{
+	static struct decision asked[QUESTIONS_MAX];
+	uint64_t hash = decision->rule;
+
+	for (size_t i = 0; i < decision->n; i++)
+		hash = 31 * hash + (uint64_t)decision->args[i];
+	struct decision *slot = &asked[hash % QUESTIONS_MAX];
+	bool is_new = !same_question(slot, decision);
+
+	*slot = *decision;
+	return is_new;
+}
+
+static int64_t students_answer(const struct decision *decision)
+{
+	first_zeroed = NO_VARIABLE;
+	int64_t answer = call_student(decision->rule, guard_enter(decision), decision->n);
+	bool is_new = is_new_question(decision);
+
+	while (is_new && first_zeroed != NO_VARIABLE) {
+		last_garbage = first_zeroed;
+		first_zeroed = NO_VARIABLE;
+		if (call_student(decision->rule, guard_enter(decision), decision->n) != answer)
+			stop_changed(decision, answer);
+	}
+	last_garbage = 0;
+	guard_leave();
+	return answer;
+}
+
+/* The data of each UBSan check begins with this, in gcc and in Clang. */
+struct source_location {
+	const char *file;
+	uint32_t line;
+};
+
+void __ubsan_handle_out_of_bounds(void *location, void *index)
+{
+	(void)index;
+	faulty_line = ((struct source_location *)location)->line;
+	guard_stop("outside");
+}
+
+void __ubsan_handle_divrem_overflow(void *location, void *dividend, void *divisor)
+{
+	(void)dividend;
+	(void)divisor;
+	faulty_line = ((struct source_location *)location)->line;
+	guard_stop("division");
+}
+
+/* ---- Decisions ---- */
+
 int64_t rules_decide(enum rule rule, const int64_t *args, size_t n)
 {
 	struct decision decision = {.rule = rule, .n = n};
@@ -69,8 +170,7 @@ int64_t rules_decide(enum rule rule, const int64_t *args, size_t n)
 	decision.call = decider.calls++;
 	if (decider.calls == decider.stop_before)
 		decide_marked();
-	decision.answer = call_student(rule, guard_enter(&decision), n);
-	guard_leave();
+	decision.answer = students_answer(&decision);
 
 	if (decision.answer == decision.our_answer)
 		return decision.answer;
@@ -100,6 +200,8 @@ void decision_stopped(
 	json_begin(&j, '{');
 	json_text_at(&j, "stopped", reason);
 	json_number_at(&j, "address", address);
+	json_number_at(&j, "line", faulty_line);
+	json_number_at(&j, "variable", last_garbage);
 	decision_json(&j, decision);
 	json_end(&j, '}');
 	fputc('\n', out);

@@ -46,6 +46,12 @@ extern struct decider decider;
 /* decide_marked does nothing. gdb has a breakpoint here. */
 void decide_marked(void);
 
+/* decide_fill sets a variable that the student has declared without a value (unset.py). A rule
+ * runs with zeros in all such variables, and then with garbage in one more of them at a time. If
+ * that changes its answer, the guard stops it. Variables count from 1. Returns: memory. */
+void *decide_fill(unsigned variable, void *memory, size_t size);
+void *decide_malloc(unsigned variable, size_t size);
+
 /* decision_json writes the rule and its arguments, as fields of an open object. */
 void decision_json(struct json *j, const struct decision *decision);
 

@@ -37,6 +37,14 @@ static _Noreturn void stop(const char *reason, const ucontext_t *context)
 	_exit(0);
 }
 
+void guard_stop(const char *reason)
+{
+	if (!results)
+		abort(); /* gdb shows the call */
+	decision_stopped(results, running, reason, 0);
+	_exit(0);
+}
+
 static void on_crash(int sig, siginfo_t *info, void *context)
 {
 	(void)info;
@@ -98,6 +106,7 @@ int64_t *guard_enter(const struct decision *decision)
 	int64_t *args = protected_page() - decision->n;
 
 	memcpy(args, decision->args, decision->n * sizeof(*args));
+	args[-1] = 0;
 	ticks_in_call = 0;
 	running = decision;
 	return args;

@@ -3,7 +3,8 @@
  * Watches the calls of a student's rules. If one crashes or does not return, the program writes
  * this line and ends:
  *
- *	{"stopped": "crash", "division" or "loop", "address": of the instruction, "rule", "args"}
+ *	{"stopped": a key of GUARDS in messages.py, "address": of the instruction,
+ *	 "line": or 0, "variable": whose garbage is the cause, or 0, "rule", "args"}
  */
 #ifndef LAB_COURSES_RULES_CHECKER_GUARD_H
 #define LAB_COURSES_RULES_CHECKER_GUARD_H
@@ -15,8 +16,11 @@
 FILE *guard_begin(void);
 
 /* guard_enter is called before a rule. Returns: a copy of its arguments, which the rule may change.
- * A read beyond their end crashes. */
+ * A read beyond their end crashes, and the element before them is 0. */
 int64_t *guard_enter(const struct decision *decision);
 void guard_leave(void);
+
+/* guard_stop ends the program during a rule's call. */
+_Noreturn void guard_stop(const char *reason);
 
 #endif

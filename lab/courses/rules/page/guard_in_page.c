@@ -27,11 +27,12 @@ static FILE *results;
 static const struct decision *running; /* NULL between two calls */
 static unsigned steps;
 static unsigned line;
-static int64_t arguments[DECISION_ARGS_MAX + PROTECTED];
+static int64_t arguments[1 + DECISION_ARGS_MAX + PROTECTED];
+static int64_t *const arguments_end = arguments + 1 + DECISION_ARGS_MAX;
 
 /* ---- The guard --------------------------------------------------------------------------- */
 
-static _Noreturn void stop(const char *reason)
+void guard_stop(const char *reason)
 {
 	if (!running)
 		_exit(STATUS_BROKEN);
@@ -47,9 +48,10 @@ FILE *guard_begin(void)
 
 int64_t *guard_enter(const struct decision *decision)
 {
-	int64_t *args = arguments + DECISION_ARGS_MAX - decision->n;
+	int64_t *args = arguments_end - decision->n;
 
 	memcpy(args, decision->args, decision->n * sizeof(*args));
+	args[-1] = 0;
 	steps = 0;
 	line = 0;
 	running = decision;
@@ -65,15 +67,15 @@ void guard_at_line(unsigned number)
 {
 	line = number;
 	if (++steps > STEPS_MAX)
-		stop("loop");
+		guard_stop("loop");
 }
 
 void guard_access(const void *address)
 {
-	uintptr_t beyond = (uintptr_t)address - (uintptr_t)(arguments + DECISION_ARGS_MAX);
+	uintptr_t beyond = (uintptr_t)address - (uintptr_t)arguments_end;
 
 	if (beyond < PROTECTED * sizeof(int64_t) || (uintptr_t)address < NULL_BYTES)
-		stop("crash");
+		guard_stop("crash");
 }
 
 /* ---- What tester.js calls ---------------------------------------------------------------- */
@@ -105,7 +107,7 @@ EXPORT("play") void export_play(char *words)
 
 EXPORT("stopped") void export_stopped(int status)
 {
-	stop(status == STATUS_DIVISION ? "division" : "crash");
+	guard_stop(status == STATUS_DIVISION ? "division" : "crash");
 }
 
 /* spare_stack returns the end of a stack for stopped(), because the normal stack may be full. */
@@ -125,7 +127,7 @@ EXPORT("has_printed") void export_has_printed(void)
 EXPORT("forbidden") void export_forbidden(const char *name)
 {
 	(void)name;
-	stop("crash");
+	guard_stop("crash");
 }
 
 EXPORT("room") char *export_input_buffer(unsigned len)
@@ -149,5 +151,5 @@ _Noreturn void host_end(enum runner_result result, const char *msg)
 {
 	(void)result;
 	(void)msg;
-	stop("crash");
+	guard_stop("crash");
 }

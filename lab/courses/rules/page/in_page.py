@@ -33,6 +33,7 @@ TO_TEXT = (
     *("-Wno-error=int-conversion", "-Wno-error=incompatible-pointer-types"),
     *("-S", "-emit-llvm", "-x", "c"),
 )
+CHECKS = "-fsanitize=array-bounds,integer-divide-by-zero"  # as in ../program.py
 TO_OBJECT = ("-w", "-c", "-x", "ir")
 PROGRAM = "/tmp/checker"
 
@@ -55,10 +56,15 @@ class PageProgram(Program):
         self.symbols = module.symbols()
         require_all_rules(self.symbols, lang)
 
-        compile_text(TO_OBJECT, module.guarded(self.symbols), f"{PROGRAM}.o")
+        self.add_checks()
         linked = in_page.link(f"{PROGRAM}.o", PROGRAM)
         if not linked.ok:
             raise NotBuilt(linked.log)
+
+    def compile_checked(self, text: str) -> None:
+        compile_text((CHECKS, *TO_TEXT), text, f"{PROGRAM}.ll")
+        module = Module(Path(f"{PROGRAM}.ll").read_text(encoding="utf-8"))
+        compile_text(TO_OBJECT, module.guarded(self.symbols), f"{PROGRAM}.o")
 
     def run(self, arguments: list[str], plans: str, seconds: float) -> CompletedProcess[str]:
         """The student can stop a check, so it needs no time limit."""
