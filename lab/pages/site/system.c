@@ -126,6 +126,66 @@ int mprotect(void *p, size_t len, int protection)
 	return 0;
 }
 
+/* ---- Sorting --------------------------------------------------------------------------- */
+
+struct order {
+	int (*compare)(const void *, const void *);
+	long long (*compare_wide)(const void *, const void *); /* if compare is NULL */
+	size_t size;                                           /* of an element */
+};
+
+static bool is_after(const struct order *order, const void *a, const void *b)
+{
+	if (order->compare)
+		return order->compare(a, b) > 0;
+	return (int)order->compare_wide(a, b) > 0;
+}
+
+/* glibc's qsort() is a merge sort. So equal elements keep their order, and `return a > b` works as
+ * a comparison. WASI's has neither property. spare has space for n elements. */
+static void merge_sort(char *base, size_t n, char *spare, const struct order *order)
+{
+	char *middle = base + n / 2 * order->size;
+	char *end = base + n * order->size;
+	char *left = base;
+	char *right = middle;
+	size_t merged = 0;
+
+	if (n < 2)
+		return;
+	merge_sort(left, n / 2, spare, order);
+	merge_sort(right, n - n / 2, spare, order);
+	while (left < middle) {
+		char **from = right < end && is_after(order, left, right) ? &right : &left;
+
+		memcpy(spare + merged, *from, order->size);
+		merged += order->size;
+		*from += order->size;
+	}
+	memcpy(base, spare, merged);
+}
+
+static void sort(void *base, size_t n, struct order order)
+{
+	char *spare = __real_malloc(n * order.size + 1);
+
+	if (!spare)
+		host_end(RUNNER_MEMORY, "Aborted");
+	merge_sort(base, n, spare, &order);
+	__real_free(spare);
+}
+
+void qsort(void *base, size_t n, size_t size, int (*compare)(const void *, const void *))
+{
+	sort(base, n, (struct order){.compare = compare, .size = size});
+}
+
+/* See system/lenient.h. */
+void qsort_wide(void *base, size_t n, size_t size, long long (*compare)(const void *, const void *))
+{
+	sort(base, n, (struct order){.compare_wide = compare, .size = size});
+}
+
 /* ---- Ends ------------------------------------------------------------------------------ */
 
 _Noreturn void __wrap_abort(void)

@@ -93,7 +93,7 @@ export class Compiler {
 	// Compiles a text. In argv, the input is "-" and the output is "out". Returns: {ok, log, out}
 	compile(argv, text) {
 		return compileLikeGcc(
-			(flags) => this.#compileOnce(flags, text),
+			(flags, input = text) => this.#compileOnce(flags, input),
 			argv,
 			DECODER.decode(text),
 		);

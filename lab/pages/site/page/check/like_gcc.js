@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes the page's Clang refuse the code that the grader's gcc refuses, so that code which passes
 // in the page also compiles for its grade. ../../test/compilers_test.py has examples.
+// It also makes the usual undefined behaviour run as with gcc: see ../../test/undefined_test.py.
+import { definitionsIn } from "../editor/functions.js";
 
 /** @typedef {{ok: boolean, log: string, out?: Uint8Array}} Compiled */
+/** @typedef {(argv: string[], otherText?: Uint8Array) => Compiled} Compile */
 
 const GNU_SOURCE = "-D_GNU_SOURCE";
 const FLAGS = [
@@ -17,9 +20,15 @@ const FLAGS = [
 	"-Wc23-extensions",
 	"-Wgnu-empty-struct",
 ];
-const HIDDEN = /\[-W(?:vla|c23-extensions|gnu-empty-struct)\]$|uint64_t.*\[-Wformat\]$/;
+const HIDDEN =
+	/\[-W(?:vla|c23-extensions|gnu-empty-struct|conditional-uninitialized)\]$|uint64_t.*\[-Wformat\]$/;
 const WARNING = /^(.+):(\d+):(\d+): warning: (.*)$/;
 const NAME_CLASH = /error: (?:redefinition of|conflicting types for|static declaration of)/;
+const UNDECLARED = /(?<=call to undeclared function ')\w+/g;
+const WRONG_CALL = /call to undeclared function|incompatible function pointer types/;
+const LENIENT = ["-include", "lenient.h"];
+const PATTERN = "-ftrivial-auto-var-init=pattern";
+const UNSET = /\[-W(?:sometimes-|conditional-)?uninitialized\]/;
 
 // gcc refuses the code of these warnings. Clang's flags can't tell all of them from harmless ones.
 // If a rule has `before` or `after`, it must match the code before or from the warning's column.
@@ -106,15 +115,76 @@ function withRefusals(compiled, text) {
 }
 
 /**
+ * Clang's pattern for a variable without a value is -1, and true. gcc's has the bytes 0xfe, and is
+ * false. No flag changes that, so this function changes LLVM's text.
+ * @param {Compile} compile
+ * @param {string[]} argv
+ */
+function withPatternOfGcc(compile, argv) {
+	const asText = compile([...argv, "-S", "-emit-llvm", "-Xclang", "-disable-llvm-passes"]);
+	if (!asText.ok) return asText;
+	const fills = /^( +store (?:volatile )?(?:ptr inttoptr \()?i(\d+)) -1(?=\b.*!annotation)/gm;
+	const text = new TextDecoder().decode(asText.out).replace(fills, (_, store, bits) => {
+		const value = bits === "8" ? "0" : `u0x${"fe".repeat(bits / 8)}`;
+		return `${store} ${value}`;
+	});
+	const forText = argv.map((word, i) => (argv[i - 1] === "-x" ? "ir" : word));
+	return compile(forText, new TextEncoder().encode(text));
+}
+
+/**
+ * The text with a prototype for each function that is called above its definition. All code keeps
+ * its line.
+ * @param {string} text
+ * @param {string} log
+ */
+function withPrototypes(text, log) {
+	let result = text;
+	for (const name of new Set(log.match(UNDECLARED))) {
+		const all = definitionsIn(result);
+		const call = new RegExp(`\\b${name}\\s*\\(`);
+		const callee = all.find((one) => one.name === name);
+		const caller = all.find(({ open, close }) => call.test(result.slice(open, close)));
+		if (!callee || !caller) continue;
+		const head = result.slice(callee.from, callee.open - 1).replace(/\/\/.*|\s/g, " ");
+		result = `${result.slice(0, caller.from)}${head}; ${result.slice(caller.from)}`;
+	}
+	return new TextEncoder().encode(result);
+}
+
+/**
+ * Compiles a text. If a warning shows that the result would run unlike gcc's, it compiles again.
+ * @param {Compile} compile
+ * @param {string[]} argv
+ * @param {string} text
+ */
+function runningLikeGcc(compile, argv, text) {
+	const hasPattern = argv.includes(PATTERN);
+	const warnings = hasPattern ? ["-Wuninitialized", "-Wconditional-uninitialized"] : [];
+	const first = compile([...argv, ...warnings]);
+	// A call with the wrong type can also crash Clang, which then prints no error.
+	if (!first.ok && first.log.includes("error: ")) return first;
+
+	let second = first;
+	if (hasPattern && UNSET.test(first.log)) {
+		second = withPatternOfGcc(compile, argv);
+	} else if (WRONG_CALL.test(first.log)) {
+		second = compile([...argv, ...LENIENT], withPrototypes(text, first.log));
+	}
+	return second.ok ? { ...second, log: first.ok ? first.log : second.log } : first;
+}
+
+/**
  * Compiles a text with the grader's rules.
- * @param {(argv: string[]) => Compiled} compile
+ * @param {Compile} compile
  * @param {string[]} argv
  * @param {string} text
  */
 export function compileLikeGcc(compile, argv, text) {
 	if (argv.includes("-E")) return compile(argv);
 	/** @param {string[]} more */
-	const attempt = (...more) => withRefusals(compile([...argv, ...FLAGS, ...more]), text);
+	const attempt = (...more) =>
+		withRefusals(runningLikeGcc(compile, [...argv, ...FLAGS, ...more], text), text);
 	// Without optimisation, gcc takes no const variable as a case label.
 	if (argv.includes(GNU_SOURCE)) return attempt("-Werror=gnu-folding-constant");
 
