@@ -18,6 +18,7 @@ from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
 from lab.grader.course import Course, Sign
 from lab.grader.points import points_by_part
+from lab.grader.replay import add_explanation
 from lab.grader.steps import TOP, Step, read_steps
 from lab.toolchain import native
 
@@ -201,6 +202,7 @@ class Tested(Course):
 
         if not in_python:
             self._add_memory_error(steps, source, lang)
+        add_explanation(steps, program, lang)
         crash = first_crash(steps)
         if in_python and crash and TOO_NEW.search(warnings + crash):
             doubt = python_doubt(crash, lang)

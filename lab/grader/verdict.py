@@ -69,6 +69,7 @@ class StepVerdict:
     tests: int = 0  # how many tests were run
     reason: str = ""  # in one line, if no test gave the verdict
     diagnostics: str = ""  # what the compiler says, for compile-error
+    explanation: str = ""  # the lines in which the check at home explains the first failure
     proof: str = ""  # in one line: the substitution that shows whose fault it is
     together: tuple = ()  # ids of the steps that fail only together with this one
     prints: object = None  # of one that passed, a program.Result in which it prints
