@@ -175,6 +175,8 @@ def reason(work: Work, lang: str) -> list[str]:
     if found.status == v.FAILED and step.read_on:
         rows.append((say(lang, "label-read-on"), read_on(lang, step.read_on)))
     lines += indented(rows)
+    if explanation := reasons.explanation(work):
+        lines += ["", *explanation]
 
     submission = work.submission
     lines.append("")

@@ -5,7 +5,7 @@ only what the student's own check prints at home."""
 import re
 from typing import Any
 
-from lab.base.layout import GLUE, one_line
+from lab.base.layout import GLUE, one_line, visible
 from lab.base.words import say
 from lab.grader import notice
 from lab.grader import verdict as v
@@ -17,6 +17,7 @@ from lab.teacher.evidence import is_empty
 from lab.teacher.gradebook.book import HUNT, Work
 
 LONGEST = 700  # characters of one text; a student's code can choose a message
+EXPLANATION_LINES_MAX = 40
 LINKER_ERROR = re.compile(r"(?:[\w.]+:\d+: )?(?:undefined reference to|multiple definition of) \S+")
 Line = tuple[str, str]  # a label, and its text
 
@@ -68,6 +69,19 @@ def details(work: Work, lang: str) -> list[Line]:
     outside = [one for one in work.verdict.outside if one.startswith(main_file)]
     texts["notice"] = " ".join([*overlooked(work, found, lang), *outside])
     return [(say(lang, f"label-{key}"), short(text)) for key, text in texts.items() if text]
+
+
+def explanation(work: Work) -> list[str]:
+    """The lines in which the check at home tells the first failure, or the compiler its errors."""
+    course = work.submission.course
+    # In these, details() has the failed test, and the compiler may quote our code.
+    if not work.verdict.blamed or course.name == HUNT or isinstance(course, InRaft):
+        return []
+    _, found = first_failure(work)
+    lines = visible(found.explanation or found.diagnostics).rstrip().splitlines()
+    if len(lines) > EXPLANATION_LINES_MAX:
+        lines = [*lines[:EXPLANATION_LINES_MAX], "..."]
+    return [line[:LONGEST] for line in lines]
 
 
 def overlooked(work: Work, found: v.StepVerdict, lang: str) -> list[str]:
