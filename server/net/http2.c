@@ -19,10 +19,9 @@ enum {
 	/* Allows twice our limit on fields, so that an oversized head gets a proper error instead
 	 * of a closed connection. */
 	CONTINUATIONS_MAX = 2 * HTTP2_FIELDS_MAX / FRAME,
-	/* The burst and rate of RST_STREAM frames (nghttp2's defence against Rapid Reset). They are
-	 * high, because a normal client may cancel many watches at once. */
-	RESETS = 10000,
-	RESETS_A_SECOND = 1000,
+	/* Against Rapid Reset: a client may cancel this many unanswered requests in this time. */
+	RESETS_MAX = 10000,
+	RESETS_SECONDS = 10,
 	/* grpc-go's maxPingStrikes and defaultPingTimeout. */
 	STRIKES_MAX = 2,
 	IDLE_PING_SECONDS = 2 * 3600,
@@ -50,7 +49,10 @@ struct http2 {
 	uint64_t received_ns;        /* the time of the last input */
 	uint64_t ping_sent_ns;       /* the time of our ping; 0: none is outstanding */
 	bool has_settings, draining;
-	int32_t last; /* GOAWAY's last stream id: later streams are ignored */
+	int32_t last;        /* GOAWAY's last stream id: later streams are ignored */
+	int32_t last_served; /* Invariant: last_served <= last. */
+	unsigned resets;     /* of unanswered requests, in the period that ends at resets_end_ns */
+	uint64_t resets_end_ns;
 	unsigned strikes;
 	uint64_t ping_ns;  /* when the client pinged last */
 	bool has_answered; /* we have sent HEADERS or DATA since then */
@@ -214,8 +216,37 @@ static void go_away(struct http2 *h, uint32_t code, const char *reason)
 
 	if (last < h->last) /* never raise it: nghttp2 also counts ignored streams */
 		h->last = last;
+	assert(h->last_served <= h->last);
 	nghttp2_submit_goaway(h->session, NGHTTP2_FLAG_NONE, h->last, code, (const uint8_t *)reason,
 		strlen(reason));
+}
+
+/* nghttp2 also queues GOAWAY frames by itself, and may deliver later streams until it sends them.
+ * If we have served such a stream, the connection ends without the frame. */
+static int before_send(nghttp2_session *session, const nghttp2_frame *frame, void *arg)
+{
+	const struct http2 *h = arg;
+
+	(void)session;
+	if (frame->hd.type == NGHTTP2_GOAWAY && frame->goaway.last_stream_id < h->last_served)
+		return NGHTTP2_ERR_CALLBACK_FAILURE;
+	return 0;
+}
+
+/* A stream that has an answer does not count. Clients end each watch and each renewal by a reset. */
+static void on_reset(struct http2 *h, const struct stream *s)
+{
+	uint64_t now = net_now(h->conn->net);
+
+	if (!s || s->x.responded)
+		return;
+	if (now >= h->resets_end_ns) {
+		h->resets_end_ns = now + RESETS_SECONDS * NET_SECOND_NS;
+		h->resets = 0;
+	}
+	h->resets++;
+	if (h->resets == RESETS_MAX)
+		go_away(h, NGHTTP2_ENHANCE_YOUR_CALM, "too_many_resets");
 }
 
 /* --- pings ----------------------------------------------------------------------------------- */
@@ -321,6 +352,7 @@ static void serve(struct http2 *h, struct stream *s)
 		reset_stream(h, s, NGHTTP2_PROTOCOL_ERROR);
 		return;
 	}
+	h->last_served = id;
 	http_serve(&s->x);
 	s = stream_of(h->session, id); /* NULL: it was aborted */
 	if (s && s->x.handler && s->x.handler->lasts)
@@ -346,6 +378,9 @@ static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *
 		s->ended = true;
 		await(h, s, false);
 		http_receive_end(&s->x);
+		break;
+	case NGHTTP2_RST_STREAM:
+		on_reset(h, stream_of(session, frame->hd.stream_id));
 		break;
 	case NGHTTP2_PING:
 		if (!ack)
@@ -505,6 +540,7 @@ static nghttp2_session *new_session(struct http2 *h)
 	nghttp2_session_callbacks_set_on_header_callback(cb, on_header);
 	nghttp2_session_callbacks_set_on_data_chunk_recv_callback(cb, on_data);
 	nghttp2_session_callbacks_set_on_frame_recv_callback(cb, on_frame);
+	nghttp2_session_callbacks_set_before_frame_send_callback(cb, before_send);
 	nghttp2_session_callbacks_set_on_frame_send_callback(cb, on_sent);
 	nghttp2_session_callbacks_set_on_stream_close_callback(cb, on_close);
 	/* Clients of etcd 3.4 send a whole URL, or a unix socket's path, as :authority, and
@@ -514,7 +550,8 @@ static nghttp2_session *new_session(struct http2 *h)
 	nghttp2_option_set_no_auto_window_update(option, 1);
 	nghttp2_option_set_no_closed_streams(option, 1);
 	nghttp2_option_set_max_continuations(option, CONTINUATIONS_MAX);
-	nghttp2_option_set_stream_reset_rate_limit(option, RESETS, RESETS_A_SECOND);
+	/* on_reset() has the limit. nghttp2 does not tell us when its own limit is reached. */
+	nghttp2_option_set_stream_reset_rate_limit(option, UINT64_MAX, 0);
 	if (nghttp2_session_server_new2(&session, cb, h, option) != 0)
 		abort();
 	nghttp2_session_callbacks_del(cb);

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 # needs: simulation
-"""Clients that send too slowly, read nothing, or ping too often are disconnected on time, and no
-others."""
+"""Clients that send too slowly, read nothing, or ping or cancel too often are disconnected on
+time, and no others."""
 
 import contextlib
 import socket
@@ -21,12 +21,15 @@ from server.test.testlib import equal
 PUT = "/etcdserverpb.KV/Put"
 RANGE = "/etcdserverpb.KV/Range"
 WATCH = "/etcdserverpb.Watch/Watch"
+KEEP_ALIVE = "/etcdserverpb.Lease/LeaseKeepAlive"
 HEALTH = "/grpc.health.v1.Health/Watch"
 GET = b"GET /version HTTP/1.1\r\nHost: x\r\n\r\n"
 POST = b"POST /v3/kv/put HTTP/1.1\r\nHost: x\r\n"
 HELLO = h2.PREFACE + frame(h2.SETTINGS, 0, 0)
 CALL = HELLO + frame(h2.HEADERS, h2.END_HEADERS, 1, h2.request_headers(PUT))
 RESET = frame(h2.RST_STREAM, 0, 1, length=4)
+CANCEL = 8  # an error code of HTTP/2
+RESETS_MAX = 10000  # of http2.c
 INITIAL_WINDOW_SIZE = 4  # a setting of HTTP/2
 FEW_TICKS = "--heartbeat-interval=5000", "--election-timeout=50000"  # minutes pass here
 
@@ -225,6 +228,47 @@ def test_few_unread_answers_are_kept():
     c.send(initial_window(0x7FFFFFFF) + frame(h2.WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30)))
     for call in calls:
         equal("0", c.wait(call).result[0])
+
+
+def cancel(stream):
+    return frame(h2.RST_STREAM, 0, stream, struct.pack(">I", CANCEL))
+
+
+def begin_call(stream, path):
+    return frame(h2.HEADERS, h2.END_HEADERS, stream, h2.request_headers(path))
+
+
+@simulated.test
+def test_a_put_after_too_many_resets_is_refused_and_not_applied():
+    """The put arrives together with the last resets, before the server can send its GOAWAY."""
+    s = Server(*FEW_TICKS)
+    c = s.grpc()
+    *early, last, extra, put = range(1, 2 * (RESETS_MAX + 2), 2)
+    c.send(b"".join(begin_call(stream, PUT) + cancel(stream) for stream in early))
+    time.sleep(0.01)
+    out = b"".join(begin_call(stream, PUT) + cancel(stream) for stream in (last, extra))
+    out += begin_call(put, PUT) + frame(h2.DATA, h2.END_STREAM, put, message(field(1, "k")))
+    c.send(out)
+    while not c.closing:
+        c.step()
+    assert c.last_stream < put
+    ok(s.put("later"))
+    equal(None, s.get("k"))
+
+
+@simulated.test
+def test_answered_streams_can_be_cancelled_without_limit():
+    """Go's KeepAliveOnce cancels a stream for each renewal."""
+    c = Server(*FEW_TICKS).grpc()
+    for _ in range(24):
+        streams = [c.open(KEEP_ALIVE, message(field(1, 7)), end=False) for _ in range(500)]
+        for stream in streams:
+            while not c.streams[stream].data:
+                c.step()
+        c.send(b"".join(map(cancel, streams)))
+    assert len(c.streams) > RESETS_MAX
+    equal("0", c.call(PUT, field(1, "k")).result[0])
+    assert not c.closing
 
 
 @simulated.test

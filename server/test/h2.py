@@ -180,6 +180,7 @@ class Connection:
         self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.rest, self.next, self.streams, self.decoder = b"", 1, {}, Decoder()
         self.closing = False  # a GOAWAY has come
+        self.last_stream = None  # of that GOAWAY
         self.pongs = 0
         if hello:
             self.send(PREFACE + frame(SETTINGS, 0, 0) + frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30)))
@@ -230,6 +231,7 @@ class Connection:
             self.pongs += 1
         elif kind == GOAWAY:
             self.closing = True
+            self.last_stream = int.from_bytes(payload[:4], "big")
         elif kind == HEADERS:
             stream.headers.update(self.decoder.decode(payload))
             stream.heads += 1
