@@ -323,11 +323,12 @@ size_t http1_body_read(struct http1_body *b, const char *data, size_t len, size_
 void http1_put_body(struct http_exchange *x, bool chunked, struct strbuf *out)
 {
 	while (x->first && out->len < CONN_PIECE) {
-		size_t n = x->unsent < CONN_PIECE ? x->unsent : CONN_PIECE;
-		if (chunked)
-			strbuf_printf(out, "%zx\r\n", n);
+		size_t left = x->first->len - x->first->at;
+		size_t n = left < CONN_PIECE ? left : CONN_PIECE;
+		if (chunked && !x->first->at)
+			strbuf_printf(out, "%zx\r\n", left);
 		out->len += http_pop(x, (uint8_t *)strbuf_reserve(out, n), n);
-		if (chunked)
+		if (chunked && n == left)
 			strbuf_puts(out, "\r\n");
 	}
 }

@@ -66,7 +66,8 @@ size_t http1_body_read(struct http1_body *b, const char *data, size_t len, size_
  * example. */
 bool http1_is_field(const char *name, const char *value);
 
-/* http1_put_body appends what x has to send, up to about CONN_PIECE bytes, in chunks or not. */
+/* http1_put_body appends what x has to send, up to about CONN_PIECE bytes. If `chunked`, each
+ * http_write() becomes one chunk, however long it is: some clients parse a chunk as a message. */
 void http1_put_body(struct http_exchange *x, bool chunked, struct strbuf *out);
 
 #endif
