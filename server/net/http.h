@@ -60,8 +60,9 @@ struct http_port {
 	struct http_server *server;
 	/* The head of a request has arrived. Sets the handler of x. */
 	void (*serve)(struct http_exchange *x);
-	void *arg;       /* for serve */
-	struct tls *tls; /* NULL: none */
+	void *arg;             /* for serve */
+	struct tls *tls;       /* NULL: none */
+	bool allows_all_pings; /* ping_min_ns does not apply */
 };
 
 struct http_field {

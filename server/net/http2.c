@@ -255,10 +255,13 @@ static void on_reset(struct http2 *h, const struct stream *s)
  * and sending HEADERS or DATA resets the count. Too many strikes end the connection. */
 static void on_ping(struct http2 *h)
 {
+	const struct http_port *port = h->conn->port;
 	uint64_t now = net_now(h->conn->net), before = h->ping_ns;
 	uint64_t least = LIST_EMPTY(&h->streams) ? IDLE_PING_SECONDS * NET_SECOND_NS
 						 : h->server->ping_min_ns;
 
+	if (port->allows_all_pings)
+		return;
 	h->ping_ns = now;
 	if (h->has_answered) {
 		h->has_answered = false;
