@@ -96,6 +96,7 @@ bool backend_open(const char *path, size_t map_size, struct backend **out, char 
 	rc = open_file(b, map_size);
 	if (!rc) {
 		init_locks(b);
+		backend_measure(b);
 		backend_set_batch(b, 0, 0);
 		b->current = batch_new();
 		rc = pthread_create(&b->thread, NULL, backend_main, b);
@@ -194,7 +195,7 @@ void backend_set_batch(struct backend *b, int interval_ms, size_t limit)
 /* The batch before may still be on its way, and this one may take more room than its bytes. */
 static void decide_lateness(struct backend *b)
 {
-	b->late = b->late_until && backend_file_size(b) + 4 * BACKEND_LATE_BYTES < b->late_until;
+	b->late = b->late_until && backend_size(b) + 4 * BACKEND_LATE_BYTES < b->late_until;
 }
 
 void backend_set_late(struct backend *b, uint64_t max_size)

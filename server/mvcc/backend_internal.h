@@ -25,6 +25,10 @@ struct backend {
 	 * hold the environment (backend_env_hold). */
 	MDB_env *env;
 	MDB_dbi dbi[BACKEND_N_BUCKETS]; /* the same in all environments */
+	/* In bytes, from backend_measure. Net's thread reads them, and must neither begin a
+	 * transaction nor take the lock: a reader writes to LMDB's lock file, which blocks on a
+	 * frozen file system. */
+	_Atomic uint64_t size, size_in_use;
 
 	/* Owner's thread only. */
 	struct batch *current;
@@ -203,7 +207,8 @@ void backend_views_end(struct backend *b, MDB_env *env);
  * the views that exceed their limits. With the lock held. */
 void backend_views_charge(struct backend *b);
 
-/* backend_file_size is backend_size for a caller that holds the lock. */
-uint64_t backend_file_size(struct backend *b);
+/* backend_measure updates the sizes after the file has changed. In the backend's thread, or before
+ * it starts. */
+void backend_measure(struct backend *b);
 
 #endif

@@ -213,41 +213,31 @@ static bool add_free_pages(void *arg, struct backend_value key, struct backend_v
 	return true;
 }
 
-static uint64_t page_bytes(struct backend *b)
+void backend_measure(struct backend *b)
 {
-	MDB_stat stat;
-
-	pthread_mutex_lock(&b->lock);
-	mdb_env_stat(b->env, &stat);
-	pthread_mutex_unlock(&b->lock);
-	return stat.ms_psize;
-}
-
-uint64_t backend_file_size(struct backend *b)
-{
+	uint64_t free_pages = 0;
 	MDB_envinfo info;
 	MDB_stat stat;
+	MDB_txn *txn;
 
+	/* After an error, free pages count as used. */
+	if (mdb_txn_begin(b->env, NULL, MDB_RDONLY, &txn) == 0) {
+		backend_try_walk(txn, 0, (struct backend_value){0}, add_free_pages, &free_pages);
+		mdb_txn_abort(txn);
+	}
 	mdb_env_info(b->env, &info);
 	mdb_env_stat(b->env, &stat);
-	return (info.me_last_pgno + 1) * stat.ms_psize;
+	uint64_t pages = info.me_last_pgno + 1;
+	b->size = pages * stat.ms_psize;
+	b->size_in_use = pages > free_pages ? (pages - free_pages) * stat.ms_psize : 0;
 }
 
 uint64_t backend_size(struct backend *b)
 {
-	pthread_mutex_lock(&b->lock);
-	uint64_t size = backend_file_size(b);
-	pthread_mutex_unlock(&b->lock);
-	return size;
+	return b->size;
 }
 
 uint64_t backend_size_in_use(struct backend *b)
 {
-	struct backend_snapshot *snap = backend_snapshot_take(b);
-	uint64_t free_pages = 0;
-
-	backend_walk(b, snap->txn, 0, (struct backend_value){0}, add_free_pages, &free_pages);
-	uint64_t free_bytes = free_pages * page_bytes(b), size = backend_size(b);
-	backend_snapshot_release(b, snap);
-	return size > free_bytes ? size - free_bytes : 0;
+	return b->size_in_use;
 }

@@ -71,6 +71,21 @@ TEST(backend_put_get_delete)
 	testdb_free(&e);
 }
 
+/* On a frozen file system, a reader blocks while it holds the lock. */
+TEST(backend_sizes_need_no_lock)
+{
+	struct testdb e = testdb_make(0);
+	uint64_t empty = backend_size_in_use(e.b);
+
+	put(e.b, "a", "1");
+	EXPECT(backend_sync(e.b));
+	pthread_mutex_lock(&e.b->lock);
+	EXPECT(empty > 0 && backend_size_in_use(e.b) > empty);
+	EXPECT(backend_size(e.b) > backend_size_in_use(e.b));
+	pthread_mutex_unlock(&e.b->lock);
+	testdb_free(&e);
+}
+
 TEST(backend_commits_come_late_far_from_the_limit)
 {
 	struct testdb e = testdb_make(0);

@@ -170,6 +170,7 @@ static void commit_flushing(struct backend *b)
 
 	pthread_mutex_unlock(&b->lock);
 	rc = write_batch(b, batch);
+	backend_measure(b);
 	pthread_mutex_lock(&b->lock);
 	assert(b->flushing == batch); /* only this thread clears it */
 	set_error(b, rc);

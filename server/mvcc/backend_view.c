@@ -135,7 +135,7 @@ void backend_views_charge(struct backend *b)
 			continue;
 		v->pinned_bytes += freed;
 		if (v->pinned_bytes <= v->max_pinned_bytes ||
-			backend_file_size(b) <= v->max_file_bytes)
+			backend_size(b) <= v->max_file_bytes)
 			continue;
 		v->evicted = true;
 		if (!v->looking)
