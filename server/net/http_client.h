@@ -27,6 +27,9 @@
 
 struct http_client;
 
+/* A client keeps this many idle connections. */
+enum { HTTP_CLIENT_IDLE_MAX = 64 };
+
 /* http_client_new makes a client for one server. Its requests reuse connections. idle_ns is how
  * long a connection may stay idle, and should be below the server's idle timeout.
  * Ownership: `to` is copied. `all`, which has other connections too, and the dialer must outlive

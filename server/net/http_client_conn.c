@@ -13,8 +13,6 @@ enum {
 	/* Answer bytes that the handler has not consumed yet. Beyond this, reading pauses. HTTP/2's
 	 * window has the same size. */
 	WINDOW = 256 * 1024,
-	/* Idle connections that are kept: as many as an etcd member uses at once for one peer. */
-	IDLE_MAX = 4,
 	/* 1xx responses that may precede the final one, as in Go. */
 	INTERIM_MAX = 5,
 	CONTINUE_TIMEOUT_MS = 1000,
@@ -159,7 +157,7 @@ static void keep_idle(struct client_conn *cc)
 	assert(!cc->r && !cc->next);
 	for (; *last; last = &(*last)->next)
 		n++;
-	if (n == IDLE_MAX) {
+	if (n == HTTP_CLIENT_IDLE_MAX) {
 		conn_close(cc->conn);
 		return;
 	}

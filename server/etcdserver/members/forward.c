@@ -7,7 +7,8 @@
 #include "server/etcdserver/members/peers.h"
 
 enum {
-	IN_FLIGHT_MAX = 64, /* at once */
+	/* Each further request would need a new connection, and its TLS handshake. */
+	IN_FLIGHT_MAX = HTTP_CLIENT_IDLE_MAX,
 	/* A lease may have many keys, and they come in one answer. */
 	ANSWER_MAX_BYTES = 512 << 20,
 };

@@ -6,6 +6,7 @@ import time
 
 from server.simulation import simulation
 from server.test import simulated, testlib
+from server.test.faults.api.json_api import Connection
 from server.test.simulated_server import elected, error, members, ok, peer_url, takes, until
 from server.test.testlib import equal
 
@@ -34,6 +35,27 @@ def test_leases_are_asked_of_any_member():
 
         answer = renew(s, 7)
         equal(("7", "5", s.id), (answer["ID"], answer["TTL"], answer["header"]["member_id"]))
+
+
+@simulated.test
+def test_forwarded_renewals_reuse_their_connections():
+    """A renewal takes one round trip. A new connection takes another, and with TLS two."""
+    leader, follower, _ = members()
+    ok(leader.post("lease/grant", TTL=600, ID=7))
+    leader.link_from(follower).delay_ns = 1_000_000_000
+    clients = [Connection(follower.address, 5) for _ in range(60)]
+    for client in clients:
+        client.connect()
+
+    def renew_at_once(count):
+        for client in clients[:count]:
+            client.post("/v3/lease/keepalive", {"ID": 7})
+        for client in clients[:count]:
+            assert b"TTL" in client.read_response()[1]
+
+    renew_at_once(60)
+    with takes(0.8, 1.5):  # the link takes 0.8 to 1 s
+        renew_at_once(50)  # other requests may use some of the connections
 
 
 @simulated.test
