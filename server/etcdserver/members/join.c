@@ -49,9 +49,9 @@ struct fetch {
 	struct subrequest *v;
 	size_t n, left; /* left: requests that have not ended */
 	struct remote_members *members;
-	size_t expected_members; /* 0: any number */
-	bool found, logs_errors;
-	bool is_done; /* at the first list of the expected length, or when all requests have ended */
+	const struct restore_cluster *cluster;
+	bool found, joins;
+	bool is_done; /* at the first list that fits, or when all requests have ended */
 	sem_t done;
 };
 
@@ -108,6 +108,59 @@ static bool read_members(const struct strbuf *body, struct remote_members *m)
 	return ok;
 }
 
+/* How well a list fits a member that joins. A member that can't apply has an outdated list. */
+enum fit { FIT_NONE, FIT_LENGTH, FIT_AWAITS_A_MEMBER, FIT_AWAITS_THIS_MEMBER };
+
+static bool has_own_urls(const struct restore_cluster *c, const struct remote_member *m)
+{
+	for (size_t i = 0; i < c->n; i++)
+		if (c->v[i].id == c->self)
+			return config_urls_same(&c->v[i].initial->urls, &m->peer_urls);
+	return false;
+}
+
+static enum fit fit_of(const struct restore_cluster *c, const struct remote_members *members)
+{
+	enum fit fit = FIT_LENGTH;
+
+	if (members->n != c->n)
+		return FIT_NONE;
+	for (size_t i = 0; i < members->n; i++) {
+		if (members->v[i].started)
+			continue;
+		if (has_own_urls(c, &members->v[i]))
+			return FIT_AWAITS_THIS_MEMBER;
+		fit = FIT_AWAITS_A_MEMBER; /* perhaps this one, under another host name */
+	}
+	return fit;
+}
+
+/* A member has started if either list says so. Otherwise an outdated list would admit a member that
+ * has lost its data. */
+static void merge_started(struct remote_members *a, struct remote_members *b)
+{
+	for (size_t i = 0; i < a->n; i++) {
+		for (size_t j = 0; j < b->n; j++) {
+			if (a->v[i].id != b->v[j].id)
+				continue;
+			a->v[i].started = a->v[i].started || b->v[j].started;
+			b->v[j].started = a->v[i].started;
+		}
+	}
+}
+
+/* Ownership: takes over members. */
+static void keep_better(struct fetch *a, struct remote_members *members)
+{
+	merge_started(a->members, members);
+	if (fit_of(a->cluster, members) < fit_of(a->cluster, a->members)) {
+		remote_members_free(members);
+		return;
+	}
+	remote_members_free(a->members);
+	*a->members = *members;
+}
+
 static void answered(struct rafthttp_request *q)
 {
 	const struct subrequest *subrequest = container_of(q, struct subrequest, req);
@@ -122,11 +175,10 @@ static void answered(struct rafthttp_request *q)
 		return;
 	if (cluster && read_members(&q->answer, &members)) {
 		members.cluster = strtoull(cluster, NULL, 16);
-		remote_members_free(a->members);
-		*a->members = members;
+		keep_better(a, &members);
 		a->found = true;
-		a->is_done = !a->expected_members || members.n == a->expected_members;
-	} else if (a->logs_errors) {
+		a->is_done = !a->joins || fit_of(a->cluster, a->members) == FIT_AWAITS_THIS_MEMBER;
+	} else if (a->joins) {
 		log_warn("failed to get cluster response", LOG_STR("address", subrequest->to->text),
 			LOG_STR("error", r->error           ? r->error
 					 : q->status != 200 ? "it does not answer as a member does"
@@ -188,8 +240,7 @@ static void run(struct fetch *a)
 }
 
 /* Asks all other members of --initial-cluster, and takes the first valid answer. If this member
- * joins, it logs each failure, and prefers a list that is as long as its own: a member that can't
- * apply has an outdated one.
+ * joins, it logs each failure, and takes the list that fits best.
  * Ownership: call remote_members_free(m) in any case.
  * Returns: false if no member has answered within about timeout_ns. */
 static bool fetch_members(const struct config *cfg, const struct restore_cluster *c,
@@ -198,8 +249,8 @@ static bool fetch_members(const struct config *cfg, const struct restore_cluster
 	struct fetch a = {
 		.timeout_ns = timeout_ns,
 		.members = m,
-		.expected_members = joins ? c->n : 0,
-		.logs_errors = joins,
+		.cluster = c,
+		.joins = joins,
 	};
 
 	*m = (struct remote_members){0};

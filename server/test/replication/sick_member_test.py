@@ -351,10 +351,7 @@ def test_a_new_voter_that_the_leader_does_not_know_counts():
     assert services.writes(scenario.followers[0])
     equal(0, scenario.hand_overs())
 
-    for follower in scenario.followers:  # so the leader's outdated list of members comes first
-        scenario.faults.enter_context(
-            inject.slow_link(scenario.cluster, follower, scenario.spare, "10")
-        )
+    delay_answers_to_spare(scenario, scenario.followers)  # the leader's outdated list comes first
     scenario.cluster.start(scenario.spare)
     scenario.expect(scenario.followers)
 
@@ -410,6 +407,49 @@ def test_slow_applying_at_all_members_passes_no_leadership_round():
     for member in scenario.cluster.present():
         member.points.stall("apply_before_index", 5000)
     expect_no_hand_over(scenario)
+
+
+# --- outdated lists of members --------------------------------------------------------------------
+
+
+def delay_answers_to_spare(scenario, members):
+    for member in members:
+        link = inject.slow_link(scenario.cluster, member, scenario.spare, "10")
+        scenario.faults.enter_context(link)
+
+
+@slow
+@simulated.test
+def test_a_replacement_ignores_an_outdated_list_of_equal_length():
+    scenario = Scenario(5)
+    sick, leaving, *others = scenario.followers
+    scenario.begin("hung", sick)
+    leaving.kill()
+    scenario.cluster.remove(leaving)
+    time.sleep(services.APPLY_SECONDS)
+    scenario.add_spare(scenario.leader)
+    delay_answers_to_spare(scenario, [scenario.leader, *others])
+    scenario.cluster.start(scenario.spare)
+    scenario.cluster.ask_one_of([scenario.spare], "/v3/kv/put", services.KEY)
+
+
+@slow
+@simulated.test
+def test_an_outdated_list_admits_no_member_that_has_lost_its_data():
+    scenario = Scenario(3)
+    sick, spare = scenario.followers[0], scenario.spare
+    scenario.add_spare(scenario.leader)
+    time.sleep(1)
+    scenario.begin("hung", sick)
+    scenario.cluster.start(spare)
+    scenario.cluster.ask_one_of([spare], "/v3/kv/put", services.KEY)
+    time.sleep(1)
+    spare.kill()
+    spare.host.clear_disk()
+    delay_answers_to_spare(scenario, [sick])
+    scenario.cluster.start(spare)
+    time.sleep(RECOVERY_SECONDS)
+    assert "has already been bootstrapped" in spare.output()
 
 
 # --- clients --------------------------------------------------------------------------------------
