@@ -2,19 +2,16 @@
 #include "server/etcdserver/hand_over.h"
 
 #include <assert.h>
+#include <endian.h>
+#include <limits.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "server/base/log.h"
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/members/peers.h"
 #include "server/etcdserver/raft_thread.h"
 #include "server/etcdserver/thread_role.h"
-
-/* In election timeouts. */
-enum {
-	STALL_TIMEOUTS = 2,    /* a leader's stall must last so long */
-	HEALTHY_TIMEOUTS = 10, /* a follower answers if its last stall was so long ago */
-};
 
 static const char *const reasons[STALL_KINDS] = {
 	[STALL_SAVE] = "it cannot write its WAL",
@@ -43,14 +40,18 @@ static void add_id(struct raft_ids *ids, raft_id id)
 
 /* --- probes ---------------------------------------------------------------------------------- */
 
-/* The context of a probe and of its answers. Only the sender reads the id. */
+enum { PROBE_ID_BYTES = 7 };
+
+/* The context of a probe and of its answers. Only the sender reads the id. RaftLab 1.4.0 requires
+ * this length. Its id has the last byte, too, which is 0 in the first two years after a boot. */
 struct probe {
 	char magic[6];
 	unsigned char needs_commits; /* the successor's database must work */
-	unsigned char id[8];
+	unsigned char id[PROBE_ID_BYTES];
+	unsigned char stalled_timeouts; /* the length of the leader's stall */
 };
 
-static_assert(sizeof(struct probe) <= RAFT_CONTEXT_INLINE, "send_probe allocates nothing");
+static_assert(sizeof(struct probe) <= RAFT_CONTEXT_INLINE, "new_probe allocates nothing");
 
 #define PROBE_MAGIC "probe"
 
@@ -75,45 +76,58 @@ bool hand_over_is_answer(const struct raft_message *m)
 	return m->type == MSG_HEARTBEAT_RESP && has_probe(m);
 }
 
-static bool has_stalled_lately(const struct raft_thread *t, enum stall_kind kind)
-{
-	uint64_t seen_ns = t->stalls.seen_ns[kind];
-
-	return seen_ns && util_mono_ns() - seen_ns < HEALTHY_TIMEOUTS * election_ns(t);
-}
-
 bool hand_over_may_answer(const struct raft_thread *t, const struct raft_message *answer)
 {
 	assert(hand_over_is_answer(answer));
-	if (probe_of(answer)->needs_commits && has_stalled_lately(t, STALL_COMMIT))
-		return false;
-	return !has_stalled_lately(t, STALL_SAVE) && !has_stalled_lately(t, STALL_APPLY);
+	const struct probe *probe = probe_of(answer);
+	enum stall_kind last = probe->needs_commits ? STALL_COMMIT : STALL_APPLY;
+	uint64_t own_ns = stalls_peak_ns(&t->stalls, last);
+	uint64_t leaders_ns = probe->stalled_timeouts * election_ns(t);
+
+	return own_ns < election_ns(t) || own_ns * STALL_RATIO < leaders_ns;
 }
 
 void hand_over_count(struct hand_over *h, const struct raft_message *answer)
 {
+	uint64_t id = htole64(h->sent_ns);
+
 	assert(hand_over_is_answer(answer));
-	if (memcmp(probe_of(answer)->id, &h->sent_ns, sizeof h->sent_ns) == 0)
+	if (memcmp(probe_of(answer)->id, &id, PROBE_ID_BYTES) == 0)
 		add_id(&h->answered, answer->from);
 }
 
 /* The commit index 0 changes nothing at a follower. */
-static void send_probe(
-	struct raft_thread *t, const struct raft_basic_status *st, raft_id to, enum stall_kind kind)
+static struct raft_message new_probe(const struct raft_thread *t, raft_id to, enum stall_kind kind)
 {
-	struct probe probe = {PROBE_MAGIC, .needs_commits = kind == STALL_COMMIT};
+	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
+	uint64_t timeouts = t->stalls.lasts_ns[kind] / election_ns(t);
+	uint64_t id = htole64(t->hand_over.sent_ns);
+	struct probe probe = {
+		.magic = PROBE_MAGIC,
+		.needs_commits = kind == STALL_COMMIT,
+		.stalled_timeouts = (unsigned char)MIN(timeouts, UCHAR_MAX),
+	};
 	struct raft_message m = {
 		.type = MSG_HEARTBEAT,
-		.from = st->id,
+		.from = st.id,
 		.to = to,
-		.term = st->hard_state.term,
+		.term = st.hard_state.term,
 	};
 
-	assert(st->soft_state.raft_state == RAFT_STATE_LEADER);
-	memcpy(probe.id, &t->hand_over.sent_ns, sizeof probe.id);
+	memcpy(probe.id, &id, PROBE_ID_BYTES);
 	m.context.len = sizeof probe;
 	memcpy(m.context.u.bytes, &probe, sizeof probe);
-	peers_send(t->peers, &m);
+	return m;
+}
+
+/* A member whose WAL works can vote, even if it does not apply. */
+static void probe_own_wal(struct raft_thread *t)
+{
+	if (t->stalls.lasts_ns[STALL_SAVE] >= election_ns(t))
+		return;
+	struct raft_message answer = new_probe(t, etcdserver_member_id(t->server), STALL_SAVE);
+	answer.type = MSG_HEARTBEAT_RESP;
+	raft_thread_answer_probe(t, &answer);
 }
 
 /* --- the proof ------------------------------------------------------------------------------- */
@@ -167,7 +181,8 @@ static raft_id find_successor(const struct raft_thread *t, const struct raft_sta
 		bool has_log = pr && pr->match >= h->last_index;
 		if (has_log || !pr || needs_snapshot(t, pr))
 			votes++;
-		if (has_log && !pr->is_learner && (!best || pr->match > best->match))
+		bool may_lead = has_log && !pr->is_learner && pr->id != st->basic.id;
+		if (may_lead && (!best || pr->match > best->match))
 			best = pr;
 	}
 	return best && votes > voters.len / 2 ? best->id : RAFT_NONE;
@@ -190,8 +205,11 @@ static enum stall_kind find_stall(const struct raft_thread *t)
 	return kind;
 }
 
+/* A snapshot in flight needs no further commit, and a new leader would have to send it again. */
 static bool snapshot_waits(const struct raft_thread *t, const struct raft_status *st)
 {
+	if (t->peers->snapshots_in_flight)
+		return false;
 	for (size_t i = 0; i < st->progress_len; i++) {
 		const struct raft_progress_status *pr = &st->progress[i];
 		if (pr->id != st->basic.id && pr->recent_active && needs_snapshot(t, pr))
@@ -206,6 +224,7 @@ static void begin_probe(
 	struct hand_over *h = &t->hand_over;
 	struct raft_ids voters = next_voters(t, st);
 
+	assert(st->basic.soft_state.raft_state == RAFT_STATE_LEADER);
 	if (h->sent_ns && !h->logged_staying && voters.len > 1) {
 		h->logged_staying = true;
 		log_warn("this leader has stalled, but too few voters are healthy to elect another",
@@ -220,8 +239,11 @@ static void begin_probe(
 			continue;
 		if (!progress_of(st, id))
 			peers_add_remote(t->peers, id, t->log_end.change_urls);
-		send_probe(t, &st->basic, id, kind);
+		struct raft_message probe = new_probe(t, id, kind);
+		peers_send(t->peers, &probe);
 	}
+	if (voters.len > 1)
+		probe_own_wal(t);
 }
 
 static void advance(

@@ -3,17 +3,18 @@
  * other voters can elect a successor. Raft thread only.
  *
  * A leader that can't save or apply renews no lease, and changes no members. (etcd has no such
- * rule: it exits when its disk is full.) But that leader still confirms reads, and it can't vote.
- * So an election that nobody can win would make things worse.
+ * rule: it exits when its disk is full.) But that leader still confirms reads, and may be unable
+ * to vote. So an election that nobody can win would make things worse.
  *
  *   1. The leader has stalled (stalls.h) for two election timeouts. Its database counts only while
- *      a member needs a snapshot.
+ *      a snapshot waits for it.
  *   2. It sends a probe to each other voter: a heartbeat with a special context.
- *   3. A voter saves its term and vote again, as it must in an election, and then answers. It does
- *      not answer if it has stalled lately, too. So leadership does not go round and round if all
- *      members are slow.
- *   4. If a majority answers within an election timeout, the one with the longest log takes over.
- *      Otherwise the leader stays, and sends the next probe.
+ *   3. Each voter, also the leader, saves its term and vote again, as it must in an election, and
+ *      then answers. A follower does not answer if it has lately waited for an election timeout,
+ *      unless the leader's stall is STALL_RATIO times as long. So leadership does not go round and
+ *      round if all members are slow.
+ *   4. If a majority answers within an election timeout, the follower with the longest log takes
+ *      over. Otherwise the leader stays, and sends the next probe.
  *
  * etcd and RaftLab 1.3.0 answer a probe at once, as they answer any heartbeat. So a voter counts only
  * if it has also saved the leader's log, or can't get that log without a snapshot. */

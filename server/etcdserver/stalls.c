@@ -2,13 +2,13 @@
 #include "server/etcdserver/stalls.h"
 
 #include <assert.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "server/etcdserver/internal.h"
 
-/* In election timeouts. A delay counts for one or two windows, so that clients can repeat their
- * requests after a stall. */
-enum { WINDOW_TIMEOUTS = 2 };
+/* A delay counts for so many election timeouts, so that clients can repeat their requests. */
+enum { DELAY_TIMEOUTS = 4 };
 
 /* Another thread may have read the clock after this one. */
 static uint64_t age(uint64_t began_ns, uint64_t now_ns)
@@ -16,20 +16,54 @@ static uint64_t age(uint64_t began_ns, uint64_t now_ns)
 	return began_ns && began_ns < now_ns ? now_ns - began_ns : 0;
 }
 
-static void update_delay(struct stalls *st, uint64_t election_ns, uint64_t now_ns)
+static struct backlog_mark *mark_at(struct backlog *b, unsigned i)
 {
-	/* A request waits for the work in progress, and then for its own. */
-	uint64_t delay_ns = 2 * MAX(st->lasts_ns[STALL_SAVE], st->lasts_ns[STALL_APPLY]);
+	assert(i < b->len);
+	return &b->marks[(b->first + i) % BACKLOG_MARKS];
+}
 
-	if (delay_ns < election_ns)
-		delay_ns = 0;
-	if (now_ns >= st->window_end_ns) {
-		st->window_end_ns = now_ns + WINDOW_TIMEOUTS * election_ns;
-		st->earlier_peak_ns = st->peak_ns;
-		st->peak_ns = 0;
+uint64_t backlog_age(struct backlog *b, uint64_t begun, uint64_t ended, uint64_t now_ns)
+{
+	while (b->len && mark_at(b, 0)->begun <= ended) {
+		b->first = (b->first + 1) % BACKLOG_MARKS;
+		b->len--;
 	}
-	st->peak_ns = MAX(st->peak_ns, delay_ns);
-	st->delay_ns = MAX(st->peak_ns, st->earlier_peak_ns);
+	uint64_t marked = b->len ? mark_at(b, b->len - 1)->begun : ended;
+	if (begun > marked) {
+		if (b->len < BACKLOG_MARKS) {
+			b->len++;
+			mark_at(b, b->len - 1)->at_ns = now_ns;
+		}
+		mark_at(b, b->len - 1)->begun = begun;
+	}
+	return b->len ? now_ns - mark_at(b, 0)->at_ns : 0;
+}
+
+static void update_peaks(struct stalls *st, uint64_t election_ns, uint64_t now_ns)
+{
+	if (now_ns >= st->timeout_end_ns) {
+		st->timeout_end_ns = now_ns - now_ns % election_ns + election_ns;
+		memmove(&st->peaks_ns[1], &st->peaks_ns[0],
+			sizeof st->peaks_ns - sizeof st->peaks_ns[0]);
+		memset(st->peaks_ns[0], 0, sizeof st->peaks_ns[0]);
+	}
+	for (int kind = 0; kind < STALL_KINDS; kind++)
+		st->peaks_ns[0][kind] = MAX(st->peaks_ns[0][kind], st->lasts_ns[kind]);
+}
+
+static uint64_t peak_within(const struct stalls *st, enum stall_kind last, int timeouts)
+{
+	uint64_t peak_ns = 0;
+
+	for (int i = 0; i < timeouts; i++)
+		for (enum stall_kind kind = STALL_SAVE; kind <= last; kind++)
+			peak_ns = MAX(peak_ns, st->peaks_ns[i][kind]);
+	return peak_ns;
+}
+
+uint64_t stalls_peak_ns(const struct stalls *st, enum stall_kind last)
+{
+	return peak_within(st, last, STALL_MEMORY_TIMEOUTS);
 }
 
 void stalls_tick(struct etcdserver *s, uint64_t now_ns)
@@ -37,12 +71,17 @@ void stalls_tick(struct etcdserver *s, uint64_t now_ns)
 	struct stalls *st = &s->raft.stalls;
 	uint64_t election_ns = s->cfg->election_ms * 1000000ull;
 
-	assert(this_thread == THREAD_RAFT);
-	st->lasts_ns[STALL_SAVE] = age(s->wal.busy_since_ns, now_ns);
-	st->lasts_ns[STALL_APPLY] = age(s->apply.busy_since_ns, now_ns);
+	assert(this_thread == THREAD_RAFT && st->saves_ended <= st->saves_begun);
+	st->lasts_ns[STALL_SAVE] =
+		backlog_age(&st->unsaved, st->saves_begun, st->saves_ended, now_ns);
+	uint64_t entry_ns = backlog_age(&st->unapplied, s->committed, s->applied, now_ns);
+	/* Reads and renewals have no entry. They wait for the apply thread's turn. */
+	uint64_t turn_ns = age(s->apply.busy_since_ns, now_ns);
+	st->lasts_ns[STALL_APPLY] = MAX(entry_ns, turn_ns);
 	st->lasts_ns[STALL_COMMIT] = age(backend_commit_began_ns(s->backend), now_ns);
-	for (int kind = 0; kind < STALL_KINDS; kind++)
-		if (st->lasts_ns[kind] >= election_ns)
-			st->seen_ns[kind] = now_ns;
-	update_delay(st, election_ns, now_ns);
+	update_peaks(st, election_ns, now_ns);
+
+	/* A new request waits for the oldest work, and then for the work that has arrived since. */
+	uint64_t delay_ns = 2 * peak_within(st, STALL_APPLY, DELAY_TIMEOUTS);
+	st->delay_ns = delay_ns < election_ns ? 0 : delay_ns;
 }

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* stalls: how long this member's work has waited for its disk, or for its apply thread.
+/* stalls: how long the oldest unfinished work of this member has waited. A client waits as long.
  *
- * The raft thread never waits for either. So a member still sends and answers heartbeats when it
- * can't save or apply, and raft notices nothing. hand_over.h and the expiry of leases use these
- * times instead. A disk that is full stalls, too, because the threads retry until there is space. */
+ * The raft thread never waits for the disk, or for the apply thread. So a member still sends and
+ * answers heartbeats when it can't save or apply, and raft notices nothing. hand_over.h and the
+ * expiry of leases use these times instead. A disk that is full stalls, too, because the threads
+ * retry until there is space. */
 #ifndef SERVER_ETCDSERVER_STALLS_H
 #define SERVER_ETCDSERVER_STALLS_H
 
@@ -13,26 +14,52 @@
 struct etcdserver;
 
 enum stall_kind {
-	STALL_SAVE,   /* a batch of the WAL thread */
-	STALL_APPLY,  /* a turn of the apply thread */
-	STALL_COMMIT, /* a commit of the database */
+	STALL_SAVE,   /* an entry or a vote is not saved */
+	STALL_APPLY,  /* a committed entry is not applied, or a read is not served */
+	STALL_COMMIT, /* a batch of the database is not committed */
 	STALL_KINDS,
 };
 
+enum {
+	STALL_TIMEOUTS = 2,         /* a wait of so many election timeouts is a stall */
+	STALL_MEMORY_TIMEOUTS = 10, /* a wait is remembered for so many */
+	/* Another member is better only if its waits are so many times shorter. Load slows all. */
+	STALL_RATIO = 4,
+	BACKLOG_MARKS = 256,
+};
+
+/* Numbered work that ends in order, such as entries. Each tick marks how far it has begun. */
+struct backlog {
+	struct backlog_mark {
+		uint64_t begun, at_ns;
+	} marks[BACKLOG_MARKS]; /* a ring; the oldest mark is at `first` */
+	unsigned first, len;
+};
+
+/* backlog_age notes that the work up to `begun` has begun, and that up to `ended` has ended.
+ * Returns: the time since the call that first saw the oldest unfinished work; 0 if there is none.
+ *          Work that began while the ring was full counts as older than it is. */
+uint64_t backlog_age(struct backlog *b, uint64_t begun, uint64_t ended, uint64_t now_ns);
+
 /* The raft thread's, except for delay_ns. */
 struct stalls {
-	uint64_t lasts_ns[STALL_KINDS]; /* the age of the current work; 0: there is none */
-	uint64_t
-		seen_ns[STALL_KINDS]; /* when that was last an election timeout or more; 0: never */
+	/* Count the writes of the WAL that something waits for. Invariant: ended <= begun. */
+	uint64_t saves_begun, saves_ended;
+	struct backlog unsaved, unapplied;
+
+	uint64_t lasts_ns[STALL_KINDS]; /* the age of the oldest work; 0: there is none */
+	/* The maxima of lasts_ns in each of the last election timeouts, the current one first. */
+	uint64_t peaks_ns[STALL_MEMORY_TIMEOUTS][STALL_KINDS];
+	uint64_t timeout_end_ns; /* of the current one */
 
 	/* Requests may have waited this long for the stalls of the last moments. Usually 0. */
 	_Atomic uint64_t delay_ns;
-	uint64_t peak_ns,
-		earlier_peak_ns; /* the longest delays of this window and the one before */
-	uint64_t window_end_ns;
 };
 
 /* stalls_tick measures again. Call it at each tick. */
 void stalls_tick(struct etcdserver *s, uint64_t now_ns);
+
+/* stalls_peak_ns returns the longest remembered wait of the kinds up to `last`. */
+uint64_t stalls_peak_ns(const struct stalls *st, enum stall_kind last);
 
 #endif

@@ -17,8 +17,8 @@ struct etcdserver;
 enum { WAL_SMALL_BATCH = 4 };
 
 struct wal_thread {
-	/* Once the threads run, only the WAL thread uses these fields, except for inbox,
-	 * failing and busy_since_ns. */
+	/* Once the threads run, only the WAL thread uses these fields, except for inbox and
+	 * failing. */
 	struct etcdserver *server;
 	const struct config *cfg;
 	struct mailbox *apply; /* the apply thread's */
@@ -33,8 +33,6 @@ struct wal_thread {
 	unsigned saves;       /* number of saves in the last batch */
 	uint64_t taken_ns;    /* when that batch was taken from the mailbox */
 	bool has_backlog;     /* more messages arrived during its sync */
-
-	_Atomic uint64_t busy_since_ns; /* taken_ns, until the batch is saved; otherwise 0 */
 };
 
 /* The thread's main function; the argument is its struct wal_thread. */

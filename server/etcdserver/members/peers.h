@@ -41,6 +41,7 @@ struct peers {
 	LIST_HEAD(, receiving) receiving; /* net's thread only: incoming snapshots */
 	char *received_dir;               /* where they are stored (received_db.h) */
 	_Atomic raft_index received;      /* index of the last one received; 0: none */
+	atomic_uint snapshots_in_flight;  /* outgoing ones that have their view of the database */
 	struct forwards forwards;
 	struct peer_metrics metrics;
 	_Atomic uint64_t round_trip_ns;    /* to the slowest member; 0: unknown */

@@ -257,7 +257,9 @@ static void run(void *arg)
 
 	server_metrics_snapshot_begin(SNAPSHOT_SENT, o->to);
 	if (etcdserver_view_take_to_send(o->peers->server, &v, error)) {
+		o->peers->snapshots_in_flight++;
 		ok = send_view(o, &v.view);
+		o->peers->snapshots_in_flight--;
 		etcdserver_view_release(&v);
 	}
 	if (ok)

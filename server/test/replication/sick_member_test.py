@@ -161,13 +161,9 @@ def may_lose(case):
     """With two voters, the healthy one is no majority."""
     if case.voters > 2:
         return set()
-    if case.fault == "full":  # the WAL has preallocated space
-        return {"change"} if case.has_learner and case.role == "leader" else set()
-    if case.fault != "apply":
-        return {"write", "watch", "expiry", "change"}
-    if case.role == "leader":
-        return {"renewal", "expiry", "change"}
-    return set()
+    if case.fault in ("full", "apply"):  # the WAL works; it has preallocated space
+        return set()
+    return {"write", "watch", "expiry", "change"}
 
 
 def check(cases):
@@ -316,6 +312,50 @@ def test_a_voter_counts_again_ten_timeouts_after_its_own_stall(fault):
 
 @slow
 @simulated.test
+def test_a_voter_with_hiccups_counts_when_the_leader_is_much_worse():
+    scenario = Scenario(3)
+    healthy, uneven = scenario.followers
+
+    def hiccup():
+        with inject.hung_disk(scenario.cluster, uneven):
+            healthy.try_to_ask("/v3/kv/put", services.KEY, 0.1)
+            time.sleep(1.4)
+        time.sleep(3)
+
+    hiccup()
+    scenario.begin("hung", scenario.leader)
+    hiccup()
+    equal(0, scenario.hand_overs())
+    hiccup()
+    equal(1, scenario.hand_overs())
+
+
+@slow
+@simulated.test
+def test_a_leader_that_can_save_counts_its_own_vote():
+    scenario = Scenario(3)
+    healthy, dead = scenario.followers
+    scenario.start_clients([healthy])
+    dead.kill()
+    scenario.begin("apply", scenario.leader)
+    assert services.writes(healthy)
+    equal(set(), scenario.lost_services([healthy]))
+
+
+@slow
+@simulated.test
+def test_a_leader_writes_before_it_counts_its_own_vote():
+    """No entry shows that its disk hangs."""
+    scenario = Scenario(2, ["--snapshot-count=10000"])
+    scenario.begin("apply", scenario.leader)
+    assert services.writes(scenario.followers[0])
+    time.sleep(1)
+    scenario.leader.host.faults.disk_hung = 1
+    expect_leader_stays(scenario)
+
+
+@slow
+@simulated.test
 def test_a_removal_that_is_not_committed_does_not_count():
     scenario = Scenario(4, ["--strict-reconfig-check=false"])
     leaving = scenario.followers[-1]
@@ -369,6 +409,23 @@ def test_a_hung_database_counts_only_while_a_snapshot_waits():
         scenario.cluster.start(scenario.spare)
         time.sleep(RECOVERY_SECONDS)
         scenario.followers[0].ask("/v3/cluster/member/promote", {"ID": learner_id})
+
+
+@slow
+@simulated.test
+def test_a_hung_database_does_not_discard_a_snapshot_in_flight():
+    scenario = Scenario(3)
+    scenario.add_spare(scenario.leader, learns=True)
+    scenario.compact_log()
+    points = scenario.spare.points
+    points.stall("received_before_keep", 10_000)
+    scenario.cluster.start(scenario.spare)
+    waiting.until(lambda: points.passed()["received_before_keep"], seconds=10, pause=0.1)
+    with inject.hang_at(scenario.leader, "before_commit"):
+        assert services.writes(scenario.leader)
+        time.sleep(12)
+    assert "applied snapshot" in scenario.spare.output()
+    equal(0, scenario.hand_overs())
 
 
 @slow
@@ -485,13 +542,15 @@ def test_leases_expire_on_time_again_after_a_stall():
 
 
 @slow
-@simulated.test
-def test_a_lock_expires_under_a_leader_that_is_always_a_little_late():
-    """Its syncs take less than two election timeouts, so it stays."""
+@simulated.test_each(("900", 0), ("1800", 1))
+def test_a_lock_expires_under_a_leader_that_is_always_a_little_late(case):
+    """An entry waits for the sync in progress, and then for its own. The leader stays if both
+    together take less than two election timeouts."""
+    sync_ms, hand_overs = case
     scenario = Scenario(3, ["--snapshot-count=10000"])  # a snapshot record takes a further sync
     follower = scenario.followers[0]
     scenario.start_clients(scenario.followers)
-    scenario.faults.enter_context(inject.slow_disk(scenario.cluster, scenario.leader, "1800"))
+    scenario.faults.enter_context(inject.slow_disk(scenario.cluster, scenario.leader, sync_ms))
     lock_keys = {"key": services.LOCK_NAME, "range_end": encode("services/lock0")}
 
     def is_unlocked():
@@ -502,8 +561,23 @@ def test_a_lock_expires_under_a_leader_that_is_always_a_little_late():
     for _ in range(50):
         assert is_unlocked()
         time.sleep(0.2)
-    equal(0, scenario.hand_overs())
+    equal(hand_overs, scenario.hand_overs())
     assert scenario.keeps_lease()
+
+
+@thorough("it writes 24 MB at each member")
+@simulated.test
+def test_a_leader_that_falls_behind_in_short_steps_ends_no_lease():
+    """Raft hands out a megabyte at a time, so each turn of the apply thread is short."""
+    scenario = Scenario(3, ["--snapshot-count=10000"])
+    scenario.start_clients(scenario.followers)
+    scenario.leader.points.stall("apply_before_index", 200)
+    put = {**services.KEY, "value": encode("v" * 600_000)}
+    for _ in range(40):
+        scenario.followers[0].ask("/v3/kv/put", put)
+        time.sleep(0.05)
+    scenario.expect(scenario.followers)
+    equal(1, scenario.hand_overs())
 
 
 if __name__ == "__main__":
