@@ -19,6 +19,11 @@ static const char *const reasons[STALL_KINDS] = {
 	[STALL_COMMIT] = "it cannot commit its database, and a member needs a snapshot",
 };
 
+static const char *reason_for(const struct raft_thread *t, enum stall_kind kind)
+{
+	return etcdserver_disk_full(t->server) ? "its disk is full or fails" : reasons[kind];
+}
+
 static uint64_t election_ns(const struct raft_thread *t)
 {
 	return etcdserver_config(t->server)->election_ms * 1000000ull;
@@ -84,6 +89,8 @@ bool hand_over_may_answer(const struct raft_thread *t, const struct raft_message
 	uint64_t own_ns = stalls_peak_ns(&t->stalls, last);
 	uint64_t leaders_ns = probe->stalled_timeouts * election_ns(t);
 
+	if (probe->needs_commits && etcdserver_disk_full(t->server))
+		return false;
 	return own_ns < election_ns(t) || own_ns * STALL_RATIO < leaders_ns;
 }
 
@@ -120,8 +127,7 @@ static struct raft_message new_probe(const struct raft_thread *t, raft_id to, en
 	return m;
 }
 
-/* A member whose WAL works can vote, even if it does not apply. */
-static void probe_own_wal(struct raft_thread *t)
+void hand_over_probe_wal(struct raft_thread *t)
 {
 	if (t->stalls.lasts_ns[STALL_SAVE] >= election_ns(t))
 		return;
@@ -192,6 +198,8 @@ static raft_id find_successor(const struct raft_thread *t, const struct raft_sta
 
 static bool has_stalled(const struct raft_thread *t, enum stall_kind kind)
 {
+	if (kind == STALL_COMMIT && etcdserver_disk_full(t->server))
+		return true; /* at once, because puts fail */
 	return t->stalls.lasts_ns[kind] >= STALL_TIMEOUTS * election_ns(t);
 }
 
@@ -228,7 +236,7 @@ static void begin_probe(
 	if (h->sent_ns && !h->logged_staying && voters.len > 1) {
 		h->logged_staying = true;
 		log_warn("this leader has stalled, but too few voters are healthy to elect another",
-			LOG_STR("reason", reasons[kind]));
+			LOG_STR("reason", reason_for(t, kind)));
 	}
 	h->sent_ns = now_ns;
 	h->last_index = t->log_end.last_index;
@@ -243,7 +251,7 @@ static void begin_probe(
 		peers_send(t->peers, &probe);
 	}
 	if (voters.len > 1)
-		probe_own_wal(t);
+		hand_over_probe_wal(t); /* a leader whose WAL works can vote */
 }
 
 static void advance(
@@ -260,7 +268,7 @@ static void advance(
 		return;
 	assert(successor != st->basic.id);
 	log_warn("this leader has stalled; transferring leadership",
-		LOG_STR("reason", reasons[kind]),
+		LOG_STR("reason", reason_for(t, kind)),
 		LOG_DURATION("stalled-for", (int64_t)t->stalls.lasts_ns[kind]),
 		LOG_ID("transferee-member-id", successor));
 	h->sent_ns = 0;
@@ -279,7 +287,8 @@ void hand_over_tick(struct raft_thread *t, uint64_t now_ns)
 	}
 	raft_rawnode_status(t->node, &st);
 	bool leads = st.basic.soft_state.raft_state == RAFT_STATE_LEADER;
-	bool does_harm = kind != STALL_COMMIT || snapshot_waits(t, &st);
+	bool does_harm =
+		kind != STALL_COMMIT || etcdserver_disk_full(t->server) || snapshot_waits(t, &st);
 	if (leads && does_harm && !st.basic.lead_transferee)
 		advance(t, &st, kind, now_ns);
 	raft_status_free(&st);

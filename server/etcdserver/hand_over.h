@@ -6,8 +6,8 @@
  * rule: it exits when its disk is full.) But that leader still confirms reads, and may be unable
  * to vote. So an election that nobody can win would make things worse.
  *
- *   1. The leader has stalled (stalls.h) for two election timeouts. Its database counts only while
- *      a snapshot waits for it.
+ *   1. The leader's disk is full, or it has stalled (stalls.h). A slow commit of its database counts
+ *      only while a snapshot waits for it.
  *   2. It sends a probe to each other voter: a heartbeat with a special context.
  *   3. Each voter, also the leader, saves its term and vote again, as it must in an election, and
  *      then answers. A follower does not answer if it has lately waited for an election timeout,
@@ -37,6 +37,9 @@ struct hand_over {
 
 /* hand_over_tick applies the rule. Call it after stalls_tick. */
 void hand_over_tick(struct raft_thread *t, uint64_t now_ns);
+
+/* hand_over_probe_wal lets this member sync its WAL as for a probe, unless a save is overdue. */
+void hand_over_probe_wal(struct raft_thread *t);
 
 bool hand_over_is_probe(const struct raft_message *m);
 bool hand_over_is_answer(const struct raft_message *m);

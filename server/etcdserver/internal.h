@@ -5,6 +5,7 @@
 #define SERVER_ETCDSERVER_INTERNAL_H
 
 #include "server/auth/auth.h"
+#include "server/etcdserver/admission.h"
 #include "server/etcdserver/apply/alarm.h"
 #include "server/etcdserver/apply/apply_thread.h"
 #include "server/etcdserver/auth_calls.h"
@@ -42,6 +43,7 @@ struct etcdserver {
 	struct wal_thread wal;
 	struct apply_thread apply;
 	struct peers peers;
+	struct admission admission;
 	struct wait wait;            /* the calls whose proposals are under way */
 	_Atomic uint64_t removal_id; /* of the last call that asked to remove this member */
 	struct auth_calls auth_calls;

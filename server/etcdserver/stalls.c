@@ -80,6 +80,7 @@ void stalls_tick(struct etcdserver *s, uint64_t now_ns)
 	st->lasts_ns[STALL_APPLY] = MAX(entry_ns, turn_ns);
 	st->lasts_ns[STALL_COMMIT] = age(backend_commit_began_ns(s->backend), now_ns);
 	update_peaks(st, election_ns, now_ns);
+	st->peak_ns = stalls_peak_ns(st, STALL_COMMIT);
 
 	/* A new request waits for the oldest work, and then for the work that has arrived since. */
 	uint64_t delay_ns = 2 * peak_within(st, STALL_APPLY, DELAY_TIMEOUTS);

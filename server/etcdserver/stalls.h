@@ -2,9 +2,9 @@
 /* stalls: how long the oldest unfinished work of this member has waited. A client waits as long.
  *
  * The raft thread never waits for the disk, or for the apply thread. So a member still sends and
- * answers heartbeats when it can't save or apply, and raft notices nothing. hand_over.h and the
- * expiry of leases use these times instead. A disk that is full stalls, too, because the threads
- * retry until there is space. */
+ * answers heartbeats when it can't save or apply, and raft notices nothing. hand_over.h,
+ * admission.h and the expiry of leases use these times instead. A disk that is full stalls, too,
+ * because the threads retry until there is space. */
 #ifndef SERVER_ETCDSERVER_STALLS_H
 #define SERVER_ETCDSERVER_STALLS_H
 
@@ -41,16 +41,17 @@ struct backlog {
  *          Work that began while the ring was full counts as older than it is. */
 uint64_t backlog_age(struct backlog *b, uint64_t begun, uint64_t ended, uint64_t now_ns);
 
-/* The raft thread's, except for delay_ns. */
+/* The raft thread's, but any thread may read the atomic fields. */
 struct stalls {
 	/* Count the writes of the WAL that something waits for. Invariant: ended <= begun. */
 	uint64_t saves_begun, saves_ended;
 	struct backlog unsaved, unapplied;
 
-	uint64_t lasts_ns[STALL_KINDS]; /* the age of the oldest work; 0: there is none */
+	_Atomic uint64_t lasts_ns[STALL_KINDS]; /* the age of the oldest work; 0: there is none */
 	/* The maxima of lasts_ns in each of the last election timeouts, the current one first. */
 	uint64_t peaks_ns[STALL_MEMORY_TIMEOUTS][STALL_KINDS];
-	uint64_t timeout_end_ns; /* of the current one */
+	uint64_t timeout_end_ns;  /* of the current one */
+	_Atomic uint64_t peak_ns; /* the maximum of peaks_ns */
 
 	/* Requests may have waited this long for the stalls of the last moments. Usually 0. */
 	_Atomic uint64_t delay_ns;

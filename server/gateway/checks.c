@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "server/membership/membership.h"
+#include "server/etcdserver/admission.h"
 #include "server/gateway/web_internal.h"
 #include "server/metrics/series.h"
 
@@ -119,12 +120,16 @@ static void after_read(struct web_request *rq)
 
 void web_page_checks(struct web_request *rq)
 {
+	const char *refusal = admission_refusal(rq->c.frontend->server);
+
 	while (rq->check < CHECKS) {
 		const struct check *c = &checks[rq->check];
 		if (!chosen(rq, c)) {
 			rq->check++;
 		} else if (c->run) {
 			note(rq, c->run(rq->c.frontend->server));
+		} else if (refusal && strcmp(c->page, "/readyz") == 0) {
+			note(rq, refusal); /* no client can read */
 		} else {
 			web_try_read(rq, c->linearizable, after_read);
 			return;

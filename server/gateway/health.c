@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/etcdserver/admission.h"
 #include "server/gateway/web_internal.h"
 #include "server/metrics/metrics.h"
 
@@ -75,12 +76,24 @@ static void answer(struct web_request *rq)
 	respond_health(rq, rq->c.call.error == RPC_OK ? NULL : reason);
 }
 
+void web_page_member_health(struct web_request *rq)
+{
+	char *page = admission_page(rq->c.frontend->server);
+
+	web_respond(rq, 200, "application/json", page, strlen(page));
+}
+
 void web_page_health(struct web_request *rq)
 {
 	struct etcdserver *s = rq->c.frontend->server;
 	bool local = web_asks(rq, "serializable", "true");
 	const char *reason = alarmed(rq);
+	char closed[96];
 
+	if (!reason && !local && admission_refusal(s)) {
+		snprintf(closed, sizeof closed, "CLIENT PORTS CLOSED: %s", admission_refusal(s));
+		reason = closed;
+	}
 	if (!reason && !local && !etcdserver_can_write(s))
 		reason = etcdserver_leader(s) ? "CANNOT WRITE" : "RAFT NO LEADER";
 	if (reason)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "server/auth/auth.h"
+#include "server/etcdserver/admission.h"
 #include "server/gateway/web_internal.h"
 #include "server/base/log.h"
 #include "server/net/tls.h"
@@ -24,6 +25,7 @@ static const struct page {
 	{"/readyz", "GET", web_page_checks, CLIENT | METRICS},
 	{"/version", "GET", web_page_version, CLIENT | PEER},
 	{"/members", "GET", web_page_members, PEER},
+	{ADMISSION_PATH, "GET", web_page_member_health, PEER},
 	{"/metrics", NULL, web_page_metrics, CLIENT | METRICS},
 	{"/debug/vars", "GET", web_page_vars, CLIENT},
 	{"/lab", "GET", web_page_lab, CLIENT | LAB},

@@ -143,6 +143,7 @@ void web_page_members(struct web_request *rq);
 void web_page_log_level(struct web_request *rq);
 void web_page_metrics(struct web_request *rq);
 void web_page_vars(struct web_request *rq);
+void web_page_member_health(struct web_request *rq);
 void web_page_health(struct web_request *rq);
 
 #endif

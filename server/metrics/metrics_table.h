@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* All metrics, sorted by name. They are the metrics of etcd 3.4 to 3.6 that this server measures
- * too, with etcd's help texts and buckets. Only certificate_expiry is our own.
+ * too, with etcd's help texts and buckets. Only certificate_expiry and client_ports_closed are our
+ * own.
  *
  *   C(id, name, help)                            a counter
  *   G(id, name, type, help)                      a gauge, or what etcd calls one
@@ -79,6 +80,7 @@ L(SNAPSHOTS_SENT, "etcd_network_snapshot_send_success", "counter", "Total number
 T(SNAPSHOT_SEND_TIME, "etcd_network_snapshot_send_total_duration_seconds", "Total latency distributions of v3 snapshot sends", 0.1, 2, 10) \
 T(APPLY_TIME, "etcd_server_apply_duration_seconds", "The latency distributions of v2 apply called by backend.", 0.0001, 2, 20) \
 F(certificate_expiry, "etcd_server_certificate_expiration_timestamp_seconds", "gauge", "The unix time at which the certificates of a flag expire.") \
+F(client_ports_closed, "etcd_server_client_ports_closed", "gauge", "Whether this member has closed its client ports for this reason. 1 if it has, 0 otherwise.") \
 F(client_requests, "etcd_server_client_requests_total", "counter", "The total number of client requests per client version.") \
 F(features, "etcd_server_feature_enabled", "gauge", "Whether or not a feature is enabled. 1 is enabled, 0 is not.") \
 F(go_version, "etcd_server_go_version", "gauge", "Which Go version server is running with. 1 for 'server_go_version' label with current version.") \

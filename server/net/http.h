@@ -223,7 +223,9 @@ void http_exchange_end(struct http_exchange *x);
 void http1_begin(struct conn *c);
 void http2_begin(struct conn *c);
 
-/* http2_drain tells all clients to send new requests elsewhere. */
+/* http2_drain tells all clients to send new requests elsewhere, and http2_drain_conn tells one. They
+ * skip connections of other protocols. */
 void http2_drain(struct http_server *s);
+void http2_drain_conn(struct conn *c);
 
 #endif

@@ -590,15 +590,20 @@ void http2_begin(struct conn *c)
 	conn_want_write(c);
 }
 
+void http2_drain_conn(struct conn *c)
+{
+	struct http2 *h = c->state;
+
+	if (c->protocol != &http2)
+		return;
+	h->draining = true;
+	nghttp2_submit_shutdown_notice(h->session);
+	nghttp2_submit_ping(h->session, NGHTTP2_FLAG_NONE, NULL);
+	conn_want_write(c);
+}
+
 void http2_drain(struct http_server *s)
 {
-	for (struct conn *c = LIST_FIRST(&s->conns.list); c; c = LIST_NEXT(c, link)) {
-		struct http2 *h = c->state;
-		if (c->protocol != &http2)
-			continue;
-		h->draining = true;
-		nghttp2_submit_shutdown_notice(h->session);
-		nghttp2_submit_ping(h->session, NGHTTP2_FLAG_NONE, NULL);
-		conn_want_write(c);
-	}
+	for (struct conn *c = LIST_FIRST(&s->conns.list); c; c = LIST_NEXT(c, link))
+		http2_drain_conn(c);
 }

@@ -32,8 +32,9 @@ struct listen_socket {
 	struct listener *listener;
 	const struct http_port *port;
 	int fd;
-	const char *path; /* of a unix socket; otherwise NULL */
-	const char *any;  /* the port of a wildcard address; otherwise NULL */
+	bool is_shut_down; /* it is bound, but does not listen */
+	const char *path;  /* of a unix socket; otherwise NULL */
+	const char *any;   /* the port of a wildcard address; otherwise NULL */
 };
 
 struct listener {
@@ -42,7 +43,8 @@ struct listener {
 	size_t len;
 	struct net_timer backoff; /* pauses accepting, as after EMFILE */
 	uint64_t warn_again_ns;
-	bool reuse_port, started;
+	struct net_timer change; /* ends the grace of a suspension, or retries to resume */
+	bool reuse_port, started, suspended;
 };
 
 /* --- addresses --------------------------------------------------------------------------- */
@@ -255,11 +257,15 @@ static void accept_clients(struct listen_socket *d)
 {
 	struct listener *l = d->listener;
 
+	if (d->is_shut_down)
+		return;
 	for (int i = 0; i < ACCEPTS; i++) {
 		int fd = has_spare_fd(d->fd)
 				 ? accept4(d->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC)
 				 : -1;
-		if (fd >= 0) {
+		if (fd >= 0 && l->suspended) {
+			close(fd);
+		} else if (fd >= 0) {
 			http_begin(fd, d->port);
 		} else if (errno == EAGAIN) {
 			return;
@@ -290,6 +296,79 @@ static void on_backoff_end(struct net_timer *t)
 		accept_clients(l->sockets[i]);
 }
 
+/* --- suspending ------------------------------------------------------------------------------ */
+
+static bool has_accepted(const struct listener *l, const struct conn *c)
+{
+	for (size_t i = 0; i < l->len; i++)
+		if (c->port == l->sockets[i]->port)
+			return true;
+	return false;
+}
+
+/* Closing a connection can close others, so this walks a copy of the list. */
+static void for_each_conn(const struct listener *l, void (*fn)(struct conn *c))
+{
+	if (!l->len)
+		return;
+	struct conns *all = &l->sockets[0]->port->server->conns;
+	struct conn **own = xcalloc(all->n + 1, sizeof *own);
+	size_t n = 0;
+
+	for (struct conn *c = LIST_FIRST(&all->list); c; c = LIST_NEXT(c, link))
+		if (has_accepted(l, c))
+			own[n++] = c;
+	for (size_t i = 0; i < n; i++)
+		fn(own[i]);
+	free(own);
+}
+
+static void on_grace_end(struct net_timer *t)
+{
+	for_each_conn(container_of(t, struct listener, change), conn_close);
+}
+
+/* After shutdown(), Linux refuses connections to a TCP socket, and keeps its address for the next
+ * listen(). A unix socket can't listen again, so it accepts each connection and closes it. */
+void listener_suspend(struct listener *l, unsigned grace_ms)
+{
+	assert(l->started && !l->suspended);
+	l->suspended = true;
+	for (size_t i = 0; i < l->len; i++) {
+		struct listen_socket *d = l->sockets[i];
+		if (!d->path && !d->is_shut_down)
+			d->is_shut_down = shutdown(d->fd, SHUT_RD) == 0;
+	}
+	for_each_conn(l, http2_drain_conn);
+	l->change.run = on_grace_end;
+	net_timer_set(l->net, &l->change, net_now(l->net) + grace_ms * 1000000ull);
+}
+
+/* Another process may have taken the port meanwhile. */
+static void listen_again(struct net_timer *t)
+{
+	struct listener *l = container_of(t, struct listener, change);
+
+	for (size_t i = 0; i < l->len; i++) {
+		struct listen_socket *d = l->sockets[i];
+		if (d->is_shut_down)
+			d->is_shut_down = listen(d->fd, BACKLOG) != 0;
+		if (!d->is_shut_down)
+			continue;
+		log_warn("cannot listen for clients; trying again",
+			LOG_STR("error", strerror(errno)));
+		net_timer_set(l->net, t, net_now(l->net) + NET_SECOND_NS);
+	}
+}
+
+void listener_resume(struct listener *l)
+{
+	assert(l->suspended);
+	l->suspended = false;
+	l->change.run = listen_again;
+	listen_again(&l->change);
+}
+
 /* --- beginning and end ----------------------------------------------------------------------- */
 
 struct listener *listener_new(struct net *n)
@@ -312,6 +391,7 @@ void listener_start(struct listener *l)
 void listener_stop(struct listener *l)
 {
 	net_timer_clear(l->net, &l->backoff);
+	net_timer_clear(l->net, &l->change);
 	for (size_t i = 0; i < l->len; i++) {
 		if (l->sockets[i]->path)
 			unlink(l->sockets[i]->path);

@@ -27,6 +27,11 @@ bool listener_bind(struct listener *l, const struct config_urls *urls, bool secu
 void listener_start(struct listener *l);
 void listener_stop(struct listener *l);
 
+/* listener_suspend refuses new connections until listener_resume. It sends GOAWAY on the existing
+ * ones, and closes them after grace_ms. In net's thread, between the start and the stop. */
+void listener_suspend(struct listener *l, unsigned grace_ms);
+void listener_resume(struct listener *l);
+
 void listener_free(struct listener *l);
 
 #endif

@@ -145,6 +145,10 @@ EXPORT int shutdown(int fd, int how)
 
 	if (!s)
 		return REAL(shutdown)(fd, how);
+	if (s->kind == SOCKET_LISTENING && how != SHUT_WR) {
+		tcp_stop_listening(s);
+		return 0;
+	}
 	if (!s->connected)
 		return fail(ENOTCONN);
 	if (how != SHUT_RD)

@@ -258,6 +258,15 @@ static void close_stream(struct socket *s)
 	release(s);
 }
 
+void tcp_stop_listening(struct socket *listener)
+{
+	for (struct socket *waiting; (waiting = tcp_accept(listener));) {
+		waiting->resets_at_close = true;
+		close_stream(waiting);
+	}
+	listener->kind = SOCKET_NEW;
+}
+
 void tcp_close(struct socket *s)
 {
 	assert(s->kind != SOCKET_FREE && s->open);
@@ -265,10 +274,8 @@ void tcp_close(struct socket *s)
 		close_stream(s);
 		return;
 	}
-	for (struct socket *waiting; s->kind == SOCKET_LISTENING && (waiting = tcp_accept(s));) {
-		waiting->resets_at_close = true;
-		close_stream(waiting);
-	}
+	if (s->kind == SOCKET_LISTENING)
+		tcp_stop_listening(s);
 	s->kind = SOCKET_FREE;
 }
 

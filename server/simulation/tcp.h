@@ -89,6 +89,7 @@ uint32_t tcp_events(const struct socket *s);
 
 struct socket *tcp_listener(int host, uint16_t port); /* NULL if there is none */
 struct socket *tcp_accept(struct socket *listener);   /* NULL if no connection waits */
+void tcp_stop_listening(struct socket *listener);     /* resets the connections that wait */
 struct socket *tcp_peer(const struct socket *s);
 void tcp_connect(struct socket *s, int host, uint16_t port);
 void tcp_shutdown(struct socket *s);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "server/base/log.h"
+#include "server/etcdserver/admission.h"
 #include "server/etcdserver/apply/alarm_apply.h"
 #include "server/etcdserver/thread_role.h"
 
@@ -84,7 +85,7 @@ void quota_propose(struct etcdserver *s, struct rpc_call *call, unsigned field, 
 {
 	/* A full disk can't store the alarm either. etcdserver_alarms reports it without the
 	 * log. */
-	if (cost && etcdserver_disk_full(s))
+	if (cost && etcdserver_disk_full(s) && !admission_is_pending(s))
 		rpc_call_fail(call, RPC_NO_SPACE);
 	else if (fits(s, cost))
 		etcdserver_propose(s, call, field);

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
-"""One member runs, but can't save or apply. The healthy members must provide each service.
+"""One member runs, but can't save or apply. The healthy members must provide each service, also to
+the clients of the sick one.
 
     python3 -B -m server.test.replication.sick_member_test [NAME...]
     python3 -B -m server.test.replication.sick_member_test --table PROGRAM
@@ -24,6 +25,7 @@ from server.simulation import simulation
 from server.test import simulated, testlib, waiting
 from server.test.faults.api.json_api import encode
 from server.test.faults.clients import services
+from server.test.faults.clients.failover_client import FailoverClient
 from server.test.faults.inject import inject
 from server.test.faults.machines.cluster import Cluster
 from server.test.faults.plan.options import Options
@@ -35,6 +37,7 @@ EXPIRY_SECONDS = services.TTL_SECONDS + 2  # a new leader starts the TTL anew, a
 PEERS_ACTIVE_SECONDS = 6  # a change of members needs connections of this age
 CATCH_UP_ENTRIES = 20
 OPTIONS = Options(snapshot_count=5, catchup_entries=CATCH_UP_ENTRIES)
+LARGE_PUT = {"key": encode("large"), "value": encode("v" * 20_000)}  # the database must grow
 TRANSFERS = "this leader has stalled; transferring leadership"
 STAYS = "this leader has stalled, but too few voters are healthy"
 
@@ -132,6 +135,10 @@ CASES = [
 ]
 
 
+def of_sick_client(names):
+    return {f"sick:{name}" for name in names}
+
+
 def lost_in(case):
     scenario = Scenario(case.voters)
     voters = [scenario.leader, *scenario.followers]
@@ -140,17 +147,23 @@ def lost_in(case):
     if case.has_learner:
         learner_id = scenario.add_spare(scenario.leader, learns=True)
         scenario.compact_log()
+    clients = {member: FailoverClient(member, voters) for member in voters}
     scenario.start_clients(healthy)
     scenario.begin(case.fault, sick)
     if case.has_learner:
         scenario.cluster.start(scenario.spare)
 
-    services.writes(healthy[0])
+    healthy[0].try_to_ask("/v3/kv/put", LARGE_PUT)
     lost = scenario.lost_services(healthy)
     if case.has_learner:
         is_promoted = healthy[0].try_to_ask("/v3/cluster/member/promote", {"ID": learner_id})
         if not is_promoted:
             lost.add("change")
+        time.sleep(RECOVERY_SECONDS)  # the others may have become a majority only now
+    for member in healthy:
+        lost |= clients[member].lost_services(scenario.clients, healthy[0])
+        assert clients[member].member is member
+    lost |= of_sick_client(clients[sick].lost_services(scenario.clients, healthy[0]))
     if not scenario.keeps_lease():
         lost.add("lease")
     assert scenario.hand_overs() <= 1
@@ -158,12 +171,17 @@ def lost_in(case):
 
 
 def may_lose(case):
-    """With two voters, the healthy one is no majority."""
+    """With two voters, the healthy one is no majority. So the sick one keeps its client."""
     if case.voters > 2:
         return set()
-    if case.fault in ("full", "apply"):  # the WAL works; it has preallocated space
-        return set()
-    return {"write", "watch", "expiry", "change"}
+    writing = {"write", "watch", "expiry", "change"}
+    if case.fault == "full":  # the WAL has preallocated space
+        return of_sick_client({"write", "expiry"})
+    if case.fault == "apply":
+        return of_sick_client({*writing, "read", "renewal"})
+    if case.fault == "slow":  # a read can wait for a sync
+        return writing | of_sick_client({*writing, "read"})
+    return writing | of_sick_client(writing)
 
 
 def check(cases):
@@ -518,7 +536,9 @@ def test_no_write_is_dropped_in_the_transfer():
     scenario = Scenario(3)
     for member in scenario.cluster.present():
         scenario.faults.enter_context(inject.slow_from(scenario.cluster, member, "30"))
-    stall_leader(scenario)
+    scenario.begin("hung", scenario.leader)
+    services.writes(scenario.leader)
+    equal(0, scenario.hand_overs())
     puts = []
     with ThreadPoolExecutor(32) as pool:
         while len(puts) < 100:

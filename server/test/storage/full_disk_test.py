@@ -25,6 +25,7 @@ from server.test.testlib import equal, thorough
 OPTIONS = Options(snapshot_count=5, catchup_entries=1, segment_bytes=4000, max_wals=1)
 KEYS = {"key": encode("k"), "range_end": encode("l"), "keys_only": True}
 STALL_MS = 200  # until() looks several times meanwhile
+REOPEN_SECONDS = 6
 STARTUP_POINTS = {
     "received_before_finish",
     "start_before_first_entry",
@@ -91,7 +92,15 @@ class Scenario:
     def expect_reads(self):
         time.sleep(2)
         assert self.member.runs(), simulated.log(self.member)[-600:]
-        self.member.ask("/v3/kv/range", {**KEYS, "serializable": True})
+        self.ask_full_member("/v3/kv/range", {**KEYS, "serializable": True})
+
+    def ask_full_member(self, path, request):
+        """If it has closed its client port, it must answer when it can't reach the others."""
+        with contextlib.suppress(NotSent):
+            return self.member.ask(path, request)
+        with inject.refuse(self.cluster, self.member):
+            time.sleep(REOPEN_SECONDS)
+            return self.member.ask(path, request)
 
     def expect_recovery(self):
         self.member.host.fill_disk(False)
@@ -165,7 +174,7 @@ def test_installing_a_snapshot_needs_no_space():
 def test_an_installation_that_waits_raises_the_alarm(point):
     scenario = Scenario(copy_on_write=True)
     scenario.fill_at(point)
-    assert "NOSPACE" in str(scenario.member.ask("/v3/maintenance/status", {}))
+    assert "NOSPACE" in str(scenario.ask_full_member("/v3/maintenance/status", {}))
     scenario.expect_recovery()
 
 
