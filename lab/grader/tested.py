@@ -238,18 +238,23 @@ class Tested(Course):
     def _add_memory_error(
         self, steps: dict[str, v.StepVerdict], source: pathlib.Path, lang: str
     ) -> None:
-        """Repeats the first failure with sanitizers, and adds their finding to its message."""
-        failed = [step for step in steps.values() if step.status == v.FAILED]
-        if not failed or failed[0].failures[0].result == "timeout":
-            return
-        failure = failed[0].failures[0]
-        try:
-            run = (failure.test, "--seed", str(failure.seed))
-            finding = tester.memory_error(source, replace(self.tester, lang=lang), *run)
-        except native.NotBuilt:
-            finding = say(lang, "tested-unsanitized") if failure.result == "crash" else ""
-        if finding:
-            failure.seen = f"{finding} {failure.seen}"
+        """Repeats failures with sanitizers, and adds each finding to its message. These are the
+        file's first failure, and each other crash that the report shows."""
+        shown = [step.failures[0] for step in steps.values() if step.status == v.FAILED]
+        sanitized = None
+        for failure in shown:
+            is_crash = failure.result in ("crash", "exit")
+            is_first = failure is shown[0] and failure.result == "fail"
+            if not is_crash and not is_first:
+                continue
+            try:
+                sanitized = sanitized or tester.link_sanitized(source, self.tester)
+                run = (failure.test, "--seed", str(failure.seed))
+                finding = tester.memory_error(sanitized, *run, lang=lang)
+            except native.NotBuilt:
+                finding = say(lang, "tested-unsanitized") if is_crash else ""
+            if finding:
+                failure.seen = f"{finding} {failure.seen}"
 
     def try_solution(self, name: str, lang: str) -> str:
         """Runs the first test on our own file of this name. Returns its failure, or ""."""

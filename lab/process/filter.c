@@ -25,6 +25,7 @@
 #endif
 
 bool lab_filter_has_interpreter;
+bool lab_filter_has_sanitizer;
 
 /* These calls end the run, unless make_program() has an exception for their arguments. Each has
  * the name of the function that a student would use. The list is only for the verdict: the kernel
@@ -98,6 +99,8 @@ static void emit_load(struct program *p, size_t offset)
 
 static void emit_return(struct program *p, uint32_t verdict)
 {
+	if (verdict == SECCOMP_RET_TRAP && lab_filter_has_sanitizer)
+		verdict = SECCOMP_RET_ERRNO | EPERM;
 	emit(p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, verdict));
 }
 
@@ -175,6 +178,9 @@ static void make_program(struct program *p, unsigned files, const struct itimerv
 	allow(p, SYS_read, 1, (struct check[]){IS(0, 0)});
 	/* abort() needs these calls. */
 	allow(p, SYS_tgkill, 2, (struct check[]){IS(0, (uint32_t)getpid()), IS(4, SIGABRT)});
+	/* AddressSanitizer reads the signal stack's address before a call that does not return. */
+	if (lab_filter_has_sanitizer)
+		allow(p, SYS_sigaltstack, 2, (struct check[]){IS(0, 0), IS(1, 0)});
 	if (timer)
 		allow(p, SYS_setitimer, 2,
 			(struct check[]){IS(2, (uint32_t)at), IS(3, (uint32_t)(at >> 32))});

@@ -26,6 +26,10 @@ bool lab_filter_calls(unsigned files, const struct itimerval *timer);
  * calls fopen(). The interpreter must report a student's attempts itself. */
 extern bool lab_filter_has_interpreter;
 
+/* Set this before lab_filter_calls() if a sanitizer must be able to report. Then a forbidden call
+ * fails with EPERM, and raises no SIGSYS: the report tries to open files, and works without them. */
+extern bool lab_filter_has_sanitizer;
+
 /* lab_syscall_name returns the name by which a student knows a system call, such as "open" or
  * "fork". It returns NULL for a call that is not in its list. */
 const char *lab_syscall_name(int nr);

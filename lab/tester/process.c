@@ -7,6 +7,7 @@
 
 #include <err.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
@@ -91,6 +92,7 @@ static _Noreturn void replay(const char *program, const struct play *play)
 	snprintf(seed, sizeof(seed), "%lu", play->seed);
 	snprintf(size, sizeof(size), "%d", play->verdict->limit[SCALE_SIZE]);
 	snprintf(seconds, sizeof(seconds), "%d", play->verdict->limit[SCALE_SECONDS]);
+	dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO); /* a symbolizer may warn */
 	execl(program, program, "--memory", "--table", play->test->name, "--seed", seed, "--size",
 		size, "--wait", seconds, (char *)NULL);
 	_exit(127);

@@ -186,7 +186,9 @@ static int rows_left(bool is_cut)
 
 static void sanitize(struct play *play)
 {
-	if (!options.sanitized || play->verdict->ending == HANGS)
+	enum ending ending = play->verdict->ending;
+
+	if (!options.sanitized || ending == HANGS || ending == FORBIDDEN)
 		return;
 	if (!process_sanitize(options.sanitized, play))
 		wrap_printf("%s\n",

@@ -2,6 +2,7 @@
 #include "lab/tester/sanitizer.h"
 
 #include "lab/tester/options.h"
+#include "lab/tester/running.h"
 
 #include <execinfo.h>
 #include <stdint.h>
@@ -9,10 +10,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#define MAX_DISTANCE 64 /* entries after a log's end; a farther address is not about the log */
+#define MAX_DISTANCE 64    /* entries after a log's end; a farther address is not about the log */
+#define MAX_CHECK_BYTES 64 /* of the code that a sanitizer adds before an access */
 #define PLACE_BYTES 200
 
-/* The interface of AddressSanitizer. Only a program with that sanitizer has these functions. */
+/* The interface of the sanitizers. Only a program with sanitizers has these functions. */
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
 __attribute__((weak)) void *__asan_get_report_address(void);
 __attribute__((weak)) int __asan_get_report_access_type(void);
@@ -20,24 +22,55 @@ __attribute__((weak)) const char *__asan_get_report_description(void);
 __attribute__((weak)) int __asan_address_is_poisoned(const volatile void *address);
 __attribute__((weak)) void __sanitizer_symbolize_pc(
 	void *pc, const char *format, char *out, size_t size);
+__attribute__((weak)) void __ubsan_get_current_report_data(const char **kind, const char **message,
+	const char **file, unsigned *line, unsigned *column, char **address);
 
-/* The sanitizer calls these two. */
+/* The sanitizers call these. */
+__attribute__((used, visibility("default"))) void __ubsan_on_report(void);
 __attribute__((used, visibility("default"))) const char *__asan_default_options(void);
 __attribute__((used, visibility("default"))) void __asan_on_error(void);
 
-/* An index below a snapshot may be far before the array, so each block gets a wide margin. */
+/* An index below a snapshot may be far before the array, so each block gets a wide margin.
+ * clang may lack llvm-symbolizer, but addr2line comes with the linker. */
 const char *__asan_default_options(void)
 {
-	return "redzone=512:handle_abort=1:handle_sigill=1";
+	return "redzone=512:handle_abort=1:handle_sigill=1:handle_sigtrap=1:allow_addr2line=1";
+}
+
+static const char *base_name(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	return slash ? slash + 1 : path;
 }
 
 /* ---- In the run ---- */
+
+/* Call note_error last: the unwinder may crash on a damaged stack. */
+static void note_error(const char *kind)
+{
+	struct bad_access *access = &verdict->access;
+
+	snprintf(access->kind, sizeof(access->kind), "%s", kind);
+	if (!access->has_line && running.function)
+		snprintf(access->place, sizeof(access->place), "%s()", running.function);
+	backtrace(access->frames, VERDICT_FRAMES);
+	if (options.memory) /* otherwise the sanitizer goes on, and prints its whole report */
+		_exit(1);
+}
+
+/* The tester itself ends a run with _exit(). */
+static void note_exit(void)
+{
+	note_error("exit");
+}
 
 void sanitizer_prepare(void)
 {
 	void *frame;
 
 	backtrace(&frame, 1); /* the first call loads a library */
+	atexit(note_exit);
 }
 
 /* The student may have saved a copy, and freed that. An empty log may point behind its array. */
@@ -68,32 +101,36 @@ static void note_index(struct bad_access *access, const void *address)
 	access->last_index = log.last_index;
 }
 
-/* Without --memory, the sanitizer goes on, and prints its whole report. */
 void __asan_on_error(void)
 {
-	struct bad_access *access;
 	const char *kind = __asan_get_report_description();
 
-	if (!verdict)
+	if (!verdict || verdict->access.kind[0])
+		return;
+	verdict->access.is_write = __asan_get_report_access_type() == 1;
+	if (kind && strcmp(kind, "heap-buffer-overflow") == 0)
+		note_index(&verdict->access, __asan_get_report_address());
+	note_error(kind ? kind : "error");
+}
+
+void __ubsan_on_report(void)
+{
+	struct bad_access *access;
+	const char *kind, *message, *file;
+	unsigned line, column;
+	char *address;
+
+	if (!verdict || verdict->access.kind[0])
 		return;
 	access = &verdict->access;
-	snprintf(access->kind, sizeof(access->kind), "%s", kind ? kind : "error");
-	access->is_write = __asan_get_report_access_type() == 1;
-	backtrace(access->frames, VERDICT_FRAMES);
-	if (strcmp(access->kind, "heap-buffer-overflow") == 0)
-		note_index(access, __asan_get_report_address());
-	if (options.memory)
-		_exit(1);
+	__ubsan_get_current_report_data(&kind, &message, &file, &line, &column, &address);
+	snprintf(access->message, sizeof(access->message), "%s", message);
+	snprintf(access->place, sizeof(access->place), "%s:%u", base_name(file), line);
+	access->has_line = true;
+	note_error(kind);
 }
 
 /* ---- In its parent ---- */
-
-static const char *base_name(const char *path)
-{
-	const char *slash = strrchr(path, '/');
-
-	return slash ? slash + 1 : path;
-}
 
 static bool is_in(const char *place, const char *file)
 {
@@ -110,8 +147,14 @@ static int add_places(void *frame, char places[2][PLACE_BYTES], int count)
 {
 	char text[4096] = "";
 
+	/* clang gives its checks line 0. The access that they check follows them. */
+	for (int offset = 0; offset < MAX_CHECK_BYTES; offset++) {
+		__sanitizer_symbolize_pc(
+			(char *)frame + offset, "%s:%l (%f)", text, sizeof(text) - 1);
+		if (!is_students(base_name(text)) || !strstr(text, ":0 "))
+			break;
+	}
 	/* The result has one string for each inlined function. */
-	__sanitizer_symbolize_pc(frame, "%s:%l (%f)", text, sizeof(text) - 1);
 	for (const char *one = text; *one && count < 2; one += strlen(one) + 1)
 		if (is_students(base_name(one)))
 			snprintf(places[count++], PLACE_BYTES, "%.190s", base_name(one));
@@ -133,6 +176,7 @@ static const char *const *action_of(const struct bad_access *access)
 		{"stack-overflow", "overflows the stack", "使栈溢出"},
 		{"negative-size", "passes a negative size", "传入了负的长度"},
 		{"overlap", "copies between ranges that overlap", "在重叠的区域之间复制"},
+		{"exit", "calls exit()", "调用了 exit()"},
 		{"", "crashes", "崩溃"},
 	};
 	int i = 0;
@@ -142,17 +186,25 @@ static const char *const *action_of(const struct bad_access *access)
 	return &actions[i][1];
 }
 
+/* Without a symbolizer, only the place from the run is known. Returns: the number of places. */
+static int find_places(const struct bad_access *access, char places[2][PLACE_BYTES])
+{
+	int count = 0;
+
+	for (int i = 0; i < VERDICT_FRAMES && access->frames[i] && count < 2; i++)
+		count = add_places(access->frames[i], places, count);
+	if (count == 0)
+		snprintf(places[0], PLACE_BYTES, "%s",
+			access->place[0] ? access->place : course.file);
+	return count;
+}
+
 static void describe_access(struct verdict *v)
 {
 	const struct bad_access *a = &v->access;
 	char places[2][PLACE_BYTES];
-	int count = 0;
+	int count = find_places(a, places);
 
-	v->access.kind[sizeof(a->kind) - 1] = '\0'; /* the student's code could write to it */
-	for (int i = 0; i < VERDICT_FRAMES && a->frames[i]; i++)
-		count = add_places(a->frames[i], places, count);
-	if (count == 0)
-		return;
 	for (int zh = 0; zh < 2; zh++) {
 		FILE *out = fmemopen(v->memory_error[zh], VERDICT_TEXT_BYTES - 1, "w");
 		const char *const verb[][2] = {{"reads", "读取"}, {"writes", "写入"}};
@@ -165,6 +217,9 @@ static void describe_access(struct verdict *v)
 				zh ? "%s了条目 %d，它不在日志数组中。"
 				   : "%s entry %d, which is outside the log.",
 				verb[a->is_write != 0][zh], a->index);
+		else if (a->message[0])
+			fprintf(out, zh ? "有未定义行为：%s。" : "has undefined behaviour: %s.",
+				a->message);
 		else
 			fprintf(out, zh ? "%s。" : "%s.", action_of(a)[zh]);
 		if (a->server && a->index < a->first_index && a->first_index > 1)
@@ -179,32 +234,24 @@ static void describe_access(struct verdict *v)
 				a->server, a->last_index);
 		if (count > 1)
 			fprintf(out, zh ? "调用者是 %s。" : " Its caller is %s.", places[1]);
+		if (count == 0 && !a->has_line)
+			fputs(zh ? "sanitizer 无法给出所在的行。"
+				 : " The sanitizer can't name the line.",
+				out);
 		fclose(out);
 	}
 }
 
-/* The sanitizer for undefined behaviour prints the line itself. */
-static void describe_output(struct play *play)
-{
-	const char *error = play->output ? strstr(play->output, ": runtime error: ") : NULL;
-	const char *line = error;
-
-	if (!error)
-		return;
-	while (line > play->output && line[-1] != '\n' && line[-1] != '/')
-		line--;
-	for (int zh = 0; zh < 2; zh++)
-		snprintf(play->verdict->memory_error[zh], VERDICT_TEXT_BYTES, "%.*s",
-			(int)strcspn(line, "\n"), line);
-}
-
 void sanitizer_describe(struct play *play)
 {
-	if (play->verdict->ending != ENDED_EARLY || !__sanitizer_symbolize_pc)
+	struct bad_access *access = &play->verdict->access;
+
+	if (!access->kind[0] || !__sanitizer_symbolize_pc)
 		return;
-	if (play->verdict->access.kind[0])
-		describe_access(play->verdict);
-	else
-		describe_output(play);
+	/* The student's code could write to these texts. */
+	access->kind[sizeof(access->kind) - 1] = '\0';
+	access->message[sizeof(access->message) - 1] = '\0';
+	access->place[sizeof(access->place) - 1] = '\0';
+	describe_access(play->verdict);
 }
 /* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */

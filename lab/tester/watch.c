@@ -66,6 +66,7 @@ void verdict_watch(unsigned files)
 			return;
 		subprocess_limit(RLIMIT_FSIZE, OUTPUT, true);
 		subprocess_limit(RLIMIT_CORE, 0, true);
+		lab_filter_has_sanitizer = true;
 		lab_filter_calls(files, NULL);
 		return;
 	}

@@ -61,9 +61,11 @@ class MemoryErrors(Program):
         source = self.folder / "figure2.c"
         source.write_text(text, encoding="utf-8")
         try:
-            return tester.memory_error(source, TESTER, *arguments)
+            sanitized = tester.link_sanitized(source, TESTER)
+            tester.memory_error(sanitized, "--list")
         except native.NotBuilt:
             suite.skip("the sanitizers do not work here")
+        return tester.memory_error(sanitized, *arguments)
 
     def in_tick(self, line):
         """Returns: the solution with this line in raft_tick(), and the line's place."""

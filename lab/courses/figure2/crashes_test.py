@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: Apache-2.0
+# make test-all
+# needs: figure2
+# reads: tree
+"""Each usual crash names its line, with gcc and clang, in `make` and in the grader."""
+
+import pathlib
+import shutil
+import tempfile
+import unittest
+from unittest import mock
+
+from lab.base import description, suite
+from lab.courses import handout
+from lab.courses.figure2.crashes_testing import CRASHES, LINE, SILENT, with_line
+from lab.grader import courses
+from lab.toolchain import native
+
+PLACE = f"figure2.c:{LINE} (start_election)"
+
+
+class Gcc(unittest.TestCase):
+    compiler = "gcc"
+
+    @classmethod
+    def setUpClass(cls):
+        if not shutil.which(cls.compiler):
+            raise unittest.SkipTest(f"there is no {cls.compiler}")
+        native.make("figure2")
+        scratch = tempfile.TemporaryDirectory(prefix="raftlab-figure2.")
+        cls.addClassCleanup(scratch.cleanup)
+        cls.folder = pathlib.Path(scratch.name)
+        handout.hand_out(scratch.name, description.read_all()["figure2"])
+
+    def make(self, code, **env):
+        (self.folder / "figure2.c").write_text(with_line(code), encoding="utf-8")
+        (self.folder / "build/figure2.o").unlink(missing_ok=True)
+        words = ("TestInitialElection3A", "SEED=1", f"CC={self.compiler}", "CFLAGS=-w")
+        return native.run("make", "-s", "-C", self.folder, *words, **env).stdout
+
+    def test_make_names_the_line(self):
+        for name, code in (CRASHES | SILENT).items():
+            with self.subTest(name):
+                self.assertIn(PLACE, self.make(code))
+
+    def test_the_grader_names_the_line_in_each_part(self):
+        course = courses.make("figure2")
+        course.table = course.table[::2]  # two parts are enough
+        for name, code in CRASHES.items():
+            with self.subTest(name), mock.patch.object(native, "compiler", lambda: [self.compiler]):
+                found = course.judge({"figure2.c": with_line(code)}, "figure2.c", "en")
+                for step in found.steps.values():
+                    self.assertIn(PLACE, step.failures[0].seen)
+
+    def test_a_finding_needs_no_symbolizer(self):
+        output = self.make(SILENT["a use after free"], ASAN_OPTIONS="symbolize=0")
+        self.assertIn("raft_tick() uses memory after free()", output)
+        output = self.make(CRASHES["a NULL log"], ASAN_OPTIONS="symbolize=0")
+        self.assertIn(f"figure2.c:{LINE} has undefined behaviour", output)
+
+    def test_a_run_that_dies_has_not_been_checked(self):
+        code = "extern void __asan_init(void) __attribute__((weak)); if (__asan_init) _Exit(1);"
+        output = self.make(code)
+        self.assertIn("1 passed", output)
+        self.assertIn("memory errors were not checked", output)
+
+
+class Clang(Gcc):
+    compiler = "clang"
+
+
+if __name__ == "__main__":
+    suite.main()
