@@ -13,12 +13,19 @@ def penalty(parts: Sequence[Step]) -> int:
     return (largest + 1) // 2
 
 
+def earned_by_tests(part: Step, rows: list[Row]) -> int:
+    """The points of a part before the penalty, given a row for each of its tests."""
+    weight = sum(row.points for row in rows)
+    passed_weight = sum(row.points for row in rows if row.result == "passed")
+    return part.points * passed_weight // weight if weight else 0
+
+
 def points_by_part(parts: Sequence[Step], rows: dict[str, list[Row]]) -> dict[str, int]:
     """The points of each part, given its rows. Both are by the part's id."""
     points = {}
     has_paid = False
     for part in parts:
-        earned = sum(row.points for row in rows[part.id] if row.result == "passed")
+        earned = earned_by_tests(part, rows[part.id])
         is_unsafe = any(row.is_unsafe for row in rows[part.id])
         if is_unsafe and not has_paid:
             has_paid = True

@@ -17,7 +17,7 @@ from lab.grader import verdict as v
 from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
 from lab.grader.course import Course, Sign
-from lab.grader.points import points_by_part
+from lab.grader.points import earned_by_tests, points_by_part
 from lab.grader.replay import add_explanation
 from lab.grader.steps import TOP, Step, read_steps
 from lab.toolchain import native
@@ -218,12 +218,14 @@ class Tested(Course):
                 rows[part.id] = self._run_part(part, program, lang, seconds)
                 steps[part.id] = judge_part(part, rows[part.id], lang)
             except tester.TooLong as error:
-                rows[part.id] = error.rows
+                rows[part.id] = error.rows + tester.not_run(self.tester, part.marker, error.rows)
                 steps[part.id] = judge_slow_part(part, error.rows, lang, seconds)
         has_weights = any(row.points for of_part in rows.values() for row in of_part)
         if has_weights and not self.is_all_or_nothing:
-            for name, points in points_by_part(self.table, rows).items():
-                steps[name].points = points
+            points = points_by_part(self.table, rows)
+            for part in self.table:
+                steps[part.id].points = points[part.id]
+                steps[part.id].penalty = penalty_of(part, rows[part.id], points[part.id], lang)
         return steps
 
     def _run_part(
@@ -292,6 +294,15 @@ def judge_slow_part(part: Part, rows: list[tester.Row], lang: str, seconds: floa
         return judge_part(part, rows, lang)
     reason = say(lang, "part-too-long", limit=f"{seconds:g}")
     return v.StepVerdict(part.id, v.NOT_JUDGED, reason=reason, is_out_of_time=True)
+
+
+def penalty_of(part: Part, rows: list[tester.Row], points: int, lang: str) -> str:
+    """Says why a part has fewer points than its tests give; "" if it has not."""
+    paid = earned_by_tests(part, rows) - points
+    if not paid:
+        return ""
+    row = next(row for row in rows if row.is_unsafe)
+    return say(lang, "tested-penalty", test=row.test, seed=row.seed, part=part.marker, points=paid)
 
 
 def warning_of(rows: list[tester.Row], lang: str) -> str:

@@ -78,6 +78,7 @@ class StepVerdict:
     is_out_of_time: bool = False  # its tests exceeded --timeout
     points: int | None = None  # of a step that can earn some of its points; None: all or nothing
     warning: str = ""  # in one line: a departure that costs no points
+    penalty: str = ""  # in one line: the test for which this step loses further points
 
 
 @dataclass
@@ -128,6 +129,11 @@ class Verdict:
     @property
     def points(self):
         return sum(map(self.points_of, self.table))
+
+    @property
+    def penalty(self):
+        """The line about the penalty; "" if no step pays one."""
+        return next((found.penalty for found in self.steps.values() if found.penalty), "")
 
     def points_of(self, step):
         """The points that a step of the table has earned."""

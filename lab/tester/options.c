@@ -3,6 +3,7 @@
 
 #include "lab/labkit/language.h"
 #include "lab/tester/binding.h"
+#include "lab/tester/points.h"
 #include "lab/tester/running.h"
 #include "lab/tester/wrap.h"
 
@@ -39,7 +40,8 @@ static const char usage[] =
 	"                call number N to your code; in Python, stop there in pdb\n"
 	"  --quick       in Python: use fewer seeds, and a sample of the cases\n"
 	"  --table       print one line per test, for scripts: name, result, seed, rule, message\n"
-	"  --points      with --table: begin a line with the test's points, and with safe or unsafe\n"
+	"  --points      with --table: begin a line with the test's weight, and with safe or unsafe;\n"
+	"                before --list: with the weight\n"
 	"  --strict      fail a test also for a departure from the rules that does no harm\n"
 	"  --fields      for the web page: end a report with its fields, not with commands\n"
 	"  --memory      in a program with sanitizers: use a few seeds, and print only their findings\n"
@@ -63,8 +65,11 @@ bool options_want(const struct part *part, const struct test *test)
 static int list(void)
 {
 	for (const struct part *p = course.parts; p->name; p++)
-		for (const struct test *t = p->tests; t->name; t++)
+		for (const struct test *t = p->tests; t->name; t++) {
+			if (options.points)
+				printf("%d\t", points_of_test(t));
 			printf("%s\t%s\t%s\n", p->name, t->name, test_title(t));
+		}
 	return 0;
 }
 

@@ -3,19 +3,24 @@
 
 #include "lab/labkit/language.h"
 #include "lab/tester/options.h"
+#include "lab/tester/process.h"
 #include "lab/tester/wrap.h"
 
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define MAX_PARTS 16
+#define TABLE "parts.tsv"
 
 /* The results of all lists of tests that have this name. */
 static struct score {
 	const char *part;
-	int most, earned;
-	int tests_left; /* that have not run */
-	bool is_unsafe;
+	int most; /* the points in the table */
+	bool is_in_table;
+	int weight, passed_weight; /* of its tests */
+	int tests_left;            /* that have not run */
+	const char *unsafe_test;   /* the first with an unsafe failure; NULL: none */
 } scores[MAX_PARTS];
 static int n_scores;
 
@@ -43,7 +48,7 @@ static void list_parts(void)
 {
 	for (const struct part *p = course.parts; p->name; p++)
 		for (const struct test *t = p->tests; t->name; t++) {
-			score_of(p)->most += points_of_test(t);
+			score_of(p)->weight += points_of_test(t);
 			score_of(p)->tests_left++;
 		}
 }
@@ -57,9 +62,58 @@ void points_add(const struct part *part, const struct test *test, const struct v
 	score = score_of(part);
 	score->tests_left--;
 	if (v->ending == PASSED)
-		score->earned += points_of_test(test);
-	else if (v->is_unsafe)
-		score->is_unsafe = true;
+		score->passed_weight += points_of_test(test);
+	else if (v->is_unsafe && !score->unsafe_test)
+		score->unsafe_test = test->name;
+}
+
+/* A row begins with a part's id, its name and its points. */
+static void read_row(const char *row)
+{
+	char part[32], points[8];
+
+	if (row[0] == '#' || sscanf(row, "%*[^\t]\t%31[^\t]\t%7[0-9]", part, points) != 2)
+		return;
+	for (struct score *s = scores; s < scores + n_scores; s++)
+		if (strcmp(s->part, part) == 0) {
+			s->most = (int)strtol(points, NULL, 10);
+			s->is_in_table = true;
+		}
+}
+
+/* The table is beside the student's file. Returns: whether it could be opened. */
+static bool read_table(void)
+{
+	int folder_bytes = (int)strlen(course.path) - (int)strlen(course.file);
+	char path[1024], row[1024];
+	FILE *table;
+
+	snprintf(path, sizeof(path), "%.*s" TABLE, folder_bytes, course.path);
+	table = process_file(path, "r");
+	if (!table)
+		return false;
+	while (fgets(row, sizeof(row), table))
+		read_row(row);
+	fclose(table);
+	return true;
+}
+
+static bool has_complete_part(void)
+{
+	for (int i = 0; i < n_scores; i++)
+		if (scores[i].tests_left == 0)
+			return true;
+	return false;
+}
+
+static bool counts(const struct score *score)
+{
+	return score->is_in_table && score->tests_left == 0;
+}
+
+static int earned_by_tests(const struct score *score)
+{
+	return score->weight > 0 ? score->most * score->passed_weight / score->weight : 0;
 }
 
 static int penalty(void)
@@ -75,17 +129,17 @@ static int penalty(void)
 static const struct score *first_unsafe(void)
 {
 	for (int i = 0; i < n_scores; i++)
-		if (scores[i].is_unsafe && scores[i].tests_left == 0)
+		if (scores[i].unsafe_test && counts(&scores[i]))
 			return &scores[i];
 	return NULL;
 }
 
 static int points_of_part(const struct score *score)
 {
-	int left = score->earned - penalty();
+	int left = earned_by_tests(score) - penalty();
 
 	if (score != first_unsafe())
-		return score->earned;
+		return earned_by_tests(score);
 	return left > 0 ? left : 0;
 }
 
@@ -99,14 +153,27 @@ static void say_penalty(const struct score *unsafe)
 			may_be_second = true;
 	wrap_printf(
 		may_be_second
-			? WORDS("Part %s can damage data. That costs %d more points, unless an earlier part can, too.\n",
-				  "%s 可能损坏数据。如果更早的部分不会如此，就再扣 %d 分。\n")
-			: WORDS("Part %s is the first that can damage data. That costs %d more points.\n",
-				  "%s 是第一个可能损坏数据的部分，因此再扣 %d 分。\n"),
-		unsafe->part, unsafe->earned - points_of_part(unsafe));
+			? WORDS("%s shows that data can be damaged: %s loses %d more points, unless an earlier part shows it, too.\n",
+				  "%s 表明数据可能损坏：如果更早的部分没有这种失败，%s 再扣 %d 分。\n")
+			: WORDS("%s shows that data can be damaged: %s loses %d more points.\n",
+				  "%s 表明数据可能损坏：%s 再扣 %d 分。\n"),
+		unsafe->unsafe_test, unsafe->part,
+		earned_by_tests(unsafe) - points_of_part(unsafe));
 }
 
-void points_print(void)
+static const char *title(void)
+{
+	if (options_are_graders())
+		return WORDS("Points", "得分");
+	if (options.first >= 1 &&
+		options.last <= SEEDS) /* the grader has these seeds, and more runs */
+		return WORDS("Points, at most (SEEDS=20 gives the grader's)",
+			"得分至多为（SEEDS=20 给出评分程序的结果）");
+	return WORDS("Estimated points (SEEDS=20 gives the grader's)",
+		"估计得分（SEEDS=20 给出评分程序的结果）");
+}
+
+static void say_points(void)
 {
 	const struct score *unsafe = first_unsafe();
 	char list[MAX_PARTS * 24] = "";
@@ -115,7 +182,7 @@ void points_print(void)
 	for (const struct score *s = scores; s < scores + n_scores; s++) {
 		size_t used = strlen(list);
 
-		if (s->tests_left > 0)
+		if (!counts(s))
 			continue;
 		snprintf(list + used, sizeof(list) - used, "%s%s %d/%d", parts ? ", " : "", s->part,
 			points_of_part(s), s->most);
@@ -125,11 +192,20 @@ void points_print(void)
 	}
 	if (most == 0)
 		return;
-	if (unsafe && points_of_part(unsafe) < unsafe->earned)
+	if (unsafe && points_of_part(unsafe) < earned_by_tests(unsafe))
 		say_penalty(unsafe);
-	wrap_printf(WORDS("%s: %d of %d (%s)\n", "%s：%d / %d（%s）\n"),
-		options_are_graders() ? WORDS("Points", "得分")
-				      : WORDS("Estimated points (SEEDS=20 gives the grader's)",
-						"估计得分（SEEDS=20 给出评分程序的结果）"),
-		earned, most, list);
+	wrap_printf(
+		WORDS("%s: %d of %d (%s)\n", "%s：%d / %d（%s）\n"), title(), earned, most, list);
+}
+
+void points_print(void)
+{
+	if (!course.weights || !has_complete_part())
+		return;
+	if (read_table())
+		say_points();
+	else
+		wrap_printf(
+			"%s\n", WORDS("The points are unknown: " TABLE " is not in this folder.",
+					"得分未知：这个目录中没有 " TABLE "。"));
 }

@@ -1,18 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The points of a run of the tests. lab/grader/points.py gives the same points from the table.
+ * The points of a run of the tests. lab/grader/points.py gives the same points from --table.
  *
- * Each passed test gives its own points. A failure is unsafe if it can lose a confirmed write, elect
- * two leaders, or make servers apply different commands. The first part with such a failure also
- * pays a penalty, as far as it has points: half of the course's largest part. The penalty is the same
- * in all parts. Otherwise it could grow when a student mends the earlier of two mistakes.
+ * The course's parts.tsv has the points of each part. Its tests share them by their weights, and the
+ * sum for the passed tests is rounded down.
+ *
+ * A failure is unsafe if it can lose a confirmed write, elect two leaders, or make servers apply
+ * different commands. The first part with such a failure also pays a penalty, as far as it has
+ * points: half of the course's largest part. The penalty is the same in all parts. Otherwise it
+ * could grow when a student mends the earlier of two mistakes.
  */
 #ifndef LAB_TESTER_POINTS_H
 #define LAB_TESTER_POINTS_H
 
 #include "lab/tester/tester.h"
 
-/* Returns: 0 in a course without weights. */
+/* Returns: the weight of a test; 0 in a course without weights. */
 int points_of_test(const struct test *test);
 
 /* points_add notes the result of a test. */

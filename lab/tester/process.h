@@ -16,7 +16,7 @@ struct process {
 	int output; /* the file that it prints to */
 };
 
-/* process_file opens a file for a recorded run. Returns: NULL on failure. */
+/* process_file opens a file outside the tests, or for a recorded run. Returns: NULL on failure. */
 FILE *process_file(const char *path, const char *mode);
 
 /* process_begin starts a process that calls play_in_process(). */

@@ -38,7 +38,7 @@ struct part {
 	const struct test *tests;
 };
 
-/* The points of a test that gives more than one. */
+/* A test's share in the points of its part (points.h). A test without a weight has 1. */
 struct weight {
 	const char *test;
 	int points;

@@ -132,6 +132,8 @@ WORDS = {
     "tested-again": ("make {test} SEED={seed} replays the run", "make {test} SEED={seed} 可以重放"),
     "tested-warning": ("warning, at no cost in points: {test} breaks the rule {rule}: {message}",
                        "警告（不扣分）：{test} 违反了规则 {rule}：{message}"),
+    "tested-penalty": ("{test} shows with seed {seed} that data can be damaged: {part} loses {points} more points.",
+                       "{test}（种子 {seed}）表明数据可能损坏：{part} 再扣 {points} 分。"),
     "tested-unsanitized": ("The grader's machine has no sanitizers that work, so the line is unknown.",
                            "评分机器上的 sanitizer 无法工作，因此不知道是哪一行。"),
     "tested-early": ("code runs before or after the tests ({name}), which is not allowed",

@@ -4,12 +4,15 @@
 
 import json
 import re
+import subprocess
+from unittest import mock
 
 from lab.base import suite
-from lab.courses.figure2.answers_testing import STUB, Program, of_3a, with_mistakes
+from lab.courses.figure2.answers_testing import SOLUTION, STUB, Program, of_3a, with_mistakes
 from lab.grader import courses, tester
 from lab.grader.points import points_by_part
-from lab.grader.tested import judge_part
+from lab.grader.steps import read_steps
+from lab.grader.tested import Part, judge_part
 from lab.toolchain import native
 
 FIGURE2 = courses.make("figure2")
@@ -48,9 +51,39 @@ class Points(Program):
         output = native.run(self.folder / "test", *FEW_SEEDS).stdout
         parts = ", ".join(f"{p.marker} {found[p.id]}/{p.points}" for p in FIGURE2.table)
         total = sum(found.values())
-        self.assertIn(f"\nEstimated points (SEEDS=20 gives the grader's): {total} of 100", output)
+        self.assertIn(f"\nPoints, at most (SEEDS=20 gives the grader's): {total} of 100", output)
         self.assertIn(f"({parts})\n", output)
-        self.assertIn("Part 3A is the first that can damage data", output)
+        self.assertRegex(output, r"Test\w+3A shows that data can be damaged: 3A loses")
+
+    @suite.slow
+    def test_the_table_decides_at_home_and_at_school(self):
+        table = self.folder / FIGURE2.folder / "parts.tsv"
+        table.parent.mkdir(parents=True)
+        table.write_text("3a\t3A\t47\tpaper\ttitle\ttitle\n", encoding="utf-8")
+        course = courses.make("figure2")
+        course.table = read_steps(table, Part)
+        half_is_enough = SOLUTION.replace("2 * servers >", "2 * servers >=")
+        for text in (SOLUTION, half_is_enough):
+            found = course.judge({"figure2.c": text}, "", "en")
+            command = [self.build(text), "3A"]
+            done = subprocess.run(
+                command,
+                cwd=self.folder,
+                env=native.ENV,
+                capture_output=True,
+                text=True,
+                check=False,
+            )
+            self.assertEqual(text == SOLUTION, found.points == 47)
+            self.assertIn(f"Points: {found.points} of 47", done.stdout)
+        self.assertRegex(found.penalty, r"^Test\w+3A .* loses 24 more points")
+        self.assertIn(re.sub(r" with seed \d+", "", found.penalty), done.stdout)
+
+    def test_the_tests_after_a_timeout_give_no_points(self):
+        ended = [tester.Row("TestInitialElection3A", "passed", 1, "", "", 5)]
+        timeouts = [tester.TooLong(rows) for rows in (ended, [], [], [])]
+        with mock.patch.object(tester, "table", side_effect=timeouts):
+            self.assertEqual(5, FIGURE2.judge({"figure2.c": STUB}, "", "en").points)
 
     def test_a_harmless_departure_gets_a_warning_unless_the_run_is_strict(self):
         program = self.build(with_mistakes("student-no-term-in-success"), "-w")

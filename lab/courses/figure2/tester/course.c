@@ -15,7 +15,7 @@ static const struct part parts[] = {
 };
 /* clang-format on */
 
-/* MIT's tests give 73 of the 100 points. A part's tests add up to its points in ../parts.tsv. */
+/* The tests of a part share its points in ../parts.tsv. MIT's tests have most of the weight. */
 static const struct weight weights[] = {
 	{"TestInitialElection3A", 5},
 	{"TestReElection3A", 5},

@@ -8,7 +8,7 @@ static const struct part parts[] = {{"2", tests_2}, {"4A", tests_4a}, {"4B", tes
 	{"4C", tests_4c}, {"5A", tests_5a}, {"5B", tests_5b}, {"5C", tests_5c}, {"6", tests_6},
 	{0}};
 
-/* A part's tests add up to its points in ../parts.tsv. */
+/* The tests of a part share its points in ../parts.tsv. */
 static const struct weight weights[] = {
 	{"TestReliablePut", 2},
 	{"TestUnreliableNet", 2},
