@@ -32,7 +32,9 @@ def message(verdict, lang):
     if not told and verdict.outside_failure:
         parts.append(failure_line(verdict.outside_failure, lang))
     text = " | ".join(parts) or warning(verdict)
-    return text if len(text) <= LONGEST else text[:LONGEST - 3] + "..."
+    penalty = f" | {verdict.penalty}" if verdict.penalty else ""
+    room = LONGEST - len(penalty)
+    return (text if len(text) <= room else text[:room - 3] + "...") + penalty
 
 
 def warning(verdict):

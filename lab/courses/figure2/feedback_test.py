@@ -15,6 +15,7 @@ from lab.teacher.gradebook.gradebook_test import Class
 from lab.toolchain import native
 
 TITLE = "RaftLab code: figure2"
+PENALTY = "TestB3B shows that data can be damaged"
 
 
 def words_of(path):
@@ -30,6 +31,7 @@ def with_one_failure(grading, submissions):
         steps["3b"] = v.StepVerdict("3b", v.FAILED, [FailedRun("TestA3B", "fail", seed=7)], 9)
         if grading.options.points == "tests":
             steps["3b"].points = 12
+            steps["3b"].penalty = PENALTY
         yield grade.Outcome(submission.name, v.Verdict(submission.name, table, steps))
 
 
@@ -46,6 +48,14 @@ class PointsOfTests(Class):
         for part in ("82 of 100", "3b 12 / 30 8 of 9 tests", "up to 15 more", "a wrong term"):
             self.assertIn(part, text)
         self.assertIn("a wrong term", words_of("grades.html"))
+
+    def test_each_report_names_the_test_of_the_penalty(self):
+        self.points()
+        self.assertIn(PENALTY, words_of("grades-feedback/Ada.txt"))
+        for form in ("text", "json", "gradescope"):
+            with mock.patch.object(grade.Grading, "run", with_one_failure):
+                self.grade("--format", form, "--output", f"report.{form}", "code.zip")
+            self.assertIn(PENALTY, words_of(f"report.{form}"))
 
     def test_another_rule_for_points_uses_no_stored_verdict(self):
         self.assertEqual("82", self.points())

@@ -142,7 +142,8 @@ def result_of(found: v.StepVerdict, lang: str) -> str:
 def rule_of_points(verdict: v.Verdict, lang: str) -> list[str]:
     if not any(map(has_lost_tests, verdict.steps.values())):
         return []
-    return [*wrap(say(lang, "feedback-penalty", penalty=penalty(verdict.table)), COLUMNS), ""]
+    rule = say(lang, "feedback-penalty", penalty=penalty(verdict.table))
+    return [*wrap(f"{rule} {verdict.penalty}".strip(), COLUMNS), ""]
 
 
 def point_rows(verdict: v.Verdict, lang: str) -> list[tuple[str, str]]:
