@@ -151,3 +151,98 @@ void enumerate_followers(void)
 			if (case_can_coexist(&s.log, &log) && case_is_chosen())
 				try_follower(&s, &log);
 }
+
+/* ---- One lost message ---- */
+
+#define LOSSES 12 /* so many messages between the leader and server 2 are each lost once */
+
+/* deliver_but_one delivers the leader's calls after `delivered` in their order, with their answers.
+ * Server 4 is down. *until_loss counts down with each message to or from server 2. */
+static void deliver_but_one(struct call *call, const struct call *delivered, int *until_loss)
+{
+	bool loses_call, loses_answer;
+
+	if (call == delivered)
+		return;
+	deliver_but_one(call->older, delivered, until_loss);
+	if (call->kind == REQUEST_VOTE || call->to->id == OTHER_LEADER)
+		return;
+	loses_call = call->to->id == 2 && *until_loss == 0;
+	loses_answer = call->to->id == 2 && *until_loss == 1;
+	if (call->to->id == 2)
+		*until_loss -= 2;
+	if (!loses_call)
+		model_give(call);
+	if (!loses_call && !loses_answer)
+		model_answer(call);
+}
+
+/* Returns: the first server that has not applied this entry. NULL if there is none, or if the
+ * leader's term has ended. */
+static struct server *first_behind(int index)
+{
+	struct server *behind = NULL;
+
+	for (int id = MAJORITY; id >= 1; id--) {
+		struct server *s = &cluster->server[id];
+
+		if (!one_is(LEADER) || model_of(s)->term > one_term())
+			return NULL;
+		if (s->service.last_applied < index)
+			behind = s;
+	}
+	return behind;
+}
+
+static _Noreturn void fail_after_loss(struct server *behind, int index, bool was_answer)
+{
+	if (was_answer)
+		verdict_add_note(
+			"The network has lost one answer of server 2, and no further command has come.",
+			"网络丢失了服务器 2 的一个应答，此后没有新的命令。");
+	else
+		verdict_add_note(
+			"The network has lost one call to server 2, and no further command has come.",
+			"网络丢失了发给服务器 2 的一次调用，此后没有新的命令。");
+	model_tick(behind, 1); /* so that the failure lists its events */
+	if (behind == ONE)
+		model_fail_uncommitted(ONE, index);
+	trace_fail(model_of(behind)->now.leader_commit < index ? LEADER_COMMIT : APPEND_ENTRIES_5,
+		"the leader has committed entry %d, but server %d never applies it",
+		"领导者已提交条目 %d，但服务器 %d 始终没有应用它", index, behind->id);
+}
+
+/* try_loss lets a bare majority apply one command. In tests of a cluster, the next command would
+ * repair the loss. */
+static void try_loss(const struct state *s, int loss)
+{
+	const struct call *delivered = NULL;
+	int until_loss = loss;
+	int index;
+
+	case_begin(MODEL_SERVERS);
+	case_enter(ONE, s);
+	one_win();
+	model_submit(ONE);
+	index = model_of(ONE)->log.length;
+	for (int ticks = 0; first_behind(index); ticks++) {
+		struct call *newest = cluster->held;
+
+		if (ticks == 2 * model_timeout_ticks(ONE))
+			fail_after_loss(first_behind(index), index, loss % 2 == 1);
+		deliver_but_one(newest, delivered, &until_loss);
+		delivered = newest;
+		for (int id = MAJORITY; id >= 1; id--)
+			model_tick(&cluster->server[id], 1);
+	}
+}
+
+void enumerate_losses(void)
+{
+	if (verdict_is_strict)
+		return; /* release 1.3.0 had no such cases */
+	for (struct state s = {0}; case_fits(&s.log, 1); case_next_state(&s))
+		for (int loss = 0; loss < LOSSES; loss++)
+			if (last_term(&s.log) <= FIRST_TERM && case_is_affordable())
+				try_loss(&s, loss);
+}

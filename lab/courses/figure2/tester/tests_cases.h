@@ -107,6 +107,9 @@ void enumerate_acknowledgements(void);
 /* enumerate_followers lets a leader with each log repair a follower with each log. */
 void enumerate_followers(void);
 
+/* enumerate_losses loses each single message on the way of a command. */
+void enumerate_losses(void);
+
 /* ---- tests_late.c ---- */
 
 /* enumerate_late_answers delivers each answer to a call of this kind at each later moment. */
@@ -131,6 +134,9 @@ void check_timers(void);
 /* A vote and a start must each delay the next election. */
 void check_timer_after_votes(void);
 void check_timer_after_start(void);
+
+/* An early election is only a warning. But heartbeats must be able to keep a leader. */
+void check_timer_after_heartbeats(void);
 
 /* ---- tests_walks.c ---- */
 

@@ -38,6 +38,7 @@ static void timer(void)
 	check_timer_after_votes();
 	check_timers();
 	check_long_waits();
+	check_timer_after_heartbeats();
 }
 
 /* ==== 3B =================================================================================== */
@@ -70,6 +71,7 @@ static void commit(void)
 	cases_begin(WITH_LOGS);
 	enumerate_acknowledgements();
 	enumerate_followers();
+	enumerate_losses();
 }
 
 static void old_answers(void)
@@ -117,6 +119,7 @@ static void snapshot(void)
 	enumerate_calls(APPEND_ENTRIES);
 	follow_leaders();
 	check_long_repairs(APPEND_ENTRIES);
+	enumerate_losses();
 }
 
 static void install_snapshot(void)

@@ -12,6 +12,7 @@
 #define LATE_ANSWERS (ELECTION_TICKS_MAX / ANSWER_TICKS + 1)
 #define COMPACTED 38 /* entries */
 #define STARTS 10
+#define NEEDLESS_ELECTIONS 3 /* so many show that no leader can last */
 
 /* Answers from old terms, by kind of call. */
 static struct {
@@ -167,4 +168,24 @@ void check_timer_after_start(void)
 	trace_report(HARMLESS, FOLLOWERS_2,
 		"the server starts an election at once, as after each restart",
 		"服务器立即发起了选举，每次重启后都是如此");
+}
+
+void check_timer_after_heartbeats(void)
+{
+	int elections = 0;
+
+	model_begin(1);
+	case_enter(ONE, &(struct state){0});
+	for (int ticks = 0; ticks < NEEDLESS_ELECTIONS * ELECTION_TICKS_MAX; ticks++) {
+		struct question q = one_heartbeat(one_term(), 0, 0);
+
+		one_ask(ONE, &q);
+		model_tick(ONE, 1);
+		if (one_term() > q.term)
+			elections++;
+		if (elections == NEEDLESS_ELECTIONS)
+			trace_fail(FOLLOWERS_2,
+				"the server gets a heartbeat before each tick, but has started %d elections",
+				"服务器在每个 tick 之前都收到心跳，却发起了 %d 次选举", elections);
+	}
 }

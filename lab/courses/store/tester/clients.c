@@ -289,6 +289,13 @@ static bool called_once(const struct client *client)
 	return first && !next_call(client, first) && client->calls - client->earlier_calls <= 1;
 }
 
+/* The tests of one server with plain clients are about the clerk. The others only use it. */
+static bool is_about_clerk(const struct client *client)
+{
+	return client->clerk && client->cluster->is.without_raft && !client->lock &&
+	       !client->owner && !client->is_aside;
+}
+
 static void judge_reply_to(const struct client *client, const struct reply *reply)
 {
 	const struct request *request = &client->request;
@@ -303,6 +310,11 @@ static void judge_reply_to(const struct client *client, const struct reply *repl
 			"client %d receives WRONG_VERSION, but its PUT %s=%s has taken place",
 			"客户端 %d 收到 WRONG_VERSION，但它的 PUT %s=%s 已经生效", client->id,
 			request->key, request->value);
+	if (is_maybe && is_about_clerk(client) && called_once(client) && took_place(client))
+		violates(CLERK_1,
+			"client %d receives MAYBE, but its clerk made only one call, and the reply to that is OK",
+			"客户端 %d 收到 MAYBE，但它的 clerk 只调用了一次，而该调用的应答是 OK",
+			client->id);
 	if (is_maybe && called_once(client))
 		departs(CLERK_1,
 			"client %d receives MAYBE, but its clerk made only one call, so the result is certain",

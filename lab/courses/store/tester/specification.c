@@ -14,8 +14,8 @@ const struct rule STORE_3[] = {
 			    "相同顺序的相同请求，在所有服务器上得到相同的应答。"}}};
 
 const struct rule CLERK_1[] = {{"Clerk 1",
-	{"A clerk reports WRONG_VERSION only if no call for this request can have succeeded. Otherwise it reports MAYBE.",
-		"只有该请求的任何一次调用都不可能生效时，clerk 才返回 WRONG_VERSION，否则返回 MAYBE。"}}};
+	{"A clerk reports WRONG_VERSION only if no call for this request can have succeeded. Otherwise it reports MAYBE. It passes OK on.",
+		"只有该请求的任何一次调用都不可能生效时，clerk 才返回 WRONG_VERSION，否则返回 MAYBE。OK 要原样转交。"}}};
 
 const struct rule CLERK_2[] = {
 	{"Clerk 2", {"A client receives the reply that a server sent for this request.",

@@ -141,6 +141,22 @@ static void passes_on(
 	receives(client, reply);
 }
 
+#define UNCONFIRMED_PUTS 100 /* enough for a clerk that chooses its servers at random */
+
+/* A needless MAYBE is only a warning. But when the faults have ended, some PUT must get its OK. */
+static void confirms(struct client *client, int in_charge)
+{
+	for (int i = 0; i < UNCONFIRMED_PUTS; i++) {
+		ask(client, put_of("k", "v", 3));
+		finish(client, in_charge, ok);
+		if (client->reply.error != MAYBE)
+			return;
+	}
+	unmet(CLERK_1,
+		"the client receives MAYBE for %d PUTs in a row, although no message is lost",
+		"没有消息丢失，客户端却连续 %d 次 PUT 都收到 MAYBE", UNCONFIRMED_PUTS);
+}
+
 static void is_certain(struct client *client, const char *key, int in_charge)
 {
 	ask(client, put_of(key, "v", 3));
@@ -630,6 +646,9 @@ void unit_clerk(void)
 	receives(client, ok);
 	scene("the client has its reply", "客户端已得到应答");
 	rests(client);
+	scene("after earlier retries, the server replies OK to each call",
+		"经过之前的重试，服务器对每次调用都应答 OK");
+	confirms(client, 1);
 	mock_free(client);
 	every_row(1);
 	any_scale(1);
@@ -660,6 +679,10 @@ void unit_clerk_of_many(void)
 		in_vain(client, 5 * SECOND);
 		finish(client, 1, found);
 		receives(client, found);
+		scene("server 2 of %d stays the leader, and replies OK to each call",
+			"服务器 2（共 %d 个）一直是领导者，对每次调用都应答 OK", servers);
+		if (servers <= 3)
+			confirms(client, 2);
 		mock_free(client);
 	}
 	fixture.refusal = OK;
@@ -739,6 +762,15 @@ static void both_clerks(struct client *client)
 	fixture.refusal = WRONG_GROUP;
 	finish(client, 2, wrong_version);
 	receives(client, maybe);
+
+	scene("the shard has moved to group 3, which replies OK; group 2 replies WRONG_GROUP to its clerk",
+		"分片已迁移到应答 OK 的组 3；组 2 对它的 clerk 应答 WRONG_GROUP");
+	ask(inner, put_of("k", "v", 3));
+	finish(inner, 1, (struct reply){.error = WRONG_GROUP});
+	fixture.refusal = inner->reply.error;
+	give_all_to(3);
+	confirms(client, 3);
+	fixture.refusal = WRONG_GROUP;
 }
 
 /* A group replies at last, while the clerk reads the configuration again. */
