@@ -183,6 +183,20 @@ _Noreturn void violates_safety(const struct rule *rule, const char *en, const ch
 	end_with_rule(rule, en, zh, ap);
 }
 
+void endangers(bool fails, const struct rule *rule, const char *en, const char *zh, ...)
+{
+	va_list ap;
+
+	va_start(ap, zh);
+	if (fails) {
+		make_texts(verdict->text, en, zh, ap);
+		verdict->is_unsafe = true;
+		verdict_end(FAILED);
+	}
+	note_rule(rule, en, zh, ap);
+	va_end(ap);
+}
+
 void departs(const struct rule *rule, const char *en, const char *zh, ...)
 {
 	va_list ap;

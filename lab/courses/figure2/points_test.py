@@ -98,6 +98,20 @@ class Points(Program):
         (row,) = tester.table(self.build(text, "-w"), "TestCommit3B")
         self.assertEqual(("Leaders 4", True), (row.rule, row.is_unsafe))
 
+    @suite.slow
+    def test_a_broken_rule_fails_only_the_tests_about_it(self):
+        program = self.build(with_mistakes("student-vote-in-known-term-not-saved"), "-w")
+        about, other = tester.table(program, "TestSave3C", "TestSnapshotInstallUnreliable3D")
+        self.assertTrue(about.is_unsafe)
+        self.assertEqual(("passed", "State"), (other.result, other.rule))
+        self.assertEqual(1, native.run(program, other.test, "--strict").returncode)
+
+    @suite.slow
+    def test_a_wasted_vote_hides_no_penalty(self):
+        text = with_mistakes("student-notes-refused-vote", "late-compaction-overwrites")
+        rows = tester.table(self.build(text, "-w"), "TestReceiveSnapshot3D")
+        self.assertTrue(rows[0].is_unsafe)
+
     @suite.thorough("it runs all tests for ten files")
     def test_a_mend_never_costs_points(self):
         names = (

@@ -3,20 +3,24 @@
 
 #include "disk_log.h"
 #include "lab/tester/verdict.h"
+#include "specification.h"
 
-/* The first loss of the run. */
+/* The first loss that fails the test, or else the first loss. */
 static struct loss {
 	int server; /* 0: none */
 	long at;
-	bool is_vote;
+	bool is_vote, fails;
 	struct acknowledged before;
 } loss;
 
 /* In the tests of one server, the models check more than this file does. */
 static void lose(const struct server *s, bool is_vote)
 {
-	if (!loss.server && !s->cluster->is.by_hand)
-		loss = (struct loss){s->id, clock_now(), is_vote, s->acknowledged};
+	bool fails = cluster_is_about(s->cluster, is_vote ? ABOUT_VOTES : ABOUT_ENTRIES);
+	bool is_first = fails ? !loss.fails : !loss.server;
+
+	if (is_first && !s->cluster->is.by_hand)
+		loss = (struct loss){s->id, clock_now(), is_vote, fails, s->acknowledged};
 }
 
 /* A server may store the leader of a term as its vote. That leader has already won. */
@@ -95,12 +99,14 @@ void durability_check(void)
 	if (!loss.server)
 		return;
 	if (loss.is_vote)
-		fail_safety("at %.3f s, server %d has not kept its vote for server %d in term %d",
+		endangers(loss.fails, STATE,
+			"at %.3f s, server %d has not kept its vote for server %d in term %d",
 			"在 %.3f 秒时，服务器 %d 没有保留它投给服务器 %d 的选票（任期 %d）",
 			seconds, loss.server, loss.before.vote, loss.before.vote_term);
-	fail_safety(
-		"at %.3f s, server %d has acknowledged entry %d, but its disk or its request for votes "
-		"shows a shorter log",
-		"在 %.3f 秒时，服务器 %d 已确认条目 %d，但它的磁盘或投票请求中的日志更短", seconds,
-		loss.server, loss.before.index);
+	else
+		endangers(loss.fails, STATE,
+			"at %.3f s, server %d has acknowledged entry %d, but its disk or its request for votes "
+			"shows a shorter log",
+			"在 %.3f 秒时，服务器 %d 已确认条目 %d，但它的磁盘或投票请求中的日志更短",
+			seconds, loss.server, loss.before.index);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Other servers rely on a server's vote, and on the entries that it has acknowledged. A server that
- * loses one of them fails the test, even if this run comes to no harm.
+ * loses one of them fails the tests about that (cluster.h), even if the run comes to no harm.
  *
  * The test fails only at its end. Until then the run can show the harm, which teaches more.
  */
@@ -17,7 +17,7 @@ void durability_note_reply(const struct call *call);
 /* A server's function has returned. */
 void durability_note_disk(const struct server *s);
 
-/* durability_check fails the test if a server has lost anything. */
+/* durability_check fails the test, or warns, if a server has lost anything. */
 void durability_check(void);
 
 #endif

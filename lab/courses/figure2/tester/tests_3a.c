@@ -98,13 +98,13 @@ static void ask_twice(void)
 }
 
 const struct test tests_3a[] = {
-	{"TestInitialElection3A", {"initial election", "首次选举"}, SERVERS(3),
-		.run = initial_election},
-	{"TestReElection3A", {"election after network failure", "网络故障后的选举"}, SERVERS(3),
-		.run = reelection},
-	{"TestManyElections3A", {"multiple elections", "多次选举"}, SERVERS(7),
-		.run = many_elections},
-	{"TestAskTwice3A", {"a candidate asks twice", "候选人重复请求投票"}, SERVERS(3),
-		.run = ask_twice},
+	{"TestInitialElection3A", {"initial election", "首次选举"},
+		SERVERS(3, .subjects = ABOUT_VOTES), .run = initial_election},
+	{"TestReElection3A", {"election after network failure", "网络故障后的选举"},
+		SERVERS(3, .subjects = ABOUT_VOTES), .run = reelection},
+	{"TestManyElections3A", {"multiple elections", "多次选举"},
+		SERVERS(7, .subjects = ABOUT_VOTES), .run = many_elections},
+	{"TestAskTwice3A", {"a candidate asks twice", "候选人重复请求投票"},
+		SERVERS(3, .subjects = ABOUT_VOTES), .run = ask_twice},
 	{0},
 };

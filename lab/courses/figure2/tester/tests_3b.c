@@ -584,7 +584,7 @@ const struct test tests_3b[] = {
 	{"TestStubbornCandidate3B",
 		{"a candidate that cannot win asks again and again",
 			"不可能当选的候选人不断请求投票"},
-		SERVERS(3), .run = stubborn_candidate},
+		SERVERS(3, .subjects = ABOUT_ENTRIES), .run = stubborn_candidate},
 	{"TestHeartbeat3B",
 		{"heartbeats from a leader with a different log", "来自日志不同的领导者的心跳"},
 		SERVERS(3), .run = heartbeat},

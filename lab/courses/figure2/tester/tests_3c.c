@@ -374,14 +374,17 @@ static void churn(void)
 }
 
 const struct test tests_3c[] = {
-	{"TestPersist13C", {"basic persistence", "基本持久化"}, SERVERS(3, .saves = true),
+	{"TestPersist13C", {"basic persistence", "基本持久化"},
+		SERVERS(3, .saves = true, .subjects = ABOUT_VOTES | ABOUT_ENTRIES),
 		.run = persist_basics},
-	{"TestPersist23C", {"more persistence", "更多持久化"}, SERVERS(5, .saves = true),
+	{"TestPersist23C", {"more persistence", "更多持久化"},
+		SERVERS(5, .saves = true, .subjects = ABOUT_VOTES | ABOUT_ENTRIES),
 		.run = persist_more},
 	{"TestPersist33C",
 		{"partitioned leader and one follower crash, leader restarts",
 			"被隔离的领导者与一个跟随者崩溃，领导者重启"},
-		SERVERS(3, .saves = true), .run = persist_partitioned},
+		SERVERS(3, .saves = true, .subjects = ABOUT_VOTES | ABOUT_ENTRIES),
+		.run = persist_partitioned},
 	{"TestFigure83C", {"Figure 8", "图 8"}, SERVERS(5, .saves = true), .run = figure_8},
 	{"TestUnreliableAgree3C", {"unreliable agreement", "不可靠网络中的一致"},
 		SERVERS(5, .unreliable = true, .saves = true), .run = unreliable_agree},

@@ -250,8 +250,8 @@ static void compare_term_and_vote(const struct persister *persister, const struc
 		m->term, disk->current_term);
 	if (is_only_seen || (m->now.leader && disk->voted_for == m->now.leader))
 		return;
-	expect_int(m->vote == 0 ? BLOCKS : UNSAFE, STATE, "persister_read()->voted_for", m->vote,
-		disk->voted_for);
+	expect_int(m->vote == 0 ? harm_of_wasted_vote() : UNSAFE, STATE,
+		"persister_read()->voted_for", m->vote, disk->voted_for);
 }
 
 static void compare_disk(const struct server *s, struct model *m)

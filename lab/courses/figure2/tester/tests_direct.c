@@ -133,11 +133,13 @@ static void install_snapshot(void)
 	take_walks();
 }
 
-#define DIRECT(name, en, zh, function)                                                             \
-	{name, {"one server: " en, "单个服务器：" zh}, SERVERS(4, .by_hand = true), function}
+#define DIRECT_ABOUT(about, name, en, zh, function)                                                \
+	{name, {"one server: " en, "单个服务器：" zh},                                             \
+		SERVERS(4, .by_hand = true, .subjects = (about)), function}
+#define DIRECT(...) DIRECT_ABOUT(0, __VA_ARGS__)
 
 const struct test direct_3a[] = {
-	DIRECT("TestOneVote3A", "one vote per term", "每个任期一票", one_vote),
+	DIRECT_ABOUT(ABOUT_VOTES, "TestOneVote3A", "one vote per term", "每个任期一票", one_vote),
 	DIRECT("TestCountVotes3A", "counting votes", "计票", count_votes),
 	DIRECT("TestTerms3A", "higher and lower terms", "更高和更低的任期", terms),
 	DIRECT("TestTimer3A", "the election timer", "选举定时器", timer),
@@ -145,7 +147,8 @@ const struct test direct_3a[] = {
 };
 
 const struct test direct_3b[] = {
-	DIRECT("TestUpToDate3B", "comparing logs for a vote", "投票时比较日志", up_to_date),
+	DIRECT_ABOUT(ABOUT_VOTES, "TestUpToDate3B", "comparing logs for a vote", "投票时比较日志",
+		up_to_date),
 	DIRECT("TestAppendEntries3B", "receiving entries", "接收条目", append_entries),
 	DIRECT("TestStart3B", "receiving a command", "接收命令", start_command),
 	DIRECT("TestCommit3B", "committing as the leader", "领导者提交条目", commit),
@@ -154,7 +157,7 @@ const struct test direct_3b[] = {
 };
 
 const struct test direct_3c[] = {
-	DIRECT("TestSave3C", "saving the state", "保存状态", save),
+	DIRECT_ABOUT(ABOUT_VOTES, "TestSave3C", "saving the state", "保存状态", save),
 	DIRECT("TestMake3C", "restarting", "重启", make),
 	{0},
 };

@@ -307,25 +307,31 @@ static void long_logs(void)
 #define ANY_SERVERS(...) SERVERS(3, .may_have_more = true, __VA_ARGS__)
 
 const struct test long_3a[] = {
-	{"TestLongFaults3A", LONG_FAULTS, ANY_SERVERS(.saves = false), long_faults_without_logs},
+	{"TestLongFaults3A", LONG_FAULTS, ANY_SERVERS(.saves = false, .subjects = ABOUT_VOTES),
+		long_faults_without_logs},
 	{0},
 };
 
 const struct test long_3b[] = {
 	{"TestLongFaults3B", LONG_FAULTS, ANY_SERVERS(.saves = false), long_faults},
-	{"TestLongLogs3B", LONG_LOGS, ANY_SERVERS(.saves = false), long_logs},
+	{"TestLongLogs3B", LONG_LOGS, ANY_SERVERS(.saves = false, .subjects = ABOUT_ENTRIES),
+		long_logs},
 	{0},
 };
 
 const struct test long_3c[] = {
-	{"TestLongFaults3C", LONG_FAULTS, ANY_SERVERS(.saves = true), long_faults},
-	{"TestLongLogs3C", LONG_LOGS, ANY_SERVERS(.saves = true), long_logs},
+	{"TestLongFaults3C", LONG_FAULTS,
+		ANY_SERVERS(.saves = true, .subjects = ABOUT_VOTES | ABOUT_ENTRIES), long_faults},
+	{"TestLongLogs3C", LONG_LOGS, ANY_SERVERS(.saves = true, .subjects = ABOUT_ENTRIES),
+		long_logs},
 	{0},
 };
 
 const struct test long_3d[] = {
 	{"TestLongFaults3D", LONG_FAULTS, ANY_SERVERS(.saves = true, .snapshots = true),
 		long_faults},
-	{"TestLongLogs3D", LONG_LOGS, ANY_SERVERS(.saves = true, .snapshots = true), long_logs},
+	{"TestLongLogs3D", LONG_LOGS,
+		ANY_SERVERS(.saves = true, .snapshots = true, .subjects = ABOUT_ENTRIES),
+		long_logs},
 	{0},
 };

@@ -45,6 +45,12 @@ enum harm {
 	UNSAFE,   /* it can damage data */
 };
 
+/* A server that gives up its vote spoils the election of one term. */
+static inline enum harm harm_of_wasted_vote(void)
+{
+	return cluster_is_about(cluster, ABOUT_VOTES) ? BLOCKS : HARMLESS;
+}
+
 /* trace_report reports a departure. The texts say what went wrong, and are formats as in fail(). */
 void trace_report(enum harm harm, const struct rule *rule, const char *en, const char *zh, ...)
 	__attribute__((format(printf, 3, 5), format(printf, 4, 5)));
