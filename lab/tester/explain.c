@@ -218,6 +218,7 @@ void explain_failure(const struct play *play, const char *path, int most)
 	say_last(NULL, v->traceback, most);
 	if (v->rule)
 		say_rule(v);
+	say_indented(v->cause[zh]);
 	say_last(WORDS("the events of this server:", "该服务器经历的事件："), v->events, most);
 	if (v->has_statics && most > 0)
 		say_statics();

@@ -44,7 +44,8 @@ struct weight {
 	int points;
 };
 
-struct timeline; /* play.h */
+struct play;
+struct timeline; /* play.h has both */
 
 /* The array that a server has saved as its log, in the memory of the student's code. */
 struct saved_log {
@@ -68,6 +69,8 @@ struct tester_ops {
 	/* find_log finds the log of the running server. Returns: false if there is none. It may be
 	 * NULL. */
 	bool (*find_log)(struct saved_log *log);
+	/* find_cause may repeat a failed run, to improve verdict->cause. It may be NULL. */
+	void (*find_cause)(struct play *failed);
 };
 
 /* The student's file that this program tests, and its tests. */

@@ -80,16 +80,14 @@ _Noreturn void fail_safety(const char *en, const char *zh, ...)
 	verdict_end(FAILED);
 }
 
-void verdict_add_note(const char *en, const char *zh, ...)
+static void add_sentence(
+	char notes[2][VERDICT_TEXT_BYTES], const char *en, const char *zh, va_list ap)
 {
 	char text[2][VERDICT_TEXT_BYTES];
-	va_list ap;
 
-	va_start(ap, zh);
 	make_texts(text, en, zh, ap);
-	va_end(ap);
 	for (int i = 0; i < 2; i++) {
-		char *note = verdict->note[i];
+		char *note = notes[i];
 		size_t used = strlen(note);
 		size_t length = strlen(text[i]);
 
@@ -101,10 +99,22 @@ void verdict_add_note(const char *en, const char *zh, ...)
 	}
 }
 
-void verdict_drop_notes(void)
+void verdict_add_note(const char *en, const char *zh, ...)
 {
-	verdict->note[0][0] = '\0';
-	verdict->note[1][0] = '\0';
+	va_list ap;
+
+	va_start(ap, zh);
+	add_sentence(verdict->note, en, zh, ap);
+	va_end(ap);
+}
+
+void verdict_add_cause(const char *en, const char *zh, ...)
+{
+	va_list ap;
+
+	va_start(ap, zh);
+	add_sentence(verdict->cause, en, zh, ap);
+	va_end(ap);
 }
 
 /* ---- Rules ---- */

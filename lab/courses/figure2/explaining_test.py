@@ -12,6 +12,7 @@ from lab.toolchain import native
 
 TICK = "void raft_tick(struct raft *r)\n{\n"
 TWO_SCREENS = 48
+EMPTYING_CALL = "earlier event: raft_append_entries(term 4, prev_log_index 0, n_entries 0)"
 
 
 class Causes(Program):
@@ -38,6 +39,35 @@ class Causes(Program):
         for row in tester.table(program, "TestHeartbeat3B", "TestAppendEntries3B"):
             self.assertIn("made up the call: a right leader may send fewer entries", row.message)
             self.assertFalse(row.is_unsafe)
+
+    def test_the_event_that_has_damaged_a_hidden_log_is_named(self):
+        text = with_mistakes("student-prev-zero-replaces-log")
+        unsaved = text.replace("persister_save(r->persister, &state);", "")
+        (row,) = tester.table(self.build(unsaved, "-w", "-O0"), "TestUpToDate3B")
+        self.assertIn(EMPTYING_CALL, row.message)
+        self.assertNotIn("saved log", row.message)
+        self.assertNotIn("made up", row.message)
+
+    @suite.slow
+    def test_a_short_report_keeps_the_cause_and_the_saved_log(self):
+        output = self.output("student-prev-zero-replaces-log", "TestUpToDate3B", "TestStart3B")
+        self.assertIn(EMPTYING_CALL, output)
+        self.assertIn("But its saved log ended at index 0.", output)
+
+    @suite.slow
+    def test_a_restart_or_a_snapshot_before_the_failure_is_named(self):
+        for old, new, test, words in (
+            ("i < saved->log_length;", "0;", "TestPersist13C", "first save after a restart"),
+            ("= saved->voted_for;", "= 0;", "TestMake3C", "earlier event: raft_make()"),
+            (
+                ".last_log_index = last_index(r)",
+                ".last_log_index = r->log_length - 1",
+                "TestSnapshotInstall3D",
+                "raft_snapshot() came after that",
+            ),
+        ):
+            (row,) = tester.table(self.build(SOLUTION.replace(old, new), "-w", "-O0"), test)
+            self.assertIn(words, row.message)
 
     @suite.slow
     def test_an_entry_that_is_not_applied_has_a_trace(self):

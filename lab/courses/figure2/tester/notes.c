@@ -86,26 +86,15 @@ bool notes_is_short(const struct append_entries_args *args)
 	return args->leader_commit > args->prev_log_index + args->n_entries;
 }
 
-void notes_on_made_up(enum call_kind kind, const union call_args *args, int term)
+void notes_on_short_call(void)
 {
-	if (args->any.term < term)
-		verdict_add_note(
-			"The tester has made up the call: a call of an earlier term can arrive late.",
-			"该调用由测试程序构造：更早任期的调用可能迟到。");
-	else if (kind == REQUEST_VOTE)
-		verdict_add_note(
-			"The tester has made up the call: a candidate with that log would send it.",
-			"该调用由测试程序构造：拥有那份日志的候选人就会这样请求。");
-	else if (kind == INSTALL_SNAPSHOT)
-		verdict_add_note(
-			"The tester has made up the call: a right leader's snapshot can arrive late, or twice.",
-			"该调用由测试程序构造：正确的领导者发出的快照可能迟到，也可能到达两次。");
-	else if (notes_is_short(&args->append_entries))
-		verdict_add_note(
-			"The tester has made up the call: a right leader may send fewer entries than it has committed, as in a heartbeat.",
-			"该调用由测试程序构造：正确的领导者发送的条目可以少于它已提交的条目，例如心跳。");
-	else
-		verdict_add_note(
-			"The tester has made up the call: a right leader sends it from any nextIndex, and it can arrive late.",
-			"该调用由测试程序构造：正确的领导者可以从任何 nextIndex 发送，调用也可能迟到。");
+	verdict_add_note(
+		"The tester has made up the call: a right leader may send fewer entries than it has committed, as in a heartbeat.",
+		"该调用由测试程序构造：正确的领导者发送的条目可以少于它已提交的条目，例如心跳。");
+}
+
+void notes_on_late_call(void)
+{
+	verdict_add_note("The tester has made up the call: any call can arrive late, or twice.",
+		"该调用由测试程序构造：任何调用都可能迟到，也可能到达两次。");
 }

@@ -15,9 +15,10 @@ void notes_received(const struct call *call);
  * saved, and where its log begins. It does nothing if the server has had no snapshot. */
 void notes_on_snapshots(const struct server *s);
 
-/* notes_on_made_up says that the test has made up a call, and why a right server could send it.
- * `term` is the receiver's term before the call. */
-void notes_on_made_up(enum call_kind kind, const union call_args *args, int term);
+/* These say that the test has made up a call, and why a right server could send it. Use them only
+ * if that property of the call leads to the failure. */
+void notes_on_short_call(void);
+void notes_on_late_call(void);
 
 /* notes_is_short reports whether leaderCommit is past the last entry of a call. */
 bool notes_is_short(const struct append_entries_args *args);

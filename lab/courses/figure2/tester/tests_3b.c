@@ -3,7 +3,6 @@
  * 3B: agreeing on a log.
  */
 #include "checks.h"
-#include "notes.h"
 #include "specification.h"
 
 static void expect_index(int index, int want)
@@ -451,7 +450,6 @@ static void heartbeat(void)
 	narrate("Server %d receives a heartbeat: only entry 1 is known to match the leader's log",
 		"服务器 %d 收到心跳：只能确定条目 1 与领导者的日志匹配", old);
 	call.to->has_short_call = true;
-	notes_on_made_up(call.kind, &call.args, first_term);
 	network_give(&call);
 
 	narrate("The server receives more heartbeats, with prevLogIndex 1000, and should refuse "
@@ -469,7 +467,6 @@ static void heartbeat(void)
 			"election",
 			"服务器 %d 每 50 毫秒拒绝一次领导者的调用，并发起了选举", old);
 	call.to->has_short_call = false;
-	verdict_drop_notes();
 	cluster_connect(old);
 	agree(any_command(), 3);
 }

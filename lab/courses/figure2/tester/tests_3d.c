@@ -149,8 +149,9 @@ static void give_snapshot(struct server *s, int leader, int index)
 		}};
 
 	server_get_state(s, &call.args.install_snapshot.term);
-	notes_on_made_up(call.kind, &call.args, call.args.any.term);
 	network_give(&call);
+	if (last_on_disk(s) < last || s->service.last_applied < applied)
+		notes_on_late_call();
 	if (last_on_disk(s) < last)
 		fail_safety("server %d has entries up to %d, receives a snapshot of entry %d, and "
 			    "drops the entries after the snapshot",
@@ -161,7 +162,6 @@ static void give_snapshot(struct server *s, int leader, int index)
 			"server %d has applied entries up to %d, but goes back to a snapshot of "
 			"entry %d",
 			"服务器 %d 已应用至条目 %d，却退回到条目 %d 的快照", s->id, applied, index);
-	verdict_drop_notes();
 }
 
 /* A snapshot arrives late, or while the follower has uncommitted entries after the snapshot. */

@@ -10,8 +10,8 @@ static const struct call *older_calls; /* they were made before the event */
 
 /* A server may crash between two saves of one event. These are the worst values in any of them. */
 static struct saves {
-	int term, vote, last; /* on the disk before the event */
-	int shortest;         /* the last index of a log */
+	int term, vote, last, last_term; /* on the disk before the event */
+	int shortest;                    /* the last index of a log */
 	bool loses_vote, mixes_snapshots;
 } saves;
 
@@ -254,10 +254,20 @@ static void compare_term_and_vote(const struct persister *persister, const struc
 		"persister_read()->voted_for", m->vote, disk->voted_for);
 }
 
+/* A server may have saved a new term, but not the entries that it has accepted after that. */
+static bool may_have_saved_log(const struct server *s, const struct model *m)
+{
+	const struct persistent_state *disk = &s->disk.state;
+	bool ends_as_before = disk_log_last(disk) == saves.last &&
+			      disk_log_term(disk, saves.last) == saves.last_term;
+
+	return s->disk.changed && !(ends_as_before && m->has_just_accepted);
+}
+
 static void compare_disk(const struct server *s, struct model *m)
 {
 	const struct persistent_state *disk = &s->disk.state;
-	const struct rule *rule = s->disk.changed ? m->rule : STATE;
+	const struct rule *rule = may_have_saved_log(s, m) ? m->rule : STATE;
 	int snapshot = disk->last_included_index;
 	bool has_changed =
 		s->disk.changed || memcmp(&m->log, &trace_before()->log, sizeof(m->log)) != 0;
@@ -324,6 +334,7 @@ void compare_begin(struct server *s)
 	saves = (struct saves){.term = disk->current_term,
 		.vote = disk->voted_for,
 		.last = disk_log_last(disk),
+		.last_term = disk_log_term(disk, disk_log_last(disk)),
 		.shortest = LONGEST_LOG};
 }
 

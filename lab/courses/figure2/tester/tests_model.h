@@ -45,6 +45,7 @@ struct in_term {
 
 struct model {
 	int term, vote;
+	int led_in; /* the last earlier term that it has led since its start; 0: none */
 	struct in_term now;
 
 	struct log log;

@@ -190,7 +190,8 @@ void one_show_log(const struct rule *rule)
 	struct question commit = one_heartbeat(q.term, last, last);
 	int first_term = max(shift_term(FIRST_TERM), last_term(&q.log));
 
-	trace_blame(rule);
+	if (rule != REQUEST_VOTE_1 && rule != REQUEST_VOTE_2) /* these say nothing about the log */
+		trace_blame(rule);
 	one_ask(ONE, &q);
 	/* No entry of any term may follow. */
 	q.prev++;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests_trace.h"
 
+#include "cause.h"
+#include "disk_log.h"
 #include "lab/labkit/language.h"
 #include "notes.h"
 
@@ -28,10 +30,12 @@ static struct point {
 	int server; /* 0: none */
 	int count;  /* of its events so far */
 	struct model before;
+	int saved_last; /* the last index on its disk before the event */
 } current, focus;
 static struct note *current_note;
 static struct note focus_note;
 static const struct rule *blamed;
+static bool saves_entries; /* before 3C, the code may save nothing */
 
 /* ---- Texts ---- */
 
@@ -141,24 +145,58 @@ static void add_event(struct text *text, const struct note *n)
 	}
 }
 
-static void add_state(struct text *text, const struct model *m, bool zh)
+static void add_role(struct text *text, const struct model *m, bool zh)
 {
-	static const char *const role[][2] = {
-		{"a follower", "跟随者"}, {"a candidate", "候选人"}, {"the leader", "领导者"}};
+	if (m->now.role == LEADER && m->led_in > 0)
+		add(text,
+			zh ? "是任期 %d 的领导者，也曾是任期 %d 的领导者"
+			   : "led term %d, and had also led term %d",
+			m->term, m->led_in);
+	else if (m->now.role == LEADER)
+		add(text, zh ? "是任期 %d 的领导者" : "led term %d", m->term);
+	else if (m->now.has_campaigned && m->now.leader)
+		add(text, zh ? "已在任期 %d 的选举中落败" : "had lost its election in term %d",
+			m->term);
+	else if (m->now.has_campaigned)
+		add(text, zh ? "已在任期 %d 发起选举" : "had started an election in term %d",
+			m->term);
+	else if (m->vote != 0)
+		add(text,
+			zh ? "处于任期 %d，已投票给服务器 %d"
+			   : "was in term %d, and had voted for server %d",
+			m->term, m->vote);
+	else
+		add(text,
+			zh ? "处于任期 %d，在该任期尚未投票"
+			   : "was in term %d, and had granted no vote in it",
+			m->term);
+}
 
-	add(text, zh ? "服务器 %d 原本是%s，任期为 %d，" : "Server %d was %s in term %d, with ",
-		current.server, role[m->now.role][zh], m->term);
-	if (m->now.role == FOLLOWER)
-		add(text, zh ? "votedFor 为 %d，" : "votedFor %d, ", m->vote);
+/* add_state says only what the server itself has answered, saved and applied. Its variables are
+ * hidden, and may differ from the model's. */
+static void add_state(struct text *text, const struct point *point, bool zh)
+{
+	const struct model *m = &point->before;
+
+	add(text, zh ? "服务器 %d 当时" : "Server %d ", point->server);
+	add_role(text, m, zh);
+	add(text, zh ? "。" : ". ");
+	if (features == WITH_TERMS)
+		return;
+	add(text, zh ? "它接受过" : "It had accepted ");
 	if (m->snapshot_min > 0)
 		add(text,
-			zh ? "快照止于条目 %d（任期 %d），其后"
+			zh ? "止于条目 %d（任期 %d）的快照，以及其后"
 			   : "a snapshot up to entry %d of term %d, then ",
 			m->snapshot_min, term_at(&m->log, m->snapshot_min));
-	add(text, zh ? "各条目的任期为 " : "entries of the terms ");
+	add(text, zh ? "任期为 " : "entries of the terms ");
 	add_terms(text, &m->log, m->snapshot_min + 1);
-	add(text, zh ? "，commitIndex 为 %d。" : ", commitIndex %d. ",
-		max(m->commit_min, m->applied));
+	add(text, zh ? " 的条目，已应用到索引 %d。" : ", and applied up to index %d. ", m->applied);
+	if (saves_entries && point->saved_last != m->log.length)
+		add(text,
+			zh ? "但它保存的日志止于索引 %d。"
+			   : "But its saved log ended at index %d. ",
+			point->saved_last);
 }
 
 static void set_part(enum verdict_part part, const char *text, bool zh)
@@ -177,7 +215,7 @@ static void add_situation(struct text *text, bool zh)
 	const char *state = strchr(text->bytes, '\0');
 	const char *events;
 
-	add_state(text, has_focus() ? &focus.before : &current.before, zh);
+	add_state(text, has_focus() ? &focus : &current, zh);
 	set_part(VERDICT_SITUATION, state, zh);
 	add(text, zh ? "随后是 " : "Then came ");
 	events = strchr(text->bytes, '\0');
@@ -191,14 +229,45 @@ static void add_situation(struct text *text, bool zh)
 	set_part(VERDICT_EVENT, events, zh);
 }
 
+/* is_late reports whether a call has an old term, or is about entries that a snapshot covers. */
+static bool is_late(const struct note *n, const struct model *before)
+{
+	if (n->args.any.term < before->term)
+		return true;
+	if (n->kind == INSTALL_SNAPSHOT)
+		return n->args.install_snapshot.last_included_index <= before->applied;
+	return n->kind == APPEND_ENTRIES &&
+	       n->args.append_entries.prev_log_index < before->snapshot_min;
+}
+
+/* Returns: the current call, if the server's vote or log should have led to another answer. */
+static const struct call *wrong_answer(void)
+{
+	const char *compared = verdict->parts[VERDICT_COMPARED];
+	bool is_answer = strcmp(compared, "reply->success") == 0 ||
+			 strcmp(compared, "reply->vote_granted") == 0;
+
+	if (!verdict->rule || !is_answer || current_note->args.any.term < current.before.term)
+		return NULL;
+	return current_note->event.call;
+}
+
 static void add_notes(void)
 {
-	const struct note *subject = has_focus() ? &focus_note : current_note;
-	const struct model *before = has_focus() ? &focus.before : &current.before;
+	const struct server *s = &cluster->server[current.server];
+	const struct note *n = current_note;
+	bool is_made_up = n->event.kind == EVENT_CALL && n->is_made_up;
+	bool is_short =
+		is_made_up && n->kind == APPEND_ENTRIES && notes_is_short(&n->args.append_entries);
+	bool applies_too_much = s->service.last_applied > current.before.applied &&
+				verdict->rule == APPEND_ENTRIES_5;
 
-	if (subject->event.kind == EVENT_CALL && subject->is_made_up)
-		notes_on_made_up(subject->kind, &subject->args, before->term);
-	notes_on_snapshots(&cluster->server[current.server]);
+	cause_describe(s, wrong_answer(), current.before.vote != 0 ? current.before.term : 0);
+	if (is_made_up && is_late(n, &current.before))
+		notes_on_late_call();
+	else if ((is_short && !verdict->rule) || (s->has_short_call && applies_too_much))
+		notes_on_short_call();
+	notes_on_snapshots(s);
 }
 
 /* list_events runs after any failure, also after a crash. */
@@ -335,6 +404,9 @@ void trace_event(const struct server *s, const struct model *m, struct event eve
 	current.server = s->id;
 	current.count = *count;
 	current.before = *m;
+	current.saved_last = disk_log_last(&s->disk.state);
+	if (current.saved_last > 0)
+		saves_entries = true;
 }
 
 void trace_count_tick(void)

@@ -1,0 +1,357 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "cause.h"
+
+#include "lab/tester/binding.h"
+#include "lab/tester/play.h"
+#include "specification.h"
+
+#include <string.h>
+
+#define EVENT_BYTES 160
+/* A longer run is not bisected: that would use up the time of its part, above all in Python. */
+#define MAX_REPEATED_CALLS (binding ? 200000UL : 3000000UL)
+
+/* One call to a function of a server. */
+struct past_event {
+	int number; /* at this server, from 1; 0: none */
+	const char *function;
+	long at;
+	unsigned long saves; /* before the event */
+	int applied;         /* likewise */
+	bool is_call;
+	int answerer; /* 0: the event is no answer */
+	enum call_kind kind;
+	union call_args args;
+};
+
+/* By server. With an application there are several clusters, and no causes are described. */
+static struct past {
+	struct past_event current;
+	unsigned changes; /* of the current event: a bit for each enum state_change */
+	struct past_event last[CHANGES]; /* before the current event */
+} pasts[MAX_SERVERS + 1];
+
+/* A wrongly answered call. From event `first` to event `last`, its right answer stays the same. */
+struct probe {
+	int server; /* 0: none */
+	int first, last;
+	bool is_vote, wrong_answer;
+	int term, sender, log_index, log_term;
+};
+
+_Static_assert(sizeof(struct probe) <= sizeof(verdict->probe), "the verdict holds a probe");
+
+/* A repeated run inherits these. It makes the call after that event of the server. */
+static struct probe probe;
+static int probed_event;
+
+/* ---- Texts ---- */
+
+static void name_event(char text[EVENT_BYTES], const struct past_event *e)
+{
+	const struct request_vote_args *vote = &e->args.request_vote;
+	const struct append_entries_args *append = &e->args.append_entries;
+	const struct install_snapshot_args *install = &e->args.install_snapshot;
+
+	if (e->answerer != 0)
+		snprintf(text, EVENT_BYTES, "%s(peer %d, args->term %d)", e->function, e->answerer,
+			e->args.any.term);
+	else if (!e->is_call)
+		snprintf(text, EVENT_BYTES, "%s()", e->function);
+	else if (e->kind == REQUEST_VOTE)
+		snprintf(text, EVENT_BYTES, "%s(term %d, candidate_id %d, last_log_index %d)",
+			e->function, vote->term, vote->candidate_id, vote->last_log_index);
+	else if (e->kind == APPEND_ENTRIES)
+		snprintf(text, EVENT_BYTES, "%s(term %d, prev_log_index %d, n_entries %d)",
+			e->function, append->term, append->prev_log_index, append->n_entries);
+	else
+		snprintf(text, EVENT_BYTES, "%s(term %d, last_included_index %d)", e->function,
+			install->term, install->last_included_index);
+}
+
+/* say_event adds a sentence. Its texts come before the event's name, and are no formats. */
+static void say_event(
+	const struct server *s, const struct past_event *e, const char *en, const char *zh)
+{
+	char name[EVENT_BYTES];
+
+	name_event(name, e);
+	if (e->at == 0) /* the tests of one server have no clock */
+		verdict_add_cause(
+			"Server %d %s%.0s %s.", "服务器 %d %.0s%s %s。", s->id, en, zh, name);
+	else
+		verdict_add_cause("Server %d %s%.0s %s, at %.3f s.",
+			"服务器 %d %.0s%s %s（%.3f 秒）。", s->id, en, zh, name,
+			(double)e->at / SECOND);
+}
+
+/* ---- A repeated run ---- */
+
+static bool ask(struct server *s)
+{
+	static const struct entry no_entries[1];
+	struct request_vote_args request = {
+		probe.term, probe.sender, probe.log_index, probe.log_term};
+	struct append_entries_args heartbeat = {
+		probe.term, probe.sender, probe.log_index, probe.log_term, .entries = no_entries};
+	struct request_vote_reply vote = {0};
+	struct append_entries_reply reply = {0};
+
+	if (probe.is_vote)
+		WITHIN(function_of(s, "raft_request_vote"),
+			raft_request_vote(s->raft, &request, &vote));
+	else
+		WITHIN(function_of(s, "raft_append_entries"),
+			raft_append_entries(s->raft, &heartbeat, &reply));
+	return vote.vote_granted || reply.success;
+}
+
+static void say_turn(const struct server *s, bool leads)
+{
+	const struct past *past = &pasts[s->id];
+
+	say_event(s, &past->current, "would have answered correctly until an earlier event:",
+		"本来能正确应答，直到更早的事件");
+	if (past->changes & (1U << RESTARTED))
+		verdict_add_cause(
+			"That is a restart: what does it load?", "这是一次重启：它加载了什么？");
+	else if (leads)
+		verdict_add_cause(
+			"It leads after that event. What does the event change, and how does a leader handle the call?",
+			"该事件之后它是领导者。该事件改变了什么？领导者如何处理这次调用？");
+	else
+		verdict_add_cause(
+			"What does that event change, and how does the answer depend on it?",
+			"该事件改变了什么？应答如何依赖于它？");
+}
+
+/* The run passes. It has a cause if the answer is wrong, in case this event is the first such one. */
+static void probe_if_due(struct server *s)
+{
+	const struct past *past = &pasts[s->id];
+	bool leads;
+	int term;
+
+	if (probe.server != s->id || past->current.number != probed_event || !s->raft)
+		return;
+	leads = server_get_state(s, &term);
+	if (ask(s) != probe.wrong_answer)
+		verdict_end(PASSED);
+	if (probed_event > probe.first) {
+		say_turn(s, leads);
+	} else {
+		say_event(s, &past->current, "would give the same answer right after",
+			"在以下事件刚结束时就会这样应答：");
+		verdict_add_cause(
+			"Either the call's handler is wrong, or the vote or log that this event leaves.",
+			"要么是该调用的处理函数有错，要么是该事件留下的投票或日志有错。");
+	}
+	verdict_end(PASSED);
+}
+
+/* ---- Events ---- */
+
+void cause_note_event(struct server *s, const char *function)
+{
+	struct past *past = &pasts[s->id];
+
+	probe_if_due(s);
+	for (int change = 0; past->changes != 0 && change < CHANGES; change++)
+		if (past->changes & (1U << change))
+			past->last[change] = past->current;
+	past->changes = 0;
+	past->current.number++;
+	past->current.function = function;
+	past->current.at = clock_now();
+	past->current.saves = s->disk.saves;
+	past->current.applied = s->service.last_applied;
+	past->current.is_call = false;
+	past->current.answerer = 0;
+}
+
+void cause_note_crash(struct server *s)
+{
+	probe_if_due(s);
+}
+
+void cause_note_call(const struct call *call)
+{
+	struct past_event *event = &pasts[call->to->id].current;
+
+	event->is_call = true;
+	event->kind = call->kind;
+	event->args = call->args;
+}
+
+void cause_note_answer(const struct call *call)
+{
+	struct past_event *event = &pasts[call->from->id].current;
+
+	event->answerer = call->to->id;
+	event->kind = call->kind;
+	event->args = call->args;
+}
+
+void cause_note_change(const struct server *s, enum state_change change)
+{
+	pasts[s->id].changes |= 1U << change;
+}
+
+/* ---- A broken rule ---- */
+
+static bool is_after(const struct past *past, enum state_change later, enum state_change earlier)
+{
+	return past->last[later].number > past->last[earlier].number;
+}
+
+static bool has_rebuilt_log(const struct past *past)
+{
+	return is_after(past, RESTARTED, CHANGED_LOG) || is_after(past, MADE_SNAPSHOT, CHANGED_LOG);
+}
+
+static void say_last_change(const struct server *s, enum state_change change)
+{
+	const struct past *past = &pasts[s->id];
+
+	if (!is_after(past, change, BEGAN_EMPTY))
+		return;
+	if (change == CHANGED_VOTE)
+		say_event(s, &past->last[change], "last voted in", "最近一次投票是在");
+	else
+		say_event(s, &past->last[change], "got its last entry in", "得到最后一个条目是在");
+	if (change == CHANGED_LOG && is_after(past, MADE_SNAPSHOT, change))
+		verdict_add_cause("raft_snapshot() came after that.", "此后有过 raft_snapshot()。");
+	if (is_after(past, RESTARTED, change))
+		verdict_add_cause("It has restarted since then.", "此后它重启过。");
+}
+
+static void leave_probe(const struct call *call, enum state_change change)
+{
+	const struct request_vote_args *vote = &call->args.request_vote;
+	const struct append_entries_args *append = &call->args.append_entries;
+	const struct past *past = &pasts[call->to->id];
+	bool is_vote = call->kind == REQUEST_VOTE;
+	struct probe left = {
+		.server = call->to->id,
+		.first = past->last[is_after(past, change, BEGAN_EMPTY) ? change : BEGAN_EMPTY]
+			.number,
+		.last = past->current.number - 1,
+		.is_vote = is_vote,
+		.wrong_answer = is_vote ? call->reply.request_vote.vote_granted
+					: call->reply.append_entries.success,
+		.term = call->args.any.term,
+		.sender = call->from->id,
+		.log_index = is_vote ? vote->last_log_index : append->prev_log_index,
+		.log_term = is_vote ? vote->last_log_term : append->prev_log_term,
+	};
+
+	memcpy(verdict->probe, &left, sizeof(left));
+}
+
+static bool is_first_save_after_restart(const struct server *s)
+{
+	const struct past *past = &pasts[s->id];
+	bool has_saved_before = past->current.saves > past->last[RESTARTED].saves;
+	bool saves_now = s->disk.saves > past->current.saves;
+
+	return is_after(past, RESTARTED, BEGAN_EMPTY) && saves_now && !has_saved_before;
+}
+
+static bool is_first_commit_after_restart(const struct server *s)
+{
+	const struct past *past = &pasts[s->id];
+	const struct rule *rule = verdict->rule;
+	bool is_commit = rule == LEADERS_4 || rule == LEADERS_3_4 || rule == APPEND_ENTRIES_5 ||
+			 rule == ALL_1;
+	bool has_counted = past->current.answerer != 0 && past->current.kind != REQUEST_VOTE;
+	bool has_applied = past->current.applied > past->last[RESTARTED].applied;
+
+	return is_commit && is_after(past, RESTARTED, BEGAN_EMPTY) && !has_counted && !has_applied;
+}
+
+void cause_describe(const struct server *s, const struct call *wrong_answer, int voted_in)
+{
+	static bool is_described;
+	const struct rule *rule = verdict->rule;
+	bool reads_log = rule == CANDIDATES_1 || rule == LEADERS_3 || rule == ALL_1;
+
+	if (!rule || verdict->is_harmless || is_described || s->cluster->is.application)
+		return;
+	is_described = true;
+	if (verdict->broke.number != running.number)
+		return;
+	if (wrong_answer) {
+		bool has_voted = wrong_answer->kind == REQUEST_VOTE &&
+				 wrong_answer->args.any.term == voted_in;
+		enum state_change change = has_voted ? CHANGED_VOTE : CHANGED_LOG;
+
+		say_last_change(s, change);
+		leave_probe(wrong_answer, change);
+		return;
+	}
+	if (!s->cluster->is.by_hand) /* otherwise the failure names the event */
+		say_event(s, &pasts[s->id].current, "first shows this in", "最先表现出这一点是在");
+	if (rule == STATE && is_first_save_after_restart(s))
+		verdict_add_cause(
+			"This is its first save after a restart: what has raft_make() loaded?",
+			"这是它重启后的第一次保存：raft_make() 加载了什么？");
+	else if (is_first_commit_after_restart(s))
+		verdict_add_cause("It has restarted, and had applied nothing since then.",
+			"它重启过，此后还没有应用过任何条目。");
+	else if (reads_log && has_rebuilt_log(&pasts[s->id]))
+		say_last_change(s, CHANGED_LOG);
+}
+
+/* ---- Bisection ---- */
+
+enum answer { UNKNOWN, RIGHT, WRONG };
+
+/* answer_after repeats a run. After a wrong answer, `cause` describes the event. */
+static enum answer answer_after(
+	const struct play *failed, int event, char cause[2][VERDICT_TEXT_BYTES])
+{
+	enum answer answer = UNKNOWN;
+	struct play play;
+
+	probed_event = event;
+	play = play_many(failed->test, failed->seed, failed->seed, 1);
+	if (play.verdict->ending == PASSED)
+		answer = play.verdict->cause[0][0] ? WRONG : RIGHT;
+	if (answer == WRONG)
+		memcpy(cause, play.verdict->cause, sizeof(play.verdict->cause));
+	play_free(&play);
+	return answer;
+}
+
+static void bisect(struct play *failed)
+{
+	char cause[2][VERDICT_TEXT_BYTES];
+	int right = probe.first;
+	int wrong = probe.last;
+
+	if (right < 1 || answer_after(failed, wrong, cause) != WRONG)
+		return;
+	if (answer_after(failed, right, failed->verdict->cause) != RIGHT)
+		return;
+	while (wrong - right > 1) {
+		int middle = right + (wrong - right) / 2;
+		enum answer answer = answer_after(failed, middle, cause);
+
+		if (answer == UNKNOWN)
+			return;
+		if (answer == RIGHT)
+			right = middle;
+		else
+			wrong = middle;
+	}
+	memcpy(failed->verdict->cause, cause, sizeof(cause));
+}
+
+void cause_bisect(struct play *failed)
+{
+	if (failed->verdict->broke.number > MAX_REPEATED_CALLS)
+		return;
+	memcpy(&probe, failed->verdict->probe, sizeof(probe));
+	bisect(failed);
+	probe.server = 0;
+}
