@@ -51,8 +51,8 @@ def card_of_unbuilt(found: StepVerdict, error: dict[str, Any], text: str, lang: 
     return Card(sentence(found.reason or say(lang, "unbuilt"), lang), raw=log)
 
 
-def card_of(output: str, file: str, text: str, lang: str) -> Card:
-    """file and text are the student's."""
+def card_of(output: str, file: str, text: str, lang: str, crash_line: int = 0) -> Card:
+    """file and text are the student's. crash_line: of a crash that the tester can't locate."""
     report, fields = read(output)
     card = Card(raw=report, printed=printed_text(fields["printed"], PRINTED))
     if not fields["failure"] and not fields["rule"]:
@@ -67,7 +67,7 @@ def card_of(output: str, file: str, text: str, lang: str) -> Card:
     if fields["compared"]:
         card.rows = [Row(["", fields["compared"]], fields["expected"], fields["seen"])]
 
-    line = int(fields["line"] or 0)
+    line = crash_line or int(fields["line"] or 0)
     card.place = place_at(file, line)
     card.code = _line_of(text, line)
     if fields["function"] in text:  # otherwise, it is given code
