@@ -93,6 +93,12 @@ class Points(Program):
         self.assertIn("\nPoints: 20 of 20 (3A 20/20)\n", done.stdout)
         self.assertEqual(1, native.run(program, "TestTerms3A", "--strict").returncode)
 
+    @suite.slow
+    def test_a_candidate_that_ignores_an_answer_does_not_get_it_twice(self):
+        program = self.build(with_mistakes("refused-vote-changes-no-term"), "-w")
+        (row,) = tester.table(program, "TestOneVote3A")
+        self.assertEqual(("passed", "All Servers 2"), (row.result, row.rule))
+
     def test_a_warning_hides_no_later_mistake(self):
         text = with_mistakes("student-no-term-in-success", "student-or-for-and-in-commit")
         (row,) = tester.table(self.build(text, "-w"), "TestCommit3B")

@@ -45,6 +45,7 @@ static void enter(const struct state *s, enum past past, int servers)
 	if (past == HAS_NOT_VOTED) {
 		struct call *call = one_next_call(4);
 
+		call->is_given = true;
 		call->reply.any.term = term;
 		model_answer(call);
 	}
