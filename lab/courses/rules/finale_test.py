@@ -29,7 +29,8 @@ class Finale(InFolder):
         self.assertEqual(commands_in("README.md"), commands_in("README.zh.md"))
 
     def test_the_naive_vote_loses_the_write(self):
-        output = self.play(solution_with(2, "return true;"), commands_in("README.md"))
+        naive = "bool answers[2];\nanswers[my_term > 0] = true;\nreturn answers[my_term > 0];"
+        output = self.play(solution_with(2, naive), commands_in("README.md"))
         self.assertIn("There is no such key.", output)
 
     def test_the_right_vote_keeps_it(self):

@@ -220,6 +220,7 @@ class Local(Commands):
             self.say("in-gdb")
             script = ["set confirm off", "set print thread-events off", "tbreak decide_marked"]
             script += [
+                "skip -rfunction ^__mem",  # a local array is filled by memset()
                 "commands",
                 "silent",
                 f"tbreak {failure.rule.name}",
@@ -247,6 +248,8 @@ class Local(Commands):
             files = sealed.unseal(HERE / sealed.SERVER)
             try:
                 base = cluster.server_base(files, BUILT, lambda: self._waiting("building-server"))
+                # The checker's rules.o calls the checker.
+                build.compile_rules(self._source(), checker.program.folder, self.lang)
                 cluster.link(files, base, checker.program.folder)
             except NotBuilt as error:
                 raise self._not_built(error) from error
