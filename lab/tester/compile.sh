@@ -60,8 +60,11 @@ case " $* " in
 *) set -- "$@" -fwrapv ;;
 esac
 # A local variable without a value is 0, since gcc 12 and Clang 16. Two of gcc's optimisations would ignore that.
+# A right file may have a huge local array, and would become too slow if each call cleared it.
+large_frames=$("$@" -D_GNU_SOURCE -O0 -g0 -fno-lto -Wframe-larger-than=16384 -S -o /dev/null "$source" 2>&1 |
+	grep -F '[-Wframe-larger-than')
 for passes in '-fno-tree-fre -fno-tree-pta' ''; do
-	if "$@" -ftrivial-auto-var-init=zero $passes -E -x c /dev/null >/dev/null 2>&1; then
+	if [ -z "$large_frames" ] && "$@" -ftrivial-auto-var-init=zero $passes -E -x c /dev/null >/dev/null 2>&1; then
 		set -- "$@" -ftrivial-auto-var-init=zero $passes
 		break
 	fi
