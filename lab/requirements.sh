@@ -55,6 +55,7 @@ installed() {
 
 check_compiler() {
 	eval "set -- ${CC:-cc}"
+	while [ "${1#*=}" != "$1" ]; do shift; done # assignments may precede the program
 	installed "$1" 'gcc libc6-dev'
 }
 

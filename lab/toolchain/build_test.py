@@ -260,6 +260,14 @@ class Packages(Case):
         self.assertEqual(["lmdb.h"], re.findall("<(.*)>", output))
         self.assertIn("lab/environment.yml", output)
 
+    def test_variables_are_read_as_make_reads_them(self):
+        self.deps(0, dpkg="exit 1", CC="LC_ALL=C cc", LDFLAGS=r"-Wl,-rpath,\$$ORIGIN")
+
+    def test_a_wrong_flag_is_no_missing_library(self):
+        output = self.deps(1, dpkg="echo install ok installed", CFLAGS="-fno-such-flag")
+        self.assertIn("such-flag", output)
+        self.assertNotIn("conda", output)
+
     def test_other_packages_need_root(self):
         output = self.deps(1, "playground", dpkg="exit 1")
         self.assertRegex(output, r"apt-get install .* wasi-libc \n\Z")
