@@ -148,7 +148,10 @@ static void on_answer(struct rafthttp_request *q)
 	v->is_asked = false;
 	v->applied = number_in(page, "applied");
 	v->peak_wait_ns = number_in(page, "peak_wait_ns");
-	v->is_healthy = lacks_page || (serves && v->applied >= v->admission->applied_before);
+	if (lacks_page)
+		v->is_healthy = etcdserver_leader(v->admission->server) != RAFT_NONE;
+	else
+		v->is_healthy = serves && v->applied >= v->admission->applied_before;
 	json_decref(page);
 }
 
@@ -187,8 +190,9 @@ static void forget_voters(struct admission *a)
 struct tally {
 	struct admission *admission;
 	size_t healthy;
-	size_t much_faster; /* of the healthy ones */
-	raft_index applied; /* the highest index of the healthy ones */
+	size_t much_faster;    /* of the healthy ones */
+	raft_index applied;    /* the highest index of the healthy ones */
+	uint64_t peak_wait_ns; /* of the fastest healthy one */
 };
 
 /* Counts the last answer of a voter, and asks again. */
@@ -204,6 +208,8 @@ static void poll_voter(void *arg, const Etcdserverpb__Member *m)
 		v->is_asked = rafthttp_request_send(s->peers.t, v->id, &v->req);
 	if (!v->is_healthy)
 		return;
+	if (!tally->healthy || v->peak_wait_ns < tally->peak_wait_ns)
+		tally->peak_wait_ns = v->peak_wait_ns;
 	tally->healthy++;
 	tally->applied = MAX(tally->applied, v->applied);
 	if (v->peak_wait_ns * STALL_RATIO < own_wait_ns(s))
@@ -212,9 +218,10 @@ static void poll_voter(void *arg, const Etcdserverpb__Member *m)
 
 /* --- the rule -------------------------------------------------------------------------------- */
 
+/* Each healthy voter knows a leader. A member whose disk hangs may know none. */
 static bool is_working_majority(struct etcdserver *s, size_t voters)
 {
-	return etcdserver_leader(s) && voters > membership_voters(&s->members) / 2;
+	return voters > membership_voters(&s->members) / 2;
 }
 
 static void maybe_close(
@@ -237,7 +244,8 @@ static void maybe_open(struct admission *a, const struct tally *tally, uint64_t 
 {
 	struct etcdserver *s = a->server;
 	uint64_t behind_ns = backlog_age(&a->behind, tally->applied, a->applied, now_ns);
-	bool keeps_up = behind_ns < timeout_ns(s) && own_wait_ns(s) < timeout_ns(s);
+	uint64_t limit_ns = MAX(timeout_ns(s), STALL_SPREAD * tally->peak_wait_ns);
+	bool keeps_up = behind_ns < limit_ns && own_wait_ns(s) < limit_ns;
 
 	if (!keeps_up || etcdserver_disk_full(s))
 		a->unwell_ns = now_ns;

@@ -91,7 +91,7 @@ bool hand_over_may_answer(const struct raft_thread *t, const struct raft_message
 
 	if (probe->needs_commits && etcdserver_disk_full(t->server))
 		return false;
-	return own_ns < election_ns(t) || own_ns * STALL_RATIO < leaders_ns;
+	return own_ns < election_ns(t) || own_ns * STALL_SPREAD < leaders_ns;
 }
 
 void hand_over_count(struct hand_over *h, const struct raft_message *answer)
@@ -250,8 +250,9 @@ static void begin_probe(
 		struct raft_message probe = new_probe(t, id, kind);
 		peers_send(t->peers, &probe);
 	}
-	if (voters.len > 1)
-		hand_over_probe_wal(t); /* a leader whose WAL works can vote */
+	/* A leader whose WAL works can vote. On a full disk, the WAL may end before the election. */
+	if (voters.len > 1 && !etcdserver_disk_full(t->server))
+		hand_over_probe_wal(t);
 }
 
 static void advance(

@@ -11,7 +11,7 @@
  *   2. It sends a probe to each other voter: a heartbeat with a special context.
  *   3. Each voter, also the leader, saves its term and vote again, as it must in an election, and
  *      then answers. A follower does not answer if it has lately waited for an election timeout,
- *      unless the leader's stall is STALL_RATIO times as long. So leadership does not go round and
+ *      unless the leader's stall is STALL_SPREAD times as long. So leadership does not go round and
  *      round if all members are slow.
  *   4. If a majority answers within an election timeout, the follower with the longest log takes
  *      over. Otherwise the leader stays, and sends the next probe.

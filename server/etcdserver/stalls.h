@@ -23,7 +23,9 @@ enum stall_kind {
 enum {
 	STALL_TIMEOUTS = 2,         /* a wait of so many election timeouts is a stall */
 	STALL_MEMORY_TIMEOUTS = 10, /* a wait is remembered for so many */
-	/* Another member is better only if its waits are so many times shorter. Load slows all. */
+	/* The waits of equal members differ by up to this factor: an entry waits for one sync, or two. */
+	STALL_SPREAD = 2,
+	/* Clients move only to members whose waits are so many times shorter. Load slows all. */
 	STALL_RATIO = 4,
 	BACKLOG_MARKS = 256,
 };

@@ -116,6 +116,20 @@ def test_a_member_that_falls_ever_further_behind_closes():
 
 @slow
 @simulated.test
+def test_a_hung_leader_closes_beside_slow_followers():
+    """It may campaign during their slow election, and then never learn of the new leader."""
+    cluster, leader, first, second = start()
+    with (
+        inject.slow_disk(cluster, first, "700"),
+        inject.slow_disk(cluster, second, "700"),
+        inject.hung_disk(cluster, leader),
+    ):
+        write_for(first, 30)
+        assert not is_open(leader)
+
+
+@slow
+@simulated.test
 def test_a_closed_member_stops_cleanly():
     cluster, leader, sick, _ = start()
     with inject.hung_disk(cluster, sick):
@@ -139,6 +153,20 @@ def test_a_fault_that_comes_and_goes_closes_once():
             write_for(leader, 3)
         time.sleep(8)
     equal(1, closings(cluster))
+
+
+@slow
+@simulated.test
+def test_a_member_opens_when_it_is_only_as_slow_as_the_others():
+    cluster, leader, sick, _ = start()
+    with contextlib.ExitStack() as faults:
+        for member in cluster.present():
+            faults.enter_context(inject.slow_disk(cluster, member, "600"))
+        with inject.hung_disk(cluster, sick):
+            write_for(leader, 15)
+        assert not is_open(sick)
+        write_for(leader, 20)
+        assert is_open(sick)
 
 
 @slow

@@ -176,7 +176,10 @@ def may_lose(case):
         return set()
     writing = {"write", "watch", "expiry", "change"}
     if case.fault == "full":  # the WAL has preallocated space
-        return of_sick_client({"write", "expiry"})
+        lost = of_sick_client({"write", "expiry"})
+        if case.has_learner and case.role == "leader":  # it can't make the snapshot
+            lost.add("change")
+        return lost
     if case.fault == "apply":
         return of_sick_client({*writing, "read", "renewal"})
     if case.fault == "slow":  # a read can wait for a sync
@@ -321,7 +324,7 @@ def test_a_voter_counts_again_ten_timeouts_after_its_own_stall(fault):
     scenario = Scenario(3)
     with FAULTS[fault](scenario.cluster, scenario.followers[0]):
         assert services.writes(scenario.leader)
-        time.sleep(2)
+        time.sleep(7)  # so the leader's stall does not become twice as long
     stall_leader(scenario)
     expect_leader_stays(scenario)
     time.sleep(6)
@@ -337,8 +340,8 @@ def test_a_voter_with_hiccups_counts_when_the_leader_is_much_worse():
     def hiccup():
         with inject.hung_disk(scenario.cluster, uneven):
             healthy.try_to_ask("/v3/kv/put", services.KEY, 0.1)
-            time.sleep(1.4)
-        time.sleep(3)
+            time.sleep(2.9)
+        time.sleep(1.5)
 
     hiccup()
     scenario.begin("hung", scenario.leader)
@@ -358,6 +361,18 @@ def test_a_leader_that_can_save_counts_its_own_vote():
     scenario.begin("apply", scenario.leader)
     assert services.writes(healthy)
     equal(set(), scenario.lost_services([healthy]))
+
+
+@slow
+@simulated.test
+def test_a_full_leader_does_not_count_its_own_vote():
+    """Its WAL has space for the probe, but may have none for the vote."""
+    scenario = Scenario(3)
+    healthy, dead = scenario.followers
+    dead.kill()
+    scenario.begin("full", scenario.leader)
+    healthy.try_to_ask("/v3/kv/put", LARGE_PUT)
+    expect_leader_stays(scenario)
 
 
 @slow
