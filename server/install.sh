@@ -30,7 +30,7 @@ completion() { # completion PROGRAM SHELL FILE
 
 # Succeeds if a program loads libraries that build.sh has unpacked into a user's cache.
 needs_cache() {
-	grep -qsaE '/raftlab/packages/[^/]+/root/usr/lib/' "$bin/$1" "${OPTIMISED:-$bin}/$1"
+	readelf -d "$bin/$1" "${OPTIMISED:-$bin}/$1" 2>/dev/null | grep -q 'PATH.*/raftlab/packages/'
 }
 
 add() {

@@ -44,7 +44,9 @@ install_refuses_the_cache() {
 	outside "$m" '/src/build.sh --deps lab' &&
 		! as_user "make install PREFIX=/home/$user/.local" >"$scratch/said" 2>&1 &&
 		grep "in a user's cache" "$scratch/said" &&
-		! grep -rl raftlab/packages "$home/.local"
+		[ ! -e "$home/.local/bin" ] &&
+		readelf -d "$home/.local/lib/libraft.so" >"$scratch/said" &&
+		! grep raftlab/packages "$scratch/said"
 }
 
 check "a minimal Debian with this tree" tree
