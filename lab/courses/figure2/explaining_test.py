@@ -70,6 +70,19 @@ class Causes(Program):
             self.assertIn(words, row.message)
 
     @suite.slow
+    def test_a_cause_blames_no_innocent_event(self):
+        keeps_vote = self.build(SOLUTION.replace("\tr->voted_for = 0;\n", ""), "-w", "-O0")
+        one_server, cluster = tester.table(keeps_vote, "TestOneVote3A", "TestPersist23C")
+        self.assertIn("Does a new term clear the vote?", one_server.message)
+        self.assertRegex(cluster.message, r"\)\. Before that: Server \d refuses to vote")
+
+        only_with_entries = ".leader_commit = last_index(r) > prev ? r->commit_index : 0,"
+        wrong = SOLUTION.replace(".leader_commit = r->commit_index,", only_with_entries)
+        (row,) = tester.table(self.build(wrong, "-w", "-O0"), "TestCommit3B")
+        self.assertIn("never applies", row.message)
+        self.assertNotIn("has lost", row.message)
+
+    @suite.slow
     def test_an_entry_that_is_not_applied_has_a_trace(self):
         output = self.output("student-heartbeat-answers-ignored", "TestLateCall3B")
         self.assertRegex(output, r"should have applied entry.* has refused \d+ calls")

@@ -115,6 +115,10 @@ static void say_turn(const struct server *s, bool leads)
 	if (past->changes & (1U << RESTARTED))
 		verdict_add_cause(
 			"That is a restart: what does it load?", "这是一次重启：它加载了什么？");
+	else if (past->changes & (1U << CHANGED_VOTE) && probe.is_vote && !probe.wrong_answer)
+		verdict_add_cause(
+			"There it voted in an earlier term, which may be right. Does a new term clear the vote?",
+			"它在该事件中为更早的任期投了票，这本身可能没错。进入新任期时清除投票了吗？");
 	else if (leads)
 		verdict_add_cause(
 			"It leads after that event. What does the event change, and how does a leader handle the call?",

@@ -194,13 +194,16 @@ static struct server *first_behind(int index)
 	return behind;
 }
 
-static _Noreturn void fail_after_loss(struct server *behind, int index, bool was_answer)
+/* This case comes first, so that a failure names a loss only if the loss matters. */
+#define NO_LOSS (-1)
+
+static _Noreturn void fail_after_loss(struct server *behind, int index, int loss)
 {
-	if (was_answer)
+	if (loss % 2 == 1)
 		verdict_add_note(
 			"The network has lost one answer of server 2, and no further command has come.",
 			"网络丢失了服务器 2 的一个应答，此后没有新的命令。");
-	else
+	else if (loss != NO_LOSS)
 		verdict_add_note(
 			"The network has lost one call to server 2, and no further command has come.",
 			"网络丢失了发给服务器 2 的一次调用，此后没有新的命令。");
@@ -229,7 +232,7 @@ static void try_loss(const struct state *s, int loss)
 		struct call *newest = cluster->held;
 
 		if (ticks == 2 * model_timeout_ticks(ONE))
-			fail_after_loss(first_behind(index), index, loss % 2 == 1);
+			fail_after_loss(first_behind(index), index, loss);
 		deliver_but_one(newest, delivered, &until_loss);
 		delivered = newest;
 		for (int id = MAJORITY; id >= 1; id--)
@@ -242,7 +245,7 @@ void enumerate_losses(void)
 	if (verdict_is_strict)
 		return; /* release 1.3.0 had no such cases */
 	for (struct state s = {0}; case_fits(&s.log, 1); case_next_state(&s))
-		for (int loss = 0; loss < LOSSES; loss++)
+		for (int loss = NO_LOSS; loss < LOSSES; loss++)
 			if (last_term(&s.log) <= FIRST_TERM && case_is_affordable())
 				try_loss(&s, loss);
 }
