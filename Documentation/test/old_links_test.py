@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Each link into the manual of the last release still has its page and its anchor."""
+"""Each link into the Markdown pages of the last release still has its page and its anchor."""
 
 import re
 import unittest
@@ -7,7 +7,6 @@ import unittest
 from lab.base import suite
 from lab.base.releases_testing import LAST_RELEASE, repository_with
 
-PAGE = re.compile(r"(README|Documentation/)[^/]*\.md")
 FENCED = re.compile(r"^```.*?^```", re.M | re.S)
 
 
@@ -22,7 +21,7 @@ class OldLinks(unittest.TestCase):
     def test_they_lead_on(self):
         repository = repository_with(LAST_RELEASE)
         names = repository.run("ls-tree", "-r", "--name-only", LAST_RELEASE).splitlines()
-        pages = list(filter(PAGE.fullmatch, names))
+        pages = [name for name in names if name.endswith(".md")]
         self.assertIn("README.md", pages)
 
         lost = []
