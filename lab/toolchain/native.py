@@ -35,9 +35,10 @@ ERRORS = (
     "-Werror=incompatible-pointer-types",
     "-Werror=return-type",
 )
-# A source file can make the compiler run for ever, or use all memory. It gets 20 seconds of
-# processor time.
-LIMITS = 'ulimit -t 20; ulimit -v 4000000; ulimit -f 200000; exec "$@"'
+# A source file can make the compiler run for ever, or use all memory.
+LIMITS = 'ulimit -t {seconds}; ulimit -v 4000000; ulimit -f 200000; exec "$@"'
+COMPILER_SECONDS = 20  # of processor time
+MAX_TIME_FACTOR = 1000  # as in runner_time_factor() of raft/test/runner_run.c
 # In readelf's output: sections whose functions run before or after main(), and indirect functions,
 # whose resolvers run at load time.
 EARLY = re.compile(
@@ -99,13 +100,23 @@ def run(
     return subprocess.CompletedProcess(command, status, printed)
 
 
+def _time_factor() -> int:
+    """$RAFTLAB_TIME_FACTOR, or 1. An emulated processor needs more time."""
+    try:
+        factor = int(os.environ.get("RAFTLAB_TIME_FACTOR", "1"))
+    except ValueError:
+        return 1
+    return factor if 1 <= factor <= MAX_TIME_FACTOR else 1
+
+
 def run_limited(
     argv: Sequence[Word], cwd: Word, text: str | None = None, env: Mapping[str, str] | None = None
 ) -> tuple[int, str]:
     """Runs a tool on a student's code, within LIMITS, with a text as its input.
 
     Returns: the exit status and the output."""
-    return cpu_limit.run(["sh", "-c", LIMITS, "sh", *argv], cwd, _encoded(text), env=env)
+    limits = LIMITS.format(seconds=COMPILER_SECONDS * _time_factor())
+    return cpu_limit.run(["sh", "-c", limits, "sh", *argv], cwd, _encoded(text), env=env)
 
 
 def checked(*command: Word, stdin: str | None = None) -> str:
