@@ -13,11 +13,12 @@ from lab.decisions.program import Program
 from lab.decisions.table import Rule, as_c
 from lab.timeline.harm.history import Json
 from lab.timeline.harm.words import Words
+from lab.toolchain import native
 
 # The search ends after so many events, so a verdict does not depend on the machine.
 EVENTS = 100_000
 # A right rule takes a fraction of a second. This limit ends only one that is absurdly slow.
-SECONDS_MAX = 15
+SECONDS_MAX = 15 * native.time_factor()
 
 
 @dataclass(frozen=True)

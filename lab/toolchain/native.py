@@ -100,7 +100,7 @@ def run(
     return subprocess.CompletedProcess(command, status, printed)
 
 
-def _time_factor() -> int:
+def time_factor() -> int:
     """$RAFTLAB_TIME_FACTOR, or 1. An emulated processor needs more time."""
     try:
         factor = int(os.environ.get("RAFTLAB_TIME_FACTOR", "1"))
@@ -115,7 +115,7 @@ def run_limited(
     """Runs a tool on a student's code, within LIMITS, with a text as its input.
 
     Returns: the exit status and the output."""
-    limits = LIMITS.format(seconds=COMPILER_SECONDS * _time_factor())
+    limits = LIMITS.format(seconds=COMPILER_SECONDS * time_factor())
     return cpu_limit.run(["sh", "-c", limits, "sh", *argv], cwd, _encoded(text), env=env)
 
 

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of the limits that a compiler gets."""
+"""Tests of RAFTLAB_TIME_FACTOR."""
 
 import os
+import sys
 import unittest
 from unittest import mock
 
@@ -17,7 +18,12 @@ def seconds_with(factor):
 
 class TimeFactor(unittest.TestCase):
     def test_it_multiplies_the_compilers_time(self):
-        self.assertEqual(800, seconds_with("40"))
+        self.assertEqual(40, seconds_with("2"))
+
+    def test_it_multiplies_the_time_of_a_rules_search(self):
+        script = "from lab.decisions import check; print(check.SECONDS_MAX)"
+        done = native.run(sys.executable, "-B", "-c", script, RAFTLAB_TIME_FACTOR="2")
+        self.assertEqual("30\n", done.stdout)
 
     def test_a_bad_factor_keeps_the_limit(self):
         for factor in ("", "0", "-3", "1001", "slow"):
