@@ -90,10 +90,6 @@ EXPORT int clock_gettime(clockid_t clock, struct timespec *t)
 {
 	if (!self)
 		return REAL(clock_gettime)(clock, t);
-	if (clock < 0) { /* the processor time of a thread: computing takes no time */
-		*t = (struct timespec){0};
-		return 0;
-	}
 	/* A loop that polls the clock must end. But how often Python reads it must not matter. */
 	if (self->host != DRIVER)
 		sim->now_ns += READ_NS;

@@ -18,17 +18,22 @@ from server.test.releases import NO_REAL
 from server.test.testlib import equal
 
 
+def start_with_crash_points(cluster):
+    """Starts all members. Returns: the crash points of the first one, which must be ours."""
+    first, *others = cluster.members
+    points = CrashPoints(f"{cluster.dir}/points")
+    with mock.patch.dict(os.environ, points.env), mock.patch.dict(PROGRAMS, ours=simulated.ETCD):
+        first.start(others=others)
+    for member in others:
+        member.start(others=cluster.members)
+    cluster.settle()
+    return points
+
+
 def check_hand_over(real):
     with Cluster(("ours", real, real), begins=False) as c:
         ours, *followers = c.members
-        points = CrashPoints(f"{c.dir}/points")
-        with (
-            mock.patch.dict(os.environ, points.env),
-            mock.patch.dict(PROGRAMS, ours=simulated.ETCD),
-        ):
-            for member in c.members:
-                member.start(others=c.members)
-        c.settle()
+        points = start_with_crash_points(c)
         lease = leases.grant(ours, 300)
 
         points.stall("raft_before_save", HANG)

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
-"""One member runs, but can't save or apply. The healthy members must provide each service, also to
-the clients of the sick one.
+"""One member runs, but can't save or apply. The healthy members must provide each service.
+
+The sick member has two clients. One has all endpoints, and must move if the disk is full. The local
+one has only that member's endpoint, as kubeadm's apiserver has. A stall must not disconnect it.
 
     python3 -B -m server.test.replication.sick_member_test [NAME...]
     python3 -B -m server.test.replication.sick_member_test --table PROGRAM
@@ -34,6 +36,7 @@ from server.test.testlib import equal, slow, thorough
 # Documentation/cluster.md promises this time. An election timeout is a second.
 RECOVERY_SECONDS = 5
 EXPIRY_SECONDS = services.TTL_SECONDS + 2  # a new leader starts the TTL anew, and adds a timeout
+REQUEST_SECONDS = 7  # then the server answers that a write has timed out
 PEERS_ACTIVE_SECONDS = 6  # a change of members needs connections of this age
 CATCH_UP_ENTRIES = 20
 OPTIONS = Options(snapshot_count=5, catchup_entries=CATCH_UP_ENTRIES)
@@ -128,6 +131,11 @@ class Case(NamedTuple):
     voters: int
     has_learner: bool = False  # it needs a snapshot, and its promotion counts as a change
 
+    @property
+    def may_close(self):
+        """A full member closes its client ports if the others are a majority."""
+        return self.fault.startswith("full") and self.voters + self.has_learner > 2
+
 
 CASES = [
     Case(*fields)
@@ -148,6 +156,7 @@ def lost_in(case):
         learner_id = scenario.add_spare(scenario.leader, learns=True)
         scenario.compact_log()
     clients = {member: FailoverClient(member, voters) for member in voters}
+    local = FailoverClient(sick, [sick])
     scenario.start_clients(healthy)
     scenario.begin(case.fault, sick)
     if case.has_learner:
@@ -166,13 +175,19 @@ def lost_in(case):
     lost |= of_sick_client(clients[sick].lost_services(scenario.clients, healthy[0]))
     if not scenario.keeps_lease():
         lost.add("lease")
+    if local.watch_streams > 1 and not case.may_close:
+        lost.add("local:connection")
+    if case.fault == "slow":
+        time.sleep(inject.VERY_SLOW_TIMEOUTS)  # a sync that has begun stays slow
+    if not local.gets_event(sick):
+        lost.add("local:recovery")
     assert scenario.hand_overs() <= 1
     return lost
 
 
 def may_lose(case):
-    """With two voters, the healthy one is no majority. So the sick one keeps its client."""
-    if case.voters > 2:
+    """A client waits at a member that stays open. Of two voters, the healthy one is no majority."""
+    if case.may_close and case.voters > 2:
         return set()
     writing = {"write", "watch", "expiry", "change"}
     if case.fault == "full":  # the WAL has preallocated space
@@ -182,9 +197,15 @@ def may_lose(case):
         return lost
     if case.fault == "apply":
         return of_sick_client({*writing, "read", "renewal"})
-    if case.fault == "slow":  # a read can wait for a sync
-        return writing | of_sick_client({*writing, "read"})
-    return writing | of_sick_client(writing)
+
+    lost = of_sick_client(writing)
+    if case.voters == 2:
+        lost |= writing
+    if case.voters > 2 or case.fault == "slow":  # a read waits until all commits are saved
+        lost |= of_sick_client({"read"})
+    if case == Case("slow", "leader", 2, has_learner=True):
+        lost |= of_sick_client({"renewal"})  # a leader renews in such a read
+    return lost
 
 
 def check(cases):
@@ -221,6 +242,36 @@ def test_a_leader_that_does_not_apply_transfers_leadership():
 @thorough("it takes eighty clusters")
 def test_each_case():
     check(CASES)
+
+
+# --- one slow sync --------------------------------------------------------------------------------
+
+
+def expect_only_a_pause(role, seconds):
+    """The local client keeps its lease and its watch, and has each service right after the sync."""
+    scenario = Scenario(3)
+    sick = scenario.leader if role == "leader" else scenario.followers[0]
+    healthy = scenario.followers[1]
+    local = FailoverClient(sick, [sick])
+    with ThreadPoolExecutor(1) as pool, inject.hung_disk(scenario.cluster, sick):
+        put = pool.submit(sick.try_to_ask, "/v3/kv/put", services.KEY, seconds + 1)
+        time.sleep(seconds)
+    assert put.result() or seconds > REQUEST_SECONDS
+
+    equal(set(), local.lost_services(scenario.clients, healthy))
+    equal(1, local.watch_streams)
+    assert "grantedTTL" in healthy.ask("/v3/lease/timetolive", {"ID": local.lease})
+
+
+@simulated.test
+def test_a_slow_sync_is_only_a_pause():
+    expect_only_a_pause("follower", 3)
+
+
+@slow
+@simulated.test_each(("follower", 1), ("follower", 8), ("leader", 1), ("leader", 3), ("leader", 8))
+def test_other_slow_syncs_are_only_pauses(case):
+    expect_only_a_pause(*case)
 
 
 # --- the proof ------------------------------------------------------------------------------------

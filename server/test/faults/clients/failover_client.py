@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A client that has all endpoints. Like etcd's, it leaves a member only if its connection ends."""
+"""A client with a list of endpoints. Like etcd's, it moves only if its connection ends."""
 
 import contextlib
 import itertools
@@ -25,7 +25,7 @@ class FailoverClient:
     def __init__(self, home: Member, members: list[Member]) -> None:
         self.endpoints = [home, *(member for member in members if member is not home)]
         self.member = home  # of the watch; all other requests go there, too
-        self.ended_streams = 0
+        self.watch_streams = 0
         granted = home.ask("/v3/lease/grant", {"TTL": TTL_SECONDS})
         self.lease = granted["ID"]
         self.renewed_at = time.monotonic()
@@ -41,11 +41,11 @@ class FailoverClient:
                 WebSocket(PORT, path, "", address, NO_TIMEOUT_SECONDS) as stream,
             ):
                 use(member, stream)
-            self.ended_streams += 1
             time.sleep(RECONNECT_SECONDS)
 
     def watch(self, member: Member, stream: WebSocket) -> None:
         self.member = member
+        self.watch_streams += 1
         request: Message = {**services.KEY, "start_revision": self.revision + 1}
         stream.send(json.dumps({"create_request": request}))
         while True:
