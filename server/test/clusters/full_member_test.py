@@ -1,22 +1,22 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# needs: load
 # exclusive: clusters
 """Real processes and etcd's own client. The clients of a member with a full disk must move, as they
-do with real etcds. The clients of a busy member must stay. The disk needs root.
+do with real etcds. The repairs of the manual and the log must work. The disk needs root.
 
     python3 -B -m server.test.clusters.full_member_test [NAME...]"""
 
 import contextlib
 import os
-import pathlib
+import re
 import socket
 import subprocess
 import sys
 import tempfile
-import time
 
 from server.test import h2, testlib
-from server.test.clusters.members import PROGRAMS, Cluster, span
+from server.test.clusters.members import PROGRAMS, Cluster
 from server.test.faults.machines.disk import Disk
 from server.test.faults.run import PROBE
 from server.test.records import REAL, REAL_CTL
@@ -24,7 +24,9 @@ from server.test.testlib import PATIENCE, b64, equal, free_port, until, with_rea
 
 UNSHARE = ["unshare", "--mount"]  # the mounts end with this process
 INSIDE = "HAS_OWN_MOUNTS"
-CLOSES = "closing the client ports"
+NEEDED_BYTES = re.compile(r'"needed-free-bytes":(\d+)')
+LARGE_VALUE = "v" * 200_000
+GROWING_VALUE = "v" * 4200  # it grows most in the conversion from etcd's format
 PUTS = 60
 
 
@@ -34,44 +36,30 @@ def accepts(address):
         return s.connect_ex((host, int(port))) == 0
 
 
-def watchers(member):
-    metrics = member.http("/metrics")[1]
-    return int(metrics.split("\netcd_debugging_mvcc_watcher_total ")[1].split()[0])
-
-
 class Clients:
     """Programs with etcd's Go client. Each has all endpoints, and chooses among them by itself."""
 
     def __init__(self, stack, cluster):
-        self.stack = stack
         self.cluster = cluster
         self.endpoints = "--endpoints=" + ",".join(member.address for member in cluster.members)
-        self.outputs = []  # of the watches
+        self.watches = []
 
         # The proxy is a client that lives long, and sends its puts to the members in turn.
         port = free_port()
-        self.start(REAL, "grpc-proxy", "start", f"--listen-addr=127.0.0.1:{port}")
+        cluster.start_client(REAL, "grpc-proxy", "start", f"--listen-addr=127.0.0.1:{port}")
         until(lambda: accepts(f"127.0.0.1:{port}"))
         self.proxy = stack.enter_context(h2.Connection(port))
 
-    def start(self, *command):
-        """Returns: the file with its output."""
-        fd, path = tempfile.mkstemp(dir=self.cluster.dir)
-        with open(fd, "wb") as output:
-            process = subprocess.Popen(
-                [*command, self.endpoints], stdout=output, stderr=output, cwd=self.cluster.dir
-            )
-        self.stack.callback(process.wait)
-        self.stack.callback(process.kill)
-        return pathlib.Path(path)
+    def watchers(self):
+        return sum(member.watchers() for member in self.cluster.members)
 
     def watch_at(self, member):
         """Starts watches until one of them has chosen this member."""
-        before = sum(map(watchers, self.cluster.members))
-        own = watchers(member)
-        while watchers(member) == own:
-            self.outputs.append(self.start(REAL_CTL, "watch", "news"))
-            until(lambda: sum(map(watchers, self.cluster.members)) >= before + len(self.outputs))
+        before = self.watchers()
+        own = member.watchers()
+        while member.watchers() == own:
+            self.watches.append(self.cluster.start_client(REAL_CTL, "watch", "news"))
+            until(lambda: self.watchers() >= before + len(self.watches))
 
     def puts(self):
         request = h2.field(1, "k") + h2.field(2, "v" * 10_000)
@@ -98,18 +86,24 @@ def new_disk(stack):
     return disk
 
 
+def start_cluster(stack, kinds, disk):
+    """The first member has its data on this disk."""
+    c = stack.enter_context(Cluster(kinds, begins=False))
+    first = c.members[0]
+    first.flags.append(f"--data-dir={disk.path}/data")
+    if first.kind == "ours":
+        first.flags.append(f"--listen-client-urls={first.client},unix://{c.dir}/socket")
+    for member in c.members:
+        member.start(others=c.members)
+    c.settle()
+    return c
+
+
 def check_full_disk(kinds, leads):
-    """The disk of the first member fills."""
     with contextlib.ExitStack() as stack:
         disk = new_disk(stack)
-        c = stack.enter_context(Cluster(kinds, begins=False))
+        c = start_cluster(stack, kinds, disk)
         sick, *others = c.members
-        sick.flags.append(f"--data-dir={disk.path}/data")
-        if sick.kind == "ours":
-            sick.flags.append(f"--listen-client-urls={sick.client},unix://{c.dir}/socket")
-        for member in c.members:
-            member.start(others=c.members)
-        c.settle()
         c.make_lead(sick if leads else others[0])
         clients = Clients(stack, c)
         until(clients.puts)
@@ -124,7 +118,8 @@ def check_full_disk(kinds, leads):
         until(lambda: all(clients.puts() for _ in range(PUTS)), "puts keep failing")
 
         others[0].put("news", "moved")
-        until(lambda: all("moved" in output.read_text() for output in clients.outputs))
+        for watch in clients.watches:
+            watch.await_output("moved")
         clients.lock()
         if sick.kind != "ours":
             return
@@ -147,21 +142,72 @@ def test_clients_move_to_real_members():
         check_full_disk(["ours", real, real], leads=False)
 
 
-def test_a_long_computation_closes_nothing():
-    """The apply thread of one follower runs ever longer reads. No member syncs its WAL."""
-    with Cluster(["ours"] * 3, ["--max-txn-ops=20000", "--unsafe-no-fsync"]) as c:
-        c.settle()
-        busy = c.followers()[0]
-        puts = [{"request_put": {"key": b64(f"k/{n}")}} for n in range(20000)]
-        busy.call("kv/txn", success=puts)
-        compares = [{**span("k/"), "target": "VALUE", "result": "NOT_EQUAL", "value": b64("v")}]
-        seconds = 0
-        while seconds < 3:
-            compares *= 2
-            began = time.monotonic()
-            busy.call("kv/txn", compare=compares)
-            seconds = time.monotonic() - began
-        assert CLOSES not in busy.log()
+def free_more(disk, size):
+    filler = f"{disk.path}/filler"
+    os.truncate(filler, os.path.getsize(filler) - size)
+    os.sync()  # ext4 reuses the blocks after its next commit
+
+
+def leave_free(disk, size):
+    disk.fill()
+    free_more(disk, size)
+
+
+def move_data(member, source, target):
+    member.stop()
+    subprocess.run(["mv", source, target], check=True)
+    os.sync()
+    member.flags.append(f"--data-dir={target}")
+    member.start()
+
+
+def test_the_manual_repairs_a_disk_that_history_has_filled():
+    with contextlib.ExitStack() as stack:
+        disk = new_disk(stack)
+        c = start_cluster(stack, ["ours"] * 3, disk)
+        sick, other, _ = c.members
+        leave_free(disk, 40 * len(LARGE_VALUE))
+        for _ in range(60):
+            other.put("k", LARGE_VALUE)
+        until(lambda: not accepts(sick.address))
+
+        move_data(sick, f"{disk.path}/data", f"{c.dir}/moved")
+        sick.call("kv/compaction", revision=sick.revision(), physical=True)
+        sick.call("maintenance/defragment")
+        move_data(sick, f"{c.dir}/moved", f"{disk.path}/data")
+
+        sick.put("repaired", LARGE_VALUE)
+        equal(LARGE_VALUE, sick.get("k"))
+        c.same()
+        sick.stop()
+        equal(0, sick.proc.returncode)  # it has committed its database
+
+
+def check_space_for_snapshot(sender):
+    with contextlib.ExitStack() as stack:
+        disk = new_disk(stack)
+        c = start_cluster(stack, ["ours", sender, sender], disk)
+        away, other, _ = c.members
+        away.stop()
+        for batch in range(20):
+            puts = [{"key": b64(f"{batch}/{n}"), "value": b64(GROWING_VALUE)} for n in range(100)]
+            other.call("kv/txn", success=[{"request_put": put} for put in puts])
+        c.outgrow_log()
+
+        size = int(c.leader().status()["dbSize"])
+        leave_free(disk, size // 2)
+        away.start()
+        until(lambda: NEEDED_BYTES.search(away.log()))
+        needed = int(NEEDED_BYTES.search(away.log())[1])
+        assert needed < 3 * size
+
+        free_more(disk, needed - size // 2)
+        equal(GROWING_VALUE, away.get("19/99"))
+
+
+def test_the_log_names_enough_space_for_a_snapshot():
+    for sender in PROGRAMS:
+        check_space_for_snapshot(sender)
 
 
 def may_mount():

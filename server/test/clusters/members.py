@@ -7,13 +7,14 @@ import functools
 import http.client
 import json
 import os
+import pathlib
 import re
 import shutil
 import signal
 import subprocess
 import tempfile
 import time
-from typing import Any, Callable, Sequence
+from typing import Any, Callable, NamedTuple, Sequence
 
 from server.test import http1, releases, testlib
 from server.test.clusters.links import Links
@@ -226,6 +227,10 @@ class Member:
     def status(self) -> Any:
         return self.call("maintenance/status")
 
+    def watchers(self) -> int:
+        metrics = self.http("/metrics")[1]
+        return int(metrics.split("\netcd_debugging_mvcc_watcher_total ")[1].split()[0])
+
     def member_list(self) -> list[Any]:
         return self.call("cluster/member/list")["members"]
 
@@ -259,6 +264,18 @@ def span(key: str) -> dict[str, Any]:
     return fields
 
 
+class Client(NamedTuple):
+    process: subprocess.Popen[bytes]
+    log: pathlib.Path
+
+    def output(self) -> str:
+        return self.log.read_text()
+
+    def await_output(self, wanted: str) -> None:
+        until(lambda: self.process.poll() is not None or wanted in self.output())
+        assert wanted in self.output(), f"{self.process.args!r} has ended:\n{self.output()}"
+
+
 class Cluster:
     """Members a, b and c of these kinds, of which the first kind leads; a context manager."""
 
@@ -280,6 +297,7 @@ class Cluster:
         self.token = os.path.basename(self.dir)
         self.members = [Member(self, name, kind) for name, kind in zip("abc", kinds, strict=False)]
         self.gone: list[Member] = []
+        self.clients: list[Client] = []
         self.who: Headers = {}  # the token for all requests
 
         if links:
@@ -293,6 +311,9 @@ class Cluster:
         return self
 
     def __exit__(self, *exc: Any) -> None:
+        for client in self.clients:
+            client.process.kill()
+            client.process.wait()
         for member in self.members + self.gone:
             member.kill()
         if self.links:
@@ -309,6 +330,15 @@ class Cluster:
             report = testlib.SANITIZER.search(log)
             if report:
                 raise AssertionError(log[report.start() :][:6000])
+
+    def start_client(self, *command: str) -> Client:
+        """Starts a program that ends with the cluster, and gives it all endpoints."""
+        endpoints = "--endpoints=" + ",".join(member.address for member in self.members)
+        fd, path = tempfile.mkstemp(".log", "client-", self.dir)
+        with open(fd, "wb") as log:
+            process = subprocess.Popen([*command, endpoints], stdout=log, stderr=log, cwd=self.dir)
+        self.clients.append(Client(process, pathlib.Path(path)))
+        return self.clients[-1]
 
     def keep_logs(self) -> None:
         def all_but_logs(_: str, names: list[str]) -> list[str]:
