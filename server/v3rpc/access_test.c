@@ -254,7 +254,7 @@ TEST(access_that_a_watch_keeps)
 	teardown();
 }
 
-/* Enabling auth cancels the watches that were opened without a token. */
+/* Enabling auth ends the streams that were opened without a token, before their next event. */
 TEST(access_of_a_watch_without_a_token)
 {
 	setup(NULL);
@@ -264,6 +264,7 @@ TEST(access_of_a_watch_without_a_token)
 	make_users();
 	ask_as_root("Put", "{`key`:'r'}");
 	EXPECT(strstr(client_read(c), "user name is empty"));
+	EXPECT(c->ended);
 	client_close(c);
 	teardown();
 }
