@@ -8,8 +8,11 @@
 #	requirements.sh --path       prints the PATH in which the lab finds its tools. The checks use it, too.
 #	requirements.sh --c-path     prints it without looking for Python, which may start slowly
 #	requirements.sh --packages   prints the folder into which build.sh unpacks packages for a user without root
+#	requirements.sh --for-make [CHECK...]
+#	                             prints all of that in three words: packages=FOLDER path=PATH refusal=LINE
 
 cache=${XDG_CACHE_HOME:-${HOME:-}/.cache}/raftlab
+has_looked_for_python=
 
 answer() {
 	printf '%s\n' "$1"
@@ -103,6 +106,8 @@ newer_python() (
 
 # If python3 is too old, a link to a newer one hides it. If there is no newer one, $old_python is the old version.
 add_python_to_path() {
+	[ -z "$has_looked_for_python" ] || return 0
+	has_looked_for_python=yes
 	old_python=
 	version=$(python3 -V 2>/dev/null)
 	case $version in
@@ -117,6 +122,18 @@ add_python_to_path() {
 	old_python=
 }
 
+check() {
+	check_linux
+	for what; do
+		"check_$what"
+	done
+}
+
+# make splits text at white space, so this escapes it as a URL does.
+print_words() {
+	printf '%s\n' "$@" | LC_ALL=C sed 's/%/%25/g; s/ /%20/g; s/	/%09/g'
+}
+
 find_packages
 [ "${1:-}" != --packages ] || answer "$packages"
 add_packages_to_path
@@ -126,9 +143,11 @@ case ${1:-} in
 	add_python_to_path
 	answer "$PATH"
 	;;
+--for-make)
+	shift
+	add_python_to_path
+	refusal=$([ $# = 0 ] || check "$@")
+	print_words "packages=$packages" "path=$PATH" "refusal=$refusal"
+	;;
+*) check "$@" ;;
 esac
-
-check_linux
-for what; do
-	"check_$what"
-done

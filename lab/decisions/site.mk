@@ -1,16 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# The courses that share this folder, in the lab's web page (lab/pages/site/site.mk). page/build.py compiles again only if a
-# source has changed.
+# The courses that share this folder, in the lab's web site (lab/pages/site/site.mk).
+
 WITH_RULES := $(patsubst lab/courses/%/hooks.h,%,$(wildcard lab/courses/*/hooks.h))
 
-$(WITH_RULES:%=$(SITE_O)/%_checker.o): $(SITE_O)/%_checker.o: \
-		$(filter %.c %.h,$(wildcard raft/* raft/*/* lab/*/* lab/sim/search/* lab/decisions/*/*)) \
-		$(filter %.c %.h %.inc %.py,$(wildcard lab/decisions/* $(WITH_RULES:%=lab/courses/%/*)))
+# A checker uses only some of these files. page/build.py compiles only if one of those has changed.
+RULES_OWN    := $(wildcard lab/decisions/* $(WITH_RULES:%=lab/courses/%/*))
+RULES_SHARED := $(wildcard raft/* raft/*/* lab/*/* lab/sim/search/* lab/decisions/*/*)
+RULES_INPUTS := $(filter %.c %.h,$(RULES_SHARED)) $(filter %.c %.h %.inc %.py,$(RULES_OWN))
+
+$(WITH_RULES:%=$(SITE_O)/%_checker.o): $(SITE_O)/%_checker.o: $(RULES_INPUTS)
 	@mkdir -p $(@D)
-	$(call say,CLANG,$@)python3 -B -m lab.decisions.page.build $* $@ $(SITE_CC) -O2
+	$(call say,CLANG)python3 -B -m lab.decisions.page.build $* $@ $(SITE_CC) -O2
+
 $(WITH_RULES:%=$(BUILD)/site/%.o): $(BUILD)/site/%.o: $(SITE_O)/%_checker.o $(SITE_SYSTEM)
-	$(call say,LINK,$@)wasm-ld -r -o $@ $^
+	$(SITE_COMBINE) -o $@ $^
 
 # The guard stays separate, because joining it to other objects would lose its exports.
 SITE_GUARDS := $(WITH_RULES:%=$(BUILD)/site/%.host.o)

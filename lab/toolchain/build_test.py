@@ -149,6 +149,26 @@ class Flags(Case):
         self.assertIn("warning", self.make(self.object, warns))
 
 
+class Targets(Case):
+    def test_check_sim_server_builds_what_it_needs(self):
+        plan = self.make("-n", "check-sim-server", "ARGS=name")
+        for name in ("libsimulation.so", "points/bin/etcd", "points/bin/raftstore"):
+            self.assertIn(f" -o {self.build}/{name} ", plan)
+
+    def test_continue_ignores_the_case(self):
+        for word, flags in (("OFF", []), ("Yes", ["--continue"]), ("NEVER", ["--forget"])):
+            plan = self.make("-n", "test", f"CONTINUE={word}")
+            self.assertEqual(flags, re.findall("--continue|--forget", plan), word)
+        self.assertIn("CONTINUE is 1, 0", self.make("-n", "test", "CONTINUE=nver", status=2))
+
+    def test_recipes_get_an_odd_path_unchanged(self):
+        odd = f"{self.folder}/Zoë's  #1,\t100%20"
+        path = f"{odd}:{os.environ['PATH']}"
+        rule = "show: ; @printenv PATH RAFTLAB_PACKAGES"
+        output = self.make("-s", "--eval", rule, "show", PATH=path, RAFTLAB_PACKAGES=odd)
+        self.assertEqual(f"{path}:{odd}/root/launchers\n{odd}\n", output)
+
+
 class Help(Case):
     def test_the_usual_targets_fit_one_screen(self):
         usual = self.make("-s", "help")
@@ -161,7 +181,7 @@ class Help(Case):
 
     def test_it_fits_and_names_the_lab(self):
         output = self.make("-s", "help-all")
-        self.assertEqual([], [line for line in output.splitlines() if len(line) > 100])
+        self.assertEqual([], [line for line in output.splitlines() if len(line) > 80])
         self.assertIn("\n  ./raftLab_test.sh  ", output)
         is_teachers_tree = not (TOP / "lab/HANDOUT").exists()
         for word in ("./raftLab_test.sh start", "\n  handout "):
@@ -174,6 +194,7 @@ class Help(Case):
         makefiles = "".join(path.read_text(encoding="utf-8") for path in TOP.glob("lab/**/*.mk"))
         refused = {"handout", "deb", "test-all"}
         refused.update(re.findall(r'"([\w-]+): this is a handout', makefiles))
+        refused.update(re.findall(r"([\w-]+):\n\t@\$\(call in_handout", makefiles))
         self.assertEqual(set(), refused & listed)
         self.assertNotRegex(output, r"COURSE=|\.sh start|bench-|fuzz|\n  install")
 

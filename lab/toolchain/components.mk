@@ -34,5 +34,5 @@ sources.tester-needs := lab/labkit/language.c lab/process/% raft/memory.c raft/s
 	raft/simulation/network.c
 
 # $(call component,NAME): its C files.
-component = $(filter-out %_testing.c $(patsubst -%,%,$(filter -%,$(sources.$(1)))),\
-	$(call plain,$(filter %.c,$(call files,$(sources.$(1))))))
+component  = $(call library_files,$(filter %.c,$(call files,$(sources.$(1)),$(call exceptions,$(1)))))
+exceptions = %_testing.c $(patsubst -%,%,$(filter -%,$(sources.$(1))))
