@@ -22,6 +22,7 @@ from fnmatch import fnmatchcase
 
 import english
 import layers
+import makefiles
 import vocabulary
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
@@ -172,6 +173,11 @@ def check_typed(tally: Tally, files: list[str], untyped: set[str]) -> None:
         [path for path in new if not has_ts_check(path)],
         advice=f"add that line and JSDoc types; if the file has only moved, rename it in {UNTYPED}",
     )
+
+
+def check_makefiles(tally: Tally) -> None:
+    undefined = makefiles.undefined(files_of(makefiles.KINDS))
+    tally.check("the makefiles define their variables", undefined, advice=makefiles.ADVICE)
 
 
 # --- English --------------------------------------------------------------------------------
@@ -325,6 +331,7 @@ def lint(tally: Tally, named: list[str]) -> None:
         check_list(tally, LIST, old)
         check_list(tally, UNTYPED, untyped)
         check_english(tally)
+        check_makefiles(tally)
     wrong = layers.findings(named or sources())
     tally.check(
         "each file uses only its layer and lower ones", wrong, ".ci/layers.py", layers.ADVICE
