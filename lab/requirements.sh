@@ -5,7 +5,7 @@
 # the script prints one line and exits with 2. `c` and `python` accept a program that is not installed at all, because
 # the caller may install it. The others do not.
 #
-#	requirements.sh --path       prints the PATH in which the lab finds its tools. The checks use it, too.
+#	requirements.sh --path       prints the PATH in which the lab finds its tools. Checks may follow, and use it, too.
 #	requirements.sh --c-path     prints it without looking for Python, which may start slowly
 #	requirements.sh --packages   prints the folder into which build.sh unpacks packages for a user without root
 #	requirements.sh --for-make [CHECK...]
@@ -138,9 +138,10 @@ find_packages
 [ "${1:-}" != --packages ] || answer "$packages"
 add_packages_to_path
 case ${1:-} in
---c-path) answer "$PATH" ;;
---path)
-	add_python_to_path
+--c-path | --path)
+	[ "$1" = --c-path ] || add_python_to_path
+	shift
+	[ $# = 0 ] || check "$@"
 	answer "$PATH"
 	;;
 --for-make)

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# The components that the lab's programs are linked from, and their C files. make and components.py both read this table.
+# The components that the lab's programs are linked from, and their C files. make and components.py
+# both read this table.
 #
-# A line has make's patterns. "-PATTERN" leaves files out, and $(sources.NAME) repeats a line above. Tests, their helpers
-# and files with a main() belong to no component.
+# A line has make's patterns. "-PATTERN" leaves files out, and $(sources.NAME) repeats a line above.
+# Tests, their helpers and files with a main() belong to no component.
 
 sources.libraft    := raft/% -raft/test/%
 sources.runner     := raft/test/runner%
@@ -13,26 +14,31 @@ sources.labkit     := lab/labkit/% lab/process/%
 # The part of the kit that describes nodes and chooses between the student's text and the reference.
 sources.labkit-core := lab/labkit/language.c lab/labkit/mask.c lab/labkit/seen.c lab/labkit/text.c
 
-# A simulated cluster with its checks and random faults. The questions need only the nodes and their network.
+# A simulated cluster with its checks and random faults. The questions need only the nodes and their
+# network.
 sources.cluster      := lab/cluster/% lab/judge/% lab/sim/chaos/% -lab/judge/unchecked.c
 sources.bare-cluster := lab/cluster/% lab/judge/unchecked.c -lab/cluster/trace%
 
-# A cluster that plays plans, and is judged only by its harm (lab/sim/search/plan.h). Its runs can be recorded.
-sources.harm := lab/cluster/% lab/judge/harm.c lab/judge/unchecked.c lab/sim/search/plan% lab/labkit/language.c \
-	lab/labkit/seen.c lab/labkit/text.c lab/timeline/% -lab/timeline/page.c
+# A cluster that plays plans, and is judged only by its harm (lab/sim/search/plan.h). Its runs can
+# be recorded.
+sources.harm := lab/cluster/% lab/judge/harm.c lab/judge/unchecked.c lab/sim/search/plan% \
+	lab/labkit/language.c lab/labkit/seen.c lab/labkit/text.c lab/timeline/% \
+	-lab/timeline/page.c
 
-sources.libsim := $(sources.cluster) $(sources.labkit-core) lab/labkit/record.c lab/labkit/departure.c \
-	lab/process/% lab/sim/% lab/timeline/%
+sources.libsim := $(sources.cluster) $(sources.labkit-core) lab/labkit/record.c \
+	lab/labkit/departure.c lab/process/% lab/sim/% lab/timeline/%
 
-# The playground, and the parts of the simulator that need no operating system. In WebAssembly, exports.c replaces escape.c.
+# The playground, and the parts of the simulator that need no operating system. In WebAssembly,
+# exports.c replaces escape.c.
 sources.playground := lab/pages/playground/% lab/runs/missions/% -%/exports.c
-sources.wasm-sim   := $(sources.cluster) $(sources.labkit-core) lab/sim/faulty_steps.c lab/sim/schedule/live.c \
-	lab/sim/schedule/schedule.c lab/timeline/% -lab/timeline/page.c -lab/cluster/escape.c
+sources.wasm-sim   := $(sources.cluster) $(sources.labkit-core) lab/sim/faulty_steps.c \
+	lab/sim/schedule/live.c lab/sim/schedule/schedule.c lab/timeline/% -lab/timeline/page.c \
+	-lab/cluster/escape.c
 
 # The files outside of lab/tester/ that every tester needs. A course's course.txt may add more.
-sources.tester-needs := lab/labkit/language.c lab/process/% raft/memory.c raft/simulation/event_queue.c \
-	raft/simulation/network.c
+sources.tester-needs := lab/labkit/language.c lab/process/% raft/memory.c \
+	raft/simulation/event_queue.c raft/simulation/network.c
 
 # $(call component,NAME): its C files.
-component  = $(call library_files,$(filter %.c,$(call files,$(sources.$(1)),$(call exceptions,$(1)))))
-exceptions = %_testing.c $(patsubst -%,%,$(filter -%,$(sources.$(1))))
+component       = $(call library_files,$(filter %.c,$(call component_files,$(sources.$(1)))))
+component_files = $(call files,$(1),%_testing.c $(patsubst -%,%,$(filter -%,$(1))))
