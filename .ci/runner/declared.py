@@ -24,6 +24,8 @@ FIELDS = (
 )
 # A minimal Debian has these packages besides the essential ones.
 BASE = ("apt", "mawk")
+# `make test` installs none of these programs, but uses them if the user has them.
+OPTIONAL = ("gdb",)
 
 
 @dataclass
@@ -170,7 +172,7 @@ def make_path(folder: str, groups: list[str]) -> bool:
     node = users_node()  # optional: without it, tests of JavaScript are skipped
     if node:
         found["node"] = node
-    for name in chosen_by_user(groups):
+    for name in [*OPTIONAL, *chosen_by_user(groups)]:
         path = shutil.which(name)
         if path:
             found[name] = os.path.abspath(path)

@@ -18,6 +18,8 @@ import gc
 import os
 import re
 import shlex
+import shutil
+import subprocess
 import sys
 import textwrap
 import time
@@ -52,6 +54,18 @@ def slow(test: Any) -> Any:
 def skip(reason: str) -> NoReturn:
     """Ends a test that cannot run here. It counts as skipped, never as passed."""
     raise unittest.SkipTest(reason)
+
+
+def need_gdb() -> None:
+    """Skips the test unless gdb can run a program, and our scripts."""
+    if not shutil.which("gdb"):
+        skip("gdb is not installed (./build.sh --deps gdb)")
+    command = ["gdb", "-batch", "-nx", "-ex", "python gdb.execute('starti')", "/bin/sh"]
+    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, check=False)
+    if b"not supported in this copy" in done.stderr:
+        skip("this gdb has no Python")
+    if done.returncode:
+        skip("this machine does not let gdb trace a program")
 
 
 class FunctionTest(unittest.FunctionTestCase):
