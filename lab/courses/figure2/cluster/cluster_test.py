@@ -239,6 +239,7 @@ class Clusters(InFolder):
                 console.process.send_signal(number)
                 self.assertEqual([], left_of(str(folder)))
 
+    @suite.thorough("it needs a real etcd")
     def test_the_answers_are_those_of_etcd(self):
         if not shutil.which("etcd"):
             suite.skip("no etcd is installed")
