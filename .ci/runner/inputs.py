@@ -126,21 +126,17 @@ class Inputs:
         named = [word for word in (suite.area, *suite.reads) if word in areas.AREAS]
         wanted = {""}.union(*map(areas.with_lower, named))
         paths = tuple(word for word in suite.reads if word not in areas.AREAS)
-        if "tree" in wanted and "manual" in named:
-            return self.files
-        if "tree" in wanted:
-            return [
-                file
-                for file in self.files
-                if not areas.is_prose(file.path) or file.path.startswith(paths)
-            ]
 
-        found = []
-        for file in self.files:
-            is_in_area = areas.area_of(file.path) in wanted and not self.is_private(file.path)
-            if is_in_area or file.path.startswith(paths):
-                found.append(file)
-        return found
+        def is_input(path: str) -> bool:
+            if path.startswith(paths):
+                return True
+            if path == areas.CHANGELOG:
+                return False
+            if "tree" in wanted:
+                return "manual" in named or not areas.is_prose(path)
+            return areas.area_of(path) in wanted and not self.is_private(path)
+
+        return [file for file in self.files if is_input(file.path)]
 
     def digest(self, suite: Suite) -> str:
         found = hashlib.sha256(repr((suite.name, suite.command, self.shared)).encode())

@@ -29,7 +29,7 @@ class OldLinks(unittest.TestCase):
             released = anchors(repository.run("show", f"{LAST_RELEASE}:{page}"))
             current = anchors((suite.TOP / page).read_text(encoding="utf-8"))
             lost += [f"{page}#{anchor}" for anchor in sorted(released - current)]
-        self.assertFalse(lost, "add these anchors at the end of their pages")
+        self.assertFalse(lost, "add these anchors to the sections that replace them")
 
 
 if __name__ == "__main__":
