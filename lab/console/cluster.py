@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Three members and their events. A subclass knows the server's flags and its log."""
+"""The members and their events. A subclass knows the server's flags and its log."""
 
 import abc
 import signal
 import subprocess
 import time
+from collections.abc import Sequence
 
 from lab.console.member import Member
 from lab.console.terminal import Terminal
@@ -32,6 +33,7 @@ TURNING_EVENTS = ("leads", "starts", "ended", "is-paused", "is-running", "is-cut
 
 class Cluster(abc.ABC):
     quits_after_input = False  # whether Ctrl-D, or the end of piped commands, means `quit`
+    can_cut = False  # whether the prompt has `cut` and `heal`
     help = "help"  # the message that lists the commands
     lists_commands_later = False  # whether the subclass shows that message when it is ready
 
@@ -40,6 +42,7 @@ class Cluster(abc.ABC):
         self.terminal = terminal
         self.leaders: dict[Member, int] = {}  # with their terms, until they step down or end
         self.shown: set[tuple[Member, str]] = set()  # repeated events since the last turning one
+        self.cut_off: set[Member] = set()
 
     @abc.abstractmethod
     def introduce(self) -> None:
@@ -80,16 +83,33 @@ class Cluster(abc.ABC):
 
     def connected(self) -> list[Member]:
         """The active members that can reach each other."""
-        return self.active()
+        return [member for member in self.active() if member not in self.cut_off]
 
-    def has_majority(self) -> bool:
-        return len(self.connected()) > len(self.members) // 2
+    def main_group(self) -> list[Member]:
+        """The Raft group that a command without a name applies to."""
+        return self.members
 
-    def leader(self) -> Member | None:
+    def has_majority(self, group: Sequence[Member] = ()) -> bool:
+        group = group or self.main_group()
+        connected = set(group).intersection(self.connected())
+        return len(connected) > len(group) // 2
+
+    def leader(self, group: Sequence[Member] = ()) -> Member | None:
         """The leader with the highest term. It may be paused."""
-        if not self.leaders:
+        group = group or self.main_group()
+        leaders = [member for member in self.leaders if member in group]
+        if not leaders:
             return None
-        return max(self.leaders, key=lambda member: self.leaders[member])
+        return max(leaders, key=lambda member: self.leaders[member])
+
+    def cut(self, member: Member) -> None:
+        """Raises OSError."""
+        member.cut_file.touch()
+        self.cut_off.add(member)
+
+    def heal(self, member: Member) -> None:
+        member.cut_file.unlink(missing_ok=True)
+        self.cut_off.discard(member)
 
     def start(self, member: Member) -> None:
         self.launch(member)

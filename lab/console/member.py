@@ -22,6 +22,7 @@ class Member:
         self.peer = f"http://127.0.0.1:{port + 1}"
         self.data = folder / name
         self.log = folder / f"{name}.log"
+        self.cut_file = folder / f"{name}.cut"  # it exists while the member is cut off
         self.read = self.log.stat().st_size if self.log.exists() else 0  # an offset in the log
         self.rest = b""  # an incomplete last line
         self.process: subprocess.Popen[bytes] | None = None

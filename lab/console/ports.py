@@ -8,12 +8,9 @@ import socket
 import sys
 from collections.abc import Iterator
 
-from lab.console.member import NAMES
 from lab.console.terminal import Terminal
 
 DEFAULT_PORT = 2379
-PORT_COUNT = 2 * len(NAMES)  # each member has one for clients and one for peers
-FIRST_PORTS = range(1, 65537 - PORT_COUNT)
 
 
 def is_free(port: int) -> bool:
@@ -38,9 +35,12 @@ def reserve(port: int, locks: contextlib.ExitStack) -> bool:
 
 
 @contextlib.contextmanager
-def reserved_ports(folder: pathlib.Path, wanted: int | str, terminal: Terminal) -> Iterator[int]:
-    """The first of six ports. In order of preference: the ports of the existing data, the requested
-    ports, etcd's default ports, any free ports."""
+def reserved_ports(
+    folder: pathlib.Path, wanted: int | str, count: int, terminal: Terminal
+) -> Iterator[int]:
+    """The first of `count` ports. In order of preference: the ports of the existing data, the
+    requested ports, etcd's default ports, any free ports."""
+    first_ports = range(1, 65537 - count)
     kept = folder / "port"
     known = str(wanted or "")
     if kept.exists():
@@ -48,15 +48,15 @@ def reserved_ports(folder: pathlib.Path, wanted: int | str, terminal: Terminal) 
     if not known:
         # Clusters that start at the same time begin their search at different ports.
         lowest = 20000 + os.getpid() % 10000
-        candidates = [DEFAULT_PORT, *range(lowest, 32000, PORT_COUNT)]
-    elif known.isdecimal() and int(known) in FIRST_PORTS:
+        candidates = [DEFAULT_PORT, *range(lowest, 32000, count)]
+    elif known.isdecimal() and int(known) in first_ports:
         candidates = [int(known)]
     else:
-        sys.exit(terminal.text("bad-port", known, FIRST_PORTS[-1]))
+        sys.exit(terminal.text("bad-port", known, first_ports[-1]))
 
     for port in candidates:
         with contextlib.ExitStack() as locks:
-            for each in range(port, port + PORT_COUNT):
+            for each in range(port, port + count):
                 if not reserve(each, locks):
                     break
             else:
@@ -65,4 +65,4 @@ def reserved_ports(folder: pathlib.Path, wanted: int | str, terminal: Terminal) 
                 return
         if known:
             sys.exit(terminal.text("port-taken", each))
-    sys.exit(terminal.text("no-ports"))
+    sys.exit(terminal.text("no-ports", count))

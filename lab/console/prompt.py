@@ -4,7 +4,7 @@
 import shlex
 import signal
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from lab.base.layout import pad, pad_left, visible
@@ -50,6 +50,10 @@ class Prompt:
         elif word in CONTROLS and len(args) <= 1:
             for member in self.choose_members(word, *args):
                 self.control(member, word)
+        elif word == "cut" and self.cluster.can_cut and len(args) <= 1:
+            self.cut(*args)
+        elif word == "heal" and self.cluster.can_cut and len(args) <= 1:
+            self.heal(*args)
         else:
             self.terminal.say(self.cluster.help)
 
@@ -75,13 +79,17 @@ class Prompt:
         return status_row(member.name, self.terminal.text(state), "-", "-", "-")
 
     def status(self) -> None:
-        with ThreadPoolExecutor() as pool:
-            rows = list(pool.map(self.row_of, self.cluster.members))
+        self.terminal.write_line()
+        self.show_table(self.cluster.members)
 
-        heading = status_row(*self.terminal.text("heading").split(","))
-        self.terminal.write_line("\n" + heading)
-        for member, row in zip(self.cluster.members, rows, strict=True):
-            self.terminal.write_line(self.terminal.paint(row, member.name))
+    def show_table(self, members: list[Member]) -> None:
+        with ThreadPoolExecutor() as pool:
+            rows = list(pool.map(self.row_of, members))
+
+        self.terminal.write_line(status_row(*self.terminal.text("heading").split(",")))
+        for member, row in zip(members, rows, strict=True):
+            note = "  " + self.terminal.text("cut-off") if member in self.cluster.cut_off else ""
+            self.terminal.write_line(self.terminal.paint(row + note, member.name))
         self.terminal.write_line()
 
     def choose_members(self, command: str, name: str = "") -> list[Member]:
@@ -94,6 +102,9 @@ class Prompt:
         elif command in ("restart", "resume"):
             chosen = [member for member in members if not member.is_active()]
             reason = "all-up"
+        elif command == "heal":
+            chosen = [member for member in members if member in self.cluster.cut_off]
+            reason = "none-cut"
         elif command == "request":
             candidates = self.cluster.connected() or self.cluster.active()
             chosen = [leader] if leader and leader in candidates else candidates[:1]
@@ -128,9 +139,23 @@ class Prompt:
             member.signal(signal.SIGSTOP if member.paused else signal.SIGCONT)
             self.show_state(member)
 
-    def is_election_over(self) -> bool:
+    def cut(self, name: str = "") -> None:
+        for member in self.choose_members("cut", name):
+            try:
+                self.cluster.cut(member)
+            except OSError as error:
+                self.terminal.say("bad-folder", member.log.parent, error.strerror)
+                return
+            self.cluster.event(member, "is-cut", member.name)
+
+    def heal(self, name: str = "") -> None:
+        for member in self.choose_members("heal", name):
+            self.cluster.heal(member)
+            self.cluster.event(member, "is-healed")
+
+    def is_election_over(self, group: Sequence[Member] = ()) -> bool:
         cluster = self.cluster
-        return cluster.leader() in cluster.connected() or not cluster.has_majority()
+        return cluster.leader(group) in cluster.connected() or not cluster.has_majority(group)
 
     def request(self, key: str, value: str | None, name: str = "") -> None:
         cluster = self.cluster
@@ -146,8 +171,11 @@ class Prompt:
     def wait_for_answer(self, request: Request) -> None:
         self.wait_for(request.is_answered, TIMEOUT_SECONDS)
 
-    def send(self, member: Member, key: str, value: str | None) -> None:
+    def wait_for_port(self, member: Member) -> None:
         self.wait_for(lambda: member.listens() or not member.runs(), TIMEOUT_SECONDS)
+
+    def send(self, member: Member, key: str, value: str | None) -> None:
+        self.wait_for_port(member)
         try:
             request = Request("127.0.0.1", member.port, key, value)
         except OSError as error:

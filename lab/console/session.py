@@ -25,11 +25,11 @@ def interrupt(number: int, frame: object) -> None:
 
 
 @contextlib.contextmanager
-def members(
-    programs: list[str], data: str | None, wanted_port: int | str, terminal: Terminal
-) -> Iterator[list[Member]]:
-    """Members that have ports and a folder, which is temporary without `data`. A signal that ends
-    the program leaves the block."""
+def folder_and_ports(
+    data: str | None, wanted_port: int | str, count: int, terminal: Terminal
+) -> Iterator[tuple[pathlib.Path, int]]:
+    """A folder, which is temporary without `data`, and the first of `count` ports. A signal that
+    ends the program leaves the block."""
     for number in ENDS:
         signal.signal(number, interrupt)
     signal.signal(signal.SIGTTIN, signal.SIG_IGN)
@@ -40,9 +40,18 @@ def members(
         folder = pathlib.Path(os.path.expanduser(data)).absolute()
         try:
             folder.mkdir(parents=True, exist_ok=True)
-            port = stack.enter_context(reserved_ports(folder, wanted_port, terminal))
+            port = stack.enter_context(reserved_ports(folder, wanted_port, count, terminal))
         except OSError as error:
             sys.exit(terminal.text("bad-folder", folder, error.strerror))
+        yield folder, port
+
+
+@contextlib.contextmanager
+def members(
+    programs: list[str], data: str | None, wanted_port: int | str, terminal: Terminal
+) -> Iterator[list[Member]]:
+    """Three members, each with one port for clients and one for peers."""
+    with folder_and_ports(data, wanted_port, 2 * len(NAMES), terminal) as (folder, port):
         yield [Member(name, programs[i], port + 2 * i, folder) for i, name in enumerate(NAMES)]
 
 

@@ -18,6 +18,7 @@ class Terminal:
         self.lang = lang
         self.words = words
         self.coloured = sys.stdout.isatty() and "NO_COLOR" not in os.environ
+        self.colours = dict(COLOURS)  # a cluster with more members adds their names
         self.closed = False
         self.terminals = [fd for fd in (0, 1) if os.isatty(fd)]
         self.last_line = ""  # the prompt and the unfinished command, below all other output
@@ -31,7 +32,7 @@ class Terminal:
     def paint(self, text: str, colour: str) -> str:
         if not self.coloured or not colour:
             return text
-        begin = f"\x1b[{COLOURS[colour]}m"
+        begin = f"\x1b[{self.colours[colour]}m"
         end = "\x1b[0m"
         return begin + text.replace(end, end + begin) + end
 

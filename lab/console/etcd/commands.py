@@ -4,7 +4,6 @@ replication of each put."""
 
 import contextlib
 import http.client
-import pathlib
 import sys
 import time
 from functools import partial
@@ -27,6 +26,7 @@ VERSION_TIMEOUT_SECONDS = 3  # the first leader appends the version after one se
 class ReportingCluster(Cluster):
     """A cluster whose members can be cut off, and report what their Raft does."""
 
+    can_cut = True
     help = "help-etcd"
     has_steps = False  # whether this tree has the blanks r1 to r4
 
@@ -38,7 +38,7 @@ class ReportingCluster(Cluster):
         self.proxy = Proxy(members)
         self.reports = Reports(members)
         for member in members:
-            hold_file(member).unlink(missing_ok=True)
+            member.cut_file.unlink(missing_ok=True)
 
     def start(self, member: Member) -> None:
         super().start(member)
@@ -49,13 +49,13 @@ class ReportingCluster(Cluster):
         super().poll()
         self.reports.update()
 
-    def connected(self) -> list[Member]:
-        return [member for member in self.active() if member not in self.proxy.cut_off]
+    def cut(self, member: Member) -> None:
+        super().cut(member)
+        self.proxy.cut(member)
 
-
-def hold_file(member: Member) -> pathlib.Path:
-    """For --lab-hold-file. It exists while the member is cut off."""
-    return member.log.with_suffix(".cut")
+    def heal(self, member: Member) -> None:
+        self.proxy.heal(member)
+        super().heal(member)
 
 
 def knows_version(member: Member) -> bool:
@@ -72,11 +72,7 @@ class EtcdPrompt(Prompt):
     has_waited_for_setup = False
 
     def run(self, word: str, args: list[str]) -> None:
-        if word == "cut" and len(args) <= 1:
-            self.cut(*args)
-        elif word == "heal" and len(args) <= 1:
-            self.heal(*args)
-        elif word == "log" and not args:
+        if word == "log" and not args:
             self.log()
         elif word == "restart" and args[1:] == ["slow"]:
             for member in self.choose_members(word, args[0]):
@@ -108,39 +104,11 @@ class EtcdPrompt(Prompt):
             self.has_waited_for_setup = True
             self.wait_for(partial(knows_version, leader), VERSION_TIMEOUT_SECONDS)
 
-    # --- cut and heal ----------------------------------------------------------------------
-
     def cut(self, name: str = "") -> None:
         if not name or not self.has_waited_for_setup:
             self.wait_for(self.is_election_over, TIMEOUT_SECONDS)
         self.wait_for_setup()
-        for member in self.choose_members("cut", name):
-            try:
-                hold_file(member).touch()
-            except OSError as error:
-                self.terminal.say("bad-folder", member.log.parent, error.strerror)
-                return
-            self.cluster.proxy.cut(member)
-            self.cluster.event(member, "is-cut", member.name)
-
-    def heal(self, name: str = "") -> None:
-        cluster = self.cluster
-        if name:
-            members = self.choose_members("heal", name)
-        else:
-            members = [member for member in cluster.members if member in cluster.proxy.cut_off]
-        if not members and not name:
-            self.terminal.say("none-cut")
-        for member in members:
-            cluster.proxy.heal(member)
-            hold_file(member).unlink(missing_ok=True)
-            cluster.event(member, "is-healed")
-
-    def row_of(self, member: Member) -> str:
-        row = super().row_of(member)
-        if member in self.cluster.proxy.cut_off:
-            row += "  " + self.terminal.text("cut-off")
-        return row
+        super().cut(name)
 
     # --- log -------------------------------------------------------------------------------
 
