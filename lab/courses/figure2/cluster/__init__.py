@@ -7,7 +7,8 @@ main.py is the prompt, on lab/console/. It starts server.py three times. A reque
     service.py     brings the request to the leader, and retries
     node.py        passes events to the Raft: c_raft.py with adapter.c, or python_raft.py
     wal.py         the disk, with snapshots.py
-    transport.py   the other servers
-    store.py       applies the committed request
+    transport.py   the other servers, which receive with listener.py
+    kv_node.py     applies the committed request to store.py
 
+A course that builds on this one has its own service: subclasses of Node and of StudentCluster.
 Imports within this folder are relative, because a handout has it at its root."""

@@ -101,11 +101,12 @@ class CRaft:
         self.library = ctypes.PyDLL(path)
         self.seconds_left = c_int.in_dll(self.library, "adapter_seconds_left")
         self.has_threads = hasattr(self.library, "student_text")
+        self.is_in_call = False
         self.peers = c_int(SERVERS)  # struct peers
         self.callbacks: list[object] = []  # keeps them alive
         if self.has_threads:
-            on_failure = self._callback(stop_with_report, c_char_p, c_char_p)
-            on_missing = self._callback(stop_without, c_char_p)
+            on_failure = self.callback(stop_with_report, c_char_p, c_char_p)
+            on_missing = self.callback(stop_without, c_char_p)
             c_void_p.in_dll(self.library, "threads_on_failure").value = on_failure.value
             c_void_p.in_dll(self.library, "threads_on_missing").value = on_missing.value
 
@@ -117,13 +118,22 @@ class CRaft:
     def _run(self, name: str, *arguments: object, returns: Any = None) -> Any:
         if self._is_missing(name):
             raise Missing(f"raft_{name}")
-        function = getattr(self.library, f"raft_{name}")
-        function.restype = returns
-        self.seconds_left.value = HANG_SECONDS
-        with watchdog():
-            return function(*arguments)
+        return self.call(f"raft_{name}", *arguments, returns=returns)
 
-    def _callback(self, function: Callable[..., Any], *types: Any, returns: Any = None) -> c_void_p:
+    def call(self, name: str, *arguments: object, returns: Any = None) -> Any:
+        """Calls a function of the library. A nested call shares the time limit of the outer one."""
+        function = getattr(self.library, name)
+        function.restype = returns
+        if self.is_in_call:
+            return function(*arguments)
+        self.seconds_left.value = HANG_SECONDS
+        self.is_in_call = True
+        with watchdog():
+            result = function(*arguments)
+        self.is_in_call = False
+        return result
+
+    def callback(self, function: Callable[..., Any], *types: Any, returns: Any = None) -> c_void_p:
         def guarded(*arguments: object) -> Any:
             """An exception can't pass through C."""
             try:
@@ -161,19 +171,22 @@ class CRaft:
             copy.flush()
             return CRaft(copy.name)
 
-    def make(self, host: Host, me: int, state: State, log: list[Entry]) -> None:
+    def attach(self, host: Host, state: State, log: list[Entry]) -> None:
+        """Prepares the given functions, and the report of a crash."""
         self.host = host
         table = (c_void_p * 5)(  # struct host
-            self._callback(self._on_call, c_char_p, c_int, c_size_t),
-            self._callback(self._on_save, c_size_t, c_int),
-            self._callback(host.apply_command, c_int, c_size_t),
-            self._callback(host.apply_snapshot, c_int, c_size_t),
-            self._callback(random_between, c_int, c_int, returns=c_int),
+            self.callback(self._on_call, c_char_p, c_int, c_size_t),
+            self.callback(self._on_save, c_size_t, c_int),
+            self.callback(host.apply_command, c_int, c_size_t),
+            self.callback(host.apply_snapshot, c_int, c_size_t),
+            self.callback(random_between, c_int, c_int, returns=c_int),
         )
         array = array_of(log)
         saved = PersistentState(*dataclasses.astuple(state), ctypes.addressof(array), len(log))
         self.library.adapter_init(table, byref(saved))
 
+    def make(self, host: Host, me: int, state: State, log: list[Entry]) -> None:
+        self.attach(host, state, log)
         peers = byref(self.peers)
         unused = peers  # the persister and the apply channel only must not be NULL
         address = self._run("make", peers, me, unused, unused, returns=c_void_p)

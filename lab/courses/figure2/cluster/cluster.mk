@@ -14,14 +14,15 @@ CLUSTER_LANG := zh
 TRY_CLUSTER  := 接下来，把你的 Raft 作为三台真正的服务器运行：make cluster
 endif
 
-# The Makefile prints this after a goal has passed.
-NEXT_STEP = $(if $(filter test 3D 3d,$@),$(TRY_CLUSTER))
+# The Makefile prints NEXT_STEP after a goal has passed.
+CLUSTER_AFTER := test 3D 3d
+NEXT_STEP      = $(if $(filter $(CLUSTER_AFTER),$@),$(TRY_CLUSTER))
 
 # $(call option,FLAG,VARIABLE). A shell's own PORT or DATA is meant for another program.
 option = $(if $(and $(filter command,$(origin $(2))),$(value $(2))),--$(1)='$(subst ','\'',$(value $(2)))')
+CLUSTER_OPTIONS := $(call option,other,WITH) $(call option,data,DATA) $(call option,port,PORT)
 
 .PHONY: cluster
 cluster:
 	@sh lab/requirements.sh interpreter >&2
-	@PYTHONPATH=. exec python3 -B -S -X utf8 -m cluster.main $(FILE) --lang=$(CLUSTER_LANG) \
-		$(call option,other,WITH) $(call option,data,DATA) $(call option,port,PORT)
+	@PYTHONPATH=. exec python3 -B -S -X utf8 -m cluster.main $(FILE) --lang=$(CLUSTER_LANG) $(CLUSTER_OPTIONS)

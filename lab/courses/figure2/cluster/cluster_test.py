@@ -24,9 +24,9 @@ from .testing import (
     LIMIT_SECONDS,
     Console,
     encoded,
+    free_ports,
     post,
     scratch,
-    six_ports,
     start,
     variant,
 )
@@ -168,7 +168,7 @@ class Handouts(InFolder):
         return ["make", "-s", "-C", str(work)]
 
     def check_failover(self, make, other, lang, leads):
-        port = six_ports()
+        port = free_ports()
         command = [*make, "cluster", f"PORT={port}", f"WITH={other}", f"RAFTLAB_LANG={lang}"]
         with Console([*command, "DATA=it's $a folder"], port, self.folder) as console:
             console.type_until("put x 'one 一'", "OK\n")
@@ -243,7 +243,7 @@ class Clusters(InFolder):
     def test_the_answers_are_those_of_etcd(self):
         if not shutil.which("etcd"):
             suite.skip("no etcd is installed")
-        port = six_ports()
+        port = free_ports()
         client = f"http://127.0.0.1:{port}"
         peer = f"http://127.0.0.1:{port + 1}"
         command = ["etcd", f"--data-dir={self.folder}/etcd", f"--initial-cluster=default={peer}"]

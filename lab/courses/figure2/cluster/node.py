@@ -8,59 +8,69 @@
 3. Time: a follower's clock skips the time in which the server is busy, or receives a large call.
    Heartbeats wait behind that work, so the leader would seem to be down."""
 
+import abc
 import asyncio
 import functools
 import os
 import time
 from collections.abc import Callable, Iterable
 from pathlib import Path
+from typing import Generic
 
 from . import events, hints
 from .events import Fault
-from .interface import SERVERS, Entry, Fields, Missing, Raft, State
-from .snapshots import Snapshots, Writer
-from .store import Request, Result, Store, size_of
-from .transport import CALL_WEIGHT, Call, Link, name_of, spawn
-from .wal import Wal
+from .interface import Entry, Fields, Missing, Raft, State
+from .snapshots import S, Snapshots
+from .transport import CALL_WEIGHT, Call, Link, PeerLink, spawn
+from .wal import Request, Wal
 
 TICK_SECONDS = 0.01
 LATE_TICKS_MAX = 10  # a busy leader makes up for this many ticks
 TRANSFER_GAP_SECONDS = 0.5  # a large call has stalled if no part of it arrives for this long
-# A snapshot is due when the log is as large as the last snapshot, so a put costs the same in any
-# store. An entry counts with ENTRY_BYTES more than its size, which keeps the entries few.
-ENTRY_BYTES = 16 << 10
-SNAPSHOT_MIN_BYTES = 200 * ENTRY_BYTES
 
 
-class Node:
-    def __init__(self, me: int, folder: Path, raft: Raft, foreign_peers: list[int]) -> None:
+class Node(abc.ABC, Generic[S]):
+    """A subclass is the service on the Raft. It calls make_raft() when it is ready for entries."""
+
+    def __init__(
+        self, me: int, names: str, folder: Path, raft: Raft, new_store: Callable[[], S]
+    ) -> None:
         self.me = me
-        self.foreign_peers = foreign_peers  # these run another Raft
+        self.foreign_peers: list[int] = []  # these run another Raft
         self.raft = raft
         self.wal = Wal(folder)
-        self.snapshots = Snapshots(folder, self.wal.state.snapshot)
-        self.store = self.snapshots.stores.get(self.wal.state.snapshot, Store()).copy()
-        peers = [peer for peer in range(1, SERVERS + 1) if peer != me]
-        self.links = {peer: Link(peer, self.wal, self.snapshots) for peer in peers}
+        self.snapshots = Snapshots(folder, self.wal.state.snapshot, new_store)
+        self.applied_index = self.wal.state.snapshot
+        self.links = {
+            peer: PeerLink(name, self.wal, self.snapshots)
+            for peer, name in enumerate(names, 1)
+            if peer != me
+        }
 
         self.term = 0
         self.leader = 0  # of that term; 0 if it is unknown
         self.candidate_term = 0
         self.on_leader_change: Callable[[], None] = lambda: None
-        self.on_result: Callable[[int, Result], None] = lambda command, result: None
 
         self.outbox: list[Callable[[], None]] = []
         self.is_flush_due = False
         self.released_index = 0
         self.receiving_until = 0.0
-        self.log_bytes = 0  # applied since the last snapshot
-        self.may_snapshot = True  # not while a snapshot is written, or if the Raft takes none
         self.has_warned = False  # that the Raft saves nothing
 
-        raft.make(self, me, self.wal.state, self.wal.log)
-        self._after_event()
+    @abc.abstractmethod
+    def execute(self, command: int, request: Request) -> None:
+        """Gets the entry at applied_index, while a function of the Raft is running."""
+
+    @abc.abstractmethod
+    def restore(self, store: S) -> None:
+        """Gets a leader's snapshot, while a function of the Raft is running."""
 
     # --- events for the Raft ---------------------------------------------------------------
+
+    def make_raft(self) -> None:
+        self.raft.make(self, self.me, self.wal.state, self.wal.log)
+        self._after_event()
 
     async def run_clock(self) -> None:
         due = time.monotonic()
@@ -81,7 +91,7 @@ class Node:
         self._after_event()
 
     def start(self, request: Request) -> int | None:
-        """Returns: the command's id for on_result(), or None if the Raft does not take commands."""
+        """Returns: the command's id for execute(), or None if the Raft does not take commands."""
         command = int.from_bytes(os.urandom(8), "little") >> 1 | 1
         self.wal.commands[command] = (0, request)  # a wrong Raft may apply it at once
         try:
@@ -115,9 +125,9 @@ class Node:
         self._after_event()
         if kind == "request_vote":
             key = "votes" if reply["vote_granted"] else "rejects"
-            events.report(key, name_of(peer), args["term"])
+            events.report(key, self.links[peer].name, args["term"])
         elif args["term"] == self.term and not self.leader:
-            events.report("follows", name_of(peer), self.term)
+            events.report("follows", self.links[peer].name, self.term)
             self._set_leader(peer)
 
         if is_foreign_append and args["term"] == self.term and not reply["success"]:
@@ -205,20 +215,19 @@ class Node:
         self.wal.save(state, kept, entries)
 
     def apply_command(self, index: int, command: int) -> None:
-        if index != self.store.index + 1:
-            raise Fault("out-of-order", index, self.store.index)
+        if index != self.applied_index + 1:
+            raise Fault("out-of-order", index, self.applied_index)
         if command not in self.wal.commands:
             raise Fault("bad-command", index)
         _, request = self.wal.commands[command]
-        result = self.store.apply(request)
-        self.log_bytes += ENTRY_BYTES + size_of(request)
-        self.after_sync(lambda: self.on_result(command, result))
+        self.applied_index = index
+        self.execute(command, request)
 
     def apply_snapshot(self, index: int, snapshot: int) -> None:
-        if index != snapshot or index < self.store.index or index not in self.snapshots.stores:
-            raise Fault("bad-snapshot", index, self.store.index)
-        self.store = self.snapshots.stores[index].copy()
-        self.log_bytes = 0
+        if index != snapshot or index < self.applied_index or index not in self.snapshots.stores:
+            raise Fault("bad-snapshot", index, self.applied_index)
+        self.applied_index = index
+        self.restore(self.snapshots.stores[index])
         events.report("applies-snapshot", index)
 
     # --- the disk --------------------------------------------------------------------------
@@ -240,12 +249,9 @@ class Node:
         self.outbox = []
         for send in outbox:
             send()
-        if self.may_snapshot and self.log_bytes >= self._log_max_bytes():
-            self.may_snapshot = False
-            spawn(self._make_snapshot())
 
     def _release(self) -> None:
-        index = min(self.wal.state.last_included_index, self.store.index)
+        index = min(self.wal.state.last_included_index, self.applied_index)
         if index <= self.released_index:
             return
         self.released_index = index
@@ -255,25 +261,3 @@ class Node:
             spawn(asyncio.to_thread(path.unlink, missing_ok=True))
         for link in self.links.values():
             link.sent_commands.intersection_update(self.wal.commands)
-
-    def _log_max_bytes(self) -> int:
-        stores = self.snapshots.stores.values()
-        size = max([SNAPSHOT_MIN_BYTES, *(store.size_bytes for store in stores)])
-        # Snapshots that the Raft ignores can't be released, so each doubles the interval.
-        ignored = sum(store.index > self.wal.state.snapshot for store in stores)
-        return size << ignored
-
-    async def _make_snapshot(self) -> None:
-        store = self.store.copy()
-        self.log_bytes = 0
-        writer = Writer(self.snapshots)
-        for chunk in store.chunks():
-            await writer.add(chunk)
-        if store.index > self.wal.state.snapshot:  # a leader's snapshot may have arrived meanwhile
-            try:
-                self.raft.snapshot(store.index)
-            except Missing:
-                events.report("needs-3d")
-                return
-        self.may_snapshot = True
-        self._after_event()

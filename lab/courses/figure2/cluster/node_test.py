@@ -19,8 +19,9 @@ from .c_raft import CRaft
 from .compiler import Compiler
 from .events import Fault
 from .interface import State
-from .node import Node
-from .server import PeerServer, load
+from .kv_node import KvNode
+from .listener import PeerListener
+from .server import load
 from .service import STARTED_MAX, Service
 from .testing import IN_C, IN_PYTHON, scratch
 from .transport import CALL_WEIGHT, WINDOW, spawn
@@ -133,7 +134,7 @@ class Leader(unittest.IsolatedAsyncioTestCase):
         asyncio.get_running_loop().set_debug(False)
         enter(self, mock.patch.object(events, "report"))
         self.fsync = enter(self, mock.patch.object(os, "fsync"))
-        self.node = Node(1, enter(self, scratch()), load(str(IN_PYTHON)), [2])
+        self.node = KvNode(1, enter(self, scratch()), load(str(IN_PYTHON)), [2])
         self.service = Service(self.node)
         self.link = self.node.links[2]
         self.link.is_connected = True
@@ -163,7 +164,7 @@ class Leader(unittest.IsolatedAsyncioTestCase):
             reader = asyncio.StreamReader()
             reader.feed_data(token + b"\2" + records.encode(("request_vote", 1, args)))
             reader.feed_eof()
-            await PeerServer(self.service, b"token").serve(reader, writer)
+            await PeerListener("token", {}, self.node).serve(reader, writer)
             await settle()
             self.assertEqual(expected, order)
 
@@ -216,11 +217,13 @@ class Hints(unittest.TestCase):
 
 
 class Words(unittest.TestCase):
+    words = WORDS
+
     def test_both_languages_have_the_same_values(self):
         def values_in(text):
             return {name for _, name, _, _ in string.Formatter().parse(text) if name}
 
-        for key, (english, chinese) in WORDS.items():
+        for key, (english, chinese) in self.words.items():
             self.assertEqual(values_in(english), values_in(chinese), key)
             has_words = re.search("[A-Za-z]", re.sub(r"\{.*?\}", "", english))
             self.assertRegex(chinese, "[\u4e00-\u9fff]" if has_words else "[^ -~]", key)

@@ -12,7 +12,7 @@ import struct
 import zlib
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, NoReturn
+from typing import Any, BinaryIO, NoReturn
 
 from . import events
 from .events import Fault
@@ -61,6 +61,13 @@ async def receive(reader: asyncio.StreamReader) -> Any:
     return _decode(header, payload)
 
 
+def read_one(file: BinaryIO) -> Any:
+    """Raises ValueError if the next record is damaged or incomplete."""
+    header = file.read(HEADER_BYTES)
+    payload = file.read(_length(header))
+    return _decode(header, payload)
+
+
 def _is_last(rest: bytes) -> bool:
     """Whether no record follows the damaged one at the start of `rest`."""
     header = rest[:HEADER_BYTES]
@@ -79,9 +86,7 @@ def read(path: Path, may_be_torn: bool = False) -> Iterator[Any]:
         while file.tell() < max(size, HEADER_BYTES):
             offset = file.tell()
             try:
-                header = file.read(HEADER_BYTES)
-                payload = file.read(_length(header))
-                yield _decode(header, payload)
+                yield read_one(file)
             except ValueError:
                 file.seek(offset)
                 rest = file.read()

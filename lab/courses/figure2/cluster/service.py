@@ -10,9 +10,10 @@ import itertools
 import secrets
 import time
 
-from .node import Node
+from .kv_node import KvNode
+from .listener import Send
 from .store import Request, Result, size_of
-from .transport import CALL_WEIGHT, Call
+from .transport import CALL_WEIGHT, Call, spawn
 
 TIMEOUT_SECONDS = 7  # as in etcd
 RETRY_SECONDS = 0.05
@@ -31,7 +32,7 @@ def finish(attempt: Attempt, result: Result | None) -> None:
 
 
 class Service:
-    def __init__(self, node: Node) -> None:
+    def __init__(self, node: KvNode) -> None:
         self.node = node
         self.run = secrets.randbits(63)
         self.numbers = itertools.count(1)
@@ -56,6 +57,12 @@ class Service:
                 return result
             await asyncio.sleep(RETRY_SECONDS)
         return {"error": "timed-out"}
+
+    def on_forward(self, request: Request, send: Send) -> None:
+        async def reply() -> None:
+            send(await self.execute_forwarded(request))
+
+        spawn(reply())
 
     async def execute_forwarded(self, request: Request) -> Result | None:
         if self.node.leader != self.node.me:

@@ -5,13 +5,14 @@ import dataclasses
 from collections.abc import Iterator, Mapping
 from typing import Any, TypedDict
 
+from .snapshots import Chunk
+
 REMEMBERED_PUTS = 10_000
 CHUNK_BYTES = 1 << 20
 ROW_BYTES = 512  # a row of a snapshot takes as much time as this many bytes of a value
 
 # The "revision", with the "kv" that a get has found. Or an "error", which is a key of words.py.
 Result = dict[str, Any]
-Chunk = dict[str, Any]  # a part of a snapshot
 # A run of the server that has received a request, and the request's number in that run, from 1.
 Origin = tuple[int, int]
 

@@ -40,10 +40,10 @@ def variant(folder: Path, solution: Path, changes: dict[str, str]) -> Path:
     return path
 
 
-def six_ports() -> int:
+def free_ports(count: int = 6) -> int:
     while True:
-        ports = [free_port() for _ in range(6)]
-        if ports == list(range(ports[0], ports[0] + 6)):
+        ports = [free_port() for _ in range(count)]
+        if ports == list(range(ports[0], ports[0] + count)):
             return ports[0]
 
 
@@ -141,7 +141,7 @@ class Console:
 
 
 def start(folder: Path, raft: Path, other: Path | None = None) -> Console:
-    port = six_ports()
+    port = free_ports()
     command = [sys.executable, "-B", "-m", f"{__package__}.main", str(raft), f"--port={port}"]
     command += [f"--other={other or raft}", f"--data={folder}/data"]
     return Console(command, port, folder)

@@ -12,8 +12,6 @@ import itertools
 from collections.abc import Callable, Coroutine, Iterator
 from typing import Any
 
-from lab.console.member import NAMES
-
 from . import events, records
 from .snapshots import Snapshots
 from .wal import Wal
@@ -43,8 +41,9 @@ def spawn(coroutine: Coroutine[Any, Any, None]) -> asyncio.Task[None]:
     return task
 
 
-def name_of(server: int) -> str:
-    return NAMES[server - 1]
+def greeting(token: str, me: int = 0) -> bytes:
+    """The first bytes of a connection. A caller that is no peer has the id 0."""
+    return token.encode() + bytes([me])
 
 
 @dataclasses.dataclass
@@ -58,10 +57,8 @@ class Call:
 class Link:
     """The calling side of a connection."""
 
-    def __init__(self, peer: int, wal: Wal, snapshots: Snapshots) -> None:
-        self.peer = peer
-        self.wal = wal
-        self.snapshots = snapshots
+    def __init__(self) -> None:
+        self.has_tried = asyncio.Event()  # to connect
         self.numbers = itertools.count(1)
         self._reset()
 
@@ -70,8 +67,6 @@ class Link:
         self.unanswered: dict[int, Call] = {}
         self.weight = 0  # of the unanswered calls
         self.unsent: asyncio.Queue[int] = asyncio.Queue()
-        self.sent_commands: set[int] = set()
-        self.sent_snapshot = 0
 
     def is_ready(self) -> bool:
         return self.is_connected and self.weight < WINDOW
@@ -85,22 +80,23 @@ class Link:
         self.weight += call.weight
         self.unsent.put_nowait(number)
 
-    async def run(self, port: int, greeting: bytes) -> None:
+    async def run(self, port: int, token: str, me: int = 0) -> None:
         while True:
             await asyncio.sleep(RECONNECT_SECONDS)
             try:
                 reader, writer = await asyncio.open_connection(HOST, port)
             except OSError:
                 continue
+            finally:
+                self.has_tried.set()
             # TCP can connect a socket to itself, if nobody listens on an ephemeral port.
             if writer.get_extra_info("sockname") != (HOST, port):
-                writer.write(greeting)
+                writer.write(greeting(token, me))
                 await self._use(reader, writer)
             writer.transport.abort()
 
     async def _use(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self.is_connected = True
-        events.report("connected", name_of(self.peer))
         sender = spawn(self._send_calls(writer))
         while True:
             try:
@@ -112,7 +108,6 @@ class Link:
             call.on_reply(reply)
 
         sender.cancel()
-        events.report("disconnected", name_of(self.peer))
         lost = self.unanswered
         self._reset()
         for call in lost.values():
@@ -133,6 +128,30 @@ class Link:
 
     def _records_of(self, number: int) -> Iterator[tuple[str, int, Any]]:
         call = self.unanswered[number]
+        yield call.kind, number, call.body
+
+
+class PeerLink(Link):
+    """A link that also sends the data of a Raft's commands and snapshots."""
+
+    def __init__(self, name: str, wal: Wal, snapshots: Snapshots) -> None:
+        super().__init__()
+        self.name = name  # of the peer
+        self.wal = wal
+        self.snapshots = snapshots
+
+    def _reset(self) -> None:
+        super()._reset()
+        self.sent_commands: set[int] = set()
+        self.sent_snapshot = 0
+
+    async def _use(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        events.report("connected", self.name)
+        await super()._use(reader, writer)
+        events.report("disconnected", self.name)
+
+    def _records_of(self, number: int) -> Iterator[tuple[str, int, Any]]:
+        call = self.unanswered[number]
         for _, command in call.body.get("entries", ()):
             if command not in self.sent_commands and command in self.wal.commands:
                 self.sent_commands.add(command)
@@ -141,7 +160,7 @@ class Link:
         index = call.body.get("snapshot")
         if index != self.sent_snapshot and index in self.snapshots.stores:
             self.sent_snapshot = index
-            events.report("sends-snapshot", name_of(self.peer), index)
+            events.report("sends-snapshot", self.name, index)
             for chunk in self.snapshots.stores[index].chunks():
                 yield "chunk", index, chunk
         yield call.kind, number, call.body

@@ -7,12 +7,13 @@ entry is two numbers. A request is written once, and its segment stays until a s
 """
 
 from pathlib import Path
+from typing import Any
 
 from . import records
 from .events import Fault
 from .interface import Entry, State
-from .store import Request
 
+Request = Any  # plain data, which only the service understands
 Commands = dict[int, tuple[int, Request]]  # by id: the index in the log, and the request
 
 
