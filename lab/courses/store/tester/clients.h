@@ -7,10 +7,10 @@
 #define STORE_CLIENTS_H
 
 #include "calls.h"
+#include "config.h"
 #include "sizes.h"
 #include "texts.h"
 
-#define MAX_GROUPS 9
 #define LONGEST_WAIT (60 * SECOND) /* for the reply to one request */
 
 struct client {

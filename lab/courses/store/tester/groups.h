@@ -33,22 +33,12 @@ void client_cut(struct client *client, bool is_cut);
 
 /* ---- Configurations ---- */
 
-/* config_write() writes groups in base 36, with two digits each if a group needs them. */
-#define GROUP_BASE 36
-#define MAX_GROUP_NUMBER (GROUP_BASE * GROUP_BASE - 1)
-
 /* Returns: the posted configuration. */
 struct config config_now(void);
 
 /* A configuration as text, such as "3 111222333111". The second call after this one overwrites
  * it. */
 const char *config_text(const struct config *config);
-
-/* config_with and config_without return the next configuration, with or without group g. They move
- * as few shards as possible. */
-struct config config_with(struct config config, int g);
-struct config config_without(struct config config, int g);
-bool config_has(const struct config *config, int g);
 
 /* controller_new makes a controller, which first finishes any unfinished change. controller_starts
  * makes it change the configuration. Both return at once, and the work continues as time passes.
