@@ -17,7 +17,8 @@ from lab.grader import course
 from lab.grader import verdict as v
 from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
-from lab.grader.steps import Step, read_steps
+from lab.grader.parts_table import read_rules
+from lab.grader.steps import Step
 from lab.toolchain import native
 
 
@@ -40,7 +41,8 @@ class Course(course.Course):
         definition = rf"\b(?:bool|int64_t)\s+({names})\s*\([^;{{}}]*\)\s*\{{"
         # Half of the rules, so that a damaged definition still gets its compiler's message.
         self.sign = course.Sign(definition, enough=len(self.rule_set.rules) // 2)
-        self.table = read_steps(str(self.rule_set.path / "parts.tsv"), RuleStep)
+        rules = self.rule_set.rules
+        self.table = read_rules(self.rule_set.path, [rule.name for rule in rules], RuleStep)
         self.nodes = Path()
         self.described = described
 
@@ -85,7 +87,9 @@ class Course(course.Course):
 
             checker = Checker(program, lang)
             steps = {}
-            for result in checker.results(self.rule_set.rules):
+            ids = {step.id for step in self.table}
+            assigned = [rule for rule in self.rule_set.rules if str(rule.number) in ids]
+            for result in checker.results(assigned):
                 # A harm of the rules together counts against the rule whose decision is marked.
                 if result.rule:
                     id_ = str(result.rule.number)

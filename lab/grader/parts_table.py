@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Reads a course's parts.tsv, which teachers edit, often in a spreadsheet. Handouts and the web
+page get a clean copy, so no other code needs to know a spreadsheet's forms."""
+
+import codecs
+import csv
+import io
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TypeVar
+
+from lab.grader.steps import Step
+
+TABLE = "parts.tsv"
+COLUMNS = ("id", "marker", "points", "read on", "title (en)", "title (zh)")
+WHOLE_NUMBER = re.compile(r"(\d{1,7})(?:[.,]00?)?")
+TOTAL = re.compile(
+    r"(?:grand )?(?:totals?|sum|summe|gesamt|合计|总计|总分)(?: points)?[:：]?", re.I
+)
+# In a tester's course.c.
+PARTS = re.compile(r"struct part \w+\[\] = \{.*?\};", re.S)
+PART_NAME = re.compile(r'\{\s*(?:\.name = )?"([^"]+)"')
+
+AnyStep = TypeVar("AnyStep", bound=Step)
+
+
+@dataclass
+class Row:
+    place: str  # FILE:LINE
+    id: str
+    marker: str
+    points: str
+    read_on: str
+    title_en: str
+    title_zh: str
+
+    def error(self, text: str) -> ValueError:
+        return ValueError(f"{self.place}: {text}")
+
+
+def _text(path: Path) -> str:
+    data = path.read_bytes()
+    is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    for encoding in ("utf-16",) if is_utf16 else ("utf-8-sig", "gb18030", "cp1252"):
+        with suppress(UnicodeError):
+            text = data.decode(encoding)
+            if "\0" not in text:
+                return re.sub(r"\r\n?", "\n", text)
+    raise ValueError(f"{path}: save this table as text in UTF-8, with tabs between the cells")
+
+
+def _cells(text: str) -> list[tuple[int, list[str]]]:
+    """The line and the cells of each row."""
+    delimiter = "\t"
+    if delimiter not in text:
+        delimiter = max(";,", key=text.count)
+    with suppress(csv.Error):
+        reader = csv.reader(io.StringIO(text), delimiter=delimiter, strict=True)
+        rows = [(reader.line_num, cells) for cells in reader]
+        joins_rows = any("\n" in cell and "\t" in cell for _, cells in rows for cell in cells)
+        if not joins_rows:
+            return rows
+    # A person has typed these quotes, as a part of a title.
+    return [(number, line.split(delimiter)) for number, line in enumerate(text.split("\n"), 1)]
+
+
+def _is_total(row: Row) -> bool:
+    labels = [label for label in (row.id, row.marker) if label]
+    if not labels:
+        return not row.title_en or bool(TOTAL.fullmatch(row.title_en))
+    return all(map(TOTAL.fullmatch, labels))
+
+
+def _rows(path: Path, names: Sequence[str]) -> Iterator[Row]:
+    """The rows without comments, headings and totals. A known marker gets the course's spelling."""
+    spellings = {name.lower(): name for name in names}
+    is_heading = True
+    for line, raw in _cells(_text(path)):
+        cells = [" ".join(cell.split()) for cell in raw] + [""] * len(COLUMNS)
+        row = Row(f"{path}:{line}", *cells[: len(COLUMNS)])
+        if row.id.startswith("#") or not any(cells):
+            continue
+
+        row.marker = spellings.get(row.marker.lower(), row.marker)
+        first_words = " ".join(cells).lower().split()[:2]  # somebody may type spaces for tabs
+        names_part = any(word in spellings for word in first_words)
+        if names_part or row.id.isdigit() or row.points[:1].isdigit():
+            is_heading = False
+        if is_heading or _is_total(row):
+            continue
+        if not row.marker:
+            raise row.error(
+                "a row begins with an id, a marker and the points, with tabs between them. "
+                "Begin a comment with #"
+            )
+        yield row
+
+
+def _steps(path: Path, rows: list[Row], names: Sequence[str], kind: type[AnyStep]) -> list[AnyStep]:
+    steps: list[AnyStep] = []
+    for row in rows:
+        if names and row.marker not in names:
+            known = ", ".join(names)
+            raise row.error(f'the course has no "{row.marker}". The second cell is one of {known}')
+        points = WHOLE_NUMBER.fullmatch(row.points)
+        if not points:
+            raise row.error(
+                f'the points of {row.marker} must be a whole number from 0, not "{row.points}". '
+                "For half points, double those of all rows"
+            )
+        id_ = row.id or row.marker.lower()
+        if any(id_ == step.id or row.marker == step.marker for step in steps):
+            raise row.error(f"{id_} ({row.marker}) is listed twice")
+
+        title = row.title_en or row.marker
+        # A Western code page saves Chinese as question marks.
+        title_zh = row.title_zh if row.title_zh.strip("?") else title
+        steps.append(kind(id_, row.marker, int(points[1]), row.read_on, title, title_zh))
+    if not steps:
+        raise ValueError(f"{path}: the table needs a row with an id, a marker and the points")
+    return steps
+
+
+def parts_of_tester(folder: Path) -> list[str]:
+    """The names of a course's parts. Empty if the tree lacks its tester, as the web page does."""
+    source = folder / "tester/course.c"
+    parts = PARTS.search(source.read_text(encoding="utf-8")) if source.exists() else None
+    return list(dict.fromkeys(PART_NAME.findall(parts[0]))) if parts else []
+
+
+def read_parts(folder: Path, names: Sequence[str], kind: type[AnyStep]) -> list[AnyStep]:
+    """The table of a course whose parts have these names. ValueError names the row at fault."""
+    path = folder / TABLE
+    return _steps(path, list(_rows(path, names)), names, kind)
+
+
+def _may_be_renumbered(rows: list[Row], numbers: dict[str, str]) -> bool:
+    if any(numbers.get(row.marker, row.id) != row.id for row in rows):
+        return True
+    has_no_gap = {row.id for row in rows} == set(list(numbers.values())[: len(rows)])
+    return 0 < len(rows) < len(numbers) and has_no_gap and rows[-1].marker not in numbers
+
+
+def read_rules(folder: Path, names: Sequence[str], kind: type[AnyStep]) -> list[AnyStep]:
+    """As read_parts(), but each id becomes the number that students know the rule by. A teacher's
+    own marker is accepted if the row surely has that number already."""
+    path = folder / TABLE
+    rows = list(_rows(path, names))
+    numbers = {name: str(number) for number, name in enumerate(names, 1)}
+    markers = list(names)
+    if not _may_be_renumbered(rows, numbers):
+        own = (row for row in rows if row.marker not in names)
+        markers += [row.marker for row in own if row.id in numbers.values()]
+    for row in rows:
+        row.id = numbers.get(row.marker, row.id)
+    return _steps(path, rows, markers, kind)
+
+
+def clean_copy(table: Iterable[Step]) -> bytes:
+    """The table in the one form that lab/tester/points.c reads."""
+    text = io.StringIO()
+    text.write("# ")
+    writer = csv.writer(text, delimiter="\t", lineterminator="\n")
+    writer.writerow(COLUMNS)
+    for one in table:
+        writer.writerow([one.id, one.marker, one.points, one.read_on, one.title_en, one.title_zh])
+    return text.getvalue().encode()
