@@ -17,9 +17,10 @@ from lab.grader import verdict as v
 from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
 from lab.grader.course import Course, Sign
+from lab.grader.parts_table import parts_of_tester, read_parts
 from lab.grader.points import earned_by_tests, points_by_part
 from lab.grader.replay import add_explanation
-from lab.grader.steps import TOP, Step, read_steps
+from lab.grader.steps import TOP, Step
 from lab.toolchain import native
 
 # Maps the tester's word for a failed test to the result of a Failure.
@@ -127,8 +128,11 @@ class Tested(Course):
         self.sign = Sign(tester.including(*headers))
         self.empty = os.path.join(TOP, described.folder, "empty.c")
         self.tester = tester.of(described)
-        self.table: list[Part] = read_steps(os.path.join(TOP, described.folder, "parts.tsv"), Part)
-        self.table[0] = replace(self.table[0], is_first=True)
+        folder = pathlib.Path(TOP, described.folder)
+        names = parts_of_tester(folder)
+        table = read_parts(folder, names, Part)
+        first = names[0] if names else table[0].marker
+        self.table: list[Part] = [replace(part, is_first=part.marker == first) for part in table]
 
     @property
     def course(self) -> "Tested":
