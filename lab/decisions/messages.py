@@ -50,9 +50,14 @@ GUARDS = {
         "请使用局部变量，或者把它声明为 const。",
     ),
     "function": (
-        "a rule can't use `{name}`: its answer must depend only on its arguments. Define your own "
-        "functions in {file}.",
-        "规则不能使用 `{name}`：它的回答只能取决于它的参数。你自己的函数请定义在 {file} 中。",
+        "a rule can't use `{name}`: its answer must depend only on its arguments.",
+        "规则不能使用 `{name}`：它的回答只能取决于它的参数。",
+    ),
+    "unknown": (
+        "`{name}` is unknown here. Check its spelling, or define it in {file}. A rule has `min`, "
+        "`max`, and only a few functions of libc.",
+        "这里没有 `{name}`。请检查拼写，或者在 {file} 中定义它。"
+        "规则可以使用 `min`、`max` 和 libc 的少数函数。",
     ),
     "missing": (
         "{file} must define {rule}, as {header} declares it.",

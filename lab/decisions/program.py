@@ -2,10 +2,11 @@
 """The checker's program for one student's file."""
 
 import re
+from contextlib import suppress
 from pathlib import Path
 from subprocess import CompletedProcess
 
-from lab.decisions import build, unset
+from lab.decisions import build, min_max, unset
 from lab.decisions.purity import symbols_in
 from lab.decisions.rule_set import RuleSet
 from lab.toolchain import native
@@ -25,8 +26,8 @@ class Program:
         self.rule_set = rule_set
         self.text = source.decode(errors="replace")
         self.folder = folder
-        self.warnings = build.compile_rules(self.rule_set, source, folder, lang, CHECKS)
-        self.symbols = symbols_in(folder)
+        self.source = source
+        self.compile_with_min_max(lang)
         self.require_all_rules(lang)
 
         _, self.unset = unset.filled(self.text, rule_set.file)
@@ -38,6 +39,22 @@ class Program:
         flags = ["-Wl,--unresolved-symbols=ignore-all"] if self.symbols.impurities else []
         self.path = build.link_checker(base, folder, *flags)
 
+    def compile_with_min_max(self, lang: str) -> None:
+        """Sets `macros`, the flags that each later compilation needs."""
+        self.macros: list[str] = []
+        lacking = min_max.lacking_in(self.text)
+        if lacking:  # only the compiler sees each kind of definition
+            with suppress(NotBuilt):
+                self.compile(lang)
+                lacking = [name for name in lacking if name in self.symbols.impurities]
+        self.macros = min_max.flags_for(lacking)
+        self.compile(lang)
+
+    def compile(self, lang: str) -> None:
+        flags = (CHECKS, *self.macros)
+        self.warnings = build.compile_rules(self.rule_set, self.source, self.folder, lang, *flags)
+        self.symbols = symbols_in(self.folder)
+
     def add_checks(self) -> None:
         """Compiles the rules again, so that the usual undefined behaviour has the same result with
         each compiler."""
@@ -48,7 +65,7 @@ class Program:
             self.compile_checked(self.text)
 
     def compile_checked(self, text: str) -> None:
-        build.compile_rules(self.rule_set, text.encode(), self.folder, "en", CHECKS)
+        build.compile_rules(self.rule_set, text.encode(), self.folder, "en", CHECKS, *self.macros)
 
     def run(self, arguments: list[str], plans: str, seconds: float) -> CompletedProcess[str]:
         """Runs checker/checker_main.c."""

@@ -16,6 +16,11 @@ ALLOWED = re.compile(
     r"(?:floor|ceil|round|trunc|fmin|fmax|fabs)[fl]?|"
     r"ubsan_handle_(?:out_of_bounds|divrem_overflow)|GLOBAL_OFFSET_TABLE_|\w+[dt]i[23])(?:_chk)?"
 )
+# The result of these depends on more than their arguments.
+STATEFUL = re.compile(
+    r"_*(?:s?rand(?:om)?|[dlms]rand48|arc4random|getrandom|time|clock|clock_gettime|gettimeofday|"
+    r"getenv|getpid|f?open|f?read|f?get[cs]|getchar|(?:isoc\d\d_)?f?scanf|stdin|system)"
+)
 WRITABLE = "bBdDCgGsS"  # nm's types of symbols
 OF_COMPILER = (".L", "$", "__unnamed_")  # such as the data of its checks
 SYMBOL = re.compile(
@@ -27,7 +32,7 @@ SECTION = re.compile(r"^\.(?:text|rodata|t?bss|t?data(?:\.rel(?:\.ro)?(?:\.local
 
 @dataclass(frozen=True)
 class Impurity:
-    kind: str  # "variable" or "function"
+    kind: str  # "variable", "function" or "unknown"
     name: str
     line: int  # 0: unknown
 
@@ -47,7 +52,8 @@ class Symbols:
 
     def add_undefined(self, symbol: str, line: int) -> None:
         if not ALLOWED.fullmatch(symbol):
-            self.impurities[symbol] = Impurity("function", symbol, line)
+            kind = "function" if STATEFUL.fullmatch(symbol) else "unknown"
+            self.impurities[symbol] = Impurity(kind, symbol, line)
 
     def impurity_of(self, function: str) -> Impurity | None:
         """The first that a function uses, itself or through the functions that it calls."""

@@ -64,9 +64,7 @@ class PageProgram(Program):
     def __init__(self, text: str, lang: str) -> None:
         self.rule_set = RULE_SET
         self.text = text
-        self.warnings = compile_text(TO_TEXT, f'#line 1 "{FILE}"\n{text}', f"{PROGRAM}.ll")
-        module = Module(Path(f"{PROGRAM}.ll").read_text(encoding="utf-8"), RULES)
-        self.symbols = module.symbols()
+        self.compile_with_min_max(lang)
         self.require_all_rules(lang)
 
         self.add_checks()
@@ -74,8 +72,15 @@ class PageProgram(Program):
         if not linked.ok:
             raise NotBuilt(linked.log)
 
+    def compile(self, lang: str) -> None:
+        del lang
+        text = f'#line 1 "{FILE}"\n{self.text}'
+        self.warnings = compile_text((*self.macros, *TO_TEXT), text, f"{PROGRAM}.ll")
+        module = Module(Path(f"{PROGRAM}.ll").read_text(encoding="utf-8"), RULES)
+        self.symbols = module.symbols()
+
     def compile_checked(self, text: str) -> None:
-        compile_text((CHECKS, *TO_TEXT), text, f"{PROGRAM}.ll")
+        compile_text((CHECKS, *self.macros, *TO_TEXT), text, f"{PROGRAM}.ll")
         module = Module(Path(f"{PROGRAM}.ll").read_text(encoding="utf-8"), RULES)
         compile_text(TO_OBJECT, module.guarded(self.symbols), f"{PROGRAM}.o")
 

@@ -38,8 +38,8 @@ class Explanations(unittest.TestCase):
         self.assertIn("Raft says 0, and you say 1", text)
 
     def test_a_rule_that_cannot_run(self):
-        text = self.feedback("rules.c", "return best;", "return min(best, best);")
-        self.assertRegex(text, r"rules.c:\d+: a rule can't use `min`")
+        text = self.feedback("rules.c", "return best;", "return least(best, best);")
+        self.assertRegex(text, r"rules.c:\d+: `least` is unknown")
 
     def test_the_broken_rule_of_figure_2(self):
         text = self.feedback("figure2.c", "r->voted_for = args->candidate_id;", "")
