@@ -10,7 +10,8 @@ from lab.decisions.findings import Harm
 from lab.timeline.harm.history import EMPTY, History, names_of
 
 NAMES = r"((?:(?:(?:the repeated )?[A-Z]|an empty entry)(?:, | and )?\b)+)"
-REMARK = r" \([^)]*\)"
+REMARK = r" \((?!which deletes)[^)]*\)"
+LOSS = rf"(?: (?:in place of|\(which deletes) {NAMES})?"
 NODES = r"nodes? ((?:\d(?:, | and )?)+)"
 
 
@@ -32,9 +33,9 @@ class Reader:
         self.crashed: set[tuple[int, int]] = set()  # a node, and the last term that it had won
         self.clauses: dict[str, Callable[..., None]] = {
             r"takes (?:writes? |a late copy of )?" + NAMES: self._takes,
-            rf"copies {NAMES} to {NODES}(?: in place of {NAMES})?": self._copies,
-            rf"gets {NAMES} by a late message from node \d(?: in place of {NAMES})?": self._gets,
-            r"(?:deletes|restarts? without) " + NAMES: self._loses,
+            rf"copies {NAMES} to {NODES}{LOSS}": self._copies,
+            rf"gets {NAMES} by a late message from node \d{LOSS}": self._gets,
+            r"(?:(?<!which )deletes|restarts? without) " + NAMES: self._loses,
             r"confirms " + NAMES: self._confirms,
             r"(?:commits(?: and applies)?|applies(?: its own)?) " + NAMES: self._applies,
             r"wins term (\d+)": self._wins,
@@ -103,6 +104,18 @@ def _check_crashes(reader: Reader, history: History) -> None:
             assert (node, term) in reader.crashed, f"the crash of node {node} is left out"
 
 
+def _check_places(harm: Harm) -> None:
+    """After "in place of A", the node has an entry at the index that A had."""
+    for sentence in harm.explanation.sentences:
+        replaced = names("".join(re.findall("in place of " + NAMES, sentence.text)))
+        replaced -= names("".join(re.findall("which deletes " + NAMES, sentence.text)))
+        for fact in sentence.facts:
+            if fact.kind not in ("copies", "gets-late"):
+                continue
+            cut_off = harm.history.old(fact.event).log[len(harm.history.new(fact.event).log) :]
+            assert replaced.isdisjoint(names_of(cut_off)), f"a place stays free: {sentence.text}"
+
+
 def read_and_compare(harm: Harm) -> Reader:
     """Reads all sentences but the last, and asserts that they give the run's logs and leaders."""
     history = harm.history
@@ -110,6 +123,7 @@ def read_and_compare(harm: Harm) -> Reader:
     for node, state in history.as_last_seen(len(history.events) - 1).items():
         assert reader.logs[node] == set(names_of(state.log)) - {EMPTY}, f"the log of node {node}"
     _check_crashes(reader, history)
+    _check_places(harm)
     if harm.kind == "no-leader":
         assert not reader.leader, f"node {reader.leader} still leads"
     return reader

@@ -144,11 +144,15 @@ class Explainer:
             (self.words("at-end"), self.history.as_last_seen(len(self.history.events) - 1)),
         ]
         title = self.words(self.harm["kind"])
-        drawing = draw(panels, self.words)
+        drawing = draw(panels, self.words, self.awaited_write())
         drawn = Explanation(title, first + rest, drawing, is_whole, mark, self.harm)
         if self.harm["kind"] not in NOT_ABOUT_LOGS or len(drawn.lines()) <= LINES_MAX:
             return drawn
         return replace(drawn, drawing=[])
+
+    def awaited_write(self) -> tuple[str, int] | None:
+        """The name and the index of a write whose place the drawing must show."""
+        return None
 
     def _state_before(self, mark: Mark) -> Cluster:
         cluster = self.history.as_last_seen(mark.event - 1)

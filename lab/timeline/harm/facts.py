@@ -25,10 +25,24 @@ class Fact:
     deleted: list[str] = field(default_factory=list)
     forgotten: tuple[str, int] | None = None  # in a crash: "vote", "term" or "both"; the term
     repeats: list[str] = field(default_factory=list)  # writes that a log gets a second time
+    is_replacement: bool = False  # a named entry takes the place of each deleted one
 
     @property
     def subjects(self) -> list[int]:
         return [self.node, *self.others] if self.kind in CRASH_KINDS else [self.node]
+
+
+def with_places(history: History, fact: Fact) -> Fact:
+    """Sets is_replacement. A conflict deletes all later entries, so places may stay free."""
+    old = history.old(fact.event)
+    new = history.new(fact.event)
+    named = fact.names + fact.repeats
+    for index, entry in enumerate(old.log, 1):
+        successor = new.at(index)
+        is_deleted = entry != successor and entry.name in fact.deleted
+        if is_deleted and not (successor and successor.name in named):
+            return replace(fact, is_replacement=False)
+    return replace(fact, is_replacement=True)
 
 
 def log_facts(history: History, event: int) -> Iterator[Fact]:
@@ -52,9 +66,9 @@ def log_facts(history: History, event: int) -> Iterator[Fact]:
     elif added and not message:
         yield Fact(event, node, "takes", added)
     elif added and history.is_late(event):
-        yield Fact(event, node, "gets-late", added, [message["f"]], deleted)
+        yield with_places(history, Fact(event, node, "gets-late", added, [message["f"]], deleted))
     elif added:
-        yield Fact(event, message["f"], "copies", added, [node], deleted)
+        yield with_places(history, Fact(event, message["f"], "copies", added, [node], deleted))
     elif deleted:
         yield Fact(event, node, "deletes", deleted)
 
@@ -121,6 +135,7 @@ def _joined(first: Fact, second: Fact) -> Fact | None:
         return replace(second, names=names)
     if first.kind != "copies":
         return None
+    second = replace(second, is_replacement=first.is_replacement and second.is_replacement)
     if first.others == second.others:
         deleted = first.deleted + second.deleted
         return replace(second, names=names, deleted=deleted, repeats=first.repeats + second.repeats)
@@ -180,7 +195,8 @@ class Clauses:
             values["index"] = self.history.new(fact.event).commit
         text = self.words(fact.kind, **values)
         if fact.deleted:
-            text += self.words("replacing", names=self.names(fact.deleted))
+            key = "replacing" if fact.is_replacement else "deleting"
+            text += self.words(key, names=self.names(fact.deleted))
         if fact.kind == "copies" and self._is_unacknowledged(fact):
             text += self.words("unacknowledged")
         return text

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 Json = dict[str, Any]
 
-EMPTY = "-"  # the name of a leader's empty entry
+EMPTY = "_"  # the name of a leader's empty entry
 NAMED_MAX = 3  # more writes than this in one proposal share a name
 NAMES = string.ascii_uppercase + string.ascii_lowercase
 FIELDS = ("role", "term", "vote", "commit", "applied")

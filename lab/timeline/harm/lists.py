@@ -6,12 +6,14 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from lab.timeline.harm.explanation import Explainer
-from lab.timeline.harm.facts import Clauses, Fact, log_facts
+from lab.timeline.harm.facts import Clauses, Fact, log_facts, with_places
 from lab.timeline.harm.history import EMPTY, History, Json, names_of
 from lab.timeline.harm.words import Words
 
 # These harms depend on the numbers that a client gives its writes.
 OF_NUMBERS = ("twice", "skipped")
+# If such a harm is about a write, it depends on the write's index.
+OF_PLACES = ("revived", "no-answer")
 
 
 def _writes(names: list[str]) -> list[str]:
@@ -19,7 +21,7 @@ def _writes(names: list[str]) -> list[str]:
 
 
 def _copy(history: History, fact: Fact) -> Fact:
-    """Names an empty entry only if it replaces a write, or lets its leader commit one."""
+    """Names an empty entry only if it deletes a write, or lets its leader commit one."""
     log = history.new(fact.event).log
     kept = len(log) - len(history.new(fact.event).not_in(history.old(fact.event)))
     labels = {entry.label for entry in log[:kept]}
@@ -39,8 +41,8 @@ def _copy(history: History, fact: Fact) -> Fact:
         deleted=_writes(fact.deleted),
     )
     uncommitted = _writes(names_of(log[history.sender(fact.event).commit :]))
-    is_replacement = fact.deleted and not fact.names and not fact.repeats
-    empty_entry_matters = uncommitted or is_replacement
+    only_deletes = fact.deleted and not fact.names and not fact.repeats
+    empty_entry_matters = uncommitted or only_deletes
     if log[-1].name == EMPTY and empty_entry_matters:
         return replace(fact, names=[*fact.names, EMPTY])
     return fact
@@ -52,7 +54,7 @@ def _log_facts(history: History, event: int) -> Iterator[Fact]:
         if fact.kind in ("copies", "gets-late"):
             copy = _copy(history, fact)
             if copy.names or copy.repeats:
-                yield copy
+                yield with_places(history, copy)
         elif request.get("copy"):
             yield replace(fact, kind="takes-late" if request["late"] else "takes-again")
         else:
@@ -141,6 +143,12 @@ class ListExplainer(Explainer):
                 yield Fact(event, op["n"], "reads", others=asked)
             if op["k"] == "get" and op.get("ret") == event and is_harmless:
                 yield Fact(event, op["n"], "answers")
+
+    def awaited_write(self) -> tuple[str, int] | None:
+        op = self.history.ops[self.harm["op"]]
+        if self.harm["kind"] in OF_PLACES and op["k"] == "put":
+            return self.history.name_of(op), op["index"]
+        return None
 
     def harm_text(self) -> str:
         history = self.history

@@ -55,6 +55,7 @@ WORDS = {
     "many": ("{name} ({count} of them)", "{name}（共 {count} 条）"),
     "copies": ("copies {names} to {nodes}", "把 {names} 复制到{nodes}"),
     "replacing": (" in place of {names}", "（取代 {names}）"),
+    "deleting": (" (which deletes {names})", "（{names} 因此被删除）"),
     "gets-late": (
         "gets {names} by a late message from node {sender}",
         "从节点 {sender} 一条迟到的消息中得到 {names}",
@@ -213,7 +214,8 @@ WORDS = {
         "{cell}: write {name}, from term {term}.",
         "{cell}：写入 {name}，任期 {term}。",
     ),
-    "legend-empty": ("-: an empty entry.", "-：空条目。"),
+    "legend-empty": ("{cell}: an empty entry.", "{cell}：空条目。"),
+    "legend-place": ("{name} was at index {index}.", "{name} 原在索引 {index} 处。"),
     "legend-commit": ("[ ]: committed.", "[ ]：已提交。"),
     "legend-more": ("..: more of the same.", "..：相同的条目。"),
 }
