@@ -42,9 +42,21 @@ def repeats_the_first(course: Description) -> bool:
     return course.is_in_raft and not course.first
 
 
+def in_order() -> list[Description]:
+    """The courses as each leads to the next, and then the others."""
+    left = read_all()
+    ordered = []
+    name = next((course.name for course in left.values() if course.first), "")
+    while name in left:
+        course = left.pop(name)
+        ordered.append(course)
+        name = course.sequel or course.next
+    return ordered + sorted(left.values(), key=repeats_the_first)
+
+
 def with_table(lang: str, path: Path, first_cell: int = 0) -> str:
     """The page with a row for each course. A course without a line `row` has its title there."""
-    courses = sorted(read_all().values(), key=repeats_the_first)
+    courses = in_order()
     sequels = {course.sequel for course in courses}
     rows = ""
     for course in courses:
