@@ -41,7 +41,7 @@ def argument(reasons: Reasons) -> list[str]:
     for item in reasons.argument:
         indent = "   " * item.depth
         # A number at the margin would look like a step.
-        text = re.sub(r"(?<=[a-z]) (?=\d)", GLUE, item.text)
+        text = re.sub(r"(?<=[a-z]) (?=\d)", GLUE, item.text.replace("**", ""))
         first, *rest = wrap(text, COLUMNS - 1 - len(indent))
         label = f"{item.label} " if item.label else ""
         lines += [label.rjust(len(indent)) + first, *(indent + line for line in rest)]

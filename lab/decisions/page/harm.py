@@ -70,7 +70,8 @@ def _all_sentences(harm: Harm, checker: Checker) -> list[Sentence]:
 def stage_of(harm: Harm, checker: Checker) -> Stage:
     explanation = harm.explanation
     told = Told(harm.history, _all_sentences(harm, checker), explanation.mark)
-    stage = Stage(told, harm.decision, harm.kind, BAD)
+    op = {} if harm.kind in ABOUT_NODES else harm.history.ops[explanation.harm["op"]]
+    stage = Stage(told, harm.decision, harm.kind, BAD, op)
     if harm.kind in ABOUT_NODES:
         _mark_nodes(stage, explanation.harm)
     else:

@@ -131,7 +131,7 @@ class Check(in_parts.Check):
                     found = self._of_result(result, self.checker)
                     steps[result.rule] = {"id": result.rule.name} | found
         else:
-            for rule in rules:
+            for rule in RULES:
                 steps[rule] |= self._of_unbuilt()
 
         passes = all(step["status"] == v.PASSED for step in steps.values())

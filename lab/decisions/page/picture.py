@@ -19,6 +19,7 @@ class Cell:
     name: str = ""  # "": an empty entry
     is_committed: bool = False
     tone: str = ""
+    number: int = 0  # that its client gave the write, if the rule decides on it
 
 
 @dataclass
@@ -46,6 +47,7 @@ class Arrow:
     type: str  # of its message
     label: Label
     is_refusal: bool = False
+    is_lost: bool = False
 
 
 @dataclass
@@ -60,6 +62,7 @@ class Request:
     outcome: Label = ()  # only in the last picture
     tone: str = ""
     is_listed: bool = True  # False: it gets an answer that no sentence tells
+    detail: Label = ()  # the write's number or index, if the rule decides on it
 
     def end(self, outcome: Label, tone: str) -> None:
         self.outcome = outcome
@@ -78,6 +81,15 @@ class Tally:
 
 
 @dataclass
+class Answered:
+    """A leader's record of its rounds of heartbeats."""
+
+    leader: int
+    latest: list[int]  # for each node
+    sent_before: int | None  # None until the read arrives
+
+
+@dataclass
 class Picture:
     nodes: list[NodePicture]
     requests: list[Request]
@@ -85,6 +97,8 @@ class Picture:
     flying: list[Arrow] = field(default_factory=list)  # these messages lead to the picture
     arrows: list[Arrow] = field(default_factory=list)  # of its sentence, at most one on each way
     latest: Request | None = None  # the last that its sentence has made or answered
+    answered: Answered | None = None
+    cuts: list[tuple[int, int]] = field(default_factory=list)  # links
 
     def node(self, id_: int) -> NodePicture:
         return self.nodes[id_ - 1]

@@ -109,7 +109,7 @@ def check_marks(stage: Stage, tone: str) -> None:
 
             labels = [one.label for one in picture.flying] + [one.note for one in picture.nodes]
             for request in picture.requests:
-                labels += [request.asks, request.answer, request.outcome]
+                labels += [request.asks, request.answer, request.outcome, request.detail]
             for key, *_ in filter(None, labels):
                 assert f'"pic-{key}"' in WORDS, key
     assert tone in [one.tone for one in stage.end.nodes] + [one.tone for one in stage.end.requests]
@@ -141,10 +141,27 @@ def check_majorities(stage: Stage) -> None:
             assert 2 * (1 + len(picture.arrows)) > len(picture.nodes), f"a minority: {found[0]}"
 
 
+def check_arguments(stage: Stage) -> None:
+    """The picture of a decision about a client shows the values of its call."""
+    marked, sentence = next(pair for pair in enumerate(stage.told.sentences, 1) if pair[1].code)
+    picture = stage.steps[marked][-1]
+    if call := re.search(r"sent_before=(\d+), answered=\{(.*)\}", sentence.code):
+        assert picture.answered and picture.answered.sent_before == int(call[1])
+        assert str(picture.answered.latest) == f"[{call[2]}]"
+        assert len(picture.arrows) == len(picture.nodes) - 1
+    for arrow in picture.arrows:
+        assert arrow.is_lost or (arrow.sender, arrow.receiver) not in picture.cuts
+
+    told = " ".join(one.text for one in stage.told.sentences)
+    for name, number in re.findall(r"(\w) \(number (\d+)", told):
+        assert stage.end.request(name, 0).detail == ("number", int(number))
+
+
 def check_stage(stage: Stage, tone: str) -> None:
     check_order(stage.steps, [sentence.text for sentence in stage.told.sentences])
     check_marks(stage, tone)
     check_details(stage)
+    check_arguments(stage)
 
 
 def check_harm(harm: Harm, checker: Checker) -> None:

@@ -132,7 +132,7 @@ class Replay:
 
     def stage(self) -> Stage:
         """The pictures are the same in each language."""
-        stage = Stage(self.told("en"), self.decision, self.seen.kind, GOOD)
+        stage = Stage(self.told("en"), self.decision, self.seen.kind, GOOD, self.end.op)
         self.end.mark(stage.end)
         return stage
 

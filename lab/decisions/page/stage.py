@@ -2,20 +2,23 @@
 """Makes the pictures of a run, which lab/pages/site/page/harm/ plays. Step 0 is the new cluster,
 and step n is sentence n. A step has a picture for each of its facts, and rests at the last."""
 
-from dataclasses import asdict
-from itertools import pairwise
+from dataclasses import asdict, replace
+from itertools import chain, pairwise
 
 from lab.decisions.decision import Decision
 from lab.decisions.page import arrows
 from lab.decisions.page.picture import BAD, GOOD, NEW, Arrow, Cell, Label, NodePicture, Picture
+from lab.decisions.page.rounds import Rounds
 from lab.decisions.page.told import DOWN, Told, campaign_of
 from lab.decisions.table import as_c
 from lab.timeline.harm.explanation import Sentence
 from lab.timeline.harm.facts import Fact
-from lab.timeline.harm.history import EMPTY, History, Json, Node
+from lab.timeline.harm.history import EMPTY, History, Json, Node, label_of
+from lab.timeline.harm.lists import OF_NUMBERS, OF_PLACES
 
 ABOUT_VOTES = ("two-leaders", "no-leader")  # these harms get a table of votes
 ABOUT_NODES = (*ABOUT_VOTES, "panic", "diverged")  # each other harm is about a request
+ABOUT_ROUNDS = "sent_before"  # a rule with this first parameter gets the rounds of heartbeats
 GAP = 0  # in place of an index: columns that are left out
 COLUMNS_MAX = 6  # a longer table leaves out the columns that always equal their neighbours
 PICTURES_MAX = 10  # of a sentence; a long log may be copied entry by entry
@@ -56,8 +59,9 @@ def _note_after_restart(fact: Fact) -> tuple[Label, str]:
 class Stage:
     """The last picture lacks the outcome of the run. The caller marks it in `end`."""
 
-    def __init__(self, told: Told, decision: Decision, kind: str, tone: str) -> None:
-        """kind: the harm that the run does, or did before its rule was fixed."""
+    def __init__(self, told: Told, decision: Decision, kind: str, tone: str, op: Json) -> None:
+        """kind: the harm that the run does, or did before its rule was fixed. op: the request that
+        it is about, or {}."""
         self.told = told
         self.history = told.history
         self.mark = told.mark
@@ -68,6 +72,15 @@ class Stage:
         events = {fact.event for fact in told.untold} | {one.event for one in told.sentences}
         self.indexes = _indexes(self.history, events)
         self.notes: dict[int, tuple[Label, str]] = {}  # of the present sentence, by node
+
+        self.op = op
+        self.rounds = None
+        if decision.rule.parameters[0][1] == ABOUT_ROUNDS:
+            self.rounds = Rounds(self.history, decision.event, decision.args[0])
+        self.numbers: dict[str, int] = {}  # of the writes of op's client, by label
+        if op and kind in OF_NUMBERS:
+            own = (write for write in self.history.writes if write["c"] == op["c"])
+            self.numbers = {label_of(write): write["seq"] for write in own}
 
         self.steps = [[self._picture()]]
         for sentence in told.sentences:
@@ -88,6 +101,13 @@ class Stage:
                 "has_data": self.has_data,
             },
         }
+
+    def call_naive(self) -> None:
+        """Ascribes the decision to the naive rule, and not to the student."""
+        for picture in chain(*self.steps):
+            for node in picture.nodes:
+                if node.note == ("decides", self.answer):
+                    node.note = ("naive", self.answer)
 
     def _draw(self, sentence: Sentence) -> None:
         if sentence.code:
@@ -117,6 +137,9 @@ class Stage:
         for fact in facts:
             self.told.add_fact(fact)
         self.notes = dict.fromkeys(self._deciders, (("decides", self.answer), self.tone))
+        if self.rounds:
+            self._add(self.rounds.arrows())
+            return
         self._add(arrows.of_decision(self.history, self.mark, since), have_arrived=event == since)
         # A decision about a client changes no answer to a node.
         replies = [] if self.has_data else arrows.replies(self.history, event)
@@ -140,7 +163,7 @@ class Stage:
         picture.latest = changed[-1] if changed else previous.latest
         for node, before in zip(picture.nodes, start.nodes, strict=True):
             for cell, old in zip(node.cells, before.cells, strict=True):
-                if cell != Cell(old.term, old.name, old.is_committed):
+                if cell != replace(old, tone=""):
                     cell.tone = NEW
         step.append(picture)
 
@@ -148,6 +171,11 @@ class Stage:
         told = self.told
         nodes = [self._node(*pair) for pair in told.cluster().items()]
         picture = Picture(nodes, told.requests())
+        for request in picture.requests:
+            request.detail = self._detail_of(request.name)
+        if self.rounds:
+            picture.answered = self.rounds.answered(told.event)
+            picture.cuts = self.rounds.cuts(told.event)
         if self.kind in ABOUT_VOTES:
             shows_losers = told.has_end and self.kind == "no-leader" and self.tone == BAD
             roles = "FCL" if shows_losers else "CL"
@@ -156,6 +184,16 @@ class Stage:
             picture.tallies = [tally for tally in tallies if tally]
         return picture
 
+    def _detail_of(self, name: str) -> Label:
+        names = self.history.names
+        numbers = [number for label, number in self.numbers.items() if names[label] == name]
+        if len(numbers) > 1:
+            return ("numbers", min(numbers), max(numbers))
+        if numbers:
+            return ("number", numbers[0])
+        is_harmed_write = name and self.op and name == self.history.name_of(self.op)
+        return ("at-index", self.op["index"]) if is_harmed_write and self.kind in OF_PLACES else ()
+
     def _node(self, id_: int, state: Node) -> NodePicture:
         cells = []
         for before, shown in pairwise([0, *self.indexes]):
@@ -163,6 +201,8 @@ class Stage:
             entry = state.at(index)
             name = entry.name if entry and entry.name != EMPTY else ""
             cells.append(Cell(entry.term, name, index <= state.commit) if entry else Cell())
+            if entry and shown != GAP:
+                cells[-1].number = self.numbers.get(entry.label, 0)
 
         node = NodePicture(id_, state.role, state.term, cells, self.told.data(id_))
         if id_ in self.notes and state.role != DOWN:

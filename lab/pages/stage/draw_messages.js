@@ -178,6 +178,10 @@ export function drawArrowsAtRest(pen, stage, messages) {
 				width: 2 * size,
 				height: 2 * size,
 			});
+			if (m.needsWord) {
+				const label = { text: scene.wordOf(m), at: { x, y, line }, r: 2 * size, colour };
+				stage.labels.push({ ...label, otherShares: LABEL_SHARES });
+			}
 			continue;
 		}
 

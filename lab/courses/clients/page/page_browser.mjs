@@ -16,11 +16,20 @@ import {
 const OUTCOMES = {
 	still_leads: [/^read empty ✗ lacks A$/, /^read .* ✓ no stale answer$/],
 	read_index: [/^read empty ✗ lacks A$/, /^read “A” ✓ up to date$/],
-	is_repeat: [/^write A ×2 .* ✗ applied twice$/, /^write A ×2 .* ✓ applied once$/],
-	has_failed: [/^write A failed ✗ but applied$/, /^write A OK ✓ applied$/],
+	is_repeat: [/^write A ×2 \(#1\) .* ✗ applied twice$/, /^write A ×2 .* ✓ applied once$/],
+	has_failed: [
+		/^write A \(index 2\) failed ✗ but applied$/,
+		/^write A \(index 2\) OK ✓ applied$/,
+	],
 };
 
 await runAndClose({
+	"the first rule shows its rounds and the cut links": async () => {
+		await check("still_leads");
+		match(await textOf(".harm-rounds"), /answered round100.*before the read: 0/);
+		const stage = await page.getAttribute(".harm .stage", "aria-label");
+		match(stage, /node 1 to node 2: round 1.*between nodes 1 and 2.*between nodes 1 and 3/);
+	},
 	"each naive rule misleads the client": async () => {
 		for (const [rule, [harmed]] of Object.entries(OUTCOMES)) {
 			await check(rule);

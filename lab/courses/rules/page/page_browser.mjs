@@ -13,11 +13,21 @@ import {
 	textOf,
 	withBody,
 } from "../../../decisions/page/page_testing.mjs";
-import { inNewTab, saved } from "../../../pages/site/test/testing_browser.mjs";
+import { inNewTab, put, saved } from "../../../pages/site/test/testing_browser.mjs";
 
 const TESTS = {
+	"without the compiler, each rule opens with its harm": () =>
+		inNewTab(page, async (tab) => {
+			for (const button of await tab.locator(".way [data-name]").all()) {
+				await button.click();
+				const call = `naive ${await button.getAttribute("data-name")}(`;
+				ok((await tab.textContent(".harm-sentences")).includes(call), call);
+				ok(await tab.isVisible(".harm .stage"));
+			}
+			await tab.click("[data-name=basics]");
+			ok(await tab.isVisible(".basics"));
+		}),
 	"the first check shows the harm of one rule, at the marked decision": async () => {
-		match(await textOf(".harm"), /Press Check/);
 		await check("may_vote");
 		match(await textOf(".step-verdict .cause"), /One term has two leaders/);
 		equal(await page.locator(".way .sign.failed").count(), 1);
@@ -91,6 +101,30 @@ const TESTS = {
 		await check("may_vote", given.solution.replace("bool may_commit", "bool may_comit"));
 		match(await textOf(".step-verdict"), /must define may_commit/);
 	},
+	"a typing error keeps the marks and the picture, and the saved file gets a warning":
+		async () => {
+			const wrong = withBody(given.solution, "may_commit", "return false;");
+			await check("may_commit", wrong);
+			const sentences = await textOf(".harm-sentences");
+			await check("may_commit", withBody(wrong, "may_commit", "return true"));
+			equal(await page.locator(".way .sign.passed.old").count(), 7);
+			equal(await textOf(".harm-sentences"), sentences);
+			match(await textOf(".harm-controls"), /last check/);
+			await page.keyboard.press("Control+s");
+			match(await textOf(".editor-remark"), /does not compile/);
+
+			await put(page, wrong);
+			equal(await page.locator(".sign.old, .uncompiled").count(), 0);
+			await page.keyboard.press("Control+s");
+			match(await textOf(".editor-remark"), /all your work/);
+			await put(page, given.naive);
+			equal(await textOf(".editor-remark"), "");
+		},
+	"min and max need no definition": async () => {
+		const body = "int64_t max;\n\tmax = min(leader_commit, checked);\n\treturn max(0, max);";
+		await check("follower_commit", withBody(given.naive, "follower_commit", body));
+		match(await textOf(".step-verdict"), /^Passed/);
+	},
 };
 
 for (const { text, line, message } of given.stopped) {
@@ -108,7 +142,7 @@ Object.assign(TESTS, OF_ANSWERS);
 TESTS["the last fix shows its run, and then the argument and the next courses"] = async () => {
 	await check("may_commit", withBody(given.solution, "may_commit", "return true;"));
 	await check("may_commit", withBody(given.solution, "may_commit", "return typo;"));
-	match(await textOf(".harm .remark"), /can't run this code/);
+	match(await textOf(".uncompiled"), /typo/);
 	await check("may_commit", given.solution);
 	equal(await page.locator(".step-verdict .reason").count(), 1);
 	match(await outcome(), /✓/);
@@ -122,6 +156,24 @@ TESTS["the finish names a safe rule's difference"] = async () => {
 	equal(await page.locator(".difference").count(), 0);
 	await check("must_save", withBody(given.solution, "must_save", "return true;"));
 	match(await textOf(".argument"), /must_save.*Raft says false, and you say true/);
+};
+
+TESTS["a rule of the argument plays its harm"] = async () => {
+	ok(await page.isVisible(".argument li:nth-child(3) .majorities"));
+	await page.locator("[data-rule='7']").first().click();
+	await captionMatches(/naive may_commit/);
+	await page.keyboard.press("Enter");
+	equal(await textOf(".argument :focus"), "rule 7");
+};
+
+TESTS["three questions on safety lead back to the finish"] = async () => {
+	await page.click("[data-name='Try three questions']");
+	const frame = page.frameLocator("iframe");
+	for (const kind of ["rule", "elected", "entry"]) {
+		await frame.locator(`[data-question^=safety-${kind}] .quiz-options button`).first().click();
+		await frame.locator("#ask-next").click();
+	}
+	await page.waitForSelector(".argument");
 };
 
 TESTS["the tour's end leads to the course"] = async () => {

@@ -78,9 +78,10 @@ export class Quiz {
 		});
 	}
 
-	// wanted is the name of a question, a kind, a topic, or "". Returns whether the page has
-	// questions.
-	async open(wanted = "") {
+	// names is the name of a question, a kind, a topic, or "". The end of a course names several
+	// kinds, with commas. Returns whether the page has questions.
+	async open(names = "") {
+		const [wanted, ...further] = names.split(",");
 		const { game, element } = this;
 		const packed = document.getElementById("questions").textContent;
 		if (!hasBugs || !packed) {
@@ -92,6 +93,8 @@ export class Quiz {
 		this.engine ??= await Engine.load(await finishedModule());
 		const { pool } = this;
 		const question = pool.named(wanted);
+		this.further = further.filter((kind) => pool.has(kind));
+		this.isOfCourse = Boolean(outerSite) && further.length > 0;
 		// The browser's Back to an earlier question keeps the topic.
 		if (question?.topic !== this.topic) this.topic = pool.topics.includes(wanted) ? wanted : "";
 
@@ -168,9 +171,15 @@ export class Quiz {
 			this.explain();
 		} else if (this.more === "asked") {
 			this.followUp();
+		} else if (this.#leadsBack) {
+			outerSite.openFinish();
 		} else {
-			this.next();
+			this.next(this.further.shift());
 		}
+	}
+
+	get #leadsBack() {
+		return this.isOfCourse && !this.further.length;
 	}
 
 	next(group = this.topic, last = this.question) {
@@ -269,6 +278,8 @@ export class Quiz {
 		const select = el("select", { id: "quiz-topic", "aria-label": say("ask-topic") }, options);
 		select.addEventListener("change", () => {
 			this.topic = select.value;
+			this.further = [];
+			this.isOfCourse = false;
 			this.next();
 			select.focus();
 		});
@@ -437,7 +448,7 @@ export class Quiz {
 		return [
 			quiet("ask-again", "←", () => this.watchAgain()),
 			quiet("ask-similar", "s", () => this.next(this.question.kind)),
-			textButton("ask-next", () => this.goOn(), {
+			textButton(this.#leadsBack ? "ask-back" : "ask-next", () => this.goOn(), {
 				id: "ask-next",
 				class: "text-button main",
 				title: "→",

@@ -27,6 +27,7 @@ learnWords({
 	"ask-again": ["Replay", "重播"],
 	"ask-similar": ["Similar", "类似的题"],
 	"ask-next": ["Next question", "下一题"],
+	"ask-back": ["Back to the course", "回到课程"],
 	"ask-right": ["Right: it is {0}", "答对了：是 {0}"],
 	"ask-wrong": ["Not {1}: the answer is {0}", "不是 {1}：答案是 {0}"],
 	"ask-answer": ["The answer is {0}", "答案是 {0}"],

@@ -74,6 +74,13 @@ export class Bar {
 		const awaitsResult = lab.rest?.part === step.part && kind === "open";
 		const isInFullCheck = lab.isFull && lab.rest;
 		if (lab.busy || awaitsResult || isInFullCheck) return this.#stop;
+		if (progress.error) {
+			return {
+				word: "check-again",
+				action: check,
+				lead: progress.error.isOld ? null : "to-own-code",
+			};
+		}
 		if (progress.isFinished) {
 			return { word: page.harm ? "to-argument" : "to-finish", action: () => page.finish() };
 		}
@@ -90,7 +97,10 @@ export class Bar {
 			return { word: "check-again", action: check, lead: progress.isChecked ? lead : null };
 		}
 		const isEmpty = workspace.placeOf(step)?.isEmpty ?? workspace.isUntouched;
-		return { word: "check", action: check, isQuiet: isEmpty, lead: isEmpty ? "to-code" : null };
+		// A check of a naive rule would only repeat the run that plays already.
+		const isNaive = page.harm && (workspace.isUntouched || progress.isChecked);
+		const lead = isEmpty || isNaive ? "to-code" : null;
+		return { word: "check", action: check, isQuiet: isEmpty, lead };
 	}
 
 	#stop = { word: "stop-check", action: () => this.#page.stop(), isQuiet: true };
@@ -141,6 +151,7 @@ export class Bar {
 		}
 		if (busy) return this.#page.say(ready ? "checking" : "waiting", { percent });
 		if (!ready) return this.#page.say(percent < 100 ? "loading" : "starting", { percent });
+		if (progress.error) return say(progress.error.isOld ? "old-verdict" : "not-compiled");
 		if (!progress.verdict) return say("ready");
 		if (rest) return this.#runningText(rest);
 		if (!progress.verdict.verdict) return say("rest-stopped");

@@ -47,6 +47,7 @@ export class Progress {
 	// Whether that answer deserves the student's attention, or only updates the signs.
 	needsAttention = false;
 	#hasResult = false; // whether the latest check has one
+	#error = null; // {card, whole}, if the latest check found that the file does not compile
 
 	// name is the course's name, or null for shared code, whose progress is not stored.
 	constructor(name, course, workspace) {
@@ -114,6 +115,26 @@ export class Progress {
 	// Records that a check has ended without a verdict.
 	drop() {
 		this.#early.clear();
+	}
+
+	// Records a result that says nothing about the steps, because the file does not compile as a
+	// whole. The last verdict stays. Returns: false for any other result.
+	takeError({ steps }) {
+		const broken = steps.filter(({ status }) => status === "compile-error");
+		const isWhole = broken.length === this.#course.steps.length;
+		this.#error = isWhole ? { card: broken[0].card, whole: this.#asked.whole } : null;
+		return isWhole;
+	}
+
+	// That error as {card, isOld}, or null. Undoing the edit brings the last verdict back.
+	get error() {
+		if (!this.#error) return null;
+		const isOld = this.#error.whole !== digest(this.#workspace.text);
+		return isOld && this.isChecked ? null : { card: this.#error.card, isOld };
+	}
+
+	get hasCurrentError() {
+		return this.error?.isOld === false;
 	}
 
 	// Records the grader's verdict, or an interim result on some steps. Returns: the ids of the
@@ -186,12 +207,12 @@ export class Progress {
 		return this.verdict?.steps.find((step) => step.id === id) ?? {};
 	}
 
-	// Whether a step has been edited since its verdict.
+	// Whether a step has been edited since its verdict, or a later check could not run.
 	isOld(step) {
 		const found = this.#kept.steps[step.id];
 		if (!found || this.#early.has(step.id)) return false;
 		const [, checkedDigest] = found;
-		return checkedDigest !== this.#digestOf(step);
+		return Boolean(this.error) || checkedDigest !== this.#digestOf(step);
 	}
 
 	// Whether the editor has the text that was checked last.

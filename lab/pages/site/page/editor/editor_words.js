@@ -3,6 +3,10 @@
 import { learnWords } from "../../../parts/words.js";
 
 learnWords({
+	"downloaded-broken": ["Your browser saves {name}, but it does not compile. Fix the error, and save it again before you hand it in.", "浏览器正在保存 {name}，但它无法编译。提交之前请修正错误，再保存一次。"],
+	"marks-kept": ["The marks are from the last check that ran.", "各个标记来自上一次能运行的检查。"],
+	"not-compiled": ["The file does not compile.", "文件无法编译。"],
+	"last-check": ["{0} in the last check", "上一次检查：{0}"],
 	"code-language": ["Programming language", "编程语言"],
 	locked: ["The text outside the blanks is locked.", "填空以外的文本已锁定。"],
 	"locked-moved": ["The text outside the blanks is locked. You now write in {marker}.", "填空以外的文本已锁定。你现在写在 {marker} 里。"],

@@ -229,7 +229,7 @@ export class Workspace {
 	// Shows a remark over the lower edge of the editor for a while. Its button is valid until the
 	// next edit. Without arguments, removes the remark.
 	remark(text, label, action) {
-		clearTimeout(this.#remarkTimer);
+		clearInterval(this.#remarkTimer);
 		this.#remark.replaceChildren();
 		if (!text) return;
 
@@ -242,9 +242,15 @@ export class Workspace {
 			const button = el("button", { class: "text-button quiet until-edit", onclick }, label);
 			this.#remark.append(button);
 		}
-		this.#remarkTimer = setTimeout(() => {
+		this.#remarkTimer = setInterval(() => {
 			if (!this.#remark.matches(":hover, :focus-within")) this.remark();
 		}, REMARK_MS);
+	}
+
+	// Shows a remark that the next edit makes untrue.
+	remarkUntilEdit(text) {
+		this.remark(text);
+		this.#remark.firstChild.classList.add("until-edit");
 	}
 
 	// ---- Steps

@@ -61,6 +61,7 @@ export class PlaygroundFrame {
 			),
 			openCourse: (name) =>
 				location.assign(new URL(name ? `#course=${name}` : "#start", location.href)),
+			openFinish: () => location.assign(new URL("#start&done", location.href)),
 			openRules: () => location.assign(new URL(RULES_PAGE, location.href)),
 			join: (inner) => {
 				this.#inner = inner;

@@ -1,29 +1,44 @@
 // @ts-check
 // SPDX-License-Identifier: Apache-2.0
-// The pane beside the editor in a course of rules. It plays the harm of a wrong rule, and the same
-// run with the fixed rule. At the end of the course, it shows the argument.
+// The pane beside the editor in a course of rules. It plays the harm of the naive rule or of the
+// student's, and the same run with the fixed rule. At the end, it shows the argument.
+import { drawArgument } from "./argument.js";
 import { HarmPlayer } from "./harm_player.js";
 import { Lessons } from "./lessons.js";
-import { prose, quietButton } from "../redraw.js";
+import { quietButton } from "../redraw.js";
 import { el } from "../../../parts/dom.js";
+import { inflated } from "../../../parts/inflate.js";
 import { inLanguage, languageName, say } from "../../../parts/words.js";
 import "./harm_words.js";
 
 // The editor can't scroll to a rule before it has its size.
-export const styled = new Promise((resolve) => {
+const styled = new Promise((resolve) => {
 	const props = { rel: "stylesheet", href: "harm.css", onload: resolve, onerror: resolve };
 	document.head.append(el("link", props));
 });
 
 export class HarmView {
 	#page;
+	#naive;
 	#player = new HarmPlayer();
 	/** @type {{content?: unknown, language?: string}} */
 	#shown = {};
 	element = el("aside", { class: "watch harm" });
 
 	/** @param {any} page The Page of course/page.js. */
-	constructor(page) {
+	static async load(page) {
+		const packed = Uint8Array.from(atob(page.course.naiveRuns), (c) => c.charCodeAt(0));
+		const json = new TextDecoder().decode(await inflated(packed, "deflate", Infinity));
+		await styled;
+		return new HarmView(page, JSON.parse(json));
+	}
+
+	/**
+	 * @param {any} page
+	 * @param {Record<string, any[]>} naive by language: the run of each naive rule, with a title
+	 */
+	constructor(page, naive) {
+		this.#naive = naive;
 		this.#page = page;
 		this.lessons = new Lessons(page.shared ? null : page.name);
 	}
@@ -36,9 +51,11 @@ export class HarmView {
 		const passes = progress.shapeOf(step) === "passed";
 		const lesson = passes && !isFinish && this.lessons.of(step);
 		const harm = progress.foundOf(step).card?.harm;
-		const absence = progress.shapeOf(step) === "failed" ? "harm-no-run" : "harm-awaited";
+		const naive = inLanguage(this.#naive)[course.steps.indexOf(step)];
+		const isOld = Boolean(lesson || harm) && progress.isOld(step);
+		this.#player.note.textContent = isOld ? say("harm-old") : "";
 		this.element.ariaLabel = say("harm-pane");
-		this.element.classList.toggle("is-old", progress.isOld(step));
+		this.element.classList.toggle("is-old", isOld);
 		const comment = `/* Rule ${course.steps.indexOf(step) + 1}. `;
 		this.element.classList.toggle("has-comment", workspace.text.includes(comment));
 
@@ -46,8 +63,8 @@ export class HarmView {
 		else if (lesson?.run) this.#show(lesson, () => this.#replay(lesson));
 		else if (lesson) this.#show(lesson, () => this.#remark("harm-not-found"));
 		else if (passes) this.#show("no lesson", () => this.#offerLesson());
-		else if (harm) this.#show(harm, () => this.#play(harm, "harm-run"));
-		else this.#show(absence, () => this.#introduction(absence));
+		else if (harm) this.#show(harm, () => this.#play(harm, say("harm-run")));
+		else this.#show(naive, () => this.#play(naive, say("harm-naive", naive.title)));
 	}
 
 	/**
@@ -64,17 +81,17 @@ export class HarmView {
 
 	/**
 	 * @param {import("./harm_player.js").Run} run
-	 * @param {string} title its key
+	 * @param {string} title
 	 */
 	#play(run, title) {
-		this.#player.load(run, say(title));
+		this.#player.load(run, title);
 		return this.#player.element;
 	}
 
 	/** @param {{run: any, was_seen: boolean}} lesson */
 	#replay({ run, was_seen: wasSeen }) {
 		const sentences = inLanguage(run.sentences);
-		return this.#play({ ...run, sentences }, wasSeen ? "harm-same-run" : "harm-naive-run");
+		return this.#play({ ...run, sentences }, say(wasSeen ? "harm-same-run" : "harm-naive-run"));
 	}
 
 	/**
@@ -86,11 +103,6 @@ export class HarmView {
 		return el("div", { class: "harm-text", tabindex: 0 }, remark, more);
 	}
 
-	/** @param {string} key of the remark on why no run plays */
-	#introduction(key) {
-		return this.#remark(key, prose("basics", inLanguage(this.#page.course.basics)));
-	}
-
 	// The rule has passed in an earlier version of the page.
 	#offerLesson() {
 		const button = quietButton("why", say("harm-ask-why"), () => this.#page.check());
@@ -99,8 +111,26 @@ export class HarmView {
 
 	/** @param {Record<string, string>} argument */
 	#argument(argument) {
-		const text = prose("argument", inLanguage(argument));
-		this.element.ariaLabel = text.firstChild.textContent;
-		return el("div", { class: "harm-text", tabindex: 0 }, text);
+		const figure = inLanguage(this.#page.course.figure);
+		const text = drawArgument(inLanguage(argument), figure, this.#playWithout.bind(this));
+		this.element.ariaLabel = text.querySelector("h2").textContent;
+		return text;
+	}
+
+	/**
+	 * Plays a naive rule in the place of the argument.
+	 * @param {number} rule
+	 * @param {HTMLElement} pressed
+	 */
+	#playWithout(rule, pressed) {
+		const [argument] = this.element.children;
+		const back = quietButton("to-argument", say("harm-back"), () => {
+			this.element.replaceChildren(argument);
+			pressed.focus();
+		});
+		const run = inLanguage(this.#naive)[rule - 1];
+		this.element.replaceChildren(back, this.#play(run, say("harm-without", rule, run.title)));
+		back.focus();
+		this.element.scrollIntoView({ block: "nearest" });
 	}
 }

@@ -138,7 +138,8 @@ export class Header {
 		const { progress } = this.#page;
 		const title = inLanguage(step.title);
 		const isOld = progress.isOld(step) && progress.shapeOf(step) !== "open";
-		const status = say(isOld ? "edited-since" : progress.statusOf(step));
+		let status = say(progress.statusOf(step));
+		if (isOld) status = progress.error ? say("last-check", status) : say("edited-since");
 		const name = `${number} ${title}: ${status}`;
 		return this.#key(
 			{ id: step.id, name, isCurrent: step === progress.step, step },

@@ -35,7 +35,21 @@ export function download(page) {
 	} else {
 		saveFile(workspace.text, name, name.endsWith(".py") ? "text/x-python" : "text/x-c");
 	}
-	workspace.remark(say("downloaded", { name }));
+	page.downloaded = workspace.text;
+	workspace.remarkUntilEdit(say("downloaded", { name }));
+	warnOfDownload(page);
+}
+
+/**
+ * Warns if the file that was just saved does not compile. The compiler may find that out later.
+ * @param {Page} page
+ */
+export function warnOfDownload(page) {
+	const { workspace, downloaded, uncompilable } = page;
+	if (workspace.text !== downloaded || workspace.text !== uncompilable) return;
+	const warning = say("downloaded-broken", { name: nameToHandIn(page) });
+	if (workspace.element.offsetParent) workspace.remarkUntilEdit(warning);
+	else page.notify(warning);
 }
 
 /**

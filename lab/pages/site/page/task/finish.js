@@ -5,6 +5,9 @@ import { download, nameToHandIn } from "../saving/hand_in.js";
 import { el } from "../../../parts/dom.js";
 import { inLanguage, say } from "../../../parts/words.js";
 
+// Kinds of lab/questions/compute/safety/.
+const SAFETY_QUESTIONS = "#ask=safety-rule,safety-elected,safety-entry";
+
 const way = (title, text, onclick) =>
 	el("button", { "data-name": title, onclick }, el("b", {}, title), el("span", {}, text));
 
@@ -19,6 +22,10 @@ function waysOn(page) {
 	const usual = page.say(`on-${kind}-text`, { file: nameToHandIn(page) });
 	const handIn = course.finish ? inLanguage(course.finish.handIn) : usual;
 	const ways = [way(say("download"), handIn, () => download(page))];
+	if (page.harm) {
+		const openQuestions = () => location.assign(SAFETY_QUESTIONS);
+		ways.push(way(say("on-safety"), say("on-safety-text"), openQuestions));
+	}
 	if (nodes) {
 		const openMission = () => page.play(`mission=${course.mission}`);
 		const openQuestions = () => location.assign("#ask");

@@ -7,15 +7,13 @@ import { linkNames } from "./names.js";
 import { OwnQuestion } from "./own_question.js";
 import { prose, quietButton, redraw } from "../redraw.js";
 import { sign } from "./signs.js";
-import { drawRaw, drawTests, drawVerdict } from "./verdict.js";
+import { drawError, drawRaw, drawTests, drawVerdict } from "./verdict.js";
 import { el, icon } from "../../../parts/dom.js";
 import { hasModifier } from "../../../parts/widgets.js";
 import { inLanguage, say } from "../../../parts/words.js";
 
 // In a smaller window, an open fold would hide the hints.
 const TALL_WINDOW = matchMedia("(min-width: 1151px) and (min-height: 860px)");
-// In a wider window, harm_view.js shows a course's basics.
-const NARROW_WINDOW = matchMedia("(max-width: 700px)");
 const WIDE_SCREEN = 1200; // pixels that the lab and the paper need side by side
 const PAPER_SHARE = 0.42; // of the screen's width
 
@@ -114,6 +112,7 @@ export class Side {
 		const folds = [
 			...this.#helpFolds(step),
 			this.#howToBegin(isBeginning),
+			this.#basics(),
 			this.#list(part, steps),
 			this.#tests(part, steps),
 			this.#wholeReport(),
@@ -143,8 +142,13 @@ export class Side {
 		const task = prose("task", text.task);
 		const verdict = drawVerdict(this.#page, step, (...all) => this.#fold(...all));
 		if (verdict) this.#foldHarm(verdict);
+		const error = drawError(this.#page, (...all) => this.#fold(...all));
+		if (error) return [heading, error, verdict, task];
 		if (this.#page.progress.shapeOf(step) === "failed") {
 			return [el("div", { class: "wrong-step" }, heading, this.#outside(), verdict, task)];
+		}
+		if (this.#page.harm && !verdict) {
+			return [heading, el("p", { class: "harm-lead" }, say("harm-lead")), task];
 		}
 		const question = this.#question.draw(step);
 		return [heading, verdict, question, this.#outside(), prose("intro", text.intro), task];
@@ -169,10 +173,15 @@ export class Side {
 		if (!course.begin) return null;
 		const content = [prose("", inLanguage(course.begin))];
 		if (course.tested) content.push(el("p", {}, this.#page.say("in-this-page")));
-		if (course.basics) content.push(prose("", inLanguage(course.basics)));
 		const isNew = isBeginning && workspace.isUntouched && !progress.verdict;
-		const isOpen = isNew && (!course.basics || NARROW_WINDOW.matches);
-		return this.#fold("begin", say("how-to-begin"), content, isOpen);
+		return this.#fold("begin", say("how-to-begin"), content, isNew && !course.showsHarm);
+	}
+
+	#basics() {
+		const { basics } = this.#page.course;
+		if (!basics) return null;
+		const { title, text } = inLanguage(basics);
+		return this.#fold("basics", title, prose("basics", text));
 	}
 
 	#wholeReport() {

@@ -50,6 +50,7 @@ export class Translation {
 	update() {
 		const { progress } = this.#page;
 		const judged = this.#judged;
+		if (progress.hasCurrentError && this.#asked.language !== languageName()) this.#page.check();
 		if (!judged) return false;
 
 		const before = progress.verdict;

@@ -64,6 +64,23 @@ export function drawVerdict(page, step, fold) {
 	return element;
 }
 
+// The card of a file that does not compile, or null.
+export function drawError(page, fold) {
+	const { progress, course } = page;
+	if (!progress.error) return null;
+	const { card, isOld } = progress.error;
+	const hasMarks = progress.having("open").length < course.steps.length;
+	const ownFold = (name, ...rest) => fold(`error-${name}`, ...rest);
+	return el(
+		"section",
+		{ class: `step-verdict failed uncompiled${isOld ? " old" : ""}` },
+		el("h2", {}, sign("failed", { isOld }), el("span", {}, say("compile-error"))),
+		(isOld || hasMarks) &&
+			el("p", { class: "since" }, say(isOld ? "old-verdict" : "marks-kept")),
+		drawCard(page, card, null, ownFold),
+	);
+}
+
 function testShape({ result }, isBegun) {
 	if (result === "passed") return "passed";
 	return result === "missing" || !isBegun ? "open" : "failed";

@@ -52,6 +52,12 @@ export function notesOf({ progress, workspace }) {
 	return firstOfEachLine([...red, ...compilerWarnings(verdict)]);
 }
 
+// The same for a file that does not compile.
+export function notesOfError({ progress, workspace }) {
+	const note = noteOnLine(workspace, progress.error.card);
+	return note ? [{ ...note, isWrong: true }] : [];
+}
+
 // The grey remark on a text that does not compile yet. If the compiler names a line outside the
 // blanks, the remark goes to the chosen blank instead.
 export function remarksOn({ workspace, progress }, { file = workspace.names[0], line, message }) {
