@@ -135,6 +135,7 @@ SERVING = {
         "wal_after_purge",
         "wal_before_cut",
         "wal_after_cut",
+        "wal_before_reopen",
         "compact_before_commit_scheduled_compact",
         "compact_before_commit_batch",
         "compact_before_set_finished_compact",
@@ -190,7 +191,12 @@ def test_while_it_repairs_the_wal():
         equal(last, revision(a.ask("/v3/kv/range", EVERYTHING)))
 
 
-CREATING = ["backend_before_create", "wal_before_create", "start_before_first_entry"]
+CREATING = [
+    "backend_before_create",
+    "wal_before_create",
+    "wal_before_reopen",
+    "start_before_first_entry",
+]
 
 
 @simulated.test
@@ -292,7 +298,7 @@ def test_each_place_is_reached():
     reached = [*STARTING, REPAIRING, *CREATING, LEADING, FOLLOWING]
     for points in (*SERVING.values(), *RECEIVING):
         reached += points
-    equal(names(), sorted(reached))
+    equal(names(), sorted(set(reached)))
 
 
 def test_the_release_has_no_such_places():

@@ -139,6 +139,25 @@ TEST(wal_cut_without_a_name)
 	teardown(open_with(2));
 }
 
+/* A new segment is unlocked while it gets its name. The WAL writes to it only with the lock. */
+TEST(wal_cut_waits_for_the_lock_of_its_segment)
+{
+	struct wal *w = setup();
+	struct wal_segments taken;
+
+	EXPECT_WAL_OK(save(w, true));
+	testdisk_break(dir);
+	EXPECT_EQ(WAL_ERR_IO, wal_cut(w, &fault));
+	testdisk_break(NULL);
+	EXPECT_WAL_OK(wal_segments_find(dir, 2, true, &taken, &fault));
+	EXPECT_EQ(WAL_ERR_LOCKED, save(w, true));
+	EXPECT_EQ(WAL_ERR_LOCKED, wal_flush(w, true, &fault));
+	wal_segments_drop(&taken, taken.n);
+	EXPECT_WAL_OK(wal_flush(w, true, &fault));
+	EXPECT_WAL_OK(wal_close(w, &fault));
+	teardown(open_with(2));
+}
+
 /* The WAL opens on a full disk, although it can neither copy a torn write nor preallocate. */
 TEST(wal_open_on_a_full_disk)
 {

@@ -10,6 +10,9 @@ from typing import Sequence
 from server.test import crash_points
 
 POINTS = crash_points.names()
+# A change of this list changes the schedule of each recorded seed. While a member serves,
+# wal_before_reopen directly follows wal_after_cut.
+DRAWN_POINTS = [name for name in POINTS if name != "wal_before_reopen"]
 NAMES = "abcde"  # a cluster has the first few
 THREE_NAMES = NAMES[:3]
 

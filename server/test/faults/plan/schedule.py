@@ -14,11 +14,11 @@ from typing import Iterator, Mapping, NamedTuple
 from server.test.faults.plan.kinds import (
     AIMED_KINDS,
     DELAYS,
+    DRAWN_POINTS,
     FULL_DISK_KINDS,
     KINDS,
     NAMES,
     OPERATOR_KINDS,
-    POINTS,
     REAL_KINDS,
     SIDE_KINDS,
     THREE_NAMES,
@@ -228,7 +228,7 @@ def draw_words(rng: random.Random, kind: Kind, names: str) -> list[str]:
         elif word == "n":
             drawn.append(rng.choice([name for name in names if name not in drawn]))
         elif word == "p":
-            drawn.append(rng.choice(POINTS))
+            drawn.append(rng.choice(DRAWN_POINTS))
         elif word == "e":
             drawn.append(rng.choice(kind.events))
         else:
