@@ -9,6 +9,7 @@
 #include "server/wal/wal_scan.h"
 
 struct takeover_source {
+	int lock_fd; /* holds the flock of the database; or -1 */
 	struct stored_db *db;
 	struct wal_scan log;  /* read for stored_db_applied(db) */
 	uint64_t quota_bytes; /* UINT64_MAX: none */

@@ -34,7 +34,8 @@ bool takeover_switch_pending(const struct takeover_places *p);
 /* takeover_switch makes the remaining steps.
  * Requires: the new files are complete and durable.
  * Returns:  NULL and *way_back, the commands that undo the switch. Or an error message; then
- *           nothing has changed. The caller frees both texts. */
+ *           nothing has changed. The caller frees both texts. If the first rename has failed,
+ *           errno has the reason. */
 char *takeover_switch(const struct takeover_places *p, char **way_back);
 
 #endif

@@ -137,8 +137,8 @@ def pack(where, path):
         tar.add(where, "")
 
 
-def unpack(where):
-    with tarfile.open(RECORDED) as tar:
+def unpack(where, archive=RECORDED):
+    with tarfile.open(archive) as tar:
         tar.extractall(where)
     wal = os.path.join(where, "data/member/wal")
     for name in os.listdir(wal):
