@@ -259,7 +259,7 @@ class Systems(Case):
 
 
 class Packages(Case):
-    """.ci/machines/no_root_test.sh tests the download for a user without root."""
+    """unpack_packages_test.py tests the download for a user without root."""
 
     def deps(self, status, *groups, dpkg, **variables):
         scripts = {"dpkg-query": dpkg, "id": "echo 1000", "sudo": "exit 1", "apt-get": "exit 100"}
