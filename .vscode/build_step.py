@@ -1,13 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
-"""build_step.py STEP: does what `./raftLab_test.sh gdb STEP` does before it starts gdb, for
-launch.json.
+"""build_step.py [--open=FILE] STEP|--server prepares a configuration of launch.json.
 
-It writes the test program to build/editor/test, and gdb's commands to build/editor/test.gdb. These
-choose the step's first failing test, and stop it in the student's code and at the failed
-expectation."""
+For a step, it does what `./raftLab_test.sh gdb STEP` does before it starts gdb. It writes the test
+program to build/editor/test, and gdb's commands to build/editor/test.gdb. These choose the step's
+first failing test, and stop it in the student's code and at the failed expectation. The server goes
+to build/editor/etcd.
 
+A clone has the solutions, and contains the student's folders. So there, the program comes from the
+folder of the file that is open in the editor."""
+
+import argparse
 import os
 import shutil
+import subprocess
 import sys
 from pathlib import Path
 
@@ -16,7 +21,7 @@ if not __package__:  # the editor starts this file, and .vscode cannot be a pack
 
 from lab.base import temporary, words
 from lab.base.commands import UsageError
-from lab.grader import courses
+from lab.grader import courses, handed_out
 from lab.grader.blanks import SourceError
 from lab.grader.build import BuildError
 from lab.grader.reference import RAFT_C, NoReference
@@ -40,11 +45,15 @@ set args --no-fork ={test}
 """
 
 
-def install(program: str, commands: str, env: dict[str, str]) -> None:
-    """Puts the test program and gdb's commands where launch.json expects them."""
+def install_program(program: str | Path, name: str) -> None:
     OUT.mkdir(parents=True, exist_ok=True)
-    (OUT / "test").unlink(missing_ok=True)  # it may still be running
-    shutil.copy(program, OUT / "test")
+    (OUT / name).unlink(missing_ok=True)  # it may still be running
+    shutil.copy(program, OUT / name)
+
+
+def install(program: str | Path, commands: str, env: dict[str, str]) -> None:
+    """Puts the test program and gdb's commands where launch.json expects them."""
+    install_program(program, "test")
     for name, value in env.items():
         commands += f"set environment {name}={value}\n"
     (OUT / "test.gdb").write_text(commands, encoding="utf-8")
@@ -81,12 +90,56 @@ def build_step(name: str, lang: str) -> str:
     return ""
 
 
+def build_step_in(folder: Path, name: str) -> None:
+    """Lets a student's folder build the test. It may be of an earlier release."""
+    subprocess.run([sys.executable, "-B", ".vscode/build_step.py", name], cwd=folder, check=True)
+    made = folder / OUT.relative_to(TOP)
+    install(made / "test", (made / "test.gdb").read_text(encoding="utf-8"), {})
+
+
+def build_server(folder: Path) -> None:
+    subprocess.run(["sh", "build.sh"], cwd=folder, check=True)
+    install_program(folder / "bin/etcd", "etcd")
+    shutil.rmtree(OUT / "data", ignore_errors=True)
+
+
+def folder_to_debug(open_file: str, lang: str) -> Path:
+    """Raises UsageError, which says what to open."""
+    if handed_out.is_handout():
+        return Path(TOP)
+    file = Path(open_file).resolve()
+    for folder in file.parents:
+        if (folder / handed_out.HANDOUT).is_file():
+            if not (folder / ".vscode/build_step.py").is_file():
+                raise UsageError(words.say(lang, "editor-other-course", folder=folder))
+            return folder
+    if file.suffix != ".c" or not file.is_relative_to(Path(TOP).resolve()):
+        raise UsageError(words.say(lang, "editor-open"))
+    print(words.say(lang, "editor-solution"), words.say(lang, "editor-open"), sep="\n", flush=True)
+    return Path(TOP)
+
+
 def main(argv: list[str]) -> str:
     """Returns: the error message, or ""."""
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--open", default="")
+    parser.add_argument("--server", action="store_true")
+    options, rest = parser.parse_known_args(argv)
+    step = " ".join(rest)
+
     lang = words.choose_language()
     try:
         temporary.choose_folder(lang)
-        return build_step(" ".join(argv), lang)
+        folder = folder_to_debug(options.open, lang)
+        if options.server:
+            build_server(folder)
+        elif folder != Path(TOP):
+            build_step_in(folder, step)
+        else:
+            return build_step(step, lang)
+        return ""
+    except subprocess.CalledProcessError as error:  # that program has printed the reason
+        sys.exit(error.returncode)
     except BuildError as error:
         return str(error.say(lang, "    "))
     except (UsageError, SourceError, NoReference, OSError) as error:
