@@ -10,6 +10,7 @@ import sys
 import tempfile
 from collections.abc import Iterator
 
+from lab.base.container import second_shell
 from lab.console.cluster import ENDS, Cluster
 from lab.console.editor import reader_for
 from lab.console.member import NAMES, Member
@@ -81,6 +82,8 @@ def run(cluster: Cluster, prompt_class: type[Prompt] = Prompt) -> None:
     prompt = prompt_class(cluster)
     try:
         terminal.say("folder", cluster.members[0].data.parent)
+        for line in second_shell(terminal.lang):
+            terminal.write_line(line)
         cluster.introduce()
         if not cluster.lists_commands_later:
             terminal.say(cluster.help)

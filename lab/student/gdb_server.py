@@ -14,6 +14,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from lab.base import screen
+from lab.base.container import second_shell
 from lab.base.words import say
 from lab.grader.blanks import Blank, SourceError
 from lab.grader.build import Build
@@ -125,7 +126,8 @@ def debug_node(lang: str, blanks: dict[str, Any]) -> None:
     ):
         url = f"http://127.0.0.1:{port}"
         peer_url = f"http://127.0.0.1:{peer_port}"
-        env = environment(lang, port=port, **blanks) | {"ETCDCTL_ENDPOINTS": url}
+        env = environment(lang, port=port, second_shell=second_shell(lang, TOP), **blanks)
+        env["ETCDCTL_ENDPOINTS"] = url
         program = [
             PROGRAM,
             f"--data-dir={data}",

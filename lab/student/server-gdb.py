@@ -81,6 +81,8 @@ class Node:
             self.arm(True)  # for the request of another client
             if self.ticks == IDLE_TICKS:
                 print(say("node-runs", port=SETTINGS["port"]), flush=True)
+                for line in SETTINGS["second_shell"]:
+                    print(line, flush=True)
         return bool(self.pending_output)
 
     def on_stop(self, event: gdb.StopEvent) -> None:
