@@ -76,6 +76,8 @@ def run_console(files: Files, programs: Path, lang: str) -> int:
     with tempfile.TemporaryDirectory(prefix="raftlab.") as tree:
         write_out({name: data for name, data in files.items() if name.endswith(".py")}, Path(tree))
         command = [sys.executable, "-B", f"{tree}/server/cluster.py", str(programs)]
+        if data := os.environ.get("RAFTLAB_CLUSTER_DATA"):  # from students.mk
+            command.append(f"--data={data}")
         with subprocess.Popen(command, env=native.ENV | {"RAFTLAB_LANG": lang}) as console:
             # The console stops the members, so it must outlive us. A terminal sends SIGINT to both.
             signal.signal(signal.SIGINT, signal.SIG_IGN)
