@@ -166,7 +166,7 @@ class Student(unittest.TestCase):
         folder = self.solve(name)
         container = self.run_container(folder)
         self.second_shell(read(folder / "README.md"), container).type("gdb --version")
-        for request, answer in (("put x outlasts", "OK"), ("get x", "outlasts")):
+        for request, answer in (("put x outlasts", "OK"), ("get x", "(x = )?outlasts")):
             typed = shlex.join([request] * ATTEMPTS + ["quit"])
             output = container.shell.type(f"printf '%s\\n' {typed} | make cluster DATA='my data'")
             self.assertRegex(output, rf"(?m)^{answer}\b")
