@@ -201,8 +201,10 @@ WORDS = {
         "如果再次发生，请检查你的代码：make 4B",
     ),
     "check-5a": (
-        "If that happens again, check your code with make 5A, or use: make cluster SHARDS=no",
-        "如果再次发生，请用 make 5A 检查你的代码，或者使用：make cluster SHARDS=no",
+        "If that happens again, check your code with make 5A, or use make cluster SHARDS=no on new "
+        "data. Before part 5B, repeat an interrupted join or leave.",
+        "如果再次发生，请用 make 5A 检查你的代码，或者在新数据上使用 make cluster SHARDS=no。"
+        "完成 5B 之前，请重复被中断的 join 或 leave。",
     ),
     # join, leave and status.
     "writes": ('PUT {0} = "{1}" in group {2}: {3}', '在组 {2} 执行 PUT {0} = "{1}"：{3}'),
