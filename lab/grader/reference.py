@@ -32,14 +32,14 @@ def seal(text):
     return SEAL + "\n".join(textwrap.wrap(packed, 100)) + "\n"
 
 
-def unseal(sealed):
+def unseal(sealed, file=SEALED):
     try:
         packed = "".join(line for line in sealed.splitlines() if not line.startswith("#"))
         if not packed:
             raise ValueError("empty")
         return blanks.decode(gzip.decompress(base64.b64decode(packed, validate=True)))
     except (ValueError, binascii.Error, OSError, EOFError, zlib.error) as e:
-        raise NoReference(f"{SEALED} is damaged ({e}); git checkout {SEALED} restores it") from None
+        raise NoReference(f"{file} is damaged ({e}); git checkout {file} restores it") from None
 
 
 def at_head(path, top=TOP):

@@ -10,7 +10,7 @@
 /* Some tests run thousands of ticks. Only their first calls are recorded. */
 #define CALLS_RECORDED 20000
 
-static bool in_call;
+static bool in_call, is_ignored;
 static unsigned long recorded;
 
 int lab_call_begin(struct raft *r, const char *function, const struct raft_message *m)
@@ -19,7 +19,7 @@ int lab_call_begin(struct raft *r, const char *function, const struct raft_messa
 				   : strncmp(function, "raft_tick_", 10) ? LAB_EVENT_DO
 									 : LAB_EVENT_TICK;
 
-	if (in_call || !lab_phase() || recorded >= CALLS_RECORDED)
+	if (in_call || !lab_call_is_compared() || recorded >= CALLS_RECORDED)
 		return 0;
 	in_call = true;
 	recorded++;
@@ -37,11 +37,17 @@ void lab_call_end(const int *event)
 
 void lab_call_ignore(void)
 {
-	in_call = true;
+	is_ignored = true;
+}
+
+bool lab_call_is_compared(void)
+{
+	return lab_phase() && !is_ignored;
 }
 
 void lab_call_forget(void)
 {
 	in_call = false;
+	is_ignored = false;
 	recorded = 0;
 }

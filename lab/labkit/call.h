@@ -23,4 +23,7 @@ void lab_call_forget(void);
 /* After lab_call_ignore, no call is an event. It is for clusters that have their own judge. */
 void lab_call_ignore(void);
 
+/* lab_call_is_compared reports whether a test of the kit runs, and does not ignore calls. */
+bool lab_call_is_compared(void);
+
 #endif
