@@ -34,6 +34,7 @@ TYPES = {
     "unsigned long long": "UNSIGNED",
 }
 ANY_TYPE = "|".join(TYPES)
+GIVEN_TYPES = TYPES | {"const char *": "POINTER"}
 DECLARATION = re.compile(rf"(?:(?:const|static) )*({ANY_TYPE}) (\w+) ([=;,])")
 LOOKAHEAD = 8  # tokens that are enough to recognise a DECLARATION
 OWN = "~"  # begins the name of a variable that the blank declares
@@ -55,7 +56,7 @@ def _given_calls(given: Variables) -> list[str]:
     """The calls that add the given variables. A loop's earlier elements stay in the trace."""
     calls: list[str] = []
     for type_, name in given:
-        calls.append(_variable(len(calls), TYPES[type_], name, GIVEN))
+        calls.append(_variable(len(calls), GIVEN_TYPES[type_], name, GIVEN))
         if "[i]" not in name:
             continue
         for index in range(EARLIER_ELEMENTS):

@@ -7,7 +7,7 @@ end of the event."""
 
 from collections import Counter
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -16,7 +16,7 @@ from lab.grader.line_runs import MORE, OUTBOX, OUTSIDE, Run, Step, Values
 
 # A right line gives these a wrong value if an earlier line is missing. So they are blamed last, in
 # this order.
-FOLLOWING = (GIVEN, OUTBOX, "votes", "match/next")
+FOLLOWING: tuple[str | tuple[str, ...], ...] = (GIVEN, (OUTBOX, "progress["), "votes", "match/next")
 
 IsCopied = Callable[[int], bool]  # whether the reference has the code of a line, too
 
@@ -36,6 +36,7 @@ class Finding:
     name: str = ""
     step: int = 0
     names: dict[str, str] = field(default_factory=dict)
+    nth: int = OUTSIDE  # the run of the blank
 
 
 def compare(yours: Run, reference: Run, nth: int) -> Comparison:
@@ -85,11 +86,16 @@ def _differing(mine: Values, theirs: Values) -> list[str]:
 def find(yours: Run, reference: Run, is_copied: IsCopied, is_whole: bool = False) -> Finding | None:
     """The first wrong value of the first run of the blank that has one. is_whole: the blank is a
     whole function, so values that change after its end are the work of its caller."""
+    if is_whole and (inherited := _before_event(yours, reference)):
+        return inherited
     for nth in range(len(yours.exits)):
         wrong = compare(yours, reference, nth).wrong
         if wrong and any(step.nth == nth for step in yours.steps):
             findings = [_of_value(yours, reference, nth, name, is_copied) for name in wrong]
-            return _stray_message(findings, yours, is_copied) or _best(findings)
+            best = _stray_message(findings, yours, is_copied) or _best(findings)
+            if best and is_whole:
+                best = _first_cause(best, findings, yours, reference, nth)
+            return replace(best, nth=nth) if best else None
 
     wrong = _compare_ends(yours, reference).wrong
     if yours.is_cut or not wrong or is_whole:
@@ -98,6 +104,48 @@ def find(yours: Run, reference: Run, is_copied: IsCopied, is_whole: bool = False
         return finding
     findings = [_of_value(yours, reference, None, name, is_copied) for name in wrong]
     return _best([finding for finding in findings if finding and not finding.step])
+
+
+def _first_cause(
+    best: Finding, findings: list[Finding | None], yours: Run, reference: Run, nth: int
+) -> Finding:
+    """In a long function, the later wrong values follow from the first one."""
+
+    def place_in_reference(finding: Finding) -> int:
+        return min(changes_of(reference.steps, nth, finding.name), default=len(reference.steps))
+
+    with_line = [finding for finding in findings if finding and finding.step]
+    with_line.sort(key=lambda finding: (finding.step, _lateness(finding.name)))
+    if best.step:
+        return with_line[0]
+    missing = _skipped(yours, reference, nth) or best
+    return min([missing, *with_line[:1]], key=place_in_reference)
+
+
+def _skipped(yours: Run, reference: Run, nth: int) -> Finding | None:
+    """The first field that only the reference changes, before it sends anything. The field may have
+    its old value again at the end."""
+    mine = yours.exits[nth].values
+    for before, step in pairwise(reference.steps):
+        changed = _differing(before.values, step.values) if step.nth == nth else []
+        if OUTBOX in changed:
+            break
+        for name in changed:
+            if name[0] != GIVEN and name in mine and not changes_of(yours.steps, nth, name):
+                names = {"new": mine[name], "expected": step.values[name]}
+                return Finding("unchanged", name, names=names)
+    return None
+
+
+def _before_event(yours: Run, reference: Run) -> Finding | None:
+    """A wrong value from a function that runs between events, such as raft_new."""
+    if yours.exits or not reference.steps:
+        return None
+    mine = yours.steps[0].values
+    theirs = reference.steps[0].values
+    for name in _differing(mine, theirs):
+        return Finding("left", name, names={"new": mine[name], "expected": theirs[name]})
+    return None
 
 
 def _stray_message(
@@ -133,7 +181,7 @@ def _of_value(
 ) -> Finding | None:
     """Finds the line that last changed a wrong value. Returns None if that is given code."""
     steps = yours.steps
-    changes = _changes(yours.steps, nth, name)
+    changes = changes_of(yours.steps, nth, name)
     last = max(at for at, step in enumerate(steps) if nth in (None, step.nth))
     value = steps[last].values[name]
     comparison = compare(yours, reference, OUTSIDE if nth is None else nth)
@@ -160,12 +208,12 @@ def _of_value(
     own_changes = [n for n in changes if steps[n].line and not is_copied(steps[n].line)]
     if own_changes and is_copied(steps[at].line):
         first = own_changes[0]
-        names["old"] = steps[first - 1].values[name]
+        names["old"] = steps[first - 1].values.get(name, "-")
         names["then"] = steps[first].values[name]
         names["last"] = str(steps[at].line)
         return Finding("changed-twice", name, first, names)
 
-    names["old"] = steps[at - 1].values[name]
+    names["old"] = steps[at - 1].values.get(name, "-")
     return Finding("set" if is_variable else "changed", name, at, names)
 
 
@@ -190,7 +238,7 @@ def _of_outbox(steps: list[Step], last: int, expected: list[str]) -> Finding | N
     return Finding("not-sent", OUTBOX, names={"expected": missing[0]})
 
 
-def _changes(steps: list[Step], nth: int | None, name: str) -> list[int]:
+def changes_of(steps: list[Step], nth: int | None, name: str) -> list[int]:
     """The steps that change a value: in one run of the blank, or with None in the whole event."""
     changes = []
     for at, (before, step) in enumerate(pairwise(steps), 1):
@@ -200,7 +248,7 @@ def _changes(steps: list[Step], nth: int | None, name: str) -> list[int]:
 
 
 def _ever_sets(run: Run, nth: int | None, name: str, value: str) -> bool:
-    return any(run.steps[at].values.get(name) == value for at in _changes(run.steps, nth, name))
+    return any(run.steps[at].values.get(name) == value for at in changes_of(run.steps, nth, name))
 
 
 def _best(findings: list[Finding | None]) -> Finding | None:

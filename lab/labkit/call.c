@@ -12,6 +12,7 @@
 
 static bool in_call, is_ignored;
 static unsigned long recorded;
+static unsigned long long students; /* the mask of the second phase */
 
 int lab_call_begin(struct raft *r, const char *function, const struct raft_message *m)
 {
@@ -35,6 +36,24 @@ void lab_call_end(const int *event)
 	in_call = false;
 }
 
+bool lab_call_creating(int bit)
+{
+	bool is_students = students >> bit & 1;
+
+	if (!is_students || in_call || !lab_call_is_compared())
+		return false;
+	in_call = true;
+	return true;
+}
+
+struct raft *lab_call_created(struct raft *r)
+{
+	in_call = false;
+	int event = r && lab_call_begin(r, "raft_new", NULL);
+	lab_call_end(&event);
+	return r;
+}
+
 void lab_call_ignore(void)
 {
 	is_ignored = true;
@@ -50,4 +69,5 @@ void lab_call_forget(void)
 	in_call = false;
 	is_ignored = false;
 	recorded = 0;
+	lab_mask_students(&students);
 }

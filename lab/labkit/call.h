@@ -17,6 +17,11 @@
 int lab_call_begin(struct raft *r, const char *function, const struct raft_message *m);
 void lab_call_end(const int *event);
 
+/* A student's raft_new is one event, whichever functions it calls. bit is its place in the mask. If
+ * lab_call_creating returns true, create the node, and pass it through lab_call_created. */
+bool lab_call_creating(int bit);
+struct raft *lab_call_created(struct raft *r);
+
 /* lab_call_forget resets this module at the beginning of a phase. */
 void lab_call_forget(void);
 

@@ -17,11 +17,16 @@
 #define MOST_MESSAGES 12 /* of each queue */
 #define MOST_HASHES 4096
 #define LAST_LINES 32
-#define SLOTS (20 + 2 * MOST_MESSAGES + MOST_VARIABLES)
+#define MOST_FOLLOWERS 5
+#define SLOTS (30 + 7 * MOST_FOLLOWERS + 2 * MOST_MESSAGES + MOST_VARIABLES)
 /* The trace is cut at these lengths, in bytes without JSON. The rest of the notes is for the JSON
  * and for the event's end. */
 #define REFERENCE_BYTES 4000
 #define STUDENT_BYTES 12000
+#define HIDDEN_BYTES 3000 /* more in each phase, for the values of put_hidden() */
+
+/* The grader defines this if students write whole functions. */
+extern const bool lab_lines_of_functions __attribute__((weak));
 
 static long wanted = -1; /* RAFTLAB_LINES */
 static unsigned long long students;
@@ -53,10 +58,18 @@ static struct {
 	} variables[MOST_VARIABLES];
 } now;
 
-static char trace[48000], slots[SLOTS][200];
+static char trace[48000], slots[SLOTS][208];
 static size_t trace_len, json_len;
 static struct lab_text json; /* the parts of the next value, if it has any */
 static int slot;
+
+/* A function such as raft_new runs before its node has events. It counts for the next event. */
+static bool has_run_outside;
+
+static bool has_functions(void)
+{
+	return &lab_lines_of_functions != NULL;
+}
 
 static bool is_recorded(void)
 {
@@ -94,7 +107,7 @@ static void put(const char *name, const char *value)
 	char text[sizeof(slots[0])] = "";
 
 	if (name)
-		snprintf(text, sizeof(text), "%.40s\t%.150s", name, value);
+		snprintf(text, sizeof(text), "%.52s\t%.150s", name, value);
 	if (is_recorded() && strcmp(text, slots[slot]) != 0) {
 		record("= %d %s\n", slot, text);
 		record_json();
@@ -208,6 +221,8 @@ static void text_variable(struct lab_text *t, struct variable *v)
 		lab_text_add(t, "%s", raft_message_type_name((enum raft_message_type)n));
 	else if (v->type == LAB_LINES_ERROR)
 		lab_text_add(t, "%s", error_name(n));
+	else if (v->type == LAB_LINES_POINTER)
+		lab_text_add(t, "%s", n ? WORDS("a text", "一段文字") : "NULL");
 	else if (v->type == LAB_LINES_BOOL)
 		lab_text_add(t, "%s", n ? "true" : "false");
 	else if (v->type == LAB_LINES_SIGNED)
@@ -249,6 +264,63 @@ static void put_progress(const struct progress_tracker *trk)
 	put_text("match/next", &t);
 }
 
+static void put_ids(const char *name, const struct raft_ids *ids)
+{
+	struct lab_text t = {0};
+
+	for (uint32_t i = 0; i < ids->len && i < RAFT_MAX_MEMBERS; i++)
+		lab_text_add(&t, "%s%llu", i ? " " : "", ids->id[i]);
+	put_text(name, &t);
+}
+
+/* Only a leader uses the progress of a member, so other nodes have no values. */
+static void put_of_member(const struct progress *pr, const char *field, const char *value)
+{
+	char name[64];
+
+	snprintf(name, sizeof(name), "progress[%llu].%s", pr->id, field);
+	put(pr->id ? name : NULL, now.r->state == RAFT_STATE_LEADER ? value : "");
+}
+
+static void put_number_of_member(
+	const struct progress *pr, const char *field, unsigned long long value)
+{
+	char text[24];
+
+	snprintf(text, sizeof(text), "%llu", value);
+	put_of_member(pr, field, text);
+}
+
+static void put_member(const struct progress *pr)
+{
+	put_of_member(pr, "state", raft_progress_state_name(pr->state));
+	put_number_of_member(pr, "match", pr->match);
+	put_number_of_member(pr, "next", pr->next);
+	put_of_member(pr, "msg_app_flow_paused", pr->msg_app_flow_paused ? "true" : "false");
+	put_of_member(pr, "recent_active", pr->recent_active ? "true" : "false");
+	put_number_of_member(pr, "inflights.count", (unsigned long long)pr->inflights.count);
+	put_number_of_member(pr, "inflights.bytes", pr->inflights.bytes);
+}
+
+/* The fields that whole functions set, and that have their effect only in a later event. */
+static void put_hidden(const struct raft *r)
+{
+	static const struct progress nobody;
+	const struct progress_map *members = &r->trk.progress;
+
+	put_ids("voters", &r->trk.config.voters.v[0]);
+	put_ids("voters_outgoing", &r->trk.config.voters.v[1]);
+	put_ids("learners", &r->trk.config.learners);
+	put_number("lead_transferee", r->lead_transferee, false);
+	put_number("uncommitted_size", r->uncommitted_size, false);
+	put_number("applying", r->raft_log.applying, false);
+	put_number("applying_ents_size", r->raft_log.applying_ents_size, false);
+	put_number("unstable.offset", r->raft_log.unstable.offset, false);
+	put_number("unstable.offset_in_progress", r->raft_log.unstable.offset_in_progress, false);
+	for (uint32_t i = 0; i < MOST_FOLLOWERS; i++)
+		put_member(i < members->len ? &members->v[i] : &nobody);
+}
+
 static void put_values(void)
 {
 	static const char *const steps[] = {
@@ -280,7 +352,10 @@ static void put_values(void)
 	put_number("randomized_election_timeout", (unsigned long long)now.timeout, true);
 	put_number("pending_conf_index", r->pending_conf_index, false);
 	put_votes(&r->trk);
-	put_progress(&r->trk);
+	if (has_functions())
+		put_hidden(r);
+	else
+		put_progress(&r->trk);
 	put_messages(&r->msgs, now.msgs, "msgs");
 	put_messages(&r->msgs_after_append, now.msgs_after_append, "msgs_after_append");
 	for (int i = 0; i < MOST_VARIABLES; i++) {
@@ -299,9 +374,10 @@ static bool record_values(void)
 	if (!is_recorded() || now.cut)
 		return false;
 	put_values();
-	now.cut = now.statements > MOST_STATEMENTS ||
-		  trace_len - json_len >
-			  (lab_phase() == LAB_REFERENCE ? REFERENCE_BYTES : STUDENT_BYTES);
+	size_t more = has_functions() ? HIDDEN_BYTES : 0;
+	size_t most =
+		lab_phase() == LAB_REFERENCE ? REFERENCE_BYTES + more : STUDENT_BYTES + 2 * more;
+	now.cut = now.statements > MOST_STATEMENTS || trace_len - json_len > most;
 	if (now.cut)
 		record("cut\n");
 	return !now.cut;
@@ -317,6 +393,7 @@ bool lab_lines_is_traced(int bit)
 bool lab_lines_enter(void)
 {
 	now.entered = true;
+	has_run_outside = has_functions() && !now.r;
 	if (now.depth++ == 0)
 		memset(now.variables, 0, sizeof(now.variables));
 	return false;
@@ -375,6 +452,7 @@ void lab_lines_phase(void)
 		lab_mask_students(&students);
 	events = 0;
 	hashed = 0;
+	has_run_outside = false;
 	now.r = NULL;
 }
 
@@ -386,6 +464,8 @@ void lab_lines_begin(const struct raft *r, void (*event)(struct lab_text *text))
 		return;
 	memset(&now, 0, sizeof(now));
 	now.r = r;
+	now.entered = has_run_outside;
+	has_run_outside = false;
 	now.msgs = r->msgs.len;
 	now.msgs_after_append = r->msgs_after_append.len;
 	now.rand_state = r->rand_state;
@@ -453,8 +533,8 @@ bool lab_lines_notes(char *notes, size_t size)
 	if (wanted < 0)
 		return false;
 	if (wanted == 0) {
-		snprintf(notes, size, "%ld %d", chosen,
-			!found.departure || chosen <= found.departure);
+		snprintf(notes, size, "%ld %d %ld", chosen,
+			!found.departure || chosen <= found.departure, found.differed);
 		return true;
 	}
 	if (is_recorded()) {

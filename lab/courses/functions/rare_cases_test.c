@@ -106,18 +106,40 @@ static void leader_refuses_a_proposal(void)
 
 static void log_begins_after_a_snapshot(void)
 {
-	struct raft *r = lab_node(1, 3, 1, (raft_term[]){1, 1, 1}, 3);
-	struct raft_storage *storage = r->raft_log.storage;
+	struct raft *r;
 	struct raft_log l = {0};
 
-	lab_about(SAY("A log is loaded from a storage that is compacted up to entry 2.",
-		"从已压缩到条目 2 的存储加载日志。"));
+	LAB_AS_REFERENCE(r = lab_node(1, 3, 1, (raft_term[]){1, 1, 1}, 3));
+	struct raft_storage *storage = r->raft_log.storage;
+	lab_about(SAY(
+		"A log is loaded from a storage that has entry 3, and is compacted up to entry 2.",
+		"从存储加载日志：其中有条目 3，并已压缩到条目 2。"));
 	lab_compact((struct raft_memory_storage *)storage, 2, &(struct raft_conf_state){0});
 	raft_log_init(&l, storage, r->logger, RAFT_NO_LIMIT);
 	LAB_EXPECT(l.committed == 2 && l.applying == 2 && l.applied == 2,
 		"committed 2, applying 2, applied 2",
 		lab_say("committed %llu, applying %llu, applied %llu", l.committed, l.applying,
 			l.applied));
+	LAB_EXPECT(l.unstable.offset == 4 && l.unstable.offset_in_progress == 4,
+		"unstable.offset 4, unstable.offset_in_progress 4",
+		lab_say("unstable.offset %llu, unstable.offset_in_progress %llu", l.unstable.offset,
+			l.unstable.offset_in_progress));
+}
+
+static void log_is_partly_applied(void)
+{
+	struct raft_log *l = &lab_node(1, 3, 1, (raft_term[]){1, 1, 1, 1}, 4)->raft_log;
+	struct raft_entries next = {0};
+
+	lab_about(SAY(
+		"A log has committed 3 of 4 entries. The application is still applying the first.",
+		"日志的 4 个条目中已提交 3 个。应用程序还在应用第一个。"));
+	l->committed = 3;
+	l->applying = 1;
+	raft_log_next_committed_ents(l, true, &next);
+	LAB_EXPECT(next.len == 2 && next.v[0].index == 2,
+		SAY("the next entries to apply are [1/2 1/3]", "接下来要应用的条目是 [1/2 1/3]"),
+		lab_entries(next.v, next.len));
 }
 
 static void window_is_full_of_bytes(void)
@@ -276,6 +298,7 @@ LAB_TEST(TestRareCases2AA)
 LAB_TEST(TestRareCases2AB)
 {
 	log_begins_after_a_snapshot();
+	log_is_partly_applied();
 	window_is_full_of_bytes();
 	hint_has_no_term();
 	term_is_unreadable();
