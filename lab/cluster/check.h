@@ -15,6 +15,14 @@
 
 #include "lab/cluster/sim.h"
 
+/* While sim_observer is set, clusters call it in place of their judge. Change it
+ * only between runs. */
+struct sim_observer {
+	void (*begin)(struct sim *sim);                    /* for sim_check_new */
+	void (*node)(struct sim *sim, struct sim_node *n); /* for sim_check_node */
+};
+extern const struct sim_observer *sim_observer;
+
 /* sim_check_new creates the judge. Requires: sim's nodes have their disks, and none is up. */
 struct sim_check *sim_check_new(struct sim *sim);
 void sim_check_free(struct sim_check *c);
