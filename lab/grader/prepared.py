@@ -63,7 +63,7 @@ class Lab:
 
     def limit(self, seconds):
         """The processor time that a file may take."""
-        return seconds
+        return seconds * self.course.timed_parts
 
     def judge(self, files, file, lang, _seconds=0):
         """The Verdict on a submission. Only its blanks count."""
@@ -72,7 +72,9 @@ class Lab:
         with _told(lang):
             reference = self.course.reference(own=True) if is_own else self.reference
             try:
-                return self.verdict(self.course.as_text(files), file, reference, lang)
+                verdict = self.verdict(self.course.as_text(files), file, reference, lang)
+                verdict.borrowed = self.course.borrowed(files, reference, lang)
+                return verdict
             except BuildError as error:
                 if self.build.is_exhausted:
                     raise LabError(say(lang, "book-exhausted")) from error
@@ -101,6 +103,8 @@ class Lab:
             verdict.is_exhausted = self.build.is_exhausted
             if own_outside:
                 self.course.trace(case, 1)
+            elif self.course.harm_base == self.course.base:  # the search needs no further build
+                harm.add(case, self.course)
             return verdict
 
 

@@ -78,6 +78,7 @@ class StepVerdict:
     is_out_of_time: bool = False  # its tests exceeded --timeout
     points: int | None = None  # of a step that can earn some of its points; None: all or nothing
     warning: str = ""  # in one line: a departure that costs no points
+    harm: str = ""  # of the first step that failed, for its feedback: the title and the sentences of a harm.Harm
     penalty: str = ""  # in one line: the test for which this step loses further points
 
 
@@ -98,6 +99,7 @@ class Verdict:
     named: list = field(default_factory=list)  # of program.Result: the tests that this course knows by name
     untried: dict = field(default_factory=dict)  # by part: how many of them can't run until an endless loop is fixed
     is_exhausted: bool = False  # the points may be too low: see exhaustion.py
+    borrowed: str = ""  # for the teacher: why the points may be for given code
     other_version_compiles: bool = True
     changed_outside: list = field(default_factory=list)  # the numbers of changed lines outside the blanks
 
