@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A course for --grade. A rule gives its points or none."""
 
+import functools
 import tempfile
 import time
 from collections.abc import Callable
@@ -41,10 +42,13 @@ class Course(course.Course):
         definition = rf"\b(?:bool|int64_t)\s+({names})\s*\([^;{{}}]*\)\s*\{{"
         # Half of the rules, so that a damaged definition still gets its compiler's message.
         self.sign = course.Sign(definition, enough=len(self.rule_set.rules) // 2)
-        rules = self.rule_set.rules
-        self.table = read_rules(self.rule_set.path, [rule.name for rule in rules], RuleStep)
         self.nodes = Path()
         self.described = described
+
+    @functools.cached_property
+    def table(self) -> list[RuleStep]:  # type: ignore[override]
+        names = [rule.name for rule in self.rule_set.rules]
+        return read_rules(self.rule_set.path, names, RuleStep)
 
     @property
     def course(self) -> "Course":

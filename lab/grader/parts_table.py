@@ -91,6 +91,8 @@ def _rows(path: Path, names: Sequence[str]) -> Iterator[Row]:
             is_heading = False
         if is_heading or _is_total(row):
             continue
+        if row.id.isdigit() and row.title_en:
+            row.marker = row.marker or row.id
         if not row.marker:
             raise row.error(
                 "a row begins with an id, a marker and the points, with tabs between them. "

@@ -110,6 +110,7 @@ class Lab:
 
 def prepare(course, lang, waiting):
     """The lab that judges submissions of a course, ready to do so."""
+    _ = course.table  # a faulty table must stop the command, not each worker
     lab = course if hasattr(course, "judge") else Lab(course=course)
     with _told(lang):
         lab.prepare(lang, waiting)

@@ -128,11 +128,14 @@ class Tested(Course):
         self.sign = Sign(tester.including(*headers))
         self.empty = os.path.join(TOP, described.folder, "empty.c")
         self.tester = tester.of(described)
-        folder = pathlib.Path(TOP, described.folder)
+
+    @functools.cached_property
+    def table(self) -> list[Part]:  # type: ignore[override]
+        folder = pathlib.Path(TOP, self.folder)
         names = parts_of_tester(folder)
         table = read_parts(folder, names, Part)
         first = names[0] if names else table[0].marker
-        self.table: list[Part] = [replace(part, is_first=part.marker == first) for part in table]
+        return [replace(part, is_first=part.marker == first) for part in table]
 
     @property
     def course(self) -> "Tested":

@@ -5,6 +5,7 @@ recognised by its form."""
 import json
 import os
 import re
+from contextlib import suppress
 
 from lab.base.words import say
 from lab.grader import courses
@@ -44,7 +45,8 @@ def is_csv(text: str) -> bool:
 
     ours = {"", *LABELS}
     for course in [*courses.known(), *HUNTS]:
-        ours.update(step.name for step in course.table)
+        with suppress(ValueError):  # a faulty table matters only to its own course
+            ours.update(step.name for step in course.table)
     steps, notes = found.groups("")
     return ours.issuperset(steps.split(",") + notes.split(","))
 
