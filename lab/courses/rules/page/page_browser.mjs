@@ -112,6 +112,11 @@ const TESTS = {
 			match(await textOf(".harm-controls"), /last check/);
 			await page.keyboard.press("Control+s");
 			match(await textOf(".editor-remark"), /does not compile/);
+			await saved(page);
+			await inNewTab(page, async (tab) => {
+				await tab.keyboard.press("Control+s");
+				match(await tab.textContent(".editor-remark"), /does not compile/);
+			});
 
 			await put(page, wrong);
 			equal(await page.locator(".sign.old, .uncompiled").count(), 0);

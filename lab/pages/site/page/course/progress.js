@@ -40,7 +40,7 @@ export class Progress {
 	#early = new Map(); // while tests run: the first failure of each step, or ""
 	// The part that outlasts a visit. steps is {id: [status, digest of its code]}; whole is the
 	// digest of all files.
-	#kept = { step: "", steps: {}, whole: 0, isPass: false, begun: [] };
+	#kept = { step: "", steps: {}, whole: 0, isPass: false, begun: [], uncompilable: 0 };
 	checkedStep = null; // the step that was chosen when the latest check began
 	// The grader's latest answer. Its field `verdict` is missing until all parts have run.
 	verdict = null;
@@ -137,6 +137,16 @@ export class Progress {
 		return this.error?.isOld === false;
 	}
 
+	// Records that the compiler has refused the editor's text. The next visit knows that, too.
+	noteUncompilable() {
+		this.#kept.uncompilable = digest(this.#workspace.text);
+		this.#keep();
+	}
+
+	get isUncompilable() {
+		return this.#kept.uncompilable === digest(this.#workspace.text);
+	}
+
 	// Records the grader's verdict, or an interim result on some steps. Returns: the ids of the
 	// steps that did not pass before.
 	take(result) {
@@ -155,6 +165,7 @@ export class Progress {
 		this.#kept.steps = steps;
 		this.#kept.whole = this.#asked.whole;
 		this.#kept.isPass = result.verdict === "pass";
+		if (isWhole && this.#kept.uncompilable === this.#asked.whole) this.#kept.uncompilable = 0;
 		this.#markBegun(passed);
 
 		const isFirstFailure = !hadFailed && this.having("failed").length > 0;

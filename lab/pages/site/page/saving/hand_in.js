@@ -45,8 +45,8 @@ export function download(page) {
  * @param {Page} page
  */
 export function warnOfDownload(page) {
-	const { workspace, downloaded, uncompilable } = page;
-	if (workspace.text !== downloaded || workspace.text !== uncompilable) return;
+	const { workspace, downloaded, progress } = page;
+	if (workspace.text !== downloaded || !progress.isUncompilable) return;
 	const warning = say("downloaded-broken", { name: nameToHandIn(page) });
 	if (workspace.element.offsetParent) workspace.remarkUntilEdit(warning);
 	else page.notify(warning);
