@@ -13,6 +13,7 @@ from lab.pages.site.licences import licences
 MISSING = subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).split()
 
 
+@suite.thorough("it needs the packages of the site")
 @unittest.skipIf(MISSING, "./build.sh --deps site")
 class Licences(unittest.TestCase):
     def test_each_text_is_there(self):
