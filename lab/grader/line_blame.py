@@ -191,6 +191,8 @@ def _of_value(
 
     is_variable = name[0] == GIVEN
     names = {"new": value, "expected": expected}
+    if not changes and name == GIVEN + RESULT:  # gcc fills an unset bool with false
+        changes = [at for at, step in enumerate(steps) if step.nth == nth and step.line]
     if not changes:
         return Finding("not-set" if is_variable else "unchanged", name, names=names)
     at = changes[-1]
