@@ -26,7 +26,6 @@ from lab.grader.blanks import SourceError
 from lab.grader.build import BuildError
 from lab.grader.reference import RAFT_C, NoReference
 from lab.grader.steps import TOP
-from lab.grader.verdict import EMPTY
 from lab.student import debugger
 from lab.student.command_line import CommandLine
 from lab.student.local import Local
@@ -86,8 +85,7 @@ def build_step(name: str, lang: str) -> str:
         env["RAFTLAB_STUDENT"] = step
         install(case.program.path, commands, env)
 
-    without_failure = "gdb-empty" if result.status == EMPTY else "gdb-passes"
-    key = "gdb-fails" if fails else without_failure
+    key = debugger.opening_message(result.status, fails)
     print(words.say(lang, key, name=blank.name, test=test, place=place))
     return ""
 

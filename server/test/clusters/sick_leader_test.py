@@ -7,27 +7,13 @@ other cases.
 
     python3 -B -m server.test.clusters.sick_leader_test"""
 
-import os
-from unittest import mock
-
-from server.test import simulated, testlib
+from server.test import testlib
 from server.test.clusters import leases
 from server.test.clusters.members import PROGRAMS, Cluster
-from server.test.crash_points import HANG, CrashPoints
+from server.test.clusters.stalling import start_with_crash_points
+from server.test.crash_points import HANG
 from server.test.releases import NO_REAL
 from server.test.testlib import equal
-
-
-def start_with_crash_points(cluster):
-    """Starts all members. Returns: the crash points of the first one, which must be ours."""
-    first, *others = cluster.members
-    points = CrashPoints(f"{cluster.dir}/points")
-    with mock.patch.dict(os.environ, points.env), mock.patch.dict(PROGRAMS, ours=simulated.ETCD):
-        first.start(others=others)
-    for member in others:
-        member.start(others=cluster.members)
-    cluster.settle()
-    return points
 
 
 def check_hand_over(real):

@@ -23,8 +23,6 @@ MOCK = suite.TOP / "server/test/faults/machines/windows_drive.c"
 
 class OnWindowsDrive(unittest.TestCase):
     def setUp(self):
-        if not MOCK.exists():
-            suite.skip(f"there is no {MOCK.name}")
         self.folder = enter(self, below.scratch()).resolve()
         self.library = str(self.folder / "drive.so")
         subprocess.run(
