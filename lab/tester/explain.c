@@ -10,6 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* As `most`: the screen is full even without events, so a rule has only its name. */
+#define SHORTEST (-1)
+
 const char *explain_command(const struct play *play)
 {
 	static char *command;
@@ -33,12 +36,22 @@ static double seconds(long time)
 	return (double)time / SECOND;
 }
 
-static void say_indented(const char *lines)
+/* Returns: a text such as ", at 1.500 s", until the next call. Some tests have no clock. */
+static const char *time_text(const char *preposition, long time)
+{
+	static char text[64];
+
+	snprintf(text, sizeof(text), WORDS(", %s %.3f s", "，%s%.3f 秒时"), preposition,
+		seconds(time));
+	return time > 0 ? text : "";
+}
+
+static void say_indented(const char *indent, const char *lines)
 {
 	while (*lines) {
 		size_t len = strcspn(lines, "\n");
 
-		wrap_printf("    %.*s\n", (int)len, lines);
+		wrap_printf("%s%.*s\n", indent, (int)len, lines);
 		lines += len + (lines[len] == '\n');
 	}
 }
@@ -48,7 +61,7 @@ static void say_last(const char *title, const char *lines, int most)
 {
 	const char *start;
 
-	if (!lines || !*lines || most == 0)
+	if (!lines || !*lines || most <= 0)
 		return;
 	for (start = lines + strlen(lines) - 1; start > lines; start--) {
 		most -= start[-1] == '\n';
@@ -58,8 +71,8 @@ static void say_last(const char *title, const char *lines, int most)
 	if (title)
 		wrap_printf("  %s\n", title);
 	if (start > lines)
-		say_indented("...");
-	say_indented(start);
+		say_indented("    ", "...");
+	say_indented("    ", start);
 }
 
 static void say_output(const char *output, int most)
@@ -67,12 +80,14 @@ static void say_output(const char *output, int most)
 	say_last(WORDS("your code has printed:", "你的代码输出："), output, most);
 }
 
-static void say_rule(const struct verdict *v)
+static void say_rule(const struct verdict *v, int most)
 {
 	bool zh = lab_chinese();
 
-	wrap_printf(WORDS("  %s, at %.3f s: %s\n    %s\n", "  %s，在 %.3f 秒时：%s\n    %s\n"),
-		course.first_rule[zh], seconds(v->broke.at), v->rule->place, v->rule->text[zh]);
+	wrap_printf(WORDS("  %s%s: %s\n", "  %s%s：%s\n"), course.first_rule[zh],
+		time_text(WORDS("at", "在 "), v->broke.at), v->rule->place);
+	if (most != SHORTEST)
+		say_indented("    ", v->rule->text[zh]);
 	if (strstr(v->text[zh], v->broken[zh]) !=
 		v->text[zh]) /* don't repeat the failure message */
 		wrap_printf("    %s\n", v->broken[zh]);
@@ -203,24 +218,28 @@ void explain_warning(const struct play *play, const char *path)
 
 /* ---- A run that has failed ---- */
 
+/* If a screen is full, the facts about an earlier broken rule come before those about the end. */
+static bool is_consequence(const struct verdict *v)
+{
+	return v->rule && !v->is_harmless && v->broke.at < v->end.at;
+}
+
 void explain_failure(const struct play *play, const char *path, int most)
 {
 	const struct verdict *v = play->verdict;
 	bool zh = lab_chinese();
 
-	wrap_printf(WORDS("  FAILED with seed %lu, after %.3f s: %s\n",
-			    "  失败：种子 %lu，%.3f 秒时：%s\n"),
-		play->seed, seconds(v->end.at), v->text[zh]);
-	if (v->memory_error[zh][0])
-		say_last(WORDS("the first memory error with this seed:",
-				 "这个种子的第一个内存错误："),
-			v->memory_error[zh], 1);
-	else
-		say_indented(v->note[zh]);
+	wrap_printf(WORDS("  FAILED with seed %lu%s: %s\n", "  失败：种子 %lu%s：%s\n"), play->seed,
+		time_text(WORDS("after", ""), v->end.at), v->text[zh]);
+	if (most > 0 || !is_consequence(v))
+		say_indented("    ", v->note[zh]);
+	say_last(WORDS("the first memory error with this seed:", "这个种子的第一个内存错误："),
+		v->memory_error[zh], 1);
 	say_last(NULL, v->traceback, most);
 	if (v->rule)
-		say_rule(v);
-	say_indented(v->cause[zh]);
+		say_rule(v, most);
+	say_indented("    ", v->cause[zh]);
+	say_indented("  ", v->history);
 	say_last(WORDS("the events of this server:", "该服务器经历的事件："), v->events, most);
 	if (v->has_statics && most > 0)
 		say_statics();
@@ -239,7 +258,7 @@ void explain_within(const struct play *play, const char *path, int rows)
 {
 	int most = rows;
 
-	while (most > 0 && explain_rows(play, path, most) > rows)
+	while (most > SHORTEST && explain_rows(play, path, most) > rows)
 		most--;
 	explain_failure(play, path, most);
 }

@@ -65,6 +65,7 @@ void fields_print(const struct play *play, const char *title)
 	print_field("failure", v->text[lab_chinese()]);
 	print_field("note", v->cause[lab_chinese()]);
 	print_field("note", v->note[lab_chinese()]);
+	print_field("history", v->history);
 	print_field("traceback", v->traceback);
 	printf("line\t%d\n", v->line);
 	if (v->ending != FAILED || v->line)

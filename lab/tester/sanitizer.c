@@ -176,6 +176,8 @@ static const char *const *action_of(const struct bad_access *access)
 		{"null-deref", "follows a NULL pointer", "解引用了 NULL 指针"},
 		{"stack-overflow", "overflows the stack", "使栈溢出"},
 		{"negative-size", "passes a negative size", "传入了负的长度"},
+		{"allocation-size", "allocates a negative or huge size", "分配了负的或过大的长度"},
+		{"calloc-overflow", "allocates a negative or huge size", "分配了负的或过大的长度"},
 		{"overlap", "copies between ranges that overlap", "在重叠的区域之间复制"},
 		{"exit", "calls exit()", "调用了 exit()"},
 		{"", "crashes", "崩溃"},

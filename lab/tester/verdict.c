@@ -37,6 +37,9 @@ _Noreturn void verdict_end(enum ending ending)
 		verdict_list_events();
 	if (ending != PASSED && binding_has_threads())
 		binding->on_failure();
+	if (verdict->is_about_threads)
+		verdict->history[0] = '\0';
+	binding_translate(verdict->history, sizeof(verdict->history));
 	binding_translate(verdict->events, sizeof(verdict->events));
 	if (binding && is_debugging && ending != PASSED)
 		puts(verdict->text[lab_chinese()]);
@@ -118,6 +121,16 @@ void verdict_add_cause(const char *en, const char *zh, ...)
 
 	va_start(ap, zh);
 	add_sentence(verdict->cause, en, zh, ap);
+	va_end(ap);
+}
+
+void verdict_add_history(const char *format, ...)
+{
+	size_t used = strlen(verdict->history);
+	va_list ap;
+
+	va_start(ap, format);
+	vsnprintf(verdict->history + used, sizeof(verdict->history) - used, format, ap);
 	va_end(ap);
 }
 

@@ -21,9 +21,7 @@ class Causes(Program):
 
     def test_figure_8_is_no_miscount(self):
         output = self.output("student-or-for-and-in-commit", "TestCommit3B")
-        self.assertRegex(
-            output, r"s: the leader of term \d+ commits entry \d+, which is from an ea"
-        )
+        self.assertRegex(output, r": the leader of term \d+ commits entry \d+, which is from an ea")
         self.assertNotIn("too few", output)
 
     @suite.slow
@@ -32,7 +30,7 @@ class Causes(Program):
         output = native.run(self.build(wrong), "TestCommit3B").stdout
         self.assertIn("with too few copies: 2 of 4", output)
         output = self.output("student-match-index-falls", "TestOldAnswers3B", "--strict")
-        self.assertIn("s: the leader is late: 3 of 4", output)
+        self.assertIn(": the leader is late: 3 of 4", output)
 
     def test_a_call_that_the_tester_made_up_is_called_so(self):
         program = self.build(with_mistakes("student-commit-to-end-of-log"), "-w", "-O0")
@@ -99,6 +97,49 @@ class Causes(Program):
         self.assertEqual(1, output.count("FAILED"))
 
 
+class Roles(Program):
+    def program(self, old, new):
+        self.assertEqual(1, SOLUTION.count(old))
+        return self.build(SOLUTION.replace(old, new), "-w", "-O0")
+
+    def test_a_candidate_gets_a_candidate_s_rule(self):
+        program = self.program(
+            "if (--r->until_election", "if (r->role == FOLLOWER && --r->until_election"
+        )
+        output = native.run(program, "TestCountVotes3A", "--seed", "2").stdout
+        self.assertIn("breaks: Candidates 4\n", output)
+        self.assertRegex(output, r"Server 1 became a candidate in term \d+, in raft_tick\(\)")
+
+    @suite.thorough("more wrong answers")
+    def test_a_leader_s_election_and_its_earlier_term_are_named(self):
+        program = self.program("r->match_index[peer] = 0;", "")
+        output = native.run(program, "TestLeadsAgain3B").stdout
+        self.assertRegex(
+            output, r"leader of term \d+ at .* in raft_request_vote_answered.* also led"
+        )
+        output = native.run(program, "TestLeadsAgain3B", "--fields", RAFTLAB_LANG="zh").stdout
+        self.assertRegex(output, r"history\t服务器 \d 成为领导者.*也曾是任期")
+
+    @suite.thorough("more wrong answers")
+    def test_a_server_that_leads_after_a_restart_is_explained(self):
+        program = self.program("\treturn r;", "if (r->voted_for == me) become_leader(r); return r;")
+        output = native.run(program, "TestLongFaults3C", "--first", "2").stdout
+        self.assertNotIn("different run", output)
+        self.assertIn("restart", output)
+
+    @suite.thorough("more wrong answers")
+    def test_an_answer_shows_its_refusal(self):
+        program = self.program("!reply->vote_granted", "false")
+        output = native.run(program, "TestManyElections3A").stdout
+        self.assertRegex(output, "first shows this in .*vote_granted false")
+
+    @suite.thorough("more wrong answers")
+    def test_a_failure_of_the_whole_cluster_shows_each_role(self):
+        program = self.build(with_mistakes("same-timeout-for-all"), "-w", "-O0")
+        output = native.run(program, "TestInitialElection3A").stdout
+        self.assertEqual(list("123"), re.findall(r"Server (\d) became a candidate", output))
+
+
 class MemoryErrors(Program):
     def finding(self, text, *arguments):
         source = self.folder / "figure2.c"
@@ -140,6 +181,19 @@ class MemoryErrors(Program):
             self.assertIn(words, done.stdout)
         found = courses.make("figure2").judge({"figure2.c": text}, "figure2.c", "en")
         self.assertIn(place, found.steps["3a"].failures[0].seen)
+
+    @suite.thorough("it builds with sanitizers")
+    def test_a_memory_error_hides_no_restart(self):
+        load = "r->voted_for = saved->voted_for;"
+        text = SOLUTION.replace(load, load + "if (saved->snapshot) *(volatile int *)8 = 0;")
+        run = ("TestSnapshotInit3D", "--seed", "2")
+        self.finding(text, *run)
+        arguments = (*run, "--sanitized", self.folder / "sanitized")
+        output = native.run(
+            self.build(text, "-w"), *arguments, ASAN_OPTIONS="detect_leaks=0"
+        ).stdout
+        for words in ("first memory error", "from the saved snapshot", "just restarted"):
+            self.assertIn(words, output)
 
     @suite.slow
     def test_the_run_with_sanitizers_is_confined(self):

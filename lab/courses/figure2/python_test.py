@@ -80,13 +80,14 @@ class Verdicts(Program):
         session = native.run(*debug, stdin="p args.term\ncontinue\n").stdout
         term = re.search(pattern, output)[1]
         self.assertRegex(session, rf"\)request_vote\(\)\n.*\n\(Pdb\) {term}\n")
-        self.assertIn(re.search(r" s: (.*)", output)[1], session)
+        self.assertIn(re.search(r"FAILED.*?: (.*)", output)[1], session)
 
     def test_a_traceback_has_only_the_student_s_lines(self):
         code = "import json\nprint('hi', end='')\njson.loads('')"
         output = self.fails(in_tick(code), r"tick\(\) of server 1 has crashed .*JSONDecodeError")
         self.assertEqual([str(self.source)], re.findall(r'File "(.*)"', output))
-        self.assertIn("json.loads('')\n  your code has printed:\n    hi\n", output)
+        self.assertIn("json.loads('')\n  Server 1 has been a follower", output)
+        self.assertIn("  your code has printed:\n    hi\n", output)
         page = pathlib.Path(re.search(r"timeline: (.*)", output)[1]).read_text(encoding="utf-8")
         self.assertIn("def advance_commit_index", page)
 

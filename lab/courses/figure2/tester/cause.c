@@ -3,26 +3,13 @@
 
 #include "lab/tester/binding.h"
 #include "lab/tester/play.h"
+#include "roles.h"
 #include "specification.h"
 
 #include <string.h>
 
-#define EVENT_BYTES 160
 /* A longer run is not bisected: that would use up the time of its part, above all in Python. */
 #define MAX_REPEATED_CALLS (binding ? 200000UL : 3000000UL)
-
-/* One call to a function of a server. */
-struct past_event {
-	int number; /* at this server, from 1; 0: none */
-	const char *function;
-	long at;
-	unsigned long saves; /* before the event */
-	int applied;         /* likewise */
-	bool is_call;
-	int answerer; /* 0: the event is no answer */
-	enum call_kind kind;
-	union call_args args;
-};
 
 /* By server. With an application there are several clusters, and no causes are described. */
 static struct past {
@@ -47,15 +34,24 @@ static int probed_event;
 
 /* ---- Texts ---- */
 
-static void name_event(char text[EVENT_BYTES], const struct past_event *e)
+static const char *refusal_in(const struct past_event *answer)
+{
+	if (answer->kind == REQUEST_VOTE && !answer->reply.request_vote.vote_granted)
+		return ", vote_granted false";
+	if (answer->kind == APPEND_ENTRIES && !answer->reply.append_entries.success)
+		return ", success false";
+	return "";
+}
+
+void cause_name_event(char text[EVENT_BYTES], const struct past_event *e)
 {
 	const struct request_vote_args *vote = &e->args.request_vote;
 	const struct append_entries_args *append = &e->args.append_entries;
 	const struct install_snapshot_args *install = &e->args.install_snapshot;
 
 	if (e->answerer != 0)
-		snprintf(text, EVENT_BYTES, "%s(peer %d, args->term %d)", e->function, e->answerer,
-			e->args.any.term);
+		snprintf(text, EVENT_BYTES, "%s(peer %d, args->term %d%s)", e->function,
+			e->answerer, e->args.any.term, refusal_in(e));
 	else if (!e->is_call)
 		snprintf(text, EVENT_BYTES, "%s()", e->function);
 	else if (e->kind == REQUEST_VOTE)
@@ -75,7 +71,7 @@ static void say_event(
 {
 	char name[EVENT_BYTES];
 
-	name_event(name, e);
+	cause_name_event(name, e);
 	if (e->at == 0) /* the tests of one server have no clock */
 		verdict_add_cause(
 			"Server %d %s%.0s %s.", "服务器 %d %.0s%s %s。", s->id, en, zh, name);
@@ -173,6 +169,11 @@ void cause_note_event(struct server *s, const char *function)
 	past->current.answerer = 0;
 }
 
+const struct past_event *cause_current_event(const struct server *s)
+{
+	return &pasts[s->id].current;
+}
+
 void cause_note_crash(struct server *s)
 {
 	probe_if_due(s);
@@ -192,6 +193,7 @@ void cause_note_answer(const struct call *call)
 	struct past_event *event = &pasts[call->from->id].current;
 
 	event->answerer = call->to->id;
+	event->reply = call->reply;
 	event->kind = call->kind;
 	event->args = call->args;
 }
@@ -284,6 +286,7 @@ void cause_describe(const struct server *s, const struct call *wrong_answer, int
 	is_described = true;
 	if (verdict->broke.number != running.number)
 		return;
+	roles_describe(s);
 	if (wrong_answer) {
 		bool has_voted = wrong_answer->kind == REQUEST_VOTE &&
 				 wrong_answer->args.any.term == voted_in;

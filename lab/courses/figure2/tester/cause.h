@@ -16,7 +16,29 @@ struct play;
 
 enum state_change { BEGAN_EMPTY, CHANGED_VOTE, CHANGED_LOG, MADE_SNAPSHOT, RESTARTED, CHANGES };
 
+#define EVENT_BYTES 160
+
+/* One call to a function of a server. */
+struct past_event {
+	int number; /* at this server, from 1; 0: none */
+	const char *function;
+	long at;
+	unsigned long saves; /* before the event */
+	int applied;         /* likewise */
+	bool is_call;
+	int answerer; /* 0: the event is no answer */
+	enum call_kind kind;
+	union call_args args;
+	union call_reply reply; /* only of an answer */
+};
+
 /* ---- In the run ---- */
+
+/* Returns: the event that a server handles now, or else its last one. */
+const struct past_event *cause_current_event(const struct server *s);
+
+/* cause_name_event writes an event's function, with the main arguments. */
+void cause_name_event(char text[EVENT_BYTES], const struct past_event *e);
 
 /* A server is about to enter a function, or to crash. A repeated run may end here. */
 void cause_note_event(struct server *s, const char *function);

@@ -38,6 +38,10 @@ const struct rule CANDIDATES_3[] = {
 			  "follower, and restarts its election timer.",
 				 "候选人收到本任期领导者的调用后成为跟随者，并重置选举定时器。"}}};
 
+const struct rule CANDIDATES_4[] = {{"Candidates 4",
+	{"A candidate starts a new election if its election timeout passes without a winner.",
+		"如果选举超时后仍没有胜者，候选人就发起新一轮选举。"}}};
+
 const struct rule LEADERS_1[] = {
 	{"Leaders 1", {"A leader calls each server often enough to prevent an election timeout.",
 			      "领导者要足够频繁地调用每个服务器，以免它们选举超时。"}}};

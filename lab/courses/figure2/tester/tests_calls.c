@@ -128,7 +128,7 @@ static void show_timer(const struct question *q)
 		if (m->ticks == 0 && m->term == term && ticks >= longest_timeout)
 			return;
 		if (m->ticks > ELECTION_TICKS_MAX) {
-			trace_report(HARMLESS, FOLLOWERS_2,
+			trace_report(HARMLESS, one_timer_rule(ONE),
 				"the server has had this call every 100 ms, and should have started an election",
 				"服务器每 100 毫秒收到一次该调用，应当已发起选举");
 			return;

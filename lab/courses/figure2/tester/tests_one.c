@@ -72,7 +72,8 @@ struct call *one_next_call(int peer)
 			return call;
 		ticks += model_tick_until_active(ONE, HEARTBEAT_TICKS);
 	}
-	trace_fail(one_is(LEADER) ? LEADERS_1 : CANDIDATES_1,
+	/* A candidate that has called this peer before lacks only its next election. */
+	trace_fail(one_is(LEADER) || newest_call(peer) ? one_timer_rule(ONE) : CANDIDATES_1,
 		"the server has not called server %d for five seconds",
 		"服务器五秒内没有调用服务器 %d", peer);
 }
@@ -122,6 +123,14 @@ int one_term(void)
 	return model_of(ONE)->term;
 }
 
+const struct rule *one_timer_rule(struct server *s)
+{
+	static const struct rule *const rules[] = {
+		[FOLLOWER] = FOLLOWERS_2, [CANDIDATE] = CANDIDATES_4, [LEADER] = LEADERS_1};
+
+	return rules[model_of(s)->now.role];
+}
+
 int one_campaign(struct server *s)
 {
 	int term = model_of(s)->term;
@@ -132,7 +141,8 @@ int one_campaign(struct server *s)
 	while (ticks < ELECTION_TICKS_MAX && model_of(s)->term == term)
 		ticks += model_tick_until_active(s, ELECTION_TICKS_MAX - ticks);
 	if (model_of(s)->term == term)
-		trace_fail(FOLLOWERS_2, "the server should have started an election in a new term",
+		trace_fail(one_timer_rule(s),
+			"the server should have started an election in a new term",
 			"服务器应当已在新任期发起选举");
 	return ticks;
 }

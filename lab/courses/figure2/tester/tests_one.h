@@ -50,6 +50,9 @@ void one_replicate(int peer);
 bool one_is(enum role role);
 int one_term(void);
 
+/* Returns: the rule that says what a server in this role does when its timer expires. */
+const struct rule *one_timer_rule(struct server *s);
+
 /* one_campaign ticks a server until it starts an election. It does nothing to a leader.
  * Returns: the ticks. */
 int one_campaign(struct server *s);

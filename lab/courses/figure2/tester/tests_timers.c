@@ -128,7 +128,7 @@ static void check_timer(enum role role)
 		if (role == LEADER && model_of(ONE)->now.peer[3].awaited != last)
 			return;
 	}
-	trace_report(HARMLESS, role == LEADER ? LEADERS_1 : FOLLOWERS_2,
+	trace_report(HARMLESS, one_timer_rule(ONE),
 		"the server's timer has not expired for five seconds. Old calls, old answers, refused "
 		"requests and raft_snapshot() must not restart it",
 		"服务器的定时器五秒内没有到期。旧的调用、旧的应答、被拒绝的请求和 raft_snapshot() "

@@ -5,6 +5,7 @@
 #include "disk_log.h"
 #include "lab/labkit/language.h"
 #include "notes.h"
+#include "roles.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -263,6 +264,7 @@ static void add_notes(void)
 				verdict->rule == APPEND_ENTRIES_5;
 
 	cause_describe(s, wrong_answer(), current.before.vote != 0 ? current.before.term : 0);
+	roles_describe(s);
 	if (is_made_up && is_late(n, &current.before))
 		notes_on_late_call();
 	else if ((is_short && !verdict->rule) || (s->has_short_call && applies_too_much))

@@ -28,6 +28,7 @@ struct caller {
 	struct bytes request;
 	struct client *client; /* NULL: the test itself */
 	int number;            /* counts the calls of this client */
+	int named;             /* the clerk's number for the server */
 
 	enum { ON_ITS_WAY, WAITS, ANSWERED, REFUSED, LOST } end;
 	long since;

@@ -5,6 +5,7 @@
 #include "faults.h"
 #include "history.h"
 #include "pending_reply.h"
+#include "requests.h"
 #include "specification.h"
 #include "raft/memory.h"
 #include "model.h"
@@ -108,6 +109,7 @@ const struct reply *client_wait(struct client *client)
 {
 	while (client->waits && time_waited(client->since) < LONGEST_WAIT)
 		pass_time(MS);
+	requests_focus(client);
 	if (client->waits)
 		client_fail_if_pending(client);
 	if (client->waits)
@@ -213,6 +215,7 @@ int call_server(struct client *client, int server, const struct request *request
 {
 	struct cluster *c = client->cluster;
 	struct caller *caller;
+	int named = server;
 
 	if (server < 1 || server > client->servers)
 		fail("client %d calls server %d, but the servers are numbered 1 to %d",
@@ -224,12 +227,14 @@ int call_server(struct client *client, int server, const struct request *request
 			"clerk 发出了 %s，但客户端并没有请求", request_text(request));
 	if (client->mock)
 		return mock_sends(client, server, request);
+	requests_note(client, named, client->calls + 1, request, NULL);
 	check_keeps_data(client, request);
 	server = (server - 1 + client->turn) % c->count + 1;
 	client->calls++;
 	if (!client->reaches[server])
 		return client->calls;
 	caller = call_new(client, client->calls, &c->server[server], request);
+	caller->named = named;
 	caller->op = client->n_ops;
 	caller->next = latest;
 	latest = caller;
@@ -243,6 +248,7 @@ void client_hears(struct caller *caller, const struct reply *reply)
 	if (!client->reaches[caller->server->id] || client->is_gone || client->loses_replies)
 		return;
 	client->answered = caller->server->id;
+	requests_note(client, caller->named, caller->number, caller->request.at, reply);
 	CALL(client, clerk_answered, client->clerk, caller->number, reply);
 }
 
@@ -336,6 +342,9 @@ static void goes_on(void *what)
 {
 	struct client *client = what;
 
+	if (client->lock || client->owner)
+		requests_note(client->lock ? client : client->owner, client->cluster->is.number, 0,
+			&client->request, &client->reply);
 	if (client->lock)
 		CALL(client, lock_answered, client->lock, &client->reply);
 	else if (client->owner)
@@ -369,6 +378,7 @@ void clerk_done(struct client *client, const struct reply *reply)
 void ask_clerk(struct client *client, const struct request *request)
 {
 	check_may_send();
+	requests_note(client, 0, 0, request, NULL);
 	if (client->mock)
 		mock_sends(client, 0, request);
 	else

@@ -5,6 +5,7 @@
 #include "faults.h"
 #include "pending_reply.h"
 #include "replica.h"
+#include "requests.h"
 #include "specification.h"
 #include "raft/memory.h"
 #include "service.h"
@@ -89,6 +90,7 @@ void ask_group(struct client *client, int g, const struct request *request)
 		departs(DONE_2, "%s() sends a request", "%s() 发出了请求", running.function);
 	else
 		check_may_send();
+	requests_note(client, g, 0, request, NULL);
 	if (client->mock) {
 		mock_sends(client, g, request);
 		return;
@@ -262,6 +264,7 @@ void controller_wait(struct client *client)
 {
 	while (client->waits && time_waited(client->since) < LONGEST_CHANGE)
 		pass_time(MS);
+	requests_focus(client);
 	if (client->waits)
 		client_fail_if_pending(client);
 	if (client->waits)

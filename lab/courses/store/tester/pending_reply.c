@@ -2,6 +2,7 @@
 #include "pending_reply.h"
 
 #include "replica.h"
+#include "requests.h"
 #include "specification.h"
 
 static double seconds(long time)
@@ -16,6 +17,7 @@ _Noreturn void caller_fail_pending(const struct caller *caller)
 	int term;
 	bool leads = server_get_state(s, &term);
 
+	requests_focus(NULL); /* the mistake is the server's */
 	if (caller->done_here) {
 		debug_in(caller->executed);
 		violates(RSM_4,

@@ -6,6 +6,7 @@
 #include "faults.h"
 #include "lab/tester/process.h"
 #include "history.h"
+#include "requests.h"
 #include "specification.h"
 #include "model.h"
 #include "replica.h"
@@ -251,6 +252,7 @@ static void settle(const struct client *client)
 				"%d 个客户端释放了锁，但一分钟内 lock_released() 没有被调用",
 				returning);
 		debug_in(client->last);
+		requests_focus(client);
 		violates(LOCK_2,
 			"client %d waits for the lock, but nobody has held it for a minute",
 			"客户端 %d 在等待锁，而锁已有一分钟无人持有", client->id);

@@ -2,6 +2,7 @@
 #include "unit.h"
 
 #include "model.h"
+#include "requests.h"
 #include "specification.h"
 #include "lab/labkit/language.h"
 #include "raft/memory.h"
@@ -33,6 +34,7 @@ void scene(const char *en, const char *zh, ...)
 	va_start(ap, zh);
 	format(scene_text, en, zh, ap);
 	va_end(ap);
+	requests_focus(NULL);
 	narrate("%s%.0s", "%.0s%s", scene_text[0], scene_text[1]);
 }
 
@@ -182,6 +184,8 @@ int mock_sends(struct client *client, int to, const struct request *request)
 {
 	struct mock *mock = client->mock;
 
+	if (client->clerk)
+		requests_note(client, to, mock->count + 1, request, NULL);
 	if (mock->count - mock->first == MAX_SENT)
 		unmet(CLERK_3, "your code has sent %d requests, and does not stop",
 			"你的代码已发出 %d 个请求，仍未停止", MAX_SENT);
@@ -220,6 +224,8 @@ void mock_reply(struct client *client, int i, struct reply reply)
 		return;
 	client->mock->sent[i].is_over = true;
 	client->mock->sent[i].error = reply.error;
+	requests_note(
+		client, from, client->clerk ? i + 1 : 0, &client->mock->sent[i].request, &reply);
 	lent = reply;
 	if (client->clerk)
 		CALL(client, clerk_answered, client->clerk, i + 1, &lent);
@@ -239,6 +245,7 @@ bool mock_step(struct client *client, other_side *other)
 	if (i == mock->count)
 		return false;
 	mock->next++;
+	requests_focus(client);
 	if (!mock->sent[i].is_over && other(client, &mock->sent[i], &reply))
 		mock_reply(client, i, reply);
 	return true;
@@ -255,6 +262,7 @@ void mock_for(struct client *client, other_side *other, long time)
 		else if (client->waits)
 			pass_time(TICK);
 	}
+	requests_focus(client);
 }
 
 void mock_long_wait(struct client *client, other_side *other, long time)
@@ -283,23 +291,25 @@ void mock_to_end(struct client *client, other_side *other, const struct rule *ru
 {
 	const struct mock *mock = client->mock;
 	const struct sent *last;
+	long ticks = LONGEST_WAIT / TICK; /* the test's clock may stand still meanwhile */
 
 	mock_for(client, other, LONGEST_WAIT);
 	if (!client->waits)
 		return;
 	debug_in(client->last);
 	if (mock->count == mock->first)
-		unmet(rule, "after a minute your code has sent no request, and is not done",
-			"一分钟后，你的代码没有发出请求，也没有结束");
+		unmet(rule, "your code sends no request, and is not done within %ld ticks",
+			"你的代码没有发出请求，在 %ld 个 tick 内也没有结束", ticks);
 	last = &mock->sent[mock->count - 1];
 	if (last->is_over && mock->count - mock->first < 100)
-		unmet(rule, "%s() has received %s for %s, and a minute later your code is not done",
-			"%s() 收到了 %s（请求为 %s），一分钟后你的代码仍未结束",
+		unmet(rule,
+			"%s() has received %s for %s, and your code is not done within %ld ticks",
+			"%s() 收到了 %s（请求为 %s），你的代码在 %ld 个 tick 内没有结束",
 			client->last.function,
 			reply_text(&(struct request){.op = PUT},
 				&(struct reply){.error = last->error}),
-			request_text(&last->request));
-	unmet(rule, "after a minute your code is not done. Requests sent: %d, the last one: %s",
-		"一分钟后你的代码仍未结束。已发出 %d 个请求，最后一个是 %s",
+			request_text(&last->request), ticks);
+	unmet(rule, "your code is not done within %ld ticks. Requests sent: %d, the last one: %s",
+		"你的代码在 %ld 个 tick 内没有结束。已发出 %d 个请求，最后一个是 %s", ticks,
 		mock->count - mock->first, request_text(&last->request));
 }

@@ -109,8 +109,8 @@ static void judge_move(int g, const struct request *move)
 			"分片还没有安装，控制器就发出了 %s", request_text(move));
 	if (fixture.wants_plan && !fixture.is_stored)
 		unmet(CONTROLLER_1,
-			"the controller sends %s, but has stored nothing in group 0 for the next controller to find",
-			"控制器发出了 %s，但没有在组 0 中留下任何供下一个控制器查找的内容",
+			"the controller sends %s, but no PUT of this change has taken place in group 0, so the next controller would find nothing",
+			"控制器发出了 %s，但这次变更还没有 PUT 在组 0 中生效，下一个控制器将找不到任何内容",
 			request_text(move));
 }
 

@@ -77,6 +77,14 @@ def card_of(output: str, file: str, text: str, lang: str, crash_line: int = 0) -
     return card
 
 
+def _as_paragraph(text: str, lang: str) -> str:
+    """Joins lines. Each becomes a sentence, unless it introduces the next ones."""
+    lines = [line.strip() for line in text.splitlines()]
+    return " ".join(
+        line if line.endswith((":", "：")) else punctuated(line, lang) for line in lines
+    )
+
+
 def _add_facts(card: Card, fields: dict[str, str], lang: str) -> None:
     if fields["rule"]:
         label = say(lang, "label-rule", name=fields["rule"])
@@ -98,5 +106,6 @@ def _add_facts(card: Card, fields: dict[str, str], lang: str) -> None:
     if is_later and not fields["stopped"]:
         card.add_fact("later", fields["failure"], lang)
     card.add_fact("details", fields["note"], lang)
+    card.add_fact("history", _as_paragraph(fields["history"], lang), lang)
     if fields["statics"]:
         card.add_fact("caution", say(lang, "statics"), lang)

@@ -15,6 +15,7 @@ WORDS = {
     "label-when": ("When", "时间"),
     "label-earlier": ("Before that", "在此之前"),
     "label-details": ("Details", "详情"),
+    "label-history": ("Earlier events", "此前的事件"),
     "label-later": ("Later", "随后"),
     # --- values
     "unset": ("(not set)", "（未赋值）"),

@@ -166,6 +166,11 @@ class Contents(unittest.TestCase):
         card = of_run.card_of(output, "a.c", "", "en")
         self.assertEqual(["S1 has a snapshot."], card.facts[-1].text)
 
+    def test_a_failure_has_its_earlier_events(self):
+        history = "history\tRequests:\nhistory\t  GET a -> OK\nhistory\t  PUT a -> MAYBE\n"
+        card = of_run.card_of(f"\f\nfailure\tnot done\n{history}", "a.c", "", "en")
+        self.assertEqual(["Requests: GET a -> OK. PUT a -> MAYBE."], card.facts[-1].text)
+
     def test_both_languages_have_the_same_names(self):
         def names(text):
             return {name for _, name, _, _ in Formatter().parse(text) if name}
