@@ -21,7 +21,7 @@ from pathlib import Path
 
 from lab.courses.figure2.python_test import SOLUTION, TESTER, USES, in_tick
 from lab.grader import tester
-from lab.mutants.entries import read_folder
+from lab.mutants.entries import read_entries
 from lab.mutants.mutation import changes_of, patched
 from lab.pages.browser.chromium import CHROMIUM, playwright
 from lab.pages.browser.testing import events_of, main, outcome, sequence
@@ -45,7 +45,7 @@ def trials():
     yield "all modules", in_tick("assert self.current_term < 1") + USES, "3a"
     yield "random and a set of ints", in_tick(RANDOM), "3a"
     yield "sys.maxsize", in_tick("import sys; self.current_term = sys.maxsize"), "3a"
-    for entry in read_folder(ANSWERS):
+    for entry in read_entries(ANSWERS / "wrong.txt"):
         text = patched(SOLUTION, changes_of(entry.text), "the solution")
         yield entry.name, text, entry.fields["caught by"][-2:].lower()
 
