@@ -18,7 +18,7 @@ extern struct raft_clock test_clock; /* for networks (raft/simulation/network.h)
 
 long clock_now(void);
 
-/* clock_plan schedules a call of happen(what), `after` microseconds from now. */
+/* clock_plan schedules a call of callback(what), `after` microseconds from now. */
 void clock_plan(long after, void (*callback)(void *what), void *what);
 
 /* pass_time advances the clock, and runs all events that become due. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Tests several clusters in one process. All of them run the solution: build/figure2_test
+ * Tests several clusters in one process, and the clock that they share. All of them run the
+ * solution: build/figure2_test
  */
 #include "checks.h"
 #include "lab/tester/play.h"
@@ -65,6 +66,50 @@ static void names_servers(void)
 	fail("servers 2 and 4 differ from server 5 in term 3, as do 1 and server 12", "不同");
 }
 
+#define EVENTS 5000
+
+static long event_times[EVENTS]; /* in the order of planning */
+static int n_planned, n_run;
+
+static void run_event(void *what);
+
+/* A network schedules its events directly. Many events have the same time. */
+static void plan_event(void)
+{
+	long delay = any(3);
+	long *time = &event_times[n_planned++];
+
+	*time = clock_now() + delay;
+	if (any(3) == 0)
+		raft_clock_schedule(&test_clock, (uint64_t)delay, run_event, time);
+	else
+		clock_plan(delay, run_event, time);
+}
+
+static void run_event(void *what)
+{
+	static const long *previous;
+	const long *time = what;
+	bool is_overtaken = previous && *previous == *time && previous > time;
+
+	if (*time != clock_now() || is_overtaken)
+		fail("an event is out of order", "事件的顺序不对");
+	previous = time;
+	n_run++;
+	for (int more = any(4); more > 0 && n_planned < EVENTS; more--)
+		plan_event();
+}
+
+static void events_keep_order(void)
+{
+	plan_event();
+	pass_time(SECOND);
+	if (n_run != n_planned)
+		fail("an event is lost", "丢失了一个事件");
+}
+
+static const struct test order = {
+	"order", {"", ""}, SERVERS(3, .by_hand = true), events_keep_order};
 static const struct test named = {"named", {"", ""}, SERVERS(5, .saves = true), names_servers};
 static const struct test split = {"split", {"", ""}, SERVERS(3, .saves = true), one_is_split},
 			 fails = {"fails", {"", ""}, SERVERS(3, .saves = true), other_fails};
@@ -101,6 +146,10 @@ int main(void)
 
 	expect(play.verdict->ending == PASSED, "one is split", play.verdict);
 	expect(play.verdict->servers == 8, "both have been counted", play.verdict);
+	play_free(&play);
+
+	play = play_many(&order, 1, 20, 1);
+	expect(play.verdict->ending == PASSED, "events keep their order", play.verdict);
 	play_free(&play);
 
 	close(mkstemp(path));
