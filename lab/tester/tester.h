@@ -84,6 +84,7 @@ struct course {
 	size_t max_static_bytes;      /* more static variables fail each test; 0: no limit */
 	const char *file_below;       /* of the course that this one builds on; NULL: none */
 	const struct weight *weights; /* {0} ends the list; NULL: only whole parts give points */
+	const char *memory_part;      /* gets more seeds with sanitizers; NULL: none */
 };
 
 extern const struct course course;

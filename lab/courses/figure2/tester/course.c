@@ -47,6 +47,7 @@ static const struct weight weights[] = {
 	{0},
 };
 
+/* In 3D, only a few runs make a wrong server read below its snapshot. */
 const struct course course = {"figure2.c", COURSE_C, parts,
 	{"the first rule of the figure that this run breaks", "此运行最先违反的规则"},
-	.ops = &cluster_tester_ops, .weights = weights};
+	.ops = &cluster_tester_ops, .weights = weights, .memory_part = "3D"};
