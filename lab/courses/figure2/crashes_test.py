@@ -17,6 +17,13 @@ from lab.grader import courses
 from lab.toolchain import native
 
 PLACE = f"figure2.c:{LINE} (start_election)"
+# After 20 MB of other blocks, a small quarantine has released the block, and malloc() reuses it.
+LATE_USE = (
+    "int *volatile old = malloc(2000); free(old); void *volatile other; "
+    "for (int i = 0; i < 10000; i++) { other = malloc(2000); free(other); } "
+    "for (int i = 0; i < 10000 && (other = malloc(2000)) != old; i++) {} "
+    "r->votes = *(volatile int *)old;"
+)
 
 
 class Gcc(unittest.TestCase):
@@ -33,15 +40,35 @@ class Gcc(unittest.TestCase):
         handout.hand_out(scratch.name, description.read_all()["figure2"])
 
     def make(self, code, **env):
-        (self.folder / "figure2.c").write_text(with_line(code), encoding="utf-8")
+        return self.check(with_line(code), "TestInitialElection3A", "SEED=1", **env)
+
+    def check(self, text, *goals, **env):
+        (self.folder / "figure2.c").write_text(text, encoding="utf-8")
         (self.folder / "build/figure2.o").unlink(missing_ok=True)
-        words = ("TestInitialElection3A", "SEED=1", f"CC={self.compiler}", "CFLAGS=-w")
+        words = (*goals, f"CC={self.compiler}", "CFLAGS=-w")
         return native.run("make", "-s", "-C", self.folder, *words, **env).stdout
 
     def test_make_names_the_line(self):
         for name, code in (CRASHES | SILENT).items():
             with self.subTest(name):
                 self.assertIn(PLACE, self.make(code))
+
+    def test_two_seeds_follow_a_pass_and_four_with_snapshots(self):
+        for test, seed, is_found in (
+            ("TestSnapshotBasic3D", 17, True),
+            ("TestSnapshotBasic3D", 16, False),
+            ("TestInitialElection3A", 19, True),
+            ("TestInitialElection3A", 18, False),
+        ):
+            with self.subTest(test=test, seed=seed):
+                error = SILENT["a use after free"]
+                code = f"extern unsigned long run_seed; if (run_seed == {seed}) {{ {error} }}"
+                output = self.check(with_line(code), test)
+                self.assertIn("1 passed, 0 failed\nNow a few seeds run again", output)
+                self.assertEqual(is_found, PLACE in output, output)
+
+    def test_a_failure_is_repeated_with_the_whole_quarantine(self):
+        self.assertIn(f"{PLACE} uses memory after free()", self.make(f"{LATE_USE} abort();"))
 
     def test_the_grader_names_the_line_in_each_part(self):
         course = courses.make("figure2")
