@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """The points of a course that has a tester of its own. lab/tester/points.h states the rule."""
 
+import math
 from collections.abc import Sequence
 
 from lab.grader.steps import Step
 from lab.grader.tester import Row
+
+SLIP_ONE_IN = 10  # of all points
 
 
 def penalty(parts: Sequence[Step]) -> int:
@@ -16,11 +19,11 @@ def penalty(parts: Sequence[Step]) -> int:
 def earned_by_tests(part: Step, rows: list[Row]) -> int:
     """The points of a part before the penalty, given a row for each of its tests."""
     weight = sum(row.points for row in rows)
-    passed_weight = sum(row.points for row in rows if row.result == "passed")
+    passed_weight = sum(row.points for row in rows if row.result == "passed" or row.has_only_slips)
     return part.points * passed_weight // weight if weight else 0
 
 
-def points_by_part(parts: Sequence[Step], rows: dict[str, list[Row]]) -> dict[str, int]:
+def points_before_slips(parts: Sequence[Step], rows: dict[str, list[Row]]) -> dict[str, int]:
     """The points of each part, given its rows. Both are by the part's id."""
     points = {}
     has_paid = False
@@ -31,4 +34,20 @@ def points_by_part(parts: Sequence[Step], rows: dict[str, list[Row]]) -> dict[st
             has_paid = True
             earned = max(0, earned - penalty(parts))
         points[part.id] = earned
+    return points
+
+
+def cost_of_slip(parts: Sequence[Step]) -> int:
+    return math.ceil(sum(part.points for part in parts) / SLIP_ONE_IN)
+
+
+def points_by_part(parts: Sequence[Step], rows: dict[str, list[Row]]) -> dict[str, int]:
+    """As points_before_slips(), but after the parts have paid for the slips."""
+    points = points_before_slips(parts, rows)
+    due = 0
+    for part in parts:
+        due += cost_of_slip(parts) * sum(row.new_slips for row in rows[part.id])
+        paid = min(due, points[part.id])
+        points[part.id] -= paid
+        due -= paid
     return points

@@ -18,7 +18,7 @@ from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
 from lab.grader.course import Course, Sign
 from lab.grader.parts_table import parts_of_tester, read_parts
-from lab.grader.points import earned_by_tests, points_by_part
+from lab.grader.points import cost_of_slip, earned_by_tests, points_before_slips, points_by_part
 from lab.grader.replay import add_explanation
 from lab.grader.steps import TOP, Step
 from lab.toolchain import native
@@ -247,18 +247,21 @@ class Tested(Course):
         has_weights = any(row.points for of_part in rows.values() for row in of_part)
         if has_weights and not self.is_all_or_nothing:
             points = points_by_part(self.table, rows)
+            before_slips = points_before_slips(self.table, rows)
             for part in self.table:
+                unsafe = penalty_of(part, rows[part.id], before_slips[part.id], lang)
+                slips = slips_of(part, rows[part.id], cost_of_slip(self.table), lang)
                 steps[part.id].points = points[part.id]
-                steps[part.id].penalty = penalty_of(part, rows[part.id], points[part.id], lang)
+                steps[part.id].penalty = f"{unsafe} {slips}".strip()
         return steps
 
     def _run_part(
         self, part: Part, program: pathlib.Path, lang: str, seconds: float
     ) -> list[tester.Row]:
-        strict = ["--strict"] if self.is_all_or_nothing else []
+        flag = "--strict" if self.is_all_or_nothing else f"--slips={program}.slips"
         to_the_end = not self.is_all_or_nothing
         return tester.table(
-            program, part.marker, *strict, lang=lang, seconds=seconds, to_the_end=to_the_end
+            program, part.marker, flag, lang=lang, seconds=seconds, to_the_end=to_the_end
         )
 
     def _add_memory_error(
@@ -329,6 +332,14 @@ def penalty_of(part: Part, rows: list[tester.Row], points: int, lang: str) -> st
     return say(lang, "tested-penalty", test=row.test, seed=row.seed, part=part.marker, points=paid)
 
 
+def slips_of(part: Part, rows: list[tester.Row], cost: int, lang: str) -> str:
+    """Says what the new slips of a part cost; "" if it has none."""
+    count = sum(row.new_slips for row in rows)
+    if not count:
+        return ""
+    return say(lang, "tested-slips", part=part.marker, count=count, points=count * cost)
+
+
 def warning_of(rows: list[tester.Row], lang: str) -> str:
     """The first rule that one of these passed tests breaks; "" if there is none."""
     for row in rows:
@@ -353,7 +364,7 @@ def judge_part(part: Part, rows: list[tester.Row], lang: str) -> v.StepVerdict:
 
     # As with `make`, the report begins with a broken rule or a stopped function, if there is one.
     mistakes = [row for row in bad if row.result != "missing"]
-    specific = [row for row in mistakes if row.rule or row.result != "failed"]
+    specific = [row for row in mistakes if row.rule or row.new_slips or row.result != "failed"]
     first = (specific or mistakes)[0]
     failures.sort(key=lambda failure: failure.test != first.test)
     key = "tested-rule" if first.rule else "tested-again"

@@ -135,7 +135,7 @@ class Verdict:
     @property
     def penalty(self):
         """The line about the penalty; "" if no step pays one."""
-        return next((found.penalty for found in self.steps.values() if found.penalty), "")
+        return " ".join(found.penalty for found in self.steps.values() if found.penalty)
 
     def points_of(self, step):
         """The points that a step of the table has earned."""

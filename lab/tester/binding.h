@@ -36,10 +36,11 @@ struct binding {
 
 	/* Only a binding for threads has the rest. It numbers the steps of a run for --debug, and
 	 * calls running_note_step(). */
-	const char *debugger;                  /* the words before a command with --debug */
-	const struct translation *chinese;     /* applied last, if the student reads Chinese */
-	void (*on_rule)(void);                 /* may add to the rule that was just noted */
-	void (*on_failure)(void);              /* may add to the verdict */
+	const char *debugger;              /* the words before a command with --debug */
+	const struct translation *chinese; /* applied last, if the student reads Chinese */
+	void (*on_rule)(void);             /* may add to the rule that was just noted */
+	void (*on_failure)(void);          /* may add to the verdict */
+	void (*say_limits)(void);          /* after a pass, names the checks that could not look */
 	void (*on_fault)(const void *address); /* may explain a SIGSEGV, and end the run */
 };
 

@@ -42,6 +42,7 @@ static const char usage[] =
 	"  --table       print one line per test, for scripts: name, result, seed, rule, message\n"
 	"  --points      with --table: begin a line with the test's weight, and with safe or unsafe;\n"
 	"                before --list: with the weight\n"
+	"  --slips F     with threads: keep the locking mistakes in the file F, and report only new ones\n"
 	"  --strict      fail a test also for a departure from the rules that does no harm\n"
 	"  --fields      for the web page: end a report with its fields, not with commands\n"
 	"  --memory      in a program with sanitizers: use a few seeds, and print only their findings\n"
@@ -123,6 +124,7 @@ void options_read(int argc, char **argv)
 		DEBUG,
 		TABLE,
 		POINTS,
+		SLIPS,
 		STRICT,
 		FIELDS,
 		MEMORY,
@@ -144,6 +146,7 @@ void options_read(int argc, char **argv)
 		{"debug", required_argument, NULL, DEBUG},
 		{"table", no_argument, NULL, TABLE},
 		{"points", no_argument, NULL, POINTS},
+		{"slips", required_argument, NULL, SLIPS},
 		{"strict", no_argument, NULL, STRICT},
 		{"fields", no_argument, NULL, FIELDS},
 		{"memory", no_argument, NULL, MEMORY},
@@ -193,6 +196,9 @@ void options_read(int argc, char **argv)
 			break;
 		case POINTS:
 			options.points = true;
+			break;
+		case SLIPS:
+			options.slips = optarg;
 			break;
 		case STRICT:
 			verdict_is_strict = true;

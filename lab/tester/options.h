@@ -14,6 +14,7 @@ struct tester_options {
 	const char *program;
 	const char *sanitized; /* the same program with sanitizers; NULL: none */
 	const char *remember;  /* the file for explain_remember(); NULL: none */
+	const char *slips;     /* the file with the slips of earlier parts; or NULL */
 	unsigned long first, last;
 	int jobs;
 	unsigned long debug; /* the call to stop at; 0: none */

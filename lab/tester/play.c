@@ -170,7 +170,10 @@ struct play play_many(const struct test *test, unsigned long first, unsigned lon
 				processes[i] = process_begin(test, next++);
 				running_now++;
 			}
-		keep_better(&best, process_wait(processes, jobs)->play);
+		struct play ended = process_wait(processes, jobs)->play;
+
+		slips_collect(&ended);
+		keep_better(&best, ended);
 		running_now--;
 		if (best.verdict && best.verdict->ending != PASSED)
 			last = next - 1; /* start no more runs */

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #define MAX_PARTS 16
+#define SLIP_ONE_IN 10 /* of all points */
 #define TABLE "parts.tsv"
 
 /* The results of all lists of tests that have this name. */
@@ -21,6 +22,7 @@ static struct score {
 	int weight, passed_weight; /* of its tests */
 	int tests_left;            /* that have not run */
 	const char *unsafe_test;   /* the first with an unsafe failure; NULL: none */
+	int slips;                 /* that its tests are the first to show */
 } scores[MAX_PARTS];
 static int n_scores;
 
@@ -61,10 +63,19 @@ void points_add(const struct part *part, const struct test *test, const struct v
 		list_parts();
 	score = score_of(part);
 	score->tests_left--;
-	if (v->ending == PASSED)
+	score->slips += v->new_slips;
+	if (v->ending == PASSED || v->has_only_slips)
 		score->passed_weight += points_of_test(test);
 	else if (v->is_unsafe && !score->unsafe_test)
 		score->unsafe_test = test->name;
+}
+
+void points_print_columns(const struct test *test, const struct verdict *v)
+{
+	printf("%d\t%s", points_of_test(test), v->is_unsafe ? "unsafe" : "safe");
+	if (options.slips)
+		printf(",%d,%d", v->new_slips, v->has_only_slips);
+	putchar('\t');
 }
 
 /* A row begins with a part's id, its name and its points. */
@@ -161,6 +172,15 @@ static void say_penalty(const struct score *unsafe)
 		earned_by_tests(unsafe) - points_of_part(unsafe));
 }
 
+static int cost_of_slip(void)
+{
+	int most = 0;
+
+	for (int i = 0; i < n_scores; i++)
+		most += scores[i].most;
+	return (most + SLIP_ONE_IN - 1) / SLIP_ONE_IN;
+}
+
 static const char *title(void)
 {
 	if (options_are_graders())
@@ -178,22 +198,33 @@ static void say_points(void)
 	const struct score *unsafe = first_unsafe();
 	char list[MAX_PARTS * 24] = "";
 	int parts = 0, earned = 0, most = 0;
+	int slips = 0, paid_for_slips = 0;
 
 	for (const struct score *s = scores; s < scores + n_scores; s++) {
 		size_t used = strlen(list);
 
+		slips += s->slips;
 		if (!counts(s))
 			continue;
+		int due = slips * cost_of_slip() - paid_for_slips;
+		int points = points_of_part(s) > due ? points_of_part(s) - due : 0;
+
+		paid_for_slips += points_of_part(s) - points;
 		snprintf(list + used, sizeof(list) - used, "%s%s %d/%d", parts ? ", " : "", s->part,
-			points_of_part(s), s->most);
+			points, s->most);
 		parts++;
-		earned += points_of_part(s);
+		earned += points;
 		most += s->most;
 	}
 	if (most == 0)
 		return;
 	if (unsafe && points_of_part(unsafe) < earned_by_tests(unsafe))
 		say_penalty(unsafe);
+	if (slips > 0)
+		wrap_printf(
+			WORDS("Locking mistakes: %d. Each costs %d points, once in the whole course.\n",
+				"加锁错误：%d 处。每处扣 %d 分，整个课程只扣一次。\n"),
+			slips, cost_of_slip());
 	wrap_printf(
 		WORDS("%s: %d of %d (%s)\n", "%s：%d / %d（%s）\n"), title(), earned, most, list);
 }

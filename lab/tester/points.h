@@ -9,6 +9,9 @@
  * different commands. The first part with such a failure also pays a penalty, as far as it has
  * points: half of the course's largest part. The penalty is the same in all parts. Otherwise it
  * could grow when a student mends the earlier of two mistakes.
+ *
+ * Each slip (slips.h) costs a tenth of the course's points, and a test that fails only for slips
+ * keeps its own. The part that first shows the slip pays. The next parts pay what that one can't.
  */
 #ifndef LAB_TESTER_POINTS_H
 #define LAB_TESTER_POINTS_H
@@ -20,6 +23,11 @@ int points_of_test(const struct test *test);
 
 /* points_add notes the result of a test. */
 void points_add(const struct part *part, const struct test *test, const struct verdict *v);
+
+/* points_print_columns prints the columns of --points: the test's weight, and safe or unsafe. With
+ * --slips, the second continues with the number of new slips, and whether only they have failed the
+ * test: "safe,2,1". */
+void points_print_columns(const struct test *test, const struct verdict *v);
 
 /* points_print prints the points of the parts whose tests have all run, if there are any. */
 void points_print(void);

@@ -163,6 +163,8 @@ static void say_end(bool is_cut)
 	}
 	if (binding_is_interpreter())
 		binding->warn_if_slow();
+	if (n_failed == 0 && binding_has_threads())
+		binding->say_limits();
 	if (n_failed == 0 && has_warnings())
 		wrap_printf("%s\n",
 			WORDS("All tests passed, but a run broke a rule. See the warning above.",

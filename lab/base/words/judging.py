@@ -134,6 +134,8 @@ WORDS = {
                        "警告（不扣分）：{test} 违反了规则 {rule}：{message}"),
     "tested-penalty": ("{test} shows with seed {seed} that data can be damaged: {part} loses {points} more points.",
                        "{test}（种子 {seed}）表明数据可能损坏：{part} 再扣 {points} 分。"),
+    "tested-slips": ("Locking mistakes in {part}: {count}, at a cost of {points} points.",
+                     "{part} 中的加锁错误：{count} 处，扣 {points} 分。"),
     "tested-unsanitized": ("The grader's machine has no sanitizers that work, so the line is unknown.",
                            "评分机器上的 sanitizer 无法工作，因此不知道是哪一行。"),
     "threads-need-terminal": ("This file uses threads, and their tests run only in a terminal. There, begin with "

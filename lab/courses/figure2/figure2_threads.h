@@ -10,9 +10,8 @@
  * own threads. They watch the time, call other servers, and apply entries.
  *
  * Each call of these functions runs in a new thread. It may wait for a mutex, but it must not sleep
- * or call another server. The tests never run two of these functions at once, but a real server
- * would. So a handler or raft_start() gets a warning if it unlocks the mutex and locks it again.
- * Only raft_start() may do that, to send its entry, after it has saved it and has set *index.
+ * or call another server. Two of them can run at once. So if one of them unlocks the mutex and locks
+ * it again, it must check the state again.
  *
  * raft_kill() is optional. Your threads are still running then, so don't free memory that they use.
  * After it, the tester ends all threads of the server, and frees all of its memory.
@@ -26,7 +25,8 @@
  * If you have two mutexes, always lock them in the same order.
  *
  * The seed decides which thread runs, so you can repeat each run. It may pause a thread for up to
- * 30 ms before a lock or an apply. As POSIX allows, pthread_cond_wait() may return without a signal.
+ * 30 ms before a lock, an apply or an atomic operation. As POSIX allows, pthread_cond_wait() may
+ * return without a signal.
  *
  * The functions that you can call
  *

@@ -11,7 +11,7 @@ from unittest import mock
 
 from lab.base import suite
 from lab.courses.figure2.answers_testing import TESTER, Program
-from lab.grader import tester
+from lab.grader import courses, points, tester
 from lab.mutants.entries import read_folder
 from lab.mutants.mutation import changes_of, patched
 from lab.toolchain import native
@@ -99,8 +99,11 @@ static bool timed(struct peers *peers, int peer, void *args, void *reply)
 """
 
 
-def version(name):
-    return patched(SOLUTION, changes_of(BANK[name].text), "the solution")
+def version(*names):
+    text = SOLUTION
+    for name in names:
+        text = patched(text, changes_of(BANK[name].text), "the solution")
+    return text
 
 
 def with_code(code):
@@ -152,6 +155,66 @@ class Runtime(Program):
         self.assertRegex(output, "(?s)warning: .* the order is the opposite")
 
 
+class Slips(Program):
+    def test_only_the_first_test_fails(self):
+        program = self.build(version("get-state-unlocked", "unlocks-after-sleep"))
+        flags = ("--seeds", "2", f"--slips={self.folder}/slips")
+        first, second = tester.table(program, ELECTION, "TestReElection3A", *flags)
+        (in_next_part,) = tester.table(program, "TestBasicAgree3B", *flags)
+        self.assertEqual(("failed", 2, True), (first.result, first.new_slips, first.has_only_slips))
+        self.assertEqual(("passed", "passed"), (second.result, in_next_part.result))
+
+    @suite.thorough("runs all tests twice for each file")
+    def test_the_points_at_home_and_at_school(self):
+        parts = courses.make("figure2").table
+        sample = ("--quick", "--seed", "2")
+        polling = re.sub("pthread_cond_wait.*", "usleep(10000);", SOLUTION)
+        for expected, text in (
+            (90, version("get-state-unlocked")),
+            (70, version("call-under-lock", "applies-with-the-mutex", "saves-after-unlock")),
+            (40, re.sub("pthread_mutex_(un)?lock.*", "", polling)),
+            (0, version("sleeps-with-the-mutex")),
+        ):
+            with self.subTest(expected):
+                program = self.build(text)
+                flags = (*sample, f"--slips={self.folder}/{expected}")
+                rows = {part.id: tester.table(program, part.marker, *flags) for part in parts}
+                self.assertEqual(expected, sum(points.points_by_part(parts, rows).values()))
+                self.assertIn(f": {expected} of 100", report(program, *sample))
+
+    @suite.thorough("one more build")
+    def test_a_slip_hides_no_damage(self):
+        program = self.build(version("get-state-unlocked", "vote-in-two-parts"))
+        (row,) = tester.table(program, "TestOneVote3A", f"--slips={self.folder}/slips")
+        self.assertEqual((1, False, True), (row.new_slips, row.has_only_slips, row.is_unsafe))
+        self.assertRegex(row.message, "data race.*votes for servers 2 and 3")
+
+
+@suite.thorough("builds several files")
+class Styles(Program):
+    def test_no_style_hides_a_mistake(self):
+        for style, mistake, test, words in (
+            ("own-kind-of-lock", "sender-trusts-role", "TestRejoin3B", "was paused for"),
+            ("own-kind-of-lock", "sender-trusts-role", "TestStart3B", "has not won"),
+            ("own-kind-of-lock", "install-in-two-parts", "TestReceiveSnapshot3D", "an older one"),
+            ("spin-lock", "vote-in-two-parts", "TestOneVote3A", "votes for servers 2 and 3"),
+            ("state-in-two-parts", "vote-in-two-parts", "TestOneVote3A", "votes for servers 2"),
+        ):
+            with self.subTest(f"{style}, {test}"):
+                program = self.build(version(mistake, style), "-w")
+                self.assertIn(words, report(program, test, "--first", "2"))
+
+    def test_an_apply_with_an_own_lock(self):
+        text = re.sub(r".*unlock.*\n(.*apply_command.*)\n.*", r"\1", version("own-kind-of-lock"))
+        output = report(self.build(text, "-w"), "TestReceiveSnapshot3D", "--seed", "2")
+        self.assertIn("mutex held too long: applier()", output)
+
+    def test_the_tester_says_where_it_sees_less(self):
+        for style in ("own-kind-of-lock", "spin-lock", "handlers-delegate", "state-in-two-parts"):
+            output = report(self.build(version(style), "-w"), ELECTION)
+            self.assertEqual(style != "state-in-two-parts", "can miss a data race" in output, style)
+
+
 class Bank(Program):
     def expect_caught(self, names):
         for name in names:
@@ -166,7 +229,7 @@ class Bank(Program):
         self.assertTrue(rows)
         self.assertEqual([], [row for row in rows if row.result != "passed" or row.rule])
 
-    def test_a_pause_a_stall_and_a_warning(self):
+    def test_a_pause_a_stall_and_an_overlap(self):
         self.expect_caught(["step-down-in-two-parts", "waits-for-all-votes", "vote-in-two-parts"])
 
     def test_threads_that_poll(self):

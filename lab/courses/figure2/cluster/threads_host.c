@@ -30,9 +30,21 @@ void host_make_node(struct peers *peers, int me)
 
 void host_note_step(void) {}
 
-void host_warn(enum thread_warning warning, struct place first, struct place second)
+bool host_stops_at(enum slip slip, const char *thread, struct place place, const char *other_thread,
+	struct place other_place)
 {
-	(void)warning;
+	(void)slip;
+	(void)thread;
+	(void)place;
+	(void)other_thread;
+	(void)other_place;
+	return true;
+}
+
+void host_note_own_lock(void) {}
+
+void host_warn_of_orders(struct place first, struct place second)
+{
 	(void)first;
 	(void)second;
 }

@@ -5,12 +5,19 @@
  */
 #include "tests_cases.h"
 
+static void try_overlaps(enum overlaps group)
+{
+	if (threads)
+		threads->try_overlaps(group);
+}
+
 /* ==== 3A =================================================================================== */
 
 static void one_vote(void)
 {
 	cases_begin(WITH_TERMS);
 	enumerate_calls(REQUEST_VOTE);
+	try_overlaps(OVERLAP_VOTES);
 }
 
 static void count_votes(void)
@@ -56,6 +63,7 @@ static void append_entries(void)
 	enumerate_calls(APPEND_ENTRIES);
 	follow_leaders();
 	check_long_repairs(APPEND_ENTRIES);
+	try_overlaps(OVERLAP_ENTRIES);
 }
 
 static void start_command(void)
@@ -64,6 +72,7 @@ static void start_command(void)
 	enumerate_interruptions();
 	check_timers();
 	check_long_waits();
+	try_overlaps(OVERLAP_COMMANDS);
 }
 
 static void commit(void)
@@ -81,6 +90,7 @@ static void old_answers(void)
 	enumerate_late_answers(REQUEST_VOTE);
 	take_histories();
 	take_walks();
+	try_overlaps(OVERLAP_ANSWERS);
 }
 
 /* ==== 3C =================================================================================== */
@@ -92,6 +102,7 @@ static void save(void)
 	enumerate_calls(APPEND_ENTRIES);
 	enumerate_late_answers(REQUEST_VOTE);
 	enumerate_late_answers(APPEND_ENTRIES);
+	try_overlaps(OVERLAP_SAVES);
 }
 
 static void make(void)
@@ -131,6 +142,7 @@ static void install_snapshot(void)
 	check_long_repairs(INSTALL_SNAPSHOT);
 	take_histories();
 	take_walks();
+	try_overlaps(OVERLAP_SNAPSHOTS);
 }
 
 #define DIRECT_ABOUT(about, name, en, zh, function)                                                \

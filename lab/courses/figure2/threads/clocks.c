@@ -36,9 +36,10 @@ long clock_ms_of(const struct timespec *time)
 
 static int sleep_ms(long ms)
 {
-	mutex_check_unlocked("sleeps", "休眠");
+	mutex_begin_wait(SLEEPING);
 	this_thread->has_slept = true;
 	clock_wait(SLEEPING, NULL, this_node->now + ms);
+	mutex_end_wait();
 	return 0;
 }
 

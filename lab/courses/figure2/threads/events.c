@@ -22,49 +22,38 @@ DECLARE(raft_install_snapshot);
 
 struct request this_request;
 
-/* The other arguments and the results of the request. */
+static struct request_io io; /* of this_request */
+
 static struct {
 	struct peers *peers;
 	struct persister *persister;
 	struct apply_ch *apply_ch;
-	int index, term;
-	bool leads;
-	_Alignas(8) char reply[sizeof(struct append_entries_reply)];
-} io;
+} make_args;
 
 /* ---- Requests ---- */
 
 void request_note_lock(struct mutex *m)
 {
+	m->is_needed_by_request |= this_request.kind >= STATE_QUERY;
 	if (this_request.kind == STATE_QUERY && !this_thread->held) {
 		this_node->caches_state |= this_request.has_unlocked;
 		this_node->mutex = m;
 	}
-	if (m != this_node->mutex || !this_request.has_unlocked || this_request.has_gap)
-		return;
-	this_request.has_gap = true;
-	this_request.relocked_at = this_thread->place;
-	this_request.index_at_gap = io.index;
+	this_request.has_locked = true;
 }
 
-/* raft_start() may lock again to send its entry, when it has appended it and has set *index. Other gaps
- * are no sign of a mistake if the mutex only guards a queue, or the student's own kind of lock. */
-static bool gap_matters(const struct request *r)
+static void *serve(void *argument)
 {
-	if (r->kind < START || this_node->has_delegated || this_node->caches_state)
-		return false;
-	return r->kind != START || r->has_saved_after_gap || r->index_at_gap != io.index;
-}
-
-static void *serve(void *reply)
-{
+	struct request_io *r = argument;
 	struct node *n = this_node;
-	const void *args = this_request.args;
+	const void *args = r->args;
+	void *reply = r->reply;
 
 	race_acquire(&n->made);
-	switch (this_request.kind) {
+	switch (r->kind) {
 	case MAKE:
-		n->raft = STUDENTS(raft_make)(io.peers, n->id, io.persister, io.apply_ch);
+		n->raft = STUDENTS(raft_make)(
+			make_args.peers, n->id, make_args.persister, make_args.apply_ch);
 		race_release(&n->made);
 		break;
 	case KILL:
@@ -77,11 +66,11 @@ static void *serve(void *reply)
 		break;
 	case COMPACT:
 		race_acquire(&n->applied);
-		STUDENTS(raft_snapshot)(n->raft, io.index, args);
+		STUDENTS(raft_snapshot)(n->raft, r->index, args);
 		race_release(&n->applied);
 		break;
 	case START:
-		io.leads = STUDENTS(raft_start)(n->raft, args, &io.index, &io.term);
+		r->leads = STUDENTS(raft_start)(n->raft, args, &r->index, &r->term);
 		break;
 	case VOTE:
 		STUDENTS(raft_request_vote)(n->raft, args, reply);
@@ -93,17 +82,31 @@ static void *serve(void *reply)
 		STUDENTS(raft_install_snapshot)(n->raft, args, reply);
 	}
 	race_release(&n->handled);
-	if (this_request.has_gap && gap_matters(&this_request))
-		host_warn(GAP, this_request.unlocked_at, this_request.relocked_at);
+	r->has_returned = true;
 	return NULL;
 }
 
-static void run_request(const char *name, struct request request)
+struct thread *request_begin(struct request_io *r)
 {
-	race_forget(&io, sizeof(io), NULL);
+	static const char *const names[] = {NULL, "raft_make", "raft_kill", "raft_get_state",
+		"raft_snapshot", "raft_start", "raft_request_vote", "raft_append_entries",
+		"raft_install_snapshot"};
+
+	race_forget(r, sizeof(*r), NULL);
+	return thread_new(serve, r, names[r->kind]);
+}
+
+static void run_request(struct request request)
+{
+	const struct request_vote_reply *vote = (void *)io.reply;
+
+	io.kind = request.kind;
+	io.args = request.args;
 	this_request = request;
-	this_request.thread = thread_new(serve, io.reply, name);
+	this_request.thread = request_begin(&io);
 	node_run(0);
+	if (request.kind == VOTE && vote->vote_granted && !this_request.has_locked)
+		host_note_own_lock();
 	this_request = (struct request){0};
 }
 
@@ -117,13 +120,13 @@ static void begin_event(struct raft *r)
 static void end_event(void)
 {
 	if (this_node->caches_state || node_random(QUERY_ONE_IN) == 0)
-		run_request("raft_get_state", (struct request){.kind = STATE_QUERY});
+		run_request((struct request){.kind = STATE_QUERY});
 }
 
-static void run_event(struct raft *r, const char *name, struct request request)
+static void run_event(struct raft *r, struct request request)
 {
 	begin_event(r);
-	run_request(name, request);
+	run_request(request);
 	end_event();
 }
 
@@ -151,16 +154,15 @@ bool raft_get_state(struct raft *r, int *term)
 struct raft *raft_make(
 	struct peers *peers, int me, struct persister *persister, struct apply_ch *apply_ch)
 {
-	io.peers = peers;
-	io.persister = persister;
-	io.apply_ch = apply_ch;
+	make_args.peers = peers;
+	make_args.persister = persister;
+	make_args.apply_ch = apply_ch;
 	host_make_node(peers, me);
 	race_begin_event();
-	run_request(__func__, (struct request){.kind = MAKE});
+	run_request((struct request){.kind = MAKE});
 	if (!this_node->raft)
 		return NULL;
-	run_request("raft_get_state", (struct request){.kind = STATE_QUERY});
-	this_node->caches_state |= this_node->has_delegated;
+	run_request((struct request){.kind = STATE_QUERY});
 	return (struct raft *)this_node;
 }
 
@@ -170,7 +172,7 @@ void raft_kill(struct raft *r)
 	this_node->is_dying = true;
 	this_node->pause_one_in = 0;
 	if (student_raft_kill)
-		run_request(__func__, (struct request){.kind = KILL});
+		run_request((struct request){.kind = KILL});
 	node_free();
 }
 
@@ -184,7 +186,7 @@ void raft_tick(struct raft *r)
 bool raft_start(struct raft *r, const struct command *command, int *index, int *term)
 {
 	io.index = io.term = -1;
-	run_event(r, __func__, (struct request){START, .args = command});
+	run_event(r, (struct request){START, .args = command});
 	*index = io.index;
 	*term = io.term;
 	return io.leads;
@@ -193,7 +195,7 @@ bool raft_start(struct raft *r, const struct command *command, int *index, int *
 void raft_snapshot(struct raft *r, int index, const struct snapshot *snapshot)
 {
 	io.index = index;
-	run_event(r, __func__, (struct request){COMPACT, .args = snapshot});
+	run_event(r, (struct request){COMPACT, .args = snapshot});
 }
 
 /* ---- Calls ---- */
@@ -222,18 +224,25 @@ void call_lose(struct node *node, unsigned long number)
 		thread_set_state(t, LOSING, node->now + LOSS_MS);
 }
 
-static void answer(struct raft *r, unsigned long number, const void *reply, size_t size)
+void call_answer(unsigned long number, const void *reply, size_t size)
 {
-	struct thread *t = call_find((struct node *)r, number);
+	struct thread *t = call_find(this_node, number);
 
 	if (!t)
 		return;
 	struct pending_call *call = t->awaited;
 
-	begin_event(r);
 	memcpy(call->reply, reply, size);
 	call->is_answered = true;
 	thread_set_state(t, RUNNABLE, NEVER);
+}
+
+static void answer(struct raft *r, unsigned long number, const void *reply, size_t size)
+{
+	if (!call_find((struct node *)r, number))
+		return;
+	begin_event(r);
+	call_answer(number, reply, size);
 	node_run(0);
 	end_event();
 }
@@ -241,7 +250,7 @@ static void answer(struct raft *r, unsigned long number, const void *reply, size
 /* The thread is CALLING before it sends, because the network may report a loss at once. */
 static void begin_call(struct pending_call *call, struct request sent)
 {
-	mutex_check_unlocked("calls another server", "调用另一个服务器");
+	mutex_begin_wait(CALLING);
 	race_check(sent.args, sent.args_bytes, false, this_thread->place);
 	race_check(sent.entries, sent.entries_bytes, false, this_thread->place);
 	this_thread->awaited = call;
@@ -251,6 +260,7 @@ static void begin_call(struct pending_call *call, struct request sent)
 static bool end_call(struct pending_call *call, void *reply, size_t size)
 {
 	thread_wait(this_thread->state, call, this_thread->wake_at);
+	mutex_end_wait();
 	this_thread->has_just_called = true;
 	if (!call->is_answered)
 		return false;
@@ -269,7 +279,7 @@ static bool end_call(struct pending_call *call, void *reply, size_t size)
 		struct raft *r, const struct name##_args *args, struct name##_reply *reply)        \
 	{                                                                                          \
 		memset(io.reply, 0, sizeof(io.reply));                                             \
-		run_event(r, __func__, REQUEST(kind, entries, count));                             \
+		run_event(r, REQUEST(kind, entries, count));                                       \
 		memcpy(reply, io.reply, sizeof(*reply));                                           \
 	}                                                                                          \
 	void raft_##name##_answered(struct raft *r, int peer, const struct name##_args *args,      \
@@ -300,15 +310,18 @@ void sim_persister_save(struct persister *persister, const struct persistent_sta
 	race_check(&this_node->disk, 1, true, HERE); /* an older state could replace a newer one */
 	if (!this_node->mutex)
 		this_node->mutex = this_thread->held;
-	this_request.has_saved_after_gap = this_request.has_gap;
+	if (!this_thread->held && this_request.kind != MAKE && !this_node->is_dying)
+		host_note_own_lock();
 	if (!this_node->is_dying)
 		persister_save(persister, state);
 }
 
 static void wait_for_service(void)
 {
-	mutex_check_unlocked("waits for the service", "等待服务");
+	mutex_begin_wait(RUNNABLE);
+	this_thread->is_applying = true;
 	thread_may_switch();
+	this_thread->is_applying = false;
 	race_release(&this_node->applied);
 }
 

@@ -9,20 +9,88 @@
 #define ELISION_BITS 0x300 /* glibc may add them to the kind */
 #define SPURIOUS_ONE_IN 16
 #define MAX_SPURIOUS_MS 200
+#define MAX_LOCKED_WAITS 100 /* a thread with more never unlocks, so its server is dead */
 
 _Static_assert(sizeof(struct mutex) <= sizeof(pthread_mutex_t), "it must fit");
 _Static_assert(offsetof(struct mutex, kind) == offsetof(pthread_mutex_t, __data.__kind), "glibc");
 
-void mutex_check_unlocked(const char *en, const char *zh)
+static void lock(struct mutex *m);
+static void unlock(struct mutex *m);
+
+/* ---- A mutex that is held during a wait ---- */
+
+/* The state is that of the owner's wait. RUNNABLE means an apply. */
+static void report_held(const struct mutex *m, enum thread_state state)
 {
-	for (const struct mutex *m = this_thread->held; m; m = m->next_held)
-		if (m->is_needed_by_service && !this_node->is_dying)
-			thread_fail(
-				"mutex held too long: %s() %s at %s, but still holds the mutex that it has locked at %s. The whole server must wait meanwhile. Unlock the mutex first",
-				"持锁过久：%1$s() 在%3$s%2$s，但仍持有它在%4$s锁住的互斥锁。在此期间整个服务器都只能等待。请先解锁",
-				this_thread->name, TEXT(en, zh), place_text(this_thread->place),
-				place_text(m->locked_at));
+	const struct thread *t = m->owner;
+	const char *action = TEXT("calls another server", "调用另一个服务器");
+	bool must_return = t == this_request.thread && state != RUNNABLE;
+
+	if (state == SLEEPING)
+		action = TEXT("sleeps", "休眠");
+	if (state == RUNNABLE)
+		action = TEXT("waits for the service", "等待服务");
+	if (t->locked_waits > MAX_LOCKED_WAITS)
+		thread_fail(
+			"deadlock: %s() %s at %s again and again, and never unlocks the mutex that it has locked at %s",
+			"死锁：%1$s() 反复在%3$s%2$s，却从不释放它在%4$s锁住的互斥锁", t->name,
+			action, place_text(t->place), place_text(m->locked_at));
+	if (must_return || host_stops_at(HELD, t->name, t->place, t->name, t->place))
+		thread_fail(
+			"mutex held too long: %s() %s at %s, but still holds the mutex that it has locked at %s. The whole server must wait meanwhile. Unlock the mutex first",
+			"持锁过久：%1$s() 在%3$s%2$s，但仍持有它在%4$s锁住的互斥锁。在此期间整个服务器都只能等待。请先解锁",
+			t->name, action, place_text(t->place), place_text(m->locked_at));
 }
+
+void mutex_begin_wait(enum thread_state state)
+{
+	for (const struct mutex *m = this_thread->held; m; m = m->next_held) {
+		if (m->is_needed_by_service && !this_node->is_dying) {
+			this_thread->locked_waits += state != RUNNABLE;
+			report_held(m, state);
+		}
+		if (m->is_needed_by_request && state != RUNNABLE)
+			thread_wake_all(LOCKING, m);
+	}
+}
+
+/* A request can't wait for a sleep or a call. To let the run continue, the owner loses the mutex
+ * until its wait ends. Returns: whether the mutex is free now. */
+static bool take_from_owner(struct mutex *m)
+{
+	struct thread *self = this_thread;
+	struct thread *owner = m->owner;
+	bool waits = owner->state == SLEEPING || owner->state == CALLING || owner->state == LOSING;
+
+	if (!waits || !m->is_needed_by_request || owner->taken)
+		return false;
+	if (!this_node->is_dying)
+		report_held(m, owner->state);
+	else if (owner->locked_waits == 0)
+		return false; /* raft_kill() can wait */
+	owner->taken = m;
+	owner->taken_depth = m->depth;
+	owner->taken_locked_at = m->locked_at;
+	m->depth = 1;
+	this_thread = owner;
+	unlock(m);
+	this_thread = self;
+	return true;
+}
+
+void mutex_end_wait(void)
+{
+	struct mutex *m = this_thread->taken;
+
+	if (!m)
+		return;
+	lock(m);
+	m->depth = this_thread->taken_depth;
+	m->locked_at = this_thread->taken_locked_at;
+	this_thread->taken = NULL;
+}
+
+/* ---- Mutexes ---- */
 
 static bool is_busy(const struct mutex *m)
 {
@@ -56,7 +124,7 @@ static void wait_for_owner(struct mutex *m)
 
 static void lock(struct mutex *m)
 {
-	while (is_busy(m))
+	while (is_busy(m) && !take_from_owner(m))
 		wait_for_owner(m);
 	if (m->depth++ > 0)
 		return;
@@ -97,7 +165,7 @@ static void check_order(struct mutex *wanted)
 
 	if (!held || held->next_held || held->is_needed_by_service == wanted->is_needed_by_service)
 		return;
-	if (this_node->is_dying || this_node->has_delegated)
+	if (this_node->is_dying || requests_delegate)
 		return;
 	struct mutex *other = held->is_needed_by_service ? wanted : held;
 
@@ -105,7 +173,7 @@ static void check_order(struct mutex *wanted)
 		other->nested_at[other == held] = this_thread->place.at;
 	other->is_nested_by_request |= is_request;
 	if (other->nested_at[0] && other->nested_at[1] && other->is_nested_by_request)
-		host_warn(TWO_ORDERS, (struct place){other->nested_at[0], UINT32_MAX},
+		host_warn_of_orders((struct place){other->nested_at[0], UINT32_MAX},
 			(struct place){other->nested_at[1], UINT32_MAX});
 }
 
@@ -141,12 +209,11 @@ int sim_pthread_mutex_unlock(struct mutex *m)
 		return 0;
 	STEP();
 	unlock(m);
+	this_thread->locked_waits = 0;
 	bool ends_section = m == this_node->mutex && !this_thread->held;
 
-	if (ends_section && this_thread == this_request.thread && !this_request.has_gap) {
-		this_request.has_unlocked = true;
-		this_request.unlocked_at = this_thread->place;
-	}
+	this_request.has_unlocked |= ends_section && this_thread == this_request.thread;
+	this_thread->previous = this_thread->place;
 	return 0;
 }
 
@@ -158,6 +225,8 @@ int sim_pthread_mutex_destroy(struct mutex *m)
 	return 0;
 }
 
+/* ---- Condition variables ---- */
+
 static int wait_until(void *cond, struct mutex *m, long deadline)
 {
 	long wake_at = NEVER;
@@ -165,6 +234,8 @@ static int wait_until(void *cond, struct mutex *m, long deadline)
 	if (this_node->pause_one_in && node_random(SPURIOUS_ONE_IN) == 0)
 		wake_at = this_node->now + 1 + node_random(MAX_SPURIOUS_MS);
 	unlock(m);
+	this_thread->locked_waits = 0;
+	this_thread->previous = (struct place){0};
 	clock_wait(WAITING, cond, wake_at < deadline ? wake_at : deadline);
 	bool has_expired = this_node->now >= deadline;
 

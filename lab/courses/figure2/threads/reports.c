@@ -123,6 +123,8 @@ _Noreturn void thread_fail_blocked(const struct thread *first)
 	if (first->state == LOCKING)
 		thread_fail("mutex held too long: %sUnlock the mutex before that wait",
 			"持锁过久：%s请在等待之前解锁", chain);
-	thread_fail("%sBut %s() must return at once. Leave the waiting to a thread of your own",
-		"%s但 %s() 必须立即返回。请把等待交给你自己的线程", chain, first->name);
+	thread_fail(
+		"%sBut %s() must return at once. Leave the waiting to a thread of your own. If it waits for a lock that you have built, a thread holds that lock during a sleep or a call, or has not released it",
+		"%s但 %s() 必须立即返回。请把等待交给你自己的线程。如果它等待的是你自己实现的锁，那么有线程在休眠或调用期间持有该锁，或者没有释放它",
+		chain, first->name);
 }

@@ -17,14 +17,35 @@
 #define MAX_KILL_MS 20000 /* that raft_kill() may wait for its threads */
 #define SPIN_STEPS 20000 /* after so many at one moment, a thread may be waiting for a paused one */
 #define MAX_SPINS 25
+#define MAX_BLOCKING_PLACES 256
 
 struct node *nodes[MAX_NODES], *this_node;
 struct thread *this_thread;
+bool requests_delegate;
 int threads_alive;
 unsigned long thread_steps;
 
 static uint64_t random_state;
 static int steps_now, spins_now; /* since all threads last waited */
+
+/* A pause at one of these places has blocked a request. So the place is inside a lock that the
+ * student has built, or in a thread that works for the requests. It gets no more pauses. */
+static struct place blocking_places[MAX_BLOCKING_PLACES];
+static int n_blocking_places;
+
+static bool is_blocking(struct place place)
+{
+	for (int i = 0; i < n_blocking_places; i++)
+		if (blocking_places[i].at == place.at && blocking_places[i].caller == place.caller)
+			return true;
+	return false;
+}
+
+static void note_blocking(struct place place)
+{
+	if (n_blocking_places < MAX_BLOCKING_PLACES && !is_blocking(place))
+		blocking_places[n_blocking_places++] = place;
+}
 
 unsigned node_random(unsigned below)
 {
@@ -58,6 +79,8 @@ void thread_wait(enum thread_state state, void *awaited, long wake_at)
 	struct thread *t = this_thread;
 
 	t->awaited = awaited;
+	if (state == PAUSED)
+		t->pause_number = ++this_node->pauses;
 	if (state != t->state)
 		thread_set_state(t, state, wake_at);
 	fiber_yield(t->fiber);
@@ -110,8 +133,10 @@ static bool should_pause(const struct thread *t)
 
 	if (!this_node->pause_one_in || t->has_paused || t == this_request.thread)
 		return false;
-	if (this_node->has_delegated)
-		return false; /* the next request would have to end the pause */
+	if (this_request.thread && this_request.thread->state != RUNNABLE)
+		return false; /* the request would have to end the pause */
+	if (is_blocking(t->place))
+		return false;
 	for (const struct mutex *m = t->held; m; m = m->next_held)
 		if (m->is_needed_by_service)
 			return false;
@@ -128,6 +153,8 @@ static bool should_pause(const struct thread *t)
 
 void thread_may_switch(void)
 {
+	if (this_node->on_switch)
+		this_node->on_switch();
 	if (should_pause(this_thread))
 		host_pause(1 + node_random(MAX_PAUSE_MS));
 	else if (TAILQ_NEXT(TAILQ_FIRST(&this_node->in[RUNNABLE]), link))
@@ -259,6 +286,16 @@ int sim_sched_yield(void)
 
 /* ---- On the host's stack ---- */
 
+/* The request waits for a signal or for a thread. */
+static void note_waiting_request(void)
+{
+	if (this_request.kind < STATE_QUERY)
+		return;
+	host_note_own_lock();
+	this_node->caches_state |= this_request.kind == STATE_QUERY;
+	requests_delegate |= TAILQ_EMPTY(&this_node->in[PAUSED]) && !this_request.has_ended_pause;
+}
+
 static void run(struct thread *t)
 {
 	if (!t->fiber)
@@ -267,11 +304,14 @@ static void run(struct thread *t)
 	fiber_run(t->fiber);
 	this_thread = NULL;
 	if (t == this_request.thread && (t->state == WAITING || t->state == JOINING))
-		this_node->has_delegated |= this_request.kind != MAKE;
+		note_waiting_request();
 	if (t->state != ENDED)
 		return;
-	if (t == this_request.thread)
+	if (t == this_request.thread) {
 		this_request.thread = NULL;
+		if (this_request.blocked_by.at)
+			note_blocking(this_request.blocked_by);
+	}
 	threads_alive--;
 	this_node->slot_users[t->slot]--;
 	fiber_free(t->fiber);
@@ -296,11 +336,24 @@ static bool advance_clock(long until)
 	return !TAILQ_EMPTY(&in[RUNNABLE]);
 }
 
+static void end_newest_pause(void)
+{
+	struct thread *newest = TAILQ_FIRST(&this_node->in[PAUSED]);
+
+	for (struct thread *t = newest; t; t = TAILQ_NEXT(t, link))
+		if (t->pause_number > newest->pause_number)
+			newest = t;
+	this_request.has_ended_pause = true;
+	if (this_request.thread->state == WAITING && !this_node->is_dying)
+		this_request.blocked_by = newest->place;
+	thread_set_state(newest, RUNNABLE, NEVER);
+}
+
 /* A request must return within its event. So the pauses end that it may be waiting for. */
 static void unblock_request(long kill_deadline)
 {
 	if (!TAILQ_EMPTY(&this_node->in[PAUSED]))
-		thread_wake_all(PAUSED, NULL);
+		end_newest_pause();
 	else if (!this_node->is_dying || !advance_clock(kill_deadline))
 		thread_fail_blocked(this_request.thread);
 }

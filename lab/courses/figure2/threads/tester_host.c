@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Connects the runtime with the tester, and adds the threads to the report of a failure. */
+#include "overlaps.h"
 #include "runtime.h"
 
 #include "../tester/disk_log.h"
@@ -9,6 +10,7 @@
 #include "lab/tester/binding.h"
 #include "lab/tester/options.h"
 #include "lab/tester/sanitizer.h"
+#include "lab/tester/wrap.h"
 
 #include <string.h>
 
@@ -19,15 +21,11 @@
 #define SAMPLED_STEPS 20000
 #define QUICK_CASES_ONE_IN 30
 #define MAX_LISTED 12 /* places at which threads wait */
-#define ADD(text, ...) snprintf(strchr(text, '\0'), sizeof(text) - strlen(text), __VA_ARGS__)
 
 const bool sanitizer_has_many_frees = true;
 
 static const struct rule one_order = {"Threads",
 	{"All threads lock their mutexes in the same order.", "所有线程应按相同的顺序加锁。"}};
-static const struct rule one_critical_section = {"Threads",
-	{"A handler or raft_start() checks and changes the state in one critical section.",
-		"处理函数和 raft_start() 应在同一个临界区内检查并修改状态。"}};
 
 enum fact { TERM, LEADS, VOTED_FOR, LAST_INDEX, SNAPSHOT_INDEX, LAST_APPLIED, CALLS, FACTS };
 
@@ -41,8 +39,11 @@ static struct pause {
 
 static unsigned long event, first_step; /* the last event in which a thread ran */
 
+static struct place first_slip;
+
 /* All runs share this. A quick run has a third of the seeds if threads poll every millisecond or so. */
 static bool *is_busy;
+static bool *has_own_lock; /* all runs share this, too */
 
 bool host_is_chinese(void)
 {
@@ -174,20 +175,50 @@ static const struct pause *recent_pause(void)
 
 /* ---- Warnings and failures ---- */
 
-void host_warn(enum thread_warning warning, struct place first, struct place second)
+/* A function can have a slip of each kind. */
+static unsigned hash_of(enum slip slip, const char *function)
+{
+	unsigned hash = 1 + slip;
+
+	for (const char *c = function; *c; c++)
+		hash = hash * 16777619 ^ (unsigned char)*c;
+	return hash;
+}
+
+bool host_stops_at(enum slip slip, const char *thread, struct place place, const char *other_thread,
+	struct place other_place)
+{
+	struct slip_report report = {{hash_of(slip, thread),
+		hash_of(slip, place_function(place.at)), hash_of(slip, other_thread),
+		hash_of(slip, place_function(other_place.at))}};
+
+	if (!first_slip.at)
+		first_slip = place;
+	/* A failure is a step of its own: see on_failure(). */
+	return slips_note(report) || debug_step == thread_steps + 1;
+}
+
+void host_note_own_lock(void)
+{
+	*has_own_lock = true;
+}
+
+static void say_limits(void)
+{
+	if (*has_own_lock)
+		wrap_printf("%s\n",
+			WORDS("note: your server uses a lock of your own, or hands requests to another thread. That is allowed. But the tests then pause fewer threads, and can miss a data race, a lock that is held too long, or a wrong order of locks.",
+				"注意：你的服务器使用自己实现的锁，或者把请求交给另一个线程。这是允许的。但这样测试暂停线程的次数会减少，并且可能漏掉数据竞争、持锁过久或加锁顺序错误。"));
+}
+
+void host_warn_of_orders(struct place first, struct place second)
 {
 	if (verdict->rule)
 		return;
-	if (warning == GAP)
-		breaks_harmlessly(&one_critical_section,
-			"%s() unlocks the mutex at %s, and locks it again at %s. In a real server, another handler can change the state in between. The tests can't try that.",
-			"%s() 在%s解锁，又在%s重新加锁。在真实的服务器中，另一个处理函数可能在此期间改变状态。测试无法尝试这种情况。",
-			this_thread->name, place_text(first), place_text(second));
-	else
-		breaks_harmlessly(&one_order,
-			"At %s, a thread holds the server's mutex and locks another. At %s, the order is the opposite. If both happen at once, that is a deadlock.",
-			"在%s，线程持有服务器的互斥锁，又去锁另一个。在%s，顺序正好相反。两者同时发生就会死锁。",
-			place_text(first), place_text(second));
+	breaks_harmlessly(&one_order,
+		"At %s, a thread holds the server's mutex and locks another. At %s, the order is the opposite. If both happen at once, that is a deadlock.",
+		"在%s，线程持有服务器的互斥锁，又去锁另一个。在%s，顺序正好相反。两者同时发生就会死锁。",
+		place_text(first), place_text(second));
 	place_quotes[0] = '\0';
 }
 
@@ -280,8 +311,14 @@ static void on_failure(void)
 	verdict->end.step = thread_steps;
 	if (verdict->is_about_threads)
 		memset(verdict->note, 0, sizeof(verdict->note)); /* they are about Raft */
-	if (verdict->is_about_threads || verdict->ending == MISSING)
+	if (!this_thread && this_request.thread && this_request.thread->state == WAITING)
+		list_threads(running.id, LOSING); /* one of them may hold the student's own lock */
+	if (verdict->ending == MISSING || overlaps_explain() || verdict->is_about_threads)
 		return;
+	if (first_slip.at)
+		verdict_add_note("This run also has a locking mistake, at line %d. Fix that first.",
+			"此运行在第 %d 行还有一处加锁错误。请先改正它。",
+			place_line(first_slip.at));
 	if (!verdict->rule && recent_pause())
 		ADD(verdict->traceback, "%s\n", recent_pause()->text);
 	if (this_thread && verdict->ending == HANGS && race_last_access)
@@ -330,17 +367,19 @@ static const struct translation chinese[] = {
 
 __attribute__((constructor)) static void bind_threads(void)
 {
-	static const struct thread_ops ops = {lose, awaits, &threads_alive};
+	static const struct thread_ops ops = {lose, awaits, &threads_alive, overlaps_try};
 	static struct binding with_threads = {.translations = english,
 		.chinese = chinese,
 		.shorten = shorten,
 		.debugger =
 			"gdb -q -x threads/threads.gdb -ex 'break debug_moment' -ex run -ex threads --args ",
 		.on_rule = on_rule,
+		.say_limits = say_limits,
 		.on_fault = on_fault,
 		.on_failure = on_failure};
 
 	is_busy = subprocess_share(sizeof(*is_busy));
+	has_own_lock = subprocess_share(sizeof(*has_own_lock));
 	with_threads.path = course.path;
 	binding = &with_threads;
 	threads = &ops;

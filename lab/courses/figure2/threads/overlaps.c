@@ -1,0 +1,516 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "overlaps.h"
+
+#include "runtime.h"
+
+#include "../tester/tests_one.h"
+
+#include <string.h>
+
+#define STEP_MS 10
+#define REACTION_MS 120 /* for threads that poll, or wait for the next heartbeat */
+#define PAUSE_MS 20
+#define MAX_WAIT_MS 5000
+#define MAX_NAMES 16  /* of threads */
+#define MAX_POINTS 24 /* that are tried for each name */
+#define MAX_ENTRIES 8
+
+/* All entries of a sender have its term. NO_REQUEST answers the server's calls: it refuses them with
+ * this term, or else grants two votes. */
+struct input {
+	enum request_kind kind;
+	int sender, term;
+	int prev, last, commit;
+};
+
+/* clang-format off */
+#define ASK(sender, term) {VOTE, sender, term, 0, 0, 0}
+#define SEND(term, prev, last, commit) {APPEND, 2 + (term) / 10, term, prev, last, commit}
+#define SNAPSHOT(last) {INSTALL, 3, 10, 0, last, 0}
+#define ANSWERS(higher_term) {NO_REQUEST, .term = (higher_term)}
+#define VOTES ANSWERS(0)
+#define CUT {COMPACT, .last = 1}
+#define COMMAND {.kind = START}
+
+static const struct scenario {
+	enum overlaps group;
+	enum { IS_NEW, IS_FOLLOWER, IS_CANDIDATE, IS_LEADER, HAS_COMMITTED } begins;
+	struct input first, second;
+} scenarios[] = {
+	{OVERLAP_VOTES, IS_CANDIDATE, ASK(2, 10), ASK(3, 10)},
+	{OVERLAP_VOTES, IS_CANDIDATE, ASK(2, 10), ASK(3, 20)},
+	{OVERLAP_ENTRIES, IS_CANDIDATE, ASK(2, 20), SEND(10, 0, 2, 0)},
+	{OVERLAP_ENTRIES, IS_CANDIDATE, SEND(10, 0, 2, 0), ASK(3, 20)},
+	{OVERLAP_ENTRIES, IS_NEW, SEND(10, 0, 3, 0), SEND(20, 0, 2, 0)},
+	{OVERLAP_ENTRIES, IS_NEW, SEND(10, 0, 3, 3), SEND(10, 0, 3, 3)},
+	{OVERLAP_ENTRIES, IS_NEW, SEND(10, 0, 1, 1), SEND(10, 0, 3, 3)},
+	{OVERLAP_COMMANDS, IS_LEADER, COMMAND, SEND(10, 0, 2, 0)},
+	{OVERLAP_COMMANDS, IS_LEADER, COMMAND, COMMAND},
+	{OVERLAP_COMMANDS, IS_LEADER, SEND(10, 0, 2, 0), COMMAND},
+	{OVERLAP_ANSWERS, IS_CANDIDATE, VOTES, SEND(10, 0, 2, 0)},
+	{OVERLAP_ANSWERS, IS_CANDIDATE, ANSWERS(10), ASK(3, 20)},
+	{OVERLAP_ANSWERS, IS_LEADER, ANSWERS(10), SEND(20, 0, 2, 0)},
+	{OVERLAP_SAVES, IS_CANDIDATE, ASK(2, 10), ASK(3, 20)},
+	{OVERLAP_SAVES, IS_NEW, SEND(10, 0, 1, 0), SEND(10, 0, 3, 0)},
+	{OVERLAP_SAVES, IS_LEADER, COMMAND, SEND(10, 0, 2, 0)},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SEND(10, 3, 4, 4), SNAPSHOT(6)},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SEND(10, 3, 4, 4), CUT},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SNAPSHOT(6), SNAPSHOT(8)},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SNAPSHOT(6), SEND(10, 6, 8, 8)},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SNAPSHOT(6), SEND(10, 3, 8, 8)},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, CUT, SNAPSHOT(6)},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, CUT, SEND(10, 3, 8, 1)},
+	{OVERLAP_SNAPSHOTS, HAS_COMMITTED, COMMAND, CUT},
+};
+/* clang-format on */
+
+/* An event that has begun. */
+struct action {
+	struct input event;
+	struct request_io io;
+	struct thread *thread; /* valid until the request returns */
+	union call_args args;
+	struct entry entries[MAX_ENTRIES];
+	union call_reply reply;
+};
+
+/* The threads with this name reach their nth point. */
+struct point {
+	const char *name;
+	int nth;
+};
+
+static struct trial {
+	bool is_running;
+	struct point target;
+	struct point reached[MAX_NAMES];
+	bool is_paused, is_at_apply;
+	struct place paused_at, previous;
+	unsigned long resumed_step;
+	int won_term, earlier_commands;
+	int snapshot_index; /* on the disk, at the end of the pause */
+	char first[100], second[100];
+	char problem[VERDICT_TEXT_BYTES];
+} trial;
+
+/* ---- Events ---- */
+
+static void pass(int ms)
+{
+	race_begin_event();
+	node_run(ms);
+}
+
+static void answer_calls(int higher_term)
+{
+	int answered = 0;
+
+	for (struct call *c = cluster->held; c && answered < 2; c = c->older) {
+		answered++;
+		c->reply.any.term = higher_term;
+		if (higher_term == 0) {
+			trial.won_term = c->args.any.term;
+			c->reply.request_vote = (struct request_vote_reply){trial.won_term, true};
+		}
+		call_answer(c->number, &c->reply, sizeof(c->reply));
+	}
+}
+
+static void begin(struct action *a, struct input e)
+{
+	*a = (struct action){e, .io = {e.kind, &a->args, .index = e.last}};
+	race_forget(a, sizeof(*a), NULL);
+	switch (e.kind) {
+	case VOTE:
+		a->args.request_vote = (struct request_vote_args){e.term, e.sender, 0, 0};
+		break;
+	case APPEND:
+		for (int i = 0; i < e.last - e.prev; i++)
+			a->entries[i] =
+				(struct entry){e.term, model_command(e.prev + 1 + i, e.term)};
+		a->args.append_entries = (struct append_entries_args){e.term, e.sender, e.prev,
+			e.prev > 0 ? e.term : 0, a->entries, e.last - e.prev, e.commit};
+		break;
+	case INSTALL:
+		a->args.install_snapshot = (struct install_snapshot_args){
+			e.term, e.sender, e.last, e.term, snapshot_after(e.last)};
+		break;
+	case COMPACT:
+		a->io.args = snapshot_after(e.last);
+		break;
+	case START:
+		a->io.args = any_command();
+		break;
+	default:
+		break;
+	}
+	if (e.kind == NO_REQUEST)
+		answer_calls(e.term);
+	else
+		a->thread = request_begin(&a->io);
+	pass(0);
+}
+
+static void finish(struct action *a)
+{
+	for (int ms = 0; a->thread && !a->io.has_returned; ms += STEP_MS) {
+		if (ms == MAX_WAIT_MS)
+			thread_fail_blocked(a->thread);
+		pass(STEP_MS);
+	}
+	memcpy(&a->reply, a->io.reply, sizeof(a->reply));
+}
+
+static union call_reply give(struct input e)
+{
+	static struct action a;
+
+	begin(&a, e);
+	finish(&a);
+	return a.reply;
+}
+
+static void describe(char *text, struct input e)
+{
+	if (e.kind == VOTE)
+		sprintf(text, "raft_request_vote(term %d, candidate_id %d)", e.term, e.sender);
+	else if (e.kind == APPEND)
+		sprintf(text, "raft_append_entries(term %d, entries %d..%d, leader_commit %d)",
+			e.term, e.prev + 1, e.last, e.commit);
+	else if (e.kind == INSTALL)
+		sprintf(text, "raft_install_snapshot(last_included_index %d)", e.last);
+	else if (e.kind == COMPACT)
+		sprintf(text, "raft_snapshot(index %d)", e.last);
+	else if (e.kind == START)
+		sprintf(text, "raft_start()");
+	else if (e.term > 0)
+		sprintf(text, TEXT("answers with term %d", "任期为 %d 的应答"), e.term);
+	else
+		sprintf(text, TEXT("the votes of a majority", "多数选票"));
+}
+
+/* ---- The state before the events ---- */
+
+static void enter(void)
+{
+	running_enter(function_of(ONE, "raft_tick"));
+	this_node = nodes[ONE->id];
+}
+
+/* Returns: whether the server's last two calls are of this kind. */
+static bool await_calls(enum call_kind kind)
+{
+	for (int ms = 0; ms < MAX_WAIT_MS; ms += STEP_MS) {
+		const struct call *c = cluster->held;
+
+		if (c && c->kind == kind && c->older && c->older->kind == kind)
+			return true;
+		pass(STEP_MS);
+	}
+	return false;
+}
+
+/* Returns: whether the server applies up to this index, as a follower of the event's sender. */
+static bool await_applied(struct input e, int index)
+{
+	e.prev = e.last;
+	for (int ms = 0; ms < MAX_WAIT_MS && ONE->service.last_applied < index; ms += STEP_MS) {
+		pass(STEP_MS);
+		give(e);
+	}
+	return ONE->service.last_applied >= index;
+}
+
+/* The last server does not answer. Returns: whether the leader applies the command. */
+static bool commit_command(void)
+{
+	struct append_entries_reply reply = {.term = trial.won_term, .success = true};
+
+	give((struct input)COMMAND);
+	trial.earlier_commands++;
+	for (int ms = 0; ms < MAX_WAIT_MS && !agreed_at(1); ms += STEP_MS) {
+		for (const struct call *c = cluster->held; c; c = c->older)
+			if (c->kind == APPEND_ENTRIES && c->to->id < cluster->count)
+				call_answer(c->number, &reply, sizeof(reply));
+		pass(STEP_MS);
+	}
+	return agreed_at(1);
+}
+
+static bool prepare(const struct scenario *s)
+{
+	static const struct input log = SEND(10, 0, 3, 1);
+
+	if (s->begins == IS_NEW)
+		return true;
+	if (s->begins == IS_FOLLOWER) {
+		give(log);
+		return await_applied(log, log.commit);
+	}
+	if (!await_calls(REQUEST_VOTE))
+		return false;
+	if (s->begins == IS_CANDIDATE)
+		return true;
+	give((struct input)VOTES);
+	if (!await_calls(APPEND_ENTRIES))
+		return false;
+	return s->begins == IS_LEADER || commit_command();
+}
+
+/* ---- The checks after the events ---- */
+
+/* Only the first problem counts. */
+#define PROBLEM(en, zh, ...) (trial.problem[0] ? 0 : ADD(trial.problem, TEXT(en, zh), __VA_ARGS__))
+
+static bool is_granted(const struct action *a)
+{
+	return a->event.kind == VOTE && a->reply.request_vote.vote_granted &&
+	       a->reply.any.term == a->event.term;
+}
+
+static bool is_accepted(const struct action *a)
+{
+	bool has_entries = a->event.kind == APPEND && a->reply.append_entries.success;
+
+	return (has_entries || a->event.kind == INSTALL) && a->reply.any.term == a->event.term;
+}
+
+static void check_command(const struct action *a, const struct action *other)
+{
+	int commands = trial.earlier_commands + (other->io.leads ? 2 : 1);
+
+	if (!a->io.leads)
+		return;
+	if (a->io.term != trial.won_term)
+		PROBLEM("raft_start() accepts a command in term %d, but the server has only won term %d",
+			"raft_start() 在任期 %d 接受了命令，但服务器只赢得过任期 %d", a->io.term,
+			trial.won_term);
+	if (other->io.leads && other->io.index == a->io.index)
+		PROBLEM("raft_start() gives index %d to two commands",
+			"raft_start() 把索引 %d 分给了两条命令", a->io.index);
+	if (a->io.index > commands)
+		PROBLEM("raft_start() returns index %d, but the leader's log was never that long",
+			"raft_start() 返回索引 %d，但领导者的日志从未有这么长", a->io.index);
+}
+
+static void check_call(const struct call *c)
+{
+	const struct append_entries_args *args = &c->args.append_entries;
+	bool has_first =
+		c->kind == APPEND_ENTRIES && args->prev_log_index == 0 && args->n_entries > 0;
+
+	if (c->kind != REQUEST_VOTE && args->term != trial.won_term)
+		PROBLEM("the server calls as the leader of term %d, which it has not won",
+			"服务器以任期 %d 的领导者身份发出调用，但它没有赢得该任期", args->term);
+	if (has_first && trial.earlier_commands > 0 && args->entries[0].command != agreed_at(1))
+		PROBLEM("the leader sends server %d a wrong entry 1. Its snapshot has replaced that entry",
+			"领导者发给服务器 %d 的条目 1 是错的。该条目已被快照取代", c->to->id);
+}
+
+static void check_state(int answered_term)
+{
+	give((struct input){.kind = STATE_QUERY});
+	if (this_node->term < answered_term)
+		PROBLEM("the server goes back from term %d to term %d",
+			"服务器从任期 %d 退回到任期 %d", answered_term, this_node->term);
+	if (this_node->leads && this_node->term != trial.won_term)
+		PROBLEM("the server leads term %d, which it has not won",
+			"服务器成为任期 %d 的领导者，但它没有赢得该任期", this_node->term);
+	if (ONE->disk.state.last_included_index < trial.snapshot_index)
+		PROBLEM("the server replaces its snapshot of entry %d with an older one",
+			"服务器用更旧的快照替换了条目 %d 的快照", trial.snapshot_index);
+}
+
+static void check_vote(const struct action *a, const struct action *other)
+{
+	struct input rival = ASK(a->event.sender == 2 ? 3 : 2, a->event.term);
+	bool has_voted_twice = is_granted(other) && other->event.term == rival.term;
+
+	if (!is_granted(a))
+		return;
+	if (has_voted_twice || give(rival).request_vote.vote_granted)
+		PROBLEM("the server votes for servers 2 and 3 in term %d",
+			"服务器在任期 %d 既投票给服务器 2，又投票给服务器 3", rival.term);
+	if (is_accepted(other))
+		PROBLEM("the server accepts entries in term %d, but votes in term %d for a candidate that lacks them",
+			"服务器在任期 %d 接受了条目，却在任期 %d 投票给缺少这些条目的候选人",
+			other->event.term, rival.term);
+}
+
+/* The leader commits one more entry. */
+static void check_log(struct input accepted)
+{
+	int last = accepted.last;
+	struct input next = SEND(accepted.term, last, last + 1, last + 1);
+	struct append_entries_reply reply = give(next).append_entries;
+
+	if (!reply.success && reply.term == next.term && accepted.kind == APPEND)
+		PROBLEM("the server has acknowledged entry %d of term %d, but has lost it",
+			"服务器确认过条目 %d（任期 %d），却把它丢了", last, next.term);
+	if (reply.success && !await_applied(next, next.last))
+		fail("entry %d is committed, but the server applies only up to entry %d",
+			"条目 %d 已提交，但服务器只应用到条目 %d", next.last,
+			ONE->service.last_applied);
+	for (int index = 1; index <= next.last; index++)
+		if (agreed_at(index) && agreed_at(index) != model_command(index, next.term))
+			PROBLEM("the server applies another command at index %d than its leader has sent",
+				"服务器在索引 %d 处应用的命令不是领导者发来的那一条", index);
+}
+
+static void check(const struct action *a, const struct action *b)
+{
+	bool is_b_later = b->event.term > a->event.term ||
+			  (b->event.term == a->event.term && b->event.last > a->event.last);
+	const struct action *latest = is_accepted(b) && (is_b_later || !is_accepted(a)) ? b : a;
+
+	check_command(a, b);
+	check_command(b, a);
+	check_state(max(a->reply.any.term, b->reply.any.term));
+	check_vote(a, b);
+	check_vote(b, a);
+	if (!trial.problem[0] && is_accepted(latest))
+		check_log(latest->event);
+}
+
+/* ---- Trials ---- */
+
+static void pause_at_target(void)
+{
+	struct thread *t = this_thread;
+	struct point *p = trial.reached;
+
+	if (this_node->mutex && this_node->mutex->owner == t)
+		return;
+	while (p->name && p->name != t->name && p < trial.reached + MAX_NAMES - 1)
+		p++;
+	p->name = t->name;
+	p->nth++;
+	if (p->name != trial.target.name || p->nth != trial.target.nth)
+		return;
+	trial.paused_at = t->place;
+	trial.previous = t->previous;
+	trial.is_at_apply = t->is_applying;
+	trial.is_paused = true;
+	thread_wait(PAUSED, NULL, NEVER);
+	trial.is_paused = false;
+	trial.resumed_step = thread_steps;
+}
+
+/* mutexes.c can't see a lock that the student has built. But it blocks the service, too. */
+static void check_service(const struct action *second)
+{
+	const char *name = trial.target.name;
+	bool is_blocked = !second->io.has_returned || !trial.is_paused;
+
+	if (!trial.is_at_apply || second->event.kind != COMPACT || !is_blocked || requests_delegate)
+		return;
+	if (host_stops_at(HELD, name, trial.paused_at, name, trial.paused_at))
+		thread_fail(
+			"mutex held too long: %s() waits for the service at %s, but holds a lock that raft_snapshot() needs. Unlock it first",
+			"持锁过久：%s() 在%s等待服务，但持有 raft_snapshot() 需要的锁。请先解锁",
+			name, place_text(trial.paused_at));
+}
+
+static void overlap(const struct scenario *s)
+{
+	static struct action first, second;
+
+	describe(trial.first, s->first);
+	this_node->on_switch = pause_at_target;
+	begin(&first, s->first);
+	for (int ms = 0; ms < REACTION_MS && !trial.paused_at.at; ms += STEP_MS)
+		pass(STEP_MS);
+	this_node->on_switch = NULL;
+	trial.is_at_apply &= trial.is_paused;
+
+	describe(trial.second, s->second);
+	begin(&second, s->second);
+	pass(PAUSE_MS);
+	check_service(&second);
+	trial.snapshot_index = ONE->disk.state.last_included_index;
+	thread_wake_all(PAUSED, NULL);
+	pass(PAUSE_MS);
+	finish(&first);
+	finish(&second);
+	if (s->group == OVERLAP_SAVES) {
+		ADD(trial.second, TEXT(". Later it restarted", "。之后它重启了"));
+		running_leave();
+		server_restart(ONE);
+		enter();
+	}
+	check(&first, &second);
+	/* Other groups have senders, too. But one mistake should not cost all of their tests. */
+	if (s->group == OVERLAP_COMMANDS || s->begins == HAS_COMMITTED)
+		for (const struct call *c = cluster->held; c; c = c->older)
+			check_call(c);
+}
+
+/* Returns: whether the checks find no problem. */
+static bool passes(const struct scenario *s, struct point target)
+{
+	model_begin(1);
+	ONE->disk.on_save = NULL;
+	verdict_list_events = NULL;
+	trial = (struct trial){.is_running = true, target};
+	enter();
+	if (prepare(s))
+		overlap(s);
+	running_leave();
+	return !trial.problem[0];
+}
+
+static void try_scenario(const struct scenario *s)
+{
+	struct scenario reversed = {s->group, s->begins, s->second, s->first};
+	struct point all[MAX_NAMES];
+
+	/* A problem without any pause is a mistake in Raft. The other tests explain it better. */
+	if (!passes(&reversed, (struct point){0}) || !passes(s, (struct point){0}))
+		return;
+	memcpy(all, trial.reached, sizeof(all));
+	for (const struct point *p = all; p < all + MAX_NAMES; p++)
+		for (int nth = 1; nth <= p->nth && nth <= MAX_POINTS; nth++)
+			if (!passes(s, (struct point){p->name, nth}))
+				fail_safety("%s", "%s", trial.problem);
+}
+
+void overlaps_try(enum overlaps group)
+{
+	if (run_has_passed)
+		return;
+	scale_forget();
+	for (size_t i = 0; i < sizeof(scenarios) / sizeof(*scenarios); i++)
+		if (scenarios[i].group == group)
+			try_scenario(&scenarios[i]);
+	trial.is_running = false;
+}
+
+bool overlaps_explain(void)
+{
+	char text[VERDICT_TEXT_BYTES] = "";
+
+	if (!trial.is_running || !trial.first[0])
+		return false;
+	place_quotes[0] = '\0';
+	ADD(text, TEXT("The server received %s.", "服务器收到了 %s。"), trial.first);
+	if (trial.paused_at.at) {
+		ADD(text, TEXT(" %s() was paused ", "%s() 被暂停在"), trial.target.name);
+		if (trial.previous.at)
+			ADD(text, TEXT("after %s and ", "%s之后、"), place_text(trial.previous));
+		ADD(text, TEXT("before %s.", "%s之前。"), place_text(trial.paused_at));
+	}
+	if (trial.second[0] && trial.paused_at.at)
+		ADD(text, TEXT(" Meanwhile the server received %s.", "在此期间，服务器收到了 %s。"),
+			trial.second);
+	else if (trial.second[0])
+		ADD(text, TEXT(" Then it received %s.", "然后它收到了 %s。"), trial.second);
+	verdict_add_note("%s", "%s", text);
+	if (verdict->is_about_threads)
+		return true;
+	ADD(verdict->traceback, "%s", place_quotes);
+	verdict->rule = NULL; /* of an earlier case */
+	verdict->is_about_threads = trial.paused_at.at != 0;
+	if (trial.resumed_step && verdict->ending == FAILED)
+		verdict->end.step = trial.resumed_step;
+	return true;
+}
