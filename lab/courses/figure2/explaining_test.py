@@ -52,6 +52,16 @@ class Causes(Program):
         self.assertIn(EMPTYING_CALL, output)
         self.assertIn("But its saved log ended at index 0.", output)
 
+    @suite.thorough("more wrong answers")
+    def test_a_wrong_vote_names_an_entry_that_was_lost_before(self):
+        save = "if (args->n_entries > 0)"
+        end = "args->prev_log_index + args->n_entries"
+        cut = f"{save} if ({end} >= r->commit_index) truncate_log(r, {end});"
+        program = self.build(SOLUTION.replace(save, cut + save), "-w")
+        (row,) = tester.table(program, "TestAppendEntries3B")
+        self.assertRegex(row.message, "vote_granted should be false.* already lost entry 2")
+        self.assertNotIn("already lost", self.output("longest-log-wins", "TestUpToDate3B"))
+
     @suite.slow
     def test_a_restart_or_a_snapshot_before_the_failure_is_named(self):
         for old, new, test, words in (

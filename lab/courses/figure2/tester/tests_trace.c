@@ -253,6 +253,18 @@ static const struct call *wrong_answer(void)
 	return current_note->event.call;
 }
 
+/* The message describes the server before the event in focus. A wrong answer may be right for the
+ * log that is left after that event, and a long run is not bisected. */
+static void note_lost_entries(void)
+{
+	int kept = min(focus.saved_last, current.before.kept);
+
+	if (has_focus() && wrong_answer() && current.saved_last < kept)
+		verdict_add_note("Before that last call, its saved log had already lost entry %d.",
+			"在最后这次调用之前，它保存的日志已经丢失了条目 %d。",
+			current.saved_last + 1);
+}
+
 static void add_notes(void)
 {
 	const struct server *s = &cluster->server[current.server];
@@ -265,6 +277,7 @@ static void add_notes(void)
 
 	cause_describe(s, wrong_answer(), current.before.vote != 0 ? current.before.term : 0);
 	roles_describe(s);
+	note_lost_entries();
 	if (is_made_up && is_late(n, &current.before))
 		notes_on_late_call();
 	else if ((is_short && !verdict->rule) || (s->has_short_call && applies_too_much))
