@@ -62,6 +62,12 @@ class Causes(Program):
         self.assertRegex(row.message, "vote_granted should be false.* already lost entry 2")
         self.assertNotIn("already lost", self.output("longest-log-wins", "TestUpToDate3B"))
 
+    @suite.thorough("more wrong answers")
+    def test_an_old_refusal_does_not_hide_an_early_commit(self):
+        program = self.build(with_mistakes("old-append-answers-count"), "-w", "-O0")
+        (row,) = tester.table(program, "TestOldAnswers3B")
+        self.assertTrue(row.is_unsafe, row.message)
+
     @suite.slow
     def test_a_restart_or_a_snapshot_before_the_failure_is_named(self):
         for old, new, test, words in (

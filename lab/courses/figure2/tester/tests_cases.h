@@ -112,6 +112,10 @@ void enumerate_losses(void);
 
 /* ---- tests_late.c ---- */
 
+/* check_old_acknowledgement runs the case in which an old answer would commit an entry. A full run
+ * begins with it, so that a safe failure after an old refusal does not hide the damage. */
+void check_old_acknowledgement(void);
+
 /* enumerate_late_answers delivers each answer to a call of this kind at each later moment. */
 void enumerate_late_answers(enum call_kind kind);
 

@@ -86,6 +86,7 @@ static void commit(void)
 static void old_answers(void)
 {
 	cases_begin(WITH_LOGS);
+	check_old_acknowledgement();
 	enumerate_late_answers(APPEND_ENTRIES);
 	enumerate_late_answers(REQUEST_VOTE);
 	take_histories();

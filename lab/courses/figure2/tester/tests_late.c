@@ -292,6 +292,28 @@ static void try_snapshots(const struct point *at)
 	}
 }
 
+void check_old_acknowledgement(void)
+{
+	static const enum step history[] = {REPLACE, WIN, SUBMIT, REACH_3};
+	struct point at = {.leads = true, .history = history};
+	struct call *call;
+
+	if (run_seed != FULL_SEED || cases_one_in > 1 || run_has_passed)
+		return;
+	at.steps = sizeof(history) / sizeof(*history);
+	begin(&at, false);
+	one_replicate(2);
+	model_submit(ONE);
+	model_submit(ONE);
+	call = hold();
+	if (!call || !one_is(LEADER))
+		return;
+	model_give(call);
+	take_steps(&at);
+	model_answer(call);
+	model_tick(ONE, SOON);
+}
+
 void enumerate_late_answers(enum call_kind kind)
 {
 	if (kind == REQUEST_VOTE)
