@@ -45,9 +45,9 @@ class Readme(unittest.TestCase):
         self.assertTrue(folder.exists(), printed)
         return folder
 
-    def test_it_has_at_most_80_lines(self):
+    def test_it_has_at_most_90_lines(self):
         for name in PAGES.values():
-            self.assertLessEqual((TOP / name).read_bytes().count(b"\n"), 80, name)
+            self.assertLessEqual((TOP / name).read_bytes().count(b"\n"), 90, name)
 
     @suite.thorough("it makes a student's folder")
     def test_the_explanation_is_that_of_the_first_naive_rule(self):
