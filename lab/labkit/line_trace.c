@@ -26,7 +26,7 @@
 #define HIDDEN_BYTES 3000 /* more in each phase, for the values of put_hidden() */
 
 /* The grader defines this if students write whole functions. */
-extern const bool lab_lines_of_functions __attribute__((weak));
+bool lab_lines_of_functions __attribute__((weak)) = false;
 
 static long wanted = -1; /* RAFTLAB_LINES */
 static unsigned long long students;
@@ -68,7 +68,7 @@ static bool has_run_outside;
 
 static bool has_functions(void)
 {
-	return &lab_lines_of_functions != NULL;
+	return lab_lines_of_functions;
 }
 
 static bool is_recorded(void)

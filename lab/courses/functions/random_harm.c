@@ -31,7 +31,7 @@ static struct sim_failure run(uint64_t seed, size_t *events)
 	return failure;
 }
 
-struct sim_failure harm_random_runs(void)
+static struct sim_failure first_random_failure(void)
 {
 	const struct sim_observer *observer = sim_observer;
 	struct sim_failure failure = {0};
@@ -44,3 +44,5 @@ struct sim_failure harm_random_runs(void)
 	sim_observer = observer;
 	return failure;
 }
+
+struct sim_failure (*harm_random_runs)(void) = first_random_failure;
