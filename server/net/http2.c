@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 
 #include "server/net/http.h"
@@ -12,6 +13,7 @@
 enum {
 	FRAME = 16 * 1024, /* the maximum frame size */
 	FRAME_HEAD = 9,
+	RST_STREAM_PAYLOAD = 4,
 	/* The flow-control window of a stream: body bytes that the handler has not consumed yet. */
 	WINDOW = 256 * 1024,
 	/* The connection's window. It can be large, since each stream has its own. */
@@ -64,6 +66,7 @@ struct http2 {
 	size_t frame_head_len;
 	size_t frame_left; /* bytes left of this frame, or of the preface */
 	uint64_t frame_ns; /* when it began */
+	bool skips_frame;  /* nghttp2 does not get it */
 };
 
 /* --- streams -------------------------------------------------------------------------------- */
@@ -426,32 +429,74 @@ static int on_close(nghttp2_session *session, int32_t id, uint32_t code, void *a
 	return 0;
 }
 
-/* --- read timeouts ------------------------------------------------------------------------ */
+/* --- frames ---------------------------------------------------------------------------------- */
 
-/* Tracks frame boundaries to detect an incomplete frame, which nghttp2 does not report. */
-static void follow_frames(struct http2 *h, const uint8_t *data, size_t len)
+static uint32_t big_endian(const uint8_t *bytes, size_t len)
 {
-	for (;;) {
-		size_t n = h->frame_left < len ? h->frame_left : len;
-		h->frame_left -= n;
-		data += n;
-		len -= n;
-		if (!len)
-			return;
-		if (!h->frame_head_len)
-			h->frame_ns = net_now(h->conn->net);
-		n = FRAME_HEAD - h->frame_head_len < len ? FRAME_HEAD - h->frame_head_len : len;
-		memcpy(h->frame_head + h->frame_head_len, data, n);
-		h->frame_head_len += n;
-		data += n;
-		len -= n;
-		if (h->frame_head_len < FRAME_HEAD)
-			return;
-		h->frame_head_len = 0;
-		h->frame_left = (size_t)h->frame_head[0] << 16 | (size_t)h->frame_head[1] << 8 |
-				h->frame_head[2];
-	}
+	uint32_t value = 0;
+
+	for (size_t i = 0; i < len; i++)
+		value = value << 8 | bytes[i];
+	return value;
 }
+
+/* If a call is cancelled at once, gRPC's C core can send its RST_STREAM without its HEADERS. grpc-go
+ * ignores that frame. nghttp2 would end the connection, with all of its other calls. */
+static bool resets_unknown_stream(const struct http2 *h)
+{
+	uint8_t type = h->frame_head[3];
+	int32_t id = (int32_t)(big_endian(h->frame_head + 5, 4) & INT32_MAX);
+
+	if (type != NGHTTP2_RST_STREAM || h->frame_left != RST_STREAM_PAYLOAD || id == 0)
+		return false;
+	return !nghttp2_session_find_stream(h->session, id);
+}
+
+static bool pass_on(struct http2 *h, const uint8_t *data, size_t len)
+{
+	return h->skips_frame || nghttp2_session_mem_recv(h->session, data, len) >= 0;
+}
+
+static bool read_frame_head(struct http2 *h, const uint8_t *data, size_t len)
+{
+	assert(h->frame_head_len + len <= FRAME_HEAD);
+	if (!h->frame_head_len)
+		h->frame_ns = net_now(h->conn->net);
+	memcpy(h->frame_head + h->frame_head_len, data, len);
+	h->frame_head_len += len;
+	if (h->frame_head_len < FRAME_HEAD)
+		return true;
+
+	h->frame_head_len = 0;
+	h->frame_left = big_endian(h->frame_head, 3);
+	h->skips_frame = resets_unknown_stream(h);
+	return pass_on(h, h->frame_head, FRAME_HEAD);
+}
+
+/* Gives the input to nghttp2 frame by frame. nghttp2 can neither skip a frame nor report an
+ * incomplete one. Returns: false if it refuses the input. */
+static bool read_frames(struct http2 *h, const uint8_t *data, size_t len)
+{
+	bool ok = true;
+
+	while (ok && len) {
+		size_t n;
+
+		if (h->frame_left) {
+			n = MIN(len, h->frame_left);
+			h->frame_left -= n;
+			ok = pass_on(h, data, n);
+		} else {
+			n = MIN(len, FRAME_HEAD - h->frame_head_len);
+			ok = read_frame_head(h, data, n);
+		}
+		data += n;
+		len -= n;
+	}
+	return ok;
+}
+
+/* --- read timeouts ------------------------------------------------------------------------ */
 
 /* Starts the read timer if a request or frame is incomplete. */
 static void set_read_timer(struct http2 *h, uint64_t due_ns)
@@ -492,8 +537,7 @@ static void receive(struct conn *c, const uint8_t *data, size_t len)
 	struct http2 *h = c->state;
 
 	h->received_ns = net_now(c->net);
-	follow_frames(h, data, len);
-	if (nghttp2_session_mem_recv(h->session, data, len) < 0) {
+	if (!read_frames(h, data, len)) {
 		conn_close(c); /* not HTTP/2, or a flood */
 		return;
 	}

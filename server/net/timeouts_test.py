@@ -272,6 +272,21 @@ def test_answered_streams_can_be_cancelled_without_limit():
 
 
 @simulated.test
+def test_a_call_can_be_cancelled_before_its_headers():
+    """gRPC's C core does this. The frame may arrive in two parts."""
+    c = Server(*FEW_TICKS).grpc()
+    for cut in range(len(cancel(1))):
+        other = c.open(PUT, message(field(1, "k")), end=False)
+        reset = cancel(c.next)
+        c.next += 2
+        c.send(reset[:cut])
+        time.sleep(0.01)
+        c.send(reset[cut:] + frame(h2.DATA, h2.END_STREAM, other))
+        equal("0", c.wait(other).result[0])
+    assert not c.closing
+
+
+@simulated.test
 def test_pings_of_a_client():
     """The third ping that comes too soon ends the connection. As in grpc-go, a client without a
     call may ping once in two hours, and an answer of the server allows another ping."""
