@@ -39,6 +39,12 @@ DIE_WITH_PARENT = ["setpriv", "--pdeathsig", "KILL"]
 NAMESPACES = ["unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"]
 WITH_LOOPBACK = ["sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
 UNSHARE = DIE_WITH_PARENT + NAMESPACES + WITH_LOOPBACK
+# Variables for single tests.
+VARIABLES = {
+    # This test kills a member, and waits for it to compact after the restart. Our compaction ends
+    # before the kill, and runs again only if the database has not committed it.
+    "TestCompactHashCheckDetectCorruptionInterrupt": {"ETCD_BACKEND_BATCH_INTERVAL": "1h"},
+}
 # Lines that do not explain a failure: the logs of servers, and Go's stack traces.
 NOISE = re.compile(
     r"\s*($|logger\.go|\{\"level|/|---|===|Error Trace|Test:|goroutine |created by |PASS|FAIL)|"
@@ -122,6 +128,7 @@ def execute(test: str, whose: str, log: str) -> None:
             # The tests' pty library passes a stack address as a number. If Go moves the stack
             # then, a program gets the wrong terminal, and the test never sees its output.
             "GODEBUG": "gcshrinkstackoff=1",
+            **VARIABLES.get(test, {}),
         }
 
         with subprocess.Popen(
