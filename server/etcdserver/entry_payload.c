@@ -2,11 +2,16 @@
 #include "server/etcdserver/entry_payload.h"
 
 #include <assert.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "raft/raftpb/pb_wire.h"
 #include "server/api/raft_request.h"
 #include "server/api/etcdserverpb/etcdserver.pb-c.h"
+#include "server/api/etcdserverpb/raft_internal.pb-c.h"
+#include "server/base/util.h"
 
 /* RequestHeader: ID, username, auth_revision. */
 static size_t put_header(unsigned char *p, uint64_t id, const struct auth_info *who)
@@ -43,15 +48,77 @@ struct raft_buf *entry_payload(unsigned field, const uint8_t *request, size_t le
 	return buf;
 }
 
-struct raft_buf *entry_payload_v2(uint64_t id, const char *path, const char *val)
+/* --- a member's own requests ----------------------------------------------------------------- */
+
+static struct raft_buf *v3_request(uint64_t id, unsigned field, const ProtobufCMessage *m)
+{
+	const struct auth_info nobody = {0};
+	uint8_t *packed = xmalloc(protobuf_c_message_get_packed_size(m));
+	size_t len = protobuf_c_message_pack(m, packed);
+	struct raft_buf *buf = entry_payload(field, packed, len, id, &nobody);
+
+	free(packed);
+	return buf;
+}
+
+static struct raft_buf *v2_request(uint64_t id, const char *path, const char *val)
 {
 	Etcdserverpb__Request r = ETCDSERVERPB__REQUEST__INIT;
 
 	r.id = id;
-	r.method = (char *)(uintptr_t)"PUT";
+	r.method = (char *)(uintptr_t) "PUT";
 	r.path = (char *)(uintptr_t)path;
 	r.val = (char *)(uintptr_t)val;
 	struct raft_buf *buf = raft_buf_new(etcdserverpb__request__get_packed_size(&r));
 	etcdserverpb__request__pack(&r, buf->data);
 	return buf;
+}
+
+struct raft_buf *entry_payload_version(enum entry_form form, uint64_t id, const char *version)
+{
+	Etcdserverpb__ClusterVersionSetRequest r = ETCDSERVERPB__CLUSTER_VERSION_SET_REQUEST__INIT;
+
+	if (form == ENTRY_FORM_V2)
+		return v2_request(id, "/0/version", version);
+	r.ver = (char *)(uintptr_t)version;
+	return v3_request(id, RAFT_REQUEST_CLUSTER_VERSION_SET, &r.base);
+}
+
+static char *text_of(const json_t *string)
+{
+	assert(json_is_string(string));
+	return (char *)(uintptr_t)json_string_value(string);
+}
+
+/* The texts come from the JSON, where they are valid UTF-8. Other bytes crash etcd 3.7. */
+static struct raft_buf *v3_attributes(uint64_t id, raft_id member, const char *json)
+{
+	Etcdserverpb__Attributes attributes = ETCDSERVERPB__ATTRIBUTES__INIT;
+	Etcdserverpb__ClusterMemberAttrSetRequest r =
+		ETCDSERVERPB__CLUSTER_MEMBER_ATTR_SET_REQUEST__INIT;
+	json_t *object = json_loads(json, 0, NULL);
+	const json_t *urls = json_object_get(object, "clientURLs");
+
+	attributes.name = text_of(json_object_get(object, "name"));
+	attributes.n_client_urls = json_array_size(urls);
+	attributes.client_urls = xcalloc(attributes.n_client_urls + 1, sizeof(char *));
+	for (size_t i = 0; i < attributes.n_client_urls; i++)
+		attributes.client_urls[i] = text_of(json_array_get(urls, i));
+	r.member_id = member;
+	r.member_attributes = &attributes;
+	struct raft_buf *buf = v3_request(id, RAFT_REQUEST_CLUSTER_MEMBER_ATTR_SET, &r.base);
+	free(attributes.client_urls);
+	json_decref(object);
+	return buf;
+}
+
+struct raft_buf *entry_payload_attributes(
+	enum entry_form form, uint64_t id, raft_id member, const char *json)
+{
+	char path[64];
+
+	if (form == ENTRY_FORM_V3)
+		return v3_attributes(id, member, json);
+	snprintf(path, sizeof path, "/0/members/%llx/attributes", member);
+	return v2_request(id, path, json);
 }

@@ -12,7 +12,18 @@
 struct raft_buf *entry_payload(unsigned field, const uint8_t *request, size_t len, uint64_t id,
 	const struct auth_info *who);
 
-/* entry_payload_v2 builds a bare etcdserverpb.Request, which writes to etcd's v2 store. */
-struct raft_buf *entry_payload_v2(uint64_t id, const char *path, const char *val);
+/* The cluster's version and a member's attributes have two forms in the log. */
+enum entry_form {
+	ENTRY_FORM_V2, /* a bare etcdserverpb.Request; it crashes etcd 3.7 */
+	ENTRY_FORM_V3, /* an InternalRaftRequest; it crashes etcd 3.4 */
+};
+
+/* entry_payload_version builds the request that sets the cluster's version, such as "3.6.0". */
+struct raft_buf *entry_payload_version(enum entry_form form, uint64_t id, const char *version);
+
+/* entry_payload_attributes builds the request that publishes a member's name and client URLs.
+ * Requires: json is from membership_attributes_json. */
+struct raft_buf *entry_payload_attributes(
+	enum entry_form form, uint64_t id, raft_id member, const char *json);
 
 #endif

@@ -532,7 +532,27 @@ static void write_entry(unsigned field, const ProtobufCMessage *m)
 	EXPECT_EQ(RPC_OK, end(&c));
 }
 
-/* Entries that only etcd 3.5 and 3.6 write. */
+TEST(etcdserver_accepts_version_3_7)
+{
+	Etcdserverpb__ClusterVersionSetRequest version =
+		ETCDSERVERPB__CLUSTER_VERSION_SET_REQUEST__INIT;
+	char text[] = "3.7.0", now[16];
+
+	setup();
+	start();
+	do {
+		put_many(0, 1);
+		etcdserver_cluster_version(server, now);
+	} while (strcmp(now, ETCDSERVER_CLUSTER_VERSION) != 0);
+	version.ver = text;
+	write_entry(RAFT_REQUEST_CLUSTER_VERSION_SET, &version.base);
+	etcdserver_cluster_version(server, now);
+	EXPECT_STR_EQ(text, now);
+	stop();
+	teardown_stopped();
+}
+
+/* Entries that etcd 3.4 does not know. */
 TEST(etcdserver_entries_of_newer_members)
 {
 	Etcdserverpb__AuthStatusRequest status = ETCDSERVERPB__AUTH_STATUS_REQUEST__INIT;

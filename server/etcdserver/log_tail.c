@@ -82,6 +82,20 @@ static void compact_log(struct log_tail *t, raft_index last)
 	assert(t->fingerprint.first <= t->compacted);
 }
 
+void log_tail_has_v2(struct log_tail *t)
+{
+	if (!t->outdated)
+		atomic_store(&t->outdated, 1);
+}
+
+void log_tail_drop_outdated(struct log_tail *t, raft_index applied)
+{
+	raft_index outdated = t->outdated;
+
+	if (outdated > t->compacted && outdated <= applied)
+		compact_log(t, outdated);
+}
+
 /* A single member keeps only unapplied entries in memory, since a restart reads the WAL. A member
  * of a cluster also keeps some applied entries for slow followers. */
 void log_tail_applied(struct log_tail *t, const struct raft_entries *applied)
@@ -95,8 +109,7 @@ void log_tail_applied(struct log_tail *t, const struct raft_entries *applied)
 	assert(this_thread == THREAD_RAFT);
 	log_fingerprint_add(&t->fingerprint, applied->v, applied->len);
 	t->bytes_since_compact += log_tail_payload(applied);
-	if (t->outdated > t->compacted && t->outdated <= last)
-		compact_log(t, t->outdated);
+	log_tail_drop_outdated(t, last);
 	if (t->bytes_since_compact < KEEP_LOG_BYTES &&
 		(t->snapshots_sent || util_mono_ns() < t->keep_until_ns))
 		return;

@@ -20,13 +20,21 @@ struct log_tail {
 	uint64_t bytes_since_compact; /* of applied entries */
 	unsigned snapshots_sent;      /* in progress; the log after them must be kept */
 	uint64_t keep_until_ns;       /* keep the log until then, after a snapshot has ended */
-	/* Up to this index, the log may hold entries that older members do not know. */
+	/* Up to this index, the log may hold entries that a new member does not know. */
 	_Atomic raft_index outdated;
 	struct log_fingerprint fingerprint; /* of the applied entries; its first <= compacted */
 };
 
 /* log_tail_begin starts the log in memory after entry `at`. It may hold applied entries already. */
 void log_tail_begin(struct log_tail *t, raft_index at);
+
+/* Call log_tail_has_v2 if the log may hold a request of the v2 API, which crashes etcd 3.7. Entry 1
+ * is then outdated. Without it, an added member gets a snapshot, while slow followers still get
+ * entries. Apply thread, or before the threads start. */
+void log_tail_has_v2(struct log_tail *t);
+
+/* log_tail_drop_outdated drops the outdated entries, if they are all applied. */
+void log_tail_drop_outdated(struct log_tail *t, raft_index applied);
 
 /* log_tail_applied records that these entries are applied, and compacts the log if that pays
  * off. */

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/api/etcd_version.h"
 #include "server/etcdserver/apply/quota.h"
 #include "server/etcdserver/members/peers.h"
 #include "server/etcdserver/thread_role.h"
@@ -20,7 +21,7 @@ void metrics_fn_cluster_version(struct strbuf *out, const char *name, struct etc
 	char version[16];
 
 	etcdserver_cluster_version(s, version);
-	unsigned number = cluster_version_number(version); /* 0: not decided */
+	unsigned number = etcd_version_number(version); /* 0: not decided */
 	if (number)
 		strbuf_printf(out, "%s{cluster_version=\"%u.%u\"} 1\n", name, number / 1000,
 			number % 1000);

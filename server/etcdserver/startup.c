@@ -4,8 +4,6 @@
  * committed before the start are applied, too. */
 #include <assert.h>
 #include <errno.h>
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -44,24 +42,26 @@ void startup_campaign(struct etcdserver *s)
 void startup_publish(struct etcdserver *s, uint64_t now)
 {
 	struct raft_thread *t = &s->raft;
-	char path[64];
+	enum entry_form form;
 
 	assert(this_thread == THREAD_RAFT && s->publish_id);
 	/* Before it has applied its log, a member may not know how to reach the leader. */
 	if (!s->leader || !t->fast_forwarded || now < t->next_publish_ns)
 		return;
-	/* Retry each second: the proposal may be lost, or its entry may arrive inside a snapshot,
-	 * where startup_published does not see it. */
-	t->next_publish_ns = now + SECOND_NS;
 	if (s->published) {
 		t->next_publish_ns = UINT64_MAX;
 		return;
 	}
-	snprintf(path, sizeof path, "/0/members/%" PRIx64 "/attributes", s->member_id);
-	char *val = membership_attributes_json(
+	if (!cluster_version_entry_form(&s->peers, &form))
+		return;
+	/* Retry each second: the proposal may be lost, or its entry may arrive inside a snapshot,
+	 * where startup_published does not see it. */
+	t->next_publish_ns = now + SECOND_NS;
+	char *json = membership_attributes_json(
 		s->cfg->name, s->cfg->advertise_client_urls.texts, s->cfg->advertise_client_urls.n);
-	raft_rawnode_propose_buf(t->node, entry_payload_v2(s->publish_id, path, val));
-	free(val);
+	raft_rawnode_propose_buf(
+		t->node, entry_payload_attributes(form, s->publish_id, s->member_id, json));
+	free(json);
 }
 
 /* --- in the apply thread --------------------------------------------------------------------- */

@@ -250,6 +250,13 @@ static void add_follower(void *arg, const struct raft_progress_status *p)
 			raft_progress_state_name(p->state), p->recent_active);
 }
 
+/* Entry 1 leaves the memory early (log_tail_has_v2). That is no compaction by Raft's rules, so the
+ * page still shows the entry. The storage keeps its term, and it always adds a member. */
+static bool lacks_only_entry_1(raft_index first)
+{
+	return first == 2;
+}
+
 /* Describes the last entries by the first index of each term. */
 static void add_log(struct line *l, struct raft_storage *log, raft_index last)
 {
@@ -258,6 +265,8 @@ static void add_log(struct line *l, struct raft_storage *log, raft_index last)
 	size_t n = 0;
 
 	log->ops->first_index(log, &first);
+	if (lacks_only_entry_1(first))
+		first = 1;
 	add(l, ",\"first\":%llu,\"last\":%llu,\"log\":[", first, last);
 	for (raft_index i = last; i >= first && i + ENTRIES_MAX > last; i--) {
 		if (log->ops->term(log, i, &term) != RAFT_OK ||
@@ -286,6 +295,14 @@ static void write_entry(struct trace *t, const struct raft_entry *e)
 	put_line(t->entries, t->text.data, t->text.len);
 }
 
+static void write_entry_1(struct trace *t, struct raft_storage *log)
+{
+	struct raft_entry e = {.index = 1, .type = RAFT_ENTRY_CONF_CHANGE};
+
+	log->ops->term(log, e.index, &e.term);
+	write_entry(t, &e);
+}
+
 /* Reports whether the log still has the last entry that was described. */
 static bool has_described_entry(
 	const struct trace *t, struct raft_storage *log, raft_index first, raft_index last)
@@ -305,6 +322,8 @@ static void write_entries(struct trace *t, struct raft_storage *log, raft_index 
 	log->ops->first_index(log, &from);
 	if (has_described_entry(t, log, from, last))
 		from = t->described + 1;
+	else if (lacks_only_entry_1(from) && last <= ENTRIES_MAX)
+		write_entry_1(t, log);
 	if (from + ENTRIES_MAX <= last)
 		from = last - ENTRIES_MAX + 1;
 	if (from <= last)

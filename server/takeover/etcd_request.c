@@ -35,6 +35,19 @@ static bool parse(const struct raft_entry *e, struct parsed *p)
 	return p->header.data != NULL;
 }
 
+char *etcd_request_version(const struct raft_entry *e)
+{
+	struct parsed p;
+	struct pb_field version;
+
+	if (e->type != RAFT_ENTRY_NORMAL || !e->len || !parse(e, &p))
+		return NULL;
+	if (pb_number(&p.request) != RAFT_REQUEST_CLUSTER_VERSION_SET)
+		return NULL;
+	struct pb_reader r = pb_read_sub(&p.request);
+	return pb_find(&r, PB_BYTES(1), &version) ? xmemdup(version.data, version.v) : NULL;
+}
+
 static bool same_in_ours(uint64_t number)
 {
 	return number <= UINT32_MAX &&

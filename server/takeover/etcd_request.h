@@ -22,4 +22,8 @@ enum etcd_request {
 /* etcd_request_translate translates a normal entry in place. cost is that of bcrypt. */
 enum etcd_request etcd_request_translate(struct raft_entry *e, unsigned cost);
 
+/* etcd_request_version returns the cluster version that an entry of etcd 3.6 or a newer one sets,
+ * or NULL for any other entry. Ownership: the caller frees it. */
+char *etcd_request_version(const struct raft_entry *e);
+
 #endif

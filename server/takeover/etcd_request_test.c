@@ -65,6 +65,20 @@ TEST(etcd_request_that_only_etcd_needs)
 	expect_empty(ETCD_REQUEST_TAKEN, ENTRY("\xaa\x51\x02\x08\x07" HEADER));
 }
 
+TEST(etcd_request_sets_a_version)
+{
+	struct raft_entry put = ENTRY("\x22\x08\x0a\x02k1\x12\x02v1" HEADER);
+	struct raft_entry set = ENTRY("\xa2\x51\x07\x0a\x05"
+				      "3.8.0" HEADER);
+	char *version = etcd_request_version(&set);
+
+	EXPECT_STR_EQ("3.8.0", version);
+	EXPECT(!etcd_request_version(&put));
+	free(version);
+	raft_buf_unref(set.buf);
+	raft_buf_unref(put.buf);
+}
+
 TEST(etcd_request_unknown)
 {
 	struct raft_entry e = ENTRY("\xf2\x51\x02\x08\x07" HEADER); /* 1310 */

@@ -72,9 +72,9 @@ enum rpc_error applier_apply(struct applier *a, const Etcdserverpb__InternalRaft
 	if (r->cluster_version_set)
 		member_apply_version(a, r->cluster_version_set->ver);
 	else if (r->cluster_member_attr_set)
-		member_apply_attributes(a, r->cluster_member_attr_set);
+		member_apply_attributes(a, r->header->id, r->cluster_member_attr_set);
 	if (r->cluster_version_set || r->cluster_member_attr_set || r->auth_status ||
 		r->downgrade_version_test)
-		return RPC_OK; /* only other members write these, and wait for them */
+		return RPC_OK; /* no client of this member waits for these */
 	return auth_apply(a, r, reply, known);
 }

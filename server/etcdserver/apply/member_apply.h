@@ -24,8 +24,10 @@ void member_apply_version(struct applier *a, const char *version);
 /* member_apply_attributes records the name and the client URLs that a member publishes. It skips
  * those of a removed member. member_apply_attributes_json does the same for a v2 request.
  * Returns: as membership_set_attributes. */
-void member_apply_attributes(struct applier *a, const Etcdserverpb__ClusterMemberAttrSetRequest *r);
-enum rpc_error member_apply_attributes_json(struct applier *a, uint64_t id, const char *json);
+void member_apply_attributes(
+	struct applier *a, uint64_t request_id, const Etcdserverpb__ClusterMemberAttrSetRequest *r);
+enum rpc_error member_apply_attributes_json(
+	struct applier *a, uint64_t request_id, uint64_t id, const char *json);
 
 /* member_apply_downgrade starts or ends a downgrade of the cluster. reply gets the encoded
  * DowngradeResponse, as above. The request was checked before it went into the log. */

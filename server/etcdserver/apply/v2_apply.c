@@ -7,7 +7,6 @@
 
 #include "server/base/log.h"
 #include "server/etcdserver/apply/member_apply.h"
-#include "server/etcdserver/internal.h"
 
 static bool has_method(const Etcdserverpb__Request *r, const char *method)
 {
@@ -23,21 +22,12 @@ static bool parse_attributes_path(const char *path, uint64_t *member)
 	return end > 0 && path[end] == '\0';
 }
 
-static bool apply_attributes(struct applier *a, uint64_t member, const Etcdserverpb__Request *r)
-{
-	enum rpc_error err = member_apply_attributes_json(a, member, r->val);
-
-	if (err == RPC_OK && member == a->member_id)
-		startup_published(a->server, r->id, r->val);
-	return err != RPC_MALFORMED;
-}
-
 bool v2_apply(struct applier *a, const Etcdserverpb__Request *r)
 {
 	uint64_t member;
 
 	if (has_method(r, "PUT") && parse_attributes_path(r->path, &member))
-		return apply_attributes(a, member, r);
+		return member_apply_attributes_json(a, r->id, member, r->val) != RPC_MALFORMED;
 	if (has_method(r, "PUT") && strcmp(r->path, "/0/version") == 0) {
 		member_apply_version(a, r->val);
 		return true;

@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "server/api/etcd_version.h"
 #include "server/base/log.h"
-#include "server/etcdserver/entry_payload.h"
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/members/peers.h"
 #include "server/etcdserver/thread_role.h"
@@ -15,34 +15,63 @@
 #define MONITOR_INTERVAL_NS (4 * NET_SECOND_NS) /* etcd's monitorVersionInterval */
 #define ANSWER_TIMEOUT_NS (NET_SECOND_NS)
 
-enum { OLDEST = 3000 };
+enum {
+	OLDEST = 3000,
+	FIRST_WITH_V3_ENTRIES = 3005,
+	FIRST_WITHOUT_V2_ENTRIES = 3007,
+};
 
-unsigned cluster_version_number(const char *text)
+static unsigned current_number(struct membership *members)
 {
-	unsigned major, minor;
+	char version[16];
 
-	return sscanf(text, "%3u.%3u", &major, &minor) == 2 ? major * 1000 + minor : 0;
+	membership_version(members, version);
+	return etcd_version_number(version);
 }
 
 bool cluster_version_at_least(struct etcdserver *s, unsigned number)
 {
-	char now[16];
-
-	membership_version(etcdserver_membership(s), now);
-	return cluster_version_number(now) >= number;
+	return current_number(etcdserver_membership(s)) >= number;
 }
 
 /* Returns the version that the cluster should have; 0 if it is not known yet. */
 static unsigned number_due(struct peers *p, const char *target)
 {
-	unsigned most = cluster_version_number(p->cfg->max_cluster_version);
+	unsigned most = etcd_version_number(p->cfg->max_cluster_version);
 	unsigned due = atomic_load(&p->version.lowest);
 
 	if (*target)
-		due = cluster_version_number(target);
+		due = etcd_version_number(target);
 	else if (membership_size(p->members) == 1)
-		due = cluster_version_number(ETCDSERVER_VERSION);
+		due = etcd_version_number(ETCDSERVER_VERSION);
 	return most && due > most ? most : due;
+}
+
+static enum entry_form form_for(struct peers *p, unsigned number)
+{
+	if (number >= FIRST_WITH_V3_ENTRIES || p->version.highest >= FIRST_WITHOUT_V2_ENTRIES)
+		return ENTRY_FORM_V3;
+	return ENTRY_FORM_V2;
+}
+
+static void request_poll(struct peers *p)
+{
+	if (p->dialer.net && !atomic_exchange(&p->version.poll_queued, true))
+		net_post(p->dialer.net, &p->version.poll_task);
+}
+
+bool cluster_version_entry_form(struct peers *p, enum entry_form *form)
+{
+	unsigned has = current_number(p->members);
+	unsigned due = number_due(p, "");
+
+	assert(this_thread == THREAD_RAFT);
+	if (has < FIRST_WITH_V3_ENTRIES && !due) {
+		request_poll(p);
+		return false;
+	}
+	*form = form_for(p, has > OLDEST ? has : due);
+	return true;
 }
 
 void cluster_version_propose(struct peers *p, struct raft_rawnode *node, uint64_t now)
@@ -53,26 +82,41 @@ void cluster_version_propose(struct peers *p, struct raft_rawnode *node, uint64_
 	if (!etcdserver_leads(p->server) || now < p->version.next_ns)
 		return;
 	p->version.next_ns = now + SECOND_NS;
-	membership_version(p->members, version);
 	membership_downgrade(p->members, target);
-	unsigned has = cluster_version_number(version), due = number_due(p, target);
+	unsigned has = current_number(p->members), due = number_due(p, target);
 	if (!due || (*target ? due == has : due <= has))
 		return;
 	snprintf(version, sizeof version, "%u.%u.0", due / 1000 % 1000, due % 1000);
-	raft_rawnode_propose_buf(
-		node, entry_payload_v2(etcdserver_next_id(p->server), "/0/version", version));
+	uint64_t id = etcdserver_next_id(p->server);
+	raft_rawnode_propose_buf(node, entry_payload_version(form_for(p, due), id, version));
 }
 
 /* --- polling, in net's thread ---------------------------------------------------------------- */
+
+static void record_highest(struct cluster_version *v, raft_id member, const char *release)
+{
+	unsigned number = etcd_version_number(release);
+
+	if (number <= v->highest)
+		return;
+	atomic_store(&v->highest, number);
+	if (etcd_version_too_new(release))
+		log_warn("a member's etcd is newer than any that this server was tested with: "
+			 "replace one of the two members",
+			LOG_ID("peer-id", member), LOG_STR("peer-release", release),
+			LOG_STR("newest-tested", ETCD_VERSION_NEWEST));
+}
 
 static unsigned version_in(struct etcdserver *s, raft_id member, const struct strbuf *answer)
 {
 	json_t *object = answer->len ? json_loadb(answer->data, answer->len, 0, NULL) : NULL;
 	const char *text = json_string_value(json_object_get(object, "etcdserver"));
-	unsigned number = text ? cluster_version_number(text) : 0;
+	unsigned number = text ? etcd_version_number(text) : 0;
 
-	if (text)
+	if (text) {
 		old_release_record(s, member, text);
+		record_highest(&etcdserver_peers(s)->version, member, text);
+	}
 	json_decref(object);
 	return number;
 }
@@ -114,7 +158,10 @@ static void on_timer(struct net_timer *timer)
 	if (!etcdserver_leader(p->server) || membership_size(p->members) == 1 ||
 		v->broadcast.waiting)
 		return;
-	v->found = cluster_version_number(ETCDSERVER_VERSION);
+	/* A member that joins knows all its peers only when it has applied its own addition. */
+	if (!membership_has(p->members, etcdserver_member_id(p->server)))
+		return;
+	v->found = etcd_version_number(ETCDSERVER_VERSION);
 	v->missing = false;
 	v->broadcast = (struct broadcast){.peers = p,
 		.path = "/version",
@@ -139,8 +186,7 @@ void cluster_version_led(struct peers *p)
 	assert(this_thread == THREAD_RAFT);
 	p->version.next_ns = 0;
 	atomic_store(&p->version.lowest, 0);
-	if (p->dialer.net && !atomic_exchange(&p->version.poll_queued, true))
-		net_post(p->dialer.net, &p->version.poll_task);
+	request_poll(p);
 }
 
 void cluster_version_begin(struct peers *p)

@@ -9,6 +9,7 @@
 
 #include <stdatomic.h>
 
+#include "server/etcdserver/entry_payload.h"
 #include "server/etcdserver/members/broadcast.h"
 
 struct etcdserver;
@@ -20,10 +21,11 @@ struct cluster_version {
 	struct net_task poll_task;
 	struct broadcast broadcast; /* to all members */
 	atomic_bool poll_queued;    /* poll_task is posted, and has not run yet */
-	atomic_uint lowest; /* of the members, as cluster_version_number; 0: not known yet */
-	unsigned found;     /* net's thread only: the lowest answer so far */
-	bool missing;       /* a member has not answered */
-	uint64_t next_ns;   /* raft thread only: when to check for a new version */
+	atomic_uint lowest;         /* of the members, as etcd_version_number; 0: not known yet */
+	atomic_uint highest;        /* of all answers since the start; never decreases */
+	unsigned found;             /* net's thread only: the lowest answer so far */
+	bool missing;               /* a member has not answered */
+	uint64_t next_ns;           /* raft thread only: when to check for a new version */
 };
 
 /* Start and stop polling the members' versions, in net's thread. */
@@ -36,8 +38,11 @@ void cluster_version_end(struct peers *p);
 void cluster_version_led(struct peers *p);
 void cluster_version_propose(struct peers *p, struct raft_rawnode *node, uint64_t now_ns);
 
-/* cluster_version_number converts "3.6.14" to 3006. Returns: 0 if text is not a version. */
-unsigned cluster_version_number(const char *text);
+/* cluster_version_entry_form chooses the form of this member's attributes in the log. It is v3 if
+ * the cluster has version 3.5, or if a peer can't read v2. While the version is unset or 3.0, the
+ * lowest member counts, and a member that does not answer may be an etcd 3.4. Raft thread.
+ * Returns: false if the peers must answer a poll first. Call it again later. */
+bool cluster_version_entry_form(struct peers *p, enum entry_form *form);
 
 /* The first cluster version that supports downgrades. */
 enum { CLUSTER_VERSION_DOWNGRADES = 3005 };

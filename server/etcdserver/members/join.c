@@ -3,15 +3,16 @@
 
 #include <assert.h>
 #include <inttypes.h>
-#include <semaphore.h>
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/api/etcd_version.h"
 #include "server/base/json_scan.h"
 #include "server/base/log.h"
 #include "server/config/urls_match.h"
+#include "server/etcdserver/members/initial_peers.h"
 #include "server/etcdserver/members/peers.h"
-#include "server/net/tls_client.h"
 
 /* A member of the cluster, as others know it. */
 struct remote_member {
@@ -27,32 +28,63 @@ struct remote_members {
 	size_t n;
 };
 
-/* --- GET /members, from all peers at once ---------------------------------------------------- */
+static void warn_of_failure(const char *url, const struct rafthttp_request *q, const char *bad_body)
+{
+	const char *error = q->request->error;
 
-/* The server's net does not run yet, so the fetch starts its own, and blocks. */
+	if (!error)
+		error = q->status == 200 ? bad_body : "it does not answer as a member does";
+	log_warn(
+		"failed to get cluster response", LOG_STR("address", url), LOG_STR("error", error));
+}
 
-enum { ANSWER_MAX_BYTES = 16 << 20 };
+static char *nobody_answers(void)
+{
+	return xstrdup("cannot fetch cluster info from peer urls: could not retrieve cluster "
+		       "information from the given URLs");
+}
 
-struct subrequest {
-	struct rafthttp_request req;
-	struct fetch *fetch;
-	const struct config_url *to;
-	struct http_client *client;
+/* --- GET /version ---------------------------------------------------------------------------- */
+
+struct version_check {
+	bool found;
+	char *refusal;
 };
 
+static bool version_answered(void *arg, const char *url, const struct rafthttp_request *q)
+{
+	struct version_check *check = arg;
+	json_t *page = q->status == 200 ? json_loadb(q->answer.data, q->answer.len, 0, NULL) : NULL;
+	const char *version = json_string_value(json_object_get(page, "etcdcluster"));
+	bool is_decided = version && etcd_version_number(version);
+
+	if (version)
+		check->found = true;
+	else
+		warn_of_failure(url, q, "it names no version");
+	if (is_decided)
+		check->refusal = etcd_version_refusal(version);
+	json_decref(page);
+	return is_decided;
+}
+
+/* Returns: NULL if this server can join a cluster of that version, or an error message. */
+static char *check_version(
+	const struct config *cfg, const struct restore_cluster *c, uint64_t timeout_ns)
+{
+	struct version_check check = {0};
+	const struct initial_peers_query query = {"/version", timeout_ns, version_answered, &check};
+
+	initial_peers_ask(cfg, c, &query);
+	return check.found ? check.refusal : nobody_answers();
+}
+
+/* --- GET /members ---------------------------------------------------------------------------- */
+
 struct fetch {
-	struct http_server connections;
-	struct work_pool resolvers;
-	struct dialer dialer;
-	struct tls_client *tls;
-	uint64_t timeout_ns;
-	struct subrequest *v;
-	size_t n, left; /* left: requests that have not ended */
 	struct remote_members *members;
 	const struct restore_cluster *cluster;
 	bool found, joins;
-	bool is_done; /* at the first list that fits, or when all requests have ended */
-	sem_t done;
 };
 
 static const char *text_of(const struct json_value *v, struct arena *arena)
@@ -161,82 +193,22 @@ static void keep_better(struct fetch *a, struct remote_members *members)
 	*a->members = *members;
 }
 
-static void answered(struct rafthttp_request *q)
+static bool members_answered(void *arg, const char *url, const struct rafthttp_request *q)
 {
-	const struct subrequest *subrequest = container_of(q, struct subrequest, req);
-	const struct http_request *r = q->request;
-	struct fetch *a = subrequest->fetch;
-	const char *cluster = q->status == 200 ? http_field(&r->x, "x-etcd-cluster-id") : NULL;
+	struct fetch *a = arg;
+	const char *cluster =
+		q->status == 200 ? http_field(&q->request->x, "x-etcd-cluster-id") : NULL;
 	struct remote_members members = {0};
 
-	assert(a->left > 0);
-	a->left--;
-	if (a->is_done)
-		return;
-	if (cluster && read_members(&q->answer, &members)) {
-		members.cluster = strtoull(cluster, NULL, 16);
-		keep_better(a, &members);
-		a->found = true;
-		a->is_done = !a->joins || fit_of(a->cluster, a->members) == FIT_AWAITS_THIS_MEMBER;
-	} else if (a->joins) {
-		log_warn("failed to get cluster response", LOG_STR("address", subrequest->to->text),
-			LOG_STR("error", r->error           ? r->error
-					 : q->status != 200 ? "it does not answer as a member does"
-							    : "it knows of no members"));
+	if (!cluster || !read_members(&q->answer, &members)) {
+		if (a->joins)
+			warn_of_failure(url, q, "it knows of no members");
+		return false;
 	}
-	if (!a->left)
-		a->is_done = true;
-	if (a->is_done)
-		sem_post(&a->done);
-}
-
-static void begin(void *arg)
-{
-	struct fetch *a = arg;
-
-	for (size_t i = 0; i < a->n; i++) {
-		struct subrequest *q = &a->v[i];
-		q->fetch = a;
-		q->client = http_client_new(&a->connections, &a->dialer, q->to, NET_SECOND_NS);
-		struct http_request *r = http_request_new(
-			q->client, "GET", "/members", NULL, 0, &rafthttp_request_handler, &q->req);
-		q->req.request = r;
-		r->send_ns = r->answer_ns = r->read_ns = a->timeout_ns;
-		http_finish(&r->x, NULL, 0);
-	}
-}
-
-static void end(void *arg)
-{
-	struct fetch *a = arg;
-
-	a->found = true; /* ignore later answers */
-	for (size_t i = 0; i < a->n; i++)
-		http_client_free(a->v[i].client);
-}
-
-static void run(struct fetch *a)
-{
-	sem_init(&a->done, 0, 0);
-	work_pool_init(&a->resolvers);
-	http_server_init(&a->connections, net_new(NULL, NULL));
-	a->dialer = (struct dialer){.net = a->connections.conns.net,
-		.resolvers = &a->resolvers,
-		.tls = a->tls,
-		.connect_ns = a->timeout_ns,
-		.handshake_ns = a->timeout_ns};
-	net_start(a->dialer.net);
-	net_do(a->dialer.net, begin, a);
-	while (sem_wait(&a->done) != 0)
-		;
-	bool found = a->found;
-	net_do(a->dialer.net, end, a);
-	a->found = found;
-	work_pool_stop(&a->resolvers);
-	work_pool_destroy(&a->resolvers);
-	net_stop(a->dialer.net);
-	net_free(a->dialer.net);
-	sem_destroy(&a->done);
+	members.cluster = strtoull(cluster, NULL, 16);
+	keep_better(a, &members);
+	a->found = true;
+	return !a->joins || fit_of(a->cluster, a->members) == FIT_AWAITS_THIS_MEMBER;
 }
 
 /* Asks all other members of --initial-cluster, and takes the first valid answer. If this member
@@ -246,31 +218,11 @@ static void run(struct fetch *a)
 static bool fetch_members(const struct config *cfg, const struct restore_cluster *c,
 	uint64_t timeout_ns, bool joins, struct remote_members *m)
 {
-	struct fetch a = {
-		.timeout_ns = timeout_ns,
-		.members = m,
-		.cluster = c,
-		.joins = joins,
-	};
+	struct fetch a = {.members = m, .cluster = c, .joins = joins};
+	const struct initial_peers_query query = {"/members", timeout_ns, members_answered, &a};
 
 	*m = (struct remote_members){0};
-	for (size_t i = 0; i < c->n; i++) {
-		const struct config_urls *urls = &c->v[i].initial->urls;
-		if (c->v[i].id == c->self)
-			continue;
-		a.v = xreallocarray(a.v, a.n + urls->n, sizeof *a.v);
-		for (size_t u = 0; u < urls->n; u++) {
-			a.v[a.n++] = (struct subrequest){
-				{.max = ANSWER_MAX_BYTES, .answered = answered}, .to = &urls->v[u]};
-			if (config_url_is_secure(&urls->v[u]) && !a.tls)
-				a.tls = peers_tls(cfg);
-		}
-	}
-	a.left = a.n;
-	if (a.n)
-		run(&a);
-	tls_client_free(a.tls);
-	free(a.v);
+	initial_peers_ask(cfg, c, &query);
 	return a.found;
 }
 
@@ -371,11 +323,13 @@ char *join_existing(const struct config *cfg, struct restore_cluster *c)
 	uint64_t timeout_ns = 10 * SECOND_NS + cfg->election_ms * 1000000ull;
 	const struct remote_member *self = NULL;
 	struct remote_members members;
+	char *reason = check_version(cfg, c, timeout_ns);
 
+	if (reason)
+		return reason;
 	if (!fetch_members(cfg, c, timeout_ns, true, &members))
-		return xstrdup("cannot fetch cluster info from peer urls: could not retrieve "
-			       "cluster information from the given URLs");
-	char *reason = match(c, &members, &self);
+		return nobody_answers();
+	reason = match(c, &members, &self);
 	if (reason) {
 		reason = explain(&members, reason);
 	} else if (self->started) {

@@ -8,7 +8,8 @@
 #include "server/snapshot/restore_cluster.h"
 
 /* join_existing finds this member in a running cluster, by its peer URLs. c holds the contents of
- * --initial-cluster, and gets the ids of the cluster and of this member.
+ * --initial-cluster, and gets the ids of the cluster and of this member. It refuses a cluster
+ * whose version is too new.
  * Returns: NULL, or an error message, which the caller frees. */
 char *join_existing(const struct config *cfg, struct restore_cluster *c);
 

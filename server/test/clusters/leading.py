@@ -40,8 +40,8 @@ def check_version_of_the_cluster(cluster: Cluster) -> None:
         _, body = member.http("/version")
         return json.loads(body)["etcdcluster"]
 
-    oldest = min(cluster.kinds)
-    want = "3.6.0" if oldest == "ours" else f"{oldest}.0"
+    oldest = min("3.6" if kind == "ours" else kind for kind in cluster.kinds)
+    want = f"{oldest}.0"
     until_each(cluster.members, lambda member: version_at(member) == want, "has another version")
 
 

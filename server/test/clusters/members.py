@@ -23,10 +23,11 @@ from server.test.testlib import BIN, OURS, PATIENCE, b64, free_port, until
 
 Headers = dict[str, str]
 
+MINORS = ("3.4", "3.5", "3.6", "3.7")
 # The program of each kind of member.
 PROGRAMS = {
     "ours": OURS,
-    **{minor: path for minor, path in releases.by_minor().items() if minor in ("3.4", "3.5")},
+    **{minor: path for minor, path in releases.by_minor().items() if minor in MINORS},
 }
 
 # Elections are quick, but a short stall of a busy machine does not cause one.
@@ -36,9 +37,11 @@ SHORT_LOGS = {
     "ours": ("--snapshot-catchup-entries=50",),
     "3.4": ("--snapshot-count=100",),
     "3.5": ("--snapshot-count=100", "--experimental-snapshot-catchup-entries=50"),
+    "3.6": ("--snapshot-count=100", "--snapshot-catchup-entries=50"),
+    "3.7": ("--snapshot-count=100", "--snapshot-catchup-entries=50"),
 }
 # A member that misses this many entries needs a snapshot, by the kind of the leader.
-BEHIND = {"ours": 1300, "3.4": 5300, "3.5": 300}
+BEHIND = {"ours": 1300, "3.4": 5300, "3.5": 300, "3.6": 300, "3.7": 300}
 
 LOAD = os.path.join(testlib.ROOT, "build", "load")
 

@@ -21,12 +21,16 @@ from server.test.testlib import BIN, equal, until
 EARLY = os.path.join(testlib.ROOT, "server/test/records/early-release.tar.xz")
 
 
-def expect_new_version(member):
+def await_version(member, minor):
     def cluster_version():
         _, page = member.http("/version")
         return json.loads(page)["etcdcluster"]
 
-    until(lambda: cluster_version() == "3.6.0", "its version stays")
+    until(lambda: cluster_version() == f"{minor}.0", "its version stays")
+
+
+def expect_new_version(member, old):
+    await_version(member, max("3.6", old))
     member.put("new", member.name)
 
 
@@ -35,6 +39,7 @@ def upgrade(old):
     with Cluster((old, old, old)) as c:
         c.flags_of_ours = []  # no limit on the version, since no old member returns
         c.members[0].put("old", "x")
+        await_version(c.members[0], old)
         with Writers(c, "upgraded") as w:
             for m in list(c.members):
                 by = next(one for one in c.members if one is not m)
@@ -45,7 +50,7 @@ def upgrade(old):
 
         c.same()
         for m in c.members:
-            expect_new_version(m)
+            expect_new_version(m, old)
 
 
 def upgrade_in_place(old):
@@ -53,6 +58,7 @@ def upgrade_in_place(old):
     with Cluster((old, old, old)) as c:
         c.flags_of_ours = []
         c.members[0].put("old", "x")
+        await_version(c.members[0], old)
         with Writers(c, "upgraded") as w:
             for end in Member.kill, Member.stop, Member.kill:
                 m = next(m for m in c.members if m.kind == old)
@@ -63,7 +69,28 @@ def upgrade_in_place(old):
 
         c.same()
         for m in c.members:
-            expect_new_version(m)
+            expect_new_version(m, old)
+
+
+def there_and_back(old):
+    """Takes over each member, restarts it, and replaces each by an etcd, while clients write."""
+    with Cluster((old, old, old)) as c:
+        c.settle()
+        await_version(c.members[0], old)
+        with Writers(c, "moved") as w:
+            for m in c.members:
+                for end in Member.stop, Member.kill:
+                    end(m)
+                    m.start(kind="ours")
+                    m.put("ours", m.name)
+                    w.go_on()
+                    c.all_run()
+            for m in list(c.members):
+                by = c.others(m)[0]
+                c.remove(m, by)
+                c.add(old, by, m.name).put("back", m.name)
+                w.go_on()
+        c.same()
 
 
 def upgrade_unapplied(old):
@@ -178,6 +205,7 @@ def tests():
             prefix = f"test_members_of_{kind}_are"
             found[f"{prefix}_replaced"] = partial(upgrade, kind)
             found[f"{prefix}_upgraded_in_place"] = partial(upgrade_in_place, kind)
+            found[f"{prefix}_taken_over_and_return"] = partial(there_and_back, kind)
             found[f"{prefix}_upgraded_unapplied"] = partial(upgrade_unapplied, kind)
         found[f"test_three_are_restored_from_one_of_{kind}"] = partial(restore, kind)
     if "3.4" in PROGRAMS:

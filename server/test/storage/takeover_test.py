@@ -294,6 +294,29 @@ def test_wal_elsewhere():
         equal(before, tree(tmp.dir))
 
 
+def unpack_as(where, version):
+    unpack(where)
+    db = pathlib.Path(where, "data/member/snap/db")
+    recorded = db.read_bytes()
+    assert b"clusterVersion3.4.0" in recorded
+    db.write_bytes(recorded.replace(b"clusterVersion3.4.0", b"clusterVersion" + version))
+
+
+@testlib.slow
+def test_versions_up_to_3_7():
+    with Scratch() as tmp:
+        unpack_as(tmp("known"), b"3.7.0")
+        with Server(data_dir=tmp("known"), wait=False) as s:
+            wait_for(s)
+
+        unpack_as(tmp("newer"), b"3.8.0")
+        before = tree(tmp("newer"))
+        with Server(data_dir=tmp("newer"), wait=False) as s:
+            equal(1, s.proc.wait(PATIENCE))
+            assert "the cluster has version 3.8" in s.log_text(), s.log_text()
+        equal(before, tree(tmp("newer")))
+
+
 @testlib.slow
 def test_an_authority_that_only_etcd_accepts():
     with Scratch() as tmp:

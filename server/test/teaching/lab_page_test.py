@@ -119,6 +119,21 @@ def test_page_asks_for_nothing_outside():
         equal(404, s.http("GET", "/lab", port=s.peer_port)[0])
 
 
+@testlib.slow
+def test_the_log_begins_with_entry_1_after_a_restart():
+    with Server(args=["--lab-page"]) as s:
+        nowhere = f"http://127.0.0.1:{testlib.free_port()}"
+        equal(200, s.post("/v3/cluster/member/add", {"peerURLs": [nowhere], "isLearner": True})[0])
+        s.stop()
+        s.start()
+        with Events(s) as events:
+            state = events.wait_for(lambda event: "log" in event, "no log")
+            equal((1, [1, 1]), (state["first"], state["log"][0]))
+        with Events(s) as events:
+            entry = events.wait_for(lambda event: "entry" in event, "no entry")
+            equal((1, "member"), (entry["entry"], entry["does"]))
+
+
 def test_whole_cluster_at_one_member():
     """The events at a cover all members. When c, which has no page, is killed, they show that."""
     with three_members(with_page="ab") as (a, b, c):
