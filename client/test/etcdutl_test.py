@@ -11,6 +11,7 @@ import gzip
 import json
 import lzma
 import os
+import pathlib
 import shutil
 import subprocess
 import tempfile
@@ -24,6 +25,8 @@ PEER = "http://127.0.0.1:2380"
 PEER_FLAGS = ["--initial-cluster=default=" + PEER, "--initial-advertise-peer-urls=" + PEER]
 # A snapshot of an etcd 3.5.16 that was restored with --bump-revision=1000, and got one key more.
 BUMPED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "records", "3.5.16-bumped.db.xz")
+# The same data, after RaftLab 1.6.0 has restored and saved it.
+BUMPED_IN_FORMAT_1 = os.path.join(os.path.dirname(BUMPED), "1.6.0-bumped.db.xz")
 
 
 def utl(*args):
@@ -225,6 +228,16 @@ def watch(server, key, revision):
     return line
 
 
+def has_format_2(path):
+    return b"format2" in pathlib.Path(path).read_bytes()  # the key, and its value
+
+
+def restore_record(tmp, record):
+    with open(tmp("snap"), "wb") as f, lzma.open(record) as recorded:
+        f.write(recorded.read())
+    output_of("snapshot", "restore", tmp("snap"), "--data-dir", tmp("new/data"), *PEER_FLAGS)
+
+
 def test_restore_with_later_revisions():
     """The restored server must not reuse revisions that clients saw after the snapshot."""
     with scratch() as tmp, Server(OURS) as s:
@@ -254,23 +267,36 @@ def test_restore_with_later_revisions():
 
             # The restored server can save a snapshot, too.
             ctl(new, "snapshot", "save", tmp("snap2"))
-            equal(4, utl_json("snapshot", "status", tmp("snap2"))["totalKey"])
+            # As in etcd, the empty pair of the bump counts as a key.
+            equal(5, utl_json("snapshot", "status", tmp("snap2"))["totalKey"])
+            assert has_format_2(tmp("new/data/member/snap/db"))
+            assert not has_format_2(tmp("snap2"))
 
 
 def test_snapshot_of_an_etcd_with_later_revisions():
     """etcd marks a bumped revision with a pair that has no key. Such a snapshot is valid."""
     with scratch() as tmp:
-        with open(tmp("snap"), "wb") as f, lzma.open(BUMPED) as recorded:
-            f.write(recorded.read())
+        restore_record(tmp, BUMPED)
         equal("2018143528, 1014, 1013\n", output_of("hashkv", tmp("snap")))  # as that etcd reported
+        assert has_format_2(tmp("new/data/member/snap/db"))
 
-        os.mkdir(tmp("new"))
-        output_of("snapshot", "restore", tmp("snap"), "--data-dir", tmp("new/data"), *PEER_FLAGS)
         with Server(OURS, data_dir=tmp("new")) as new:
+            equal(2018143528, new.post("/v3/maintenance/hashkv", {})[1]["hash"])
             keys = ctl(new, "get", "", "--prefix", "--keys-only")
             equal("k0\nk4\nnew\nz\n", keys.replace("\n\n", "\n"))
             equal(1015, ctl_json(new, "put", "a", "b")["header"]["revision"])
             equal(("", "PUT\n"), (watch(new, "a", 1012), watch(new, "a", 1013)))
+
+
+def test_a_bump_of_format_1_is_not_converted():
+    with scratch() as tmp:
+        restore_record(tmp, BUMPED_IN_FORMAT_1)
+        with Server(OURS, data_dir=tmp("new")) as new:
+            equal(1679823552, new.post("/v3/maintenance/hashkv", {})[1]["hash"])  # as in 1.6.0
+            ctl(new, "put", "a", "b")
+            equal(("", "PUT\n"), (watch(new, "a", 1012), watch(new, "a", 1013)))
+            new.stop()
+        assert not has_format_2(tmp("new/data/member/snap/db"))
 
 
 def test_data_directories():

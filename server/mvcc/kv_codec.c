@@ -88,5 +88,5 @@ bool kv_decode(const void *data, size_t len, struct mvcc_kv *kv)
 	while (r.p < r.end)
 		if (!pb_read_next(&r, &f) || !take_field(kv, &f))
 			return false;
-	return kv->key_len > 0;
+	return kv->key_len > 0 || len == 0;
 }

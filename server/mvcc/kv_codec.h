@@ -12,7 +12,8 @@ size_t kv_encoded_size(const struct mvcc_kv *kv);
 void kv_encode(const struct mvcc_kv *kv, void *out);
 
 /* kv_decode reads a pair. Ownership: key and value of *kv are views into data.
- * Returns: false if it is malformed. Unknown fields are skipped. */
+ * Returns: false if it is malformed. Unknown fields are skipped. Only the empty pair that marks a
+ *          bumped revision has no key. No request can name that key. */
 bool kv_decode(const void *data, size_t len, struct mvcc_kv *kv);
 
 #endif

@@ -75,11 +75,11 @@ static bool commit(struct copying *c)
 	return false;
 }
 
-/* etcdutl's --bump-revision marks the new revision with an empty value. We store that revision in
- * the meta bucket instead (KVSTORE_BUMPED). */
-static bool only_marks_revision(const struct copying *c, struct backend_value value)
+/* Releases that know only format 1 take the empty pair for damage. */
+static void allow_empty_pair(struct backend *b)
 {
-	return c->bucket == BACKEND_KEY && value.len == 0;
+	backend_put(b, BACKEND_META, KVSTORE_FORMAT, strlen(KVSTORE_FORMAT),
+		KVSTORE_FORMAT_EMPTY_PAIR, strlen(KVSTORE_FORMAT_EMPTY_PAIR));
 }
 
 /* The lengths are hashed too, so that different lists of pairs give different input. */
@@ -106,17 +106,14 @@ static bool copy_pair(void *arg, struct backend_value key, struct backend_value 
 {
 	struct copying *c = arg;
 
-	if (only_marks_revision(c, value)) {
-		const struct backend_value bumped = {KVSTORE_BUMPED, strlen(KVSTORE_BUMPED)};
-		take(c->i, BACKEND_META, bumped, key);
-		return true;
-	}
 	if (!check_pair(c, key, value))
 		return false;
 	if (belongs(c->bucket, key))
 		take(c->i, c->bucket, key, value);
 	if (!c->i->to)
 		return true;
+	if (c->bucket == BACKEND_KEY && !value.len)
+		allow_empty_pair(c->i->to);
 	c->uncommitted += key.len + value.len;
 	c->done += PAIR_BYTES + key.len + value.len;
 	return c->uncommitted < COMMIT_BYTES || commit(c);
@@ -160,6 +157,15 @@ char *import_db_check_quota(uint64_t quota, uint64_t before, uint64_t after)
 			 " in this server's, so the quota of %" PRIu64 " bytes leaves too little "
 			 "room for writes: start with --quota-backend-bytes=%" PRIu64,
 		before, after, quota, needed_mib << 20);
+}
+
+void import_db_put_bump(struct backend *b, int64_t revision)
+{
+	unsigned char key[REVISION_MARKED_BYTES];
+	size_t len = revision_encode((struct revision){.main = revision}, false, key);
+
+	backend_put(b, BACKEND_KEY, key, len, "", 0);
+	allow_empty_pair(b);
 }
 
 void import_db_put_index(struct backend *b, uint64_t index, uint64_t term)

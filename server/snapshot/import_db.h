@@ -30,6 +30,9 @@ char *import_db_run(const struct import_db *i);
  *          the quota that is needed, which the caller frees. */
 char *import_db_check_quota(uint64_t quota, uint64_t before, uint64_t after);
 
+/* import_db_put_bump marks a bumped revision as etcd does: with an empty pair, which hashes count. */
+void import_db_put_bump(struct backend *b, int64_t revision);
+
 /* import_db_put_index records the last log entry that the database has applied. */
 void import_db_put_index(struct backend *b, uint64_t index, uint64_t term);
 

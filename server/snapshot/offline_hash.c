@@ -27,7 +27,7 @@ static bool add_change(void *arg, struct backend_value key, struct backend_value
 	bool tombstone;
 
 	h->bad = !revision_decode(key.data, key.len, &rev, &tombstone) || rev.main < h->last ||
-		 (!kv_decode(value.data, value.len, &kv) && value.len);
+		 !kv_decode(value.data, value.len, &kv);
 	if (h->bad)
 		return false;
 	h->last = rev.main;

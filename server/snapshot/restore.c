@@ -68,7 +68,7 @@ static char *bump_revision(const struct import_db *i, int64_t by)
 	if (by > INT64_MAX / 2 - last)
 		return xasprintf("--bump-revision=%" PRId64 " leaves no revisions to use", by);
 	kvstore_put_meta_rev(i->to, KVSTORE_SCHEDULED_COMPACT, last + by);
-	kvstore_put_meta_rev(i->to, KVSTORE_BUMPED, last + by);
+	import_db_put_bump(i->to, last + by);
 	return NULL;
 }
 

@@ -307,10 +307,11 @@ def test_restored_by_the_tool_of_etcd():
         a, b, third = c.members
         a.put("k", "1")
         snapshot = save(a, c.dir + "/snapshot")
-        for m in c.members:
-            run_restore(m, snapshot, *TOKEN, tool=BIN + "/etcdutl" if m is third else theirs)
-        start(c)
-        c.same()
+        for flags in TOKEN, (*TOKEN, "--bump-revision=1000", "--mark-compacted"):
+            for m in c.members:
+                run_restore(m, snapshot, *flags, tool=BIN + "/etcdutl" if m is third else theirs)
+            start(c)
+            c.same()
 
         for m in (a, b):
             run_restore(m, snapshot, *TOKEN, tool=theirs)
