@@ -428,7 +428,7 @@ TEST(wal_group_commit)
 	env_free(&e);
 }
 
-TEST(wal_entry_too_large)
+TEST_SLOW(wal_entry_too_large, 0)
 {
 	struct env e = env_make();
 	struct wal_contents c;
@@ -438,11 +438,11 @@ TEST(wal_entry_too_large)
 
 	ent.len = WAL_MAX_ENTRY_DATA + 1;
 	ent.buf = raft_buf_new(ent.len);
-	memset(ent.buf->data, 'x', ent.len);
 	ent.data = ent.buf->data;
 	EXPECT_WAL_OK(wal_create(e.dir, &md, &w, &fault));
 	EXPECT_EQ(WAL_ERR_TOO_LARGE, wal_save(w, NULL, &ent, 1, true, &fault));
-	ent.len--;
+	ent.len = runner_cases(WAL_MAX_ENTRY_DATA);
+	memset(ent.buf->data, 'x', ent.len);
 	EXPECT_WAL_OK(wal_save(w, NULL, &ent, 1, true, &fault));
 	close_wal(w);
 	EXPECT_WAL_OK(wal_open(e.dir, (struct wal_snapshot){0}, &w, &c, &fault));
