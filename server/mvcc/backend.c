@@ -12,6 +12,7 @@
 #include "server/base/crash_point.h"
 #include "server/base/dirs.h"
 #include "server/mvcc/backend_internal.h"
+#include "server/mvcc/backend_lock.h"
 #include "server/base/util.h"
 
 enum {
@@ -75,6 +76,8 @@ static int open_file(struct backend *b, size_t map_size)
 	int rc = is_new ? create_file(b->path, map_size) : 0;
 
 	if (!rc)
+		rc = backend_lock(b->path, BACKEND_LOCK_EXCLUSIVE, &b->lock_fd);
+	if (!rc)
 		rc = backend_env_open(b->path, map_size, 0, 0, &b->env);
 	if (rc)
 		return rc;
@@ -93,6 +96,7 @@ bool backend_open(const char *path, size_t map_size, struct backend **out, char 
 
 	*out = NULL;
 	b->path = xstrdup(path);
+	b->lock_fd = -1;
 	rc = open_file(b, map_size);
 	if (!rc) {
 		init_locks(b);
@@ -106,6 +110,7 @@ bool backend_open(const char *path, size_t map_size, struct backend **out, char 
 			"backend: cannot open %s: %s", path, backend_error(path, rc, why));
 		if (b->env)
 			backend_env_close(b->env);
+		backend_unlock(b->lock_fd);
 		batch_unref(b->current);
 		free(b->path);
 		free(b);
@@ -129,6 +134,7 @@ bool backend_close(struct backend *b)
 	assert(!b->views_open &&
 		!backend_env_users(b->env)); /* or they read from what is no more */
 	backend_env_close(b->env);
+	backend_unlock(b->lock_fd);
 	batch_unref(b->current);
 	batch_unref(b->flushing);
 	pthread_mutex_destroy(&b->lock);

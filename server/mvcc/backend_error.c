@@ -14,6 +14,10 @@ enum { PAGES_BYTES = 1 << 20 };
 
 const char *backend_error(const char *path, int rc, char text[BACKEND_ERROR_SIZE])
 {
+	if (rc == EBUSY) {
+		snprintf(text, BACKEND_ERROR_SIZE, "it is in use by another process");
+		return text;
+	}
 	if (rc > 0)
 		return disk_error(path, rc, text);
 	snprintf(text, BACKEND_ERROR_SIZE, "%s%s", mdb_strerror(rc),

@@ -11,19 +11,27 @@
 #include "server/base/dirs.h"
 #include "server/snapshot/offline.h"
 #include "server/mvcc/backend.h"
+#include "server/mvcc/backend_lock.h"
 #include "server/base/util.h"
+#include "server/wal/wal_internal.h"
 
-/* Takes the lock that a server holds. Returns: its descriptor, or -1. */
-static int lock_dir(
-	const char *data_dir, const char *db, void (*waiting)(void *arg, const char *db), void *arg)
+enum { RETRY_US = 100000 };
+
+/* backend_open excludes a server by any path. A server up to 1.6.0 knows only these locks: of its
+ * data directory, and of its WAL. A running server drops the WAL's lock for a moment at each cut, so
+ * that lock comes last. Returns: false if the database is in use. */
+static bool exclude_servers(int dir_fd, const struct data_paths *p, struct wal_segments *wal)
 {
-	int fd = TEMP_FAILURE_RETRY(open(data_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+	struct wal_fault fault;
 
-	if (fd >= 0 && TEMP_FAILURE_RETRY(flock(fd, LOCK_EX | LOCK_NB)) != 0) {
-		waiting(arg, db);
-		(void)TEMP_FAILURE_RETRY(flock(fd, LOCK_EX));
-	}
-	return fd;
+	if (TEMP_FAILURE_RETRY(flock(dir_fd, LOCK_EX | LOCK_NB)) != 0 && errno == EWOULDBLOCK)
+		return false;
+	if (backend_in_use(p->db))
+		return false;
+	if (wal_segments_find(p->wal, UINT64_MAX, true, wal, &fault) != WAL_ERR_LOCKED)
+		return true;
+	wal_segments_drop(wal, wal->n);
+	return false;
 }
 
 static char *defragment(const char *db)
@@ -47,17 +55,24 @@ char *offline_defragment(
 	const char *data_dir, void (*waiting)(void *arg, const char *db), void *arg)
 {
 	struct data_paths p = data_paths_of(data_dir, NULL);
-	int fd = lock_dir(data_dir, p.db, waiting, arg);
-	char *db = dirs_follow(p.db); /* where a link leads to, there the new one belongs */
+	int fd = TEMP_FAILURE_RETRY(open(data_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+	struct wal_segments wal = {0};
 	char *error;
 
-	if (fd < 0)
+	if (fd < 0) {
 		error = xasprintf("open %s: %s", data_dir, strerror(errno));
-	else
+	} else {
+		for (int tries = 0; !exclude_servers(fd, &p, &wal); tries++) {
+			if (!tries)
+				waiting(arg, p.db);
+			usleep(RETRY_US);
+		}
+		char *db = dirs_follow(p.db); /* where a link leads to, there the new one belongs */
 		error = defragment(db ? db : p.db);
-	if (fd >= 0)
+		free(db);
+		wal_segments_drop(&wal, wal.n);
 		close(fd);
-	free(db);
+	}
 	data_paths_free(&p);
 	return error;
 }

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "server/mvcc/backend_lock.h"
 #include "server/snapshot/bbolt_reader.h"
 #include "server/snapshot/packed.h"
 #include "server/base/dirs.h"
@@ -94,6 +95,13 @@ static char *find(const char *path, struct offline_source *s, bool *is_dir, uint
 				 path, s->path);
 }
 
+static char *in_use(const char *path)
+{
+	return xasprintf("%s is in use by a server: ask that server for a snapshot, with "
+			 "`snapshot save FILE` and its --endpoints, or stop it first",
+		path);
+}
+
 /* Fails if a server is running. This server flocks its data directory, and etcd its database. */
 static char *lock(const char *path, int *fd)
 {
@@ -101,9 +109,7 @@ static char *lock(const char *path, int *fd)
 	if (*fd < 0)
 		return offline_os_error("open", path);
 	if (TEMP_FAILURE_RETRY(flock(*fd, LOCK_SH | LOCK_NB)) != 0 && errno == EWOULDBLOCK)
-		return xasprintf("%s is in use by a server: ask that server for a snapshot, with "
-				 "`snapshot save FILE` and its --endpoints, or stop it first",
-			path);
+		return in_use(path);
 	return NULL;
 }
 
@@ -112,7 +118,7 @@ char *offline_source_open(const char *path, bool skip_hash_check, struct offline
 	uint64_t size = 0;
 	bool is_dir = false;
 
-	*s = (struct offline_source){.locks = {-1, -1}};
+	*s = (struct offline_source){.locks = {-1, -1, -1}};
 	char *error = find(path, s, &is_dir, &size);
 	if (!error && stored_db_kind_of(s->path) == STORED_DB_UNKNOWN)
 		error = packed_refuse(s->path);
@@ -122,6 +128,8 @@ char *offline_source_open(const char *path, bool skip_hash_check, struct offline
 		error = lock(s->data_dir, &s->locks[0]);
 	if (!error)
 		error = lock(s->path, &s->locks[1]);
+	if (!error && backend_lock(s->path, BACKEND_LOCK_SHARED, &s->locks[2]) == EBUSY)
+		error = in_use(s->path);
 	return error ? error : stored_db_open(s->path, &s->db);
 }
 
@@ -130,7 +138,7 @@ void offline_source_close(struct offline_source *s)
 	stored_db_close(s->db);
 	free(s->path);
 	free(s->data_dir);
-	for (int i = 0; i < 2; i++)
+	for (size_t i = 0; i < sizeof s->locks / sizeof *s->locks; i++)
 		if (s->locks[i] >= 0)
 			close(s->locks[i]);
 }

@@ -10,7 +10,7 @@ struct offline_source {
 	struct stored_db *db;
 	char *path;     /* of the file */
 	char *data_dir; /* that holds the file; NULL: none */
-	int locks[2];   /* keep servers from starting in data_dir */
+	int locks[3];   /* keep servers from starting in data_dir */
 };
 
 /* offline_source_open opens the source at path. A file must end in a correct hash, unless

@@ -10,11 +10,14 @@
  *   5. the mark is taken away.
  * Where a restore was killed, the next one finds the mark, and begins anew. */
 #include <endian.h>
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <openssl/evp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -207,14 +210,33 @@ static void give_to_owner(const struct found *dir, const char *made)
 		dirs_give(made, dir->owner, dir->group);
 }
 
+static char *check_dirs(const struct offline_restore *r);
+
+/* Takes the lock that a server holds, and checks again: one may have started there meanwhile. */
+static char *lock_data_dir(const struct offline_restore *r, int *fd)
+{
+	char *error = make_dirs(r->data_dir);
+
+	if (error)
+		return error;
+	*fd = TEMP_FAILURE_RETRY(open(r->data_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+	if (*fd < 0)
+		return offline_os_error("open", r->data_dir);
+	if (TEMP_FAILURE_RETRY(flock(*fd, LOCK_EX | LOCK_NB)) != 0 && errno == EWOULDBLOCK)
+		return xasprintf("data-dir \"%s\" is in use by another process", r->data_dir);
+	return check_dirs(r);
+}
+
 static char *make_data_dir(
 	const struct offline_restore *r, struct import_db *i, const struct restore_cluster *cluster)
 {
 	struct data_paths p = data_paths_of(r->data_dir, r->wal_dir);
 	struct found data = look_at(r->data_dir), wal = {0};
-	int mark = -1;
-	char *error = begin(&p, &mark);
+	int mark = -1, lock = -1;
+	char *error = lock_data_dir(r, &lock);
 
+	if (!error)
+		error = begin(&p, &mark);
 	if (!error) {
 		wal = look_at(p.wal); /* one in data_dir is gone by now */
 		error = fill(i, &p, cluster, r->bump_revision);
@@ -229,6 +251,8 @@ static char *make_data_dir(
 		restore_mark_clear(&p, mark);
 		dirs_sync(p.member);
 	}
+	if (lock >= 0)
+		close(lock);
 	data_paths_free(&p);
 	return error;
 }
