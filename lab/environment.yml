@@ -22,7 +22,7 @@ dependencies:
   - protobuf-c
   - libgrpc
   - libnghttp2
-  - lmdb
+  - lmdb=0.9 # 1.0 can't read the files of 0.9
   - isa-l
   - openssl
   - jansson

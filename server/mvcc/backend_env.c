@@ -198,7 +198,7 @@ int backend_env_open(const char *path, size_t map_size, size_t least, unsigned f
 		least = SMALLEST_MAP;
 	for (;;) {
 		rc = open_with(path, map_size, flags, env);
-		if (rc == ENOMEM && map_size / 2 >= least)
+		if (backend_map_refused(rc) && map_size / 2 >= least)
 			map_size /= 2;
 		else if (rc != EINTR)
 			return rc;

@@ -30,6 +30,10 @@ const char *backend_error(const char *path, int rc, char text[BACKEND_ERROR_SIZE
  * after a restart. */
 static bool is_damage(int rc)
 {
+#ifdef MDB_PROBLEM
+	if (rc == MDB_PROBLEM) /* LMDB 0.9 returns MDB_CORRUPTED */
+		return true;
+#endif
 	return rc == MDB_CORRUPTED || rc == MDB_PAGE_NOTFOUND || rc == MDB_CURSOR_FULL ||
 	       rc == MDB_INVALID || rc == MDB_VERSION_MISMATCH || rc == MDB_INCOMPATIBLE;
 }
@@ -56,6 +60,10 @@ int backend_reason(MDB_env *env, int rc, size_t bytes)
 	struct stat st;
 	int fd;
 
+#ifdef MDB_SHORT_WRITE
+	if (rc == MDB_SHORT_WRITE) /* LMDB 0.9 returns EIO */
+		rc = EIO;
+#endif
 	if (rc != EIO || mdb_env_get_fd(env, &fd) != 0 || fstat(fd, &st) != 0)
 		return rc;
 	int alloc_error =
@@ -63,6 +71,12 @@ int backend_reason(MDB_env *env, int rc, size_t bytes)
 	if (TEMP_FAILURE_RETRY(ftruncate(fd, st.st_size)) != 0)
 		return errno;
 	return disk_full(alloc_error) ? alloc_error : rc;
+}
+
+/* ENOMEM comes from a limit on the address space, and EINVAL from valgrind. */
+bool backend_map_refused(int rc)
+{
+	return rc == ENOMEM || rc == EINVAL;
 }
 
 bool backend_full(struct backend *b)

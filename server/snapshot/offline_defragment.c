@@ -10,6 +10,7 @@
 #include "server/base/data_paths.h"
 #include "server/base/dirs.h"
 #include "server/snapshot/offline.h"
+#include "server/snapshot/stored_db.h"
 #include "server/mvcc/backend.h"
 #include "server/mvcc/backend_lock.h"
 #include "server/base/util.h"
@@ -26,6 +27,8 @@ static bool exclude_servers(int dir_fd, const struct data_paths *p, struct wal_s
 
 	if (TEMP_FAILURE_RETRY(flock(dir_fd, LOCK_EX | LOCK_NB)) != 0 && errno == EWOULDBLOCK)
 		return false;
+	if (stored_db_kind_of(p->db) != STORED_DB_OURS) /* it will be refused */
+		return true;
 	if (backend_in_use(p->db))
 		return false;
 	if (wal_segments_find(p->wal, UINT64_MAX, true, wal, &fault) != WAL_ERR_LOCKED)
@@ -42,7 +45,8 @@ static char *defragment(const char *db)
 
 	if (stat(db, &st) != 0) /* it would be made */
 		return xasprintf("stat %s: %s", db, strerror(errno));
-	if (!backend_open(db, 0, &b, &error))
+	error = stored_db_check_format(db);
+	if (error || !backend_open(db, 0, &b, &error))
 		return error;
 	if (backend_defragment(b, &error))
 		error = NULL;

@@ -20,8 +20,12 @@ enum {
 	/* Both formats begin with two meta pages. Each has a 16-byte page header, followed by the
 	 * magic number and the version. */
 	MAGIC_AT = 16,
-	HEAD_BYTES = BBOLT_MAX_PAGE_SIZE + MAGIC_AT + 8,
-	LMDB_VERSION = 1,
+	LMDB_1_0_MAGIC_AT = 24, /* its page header is longer */
+	HEAD_BYTES = BBOLT_MAX_PAGE_SIZE + LMDB_1_0_MAGIC_AT + 8,
+	/* The versions in the files of LMDB. Each release reads only its own. */
+	LMDB_0_9_VERSION = 1,
+	LMDB_1_0_VERSION = 3,
+	LMDB_VERSION = MDB_VERSION_MAJOR ? LMDB_1_0_VERSION : LMDB_0_9_VERSION,
 };
 
 #define LMDB_MAGIC 0xBEEFC0DEu
@@ -38,18 +42,30 @@ struct stored_db {
 
 /* --- detecting the format ---------------------------------------------------------- */
 
+static const struct signature {
+	size_t offset;
+	uint32_t magic;
+	enum stored_db_kind kind;
+} signatures[] = {
+	{MAGIC_AT, LMDB_MAGIC, STORED_DB_OURS},
+	{LMDB_1_0_MAGIC_AT, LMDB_MAGIC, STORED_DB_OURS},
+	{MAGIC_AT, BBOLT_MAGIC, STORED_DB_ETCD},
+};
+
 /* Looks for a magic number in the first meta page, and in the second for each possible page size.
  * *version is the number after it. */
-static bool has_magic(const unsigned char *head, size_t len, uint32_t magic, uint32_t *version)
+static enum stored_db_kind find_magic(const unsigned char *head, size_t len, uint32_t *version)
 {
-	for (size_t page = 0; page + MAGIC_AT + 8 <= len;
-		page = page ? 2 * page : BBOLT_MIN_PAGE_SIZE) {
-		if (bbolt_load32(head + page + MAGIC_AT) != magic)
-			continue;
-		*version = bbolt_load32(head + page + MAGIC_AT + 4);
-		return true;
+	for (size_t page = 0; page < len; page = page ? 2 * page : BBOLT_MIN_PAGE_SIZE) {
+		for (size_t i = 0; i < sizeof signatures / sizeof *signatures; i++) {
+			size_t at = page + signatures[i].offset;
+			if (at + 8 > len || bbolt_load32(head + at) != signatures[i].magic)
+				continue;
+			*version = bbolt_load32(head + at + 4);
+			return signatures[i].kind;
+		}
 	}
-	return false;
+	return STORED_DB_UNKNOWN;
 }
 
 static enum stored_db_kind read_kind(const char *path, uint32_t *version)
@@ -63,10 +79,8 @@ static enum stored_db_kind read_kind(const char *path, uint32_t *version)
 	ssize_t n = TEMP_FAILURE_RETRY(pread(fd, head, HEAD_BYTES, 0));
 	if (n == 0)
 		kind = STORED_DB_NONE;
-	else if (n > 0 && has_magic(head, (size_t)n, LMDB_MAGIC, version))
-		kind = STORED_DB_OURS;
-	else if (n > 0 && has_magic(head, (size_t)n, BBOLT_MAGIC, version))
-		kind = STORED_DB_ETCD;
+	else if (n > 0)
+		kind = find_magic(head, (size_t)n, version);
 	free(head);
 	close(fd);
 	return kind;
@@ -79,11 +93,20 @@ enum stored_db_kind stored_db_kind_of(const char *path)
 	return read_kind(path, &version);
 }
 
-char *stored_db_too_new(const char *path)
+char *stored_db_check_format(const char *path)
 {
 	uint32_t version;
 
-	if (read_kind(path, &version) != STORED_DB_OURS || version <= LMDB_VERSION)
+	if (read_kind(path, &version) != STORED_DB_OURS || version == LMDB_VERSION)
+		return NULL;
+	if (version == LMDB_0_9_VERSION || version == LMDB_1_0_VERSION)
+		return xasprintf(
+			"the database %s was written with LMDB %s, and this build has LMDB "
+			"%d.%d. Nothing was changed. Start the other build on it, save a "
+			"backup, and restore that with this build into a new directory",
+			path, version == LMDB_0_9_VERSION ? "0.9" : "1.0", MDB_VERSION_MAJOR,
+			MDB_VERSION_MINOR);
+	if (version < LMDB_VERSION) /* damage, which LMDB reports */
 		return NULL;
 	return xasprintf(
 		"the database %s was written by a newer release: its format is %u, and this "
@@ -133,7 +156,7 @@ static char *open_ours(struct stored_db *db, const char *path)
 	MDB_stat stat;
 	int rc = open_env(db, path, 0);
 
-	if (rc == ENOMEM && db->env) { /* the address space is limited */
+	if (backend_map_refused(rc) && db->env) {
 		mdb_env_close(db->env);
 		db->env = NULL;
 		rc = open_env(db, path, 1);
@@ -191,7 +214,7 @@ static bool find(void *arg, struct bbolt_bytes name, const struct bbolt_bucket *
 char *stored_db_open(const char *path, struct stored_db **out)
 {
 	struct stored_db *db = xcalloc(1, sizeof *db);
-	char reason[BBOLT_ERROR_SIZE], *error = stored_db_too_new(path);
+	char reason[BBOLT_ERROR_SIZE], *error = stored_db_check_format(path);
 
 	*out = NULL;
 	if (!error && stored_db_kind_of(path) == STORED_DB_OURS)

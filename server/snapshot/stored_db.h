@@ -19,9 +19,9 @@ enum stored_db_kind {
 /* stored_db_kind_of recognises the kind of a file by its first pages. */
 enum stored_db_kind stored_db_kind_of(const char *path);
 
-/* stored_db_too_new checks whether a database of this server has a newer format than this release
- * knows. Returns: NULL, or advice for the user, which the caller frees. */
-char *stored_db_too_new(const char *path);
+/* stored_db_check_format checks whether a database of this server comes from another release of LMDB.
+ * Returns: NULL, or advice for the user, which the caller frees. */
+char *stored_db_check_format(const char *path);
 
 struct stored_db;
 

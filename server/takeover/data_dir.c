@@ -162,7 +162,7 @@ static char *check_database(const struct data_paths *p)
 				p->snap);
 		return NULL;
 	default:
-		return stored_db_too_new(p->db);
+		return stored_db_check_format(p->db);
 	}
 }
 
