@@ -175,7 +175,11 @@ TEST(config_yaml_errors_name_the_line)
 		const char *text, *error;
 	} cases[] = {
 		{"name: a\nnosuch: 1\n", "f.yml: line 2: no such key: nosuch"},
-		{"cert-file: x\n", "f.yml: line 1: no such key: cert-file"},
+		{"cert-file: x\n", "f.yml: line 1: no such key: cert-file; it belongs below "
+				   "client-transport-security"},
+		{"peer-key-file: x\n", "f.yml: line 1: no such key: peer-key-file; it belongs "
+				       "below peer-transport-security"},
+		{"name: a\r\n\r\n# \xbd\xda\r\n", "f.yml: line 3: invalid leading UTF-8 octet"},
 		{"name: a\n\nname: b\n", "f.yml: line 3: name is there twice"},
 		{"max-wals: many\n",
 			"f.yml: line 1: invalid value \"many\" for max-wals: parse error"},

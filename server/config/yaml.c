@@ -226,6 +226,18 @@ static enum config_flag_place section_of(const char *key)
 	return strcmp(key, "socket-options") == 0 ? PLACE_SOCKET : PLACE_TOP;
 }
 
+/* Names the mapping of a key for TLS that stands at the top. */
+static const char *section_hint(const char *key)
+{
+	size_t i;
+
+	if (find_flag(key, PLACE_CLIENT, &i))
+		return "; it belongs below client-transport-security";
+	if (find_flag(key, PLACE_PEER, &i))
+		return "; it belongs below peer-transport-security";
+	return "";
+}
+
 /* Whether an alias refers to the node. libyaml has replaced each alias by its node. */
 static bool has_alias(struct reader *r, const yaml_node_t *node)
 {
@@ -262,7 +274,8 @@ static bool read_pair(struct reader *r, const yaml_node_t *key, const yaml_node_
 	if (!f && value->type == YAML_MAPPING_NODE && has_alias(r, value))
 		return true; /* the key only holds an anchor */
 	if (!f)
-		return fail_at(r, key, "no such key: %s", scalar(key));
+		return fail_at(r, key, "no such key: %s%s", scalar(key),
+			place == PLACE_TOP ? section_hint(scalar(key)) : "");
 	if (r->set[i])
 		return is_merged || fail_at(r, key, "%s is there twice", scalar(key));
 	r->set[i] = true;
@@ -336,10 +349,11 @@ bool config_load_text(struct config *c, const char *file, const char *text, size
 		return config_fail(c, "%.300s: out of memory", file);
 	yaml_parser_set_input_string(&parser, (const unsigned char *)text, len);
 	if (!yaml_parser_load(&parser, &r.doc)) {
-		config_fail(c, "%.300s: line %zu: %s", file,
-			(parser.error == YAML_READER_ERROR ? parser.mark.line
-							   : parser.problem_mark.line) +
-				1,
+		size_t line = parser.problem_mark.line + 1;
+		/* An error of the encoding has only an offset. */
+		for (size_t i = 0; i < parser.problem_offset && i < len; i++)
+			line += text[i] == '\n';
+		config_fail(c, "%.300s: line %zu: %s", file, line,
 			parser.problem ? parser.problem : "not YAML");
 		yaml_parser_delete(&parser);
 		return false;
