@@ -34,11 +34,31 @@ bool cluster_version_at_least(struct etcdserver *s, unsigned number)
 	return current_number(etcdserver_membership(s)) >= number;
 }
 
+/* Identifies a set of members, whose ids are hashes. */
+static uint64_t sum_of_ids(struct membership *members)
+{
+	struct raft_conf_state cs;
+	uint64_t sum = 0;
+
+	membership_conf_state(members, &cs);
+	for (size_t i = 0; i < cs.voters.len; i++)
+		sum += cs.voters.id[i];
+	for (size_t i = 0; i < cs.learners.len; i++)
+		sum += cs.learners.id[i];
+	return sum;
+}
+
+/* Returns: 0 if the members have changed since the last poll. A new one may be older. */
+static unsigned lowest_polled(struct peers *p)
+{
+	return p->version.polled_members == sum_of_ids(p->members) ? p->version.lowest : 0;
+}
+
 /* Returns the version that the cluster should have; 0 if it is not known yet. */
 static unsigned number_due(struct peers *p, const char *target)
 {
 	unsigned most = etcd_version_number(p->cfg->max_cluster_version);
-	unsigned due = atomic_load(&p->version.lowest);
+	unsigned due = lowest_polled(p);
 
 	if (*target)
 		due = etcd_version_number(target);
@@ -135,17 +155,14 @@ static void answered(struct broadcast *b, raft_id member, int status, const stru
 		v->found = number;
 }
 
-/* A member that does not answer may be old, so the version is not raised without it. If no poll has
- * been complete yet, assume the oldest version. */
+/* A member that does not answer may be old, so the version is not raised without it. */
 static void all_answered(struct broadcast *b)
 {
 	struct cluster_version *v = &b->peers->version;
 
 	assert(!b->waiting && v->found);
-	if (!v->missing)
-		atomic_store(&v->lowest, v->found);
-	else if (!atomic_load(&v->lowest))
-		atomic_store(&v->lowest, OLDEST);
+	atomic_store(&v->lowest, v->missing ? OLDEST : v->found);
+	atomic_store(&v->polled_members, v->asked_members);
 }
 
 /* All members poll, not only the leader, so that each can warn of old releases. */
@@ -158,9 +175,7 @@ static void on_timer(struct net_timer *timer)
 	if (!etcdserver_leader(p->server) || membership_size(p->members) == 1 ||
 		v->broadcast.waiting)
 		return;
-	/* A member that joins knows all its peers only when it has applied its own addition. */
-	if (!membership_has(p->members, etcdserver_member_id(p->server)))
-		return;
+	v->asked_members = sum_of_ids(p->members);
 	v->found = etcd_version_number(ETCDSERVER_VERSION);
 	v->missing = false;
 	v->broadcast = (struct broadcast){.peers = p,

@@ -23,9 +23,11 @@ struct cluster_version {
 	atomic_bool poll_queued;    /* poll_task is posted, and has not run yet */
 	atomic_uint lowest;         /* of the members, as etcd_version_number; 0: not known yet */
 	atomic_uint highest;        /* of all answers since the start; never decreases */
-	unsigned found;             /* net's thread only: the lowest answer so far */
-	bool missing;               /* a member has not answered */
-	uint64_t next_ns;           /* raft thread only: when to check for a new version */
+	_Atomic uint64_t polled_members; /* to which `lowest` applies; written after it */
+	uint64_t asked_members;          /* net's thread only: those of the running poll */
+	unsigned found;                  /* net's thread only: the lowest answer so far */
+	bool missing;                    /* a member has not answered */
+	uint64_t next_ns;                /* raft thread only: when to check for a new version */
 };
 
 /* Start and stop polling the members' versions, in net's thread. */

@@ -111,6 +111,18 @@ def test_an_added_member_receives_no_v2_entry(restarts):
 
 
 @simulated.test
+def test_the_version_stays_low_for_a_member_that_was_just_added():
+    server, _ = start("ab", "ab")
+    ok(server.post("maintenance/downgrade", action="ENABLE", version="3.5"))
+    until(lambda: '"etcdcluster":"3.5.0"' in server.http("/version")[1])
+    start_mock("c", "3.5.16")
+    ok(add(server, "c"))
+    ok(server.post("maintenance/downgrade", action="CANCEL"))
+    time.sleep(10)
+    assert '"etcdcluster":"3.5.0"' in server.http("/version")[1]
+
+
+@simulated.test
 def test_a_name_reaches_the_log_as_utf_8():
     (server,) = members(names="a")
     server.flags.append(os.fsdecode(b"--name=caf\xe9"))
