@@ -132,6 +132,7 @@ enum rpc_code {
 	X(EXPIRED, DEADLINE_EXCEEDED, "context deadline exceeded")                                 \
 	X(PROPOSAL_DROPPED, UNKNOWN, "raft proposal dropped")                                      \
 	X(MALFORMED, INTERNAL, "grpc: error unmarshalling request: unexpected EOF")                \
+	X(INVALID_UTF8, INTERNAL, "grpc: error unmarshalling request: string field contains invalid UTF-8") \
 	X(MALFORMED_MESSAGE, INTERNAL,                                                             \
 		"grpc: failed to unmarshal the received message unexpected EOF")                   \
 	/* of gRPC's Health service */                                                             \

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "raft/json.h"
 #include "raft/raftpb/pb_wire.h"
 #include "server/api/raft_request.h"
 #include "server/api/etcdserverpb/etcdserver.pb-c.h"
@@ -48,6 +49,44 @@ struct raft_buf *entry_payload(unsigned field, const uint8_t *request, size_t le
 	return buf;
 }
 
+/* --- strings --------------------------------------------------------------------------------- */
+
+static bool is_utf8(const char *text, size_t len)
+{
+	for (size_t at = 0, n; at < len; at += n) {
+		n = json_utf8_len(text + at, len - at);
+		if (!n)
+			return false;
+	}
+	return true;
+}
+
+static bool has_only_utf8(const ProtobufCMessageDescriptor *type, struct pb_reader r, int depth)
+{
+	struct pb_field f;
+	bool ok = true;
+
+	while (ok && r.p < r.end && pb_read_next(&r, &f)) {
+		const ProtobufCFieldDescriptor *field =
+			protobuf_c_message_descriptor_get_field(type, (unsigned)pb_number(&f));
+		if (!field || !f.data)
+			continue;
+		if (field->type == PROTOBUF_C_TYPE_STRING)
+			ok = is_utf8((const char *)f.data, f.v);
+		else if (field->type == PROTOBUF_C_TYPE_MESSAGE && depth > 0)
+			ok = has_only_utf8(field->descriptor, pb_read_sub(&f), depth - 1);
+	}
+	return ok;
+}
+
+bool entry_payload_is_utf8(const struct raft_buf *payload)
+{
+	enum { DEPTH = 1 }; /* only the header and the request itself have strings */
+
+	return has_only_utf8(&etcdserverpb__internal_raft_request__descriptor,
+		pb_read_from(payload->data, payload->len), DEPTH);
+}
+
 /* --- a member's own requests ----------------------------------------------------------------- */
 
 static struct raft_buf *v3_request(uint64_t id, unsigned field, const ProtobufCMessage *m)
@@ -66,7 +105,7 @@ static struct raft_buf *v2_request(uint64_t id, const char *path, const char *va
 	Etcdserverpb__Request r = ETCDSERVERPB__REQUEST__INIT;
 
 	r.id = id;
-	r.method = (char *)(uintptr_t) "PUT";
+	r.method = (char *)(uintptr_t)"PUT";
 	r.path = (char *)(uintptr_t)path;
 	r.val = (char *)(uintptr_t)val;
 	struct raft_buf *buf = raft_buf_new(etcdserverpb__request__get_packed_size(&r));

@@ -12,6 +12,9 @@
 struct raft_buf *entry_payload(unsigned field, const uint8_t *request, size_t len, uint64_t id,
 	const struct auth_info *who);
 
+/* entry_payload_is_utf8 checks the strings of such a request: the names of users and roles. */
+bool entry_payload_is_utf8(const struct raft_buf *payload);
+
 /* The cluster's version and a member's attributes have two forms in the log. */
 enum entry_form {
 	ENTRY_FORM_V2, /* a bare etcdserverpb.Request; it crashes etcd 3.7 */

@@ -18,7 +18,7 @@
 enum {
 	OLDEST = 3000,
 	FIRST_WITH_V3_ENTRIES = 3005,
-	FIRST_WITHOUT_V2_ENTRIES = 3007,
+	FIRST_STRICT = 3007,
 };
 
 static unsigned current_number(struct membership *members)
@@ -67,9 +67,14 @@ static unsigned number_due(struct peers *p, const char *target)
 	return most && due > most ? most : due;
 }
 
+bool cluster_version_has_strict_peer(struct peers *p)
+{
+	return p->version.highest >= FIRST_STRICT;
+}
+
 static enum entry_form form_for(struct peers *p, unsigned number)
 {
-	if (number >= FIRST_WITH_V3_ENTRIES || p->version.highest >= FIRST_WITHOUT_V2_ENTRIES)
+	if (number >= FIRST_WITH_V3_ENTRIES || cluster_version_has_strict_peer(p))
 		return ENTRY_FORM_V3;
 	return ENTRY_FORM_V2;
 }

@@ -40,6 +40,10 @@ void cluster_version_end(struct peers *p);
 void cluster_version_led(struct peers *p);
 void cluster_version_propose(struct peers *p, struct raft_rawnode *node, uint64_t now_ns);
 
+/* cluster_version_has_strict_peer reports whether a peer has answered with 3.7 or more. Such an etcd
+ * crashes on an entry of the v2 API, and on a string that is not UTF-8. Any thread. */
+bool cluster_version_has_strict_peer(struct peers *p);
+
 /* cluster_version_entry_form chooses the form of this member's attributes in the log. It is v3 if
  * the cluster has version 3.5, or if a peer can't read v2. While the version is unset or 3.0, the
  * lowest member counts, and a member that does not answer may be an etcd 3.4. Raft thread.

@@ -12,11 +12,13 @@ import time
 
 from server.simulation import simulation
 from server.test import simulated, testlib
+from server.test.h2 import field
 from server.test.membership.leaving_test import EXISTING, LAX, add
 from server.test.simulated_server import PEER_PORT, Server, host_number, members, ok, until
 from server.test.testlib import equal
 
 INSTALLED = "applied snapshot"
+ROLE_ADD = "/etcdserverpb.Auth/RoleAdd"
 TOO_NEW = "a member's etcd is newer than any"
 # A peer that answers only GET /version.
 MOCK = r"""
@@ -129,6 +131,15 @@ def test_a_name_reaches_the_log_as_utf_8():
     server.restart()
     ok(server.put("again"))
     assert "caf\ufffd".encode() in wal_of(server)
+
+
+@simulated.test_each(("3.6.14", "0"), ("3.7.1", "13"))
+def test_a_role_that_is_no_utf_8(case):
+    release, status = case
+    start_mock("c", release)
+    connection = start("ab", "abc")[0].grpc()
+    equal("0", connection.call(ROLE_ADD, field(1, "café")).result[0])
+    equal(status, connection.call(ROLE_ADD, field(1, b"caf\xe9")).result[0])
 
 
 @simulated.test
