@@ -275,7 +275,8 @@ static void group_rest(struct raft_group *g)
 	group_fall_asleep(g);
 }
 
-/* group_told_to_rest puts a follower to sleep, but only if it has the leader's whole log. */
+/* group_told_to_rest puts a follower to sleep, but only if it has applied the leader's whole log.
+ * Asleep, it would not learn that an entry is committed. */
 static void group_told_to_rest(struct raft_group *g, const struct raft_message *msg)
 {
 	struct raft_basic_status st = raft_rawnode_basic_status(g->app.rn);
@@ -285,7 +286,8 @@ static void group_told_to_rest(struct raft_group *g, const struct raft_message *
 		group_fall_asleep(g);
 }
 
-/* raft_multi_receive wakes a sleeping member, because the sender needs a response. */
+/* raft_multi_receive wakes a sleeping member, because the sender needs a response. That includes a
+ * follower's read, which the leader must confirm with heartbeats. */
 void raft_multi_receive(struct raft_group *g, struct raft_envelope *envelope)
 {
 	struct raft_message *msg = &envelope->m;

@@ -14,14 +14,15 @@
  *
  *	leader                                         follower
  *	  | idle, and all members have the same log       |
- *	  |-------------- an envelope: rest ------------->| has the same log: sleeps
+ *	  |-------------- an envelope: rest ------------->| has applied that log: sleeps
  *	  | sleeps                                        |
  *	  :                                               :
  *	  | its node dies                                 | forgets its leader; another is elected
  *
- * Any other message wakes a member. If a member has missed that envelope, it stays awake and
- * receives no heartbeats. So it asks for votes after its election timeout. That wakes the others. A
- * learner can't campaign, so it sends a request that only wakes them.
+ * Any other message wakes a member, also a follower's read. Only a late response to a heartbeat
+ * does not. If a member has missed that envelope, it stays awake and receives no heartbeats. So it
+ * asks for votes after its election timeout. That wakes the others. A learner can't campaign, so it
+ * sends a request that only wakes them.
  *
  * Groups may have different members, and may change them. Each group asks its raft_rawnode who they
  * are. Every member on another node must be among the neighbours; messages to other nodes are
@@ -88,7 +89,8 @@ struct raft_multi_ops {
 	/* post sends the envelopes to a node, in one message. It takes over their contents. If
 	 * one of them is a MsgVote, it syncs first: the candidate's last entry may be of this round. */
 	void (*post)(struct raft_multi *m, raft_id to, struct raft_envelope *envelopes, size_t len);
-	/* before and after are called around a group's Ready. They may be NULL. */
+	/* before and after are called around a busy group's Ready, also if it has none. They may be
+	 * NULL. */
 	void (*before)(struct raft_group *g);
 	void (*after)(struct raft_group *g);
 	/* owes tells whether a client waits for an answer from this group. Then it stays awake. */
