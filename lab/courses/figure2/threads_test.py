@@ -232,6 +232,9 @@ class Bank(Program):
     def test_a_pause_a_stall_and_an_overlap(self):
         self.expect_caught(["step-down-in-two-parts", "waits-for-all-votes", "vote-in-two-parts"])
 
+    def test_an_acknowledgement_after_a_gap(self):
+        self.expect_caught(["only-role-after-gap"])
+
     def test_threads_that_poll(self):
         text = (FOLDER / "as_in_go.c").read_text(encoding="utf-8")
         self.expect_clean(text, "3A", "--seed", "2")

@@ -15,51 +15,76 @@
 #define MAX_POINTS 24 /* that are tried for each name */
 #define MAX_ENTRIES 8
 
-/* All entries of a sender have its term. NO_REQUEST answers the server's calls: it refuses them with
- * this term, or else grants two votes. */
+/* The terms of other servers. The server's own elections don't get from one to the next. */
+enum { EARLY = 10, LATE = 20 };
+
+/* All entries of a sender have its term. NO_REQUEST answers the server's calls: it acknowledges
+ * entries, or refuses the calls with this term, or else grants two votes. */
 struct input {
 	enum request_kind kind;
 	int sender, term;
 	int prev, last, commit;
+	int peers; /* so many, from server 2 on, acknowledge the entries up to `last` */
+};
+
+enum beginning {
+	IS_NEW,
+	IS_FOLLOWER,
+	IS_CANDIDATE,
+	IS_LEADER,
+	HAS_COMMITTED,
+	/* These two leaders wait for acknowledgements that commit nothing. Otherwise no later
+	 * leader could replace their entries. */
+	HAS_OLD_ENTRIES, /* of an earlier term, as in figure 8 */
+	HAS_NEW_ENTRIES, /* of its own term. After the second event, it is elected again */
 };
 
 /* clang-format off */
-#define ASK(sender, term) {VOTE, sender, term, 0, 0, 0}
-#define SEND(term, prev, last, commit) {APPEND, 2 + (term) / 10, term, prev, last, commit}
-#define SNAPSHOT(last) {INSTALL, 3, 10, 0, last, 0}
-#define ANSWERS(higher_term) {NO_REQUEST, .term = (higher_term)}
-#define VOTES ANSWERS(0)
+#define LEADER_OF(term) ((term) == EARLY ? 3 : 4)
+#define ASK(in_term, ...) {VOTE, .term = (in_term), __VA_ARGS__}
+#define SEND(in_term, ...) {APPEND, LEADER_OF(in_term), .term = (in_term), __VA_ARGS__}
+#define SNAPSHOT(...) {INSTALL, LEADER_OF(EARLY), .term = EARLY, __VA_ARGS__}
+#define REFUSALS(higher_term) {NO_REQUEST, .term = (higher_term)}
+#define ACKS(...) {NO_REQUEST, __VA_ARGS__}
+#define VOTES {.kind = NO_REQUEST}
 #define CUT {COMPACT, .last = 1}
 #define COMMAND {.kind = START}
 
 /* CUT never meets SNAPSHOT. By figure2.h, raft_snapshot() need not expect an outdated index. */
 static const struct scenario {
 	enum overlaps group;
-	enum { IS_NEW, IS_FOLLOWER, IS_CANDIDATE, IS_LEADER, HAS_COMMITTED } begins;
+	enum beginning begins;
 	struct input first, second;
 } scenarios[] = {
-	{OVERLAP_VOTES, IS_CANDIDATE, ASK(2, 10), ASK(3, 10)},
-	{OVERLAP_VOTES, IS_CANDIDATE, ASK(2, 10), ASK(3, 20)},
-	{OVERLAP_ENTRIES, IS_CANDIDATE, ASK(2, 20), SEND(10, 0, 2, 0)},
-	{OVERLAP_ENTRIES, IS_CANDIDATE, SEND(10, 0, 2, 0), ASK(3, 20)},
-	{OVERLAP_ENTRIES, IS_NEW, SEND(10, 0, 3, 0), SEND(20, 0, 2, 0)},
-	{OVERLAP_ENTRIES, IS_NEW, SEND(10, 0, 3, 3), SEND(10, 0, 3, 3)},
-	{OVERLAP_ENTRIES, IS_NEW, SEND(10, 0, 1, 1), SEND(10, 0, 3, 3)},
-	{OVERLAP_COMMANDS, IS_LEADER, COMMAND, SEND(10, 0, 2, 0)},
+	{OVERLAP_VOTES, IS_CANDIDATE, ASK(EARLY, .sender = 2), ASK(EARLY, .sender = 3)},
+	{OVERLAP_VOTES, IS_CANDIDATE, ASK(EARLY, .sender = 2), ASK(LATE, .sender = 3)},
+	{OVERLAP_ENTRIES, IS_CANDIDATE, ASK(LATE, .sender = 2), SEND(EARLY, .last = 2)},
+	{OVERLAP_ENTRIES, IS_CANDIDATE, SEND(EARLY, .last = 2), ASK(LATE, .sender = 3)},
+	{OVERLAP_ENTRIES, IS_NEW, SEND(EARLY, .last = 3), SEND(LATE, .last = 2)},
+	{OVERLAP_ENTRIES, IS_NEW, SEND(EARLY, .last = 3, .commit = 3),
+		SEND(EARLY, .last = 3, .commit = 3)},
+	{OVERLAP_ENTRIES, IS_NEW, SEND(EARLY, .last = 1, .commit = 1),
+		SEND(EARLY, .last = 3, .commit = 3)},
+	{OVERLAP_COMMANDS, IS_LEADER, COMMAND, SEND(EARLY, .last = 2)},
 	{OVERLAP_COMMANDS, IS_LEADER, COMMAND, COMMAND},
-	{OVERLAP_COMMANDS, IS_LEADER, SEND(10, 0, 2, 0), COMMAND},
-	{OVERLAP_ANSWERS, IS_CANDIDATE, VOTES, SEND(10, 0, 2, 0)},
-	{OVERLAP_ANSWERS, IS_CANDIDATE, ANSWERS(10), ASK(3, 20)},
-	{OVERLAP_ANSWERS, IS_LEADER, ANSWERS(10), SEND(20, 0, 2, 0)},
-	{OVERLAP_SAVES, IS_CANDIDATE, ASK(2, 10), ASK(3, 20)},
-	{OVERLAP_SAVES, IS_NEW, SEND(10, 0, 1, 0), SEND(10, 0, 3, 0)},
-	{OVERLAP_SAVES, IS_LEADER, COMMAND, SEND(10, 0, 2, 0)},
-	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SEND(10, 3, 4, 4), SNAPSHOT(6)},
-	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SEND(10, 3, 4, 4), CUT},
-	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SNAPSHOT(6), SNAPSHOT(8)},
-	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SNAPSHOT(6), SEND(10, 6, 8, 8)},
-	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SNAPSHOT(6), SEND(10, 3, 8, 8)},
-	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, CUT, SEND(10, 3, 8, 1)},
+	{OVERLAP_COMMANDS, IS_LEADER, SEND(EARLY, .last = 2), COMMAND},
+	{OVERLAP_ANSWERS, IS_CANDIDATE, VOTES, SEND(EARLY, .last = 2)},
+	{OVERLAP_ANSWERS, IS_CANDIDATE, REFUSALS(EARLY), ASK(LATE, .sender = 3)},
+	{OVERLAP_ANSWERS, IS_LEADER, REFUSALS(EARLY), SEND(LATE, .last = 2)},
+	{OVERLAP_ANSWERS, HAS_OLD_ENTRIES, ACKS(.peers = 2, .last = 3), SEND(LATE, .last = 3)},
+	{OVERLAP_ANSWERS, HAS_NEW_ENTRIES, ACKS(.peers = 1, .last = 2), SEND(LATE, .last = 1)},
+	{OVERLAP_SAVES, IS_CANDIDATE, ASK(EARLY, .sender = 2), ASK(LATE, .sender = 3)},
+	{OVERLAP_SAVES, IS_NEW, SEND(EARLY, .last = 1), SEND(EARLY, .last = 3)},
+	{OVERLAP_SAVES, IS_LEADER, COMMAND, SEND(EARLY, .last = 2)},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SEND(EARLY, .prev = 3, .last = 4, .commit = 4),
+		SNAPSHOT(.last = 6)},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SEND(EARLY, .prev = 3, .last = 4, .commit = 4), CUT},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SNAPSHOT(.last = 6), SNAPSHOT(.last = 8)},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SNAPSHOT(.last = 6),
+		SEND(EARLY, .prev = 6, .last = 8, .commit = 8)},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, SNAPSHOT(.last = 6),
+		SEND(EARLY, .prev = 3, .last = 8, .commit = 8)},
+	{OVERLAP_SNAPSHOTS, IS_FOLLOWER, CUT, SEND(EARLY, .prev = 3, .last = 8, .commit = 1)},
 	{OVERLAP_SNAPSHOTS, HAS_COMMITTED, COMMAND, CUT},
 };
 /* clang-format on */
@@ -89,7 +114,7 @@ static struct trial {
 	unsigned long resumed_step;
 	int won_term, earlier_commands;
 	int snapshot_index; /* on the disk, at the end of the pause */
-	char first[100], second[100];
+	char first[100], second[300];
 	char problem[VERDICT_TEXT_BYTES];
 } trial;
 
@@ -114,6 +139,44 @@ static void answer_calls(int higher_term)
 		}
 		call_answer(c->number, &c->reply, sizeof(c->reply));
 	}
+}
+
+static int last_index_of(const struct call *c)
+{
+	return c->args.append_entries.prev_log_index + c->args.append_entries.n_entries;
+}
+
+/* Returns: the newest call that brings a peer's log up to this index, or NULL. */
+static const struct call *call_up_to(int peer, int last)
+{
+	for (const struct call *c = cluster->held; c; c = c->older)
+		if (c->kind == APPEND_ENTRIES && c->to->id == peer && last_index_of(c) == last)
+			return c;
+	return NULL;
+}
+
+/* The peer is in the last term that the server has won, so it refuses an older call. */
+static void acknowledge(const struct call *c)
+{
+	struct append_entries_reply reply = {
+		.term = trial.won_term, .success = c->args.any.term == trial.won_term};
+
+	call_answer(c->number, &reply, sizeof(reply));
+}
+
+/* A peer answers all calls that have no entry after this index. */
+static void acknowledge_all(int peer, int last)
+{
+	for (const struct call *c = cluster->held; c; c = c->older)
+		if (c->kind == APPEND_ENTRIES && c->to->id == peer && last_index_of(c) <= last)
+			acknowledge(c);
+}
+
+/* Requires: await_entries(acks) was true. */
+static void give_acks(struct input acks)
+{
+	for (int peer = 2; peer < 2 + acks.peers; peer++)
+		acknowledge(call_up_to(peer, acks.last));
 }
 
 static void begin(struct action *a, struct input e)
@@ -144,7 +207,9 @@ static void begin(struct action *a, struct input e)
 	default:
 		break;
 	}
-	if (e.kind == NO_REQUEST)
+	if (e.peers > 0)
+		give_acks(e);
+	else if (e.kind == NO_REQUEST)
 		answer_calls(e.term);
 	else
 		a->thread = request_begin(&a->io);
@@ -183,6 +248,15 @@ static void describe(char *text, struct input e)
 		sprintf(text, "raft_snapshot(index %d)", e.last);
 	else if (e.kind == START)
 		sprintf(text, "raft_start()");
+	else if (e.peers == 1)
+		sprintf(text,
+			TEXT("server 2's acknowledgement of entry %d", "服务器 2 对条目 %d 的确认"),
+			e.last);
+	else if (e.peers > 1)
+		sprintf(text,
+			TEXT("acknowledgements of entry %d, which has an earlier term",
+				"对更早任期的条目 %d 的确认"),
+			e.last);
 	else if (e.term > 0)
 		sprintf(text, TEXT("answers with term %d", "任期为 %d 的应答"), e.term);
 	else
@@ -237,9 +311,29 @@ static bool commit_command(void)
 	return agreed_at(1);
 }
 
+/* Returns: whether the leader makes the calls that these acknowledgements answer. */
+static bool await_entries(struct input acks)
+{
+	for (int peer = 2; peer < 2 + acks.peers; peer++) {
+		for (int ms = 0; !call_up_to(peer, acks.last); ms += STEP_MS) {
+			if (ms == MAX_WAIT_MS)
+				return false;
+			acknowledge_all(peer, acks.last - 1);
+			pass(STEP_MS);
+		}
+	}
+	return true;
+}
+
+static bool has_acks(const struct scenario *s)
+{
+	return s->first.peers > 0 || s->second.peers > 0;
+}
+
 static bool prepare(const struct scenario *s)
 {
-	static const struct input log = SEND(10, 0, 3, 1);
+	static const struct input log = SEND(EARLY, .last = 3, .commit = 1);
+	struct input acks = s->first.peers > 0 ? s->first : s->second;
 
 	if (s->begins == IS_NEW)
 		return true;
@@ -247,6 +341,8 @@ static bool prepare(const struct scenario *s)
 		give(log);
 		return await_applied(log, log.commit);
 	}
+	if (s->begins == HAS_OLD_ENTRIES)
+		give((struct input)SEND(EARLY, .last = acks.last));
 	if (!await_calls(REQUEST_VOTE))
 		return false;
 	if (s->begins == IS_CANDIDATE)
@@ -254,6 +350,11 @@ static bool prepare(const struct scenario *s)
 	give((struct input)VOTES);
 	if (!await_calls(APPEND_ENTRIES))
 		return false;
+	if (s->begins == HAS_NEW_ENTRIES)
+		for (int index = 1; index <= acks.last; index++)
+			give((struct input)COMMAND);
+	if (has_acks(s))
+		return await_entries(acks);
 	return s->begins == IS_LEADER || commit_command();
 }
 
@@ -323,7 +424,7 @@ static void check_state(int answered_term)
 
 static void check_vote(const struct action *a, const struct action *other)
 {
-	struct input rival = ASK(a->event.sender == 2 ? 3 : 2, a->event.term);
+	struct input rival = ASK(a->event.term, .sender = a->event.sender == 2 ? 3 : 2);
 	bool has_voted_twice = is_granted(other) && other->event.term == rival.term;
 
 	if (!is_granted(a))
@@ -337,11 +438,30 @@ static void check_vote(const struct action *a, const struct action *other)
 			other->event.term, rival.term);
 }
 
+static void check_nothing_applied(void)
+{
+	if (ONE->service.last_applied > 0)
+		PROBLEM("the server applies entry %d, but no majority has acknowledged that entry in its term",
+			"服务器应用了条目 %d，但该条目在其任期内并未得到多数服务器的确认",
+			ONE->service.last_applied);
+}
+
+/* Server 3 alone is no majority. But its answers make a leader count again. */
+static void check_acks(bool leads_again)
+{
+	for (int ms = 0; ms < 2 * REACTION_MS; ms += STEP_MS) {
+		if (leads_again)
+			acknowledge_all(3, MAX_ENTRIES);
+		pass(STEP_MS);
+	}
+	check_nothing_applied();
+}
+
 /* The leader commits one more entry. */
 static void check_log(struct input accepted)
 {
 	int last = accepted.last;
-	struct input next = SEND(accepted.term, last, last + 1, last + 1);
+	struct input next = SEND(accepted.term, .prev = last, .last = last + 1, .commit = last + 1);
 	struct append_entries_reply reply = give(next).append_entries;
 
 	if (!reply.success && reply.term == next.term && accepted.kind == APPEND)
@@ -411,9 +531,26 @@ static void check_service(const struct action *second)
 			name, place_text(trial.paused_at));
 }
 
+/* The server wins another election, and gets a command. The paused thread may prevent the election,
+ * or block the command. Returns: whether the command has begun. */
+static bool lead_again(struct action *command)
+{
+	if (!await_calls(REQUEST_VOTE))
+		return false;
+	give((struct input)VOTES);
+	pass(REACTION_MS);
+	ADD(trial.second,
+		TEXT(", won term %d, and got a command, which only server 3 acknowledges",
+			"，赢得了任期 %d，并收到一条只有服务器 3 确认的命令"),
+		trial.won_term);
+	begin(command, (struct input)COMMAND);
+	return true;
+}
+
 static void overlap(const struct scenario *s)
 {
-	static struct action first, second;
+	static struct action first, second, command;
+	bool leads_again = false;
 
 	describe(trial.first, s->first);
 	this_node->on_switch = pause_at_target;
@@ -422,16 +559,26 @@ static void overlap(const struct scenario *s)
 		pass(STEP_MS);
 	this_node->on_switch = NULL;
 	trial.is_at_apply &= trial.is_paused;
+	if (has_acks(s))
+		check_nothing_applied();
+	if (trial.problem[0])
+		return; /* the second event would replace an applied entry */
 
 	describe(trial.second, s->second);
 	begin(&second, s->second);
 	pass(PAUSE_MS);
 	check_service(&second);
+	if (s->begins == HAS_NEW_ENTRIES && second.io.has_returned)
+		leads_again = lead_again(&command);
 	trial.snapshot_index = ONE->disk.state.last_included_index;
 	thread_wake_all(PAUSED, NULL);
 	pass(PAUSE_MS);
 	finish(&first);
 	finish(&second);
+	if (leads_again)
+		finish(&command);
+	if (has_acks(s))
+		check_acks(leads_again);
 	if (s->group == OVERLAP_SAVES) {
 		ADD(trial.second, TEXT(". Later it restarted", "。之后它重启了"));
 		running_leave();
