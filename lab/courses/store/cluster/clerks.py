@@ -3,7 +3,6 @@
 
 import asyncio
 import dataclasses
-import itertools
 from collections.abc import Callable
 from ctypes import byref, c_int, c_size_t, c_void_p
 from typing import Any
@@ -12,12 +11,13 @@ from lab.courses.figure2.cluster.events import Fault
 from lab.courses.figure2.cluster.node import TICK_SECONDS
 from lab.courses.figure2.cluster.transport import Call, Link, spawn
 
-from .data import Packed
+from .data import Packed, unique_pointers
 from .header import WRONG_LEADER, Reply, Request
 from .program import Program
 from .settings import GROUPS, Settings
 
-OWNER = c_void_p(1)  # the `struct client` of the shard clerk or the controller
+# The `struct client` of the shard clerk or the controller.
+OWNER = c_void_p(next(unique_pointers()))
 # A clerk may retry at once after WRONG_LEADER. During an election, that would take a whole core.
 # So these replies are delayed when the clerk has tried all servers.
 REFUSAL_DELAY_SECONDS = 0.02
@@ -54,7 +54,7 @@ class Clerks:
         # These get the names of servers: one that is silent and the next one, or one that replies.
         self.on_retry: Callable[[Request, str, str], None] = lambda *_: None
         self.on_reply: Callable[[Request, str, Reply], None] = lambda *_: None
-        self.clients = itertools.count(2)
+        self.clients = unique_pointers()
         self.by_group: dict[int, Clerk] = {}
         self.links: dict[str, Link] = {}
         program.attach_without_raft()

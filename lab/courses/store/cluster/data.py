@@ -11,7 +11,9 @@ A process never frees data, because store.h promises that the pointer stays vali
 
 import ctypes
 import hashlib
+import itertools
 import re
+import secrets
 import sys
 from collections.abc import Iterator
 
@@ -21,8 +23,17 @@ from .header import Bytes
 
 HASH_BYTES = 6
 TAG = b"\xda\x7a"
+POINTER_ALIGNMENT = 16  # as of malloc()
 
 Packed = tuple[bytes, list[bytes]]  # some bytes, and the data that they refer to
+
+
+def unique_pointers() -> Iterator[int]:
+    """Values for opaque pointers, such as `struct caller *`. The tests run in one process, where
+    such a pointer works as an id. So these begin at random, and differ from those of other servers
+    and of earlier starts."""
+    first = (1 + secrets.randbits(56)) * POINTER_ALIGNMENT
+    return itertools.count(first, POINTER_ALIGNMENT)
 
 
 def in_c(content: bytes) -> Bytes:

@@ -2,6 +2,7 @@
 # reads: server
 """The parts of the cluster, without processes or a compiler."""
 
+import itertools
 import os
 import re
 import struct
@@ -16,7 +17,7 @@ from lab.courses.figure2.cluster.testing import scratch
 
 from . import header
 from .config_server import ConfigServer
-from .data import TAG, DataTable
+from .data import TAG, DataTable, unique_pointers
 from .program import COURSE
 from .words import WARNINGS, WORDS
 
@@ -53,6 +54,13 @@ class Handles(unittest.TestCase):
         request = pointer(self.handle)
         receiver = self.received(request.hex().encode(), request)
         self.assertEqual(b"shard", receiver.content_of(self.handle))
+
+
+class Pointers(unittest.TestCase):
+    def test_two_servers_share_none_also_without_the_bits_of_alignment(self):
+        first = itertools.islice(unique_pointers(), 100)
+        second = itertools.islice(unique_pointers(), 100)
+        self.assertEqual(200, len({value >> 4 for value in [*first, *second]}))
 
 
 class GroupZero(unittest.TestCase):

@@ -4,7 +4,6 @@
 import collections
 import ctypes
 import dataclasses
-import itertools
 import os
 from collections.abc import Iterable, Iterator
 from ctypes import addressof, byref, c_bool, c_int, c_size_t, c_void_p, sizeof
@@ -17,7 +16,7 @@ from lab.courses.figure2.cluster.node import Node
 from lab.courses.figure2.cluster.snapshots import Chunk
 from lab.courses.figure2.cluster.transport import spawn
 
-from .data import Packed, from_c, in_c
+from .data import Packed, from_c, in_c, unique_pointers
 from .header import SNAPSHOT_PARTS, WRONG_LEADER, Bytes, Reply, Request
 from .program import Program, first_missing
 from .settings import GROUP_OF, GROUPS, Settings
@@ -85,7 +84,7 @@ class RsmNode(Node[Snapshot]):
         self.rsm_index = 0  # Invariant: rsm_index <= applied_index.
         # Each has the rsm's function, an index, and a command or a snapshot.
         self.deliveries: collections.deque[tuple[str, int, Packed]] = collections.deque()
-        self.numbers = itertools.count(1)
+        self.pointers = unique_pointers()
         self.callers: dict[int, Send] = {}
         self.commands: dict[int, Packed] = {}  # store.h promises that they stay valid
         self.restored: list[Bytes] = []  # in the tests, a machine can keep using these bytes
@@ -107,7 +106,7 @@ class RsmNode(Node[Snapshot]):
     # --- events for the rsm ----------------------------------------------------------------
 
     def submit(self, packed: Packed, send: Send) -> None:
-        caller = next(self.numbers)
+        caller = next(self.pointers)
         self.callers[caller] = send
         self.submitted = self.program.data.unpack(packed)
         self.program.call("rsm_submit", self.rsm, c_void_p(caller), in_c(self.submitted))
@@ -165,7 +164,7 @@ class RsmNode(Node[Snapshot]):
         self._reply(caller, bytes(Reply(error=WRONG_LEADER)))
 
     def _command_of(self, address: int) -> int:
-        handle = next(self.numbers)
+        handle = next(self.pointers)
         self.commands[handle] = self.program.data.pack(from_c(address), self.submitted)
         return handle
 
