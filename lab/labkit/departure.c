@@ -243,6 +243,36 @@ static void say_bytes(struct lab_text *t, const struct lab_outcome *o, const str
 	lab_text_either(t, ", but an entry has another payload or type", "，但某个日志条目的内容或类型不同");
 }
 
+/* Returns a message of o if other has none of that type for that receiver, or else NULL. */
+static const struct lab_seen_message *only_in(
+	const struct lab_outcome *o, const struct lab_outcome *other)
+{
+	for (const struct lab_seen_message *m = o->msgs; m < o->msgs + o->nmsgs; m++) {
+		bool is_in_both = false;
+
+		for (uint64_t i = 0; i < other->nmsgs; i++)
+			is_in_both |= other->msgs[i].type == m->type && other->msgs[i].to == m->to;
+		if (!is_in_both)
+			return m;
+	}
+	return NULL;
+}
+
+/* Adds the state in which the reference holds a message back. If an earlier event has left the
+ * student's node in another state, it adds both. */
+static void say_flow(struct lab_departure *d, const struct lab_outcome *reference,
+	const struct lab_outcome *yours)
+{
+	const struct lab_seen_message *unexpected = only_in(yours, reference);
+	const struct lab_seen_message *m = unexpected ? unexpected : only_in(reference, yours);
+	bool differ = m && lab_flows_differ(&reference->flow, &yours->flow, m);
+
+	if (unexpected || differ)
+		lab_text_flow(&d->reference, &reference->flow, &yours->flow, m);
+	if (differ)
+		lab_text_flow(&d->yours, &yours->flow, &reference->flow, m);
+}
+
 static void depart(struct lab_departure *d, const struct lab_outcome *reference,
 	const struct lab_outcome *yours, void (*event)(struct lab_text *text))
 {
@@ -256,6 +286,7 @@ static void depart(struct lab_departure *d, const struct lab_outcome *reference,
 	}
 	if (strcmp(d->reference.s, d->yours.s) == 0)
 		say_bytes(&d->yours, yours, reference);
+	say_flow(d, reference, yours);
 }
 
 /* The event itself differs from the record. Something that is not recorded has made the test take

@@ -37,6 +37,7 @@
  *     random_runs.h    tests that consist of several random runs
  *     random_states.h  random states and events of one node
  *     departure.h      the comparison with the record
+ *     flow.h           the state that explains a missing or unexpected message
  *     line_trace.h     the values after each of the student's statements
  *     mask.h           the choice of the text that runs in each blank
  *     sandbox.h        the limits on a test's process

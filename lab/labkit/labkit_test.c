@@ -199,6 +199,37 @@ TEST(labkit_counts_equal_messages)
 		"yours: node 3 sends MsgVoteResp 3->2 term 4 yes twice");
 }
 
+static void naughty_transfer(void)
+{
+	struct raft *r = lab_node(1, 3, 4, NULL, 0);
+
+	lab_be_leader(r);
+	r->lead_transferee = wrong() ? RAFT_NONE : 2;
+	lab_propose(r, 1);
+}
+
+static void naughty_pause(void)
+{
+	struct raft *r = lab_node(1, 3, 4, NULL, 0);
+	struct raft_message m = {.type = MSG_APP, .to = 2};
+	struct raft_entry far = {.index = 5000000001, .term = 5000000000};
+
+	lab_be_leader(r);
+	tracker_get(&r->trk, 2)->msg_app_flow_paused = true;
+	raft_entries_push(&m.entries, &far);
+	LAB_DO(r, "raft_send", wrong() ? raft_send(r, &m) : raft_message_free(&m));
+}
+
+TEST(labkit_tells_the_state_in_which_nothing_is_sent)
+{
+	judge(naughty_transfer);
+	EXPECT(strstr(report_notes, "a transfer to node 2 was running)\\nyours: "));
+	EXPECT(strstr(report_notes, "(before this event: no transfer was running)"));
+	judge(naughty_pause);
+	EXPECT(strstr(report_notes, "sends nothing (before this event: node 2 was paused"));
+	EXPECT(strstr(report_notes, "[5000000000/5000000001]"));
+}
+
 static void naughty_count_in_chinese(void)
 {
 	setenv("RAFTLAB_LANG", "zh", 1);

@@ -24,6 +24,7 @@ struct members_run {
 	int lose, change; /* how often, out of 1000, a message is lost, members change, */
 	int busy;         /* and a node leaves its work for later, as with a slow disk */
 	raft_id deaf;     /* this node gets no entries, snapshots or heartbeats */
+	bool is_far;      /* ids, terms and indexes do not fit into 32 bits */
 };
 
 /* --- nodes ------------------------------------------------------------------------------ */
@@ -196,16 +197,11 @@ static void members_round(struct members_run *run)
 	lab_net_carry(net, members_arrives);
 }
 
-/* members_begin draws the settings of a whole run. */
-static void members_begin(struct members_run *run, uint64_t seed)
+/* members_draw draws the settings of a whole run. It uses only the net's rng. */
+static void members_draw(struct members_run *run)
 {
-	struct lab_net_options o = {
-		.n = MEMBERS_NODES, .seed = seed, .quiet = true, .members_change = true};
 	struct lab_net *net = &run->net;
-	uint64_t begin = 1;
 
-	lab_net_init(net, o);
-	run->reads = 0;
 	run->lose = lab_chance(&net->rng, 500) ? lab_draw(&net->rng, 150) : 0;
 	run->change = 30 + lab_draw(&net->rng, 70);
 	run->busy = lab_chance(&net->rng, 500) ? lab_draw(&net->rng, 600) : 0;
@@ -216,33 +212,61 @@ static void members_begin(struct members_run *run, uint64_t seed)
 	net->config.max_size_per_msg = lab_chance(&net->rng, 300) ? 0 : RAFT_NO_LIMIT;
 	net->config.max_inflight_msgs = lab_chance(&net->rng, 300) ? 2 : 256;
 	net->config.max_uncommitted_entries_size = lab_chance(&net->rng, 300) ? 4 : 0;
-	if (lab_chance(&net->rng, 400)) {
-		net->o.before = 1ULL << 63;
-		begin = MEMBERS_FAR;
-	}
-	run->deaf = lab_chance(&net->rng, 400) ? lab_net_any(net) : RAFT_NONE;
-	members_found(net, 1 + (raft_id)lab_draw(&net->rng, 4), begin);
+	run->is_far = lab_chance(&net->rng, 400);
 }
 
-void lab_members_runs(const char *file, int line, uint64_t first, uint64_t last)
+static bool members_is_far(uint64_t seed)
 {
 	static struct members_run run;
 
-	for (uint64_t seed = first; seed <= last; seed++) {
-		lab_about(SAY(
-			"Random run %llu of a cluster whose members change. The reference ran first, then your code. "
-			"Your nodes behave differently from the event shown below on.",
-			"成员不断变更的集群的第 %llu 次随机运行。先运行参考实现，再运行你的代码。从下面的事"
-			"件起，你的节点的行为与参考实现不同。",
-			(unsigned long long)seed));
-		members_begin(&run, seed);
-		for (int round = 0; round < MEMBERS_ROUNDS; round++) {
-			members_round(&run);
-			if (lab_departure_of_behaviour())
-				lab_no_departure(file, line, NULL);
-			if (run.net.sent[MSG_APP] > MEMBERS_APPENDS)
-				break;
-		}
-		lab_net_end(&run.net);
+	run.net.rng.state = seed;
+	members_draw(&run);
+	return run.is_far;
+}
+
+static void members_begin(struct members_run *run, uint64_t seed)
+{
+	struct lab_net_options o = {
+		.n = MEMBERS_NODES, .seed = seed, .quiet = true, .members_change = true};
+	struct lab_net *net = &run->net;
+
+	lab_net_init(net, o);
+	members_draw(run);
+	run->reads = 0;
+	if (run->is_far)
+		net->o.before = 1ULL << 63;
+	run->deaf = lab_chance(&net->rng, 400) ? lab_net_any(net) : RAFT_NONE;
+	members_found(net, 1 + (raft_id)lab_draw(&net->rng, 4), run->is_far ? MEMBERS_FAR : 1);
+}
+
+static void members_play(const char *file, int line, uint64_t seed)
+{
+	static struct members_run run;
+
+	lab_about(SAY(
+		"Random run %llu of a cluster whose members change. The reference ran first, then your code. "
+		"Your nodes behave differently from the event shown below on.",
+		"成员不断变更的集群的第 %llu 次随机运行。先运行参考实现，再运行你的代码。从下面的事"
+		"件起，你的节点的行为与参考实现不同。",
+		(unsigned long long)seed));
+	members_begin(&run, seed);
+	for (int round = 0; round < MEMBERS_ROUNDS; round++) {
+		members_round(&run);
+		if (lab_departure_of_behaviour())
+			lab_no_departure(file, line, NULL);
+		if (run.net.sent[MSG_APP] > MEMBERS_APPENDS)
+			break;
 	}
+	lab_net_end(&run.net);
+}
+
+/* Runs with small numbers come first, because their failures are easier to read. */
+void lab_members_runs(const char *file, int line, uint64_t first, uint64_t last)
+{
+	for (uint64_t seed = first; seed <= last; seed++)
+		if (!members_is_far(seed))
+			members_play(file, line, seed);
+	for (uint64_t seed = first; seed <= last; seed++)
+		if (members_is_far(seed))
+			members_play(file, line, seed);
 }

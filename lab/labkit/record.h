@@ -7,12 +7,14 @@
 #ifndef LAB_RECORD_H
 #define LAB_RECORD_H
 
+#include "lab/labkit/flow.h"
 #include "lab/labkit/seen.h"
 
 /* The outcome of one event. */
 struct lab_outcome {
 	uint64_t event; /* a hash that identifies the event */
 	struct lab_seen node;
+	struct lab_flow flow; /* before the event */
 	uint64_t nmsgs;
 	/* New in the outbox, in order of receivers. */
 	struct lab_seen_message msgs[];

@@ -30,7 +30,7 @@ static uint64_t seen_hash_entries(const struct raft_entry *e, size_t n)
 
 static struct lab_seen_entry seen_entry(const struct raft_entry *e)
 {
-	return (struct lab_seen_entry){(uint32_t)e->index, (uint32_t)e->term};
+	return (struct lab_seen_entry){e->index, e->term};
 }
 
 void lab_arrange_messages(struct raft_message *ms, size_t n)
@@ -155,7 +155,7 @@ void lab_text_tick(struct lab_text *t, const struct lab_seen *s)
 static void seen_text_entries(struct lab_text *t, const struct lab_seen_entry *e, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		lab_text_add(t, "%s%u/%u", i ? " " : "", e[i].term, e[i].index);
+		lab_text_add(t, "%s%llu/%llu", i ? " " : "", e[i].term, e[i].index);
 }
 
 static void seen_text_append(struct lab_text *t, const struct lab_seen_message *m)

@@ -13,9 +13,9 @@
 
 #define LAB_SEEN_ENTRIES 6 /* the last ones of a log, the first ones of a message */
 
-/* The low 32 bits of each number. A hash covers the high bits. */
 struct lab_seen_entry {
-	uint32_t index, term;
+	raft_index index;
+	raft_term term;
 };
 
 struct lab_seen_message {

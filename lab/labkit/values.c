@@ -23,7 +23,7 @@ static void add_entries(struct lab_text *t, const struct lab_seen_entry *e, uint
 {
 	lab_text_add(t, "[");
 	for (uint64_t i = 0; i < len && i < LAB_SEEN_ENTRIES; i++)
-		lab_text_add(t, "%s[%u,%u]", i ? "," : "", e[i].term, e[i].index);
+		lab_text_add(t, "%s[%llu,%llu]", i ? "," : "", e[i].term, e[i].index);
 	lab_text_add(t, "]");
 }
 

@@ -26,7 +26,7 @@ sources.harm := lab/cluster/% lab/judge/harm.c lab/judge/unchecked.c lab/sim/sea
 	-lab/timeline/page.c
 
 sources.libsim := $(sources.cluster) $(sources.labkit-core) lab/labkit/record.c \
-	lab/labkit/departure.c lab/process/% lab/sim/% lab/timeline/%
+	lab/labkit/departure.c lab/labkit/flow.c lab/process/% lab/sim/% lab/timeline/%
 
 # The playground, and the parts of the simulator that need no operating system. In WebAssembly,
 # exports.c replaces escape.c.
