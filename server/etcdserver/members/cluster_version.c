@@ -106,10 +106,14 @@ void cluster_version_propose(struct peers *p, struct raft_rawnode *node, uint64_
 	assert(this_thread == THREAD_RAFT);
 	if (!etcdserver_leads(p->server) || now < p->version.next_ns)
 		return;
-	p->version.next_ns = now + SECOND_NS;
 	membership_downgrade(p->members, target);
 	unsigned has = current_number(p->members), due = number_due(p, target);
-	if (!due || (*target ? due == has : due <= has))
+	if (!due) { /* hurry: no etcd can join a cluster without a version */
+		request_poll(p);
+		return;
+	}
+	p->version.next_ns = now + SECOND_NS;
+	if (*target ? due == has : due <= has)
 		return;
 	snprintf(version, sizeof version, "%u.%u.0", due / 1000 % 1000, due % 1000);
 	uint64_t id = etcdserver_next_id(p->server);

@@ -125,6 +125,12 @@ def test_the_version_stays_low_for_a_member_that_was_just_added():
 
 
 @simulated.test
+def test_a_new_leader_sets_the_version_before_it_accepts_clients():
+    leader = members()[0]
+    assert '"etcdcluster":"3.6.0"' in leader.http("/version")[1]
+
+
+@simulated.test
 def test_a_name_reaches_the_log_as_utf_8():
     (server,) = members(names="a")
     server.flags.append(os.fsdecode(b"--name=caf\xe9"))
