@@ -17,6 +17,7 @@
 #include "server/wal/wal_internal.h"
 
 enum { RETRY_US = 100000 };
+#define IN_LAST_SEGMENT (UINT64_MAX - 1)
 
 /* backend_open excludes a server by any path. A server up to 1.6.0 knows only these locks: of its
  * data directory, and of its WAL. A running server drops the WAL's lock for a moment at each cut, so
@@ -31,7 +32,7 @@ static bool exclude_servers(int dir_fd, const struct data_paths *p, struct wal_s
 		return true;
 	if (backend_in_use(p->db))
 		return false;
-	if (wal_segments_find(p->wal, UINT64_MAX, true, wal, &fault) != WAL_ERR_LOCKED)
+	if (wal_segments_find(p->wal, IN_LAST_SEGMENT, true, wal, &fault) != WAL_ERR_LOCKED)
 		return true;
 	wal_segments_drop(wal, wal->n);
 	return false;

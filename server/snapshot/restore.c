@@ -215,8 +215,11 @@ static char *check_dirs(const struct offline_restore *r);
 /* Takes the lock that a server holds, and checks again: one may have started there meanwhile. */
 static char *lock_data_dir(const struct offline_restore *r, int *fd)
 {
-	char *error = make_dirs(r->data_dir);
+	const struct offline_restore data_only = {.data_dir = r->data_dir};
+	char *error = check_dirs(r);
 
+	if (!error)
+		error = make_dirs(r->data_dir); /* it may be inside --wal-dir */
 	if (error)
 		return error;
 	*fd = TEMP_FAILURE_RETRY(open(r->data_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -224,7 +227,7 @@ static char *lock_data_dir(const struct offline_restore *r, int *fd)
 		return offline_os_error("open", r->data_dir);
 	if (TEMP_FAILURE_RETRY(flock(*fd, LOCK_EX | LOCK_NB)) != 0 && errno == EWOULDBLOCK)
 		return xasprintf("data-dir \"%s\" is in use by another process", r->data_dir);
-	return check_dirs(r);
+	return check_dirs(&data_only);
 }
 
 static char *make_data_dir(
