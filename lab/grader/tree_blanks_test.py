@@ -2,6 +2,7 @@
 # reads: server
 """Tests what `make cluster` and the server learn about the blanks of their tree."""
 
+import hashlib
 import tempfile
 import unittest
 from pathlib import Path
@@ -37,6 +38,17 @@ class Tree(unittest.TestCase):
         self.assertIn("blanks_student = false;", tree_blanks.as_c())
         self.write("lab/HANDOUT", "")
         self.assertIn("blanks_student = true;", tree_blanks.as_c())
+
+    def test_only_a_students_server_knows_its_file(self):
+        path = self.write("raft/raft.c", SOLVED.graft({"e3": ""}))
+        digest = ", ".join(map(str, hashlib.sha256(path.read_bytes()).digest()))
+        text = tree_blanks.as_c()
+        self.assertIn('{"raft/raft.c", {' + digest, text)
+        self.assertIn('blanks_empty_ids[] = "e3";', text)
+        self.assertIn('{"win", " (e6)"}', text)
+        self.assertNotIn("(e3)", text)
+        self.write("raft/raft.c", SOLVED.text)
+        self.assertNotIn("raft/raft.c", tree_blanks.as_c())
 
     def test_the_table_says_which_steps_handle_a_message(self):
         self.write("raft/raft.c", "")

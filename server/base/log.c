@@ -13,6 +13,7 @@
 enum { OUTPUTS_MAX = 8 };
 
 _Atomic enum log_level log_threshold = LOG_INFO;
+bool (*log_omits)(enum log_level level, const struct log_field *fields);
 static struct log_output *outputs[OUTPUTS_MAX];
 static int outputs_len; /* 0: stderr */
 
@@ -46,6 +47,8 @@ void log_emit(enum log_level level, const char *file, int line, const char *msg,
 	struct strbuf text = {0};
 	int saved_errno = errno;
 
+	if (log_omits && log_omits(level, fields))
+		return;
 	log_line_make(&text, caller, level, file, line, msg, fields);
 	for (int i = 0; i < outputs_len; i++)
 		log_output_put(outputs[i], level, caller, text.data, text.len);

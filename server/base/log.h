@@ -64,6 +64,9 @@ bool log_level_parse(const char *s, enum log_level *level);
 
 extern _Atomic enum log_level log_threshold;
 
+/* If log_omits is set and returns true, a line is dropped. Set it before other threads log. */
+extern bool (*log_omits)(enum log_level level, const struct log_field *fields);
+
 /* log_emit writes one line; use the macros instead. A field without a key ends `fields`. If line is
  * 0, no line number is shown. */
 void log_emit(enum log_level level, const char *file, int line, const char *msg,

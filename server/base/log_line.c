@@ -103,8 +103,7 @@ static int control_code(const unsigned char *c, size_t n)
 	return -1;
 }
 
-/* Writes text for a terminal, with JSON's escapes for control characters and invalid UTF-8. */
-static void put_printable(struct strbuf *t, const char *s, size_t len)
+void log_line_printable(struct strbuf *t, const char *s, size_t len)
 {
 	for (size_t i = 0; i < len;) {
 		size_t n = json_utf8_len(s + i, len - i);
@@ -127,7 +126,7 @@ static void put_string(struct strbuf *t, const char *s, size_t len)
 	}
 	struct strbuf quoted = {0};
 	json_text_string(&quoted, s, len);
-	put_printable(t, quoted.data, quoted.len);
+	log_line_printable(t, quoted.data, quoted.len);
 	strbuf_free(&quoted);
 }
 
@@ -196,7 +195,7 @@ void log_line_make(struct strbuf *t, char caller[LOG_CALLER_MAX], enum log_level
 	for (size_t len = strlen(msg);; len /= 2) {
 		t->len = head;
 		if (log_format == LOG_CONSOLE)
-			put_printable(t, msg, len);
+			log_line_printable(t, msg, len);
 		else
 			put_string(t, msg, len);
 		if (t->len - start <= CONTENT_MAX_BYTES)

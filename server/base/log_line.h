@@ -21,4 +21,8 @@ extern enum log_format log_format;
 void log_line_make(struct strbuf *text, char caller[LOG_CALLER_MAX], enum log_level level,
 	const char *file, int line, const char *msg, const struct log_field *fields);
 
+/* log_line_printable appends text for a terminal, with JSON's escapes for control characters and
+ * invalid UTF-8. */
+void log_line_printable(struct strbuf *t, const char *s, size_t len);
+
 #endif

@@ -306,8 +306,18 @@ static bool check_logging(struct config *c)
 	return true;
 }
 
+static bool is_log_chosen(const struct config *c, const bool *set)
+{
+	if (is_set(set, "log-format") && strcmp(c->log_format, "console") != 0)
+		return true;
+	return c->debug || is_set(set, "log-level") || is_set(set, "log-outputs") ||
+	       is_set(set, "log-output");
+}
+
 bool config_check(struct config *c, const bool *set)
 {
+	c->log_is_chosen = is_log_chosen(c, set);
+	c->request_warning_is_chosen = is_set(set, "warning-unary-request-duration");
 	config_warn_deprecated(c, set);
 	if (!config_check_names(c, set) || !config_check_gates(c, set) || !check_logging(c))
 		return false;

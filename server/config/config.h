@@ -125,6 +125,8 @@ struct config {
 
 	/* Set by config_parse. */
 	bool help, version;
+	bool log_is_chosen; /* the user has asked for a level, for outputs, or for JSON */
+	bool request_warning_is_chosen; /* the same for --warning-unary-request-duration */
 	bool asks_dns; /* look up the members: discovery_srv is set, and there is no WAL yet */
 	/* ETCD_... variables that name no flag, as in the environment; ends in NULL. */
 	char **unknown_env;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "server/base/util.h"
+#include "server/etcdserver/student/terminal.h"
 
 static pthread_once_t once = PTHREAD_ONCE_INIT;
 static char *hint;
@@ -18,6 +19,8 @@ static void make_hint(void)
 
 const char *blanks_hint(const char *otherwise)
 {
+	if (terminal_is_on)
+		return "./raftLab_test.sh checks your code";
 	if (!blanks_empty[0])
 		return otherwise;
 	pthread_once(&once, make_hint);
@@ -27,6 +30,14 @@ const char *blanks_hint(const char *otherwise)
 bool blanks_of_student(void)
 {
 	return blanks_student;
+}
+
+const char *blanks_label(const char *effect)
+{
+	for (const struct blanks_effect *e = blanks_effects; e->effect; e++)
+		if (strcmp(e->effect, effect) == 0)
+			return e->label;
+	return "";
 }
 
 const char *blanks_that_handle(const char *message)

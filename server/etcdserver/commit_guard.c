@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/commit_guard.h"
 
+#include "server/base/language.h"
 #include "server/base/log.h"
 #include "server/base/util.h"
 #include "server/etcdserver/blanks.h"
+#include "server/etcdserver/student/terminal.h"
 
 void commit_guard_check(
 	struct commit_guard *g, const struct raft_rawnode *node, enum raft_message_type cause)
@@ -13,6 +15,15 @@ void commit_guard_check(
 	if (commit >= g->commit) {
 		g->commit = commit;
 		return;
+	}
+	if (terminal_is_on) {
+		terminal_print(
+			TRANSLATED(
+				"The node stops: its commit index fell from %llu to %llu while it handled %s.\n",
+				"节点停止了：提交索引从 %llu 降到了 %llu，当时它在处理 %s。\n"),
+			g->commit, commit, raft_message_type_name(cause));
+		terminal_advise();
+		log_exit();
 	}
 	char *hint = xasprintf("look at %s in raft/raft.c; ./raftLab_test.sh tells more",
 		blanks_that_handle(raft_message_type_name(cause)));

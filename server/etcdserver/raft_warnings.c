@@ -8,6 +8,8 @@
 #include "server/base/log.h"
 #include "server/etcdserver/blanks.h"
 #include "server/etcdserver/internal.h"
+#include "server/etcdserver/student/progress.h"
+#include "server/etcdserver/student/terminal.h"
 
 /* The wording is that of etcd's raft. Here, that part of raft belongs to the server. */
 void raft_warnings_leader(struct raft_thread *t, raft_id before, raft_id leader)
@@ -88,7 +90,10 @@ static void check_database(struct raft_thread *t, uint64_t now)
 
 void raft_warnings_tick(struct raft_thread *t, uint64_t now)
 {
-	check_leader(t, now);
+	if (terminal_is_on)
+		student_tick(t->server);
+	else
+		check_leader(t, now);
 	check_database(t, now);
 }
 
@@ -96,6 +101,10 @@ void raft_warnings_timeout(struct raft_thread *t, uint64_t now)
 {
 	struct etcdserver_status st;
 
+	if (terminal_is_on) {
+		student_timed_out();
+		return;
+	}
 	if (now < t->warnings.timeout_ns)
 		return;
 	t->warnings.timeout_ns = now + t->tick_ns;
@@ -154,7 +163,8 @@ static void put_line(struct raft_logger *logger, enum raft_log_level level, cons
 	if (level == RAFT_LOG_PANIC) {
 		if (strstr(msg, LOST) && !blanks_of_student())
 			end_without_entries(t->server, msg);
-		hint = LOG_STR("hint", blanks_hint("an invariant of raft is broken"));
+		if (!terminal_is_on) /* there, the report of the crash has the advice */
+			hint = LOG_STR("hint", blanks_hint("an invariant of raft is broken"));
 	}
 	log_emit(levels[level], "raft", 0, msg, (const struct log_field[]){hint, {0}});
 }

@@ -5,6 +5,8 @@
 
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/raft_thread.h"
+#include "server/etcdserver/student/progress.h"
+#include "server/etcdserver/student/terminal.h"
 #include "server/etcdserver/thread_role.h"
 #include "server/metrics/metrics.h"
 
@@ -83,6 +85,8 @@ void reads_expire(struct reads *r, uint64_t now, uint64_t *next_ns)
 	unsigned late = rpc_calls_expire(&r->confirming, now, next_ns) +
 			rpc_calls_expire(&r->next, now, next_ns);
 
+	if (late && terminal_is_on)
+		student_timed_out();
 	while (late--)
 		metrics_inc(METRICS_SLOW_READ_INDEX); /* etcd counts them there */
 }

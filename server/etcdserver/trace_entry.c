@@ -83,18 +83,26 @@ static const char *word_for(uint64_t field)
 	}
 }
 
-static void put_request(struct strbuf *t, const struct raft_entry *e)
+/* Returns: false if the request has no header, so it is the cluster's own. */
+static bool find_request(const struct raft_entry *e, struct pb_field *request)
 {
 	struct pb_reader r = pb_read_from(e->data, e->len);
-	struct pb_field f, request = {0};
+	struct pb_field f;
 	bool has_header = false;
 
 	while (pb_read_next(&r, &f)) {
 		if (pb_number(&f) == RAFT_REQUEST_HEADER)
 			has_header = true;
 		else if (f.data)
-			request = f;
+			*request = f;
 	}
+	return has_header;
+}
+
+static void put_request(struct strbuf *t, const struct raft_entry *e)
+{
+	struct pb_field request = {0};
+	bool has_header = find_request(e, &request);
 	uint64_t field = pb_number(&request);
 	if (!has_header) /* a request for etcd's v2 store: member attributes or version */
 		strbuf_puts(t, "\"cluster\"");
@@ -113,4 +121,39 @@ void trace_entry_describe(struct strbuf *t, const struct raft_entry *e)
 		strbuf_puts(t, "\"leads\"");
 	else
 		put_request(t, e);
+}
+
+static void put_short_key(struct strbuf *t, const struct pb_field *key)
+{
+	const char *s = (const char *)key->data;
+	size_t n = 0;
+
+	while (n < key->v && n < TEXT_MAX_BYTES) {
+		size_t more = json_utf8_len(s + n, key->v - n);
+		n += more ? more : 1;
+	}
+	strbuf_append(t, s, n);
+	if (n < key->v)
+		strbuf_puts(t, cut);
+}
+
+bool trace_entry_name(struct strbuf *t, const struct raft_entry *e)
+{
+	struct pb_field f, request = {0};
+
+	if (e->type != RAFT_ENTRY_NORMAL || !e->len || !find_request(e, &request))
+		return false;
+	uint64_t field = pb_number(&request);
+	if (field != RAFT_REQUEST_PUT && field != RAFT_REQUEST_DELETE_RANGE) {
+		if (strcmp(word_for(field), "cluster") == 0)
+			return false;
+		strbuf_puts(t, word_for(field));
+		return true;
+	}
+	strbuf_puts(t, field == RAFT_REQUEST_PUT ? "put " : "del ");
+	struct pb_reader r = pb_read_sub(&request);
+	while (pb_read_next(&r, &f))
+		if (f.tag == PB_BYTES(1))
+			put_short_key(t, &f);
+	return true;
 }
