@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/advice.h"
 #include "client/command.h"
 
 int main(int argc, char **argv)
@@ -22,5 +23,8 @@ int main(int argc, char **argv)
 	/* Threads of libgrpc outlive grpc_shutdown, and may be in a TLS handshake at exit. So
 	 * OpenSSL must not free its state in an atexit handler. */
 	OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
-	return ctl_main(&command_root, argc, argv);
+	int code = ctl_main(&command_root, argc, argv);
+	if (code != CTL_OK)
+		advice_print();
+	return code;
 }

@@ -5,6 +5,7 @@
 #include <grpc/support/time.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "client/print/json.h"
 #include "client/rpc_internal.h"
@@ -223,6 +224,24 @@ static struct rpc_result rpc_unconnected(struct rpc *r)
 	};
 }
 
+/* e: where the request was sent; NULL if there was no connection. */
+static enum advice rpc_advice(struct rpc *r, const struct rpc_method *m,
+	const struct rpc_endpoint *e, const struct rpc_result *result, unsigned attempt)
+{
+	bool is_late = result->code == GRPC_STATUS_DEADLINE_EXCEEDED ||
+		       strstr(result->description, "etcdserver: request timed out");
+
+	if (!is_late || !isatty(STDERR_FILENO))
+		return ADVICE_NONE;
+	if (e) {
+		bool writes = m == &rpc_put || m == &rpc_delete_range || m == &rpc_txn;
+		return writes ? ADVICE_WRITE_UNKNOWN : ADVICE_NO_ANSWER;
+	}
+	enum advice advice = rpc_connect_advice(r);
+	/* An earlier attempt may have sent the request. */
+	return advice == ADVICE_NOT_SENT && attempt > 0 ? ADVICE_NO_ANSWER : advice;
+}
+
 static struct rpc_result rpc_attempt(struct rpc *r, const struct rpc_method *m,
 	grpc_byte_buffer *request, gpr_timespec deadline, unsigned attempt)
 {
@@ -234,6 +253,7 @@ static struct rpc_result rpc_attempt(struct rpc *r, const struct rpc_method *m,
 	else if (result.code != GRPC_STATUS_OK)
 		rpc_log_failure(r, rpc_call_failed, e ? e->name : r->names, attempt,
 			rpc_status_text(r->pool, result.code, result.description));
+	advice_set(rpc_advice(r, m, e, &result, attempt), e ? e->name : r->names);
 	result.elsewhere = e && rpc_elsewhere(r, e, result.description);
 	return result;
 }

@@ -119,6 +119,23 @@ const char *rpc_connect_error(struct rpc *r)
 	return NULL;
 }
 
+enum advice rpc_connect_advice(struct rpc *r)
+{
+	enum advice advice = ADVICE_NO_LISTENER;
+
+	for (size_t i = 0; i < r->n; i++) {
+		const struct rpc_endpoint *e = &r->endpoints[i];
+		if (e->explained || e->proxy)
+			return ADVICE_NONE;
+		const char *text = rpc_probe_channel(r, e->channel);
+		if (!text || strstr(text, "timed out"))
+			advice = ADVICE_NOT_SENT;
+		else if (!strstr(text, "Connection refused") && !strstr(text, "No such file"))
+			return ADVICE_NONE;
+	}
+	return advice;
+}
+
 /* rpc_warn_once writes a line, unless this process has already written it. */
 static void rpc_warn_once(struct rpc *r, const char *line)
 {

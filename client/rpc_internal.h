@@ -9,6 +9,7 @@
 #include <grpc/grpc_security.h>
 #include <pthread.h>
 
+#include "client/advice.h"
 #include "client/http_proxy.h"
 #include "client/rpc.h"
 
@@ -91,6 +92,10 @@ void rpc_log_failure(
 /* rpc_connect_error returns why endpoints are not connected, in the wording of etcd's client; NULL if the
  * reason is unknown. */
 const char *rpc_connect_error(struct rpc *r);
+
+/* rpc_connect_advice tells whether all endpoints refuse connections, or some don't answer. For other
+ * reasons, such as a certificate or a proxy, it returns ADVICE_NONE. */
+enum advice rpc_connect_advice(struct rpc *r);
 
 /* rpc_explain tells the user, once per endpoint, why a reachable server can't be used. It does
  * nothing while a connection may still succeed soon, unless late is set. */

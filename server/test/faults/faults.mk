@@ -46,6 +46,11 @@ $(B)/request: $(OBJ)/server/net/request_main.o $(B)/libserver.a $(B)/libraft.a
 $(B)/voter: $(OBJ)/server/rafthttp/voter_main.o $(B)/libserver.a $(B)/libraft.a
 	$(LINK) -o $@ $^ $(SERVER_LIBS)
 
+# A student's server, with a mistake that a test chooses.
+$(B)/student-etcd: $(OBJ)/server/main.o $(OBJ)/server/test/faults/mock_student.o \
+		$(B)/libserver.a $(B)/libraft.a
+	$(LINK) -fno-lto -Wl,--wrap=raft_rawnode_step -o $@ $^ $(SERVER_LIBS)
+
 # --- The simulation -------------------------------------------------------------------------------
 
 export SIMULATION_BUILD := $(BUILD)
