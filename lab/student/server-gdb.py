@@ -31,6 +31,12 @@ MAX_TICKS = 30 if SETTINGS["empty"] else 100
 IDLE_TICKS = 5  # then the student is told how to get the prompt
 
 
+def print_client() -> None:
+    print(say("node-client", port=SETTINGS["port"]), flush=True)
+    for line in SETTINGS["second_shell"]:
+        print(line, flush=True)
+
+
 class Node:
     """The state of the session. The node starts, and then handles one request at a time."""
 
@@ -80,9 +86,8 @@ class Node:
         elif not is_waiting and is_idle(self.server):
             self.arm(True)  # for the request of another client
             if self.ticks == IDLE_TICKS:
-                print(say("node-runs", port=SETTINGS["port"]), flush=True)
-                for line in SETTINGS["second_shell"]:
-                    print(line, flush=True)
+                print(say("node-runs"))
+                print_client()
         return bool(self.pending_output)
 
     def on_stop(self, event: gdb.StopEvent) -> None:
@@ -137,6 +142,7 @@ def main() -> None:
     if SETTINGS["empty"]:
         print(say("node-empty", names=listed(SETTINGS["empty"])))
     print(say("node-starts"))
+    print_client()
 
 
 main()
