@@ -40,7 +40,7 @@ class Commands(unittest.TestCase):
     def test_from_the_top(self):
         self.assertEqual(
             [
-                "./build.sh && ./bin/etcd --log-format=console",
+                "./build.sh && ./bin/etcd",
                 "./raftLab_test.sh gdb cluster",
                 "./raftLab_test.sh gdb e6",
                 "./raftLab_test.sh sim",

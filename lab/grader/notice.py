@@ -1,98 +1,34 @@
 # SPDX-License-Identifier: Apache-2.0
 """Finds mistakes that are easy to overlook in a blank that does not pass: characters that only look
-like those of C, and a `return` that makes the following code unreachable."""
+like those of C, code inside a comment, and a `return` that makes the following code unreachable."""
 
-import unicodedata
+import re
 
+from lab.base.lookalikes import characters
 from lab.base.words import say
 from lab.grader import ctokens
-from lab.grader.blanks import Blank, Source
+from lab.grader.blanks import MARKER, Blank, Source
 from lab.grader.cfile import QUIET
 
-# Characters that an input method or a word processor writes instead of C's. Unicode maps the
-# full-width ones.
-MEANT = {
-    "“": '"',
-    "”": '"',
-    "„": '"',
-    "‟": '"',
-    "‘": "'",
-    "’": "'",
-    "–": "-",
-    "—": "-",
-    "−": "-",
-    "×": "*",
-    "÷": "/",
-    "≤": "<=",
-    "≥": ">=",
-    "≠": "!=",
-    "→": "->",
-    "←": "=",
-    "、": ",",
-    "。": ".",
-    "【": "[",
-    "】": "]",
-    "《": "<<",
-    "》": ">>",
-    "〈": "<",
-    "〉": ">",
-    "·": ".",
-}
-MOST = 4  # lines that are named
+# A call, an increment or an assignment, with its semicolon at the end of a line or a comment.
+STATEMENT = re.compile(
+    r"(?:\w\(.+\)|\w *\+\+|\+\+[\w>-]+|[\w\]] *[-+]?= *[^\s=].*)[ \t]*[;；][ \t)]*(?:\*/)?$"
+)
 
 
-def meant(char: str) -> str | None:
-    """The C text that a character replaces; None if the character is valid in C, or a letter of
-    some language."""
-    if char.isascii():
-        return None
-    plain = MEANT.get(char) or unicodedata.normalize("NFKC", char)
-    if plain.isascii():
-        return plain
-    is_combining = unicodedata.category(char).startswith("M")
-    return None if char.isalnum() or is_combining else ""
-
-
-def foreign(text: str) -> dict[int, list[str]]:
-    """{line of the text, from 0: characters in its code that C does not know}"""
-    found: dict[int, list[str]] = {}
+def code_in_comment(source: Source, blank: Blank) -> int:
+    """The first line that has a statement inside one of the blank's markers; 0 if there is none. In
+    an empty blank, any comment counts."""
+    lines = source.text_of(blank.file).split("\n")
+    text = "\n".join(lines[blank.begins - 1 : blank.ends])
     for token in ctokens.tokens(text):
-        if token.kind in ("comment", "unclosed", "string", "char", "quote"):
+        if token.kind != "comment" or (blank.filled and not MARKER.fullmatch(token.text)):
             continue
-        for at, char in enumerate(token.text, token.start):
-            if meant(char) is None:
-                continue
-            line = text.count("\n", 0, at)
-            chars = found.setdefault(line, [])
-            if char not in chars:
-                chars.append(char)
-    return found
-
-
-def _shown(char: str) -> str:
-    """A character in quotes, or its code and name if it is invisible."""
-    is_space_or_control = unicodedata.category(char).startswith(("Z", "C"))
-    if not is_space_or_control:
-        return f"'{char}'"
-    name = unicodedata.name(char, "?").lower()
-    return f"U+{ord(char):04X} ({name})"
-
-
-def _shown_replacement(text: str, lang: str) -> str:
-    return say(lang, "blank-character") if text.isspace() else f"'{text}'"
-
-
-def characters(text: str, first: int, lang: str) -> list[str]:
-    """A message for each line that has such characters. first: the number of the text's first
-    line."""
-    messages = []
-    for line, chars in list(foreign(text).items())[:MOST]:
-        replacements = [plain for plain in map(meant, chars) if plain]
-        key = "foreign-write" if len(replacements) == len(chars) else "foreign"
-        shown = " ".join(map(_shown, chars))
-        instead = " ".join(_shown_replacement(plain, lang) for plain in replacements)
-        messages.append(say(lang, key, line=first + line, chars=shown, instead=instead))
-    return messages
+        first = blank.begins + text.count("\n", 0, token.start)
+        for number, line in enumerate(token.text.split("\n"), first):
+            if STATEMENT.search(line):
+                return number
+    return 0
 
 
 def early_return(text: str) -> tuple[int, bool]:

@@ -3,7 +3,7 @@
 
 import unittest
 
-from lab.base import suite
+from lab.base import lookalikes, suite
 from lab.base.testing import TABLE, TEXT
 from lab.grader import blanks, notice
 
@@ -20,10 +20,10 @@ class Characters(unittest.TestCase):
         meant = """;,(){}=<>!&|+-*/%[]:?.""'',.--   x0"""
         pairs = dict(zip(typed, meant, strict=True)) | {"≤": "<=", "≠": "!=", "→": "->"}
         for char, plain in pairs.items():
-            self.assertEqual(plain, notice.meant(char), f"U+{ord(char):04X}")
+            self.assertEqual(plain, lookalikes.meant(char), f"U+{ord(char):04X}")
         for char in "任期é":
-            self.assertIsNone(notice.meant(char))
-        self.assertEqual("", notice.meant("\u200b"))
+            self.assertIsNone(lookalikes.meant(char))
+        self.assertEqual("", lookalikes.meant("\u200b"))
 
     def test_line_and_character(self):
         (output,) = told(e1="\n\tx++;\n\tx = x（1）；\n")
@@ -40,7 +40,7 @@ class Characters(unittest.TestCase):
         self.assertEqual([""], told(e1='x++; /* 任期（term）；*/ puts("完成；"); // 好，\n'))
 
     def test_not_more_than_can_be_read(self):
-        self.assertEqual(notice.MOST, len(told(e1="x++；\n" * 99)[0].split("\n")))
+        self.assertEqual(lookalikes.MOST, len(told(e1="x++；\n" * 99)[0].split("\n")))
 
 
 class Returns(unittest.TestCase):

@@ -38,7 +38,7 @@ class Lines(unittest.TestCase):
     def test_pass(self):
         for lang, said in (("en", "Well done!"), ("zh", "恭喜")):
             text = self.text(self.verdict(), lang)
-            self.assertRegex(text, rf"\n\[###\]  .*\n\n{said}(?s:.*)bin/etcd --log-format=console\n(?s:.*) gdb e6\n(?s:.*) start \w+\n")
+            self.assertRegex(text, rf"\n\[###\]  .*\n\n{said}(?s:.*)bin/etcd\n(?s:.*) gdb e6\n(?s:.*) start \w+\n")
             self.assertTrue(text.endswith("\nPASS"))
             self.assertNotIn("\x1b", text)
 
@@ -83,7 +83,7 @@ class Lines(unittest.TestCase):
     def test_the_first_in_full(self):
         text = self.text(self.verdict(e1=v.FAILED, r1=v.FAILED))
         self.assertEqual((2, 1), (text.count("another"), text.count("why?")))
-        self.assertIn("Next: e1, Election Step1, raft/raft.c:5, first()\nFAIL", text)
+        self.assertIn("Next: e1, Election Step1, raft/raft.c:7, first()\nFAIL", text)
         text = self.text(self.verdict(e1=v.FAILED, r1=v.FAILED), in_full=True)
         self.assertEqual(2, text.count("why?"))
 

@@ -176,7 +176,7 @@ class Runs(Scratch):
         self.assertIn("[####X#-###]  8 of 10 steps", said)
         self.assertRegex(said, r"e5  Election Step5 +failed +raft/raft.c:\d+, Grant a vote")
         self.assertIn("it is wrong", said)
-        self.assertIn(f"Next: e5, Election Step5, raft/raft.c:{blank.begins}, {blank.function}()", said)
+        self.assertIn(f"Next: e5, Election Step5, raft/raft.c:{blank.first}, {blank.function}()", said)
         self.assertIn("./raftLab_test.sh hint e5", said)
 
     def test_a_key_gives_the_next_hint(self):

@@ -95,6 +95,8 @@ compile() {
 	errors=$warnings
 	warnings=$("$@" -Werror=implicit-function-declaration 2>&1) && return
 	printf '%s\n' "$errors" >&2
+	# This advice is optional, because a course in C needs no Python.
+	python3 -I "${0%/*}/../base/lookalikes.py" "$source" >&2 2>/dev/null
 	exit 1
 }
 

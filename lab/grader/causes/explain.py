@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 
-from lab.base import words
+from lab.base import lookalikes, words
 from lab.grader import notice
 from lab.grader.blanks import Blank, Source
 from lab.grader.causes import calls, errors, operators, variables
@@ -32,7 +32,7 @@ def context_of(source: Source, blank: Blank, reference: str) -> Context:
 
 def of_error(context: Context, line: int, message: str) -> Cause | None:
     """The cause of the compiler's first error."""
-    if not context.code.text or notice.foreign(context.code.text):
+    if not context.code.text or lookalikes.foreign(context.code.text):
         return None
     return next(filter(None, errors.find(context, line, message)), None)
 

@@ -8,6 +8,7 @@ import os
 import sys
 from pathlib import Path
 
+from lab.base import lookalikes
 from lab.console import session
 from lab.console.member import Member
 from lab.console.terminal import Terminal
@@ -32,7 +33,8 @@ class KvCluster(StudentCluster):
                 return self.compiler.library_of(source)
             compile(Path(source).read_bytes(), source, "exec")
         except (OSError, SyntaxError, ValueError) as error:
-            raise Fault("does-not-compile", source, error) from None
+            reason = f"{error}\n{lookalikes.report(source)}".rstrip()
+            raise Fault("does-not-compile", source, reason) from None
         return source
 
     def settings_of(self, member: Member) -> Settings:

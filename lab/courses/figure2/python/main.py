@@ -48,6 +48,18 @@ def report_not_compiled(path: str, error: BaseException) -> str:
     return words.say("not-compiled", file=path, error=error) + "\n" + "".join(lines)
 
 
+def report_lookalikes(path: str) -> str:
+    """The lab is not on sys.path, and a handout has it in another place than a clone."""
+    import runpy  # only here, so that runs don't load these modules
+    from pathlib import Path
+
+    for folder in Path(__file__).resolve().parents:
+        module = folder / "lab/base/lookalikes.py"
+        if module.exists():
+            return str(runpy.run_path(str(module))["report"](path))
+    return ""
+
+
 def drop_logging() -> None:
     """--table shows no output, so forgotten logging should cost no time."""
     warnings.simplefilter("ignore")
@@ -74,7 +86,7 @@ def main(library: str, path: str, *command: str) -> int:
             source = file.read()
         code = compiled(source, path)
     except COMPILE_ERRORS as error:
-        sys.stderr.write(report_not_compiled(path, error))
+        sys.stderr.write(report_not_compiled(path, error) + report_lookalikes(path))
         return 2
 
     if "--list" in command:  # the grader reads these warnings, and the tester will not return

@@ -6,6 +6,7 @@ import os
 from dataclasses import dataclass, field
 from typing import Any
 
+from lab.base import lookalikes
 from lab.pages.site.cards.words import say
 
 Text = list[str]  # prose and code in turns, beginning with prose
@@ -110,7 +111,16 @@ def compiler_sentence(message: str, lang: str) -> Text:
     return [punctuated(say(lang, "compiler-says", message=message), lang)]
 
 
-def of_error(error: dict[str, Any], code: str, raw: str, lang: str) -> Card:
-    """The card of a compile error {file, line, message}. code is the text of that line."""
+def line_of(text: str, number: int) -> str:
+    lines = text.split("\n")
+    return lines[number - 1].strip() if 0 < number <= len(lines) else ""
+
+
+def of_error(error: dict[str, Any], text: str, raw: str, lang: str) -> Card:
+    """The card of a compile error {file, line, message}. text is the whole file."""
     cause = compiler_sentence(error["message"], lang)
-    return Card(cause, place_at(error["file"], error["line"]), code=code.strip(), raw=raw)
+    code = line_of(text, error["line"])
+    card = Card(cause, place_at(error["file"], error["line"]), code=code, raw=raw)
+    for message in lookalikes.in_file(error["file"], text, lang):
+        card.add_fact("caution", message, lang)
+    return card

@@ -13,8 +13,8 @@ from lab.pages.site.cards.words import say
 def of_diagnostic(error: dict[str, Any], source: Any, raw: str, lang: str) -> Card:
     """The card of one of in_page.diagnostics()."""
     paths = [path for path in source.files if path.endswith("/" + error["file"])]
-    code = source.line(paths[0], error["line"]) if paths else ""
-    return of_error(error, code, raw, lang)
+    text = source.text_of(paths[0]) if paths else ""
+    return of_error(error, text, raw, lang)
 
 
 def cards_of(

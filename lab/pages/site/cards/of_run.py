@@ -13,6 +13,7 @@ from lab.pages.site.cards.card import (
     Fact,
     Row,
     compiler_sentence,
+    line_of,
     of_error,
     place_at,
     punctuated,
@@ -36,16 +37,11 @@ def read(output: str) -> tuple[str, dict[str, str]]:
     return report.strip("\n"), defaultdict(str, fields)
 
 
-def _line_of(text: str, number: int) -> str:
-    lines = text.split("\n")
-    return lines[number - 1].strip() if 0 < number <= len(lines) else ""
-
-
 def card_of_unbuilt(found: StepVerdict, error: dict[str, Any], text: str, lang: str) -> Card:
     """The card of a text that can't be tested. error is {file, line, message}, or {}."""
     log = found.diagnostics
     if error:
-        return of_error(error, _line_of(text, error["line"]), log, lang)
+        return of_error(error, text, log, lang)
     if UNDEFINED in log:
         return Card(compiler_sentence(log, lang), raw=log)
     return Card(sentence(found.reason or say(lang, "unbuilt"), lang), raw=log)
@@ -69,7 +65,7 @@ def card_of(output: str, file: str, text: str, lang: str, crash_line: int = 0) -
 
     line = crash_line or int(fields["line"] or 0)
     card.place = place_at(file, line)
-    card.code = _line_of(text, line)
+    card.code = line_of(text, line)
     if fields["function"] in text:  # otherwise, it is given code
         card.function = fields["function"]
     card.seconds = fields["broken-at"] or fields["ended-at"]
