@@ -89,7 +89,7 @@ class Student(unittest.TestCase):
         for command, answer in ((put, "OK\n"), ("bin/etcdctl get hello", "hello\nraft\n")):
             self.shell.interrupt()  # at the prompt
             self.shell.press(server + "\n")
-            self.shell.expect("ready to serve")
+            self.shell.expect("In another terminal")
             self.assertEqual(answer, second.type(command + patient))
             self.assertIn("etcdserver", self.container.page(2379, "/version"))
             self.shell.interrupt()
@@ -118,6 +118,8 @@ class Student(unittest.TestCase):
         prompt = r"\(gdb\) $"
         output = self.shell.expect(prompt)
         self.assertIn("raft_become_candidate", output)
+        self.assertIn("docker exec", output)
+        output = ""  # the node repeats the advice when it is idle
         while "docker exec" not in output:
             self.shell.press("continue\n")
             output = self.shell.expect(f"{prompt}|{SECOND_SHELL}")
