@@ -74,16 +74,54 @@ def _is_total(row: Row) -> bool:
     return all(map(TOTAL.fullmatch, labels))
 
 
+def _titles(cells: list[str]) -> list[str]:
+    """The titles of the columns, if this row has them and `points` is among them."""
+    titles = [" ".join(cell.lower().split()).lstrip("# ") for cell in cells]
+    if titles[:2] == ["", "id"] and cells[0].strip() == "#" and "#" not in cells[1]:
+        del titles[0]  # a tab follows the comment's sign
+    filled = [title for title in titles if title]
+    has_number = any(map(WHOLE_NUMBER.fullmatch, filled))
+    is_heading = "marker" in titles or (len(filled) >= 3 and not has_number)
+    return titles if is_heading and "points" in titles else []
+
+
+def _positions(place: str, titles: list[str]) -> list[int]:
+    """The position of each of COLUMNS. A column without our title follows the one before it."""
+    if titles.count("points") > 1:
+        raise ValueError(f'{place}: several columns have the title "points". Rename all but one')
+    titled = {name: titles.index(name) for name in COLUMNS if name in titles}
+    positions: list[int] = []
+    free = 0
+    for name in COLUMNS:
+        while free in titled.values() or free in positions:
+            free += 1
+        positions.append(titled.get(name, free))
+        free = positions[-1] + 1
+    return positions
+
+
+def _in_columns(path: Path) -> Iterator[tuple[int, list[str]]]:
+    """The line of each row, and its cells in the order of COLUMNS. Comments are left out."""
+    rows = _cells(_text(path))
+    positions = list(range(len(COLUMNS)))
+    for line, raw in rows:
+        if titles := _titles(raw):
+            positions = _positions(f"{path}:{line}", titles)
+
+    for line, raw in rows:
+        cells = [" ".join(cell.split()) for cell in raw] + [""] * (max(positions) + 1)
+        ordered = [cells[at] for at in positions]
+        is_comment = cells[0].startswith("#") or ordered[0].startswith("#")
+        if any(ordered) and not is_comment:
+            yield line, ordered
+
+
 def _rows(path: Path, names: Sequence[str]) -> Iterator[Row]:
     """The rows without comments, headings and totals. A known marker gets the course's spelling."""
     spellings = {name.lower(): name for name in names}
     is_heading = True
-    for line, raw in _cells(_text(path)):
-        cells = [" ".join(cell.split()) for cell in raw] + [""] * len(COLUMNS)
-        row = Row(f"{path}:{line}", *cells[: len(COLUMNS)])
-        if row.id.startswith("#") or not any(cells):
-            continue
-
+    for line, cells in _in_columns(path):
+        row = Row(f"{path}:{line}", *cells)
         row.marker = spellings.get(row.marker.lower(), row.marker)
         first_words = " ".join(cells).lower().split()[:2]  # somebody may type spaces for tabs
         names_part = any(word in spellings for word in first_words)
