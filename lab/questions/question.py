@@ -9,6 +9,12 @@ Words = dict[str, str]  # a text by language: "en" and "zh"
 KEYS = {"reason": "why", "explanation": "story", "setup_actions": "moment"}
 FIELDS = {key: name for name, key in KEYS.items()}
 CONTROL_EVERY = 5  # seeds
+BALANCED_SEEDS = range(2_000_000, 10_000_000)
+
+
+def is_balanced(seed: int) -> bool:
+    """Whether the seed chooses the answer first, so that the options don't reveal it."""
+    return seed in BALANCED_SEEDS
 
 
 def is_control(seed: int) -> bool:
@@ -16,7 +22,7 @@ def is_control(seed: int) -> bool:
 
     Such questions keep students from learning a kind's answer by heart. With any other seed, that
     mistake leads to a wrong option."""
-    return seed % CONTROL_EVERY == 0
+    return seed % CONTROL_EVERY == 0 and not is_balanced(seed)
 
 
 def _to_keys(fields: list[tuple[str, Any]]) -> dict[str, Any]:

@@ -38,9 +38,11 @@ COMMA = say(", ", "，")
 SEMICOLON = say("; ", "；")
 ROLES = [say("a follower", "跟随者"), say("a candidate", "候选人"), say("the leader", "领导者")]
 RULES = say(
-    "Nodes follow the Raft paper. Only the numbered events happen, in order. "
+    "Nodes follow the Raft paper, and handle RequestVote by Figure 2 alone. "
+    "Only the numbered events happen, in order. "
     "Messages arrive at the described node.",
-    "节点遵循 Raft 论文的规则。只发生带编号的事件，按顺序进行。消息的接收者是题目描述的节点。",
+    "节点遵循 Raft 论文的规则，处理 RequestVote 时只依据图 2。"
+    "只发生带编号的事件，按顺序进行。消息的接收者是题目描述的节点。",
 )
 TABLE = say("Tables and brackets show the terms of entries.", "表格和方括号给出各条目的任期。")
 # The name of each request, and the prefix of the names of its index and its term.

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable
 from itertools import combinations
 
-from lab.questions.question import is_control
+from lab.questions.question import BALANCED_SEEDS
 
 Wanted = tuple[str, int]  # the kind and the seed of a question
 Kinds = dict[str, list[str]]  # the kinds of each topic
@@ -22,12 +22,10 @@ COMMON = {
     "restarts": ["vote-not-read"],
     "reads": ["read-without-quorum", "reads-need-no-check"],
 }
-# A student with any of these fails each of the topic's kinds below, except in a control.
+# A student with any of these fails each of the topic's kinds below.
 CORE = {
     "vote-logs",
-    "vote-election",
     "term-timeouts",
-    "term-vote",
     "match-late",
     "commit-old-term",
     "commit-old-entry",
@@ -36,6 +34,16 @@ CORE = {
     "read-confirm",
     "read-deposed",
 }
+# These kinds get balanced seeds, so their options don't reveal the answer (compute/balanced.py).
+BALANCED = CORE | {
+    "joint-commit",
+    "joint-replies",
+    "joint-election",
+    "learner-commit",
+    "safety-logs",
+    "safety-rule",
+}
+ONLY_PRACTICE = {"safety-elected", "safety-entry"}  # their options reveal too much
 
 
 def hash_of(*causes: object) -> int:
@@ -60,30 +68,32 @@ def _in_turn(order: list[str], count: int, *causes: object) -> list[Wanted]:
     wanted = []
     for at in range(count):
         kind = order[at % len(order)]
-        offset = hash_of(*causes, kind) + at
-        wanted.append((kind, SEEDS[offset % len(SEEDS)]))
+        if kind in BALANCED:
+            seeds = BALANCED_SEEDS
+            step = at // len(order)  # with consecutive seeds, safety-rule asks about other rules
+        else:
+            seeds = SEEDS
+            step = at
+        offset = hash_of(*causes, kind) + step
+        wanted.append((kind, seeds[offset % len(seeds)]))
     return wanted
 
 
-def _decisive(kind: str, seed: int) -> Wanted:
-    """The question itself, or the next one if it is a control."""
-    if is_control(seed):
-        return kind, seed + 1
-    return kind, seed
+def _order(kinds: list[str], *causes: object) -> list[str]:
+    return shuffled(set(kinds) - ONLY_PRACTICE, *causes, "kinds")
 
 
 def questions(kinds: list[str], count: int, *causes: object) -> list[Wanted]:
     """A student's questions on one topic.
 
-    If the topic has a core kind, the first question is of such a kind, and is no control."""
-    order = shuffled(kinds, *causes, "kinds")
+    If the topic has a core kind, the first question is of such a kind."""
+    order = _order(kinds, *causes)
     core = [kind for kind in order if kind in CORE]
     if not core:
         return _in_turn(order, count, *causes)
 
     order.remove(core[0])
-    first, *rest = _in_turn([core[0], *order], count, *causes)
-    return [_decisive(*first), *rest]
+    return _in_turn([core[0], *order], count, *causes)
 
 
 def pools(
@@ -92,14 +102,13 @@ def pools(
     """A topic's groups of about `size` questions, for a platform that draws by itself.
 
     Each group comes with the number of questions that a student gets from it. As on a sheet, one
-    question is of a core kind, and is no control."""
-    order = shuffled(kinds, *causes, "kinds")
+    question is of a core kind."""
+    order = _order(kinds, *causes)
     core = [kind for kind in order if kind in CORE]
     if not core:
         return [(share, _in_turn(order, size, *causes))]
 
-    decisive = [_decisive(kind, seed) for kind, seed in _in_turn(core, size, *causes, "core")]
-    first = list(dict.fromkeys(decisive))
+    first = _in_turn(core, size, *causes, "core")
     remaining = share - 1
     if remaining <= 0:
         return [(1, first)]

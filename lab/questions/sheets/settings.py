@@ -3,7 +3,7 @@
 
 import os
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -37,7 +37,7 @@ class Source:
 
     topics: dict[str, Words]
     kinds: dict[str, str]
-    make: Callable[[list[draw.Wanted]], list[Question]]
+    make: Callable[[list[draw.Wanted]], Iterable[Question]]
 
 
 @dataclass(frozen=True)

@@ -62,6 +62,12 @@ class Paper(Case):
         self.make("SEED=8", "REPLACE=1")
         self.assertFalse(set(asked(self.files()["all.html"])) & set(asked(first["all.html"])))
 
+    def test_the_default_seed_gets_a_warning(self):
+        self.assertIn("anybody can compute", self.make("SEED="))
+        printed = self.make("SEED=7", "REPLACE=1")
+        self.assertNotIn("warning", printed + self.make())
+        self.assertIn("Questions: 16 of 16", printed)
+
     def test_a_new_student_changes_no_other_sheet(self):
         self.make()
         before = self.files()

@@ -5,6 +5,7 @@ import random
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 
+from lab.questions.compute.proof import no_question
 from lab.questions.compute.scene import Scene, Unfit, need
 from lab.questions.compute.state import FOLLOWER, LEADER, VOTES, Node, View, command, mask
 from lab.questions.compute.versions import PAPER, Versions
@@ -36,7 +37,7 @@ class Kind:
     def question(self, topic: str, seed: int, versions: Versions) -> Question:
         rng = random.Random(f"{self.name}-{seed}")
         for _ in range(ATTEMPTS):
-            scene = Scene(versions, rng)
+            scene = Scene(versions, rng, seed=seed)
             try:
                 draft = self.script(scene, seed)
             except Unfit:
@@ -60,9 +61,7 @@ class Kind:
                 conventions=[TABLE] if table else [],
                 follow_up=draft.follow_up,
             )
-        raise ValueError(
-            f"no run gives a question of the kind {self.name}; questions need a right raft/raft.c"
-        )
+        raise no_question(self.name)
 
 
 @dataclass(frozen=True)

@@ -4,6 +4,7 @@
 Possible logs come from a run of raft.c. Impossible logs come from a wrong version, and violate
 exactly one invariant. Their run shows the step at which raft.c does something else."""
 
+import random
 from collections.abc import Callable, Iterator
 from functools import partial
 from itertools import chain, combinations
@@ -13,7 +14,7 @@ from lab.questions.compute.safety import invariants, scenarios
 from lab.questions.compute.safety.kind import Draft, Logs, logs_of, spelled
 from lab.questions.compute.scene import Scene, need
 from lab.questions.compute.words import join, say, terms
-from lab.questions.question import FollowUp, Option, Words
+from lab.questions.question import FollowUp, Option, Words, is_balanced
 
 
 class Cause(NamedTuple):
@@ -44,6 +45,15 @@ LOGS_MISMATCH = Option(
         "这些日志只要在某个索引处任期相同，到该索引为止就完全相同。",
     ),
 )
+TERM_WITHOUT_WINNER = Option(
+    text=say(
+        "No: one of these terms can't have a leader.", "不可能：其中有一个任期不可能有节点当选。"
+    ),
+    is_right=False,
+    reason=say(
+        "A node wins each of these terms in the run.", "在这次运行中，这些任期都有节点当选。"
+    ),
+)
 
 
 def history(scene: Scene) -> Iterator[int]:
@@ -52,7 +62,9 @@ def history(scene: Scene) -> Iterator[int]:
         yield scene.history(1)
 
 
-def nobody_wins(term: int) -> Option:
+def nobody_wins(scene: Scene, term: int) -> Option:
+    if is_balanced(scene.seed):  # a high number would reveal that this option is right
+        return TERM_WITHOUT_WINNER
     return Option(
         text=say(
             f"No: nobody could have won term {term}.",
@@ -66,9 +78,9 @@ def nobody_wins(term: int) -> Option:
     )
 
 
-def refusals(term: int) -> list[Option]:
+def refusals(scene: Scene, term: int) -> list[Option]:
     """A wrong option for each of CAUSES."""
-    return [TERMS_FALL, LOGS_MISMATCH, nobody_wins(term)]
+    return [TERMS_FALL, LOGS_MISMATCH, nobody_wins(scene, term)]
 
 
 def violations(logs: Logs) -> dict[str, Words]:
@@ -116,10 +128,10 @@ def figure_8_option(scene: Scene, logs: Logs, leaders: list[int]) -> Option:
     term = logs[rival][-1]
     need(term > logs[follower][-1])
 
-    plain = nobody_wins(term)
+    plain = nobody_wins(scene, term)
     only_later = say(
-        "The entry that it lacks reaches a majority only later (figure 8).",
-        "它缺少的条目后来才到达过半数节点（图 8）。",
+        f"The entry that node {rival} lacks reaches a majority only later (figure 8).",
+        f"节点 {rival} 缺少的条目后来才到达过半数节点（图 8）。",
     )
     reason = join([plain.reason, only_later])
     return Option(plain.text, is_right=False, reason=reason, mistakes=["figure-8"])
@@ -141,7 +153,7 @@ def possible(scene: Scene, is_figure_8: bool) -> Draft:
 
     reason = say("The run ends with these logs.", "这次运行结束时就是这些日志。")
     term = scene.one(highest_terms(logs, 2))
-    options = [Option(YES, is_right=True, reason=reason), *refusals(term)]
+    options = [Option(YES, is_right=True, reason=reason), *refusals(scene, term)]
     if is_figure_8:
         options[-1] = figure_8_option(scene, logs, leaders)
 
@@ -171,7 +183,7 @@ def impossible(scene: Scene, version: str) -> Draft:
 
     term = scene.one(highest_terms(logs, 1 if is_election else 2))
     options = [Option(YES, is_right=False, reason=violation, mistakes=[version])]
-    for cause, refusal in zip(CAUSES, refusals(term), strict=True):
+    for cause, refusal in zip(CAUSES, refusals(scene, term), strict=True):
         if cause == version:
             options.append(Option(refusal.text, is_right=True, reason=violation))
         else:
@@ -186,9 +198,17 @@ def impossible(scene: Scene, version: str) -> Draft:
     return draft(scene, logs, options, explanation, with_other_log(node, real[node], YES))
 
 
+def case_of(seed: int) -> str:
+    histories = ["figure-8", "any history"]  # both have the answer YES
+    if is_balanced(seed):
+        rng = random.Random(seed)
+        return rng.choice([*CAUSES, rng.choice(histories)])
+    cases = [*CAUSES, *histories]
+    return cases[seed % len(cases)]
+
+
 def script(scene: Scene, seed: int) -> Draft:
-    cases = [*CAUSES, "figure-8", "any history"]
-    case = cases[seed % len(cases)]
+    case = case_of(seed)
     if case in CAUSES:
         return impossible(scene, case)
     return possible(scene, is_figure_8=case == "figure-8")

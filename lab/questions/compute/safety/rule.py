@@ -16,7 +16,7 @@ from lab.questions.compute.safety.kind import Draft, Logs, logs_of, spelled, win
 from lab.questions.compute.scene import Scene, need
 from lab.questions.compute.state import LEADER, View
 from lab.questions.compute.words import join, say
-from lab.questions.question import FollowUp, Option, Words
+from lab.questions.question import FollowUp, Option, Words, is_balanced
 
 
 @dataclass(frozen=True)
@@ -220,6 +220,20 @@ CHANGES = list(chain.from_iterable(case.changes for case in CASES))
 MISTAKES = [change.version for change in CHANGES]
 
 
+def balanced_case(broken: Property | None) -> Case:
+    """All changes with this answer. The options are the same for each answer."""
+    wrong_answers = [one for one in (ELECTION, MATCHING, COMPLETENESS) if one is not broken]
+    changes = []
+    for case in CASES:
+        if case.broken is broken:
+            assert all(one in case.wrong_answers for one in wrong_answers)
+            changes += case.changes
+    return Case(broken, wrong_answers, changes)
+
+
+BALANCED_CASES = [balanced_case(broken) for broken in (None, ELECTION, COMPLETENESS)]
+
+
 def reason_against(answer: Property, broken: Property) -> Words:
     if broken is ELECTION:
         return say(
@@ -265,10 +279,15 @@ def follow_up(scene: Scene, broken: Property | None) -> FollowUp:
     )
 
 
+def case_of(seed: int) -> tuple[Case, Change]:
+    cases = BALANCED_CASES if is_balanced(seed) else CASES
+    turn, at = divmod(seed, len(cases))
+    case = cases[at]
+    return case, case.changes[turn % len(case.changes)]
+
+
 def script(scene: Scene, seed: int) -> Draft:
-    turn, at = divmod(seed, len(CASES))
-    case = CASES[at]
-    change = case.changes[turn % len(case.changes)]
+    case, change = case_of(seed)
     scenario = change.scenario(scene)
     right, wrong = scenario.play(scene, change.version)
     scene.end()

@@ -4,9 +4,10 @@
 They ask what a node knows, not what is safe."""
 
 from lab.questions.compute import parts, sentences
+from lab.questions.compute.balanced import Form, Offers
 from lab.questions.compute.parts import Part
 from lab.questions.compute.proof import Kind
-from lab.questions.compute.scene import Event, Scene
+from lab.questions.compute.scene import Event, Scene, need
 from lab.questions.compute.state import APPEND, APPEND_REPLY, VOTES, Message, View
 from lab.questions.compute.topics import acknowledgements, repair
 from lab.questions.compute.words import nodes, say
@@ -87,6 +88,20 @@ def old_entry(scene: Scene) -> list[Part]:
     last_old_index = node.log.index(node.term)
     index = scene.one(range(node.commit + 1, last_old_index + 1))
     return [parts.commits(leader, index)]
+
+
+def balanced_old_term(scene: Scene) -> Offers:
+    leader = _old_entries(scene, 2)
+    node = scene.views[0].nodes[leader]
+    need(node.commit + 3 <= len(node.log))
+    return {
+        parts.commit(leader, 1): (node.commit, node.commit + 1),
+        parts.commit(leader): (node.commit + 2, node.commit + 3),
+    }
+
+
+def balanced_old_entry(scene: Scene) -> Offers:
+    return dict.fromkeys(old_entry(scene), (1, 2, 3, parts.NEVER))
 
 
 def follower(scene: Scene) -> list[Part]:
@@ -189,3 +204,7 @@ KINDS = [
     ),
     Kind("commit-partition", partition, MAJORITY, RULE, own=3),
 ]
+FORMS = {
+    "commit-old-term": Form(balanced_old_term, [(0, 0), (0, 1)]),
+    "commit-old-entry": Form(balanced_old_entry, [(1,), (2,), (3,)]),
+}

@@ -2,10 +2,11 @@
 """Questions about log matching: section 5.3 of the paper."""
 
 from lab.questions.compute import parts
+from lab.questions.compute.balanced import NO, NO_OR_YES, YES, Form, Offers
 from lab.questions.compute.parts import Part
 from lab.questions.compute.proof import Kind
 from lab.questions.compute.scene import Scene, need
-from lab.questions.compute.state import APPEND, APPEND_REPLY
+from lab.questions.compute.state import APPEND, APPEND_REPLY, Message
 from lab.questions.compute.topics import bystander, repair
 from lab.questions.compute.words import say
 
@@ -22,8 +23,8 @@ def append(scene: Scene) -> list[Part]:
     return [parts.log(m.to), parts.commit(m.to)]
 
 
-def late(scene: Scene) -> list[Part]:
-    """A leader's requests arrive out of order, and some of them twice."""
+def _out_of_order(scene: Scene) -> tuple[Message, Message, Message]:
+    """Describes a follower. Returns: a request that it has got, the next one, and a later one."""
     scene.begin(scene.one((3, 5)))
     leader = scene.converge()
     node = scene.one(scene.others(leader))
@@ -37,6 +38,13 @@ def late(scene: Scene) -> list[Part]:
     again = requests[arrived - 1] if scene.is_control else scene.one(requests[: arrived - 1])
     due = requests[arrived]
     early = scene.one(requests[arrived + 2 :])
+    return again, due, early
+
+
+def late(scene: Scene) -> list[Part]:
+    """A leader's requests arrive out of order, and some of them twice."""
+    again, due, early = _out_of_order(scene)
+    node = due.to
     orders = (
         [again, due, early],
         [again, due, early],
@@ -55,6 +63,12 @@ def late(scene: Scene) -> list[Part]:
     else:
         other = parts.last_index(node, at[again.id])
     return sorted([parts.accepts(node, at[early.id]), other], key=lambda part: part.event)
+
+
+def balanced_late(scene: Scene) -> Offers:
+    again, due, early = _out_of_order(scene)
+    scene.receive(again, *scene.shuffled([due, early]))
+    return {parts.accepts(due.to, event): NO_OR_YES for event in (2, 3)}
 
 
 def leaders(scene: Scene) -> list[Part]:
@@ -150,3 +164,4 @@ KINDS = [
         own=3,
     ),
 ]
+FORMS = {"match-late": Form(balanced_late, [(NO, YES), (YES, NO)])}

@@ -4,12 +4,14 @@
 In the paper a node uses a configuration when it appends it, and in etcd when it applies it. Here
 all nodes have applied the joint configuration, so both rules agree."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import partial
 
 from lab.questions.compute import parts
+from lab.questions.compute.balanced import Form, Offers
 from lab.questions.compute.parts import Part
 from lab.questions.compute.proof import Kind
-from lab.questions.compute.scene import Scene
+from lab.questions.compute.scene import Scene, need
 from lab.questions.compute.state import command
 from lab.questions.compute.topics import COUNTING, acknowledgements, ballots
 from lab.questions.compute.topics.commit import counted
@@ -37,11 +39,11 @@ def joint_commit(scene: Scene) -> list[Part]:
     return counted(scene, _joint(scene))
 
 
-def joint_replies(scene: Scene) -> list[Part]:
+def joint_replies(scene: Scene, count: int = 4) -> list[Part]:
     """The replies for one entry arrive one by one."""
     leader = _joint(scene)
     scene.write(leader, 1)
-    replies = acknowledgements(scene, leader, least=1)[:4]
+    replies = acknowledgements(scene, leader, least=1)[:count]
     scene.describe(leader, "log", "commit", "match")
     scene.receive(*replies)
     return [parts.commits(leader, len(scene.nodes[leader].log))]
@@ -59,6 +61,25 @@ def joint_election(scene: Scene) -> list[Part]:
 def learners(scene: Scene) -> list[Part]:
     scene.begin(scene.one((3, 4, 5)), 1)
     return counted(scene, scene.converge())
+
+
+def which_entry(script: Callable[[Scene], list[Part]], scene: Scene) -> Offers:
+    """Offers the leader's old commitIndex, and the next three entries."""
+    (part,) = script(scene)
+    ((leader, _facts),) = scene.told.values()
+    offered = range(leader.commit, leader.commit + 4)
+    need(offered[-1] <= len(leader.log))
+    return {part: offered}
+
+
+def balanced_replies(scene: Scene) -> Offers:
+    return dict.fromkeys(joint_replies(scene, count=3), (1, 2, 3, parts.NEVER))
+
+
+def balanced_election(scene: Scene) -> Offers:
+    asked = joint_election(scene)
+    need(len(scene.events) == 4)
+    return dict.fromkeys(asked, (2, 3, 4, parts.NEVER))
 
 
 TITLE = say("Members", "成员变更")
@@ -108,3 +129,10 @@ KINDS = [
         in_figure=False,
     ),
 ]
+TOO_FEW = ["r4-one-majority-of-both-halves", "joint-commit-by-incoming", "joint-index-by-either"]
+FORMS = {
+    "joint-commit": Form(partial(which_entry, joint_commit), [(0,), (1,), (2,)], TOO_FEW),
+    "joint-replies": Form(balanced_replies, [(1,), (2,), (3,)], TOO_FEW),
+    "joint-election": Form(balanced_election, [(1,), (2,), (3,)], ["joint-votes-by-either"]),
+    "learner-commit": Form(partial(which_entry, learners), [(0,), (1,), (2,), (3,)]),
+}

@@ -4,6 +4,7 @@
 None asks for commitIndex after a restart: etcd persists it, and the paper does not."""
 
 from lab.questions.compute import parts
+from lab.questions.compute.balanced import NO, NO_OR_YES, YES, Form, Offers
 from lab.questions.compute.parts import Part
 from lab.questions.compute.proof import Kind
 from lab.questions.compute.scene import Scene, need
@@ -58,6 +59,27 @@ def state(scene: Scene) -> list[Part]:
     scene.restart(node)
     second_parts = scene.shuffled([parts.term(node), parts.last_index(node)])
     return [parts.vote(node), *second_parts]
+
+
+def balanced_vote(scene: Scene) -> Offers:
+    asked = vote(scene)
+    need(asked[0].event == 2)
+    return dict.fromkeys(asked, NO_OR_YES)
+
+
+def balanced_state(scene: Scene) -> Offers:
+    """A node receives a request, campaigns, and restarts."""
+    node = bystander(scene)
+    term = scene.nodes[node].term
+    m = of_any_term(scene, node, VOTE)
+    scene.describe(node, "vote", "log")
+    scene.receive(m)
+    scene.timeout(node)
+    scene.restart(node)
+    return {
+        parts.vote(node): (0, node),
+        parts.term(node): (term + 1, term + 2),
+    }
 
 
 def install(scene: Scene) -> list[Part]:
@@ -199,3 +221,7 @@ KINDS = [
         own=3,
     ),
 ]
+FORMS = {
+    "restart-vote": Form(balanced_vote, [(NO, NO), (NO, YES)]),
+    "restart-state": Form(balanced_state, [(1, 0), (1, 1)]),
+}

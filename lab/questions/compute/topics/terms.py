@@ -5,6 +5,7 @@ import itertools
 from collections.abc import Sequence
 
 from lab.questions.compute import parts
+from lab.questions.compute.balanced import Form, Offers
 from lab.questions.compute.parts import Part
 from lab.questions.compute.proof import Kind
 from lab.questions.compute.scene import Scene, need
@@ -60,23 +61,39 @@ def has_wanted_vote(scene: Scene, node: int, event: int) -> bool:
     return scene.is_control or is_nobody == wants_nobody
 
 
-def timeouts(scene: Scene) -> list[Part]:
-    """Timeouts and requests alternate."""
-    node, requests = asked_twice(scene, (0, 1, 2))
+def _alternate(scene: Scene, node: int, events: list[Message | None]) -> None:
+    """None stands for a timeout."""
     scene.describe(node, "vote", "log")
-    scene.keep(requests)
-
-    events = scene.shuffled([*requests, None])
+    scene.keep(m for m in events if m)
     for m in events:
         if m:
             scene.receive(m)
         else:
             scene.timeout(node)
 
+
+def timeouts(scene: Scene) -> list[Part]:
+    """Timeouts and requests alternate."""
+    node, requests = asked_twice(scene, (0, 1, 2))
+    events = scene.shuffled([*requests, None])
+    _alternate(scene, node, events)
+
     received = [number for number, m in enumerate(events, 1) if m]
     votes = [parts.vote(node, event) for event in received if has_wanted_vote(scene, node, event)]
     need(votes)
     return [parts.term(node), *scene.shuffled(votes)]
+
+
+def balanced_timeouts(scene: Scene) -> Offers:
+    """A node that has voted refuses the first request."""
+    node, (refused, other) = asked_twice(scene, (0, 1, 2))
+    before = scene.nodes[node]
+    need(before.vote not in (0, node))
+    _alternate(scene, node, [refused, *scene.shuffled([other, None])])
+    return {
+        parts.term(node): (before.term + 2, before.term + 3),
+        parts.vote(node, 1): (0, before.vote),
+    }
 
 
 def vote(scene: Scene) -> list[Part]:
@@ -163,3 +180,4 @@ KINDS = [
         is_about_all=True,
     ),
 ]
+FORMS = {"term-timeouts": Form(balanced_timeouts, [(0, 0), (1, 0)])}

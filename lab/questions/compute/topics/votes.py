@@ -4,6 +4,7 @@
 import itertools
 
 from lab.questions.compute import parts, sentences
+from lab.questions.compute.balanced import NO, NO_OR_YES, YES, Form, Offers
 from lab.questions.compute.parts import Part
 from lab.questions.compute.proof import Kind
 from lab.questions.compute.scene import Scene
@@ -67,6 +68,10 @@ def logs(scene: Scene) -> list[Part]:
     scene.describe(node, "log")
     scene.receive(*requests)
     return [parts.grants(node, 1), parts.grants(node, 2)]
+
+
+def balanced_logs(scene: Scene) -> Offers:
+    return dict.fromkeys(logs(scene), NO_OR_YES)
 
 
 def once(scene: Scene) -> list[Part]:
@@ -188,3 +193,4 @@ KINDS = [
         is_about_all=True,
     ),
 ]
+FORMS = {"vote-logs": Form(balanced_logs, [(NO, NO), (NO, YES), (YES, NO)])}
