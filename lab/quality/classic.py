@@ -18,6 +18,7 @@ from lab.mutants.mutation import changes_of, patched
 from lab.toolchain.components import TOP
 
 TABLE = Path(__file__).with_suffix(".md")
+HUNTS = "hunts"  # the column that is no course
 
 
 class Column:
@@ -94,7 +95,25 @@ def all_columns() -> dict[str, Column]:
     return {column.name: column for column in columns}
 
 
+@functools.cache
+def wrong_repairs() -> dict[str, Column]:
+    """The answers that the column HUNTS may name, and the course of each."""
+    found: dict[str, Column] = {}
+    for column in (Column("blanks"), Column("functions")):
+        found |= dict.fromkeys(column.wrong_answers, column)
+    return found
+
+
 def read_cells() -> list[Cell]:
+    """The cells of the courses."""
+    return [cell for cell in _all_cells() if cell.column != HUNTS]
+
+
+def hunt_cells() -> list[Cell]:
+    return [cell for cell in _all_cells() if cell.column == HUNTS]
+
+
+def _all_cells() -> list[Cell]:
     """The cells, column by column. Their names have hyphens in place of spaces."""
     lines = TABLE.read_text(encoding="utf-8").splitlines()
     heading, _rule, *rows = (line.split("|")[1:-1] for line in lines if line.startswith("|"))

@@ -5,7 +5,7 @@
 import unittest
 
 from lab.base import suite
-from lab.quality.classic import all_columns, read_cells
+from lab.quality.classic import all_columns, hunt_cells, read_cells, wrong_repairs
 
 
 class Table(unittest.TestCase):
@@ -20,6 +20,13 @@ class Table(unittest.TestCase):
                 self.assertTrue(cell.entries or is_reason, "write an `entry`, or a reason")
                 unknown = set(cell.entries) - set(columns[cell.column].wrong_answers)
                 self.assertFalse(unknown, "the bank has no such wrong answer")
+
+    @suite.slow
+    def test_hunts_have_wrong_repairs_for_each_mistake(self):
+        self.assertTrue(hunt_cells())
+        for cell in hunt_cells():
+            self.assertTrue(cell.entries, cell.name)
+            self.assertLessEqual(set(cell.entries), set(wrong_repairs()))
 
 
 if __name__ == "__main__":

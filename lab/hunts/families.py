@@ -1,0 +1,156 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The grader's own runs, which every repair must survive. They are never dealt.
+
+A recorded run is as short as possible, so half a repair may pass it and all its variations. Each
+family here plays one argument of the paper with each cluster size. The simulator skips actions that
+can't happen. lab/quality/repairs_test.py has the repairs that need these runs."""
+
+import functools
+import itertools
+from collections.abc import Iterable
+
+from lab.hunts.variation import Limits, StableRandom, start_options
+
+SIZES = range(2, 8)
+FIGURE_8_RUNS = 60  # for each size
+START = Limits(term=9, index=9, entries=2, gap=0, writes=0)
+
+
+class Script:
+    """Writes a schedule."""
+
+    def __init__(self, voters: int, *options: str) -> None:
+        self.voters = range(1, voters + 1)
+        self.lines = [f"set voters {voters}", *options]
+        self.is_async = "set async 1" in options
+        self.value = 0
+
+    @property
+    def schedule(self) -> str:
+        return "\n".join(self.lines) + "\n"
+
+    def do(self, *actions: str) -> None:
+        self.lines += actions
+
+    def others(self, node: int) -> list[int]:
+        return [one for one in self.voters if one != node]
+
+    def save(self, node: int) -> None:
+        if self.is_async:
+            self.do(f"append {node}")
+
+    def exchange(self, node: int, peers: Iterable[int], kind: str, twice: bool = False) -> None:
+        """Each peer answers the node's oldest message. twice: the answer is duplicated."""
+        for peer in peers:
+            self.do(f"deliver {node}->{peer} {kind}")
+            self.save(peer)
+            if twice:
+                self.do(f"copy {peer}->{node} {kind}Resp")
+            self.do(f"deliver {peer}->{node} {kind}Resp")
+
+    def campaign(self, node: int) -> None:
+        """The node asks all others for their votes."""
+        self.do(f"campaign {node}")
+        self.save(node)
+        self.exchange(node, self.others(node), "MsgVote")
+
+    def write(self, leader: int) -> None:
+        self.value += 1
+        self.do(f"put {leader} c{self.value} a={self.value}")
+
+    def lead_cut_off(self, node: int, entries: int) -> None:
+        """The node is elected, and appends entries that reach nobody."""
+        self.campaign(node)
+        self.save(node)
+        for _ in range(entries - 1):
+            self.write(node)
+            self.save(node)
+        self.do(*(f"drop {node}->{peer} MsgApp" for peer in self.others(node)))
+
+    def replicate(self, leader: int, followers: list[int]) -> None:
+        """The followers catch up, even if a repair sends more messages than necessary."""
+        for _ in range(3):
+            self.do(f"beat {leader}")
+            for kind in ("MsgHeartbeat", "MsgApp") * 2:
+                self.exchange(leader, followers, kind)
+
+
+def figure_8(size: int, rng: StableRandom) -> str:
+    """Node 1 spreads entries of its earlier term, and its new entries reach only a minority. Then
+    the last node is elected without any of them."""
+    options = ["set entries-per-message 1", f"set async {rng.below(2)}"]
+    script = Script(size, *options, *start_options(START, rng))
+    old = 1 + rng.below(3)
+    script.lead_cut_off(1, old)
+    script.lead_cut_off(size, 1 + rng.below(2))
+    script.campaign(1)
+    if rng.below(2):
+        script.write(1)
+    if rng.below(2):
+        script.save(1)
+
+    ahead = rng.below((size - 1) // 2)  # followers that get new entries
+    turns = []
+    for at, follower in enumerate(range(2, size)):
+        entries = old + 1 + rng.below(2) if at < ahead else old - rng.often_zero(old)
+        turns += [follower] * (1 + entries)  # it refuses the first request
+    while turns:
+        follower = turns.pop(rng.below(len(turns)))
+        script.exchange(1, [follower], "MsgApp")
+    script.save(1)
+    script.campaign(size)
+    return script.schedule
+
+
+def split_vote(size: int) -> str:
+    """Two candidates of one term share the votes, and then ask each other's voters."""
+    script = Script(size)
+    voters = range(2, size)
+    script.do("campaign 1", f"campaign {size}")
+    script.exchange(1, voters[::2], "MsgVote", twice=True)
+    script.exchange(size, reversed(voters), "MsgVote", twice=True)
+    script.exchange(1, voters[1::2], "MsgVote", twice=True)
+    return script.schedule
+
+
+def deposed_leader(size: int, learners: int) -> str:
+    """Node 1 keeps the learners and a minority. It gets a read and a write after the majority has
+    elected the last voter, and has changed the value."""
+    script = Script(size, f"set learners {learners}")
+    first_far = (size + 1) // 2
+    near = [*range(2, first_far), *range(size + 1, size + 1 + learners)]
+    far = list(range(first_far, size))
+    script.campaign(1)
+    script.write(1)
+    script.replicate(1, [*near, *far, size])
+
+    script.do(f"campaign {size}")
+    script.exchange(size, far, "MsgVote")
+    script.write(size)
+    script.replicate(size, far)
+
+    script.do("get 1 c8 a")
+    script.exchange(1, near, "MsgHeartbeat", twice=True)
+    script.write(1)
+    script.replicate(1, near)
+    return script.schedule
+
+
+@functools.cache
+def schedules() -> list[str]:
+    rng = StableRandom("families")
+    found = [split_vote(size) for size in SIZES]
+    for size, learners in itertools.product(SIZES[1:], range(3)):
+        found.append(deposed_leader(size, learners))
+    for size in SIZES[1:]:
+        found += [figure_8(size, rng) for _ in range(FIGURE_8_RUNS)]
+    return found
+
+
+def early_read() -> str:
+    """A read waits for a new leader's first commit. No fault happens, so it must be answered."""
+    script = Script(3)
+    script.campaign(1)
+    script.do("get 1 c1 a")
+    script.replicate(1, script.others(1))
+    return script.schedule
