@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Gives each handout its container, and the section "On a Mac or on Windows" of its READMEs.
+"""Gives handouts and hunts a container, and their READMEs the section "On a Mac or on Windows".
 
 A course's README may have that heading, with the line PLACEHOLDER where the text belongs. Otherwise
 the section is added at its end."""
@@ -67,6 +67,7 @@ class Container:
 
 
 OF_TREE = Container("raftlab", "container", has_ports=True)
+OF_HUNT = Container("raftlab-hunt", "tester-container", has_ports=False)
 
 
 def container_of(course: Description) -> Container:
@@ -92,22 +93,30 @@ def _containerfile(group: str) -> str:
     return text
 
 
-def _add_section(readme: Path, container: Container, lang: str) -> None:
-    page = readme.read_text(encoding="utf-8")
+def files_of(container: Container) -> dict[str, bytes]:
+    """The files that build the container, by their paths."""
+    files = {"Containerfile": _containerfile(container.packages).encode()}
+    for name in SETTINGS:
+        files[f".devcontainer/{name}"] = Path(TOP, ".devcontainer", name).read_bytes()
+    return files
+
+
+def with_section(page: str, container: Container, lang: str) -> str:
     if HEADING[lang] not in page:
         page += f"\n{HEADING[lang]}\n{PLACEHOLDER[lang]}"
     text = TEXT[lang].format(start=container.start(), enter=ENTER)
-    readme.write_text(page.replace(PLACEHOLDER[lang], text), encoding="utf-8")
+    return page.replace(PLACEHOLDER[lang], text)
 
 
 def add_to(out: Path, course: Description) -> None:
     """Requires: the handout has all its other files. A Containerfile among them stays."""
     container = container_of(course)
     if not (out / "Containerfile").exists():
-        (out / "Containerfile").write_text(_containerfile(container.packages), encoding="utf-8")
         (out / ".devcontainer").mkdir(exist_ok=True)
-        for name in SETTINGS:
-            shutil.copy(Path(TOP, ".devcontainer", name), out / ".devcontainer")
+        for name, data in files_of(container).items():
+            (out / name).write_bytes(data)
+            shutil.copymode(Path(TOP, name), out / name)
     for lang, name in READMES.items():
         if (out / name).exists():
-            _add_section(out / name, container, lang)
+            page = (out / name).read_text(encoding="utf-8")
+            (out / name).write_text(with_section(page, container, lang), encoding="utf-8")

@@ -23,6 +23,9 @@ TOPICS = {
 # These promises make up the paper's safety argument, and the topic "safety".
 SAFETY = ("leader-completeness", "state-machine-safety")
 FIGURE_8 = "r4-commits-older-terms"
+# Hunts with these are still graded, but no longer dealt. This one has a second mistake: it counts
+# one majority over learners and both halves of a joint configuration.
+RETIRED = ("r4-counts-what-was-sent",)
 WORDS = (*dict.fromkeys(TOPICS.values()), "safety", "figure8")
 # A cluster of one node, and features of etcd that the paper lacks.
 BEYOND_PAPER = re.compile(
@@ -75,11 +78,11 @@ def check_settings(level: str, topics: set[str], features: str) -> None:
 
 
 def runs_by_topic(only_paper: bool) -> dict[str, list[Run]]:
-    """All runs but the example. A run may have several topics."""
+    """The runs that may be dealt. A run may have several topics."""
     topic_of = {row.name: TOPICS[row.group] for row in read_table()}
     found: dict[str, list[Run]] = {topic: [] for topic in WORDS}
     for run in runs.read_runs():
-        if run.level not in runs.LEVELS:
+        if run.level not in runs.LEVELS or run.mistake in RETIRED:
             continue
         if only_paper and BEYOND_PAPER.search(run.schedule):
             continue

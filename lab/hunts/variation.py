@@ -226,4 +226,5 @@ def varied(run: Run, salt: str, limits: Limits | None) -> Run:
 
     schedule = "\n".join(options + actions) + "\n"
     answers = tuple(at for at, event in enumerate(events, 1) if event.number in run.events)
-    return dataclasses.replace(run, schedule=schedule, events=answers)
+    acts = tuple(at for at, event in enumerate(events, 1) if event.number in run.acts)
+    return dataclasses.replace(run, schedule=schedule, events=answers, acts=acts)
