@@ -27,7 +27,6 @@ from lab.teacher.options import Options
 from lab.toolchain import cpu_limit, native
 
 FAILED_TEST = re.compile(r"^(Test\w+) has failed$", re.M)
-ENV = native.ENV | {"SEED": ""}  # the runner exports SEED, and a plain check has none
 
 
 def only_test(course, test):
@@ -75,7 +74,7 @@ class Student:
             return self.described.has_tester and FAILED_TEST.search(output.decode(errors="replace"))
 
         command = ["sh", "raftLab_test.sh", *test.split()]
-        return cpu_limit.run(command, self.folder, enough=has_failed, env=ENV)
+        return cpu_limit.run(command, self.folder, enough=has_failed, env=native.ENV)
 
     def grade(self, test=""):
         seconds = seconds_for(self.course, self.files, Options.timeout)

@@ -18,7 +18,7 @@ from lab.toolchain.components import TOP
 BUILD = os.environ.get("BUILD", "build")
 BUILT = TOP / BUILD
 # Settings of an outer make must not affect this build.
-OUTER_SETTINGS = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "SAN", "RAFTLAB_LANG")
+OUTER_SETTINGS = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "SAN", "SEED", "RAFTLAB_LANG")
 # A plain char is signed on x86-64 and in WebAssembly, but unsigned on arm64.
 LANGUAGE = ("-std=c11", "-fsigned-char", "-D_GNU_SOURCE")
 # On arm64, a division by zero gives 0. With these flags it raises SIGTRAP, which our programs

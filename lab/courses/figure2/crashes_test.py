@@ -63,7 +63,7 @@ class Gcc(unittest.TestCase):
             with self.subTest(test=test, seed=seed):
                 error = SILENT["a use after free"]
                 code = f"extern unsigned long run_seed; if (run_seed == {seed}) {{ {error} }}"
-                output = self.check(with_line(code), test, "SEED=")
+                output = self.check(with_line(code), test)
                 self.assertIn("1 passed, 0 failed\nNow a few seeds run again", output)
                 self.assertEqual(is_found, PLACE in output, output)
 

@@ -91,8 +91,7 @@ class Build(folders.InFolder):
 
 class Student(folders.InFolder):
     def script(self, *arguments, stdin=None):
-        # `make test` exports SEED, which would turn off the quick sample.
-        return native.run(self.top / SCRIPT.name, *arguments, stdin=stdin, SEED="").stdout
+        return native.run(self.top / SCRIPT.name, *arguments, stdin=stdin).stdout
 
     def text(self):
         return (self.top / "figure2.c").read_text(encoding="utf-8")
