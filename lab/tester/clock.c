@@ -28,7 +28,7 @@ static struct timer *due_timers; /* the rest of the batch that is running */
 static struct {
 	struct timer *last; /* NULL: the batch takes no more timers */
 	uint64_t at;
-	struct raft_clock clock; /* just after the batch was scheduled */
+	uint64_t scheduled; /* of test_clock, just after the batch was scheduled */
 } newest_batch;
 
 static struct timer *timer_new(void (*callback)(void *what), void *what)
@@ -64,14 +64,12 @@ static void run_batch(void *first)
 	run_due_timers();
 }
 
-/* A timer must not overtake an event that a network has scheduled after the batch. Such an event
- * has gone into the clock's list, or into its heap. */
+/* A timer must not overtake an event that a network has scheduled after the batch. */
 static bool can_join_batch(uint64_t at)
 {
-	bool has_same_list = test_clock.last == newest_batch.clock.last;
-	bool has_same_heap = test_clock.events.next_seq == newest_batch.clock.events.next_seq;
+	bool is_newest_event = test_clock.scheduled == newest_batch.scheduled;
 
-	return newest_batch.last && newest_batch.at == at && has_same_list && has_same_heap;
+	return newest_batch.last && newest_batch.at == at && is_newest_event;
 }
 
 void clock_plan(long after, void (*callback)(void *what), void *what)
@@ -84,7 +82,7 @@ void clock_plan(long after, void (*callback)(void *what), void *what)
 	} else {
 		raft_clock_schedule(&test_clock, (uint64_t)after, run_batch, timer);
 		newest_batch.at = at;
-		newest_batch.clock = test_clock;
+		newest_batch.scheduled = test_clock.scheduled;
 	}
 	newest_batch.last = timer;
 }

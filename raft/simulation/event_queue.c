@@ -58,6 +58,7 @@ void raft_clock_schedule(
 	assert(callback);
 	assert(after <= UINT64_MAX - c->now); /* for example, a negative delay */
 	*call = (struct raft_scheduled_call){c->now + after, callback, arg, NULL};
+	c->scheduled++;
 	if (c->first && call->at < c->last->at) {
 		raft_event_queue_push(&c->events, call->at, call);
 		return;

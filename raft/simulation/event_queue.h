@@ -29,6 +29,7 @@ bool raft_event_queue_pop(struct raft_event_queue *q, uint64_t until, struct raf
 /* All zeros is a clock at time 0. Its time jumps from one event to the next, in any unit. */
 struct raft_clock {
 	uint64_t now; /* you may advance it: events that are then overdue run at the new time */
+	uint64_t scheduled; /* you may read it: the number of calls of raft_clock_schedule() */
 	/* Most calls are scheduled in the order of their times. They wait in a list, at constant
 	 * cost. Only a call that is earlier than the last of the list goes to the heap. */
 	struct raft_scheduled_call *first, *last;
