@@ -9,10 +9,8 @@
 struct raft_packet {
 	struct raft_network *net;
 	unsigned to, incarnation; /* at most the incarnation of host[to] */
-	/* Exactly one of these two is set. */
-	void (*arrive)(void *payload, bool lost); /* of a packet */
-	void (*callback)(void *arg);              /* of a timer */
-	void *content;
+	void (*arrive)(void *payload, bool lost);
+	void *payload;
 };
 
 static struct raft_host *host_of(const struct raft_network *net, unsigned id)
@@ -75,7 +73,7 @@ bool raft_network_is_current(const struct raft_network *net, unsigned id, unsign
 	return h->up && h->incarnation == incarnation;
 }
 
-/* ---- Packets and timers ------------------------------------------------- */
+/* ---- Packets ------------------------------------------------------------ */
 
 enum raft_route raft_network_route(const struct raft_network *net, uint64_t from, uint64_t to)
 {
@@ -92,10 +90,7 @@ static void deliver(struct raft_packet *packet)
 	bool is_current = raft_network_is_current(p.net, p.to, p.incarnation);
 
 	free(packet);
-	if (p.arrive)
-		p.arrive(p.content, !is_current);
-	else if (is_current)
-		p.callback(p.content);
+	p.arrive(p.payload, !is_current);
 }
 
 static void on_arrival(void *arg)
@@ -103,7 +98,7 @@ static void on_arrival(void *arg)
 	struct raft_packet *p = arg;
 	struct raft_host *h = host_of(p->net, p->to);
 
-	if (h->rx_paused && p->arrive) {
+	if (h->rx_paused) {
 		h->rx_queue = raft_grow(h->rx_queue, &h->rx_queue_cap, h->rx_queue_len + 1,
 			sizeof(struct raft_packet *));
 		h->rx_queue[h->rx_queue_len++] = p;
@@ -112,28 +107,20 @@ static void on_arrival(void *arg)
 	}
 }
 
-static void schedule(struct raft_packet p, uint64_t delay)
-{
-	struct raft_packet *packet = raft_malloc(sizeof(*packet));
-
-	assert(!p.arrive != !p.callback);
-	p.incarnation = host_of(p.net, p.to)->incarnation;
-	*packet = p;
-	raft_clock_schedule(p.net->clock, delay, on_arrival, packet);
-}
-
 void raft_network_send(struct raft_network *net, unsigned to, uint64_t delay,
 	void (*arrive)(void *payload, bool lost), void *payload)
 {
-	schedule((struct raft_packet){.net = net, .to = to, .arrive = arrive, .content = payload},
-		delay);
-}
+	struct raft_packet *packet = raft_malloc(sizeof(*packet));
 
-void raft_network_set_timer(struct raft_network *net, unsigned id, uint64_t after,
-	void (*callback)(void *arg), void *arg)
-{
-	schedule((struct raft_packet){.net = net, .to = id, .callback = callback, .content = arg},
-		after);
+	assert(arrive);
+	*packet = (struct raft_packet){
+		.net = net,
+		.to = to,
+		.incarnation = host_of(net, to)->incarnation,
+		.arrive = arrive,
+		.payload = payload,
+	};
+	raft_clock_schedule(net->clock, delay, on_arrival, packet);
 }
 
 bool raft_network_flush_rx(struct raft_network *net, unsigned id)
@@ -142,7 +129,7 @@ bool raft_network_flush_rx(struct raft_network *net, unsigned id)
 	bool any = h->rx_queue_len > 0;
 
 	for (uint32_t i = 0; i < h->rx_queue_len; i++) {
-		assert(h->rx_queue[i]->to == id && h->rx_queue[i]->arrive);
+		assert(h->rx_queue[i]->to == id);
 		deliver(h->rx_queue[i]);
 	}
 	h->rx_queue_len = 0;

@@ -10,15 +10,15 @@
  *		raft_network_send(net, to, 1 + rng_below(&rng, 5), arrive, payload);
  *	raft_clock_run(net->clock, net->clock->now + 5);
  *
- * An incarnation of a node lasts from a start to the next stop or start. Each packet and each timer
- * is for one incarnation: a node that has restarted gets nothing that was meant for it before.
+ * An incarnation of a node lasts from a start to the next stop or start. Each packet is for one
+ * incarnation: a node that has restarted gets nothing that was meant for it before.
  */
 #ifndef RAFT_SIMULATION_NETWORK_H
 #define RAFT_SIMULATION_NETWORK_H
 
 #include "raft/simulation/event_queue.h"
 
-/* A payload or a timer, with the incarnation that it is for. */
+/* A payload, with the incarnation that it is for. */
 struct raft_packet;
 
 /* The machine of one node. */
@@ -26,7 +26,7 @@ struct raft_host {
 	unsigned incarnation; /* the number of its starts; it never decreases */
 	bool up;
 	bool rx_paused;                /* you set it: arriving packets wait in rx_queue */
-	struct raft_packet **rx_queue; /* oldest first; only packets for this host, no timers */
+	struct raft_packet **rx_queue; /* oldest first; only packets for this host */
 	uint32_t rx_queue_len, rx_queue_cap;
 };
 
@@ -47,18 +47,13 @@ void raft_network_init(struct raft_network *net, struct raft_clock *clock, unsig
  * event queue. Requires: nobody else uses the clock. */
 void raft_network_free(struct raft_network *net);
 
-/* ---- Incarnations and timers -------------------------------------------- */
+/* ---- Incarnations ------------------------------------------------------- */
 
 void raft_network_start(struct raft_network *net, unsigned id);
 void raft_network_stop(struct raft_network *net, unsigned id);
 
 /* raft_network_is_current tells whether a node is up, and still in this incarnation. */
 bool raft_network_is_current(const struct raft_network *net, unsigned id, unsigned incarnation);
-
-/* raft_network_set_timer calls callback(arg) after some time, unless the node's incarnation has
- * ended by then. */
-void raft_network_set_timer(struct raft_network *net, unsigned id, uint64_t after,
-	void (*callback)(void *arg), void *arg);
 
 /* ---- Packets ------------------------------------------------------------ */
 

@@ -50,14 +50,12 @@ TEST(simulation_next_incarnation_gets_nothing_of_the_last)
 {
 	begin();
 	raft_network_send(&net, 1, 1, arrive, "old");
-	raft_network_set_timer(&net, 1, 1, on_timer, "old timer");
 	raft_network_stop(&net, 1);
 	raft_network_send(&net, 1, 1, arrive, "down");
 	raft_network_start(&net, 1);
 	raft_network_send(&net, 1, 1, arrive, "new");
-	raft_network_set_timer(&net, 1, 1, on_timer, "timer");
 	raft_clock_run(&clock_of_net, 1);
-	EXPECT_STR_EQ("!old@1 !down@1 new@1 timer@1 ", heard);
+	EXPECT_STR_EQ("!old@1 !down@1 new@1 ", heard);
 	raft_network_free(&net);
 }
 
@@ -84,7 +82,7 @@ TEST(simulation_paused_host_queues_packets_but_no_timers)
 	raft_network_send(&net, 1, 1, arrive, "a");
 	raft_network_send(&net, 1, 1, arrive, "b");
 	raft_network_send(&net, 1, 1, arrive, "c");
-	raft_network_set_timer(&net, 1, 2, on_timer, "timer");
+	raft_clock_schedule(&clock_of_net, 2, on_timer, "timer");
 	raft_clock_run(&clock_of_net, 3);
 	raft_network_resend(&net, 1, 4);
 	EXPECT(raft_network_flush_rx(&net, 1));
