@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* HTTP/2, on nghttp2. The limits for clients are those of grpc-go's server, and so of etcd. */
 #include <assert.h>
+#include <endian.h>
 #include <nghttp2/nghttp2.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -431,13 +432,12 @@ static int on_close(nghttp2_session *session, int32_t id, uint32_t code, void *a
 
 /* --- frames ---------------------------------------------------------------------------------- */
 
-static uint32_t big_endian(const uint8_t *bytes, size_t len)
+static uint32_t read_be32(const uint8_t *bytes)
 {
-	uint32_t value = 0;
+	uint32_t value;
 
-	for (size_t i = 0; i < len; i++)
-		value = value << 8 | bytes[i];
-	return value;
+	memcpy(&value, bytes, sizeof(value));
+	return be32toh(value);
 }
 
 /* If a call is cancelled at once, gRPC's C core can send its RST_STREAM without its HEADERS. grpc-go
@@ -445,7 +445,7 @@ static uint32_t big_endian(const uint8_t *bytes, size_t len)
 static bool resets_unknown_stream(const struct http2 *h)
 {
 	uint8_t type = h->frame_head[3];
-	int32_t id = (int32_t)(big_endian(h->frame_head + 5, 4) & INT32_MAX);
+	int32_t id = (int32_t)(read_be32(h->frame_head + 5) & INT32_MAX);
 
 	if (type != NGHTTP2_RST_STREAM || h->frame_left != RST_STREAM_PAYLOAD || id == 0)
 		return false;
@@ -468,7 +468,7 @@ static bool read_frame_head(struct http2 *h, const uint8_t *data, size_t len)
 		return true;
 
 	h->frame_head_len = 0;
-	h->frame_left = big_endian(h->frame_head, 3);
+	h->frame_left = read_be32(h->frame_head) >> 8; /* the length has 24 bits */
 	h->skips_frame = resets_unknown_stream(h);
 	return pass_on(h, h->frame_head, FRAME_HEAD);
 }
