@@ -4,12 +4,11 @@
 python3 -B -m client.test.effects_test [NAME...]"""
 
 import os
-import re
 import signal
 import subprocess
 from collections.abc import Callable
 
-from server.test import testlib
+from server.test import http1, testlib
 from server.test.ports import free_port
 from server.test.testlib import Server, equal, until
 
@@ -194,11 +193,6 @@ def compact_behind(s: Server, p: Running, *change: str) -> None:
     p.proc.send_signal(signal.SIGCONT)
 
 
-def has_watchers(s: Server) -> bool:
-    metrics = s.http("GET", "/metrics")[2]
-    return bool(re.search(r"\netcd_debugging_mvcc_watcher_total [1-9]", metrics))
-
-
 def test_lock_compacted_while_waiting() -> None:
     """A waiter keeps waiting if it reconnects after its revision was compacted."""
     with Server() as s, Running(s, "lock", "l") as holder:
@@ -206,7 +200,7 @@ def test_lock_compacted_while_waiting() -> None:
         with Running(s, "lock", "l", "--", "echo", "ran") as waiter:
             until(lambda: len(lock_queue(s)) == 2)
             compact_behind(s, waiter, "put", "a", "1")
-            until(lambda: has_watchers(s))  # the waiter has reconnected
+            until(lambda: http1.watchers(s.url))  # the waiter has reconnected
             equal(2, len(lock_queue(s)))
             holder.interrupt()
             equal((0, "ran\n"), waiter.finish())

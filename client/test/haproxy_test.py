@@ -39,10 +39,7 @@ def await_new_streams(server):
     def streams():
         return metric(server, r'grpc_server_started_total.*"etcdserverpb.Watch".*')
 
-    def watchers():
-        return metric(server, "etcd_debugging_mvcc_watcher_total")
-
-    testlib.until(lambda: watchers() >= 3, "they do not watch")
+    testlib.until(lambda: http1.watchers(server.url) >= 3, "they do not watch")
     goal = streams() + 9
     testlib.until(lambda: streams() >= goal, "they open no new streams", pause=0.2)
 

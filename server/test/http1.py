@@ -62,6 +62,12 @@ def request(
         return Response(response.status, response.headers, response.read().decode())
 
 
+def watchers(url: str) -> int:
+    """The number of watchers at the server with this client URL."""
+    metrics = request(url + "/metrics").text
+    return int(metrics.split("\netcd_debugging_mvcc_watcher_total ")[1].split()[0])
+
+
 def is_served(url: str, **options: Any) -> bool:
     """Whether the server accepts the connection, and answers a GET with status 200."""
     try:

@@ -231,8 +231,7 @@ class Member:
         return self.call("maintenance/status")
 
     def watchers(self) -> int:
-        metrics = self.http("/metrics")[1]
-        return int(metrics.split("\netcd_debugging_mvcc_watcher_total ")[1].split()[0])
+        return http1.watchers(f"http://{self.address}")
 
     def member_list(self) -> list[Any]:
         return self.call("cluster/member/list")["members"]
