@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Looks for mistakes in C, Python and JavaScript files: make lint [ARGS="path..."]
 
-It checks all files except those in .ci/unlinted.txt. A file that you name is checked even if
-it is listed there. The tools' rules are in .clang-format, .clang-tidy, pyproject.toml, .prettierrc
-and .ci/npm/eslint.config.mjs. The compiler's flags come from the Makefile, in $FLAGS.
+You can name any changed files, also pages and deleted files. Each gets the checks of a whole run,
+so the tools leave out the files of .ci/unlinted.txt. The tools' rules are in .clang-format,
+.clang-tidy, pyproject.toml, .prettierrc and .ci/npm/eslint.config.mjs. The compiler's flags come
+from the Makefile, in $FLAGS.
 tsc checks the JavaScript that begins with `// @ts-check`: all but tests and .ci/untyped.txt must.
 build/lint/ remembers which checks were clean, and they are not repeated until their inputs change.
 The last line is "N passed, M failed"; a check is one file looked at by one tool."""
@@ -183,9 +184,9 @@ def check_makefiles(tally: Tally) -> None:
 # --- English --------------------------------------------------------------------------------
 
 
-def check_english(tally: Tally) -> None:
+def check_english(tally: Tally, paths: list[str]) -> None:
     """Pages, headers and the lab have no sentences that readers have to read twice."""
-    for path in filter(english.is_checked, files_of(english.KINDS)):
+    for path in filter(english.is_checked, paths):
         odd = english.odd_sentences(path)
         tally.check(f"English {path}", odd, f".ci/english.py {path}", english.ADVICE)
 
@@ -323,34 +324,49 @@ def run_tools(tally: Tally, files: list[str]) -> None:
 
 
 def lint(tally: Tally, named: list[str]) -> None:
-    """Looks at the files that are named, or at the list and all files that it does not have."""
+    """Looks at the files that are named, or at all."""
+
+    def chosen(paths: list[str]) -> list[str]:
+        return [path for path in paths if path in named] if named else paths
+
     old = unlinted()
     untyped = entries(content(UNTYPED).decode())
-    files = named or [f for f in sources() if f not in old]
-    if not named:
-        check_list(tally, LIST, old)
-        check_list(tally, UNTYPED, untyped)
-        check_english(tally)
+    for path, listed in ((LIST, old), (UNTYPED, untyped)):
+        if chosen([path]):
+            check_list(tally, path, listed)
+    check_english(tally, chosen(files_of(english.KINDS)))
+    if not named or chosen(files_of(makefiles.KINDS)):
         check_makefiles(tally)
-    wrong = layers.findings(named or sources())
+
+    for path in sorted(old.intersection(named)):
+        print(f"note: the tools leave out {path}, because it is in {LIST}")
+    code = chosen(sources())
+    files = [path for path in code if path not in old]
+    wrong = layers.findings(code)
     tally.check(
         "each file uses only its layer and lower ones", wrong, ".ci/layers.py", layers.ADVICE
     )
-    retired = [line for path in named or sources() for line in vocabulary.findings(path)]
+    retired = [line for path in code for line in vocabulary.findings(path)]
     tally.check("no name has a retired word", retired, ".ci/vocabulary.py")
     check_typed(tally, files, untyped)
     run_tools(tally, files)
 
 
+def is_known(path: str) -> bool:
+    """Whether this is a file of the tree, or was one in a commit."""
+    if path.startswith("../") or os.path.isdir(path):
+        return False
+    return os.path.isfile(path) or bool(git("--literal-pathspecs", "log", "-1", "--", path))
+
+
 def main(named: list[str]) -> int:
     os.chdir(TOP)
-    named = [os.path.normpath(f) for f in named]
-    unknown = [f for f in named if not f.endswith(KINDS) or not os.path.isfile(f)]
+    named = [os.path.relpath(f) for f in named]
+    unknown = [f for f in named if not is_known(f)]
     missing = [tool for tool in TOOLS if not shutil.which(tool)]
     tally = Tally()
     if unknown:
-        kinds = " ".join(KINDS)
-        tally.check("source files are named", [f"{f} is no source file ({kinds})" for f in unknown])
+        tally.check("the named files exist", [f"{f} is no file of this tree" for f in unknown])
     elif missing:
         tally.check(
             "the tools are installed", [f"they are not: apt-get install {' '.join(missing)}"]
