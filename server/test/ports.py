@@ -50,3 +50,11 @@ def free_port():
         if probe:
             probe.close()
             return port
+
+
+def free_ports(count: int = 6) -> int:
+    """The first of some free ports that follow each other."""
+    while True:
+        ports = [free_port() for _ in range(count)]
+        if ports == list(range(ports[0], ports[0] + count)):
+            return ports[0]

@@ -16,7 +16,7 @@ import time
 
 from lab.base.layout import width
 from server.test import testlib
-from server.test.ports import free_port
+from server.test.ports import free_ports
 from server.test.testlib import BIN, PATIENCE, ROOT, SANITIZER, equal, until
 
 STATUS_TABLE = re.compile(
@@ -24,19 +24,11 @@ STATUS_TABLE = re.compile(
 )
 
 
-def six_ports():
-    """The first of six free ports that follow each other."""
-    while True:
-        ports = [free_port() for _ in range(6)]
-        if ports == list(range(ports[0], ports[0] + 6)):
-            return ports[0]
-
-
 class Terminal:
     """Runs server/cluster.py in a terminal of its own, and collects its output."""
 
     def __init__(self, folder, lang="en"):
-        self.port = six_ports()
+        self.port = free_ports()
         self.keyboard, terminal = pty.openpty()
         self.out = os.path.join(folder, "shown")
         flags = ["--data", folder + "/data", "--port", str(self.port)]

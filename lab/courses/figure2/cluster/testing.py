@@ -16,7 +16,7 @@ from typing import Any
 
 from lab.base.suite import TOP
 from lab.base.testing import until
-from server.test.ports import free_port
+from server.test.ports import free_ports
 
 COURSE = Path(__file__).resolve().parent.parent
 IN_C = COURSE / "figure2.c"
@@ -38,13 +38,6 @@ def variant(folder: Path, solution: Path, changes: dict[str, str]) -> Path:
     path = folder / solution.name
     path.write_text(text, encoding="utf-8")
     return path
-
-
-def free_ports(count: int = 6) -> int:
-    while True:
-        ports = [free_port() for _ in range(count)]
-        if ports == list(range(ports[0], ports[0] + count)):
-            return ports[0]
 
 
 def encoded(**fields: bytes) -> str:
