@@ -113,7 +113,7 @@ def build_and_run(options: argparse.Namespace) -> bool:
     if options.status:
         return summary.print_status(suites, history)
 
-    run = Run(history, timeout_seconds, options.downloads)
+    run = Run(history, timeout_seconds, options.downloads, options.strict)
     remaining = []
     for suite in suites:
         earlier = history.pass_of(suite) if options.resumes else None
@@ -132,7 +132,7 @@ def build_and_run(options: argparse.Namespace) -> bool:
     if not result.total.passed and not result.total.failed:
         result.total.failed = 1
         result.failed.append("no test has run")
-    if result.times:
+    if result.times and options.times:
         result.print_areas(listed, history, options.budgets)
         result.print_slowest()
     result.print_results(history.problems)
@@ -184,11 +184,19 @@ def parse() -> argparse.Namespace:
         help="end a suite after this time, unless $TEST_TIMEOUT gives another",
     )
     parser.add_argument(
+        "--strict",
+        action="store_true",
+        help="a skipped test fails, unless its reason is in MACHINE_LIMITS of runner/output.py",
+    )
+    parser.add_argument(
+        "--times", action="store_true", help="show each area's time, and the slowest suites"
+    )
+    parser.add_argument(
         "--budgets",
         type=budgets,
         default={},
         metavar="'AREA=SECONDS...'",
-        help="the summary shows these beside each area's processor time",
+        help="--times shows these beside each area's processor time",
     )
     parser.add_argument("words", nargs="*", help="only suites with such a word in their names")
 

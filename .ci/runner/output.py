@@ -12,9 +12,25 @@ FAILURE = re.compile(
 SKIP = re.compile(r"skip\w*(?:.*?:)? (?P<reason>.*)", re.I)
 # The reason of a skip that is none: the test belongs to another run.
 LEFT = re.compile(r"left to (?P<run>[^(]*[^( ])")
+# The limits of a machine or a clone that no package removes. A strict run accepts only these skips.
+MACHINE_LIMITS = (
+    "this machine does not let gdb trace a program",
+    "this user cannot mount a tmpfs",
+    "IPv6 cannot be switched off here",
+    "make install needs installed libraries",
+    "the promises are those of 64-bit machines",
+    "git's history here lacks the release",
+    "git does not have its history here",
+)
 COUNTS = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
 TAIL_LINES = 25
 TRACEBACK_LINES = 150
+
+
+def avoidable(skip_reasons: list[str]) -> list[str]:
+    """The reasons that a strict run refuses, such as a missing tool or file."""
+    skips = {reason for reason in skip_reasons if not LEFT.match(reason)}
+    return sorted(reason for reason in skips if not reason.startswith(MACHINE_LIMITS))
 
 
 @dataclass
@@ -77,7 +93,7 @@ class Output:
             left=left,
         )
 
-    def problem(self, status: int) -> str:
+    def problem(self, status: int, is_strict: bool) -> str:
         """Returns: why the suite has failed, unless it has passed or has shown the reason."""
         totals = self.totals()
         if not self.counts:
@@ -86,4 +102,8 @@ class Output:
             return "it ran no test"
         if (status or totals.failed) and not self.failures:
             return f"it ended with status {status}"
+        if is_strict and self.counts.skipped > len(self.skip_reasons):
+            return "it skipped a test without a reason"
+        if is_strict and (reasons := avoidable(self.skip_reasons)):
+            return f"it skipped a test that .ci/run must run: {'; '.join(reasons)}"
         return ""

@@ -19,10 +19,13 @@ FAILURES_SHOWN = 10
 
 
 class Run:
-    def __init__(self, history: History, timeout_seconds: float, downloads: bool) -> None:
+    def __init__(
+        self, history: History, timeout_seconds: float, downloads: bool, is_strict: bool
+    ) -> None:
         self.history = history
         self.timeout_seconds = timeout_seconds
         self.downloads = downloads
+        self.is_strict = is_strict
         self.interrupted = threading.Event()
         self.lock = threading.RLock()  # for printing, and for the fields below
         self.last_shown: Suite | None = None
@@ -64,7 +67,7 @@ class Run:
         took = Time(time.monotonic() - start, process.cpu_seconds)
 
         if is_complete:
-            problem = output.problem(status)
+            problem = output.problem(status, self.is_strict)
         elif self.interrupted.is_set():
             problem = "it was interrupted"
         else:
