@@ -5,6 +5,9 @@ A suite in Python is found by its name, x_test.py. Lines at its top may say more
 
     # make test-ci             it tests corner cases, or is slow: `make test` leaves it to .ci/run
     # make test-all            only `make test-all` runs it
+    # end to end: NAME...      .ci/run runs these tests or classes, whatever their marks say: they
+                               are its only test of a command or a course. `make test SLOW=1` does
+                               not, so they may need clang, sanitizers or a long build.
     # needs: sim bin/etcdutl   the files below build/ that make must build for it. bin/ stands for
                                the folder of the programs, and `simulation` for all that
                                server/test/simulated.py uses.

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# end to end: test_a_condition_holds_in_each_member
 # needs: libsimulation.so libraft_debug.o libserver.a obj/server/main.o
 """Tests of `./raftLab_test.sh gdb cluster`, typed on a terminal. Documentation/test/gdb_test.py has
 the ordinary session."""

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# end to end: test_the_naive_rule_gives_a_stale_read
 # exclusive: clock
 # reads: tree
 """Types the README's finale into `make cluster`: a real server gives a stale read with the naive
@@ -9,9 +10,8 @@ import re
 
 from lab.base import suite
 from lab.courses.clients.course_testing import BANK, RULE_SET, SOLUTION
-from lab.decisions.folder_testing import InFolder, run
-
-ATTEMPTS = 10
+from lab.decisions.folder_testing import InFolder
+from lab.quality.commands_testing import cluster_sessions
 
 
 def commands_in(readme):
@@ -22,13 +22,9 @@ class Finale(InFolder):
     rule_set = RULE_SET
 
     def check(self, text, values):
-        """On a busy machine, a request may time out, or an election may precede the cut. Such a run
-        only lacks an answer, and is repeated. A wrong answer fails at once."""
+        """A wrong answer fails at once."""
         self.write(text)
-        for _ in range(ATTEMPTS):
-            typed = commands_in("README.md") + "status\nquit\n"
-            status, output = run("make", "cluster", cwd=self.folder, typed=typed)
-            self.assertEqual(status, 0, output)
+        for output in cluster_sessions(self.folder, commands_in("README.md") + "status\nquit\n"):
             lines = output.splitlines()
             if lines.count("OK") < 2 or not re.search(r"(?m)^\w +leader .*cut off", output):
                 continue
@@ -36,7 +32,6 @@ class Finale(InFolder):
             self.assertLessEqual(set(read), set(values), output)
             if read == values:
                 return
-        self.fail(output)
 
     def test_both_readmes_have_the_same_six_commands(self):
         self.assertEqual(commands_in("README.md"), commands_in("README.zh.md"))

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
+# end to end: test_a_value_survives_the_leader
 # needs: figure2
 # reads: tree
 """Tests of the course with threads: the build, the student's folder, real servers, and grades."""

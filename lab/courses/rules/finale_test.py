@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# end to end: test_the_naive_vote_makes_two_servers_disagree
 # exclusive: clock
 # reads: tree
 """Types the README's finale into `make cluster`: real servers disagree about a confirmed write with
@@ -10,6 +11,7 @@ import re
 from lab.base import suite
 from lab.courses.rules.course_testing import BANK, RULE_SET, SOLUTION
 from lab.decisions.folder_testing import InFolder, run
+from lab.quality.commands_testing import expect_in_cluster
 
 
 def commands_in(readme):
@@ -32,8 +34,9 @@ class Finale(InFolder):
 
     def test_the_naive_vote_makes_two_servers_disagree(self):
         naive = "bool answers[2];\nanswers[my_term > 0] = true;\nreturn answers[my_term > 0];"
-        output = self.play(BANK.solution_with(2, naive), commands_in("README.md"))
-        self.assertRegex(output, r"(?ms)There is no such key\..*^1$")
+        self.write(BANK.solution_with(2, naive))
+        disagreement = r"^OK$.*There is no such key\..*^1$"
+        expect_in_cluster(self.folder, commands_in("README.md"), disagreement)
 
     def test_the_right_vote_keeps_the_write(self):
         output = self.play(SOLUTION, commands_in("README.md").replace("get x c\n", "get x c\n" * 5))

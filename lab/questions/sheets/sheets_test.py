@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# end to end: RealQuestions
 """Sheets on paper, their key, and the teacher's folder."""
 
 import html

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# end to end: Handout
 # exclusive: clock
 # reads: server
 """`make cluster` as a student uses it: the finale, the prompt, and unfinished or wrong stores."""

@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: Apache-2.0
+# make test-all
+# end to end: Commands
+# exclusive: clock
+# needs: bin/etcd bin/etcdctl bin/etcdutl sim
+# reads: tree
+"""A student's commands, each typed once in a new folder. Other suites have the check, gdb, reset
+and update."""
+
+import shutil
+import subprocess
+
+from lab.base import suite
+from lab.pages.playground import module
+from lab.quality import prebuilt
+from lab.quality.commands_testing import InCourse, expect_in_cluster
+from lab.toolchain import native, wasm_base
+
+RAFT_C = "raft/raft.c"
+SOLUTION = (suite.TOP / RAFT_C).read_text(encoding="utf-8")
+E1_END = "/* RaftLab Election Step1 end */"
+
+
+def with_line_in_e1(code):
+    return SOLUTION.replace(E1_END, f"{code}\n{E1_END}")
+
+
+def next_report(watch):
+    report = ""
+    for line in watch.stdout:
+        report += line
+        if "waiting for the next save" in line:
+            break
+    return report
+
+
+class Commands(InCourse):
+    start = ("blanks",)
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        prebuilt.copy_base(cls.folder)
+        prebuilt.copy_objects(cls.folder)
+
+    def setUp(self):
+        self.write(RAFT_C, SOLUTION)
+
+    def test_hint(self):
+        self.expect("./raftLab_test.sh hint e1 3", "election_elapsed")
+
+    def test_ask(self):
+        verdict = r"a\) .* b\) .*(Right|No, not a)\."
+        self.expect("./raftLab_test.sh ask votes", verdict, typed="a\n")
+
+    def test_watch(self):
+        command = ["./raftLab_test.sh", "--watch", "e1"]
+        pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "encoding": "utf-8"}
+        with subprocess.Popen(command, cwd=self.folder, env=native.ENV, **pipes) as watch:
+            try:
+                self.assertIn("[#]", next_report(watch))
+                self.write("saved", with_line_in_e1("oops;"))
+                (self.folder / "saved").replace(self.folder / RAFT_C)
+                self.assertIn("oops", next_report(watch))
+            finally:
+                watch.terminate()
+
+    def test_sanitize(self):
+        overflow = "char two[2], *volatile p = two; p[2] = 0;"
+        self.write(RAFT_C, with_line_in_e1(overflow))
+        self.expect("./raftLab_test.sh sanitize e1", "stack-buffer-overflow", status=1)
+
+    def test_sim_and_gallery(self):
+        for line in ("./raftLab_test.sh sim --seeds 3", "make sim SEEDS=3"):
+            self.expect(line, "3 seeds .*nothing went wrong")
+        self.expect("make gallery", r"index\.html")
+        self.assertIn("Figure 8", self.read("build/gallery/index.html"))
+
+    def test_playground(self):
+        module.make_base()
+        shutil.copytree(suite.TOP / wasm_base.FOLDER, self.folder / wasm_base.FOLDER)
+        self.write(RAFT_C, with_line_in_e1("/* my own line */"))
+        self.expect("make playground", r"playground\.html")
+        self.assertIn("my own line", self.read("build/playground.html"))
+
+    def test_cluster(self):
+        typed = "put x one\nkill a\nput y two b\nrestart a\nget y a\nget x a\nquit\n"
+        expect_in_cluster(self.folder, typed, r"^OK$.*a \| has ended.*^two$.*^one$")
+        self.expect("./raftLab_test.sh cluster DATA=/dev/null", "/dev/null", status=2)
+
+
+if __name__ == "__main__":
+    suite.main()

@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: Apache-2.0
+# make test-all
+# end to end: Solutions
+# needs: site/tested/sw.js
+"""A built site's own worker, compiler and grader check each of its courses. It needs no browser.
+
+[SITE=dir] python3 -B -m lab.pages.site.test.solutions_test"""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from lab.base import suite
+from lab.grader import courses
+from lab.pages.site.packages import PACKAGES
+from lab.pages.site.test.browser_testing import HERE, built_site
+
+TICK = "r->election_elapsed++;"
+
+
+def solutions():
+    """Yields each course's name in the page, and its solution. Standalone courses are left out:
+    the search that passes their rules is long."""
+    for name, course in courses.ALL.items():
+        folder = suite.TOP / course.folder
+        if course.is_in_raft:
+            yield name, courses.make(name).read()
+        elif not course.standalone:
+            yield name, (folder / course.files[0]).read_text(encoding="utf-8")
+        if course.python:
+            yield course.python, (folder / course.python).read_text(encoding="utf-8")
+
+
+class Solutions(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        scratch = tempfile.TemporaryDirectory(prefix="raftlab-site.")
+        cls.addClassCleanup(scratch.cleanup)
+        cls.site = shutil.copytree(built_site(), Path(scratch.name, "site"))
+        assert any(cls.site.glob("courses/*.json")), "the site has no course"
+        (cls.site / "package.json").write_text('{"type": "module"}', encoding="ascii")
+        # Optimising clang's WebAssembly would take longer than these tests.
+        command = ["node", "--liftoff-only", HERE / "solutions.mjs", cls.site]
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "encoding": "utf-8"}
+        cls.node = subprocess.Popen(command, **pipes)
+        cls.addClassCleanup(cls.node.communicate)
+
+    def ask(self, course, **request):
+        line = json.dumps({"course": course, "request": {"lang": "en", **request}})
+        print(line, file=self.node.stdin, flush=True)
+        answer = self.node.stdout.readline()
+        self.assertTrue(answer, "node has ended")
+        return json.loads(answer)
+
+    def check_first_step(self, course, text, *statuses):
+        texts = json.loads((self.site / f"courses/{course}.json").read_bytes())
+        step = texts["steps"][0]["id"]
+        answer = self.ask(course, check=text, ids=step, first=step)
+        self.assertIn(answer.get("status"), statuses, answer)
+        return answer
+
+    def is_left_out(self, course):
+        """A teacher's site may have only some courses."""
+        return "SITE" in os.environ and not (self.site / f"courses/{course}.json").exists()
+
+    def test_a_mistake_the_stage_and_the_playground(self):
+        if self.is_left_out(courses.FIRST):
+            suite.skip("this site lacks the first course")
+        solution = courses.make(courses.FIRST).read()
+        wrong = solution.replace(TICK, TICK + TICK)
+        self.assertTrue(self.check_first_step(courses.FIRST, wrong, "failed")["card"])
+        staged = self.ask(courses.FIRST, stage=solution, traced=False)
+        self.assertTrue(staged.get("module"), staged)
+        self.assertIn("page", self.ask(courses.FIRST, play=solution))
+
+    def test_each_solution_passes_its_first_step(self):
+        for name, text in solutions():
+            if not self.is_left_out(name):
+                with self.subTest(name):
+                    self.check_first_step(name, text, "passed", "so-far")
+
+    def test_the_first_naive_rule_gets_its_harm(self):
+        for name, course in courses.ALL.items():
+            if course.standalone and not self.is_left_out(name):
+                naive = (suite.TOP / course.folder / "empty.c").read_text(encoding="utf-8")
+                with self.subTest(name):
+                    self.assertIn("harm", self.check_first_step(name, naive, "failed")["card"])
+
+    def test_the_page_has_all_that_its_script_imports(self):
+        page = (self.site / "index.html").read_text(encoding="utf-8")
+        script = re.search(r'<script type="module" src="(.*?)"', page)[1]
+        command = [f"{PACKAGES}/esbuild/bin/esbuild", "--bundle", "--format=esm", script]
+        done = subprocess.run(command, cwd=self.site, capture_output=True, check=False)
+        self.assertEqual(0, done.returncode, done.stderr.decode())
+
+
+if __name__ == "__main__":
+    suite.main()
