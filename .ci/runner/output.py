@@ -21,6 +21,7 @@ MACHINE_LIMITS = (
     "the promises are those of 64-bit machines",
     "git's history here lacks the release",
     "git does not have its history here",
+    "students have not all of its files",
 )
 COUNTS = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
 TAIL_LINES = 25
