@@ -2,6 +2,7 @@
 # make test-all
 # end to end: Solutions
 # needs: site/tested/sw.js
+# reads: tree manual
 """A built site's own worker, compiler and grader check each of its courses. It needs no browser.
 
 [SITE=dir] python3 -B -m lab.pages.site.test.solutions_test"""
