@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# end to end: test_a_lone_member_of_an_early_release_grows
 # exclusive: clusters
 """Three ways to get a cluster of ours: replace the members of a real cluster one by one, restore a
 snapshot, or grow a single member that has the data of an early release."""
