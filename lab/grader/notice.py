@@ -10,9 +10,10 @@ from lab.grader import ctokens
 from lab.grader.blanks import MARKER, Blank, Source
 from lab.grader.cfile import QUIET
 
-# A call, an increment or an assignment, with its semicolon at the end of a line or a comment.
+# A call, an increment or an assignment, with its semicolon. Only a comment may follow.
 STATEMENT = re.compile(
-    r"(?:\w\(.+\)|\w *\+\+|\+\+[\w>-]+|[\w\]] *[-+]?= *[^\s=].*)[ \t]*[;；][ \t)]*(?:\*/)?$"
+    r"(?:\w\(.+\)|\w *\+\+|\+\+[\w>-]+|[\w\]] *[-+]?= *[^\s=].*)"
+    r"[ \t]*[;；][ \t)]*(?:\*/|//.*)?$"
 )
 
 

@@ -45,7 +45,11 @@ class EmptyStep(unittest.TestCase):
 
     def test_code_inside_a_comment(self):
         begins = EMPTY.blanks["e1"].begins
-        for code, line in (("r->election_elapsed++;", begins + 1), (" * see f(), then x", 0)):
+        for code, line in (
+            ("r->election_elapsed++;", begins + 1),
+            ("r->election_elapsed++; // one tick", begins + 1),
+            (" * see f(), then x", 0),
+        ):
             source = typed_below(begins, code)
             self.assertEqual(line, code_in_comment(source, source.blanks["e1"]))
         for blank in EMPTY.blanks.values():
