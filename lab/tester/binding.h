@@ -21,7 +21,7 @@ struct binding {
 	/* shorten prepares a part for --quick. Returns: the number of seeds to run. */
 	unsigned long (*shorten)(const struct part *part);
 
-	/* Only an interpreter has the next three functions. */
+	/* Only an interpreter has the next four functions. */
 
 	/* add_time runs after each test, and estimates the grader's time for it. The grader has
 	 * seeds_factor times as many seeds, and runs_factor times as many runs. */
@@ -33,6 +33,9 @@ struct binding {
 	/* interrupt asks the interpreter to end the run as HANGS. It runs in a signal handler,
 	 * once a second. The interpreter may use the first second to find the loop. */
 	void (*interrupt)(void);
+
+	/* describe_variables fills in verdict->variables, at the point transcript_watched. */
+	void (*describe_variables)(void);
 
 	/* Only a binding for threads has the rest. It numbers the steps of a run for --debug, and
 	 * calls running_note_step(). */

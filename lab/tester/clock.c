@@ -13,6 +13,11 @@ long clock_now(void)
 	return (long)test_clock.now;
 }
 
+long clock_ms(void)
+{
+	return (clock_now() + MS / 2) / MS;
+}
+
 /* Most timers are ticks, and all servers and clients tick at the same moments. So timers that are
  * planned in a row for one moment form a batch, which is a single event of test_clock. That saves a
  * heap operation and a malloc() for each tick, and malloc() is slow with sanitizers. */

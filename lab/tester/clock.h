@@ -18,6 +18,9 @@ extern struct raft_clock test_clock; /* for networks (raft/simulation/network.h)
 
 long clock_now(void);
 
+/* Returns: the time, rounded to milliseconds. */
+long clock_ms(void);
+
 /* clock_plan schedules a call of callback(what), `after` microseconds from now. */
 void clock_plan(long after, void (*callback)(void *what), void *what);
 

@@ -4,14 +4,17 @@
 #include "lab/labkit/language.h"
 #include "lab/tester/binding.h"
 #include "lab/tester/options.h"
+#include "lab/tester/transcript.h"
 #include "lab/tester/wrap.h"
 
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* As `most`: the screen is full even without events, so a rule has only its name. */
-#define SHORTEST (-1)
+/* Below 0, `most` means that the screen is full even without events. Then a rule has only its name,
+ * and the variables and the prints lose lines. At this value, they have none. */
+#define SHORTEST (-12)
+#define VARIABLE_ROWS_PER_PRINT 4
 
 const char *explain_command(const struct play *play)
 {
@@ -75,9 +78,61 @@ static void say_last(const char *title, const char *lines, int most)
 	say_indented("    ", start);
 }
 
+/* say_output shows the output that has no times and servers. */
 static void say_output(const char *output, int most)
 {
-	say_last(WORDS("your code has printed:", "你的代码输出："), output, most);
+	char title[128];
+
+	if (!output || strlen(output) < PLAY_OUTPUT) {
+		say_last(WORDS("your code has printed:", "你的代码输出："), output, most);
+		return;
+	}
+	snprintf(title, sizeof(title),
+		WORDS("your code has printed more than %d bytes, which end with:",
+			"你的代码输出超过 %d 字节，结尾是："),
+		PLAY_OUTPUT);
+	say_last(title, output, most);
+}
+
+static void say_prints(const struct verdict *v, int most)
+{
+	const struct shown_prints *shown;
+	int least = ((most < 0 ? most : 0) - SHORTEST - 1) / VARIABLE_ROWS_PER_PRINT + 1;
+
+	if (v->prints.at_end.count == 0 || most == SHORTEST)
+		return;
+	shown = prints_to_show(v, most > least ? most : least);
+	if (!shown->text[0]) {
+		wrap_printf(WORDS("  your code has printed nothing here %s\n", "  你的代码在此处没有输出%s\n"),
+			shown->omission);
+		return;
+	}
+	wrap_printf(WORDS("  your code has printed%s%s:\n", "  你的代码输出%.0s%s：\n"),
+		shown->omission[0] ? " " : "", shown->omission);
+	say_indented("    ", shown->text);
+}
+
+static void say_variables(const char *lines, int most)
+{
+	if (most <= SHORTEST + 1)
+		return;
+	for (int row = SHORTEST; *lines && row < most; row++) {
+		int length = (int)strcspn(lines, "\n");
+		const char *next = lines + length + (lines[length] == '\n');
+		bool is_cut = *next && row + 1 == most;
+
+		wrap_printf("  %.*s%s\n", length, lines, is_cut ? " ..." : "");
+		lines = next;
+	}
+}
+
+static void say_transcript(const struct verdict *v)
+{
+	if (v->transcript_line == TRANSCRIPT_UNWRITABLE)
+		wrap_printf(WORDS("  can't write the whole run to %s\n", "  无法把完整的运行写入 %s\n"), transcript_path());
+	else if (v->transcript_line > 0)
+		wrap_command(WORDS("  the whole run: %s (this point is line %ld)\n", "  完整的运行：%s （此处在第 %ld 行）\n"),
+			transcript_path(), v->transcript_line);
 }
 
 static void say_rule(const struct verdict *v, int most)
@@ -86,7 +141,7 @@ static void say_rule(const struct verdict *v, int most)
 
 	wrap_printf(WORDS("  %s%s: %s\n", "  %s%s：%s\n"), course.first_rule[zh],
 		time_text(WORDS("at", "在 "), v->broke.at), v->rule->place);
-	if (most != SHORTEST)
+	if (most >= 0)
 		say_indented("    ", v->rule->text[zh]);
 	if (strstr(v->text[zh], v->broken[zh]) !=
 		v->text[zh]) /* don't repeat the failure message */
@@ -167,6 +222,7 @@ static void say_commands(const struct play *play, const char *path)
 
 	if (options.fields)
 		return;
+	say_transcript(v);
 	if (options.brief) {
 		wrap_command(WORDS("Help: ./raftLab_test.sh hint (or %s%s-v %s)\n",
 				     "帮助：./raftLab_test.sh hint（或 %s%s-v %s）\n"),
@@ -197,6 +253,7 @@ void explain_pass(const struct play *play)
 		return;
 	has_shown_output = true;
 	say_output(play->output, INT_MAX);
+	say_transcript(v);
 }
 
 void explain_warning(const struct play *play, const char *path)
@@ -212,6 +269,7 @@ void explain_warning(const struct play *play, const char *path)
 		return;
 	has_explained = true;
 	wrap_printf("    %s\n    %s\n", v->rule->text[zh], v->broken[zh]);
+	say_prints(v, 0);
 	say_commands(play, path);
 	explain_remember(play, path);
 }
@@ -224,25 +282,40 @@ static bool is_consequence(const struct verdict *v)
 	return v->rule && !v->is_harmless && v->broke.at < v->end.at;
 }
 
+static void say_cause(const struct verdict *v)
+{
+	bool zh = lab_chinese();
+
+	if (v->variables[0] && v->guess_at[zh] > 0)
+		wrap_printf("    %.*s\n", v->guess_at[zh], v->cause[zh]);
+	else
+		say_indented("    ", v->cause[zh]);
+}
+
 void explain_failure(const struct play *play, const char *path, int most)
 {
 	const struct verdict *v = play->verdict;
+	/* The notes and the history describe a server from outside. Its variables say more. */
+	bool prefers_variables = v->variables[0] && most <= 0;
 	bool zh = lab_chinese();
 
 	wrap_printf(WORDS("  FAILED with seed %lu%s: %s\n", "  失败：种子 %lu%s：%s\n"), play->seed,
 		time_text(WORDS("after", ""), v->end.at), v->text[zh]);
-	if (most > 0 || !is_consequence(v))
+	if (!prefers_variables && (most > 0 || !is_consequence(v)))
 		say_indented("    ", v->note[zh]);
 	say_last(WORDS("the first memory error with this seed:", "这个种子的第一个内存错误："),
 		v->memory_error[zh], 1);
 	say_last(NULL, v->traceback, most);
 	if (v->rule)
 		say_rule(v, most);
-	say_indented("    ", v->cause[zh]);
-	say_indented("  ", v->history);
+	say_cause(v);
+	if (!prefers_variables)
+		say_indented("  ", v->history);
 	say_last(WORDS("the events of this server:", "该服务器经历的事件："), v->events, most);
+	say_variables(v->variables, most);
 	if (v->has_statics && most > 0)
 		say_statics();
+	say_prints(v, most);
 	say_output(play->output, most);
 	say_commands(play, path);
 }

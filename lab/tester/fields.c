@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#define CARD_PRINTS 11 /* a card has one more line: PRINTED in lab/grader/report.py */
+
 static void print_field(const char *name, const char *lines)
 {
 	while (lines && *lines) {
@@ -50,13 +52,22 @@ static void print_rule(const struct verdict *v)
 		print_translated(names[part], v->parts[part]);
 }
 
+static void print_prints(const struct play *play)
+{
+	const struct shown_prints *shown = prints_to_show(play->verdict, CARD_PRINTS);
+
+	print_field("printed", shown->omission);
+	print_field("printed", shown->text);
+	print_field("printed", play->output);
+}
+
 void fields_print(const struct play *play, const char *title)
 {
 	const struct verdict *v = play->verdict;
 
 	puts("\f");
 	print_field("title", title);
-	print_field("printed", play->output);
+	print_prints(play);
 	printf("ended-at\t%.3f\n", (double)v->end.at / SECOND);
 	if (v->rule)
 		print_rule(v);

@@ -2,6 +2,7 @@
 #include "lab/tester/play.h"
 
 #include "lab/tester/binding.h"
+#include "lab/tester/options.h"
 #include "lab/tester/process.h"
 #include "lab/tester/statics.h"
 #include "raft/memory.h"
@@ -59,6 +60,7 @@ _Noreturn void play_here(const struct test *test, unsigned long seed)
 #define MAX_SOURCE_BYTES (1 << 20) /* bytes */
 
 bool recording, wants_timeline;
+static bool wants_prints;
 static const char *timeline_path;
 static FILE *timeline_file;
 static struct timeline timeline;
@@ -106,6 +108,17 @@ struct play play_recorded(const struct test *test, unsigned long seed, const cha
 	return p.play;
 }
 
+struct play play_captured(const struct test *test, unsigned long seed)
+{
+	static const char *const no_title[2];
+	struct play play;
+
+	wants_prints = true;
+	play = play_recorded(test, seed, NULL, no_title, NULL);
+	wants_prints = false;
+	return play;
+}
+
 /* ---- Processes ---- */
 
 _Noreturn void play_in_process(const struct play *play, unsigned files)
@@ -114,6 +127,8 @@ _Noreturn void play_in_process(const struct play *play, unsigned files)
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	if (wants_timeline)
 		open_timeline(play);
+	if (wants_prints || (wants_timeline && !options.table))
+		prints_capture();
 	verdict_watch(files);
 	play_here(play->test, play->seed);
 }

@@ -18,7 +18,7 @@ struct play {
 	const struct test *test;
 	unsigned long seed;
 	struct verdict *verdict; /* the result */
-	char *output;            /* the end of the student's output; on the heap */
+	char *output;            /* the end of the output that prints.h has not captured; on the heap */
 };
 
 /* The information that a timeline page shows in addition to the recorded run. */
@@ -44,6 +44,9 @@ struct play play_many(const struct test *test, unsigned long first, unsigned lon
  * Returns: the run. Free it with play_free(). */
 struct play play_recorded(const struct test *test, unsigned long seed, const char *path,
 	const char *const title[2], const char *command);
+
+/* play_captured is play_recorded() without a timeline, but with the prints (prints.h). */
+struct play play_captured(const struct test *test, unsigned long seed);
 
 /* play_show writes the timeline if this run is recorded. Call it before the run ends. */
 void play_show(void);

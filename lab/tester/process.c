@@ -26,6 +26,37 @@ long heap_bytes(void)
 	return (long)mallinfo2().uordblks;
 }
 
+static ssize_t write_captured(void *cookie, const char *bytes, size_t length)
+{
+	(void)cookie;
+	prints_add(bytes, length);
+	return (ssize_t)length;
+}
+
+/* One stream keeps the order of the lines. */
+void process_capture_output(void)
+{
+	static char buffer[BUFSIZ];
+	FILE *stream = fopencookie(NULL, "w", (cookie_io_functions_t){.write = write_captured});
+
+	if (!stream)
+		err(2, "fopencookie");
+	setvbuf(stream, buffer, _IOLBF, sizeof(buffer));
+	stdout = stream;
+	stderr = stream;
+	atexit(prints_flush);
+}
+
+void *process_share(size_t size)
+{
+	return subprocess_share(size);
+}
+
+void process_unshare(void *memory, size_t size)
+{
+	subprocess_unshare(memory, size);
+}
+
 static void live(void *play)
 {
 	closefrom(STDERR_FILENO + 1);

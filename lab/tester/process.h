@@ -29,6 +29,14 @@ struct process *process_wait(struct process *processes, int n);
 /* play_in_process is the main function of a process. It may write to its first `files` files. */
 _Noreturn void play_in_process(const struct play *play, unsigned files);
 
+/* process_capture_output passes stdout and stderr of this process to prints_add(). */
+void process_capture_output(void);
+
+/* process_share returns zeroed memory that is shared with the processes that begin later.
+ * Returns: NULL in a web page. */
+void *process_share(size_t size);
+void process_unshare(void *memory, size_t size);
+
 /* heap_bytes returns the number of bytes that this process has allocated on its heap. */
 long heap_bytes(void);
 

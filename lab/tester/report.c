@@ -8,6 +8,7 @@
 #include "lab/tester/options.h"
 #include "lab/tester/points.h"
 #include "lab/tester/process.h"
+#include "lab/tester/transcript.h"
 #include "lab/tester/wrap.h"
 #include "raft/memory.h"
 
@@ -40,6 +41,40 @@ static enum ending ending_of(const struct result *result)
 static bool is_mistake(const struct result *result)
 {
 	return ending_of(result) != PASSED && ending_of(result) != MISSING;
+}
+
+/* A broken rule or a stopped function is nearer to the mistake than its effect on a cluster. */
+static bool is_specific(const struct result *result)
+{
+	const struct verdict *v = result->play.verdict;
+
+	return (v->rule && !v->is_harmless) || v->ending != FAILED || v->is_about_threads;
+}
+
+/* Returns: the most specific mistake of the first part that has any; NULL if there is none. */
+static struct result *mistake_to_explain(void)
+{
+	struct result *first = NULL;
+
+	for (struct result *r = results; r < results + n_results; r++) {
+		if (!is_mistake(r))
+			continue;
+		if (first && strcmp(r->part->name, first->part->name) != 0)
+			break;
+		if (is_specific(r))
+			return r;
+		if (!first)
+			first = r;
+	}
+	return first;
+}
+
+static bool has_warnings(void)
+{
+	for (int i = 0; i < n_results; i++)
+		if (results[i].warned.verdict)
+			return true;
+	return false;
 }
 
 /* ---- During the run ---- */
@@ -85,8 +120,24 @@ static void list_failure(const struct result *result)
 	listed++;
 }
 
+/* Returns: the run of the newest result that the report would explain now; or NULL. */
+static struct play *run_to_explain(struct result *newest, bool had_warnings)
+{
+	if (n_failed > 0) {
+		bool has_repeated = newest->play.verdict->prints.are_captured;
+
+		return newest == mistake_to_explain() && has_repeated ? &newest->play : NULL;
+	}
+	if (newest->warned.verdict)
+		return had_warnings ? NULL : &newest->warned;
+	return is_single() && options.verbose ? &newest->play : NULL;
+}
+
 void report_add(struct result result)
 {
+	bool had_warnings = has_warnings();
+	struct play *explained;
+
 	if (shows_progress())
 		printf("\r%*s\r", (int)strlen(result.play.test->name) + 4, "");
 	results = raft_realloc(results, (size_t)(n_results + 1) * sizeof(*results));
@@ -96,35 +147,13 @@ void report_add(struct result result)
 	if (is_mistake(&result) && !is_single())
 		list_failure(&result);
 	fflush(stdout);
+
+	explained = run_to_explain(&results[n_results - 1], had_warnings);
+	if (explained && !options.fields)
+		transcript_write(explained, explain_command(explained));
 }
 
 /* ---- At its end ---- */
-
-/* A broken rule or a stopped function is nearer to the mistake than its effect on a cluster. */
-static bool is_specific(const struct result *result)
-{
-	const struct verdict *v = result->play.verdict;
-
-	return (v->rule && !v->is_harmless) || v->ending != FAILED || v->is_about_threads;
-}
-
-/* Returns: the most specific mistake of the first part that has any; NULL if there is none. */
-static struct result *mistake_to_explain(void)
-{
-	struct result *first = NULL;
-
-	for (struct result *r = results; r < results + n_results; r++) {
-		if (!is_mistake(r))
-			continue;
-		if (first && strcmp(r->part->name, first->part->name) != 0)
-			break;
-		if (is_specific(r))
-			return r;
-		if (!first)
-			first = r;
-	}
-	return first;
-}
 
 static void say_passes(void)
 {
@@ -136,14 +165,6 @@ static void say_passes(void)
 		if (r->warned.verdict)
 			explain_warning(&r->warned, r->path);
 	}
-}
-
-static bool has_warnings(void)
-{
-	for (int i = 0; i < n_results; i++)
-		if (results[i].warned.verdict)
-			return true;
-	return false;
 }
 
 /* say_end prints the lines between the explanation and the totals. */

@@ -4,6 +4,7 @@
 #include <stddef.h>
 
 struct running running;
+unsigned long running_case;
 unsigned long debug_number, debug_step;
 bool is_debugging;
 
@@ -12,8 +13,19 @@ __attribute__((noinline)) void debug_moment(void)
 	__asm__ volatile("");
 }
 
+void running_begin_case(void)
+{
+	running_case++;
+	if (prints_are_captured)
+		prints_begin_case();
+}
+
 void running_leave(void)
 {
+	if (prints_are_captured) {
+		prints_flush();
+		transcript_leave();
+	}
 	running.function = NULL;
 	statics_leave();
 }

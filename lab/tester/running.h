@@ -6,7 +6,9 @@
 #ifndef LAB_TESTER_RUNNING_H
 #define LAB_TESTER_RUNNING_H
 
+#include "lab/tester/prints.h"
 #include "lab/tester/statics.h"
+#include "lab/tester/transcript.h"
 
 struct server;
 struct cluster; /* the course defines both */
@@ -22,6 +24,10 @@ struct running {
 };
 
 extern struct running running;
+
+/* A test may have many cases, each with new servers. This counts them, from 1; 0: it has none. */
+extern unsigned long running_case;
+void running_begin_case(void);
 
 /* debug_moment is called just before call number debug_number. Set a breakpoint on it in gdb. */
 extern unsigned long debug_number;
@@ -55,6 +61,8 @@ static inline void running_enter(struct running what)
 {
 	running.number++;
 	running_switch(what);
+	if (prints_are_captured)
+		transcript_enter();
 	if (running.number == debug_number)
 		debug_moment();
 }
@@ -68,6 +76,8 @@ void running_leave(void);
 		struct running outer_ = running;                                                   \
 		running_switch(what);                                                              \
 		__VA_ARGS__;                                                                       \
+		if (prints_are_captured && !outer_.function) \
+			prints_flush(); \
 		statics_leave();                                                                   \
 		outer_.number = running.number;                                                    \
 		running = outer_;                                                                  \

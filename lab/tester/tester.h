@@ -71,6 +71,10 @@ struct tester_ops {
 	bool (*find_log)(struct saved_log *log);
 	/* find_cause may repeat a failed run, to improve verdict->cause. It may be NULL. */
 	void (*find_cause)(struct play *failed);
+	/* add_print adds a line of the running code to the timeline. It may be NULL. */
+	void (*add_print)(const char *line);
+	/* group returns the number of the running server's group, or 0. It may be NULL. */
+	int (*group)(void);
 };
 
 /* The student's file that this program tests, and its tests. */

@@ -14,7 +14,14 @@ void (*verdict_list_events)(void);
 
 static struct run_point run_point_now(void)
 {
-	struct run_point m = {running.number, clock_now(), "", !running.function, running.number};
+	struct run_point m = {
+		.number = running.number,
+		.at = clock_now(),
+		.has_returned = !running.function,
+		.step = running.number,
+		.case_number = running_case,
+		.server = running.id,
+	};
 
 	snprintf(m.function, sizeof(m.function), "%s", running.last ? running.last : "");
 	if (binding_has_threads())
@@ -22,8 +29,17 @@ static struct run_point run_point_now(void)
 	return m;
 }
 
+const struct run_point *verdict_point(const struct verdict *v)
+{
+	bool is_about_rule = v->rule && (!v->is_harmless || v->ending == PASSED);
+
+	return is_about_rule ? &v->broke : &v->end;
+}
+
 _Noreturn void verdict_end(enum ending ending)
 {
+	if (prints_are_captured)
+		prints_flush();
 	verdict->ending = ending;
 	if (verdict->is_unsafe && verdict->is_harmless)
 		verdict->rule = NULL; /* it can't be the cause */
@@ -43,6 +59,7 @@ _Noreturn void verdict_end(enum ending ending)
 	binding_translate(verdict->events, sizeof(verdict->events));
 	if (binding && is_debugging && ending != PASSED)
 		puts(verdict->text[lab_chinese()]);
+	transcript_note_end();
 	play_show();
 	fflush(stdout); /* the student's output */
 	fflush(stderr);
@@ -124,6 +141,13 @@ void verdict_add_cause(const char *en, const char *zh, ...)
 	va_end(ap);
 }
 
+void verdict_add_guess(const char *en, const char *zh)
+{
+	for (int i = 0; i < 2; i++)
+		verdict->guess_at[i] = (int)strlen(verdict->cause[i]);
+	verdict_add_cause("%s%.0s", "%.0s%s", en, zh);
+}
+
 void verdict_add_history(const char *format, ...)
 {
 	size_t used = strlen(verdict->history);
@@ -156,6 +180,7 @@ static void note_rule(const struct rule *rule, const char *en, const char *zh, v
 	make_texts(verdict->broken, en, zh, ap);
 	if (binding_has_threads())
 		binding->on_rule();
+	transcript_note_rule();
 }
 
 static void note_harmless(const struct rule *rule, const char *en, const char *zh, va_list ap)

@@ -25,6 +25,15 @@ WORDS: dict[str, Text] = {
                   "RecursionError。调用嵌套得太深。是否有函数无休止地调用自己？"),
     "no-memory": ("MemoryError. The test has run out of memory. Does a list or a dict grow without end?",
                   "MemoryError。测试的内存用完了。是否有列表或字典在无休止地增长？"),
+    # --- variables
+    "variables": ("the variables of server {server} then, by their last change:", "服务器 {server} 当时的变量，按最后一次修改排列："),
+    "in-function": ("in {name}(), line {line}", "{name}() 内，第 {line} 行"),
+    "this-event": ("this event", "本事件"),
+    "earlier": ("earlier", "更早"),
+    "line": ("line {line}", "第 {line} 行"),
+    "was": ("was {value}", "原为 {value}"),
+    "same-object": ("{first} and {second} are the same {kind}", "{first} 和 {second} 是同一个 {kind}"),
+    "ran": ("ran lines {lines}", "执行过的行：{lines}"),
     # --- features that Python 3.10 lacks
     "warning": ("{file}:{line}: warning: {text}", "{file}:{line}: 警告：{text}"),
     "too-new": ("This line fails if your grader has Python 3.10. {detail}", "如果评分程序使用 Python 3.10，这一行会出错。{detail}"),

@@ -109,18 +109,18 @@ static void say_turn(const struct server *s, bool leads)
 	say_event(s, &past->current, "would have answered correctly until an earlier event:",
 		"本来能正确应答，直到更早的事件");
 	if (past->changes & (1U << RESTARTED))
-		verdict_add_cause(
+		verdict_add_guess(
 			"That is a restart: what does it load?", "这是一次重启：它加载了什么？");
 	else if (past->changes & (1U << CHANGED_VOTE) && probe.is_vote && !probe.wrong_answer)
-		verdict_add_cause(
+		verdict_add_guess(
 			"There it voted in an earlier term, which may be right. Does a new term clear the vote?",
 			"它在该事件中为更早的任期投了票，这本身可能没错。进入新任期时清除投票了吗？");
 	else if (leads)
-		verdict_add_cause(
+		verdict_add_guess(
 			"It leads after that event. What does the event change, and how does a leader handle the call?",
 			"该事件之后它是领导者。该事件改变了什么？领导者如何处理这次调用？");
 	else
-		verdict_add_cause(
+		verdict_add_guess(
 			"What does that event change, and how does the answer depend on it?",
 			"该事件改变了什么？应答如何依赖于它？");
 }
@@ -142,7 +142,7 @@ static void probe_if_due(struct server *s)
 	} else {
 		say_event(s, &past->current, "would give the same answer right after",
 			"在以下事件刚结束时就会这样应答：");
-		verdict_add_cause(
+		verdict_add_guess(
 			"Either the call's handler is wrong, or the vote or log that this event leaves.",
 			"要么是该调用的处理函数有错，要么是该事件留下的投票或日志有错。");
 	}
@@ -299,7 +299,7 @@ void cause_describe(const struct server *s, const struct call *wrong_answer, int
 	if (!s->cluster->is.by_hand) /* otherwise the failure names the event */
 		say_event(s, &pasts[s->id].current, "first shows this in", "最先表现出这一点是在");
 	if (rule == STATE && is_first_save_after_restart(s))
-		verdict_add_cause(
+		verdict_add_guess(
 			"This is its first save after a restart: what has raft_make() loaded?",
 			"这是它重启后的第一次保存：raft_make() 加载了什么？");
 	else if (is_first_commit_after_restart(s))
@@ -313,9 +313,15 @@ void cause_describe(const struct server *s, const struct call *wrong_answer, int
 
 enum answer { UNKNOWN, RIGHT, WRONG };
 
-/* answer_after repeats a run. After a wrong answer, `cause` describes the event. */
+static void copy_cause(struct verdict *to, const struct verdict *from)
+{
+	memcpy(to->cause, from->cause, sizeof(to->cause));
+	memcpy(to->guess_at, from->guess_at, sizeof(to->guess_at));
+}
+
+/* answer_after repeats a run. After a wrong answer, found->cause describes the event. */
 static enum answer answer_after(
-	const struct play *failed, int event, char cause[2][VERDICT_TEXT_BYTES])
+	const struct play *failed, int event, struct verdict *found)
 {
 	enum answer answer = UNKNOWN;
 	struct play play;
@@ -325,24 +331,24 @@ static enum answer answer_after(
 	if (play.verdict->ending == PASSED)
 		answer = play.verdict->cause[0][0] ? WRONG : RIGHT;
 	if (answer == WRONG)
-		memcpy(cause, play.verdict->cause, sizeof(play.verdict->cause));
+		copy_cause(found, play.verdict);
 	play_free(&play);
 	return answer;
 }
 
 static void bisect(struct play *failed)
 {
-	char cause[2][VERDICT_TEXT_BYTES];
+	struct verdict found;
 	int right = probe.first;
 	int wrong = probe.last;
 
-	if (right < 1 || answer_after(failed, wrong, cause) != WRONG)
+	if (right < 1 || answer_after(failed, wrong, &found) != WRONG)
 		return;
-	if (answer_after(failed, right, failed->verdict->cause) != RIGHT)
+	if (answer_after(failed, right, failed->verdict) != RIGHT)
 		return;
 	while (wrong - right > 1) {
 		int middle = right + (wrong - right) / 2;
-		enum answer answer = answer_after(failed, middle, cause);
+		enum answer answer = answer_after(failed, middle, &found);
 
 		if (answer == UNKNOWN)
 			return;
@@ -351,7 +357,7 @@ static void bisect(struct play *failed)
 		else
 			wrong = middle;
 	}
-	memcpy(failed->verdict->cause, cause, sizeof(cause));
+	copy_cause(failed->verdict, &found);
 }
 
 void cause_bisect(struct play *failed)

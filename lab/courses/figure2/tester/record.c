@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "checks.h"
 #include "disk_log.h"
+#include "lab/labkit/language.h"
 #include "lab/tester/play.h"
 #include "record_internal.h"
 #include "referee.h"
@@ -8,6 +9,11 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* A browser must still be able to draw the timeline. */
+#define MAX_PRINTS_OF_EVENT 100
+#define MAX_PRINTS_MB 8
+#define EVENT_JSON_BYTES 80 /* a print may add a tick to the timeline */
 
 /* The message and the command that the current or next function handles; -1: none. */
 static int arriving = -1, submitting = -1;
@@ -172,6 +178,8 @@ void record_leave(struct server *s)
 
 	if (!recording)
 		return;
+	if (prints_are_captured)
+		prints_flush();
 	referee_leave(s);
 	record->now.op = submitting;
 	submitting = -1;
@@ -196,10 +204,22 @@ void record_apply(struct server *s, int index, const struct command *command)
 		referee_apply(s, index, command);
 }
 
+/* Returns: the start of a line of the transcript about this cluster, until the next call. */
+static const char *group_text(const struct cluster *c)
+{
+	static char text[32];
+
+	if (c->is.number == 0)
+		return "";
+	snprintf(text, sizeof(text), WORDS("group %d: ", "组 %d："), c->is.number);
+	return text;
+}
+
 void record_crash(struct server *s)
 {
 	if (!recording)
 		return;
+	transcript_action(WORDS("%sserver %d crashes", "%s服务器 %d 崩溃"), group_text(s->cluster), s->id);
 	seen(s)->asked_in = seen(s)->heard_in = 0;
 	begin(s, "crash")->view = view_of(s);
 	end(s->cluster->record);
@@ -211,6 +231,9 @@ void record_link(struct server *s, struct server *other, bool is_whole)
 
 	if (!recording)
 		return;
+	transcript_action(WORDS("%sthe link between servers %d and %d %s", "%s服务器 %d 和 %d 之间的连接%s"),
+		group_text(s->cluster), s->id, other->id,
+		is_whole ? WORDS("works again", "已恢复") : WORDS("is cut", "被切断"));
 	begin(other, kind)->peer = s->id;
 	end(s->cluster->record);
 	begin(s, kind)->peer = other->id;
@@ -372,17 +395,68 @@ void annotate_at(int line, const char *format, ...)
 	va_start(ap, format);
 	text = make_text(format, ap);
 	va_end(ap);
-	if (running.server)
-		LIST_ADD(running.cluster->record->notes, (struct note){line, text});
-	else
+	if (!running.server) {
 		record_narration(
 			running.cluster, "client %d: %s", "客户端 %d：%s", running.id, text);
+		return;
+	}
+	transcript_effect(text);
+	LIST_ADD(running.cluster->record->notes, (struct note){line, text, false});
+}
+
+__attribute__((format(printf, 1, 2))) static void add_print(const char *format, ...)
+{
+	struct record *record = running.cluster->record;
+	va_list ap;
+	char *text;
+
+	va_start(ap, format);
+	text = make_text(format, ap);
+	va_end(ap);
+	if (running.server && record->now.server == running.server) {
+		LIST_ADD(record->notes, (struct note){.text = text, .is_print = true});
+		return;
+	}
+	record_narration(running.cluster, "%s: %s", "%s：%s", prints_author(), text);
+	free(text);
+}
+
+void record_print(const char *line)
+{
+	static unsigned long call, prints_of_call;
+	static size_t bytes;
+
+	if (!recording || !running.cluster || bytes >> 20 >= MAX_PRINTS_MB)
+		return;
+	if (call != running.number)
+		prints_of_call = 0;
+	call = running.number;
+	prints_of_call++;
+	if (prints_of_call == MAX_PRINTS_OF_EVENT + 1)
+		add_print(WORDS("(the timeline shows only %d prints of an event)", "（时间线只显示一个事件的 %d 行输出）"), MAX_PRINTS_OF_EVENT);
+	if (prints_of_call > MAX_PRINTS_OF_EVENT)
+		return;
+
+	add_print("%s", line);
+	bytes += strlen(line) + EVENT_JSON_BYTES;
+	if (bytes >> 20 >= MAX_PRINTS_MB)
+		record_narration(running.cluster, "the prints have reached the timeline's limit of %d MB, so later ones are left out",
+			"输出已达到时间线 %d MB 的上限，因此省略了之后的输出", MAX_PRINTS_MB);
 }
 
 void record_narration(struct cluster *c, const char *en, const char *zh, ...)
 {
 	const char *const format[] = {en, zh};
 
+	if (transcript_wants_events()) {
+		char text[VERDICT_TEXT_BYTES];
+		va_list ap;
+
+		va_start(ap, zh);
+		vsnprintf(text, sizeof(text), format[lab_chinese()], ap);
+		va_end(ap);
+		transcript_action("%s", text);
+	}
 	for (int language = 0; wants_timeline && language < 2; language++) {
 		va_list ap;
 		char *text;

@@ -48,6 +48,9 @@ int record_answer(const struct call *call);
 void record_arrival(const struct call *call, int message);
 void record_loss(const struct call *call, int message, const char *reason);
 
+/* record_print notes a line that the running code has printed. */
+void record_print(const char *line);
+
 /* record_narration notes an action or a finding of the test. */
 void record_narration(struct cluster *c, const char *en, const char *zh, ...)
 	__attribute__((format(printf, 2, 4), format(printf, 3, 4)));

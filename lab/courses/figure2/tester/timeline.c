@@ -105,7 +105,7 @@ void timeline_event(struct record *record)
 		json_begin(j, '[');
 		json_number(j, (uint64_t)record->notes.v[i].line);
 		json_text(j, record->notes.v[i].text);
-		json_number(j, 1);
+		json_number(j, !record->notes.v[i].is_print);
 		json_end(j, ']');
 	}
 	if (record->notes.len > 0)

@@ -244,6 +244,7 @@ static void give_command(struct replica *r, const struct delivery *d)
 	r->index = d->index;
 	r->done = 0;
 	server_enter(r->server, "rsm_apply");
+	transcript_arguments("index %d", d->index);
 	rsm_apply(r->rsm, d->index, (struct bytes){d->command->bytes, d->command->size});
 	if (r->done == 0 && d->command->from)
 		violates_safety(RSM_1,
@@ -258,6 +259,7 @@ static void give_snapshot(struct replica *r, const struct snapshot *snapshot)
 {
 	r->index = snapshot->index;
 	server_enter(r->server, "rsm_restore");
+	transcript_arguments("index %d", snapshot->index);
 	rsm_restore(r->rsm, snapshot->index, (struct bytes){snapshot->bytes, snapshot->size});
 	server_leave(r->server);
 }

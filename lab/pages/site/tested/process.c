@@ -54,6 +54,8 @@ struct process process_begin(const struct test *test, unsigned long seed)
 	fflush(NULL);
 	status = host_play(&p.play, p.play.verdict, sizeof(*p.play.verdict), p.play.output,
 		PLAY_OUTPUT, recording);
+	if (p.play.verdict->prints.are_captured)
+		p.play.output[0] = '\0'; /* the verdict has the same lines */
 	play_ended(&p.play, ends_signal(status), status & 255);
 	return p;
 }
@@ -79,6 +81,22 @@ bool process_sanitize(const char *program, struct play *play)
 	(void)program;
 	(void)play;
 	abort();
+}
+
+/* The page passes each write to has_printed() of watch.c. An interpreter calls prints_add(). */
+void process_capture_output(void) {}
+
+/* Instances share no memory, so the page has no transcript. */
+void *process_share(size_t size)
+{
+	(void)size;
+	return NULL;
+}
+
+void process_unshare(void *memory, size_t size)
+{
+	(void)memory;
+	(void)size;
 }
 
 /* tester runs the tester with these arguments, one a line. Returns: its exit status. */

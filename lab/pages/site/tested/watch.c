@@ -57,9 +57,11 @@ EXPORT("be_brief") void export_be_brief(void)
 	step_limit = 2 * MAX_STEPS;
 }
 
-EXPORT("has_printed") void export_has_printed(void)
+EXPORT("has_printed") void export_has_printed(const char *bytes, size_t length)
 {
 	pass_steps(STEPS_OF_A_WRITE);
+	if (prints_are_captured)
+		prints_add(bytes, length);
 }
 
 /* ---- Output that nobody reads ---- */
