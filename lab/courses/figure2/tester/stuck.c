@@ -8,6 +8,9 @@
 
 #define REPEATED 3 /* fewer refusals or snapshots in a row are usual */
 
+/* So many round trips take half a second. A leader may recover at one of its next heartbeats. */
+#define MAX_REFUSALS 700
+
 #define WRITE(text, en, zh, ...)                                                                   \
 	(snprintf((text)[0], VERDICT_TEXT_BYTES, en, __VA_ARGS__),                                 \
 		snprintf((text)[1], VERDICT_TEXT_BYTES, zh, __VA_ARGS__))
@@ -56,6 +59,38 @@ void stuck_note_answer(const struct call *call)
 		r->refusals = 0;
 		r->snapshots = 0;
 	}
+}
+
+void stuck_check_retry(struct call *call, const struct call *answered)
+{
+	int prev = call->args.append_entries.prev_log_index;
+
+	if (call->kind != APPEND_ENTRIES || answered->kind != APPEND_ENTRIES)
+		return;
+	if (answered->to != call->to || answered->reply.append_entries.success)
+		return;
+	if (answered->args.append_entries.prev_log_index != prev)
+		return;
+	call->refusals = answered->refusals + 1;
+	if (call->refusals == MAX_REFUSALS)
+		fail("server %d has refused prev_log_index %d, %d times in a row, and leader %d sends it again",
+			"服务器 %d 已连续拒绝 prev_log_index %d 达 %d 次，领导者 %d 仍再次发送",
+			call->to->id, prev, MAX_REFUSALS, call->from->id);
+}
+
+/* A leader need not go back behind an acknowledgement. So this run fails at the follower. */
+void stuck_check_refusal(const struct call *call)
+{
+	const struct append_entries_args *args = &call->args.append_entries;
+	const struct replication *r = &call->from->replication[call->to->id];
+	bool is_same_term = r->term == args->term && call->reply.any.term == args->term;
+
+	if (call->refusals + 1 < MAX_REFUSALS || call->reply.append_entries.success)
+		return;
+	if (is_same_term && r->accepted > 0 && r->accepted >= args->prev_log_index)
+		fail("server %d acknowledged entry %ld at %.3f s, but has now refused prev_log_index %d, %d times in a row",
+			"服务器 %d 曾确认条目 %ld（%.3f 秒），现在却连续拒绝 prev_log_index %d 达 %d 次",
+			call->to->id, r->accepted, (double)r->accepted_at / SECOND, args->prev_log_index, MAX_REFUSALS);
 }
 
 /* ---- After a failure ---- */

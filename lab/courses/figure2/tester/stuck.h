@@ -20,6 +20,11 @@ struct submission {
 void stuck_note_call(const struct call *call);
 void stuck_note_answer(const struct call *call);
 
+/* These fail a run in which each refusal of a call causes the same call again, without end. The
+ * leader sends `call` while it handles the answer to `answered`; the follower has handled `call`. */
+void stuck_check_retry(struct call *call, const struct call *answered);
+void stuck_check_refusal(const struct call *call);
+
 /* stuck_describe writes the first step that the command did not take, in English and Chinese. */
 void stuck_describe(const struct command *command, const struct submission *last,
 	char text[2][VERDICT_TEXT_BYTES]);
