@@ -267,7 +267,7 @@ def storage_entries(r):
     """The entries in Storage, if it is a MemoryStorage or a simulated disk; its dummy is left out."""
     storage = r["raft_log"]["storage"]
     if "simulation/disk.c" in str(gdb.find_pc_line(int(storage["ops"]["term"])).symtab):
-        storage = storage.cast(gdb.lookup_type("struct raft_disk").pointer())["seen"]
+        storage = storage.cast(gdb.lookup_type("struct raft_disk").pointer())["cached"]
         return list(items(storage["ents"]))[1:]
     if "memory_storage_ops" not in str(storage["ops"]):
         return []

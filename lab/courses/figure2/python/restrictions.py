@@ -73,8 +73,8 @@ def _import(
         return sys.modules[name]
     if level == 0 and name in modules.ALLOWED:
         return sys.modules[name if fromlist else package]
-    if name == "time":
-        return TIME
+    if name in SUBSTITUTES:
+        return SUBSTITUTES[name]
     for key, packages in ADVICE.items():
         if package in packages:
             _refuse(RefusedImport, key, f"import {name}")
@@ -94,6 +94,15 @@ def restrict() -> None:
     sys.addaudithook(_audit)
     module: Any = sys
     module.setrecursionlimit = lambda limit: set_recursion_limit(min(limit, MAX_RECURSION))
+
+
+def allow_debugger(set_trace: Callable[..., None]) -> None:
+    """Lets the usual ways to set a breakpoint stop in the debugger that is running."""
+    BUILTINS["breakpoint"] = set_trace
+    BUILTINS["input"] = input
+    for name in ADVICE["no-debugger"]:
+        SUBSTITUTES[name] = ModuleType(name)
+        vars(SUBSTITUTES[name]).update(vars(sys.modules["pdb"]), set_trace=set_trace)
 
 
 def seed_random(seed: int) -> None:
@@ -125,7 +134,7 @@ def _adapt_logging() -> None:
 
 modules.load_indirect()
 _adapt_logging()
-TIME = _time_without_clocks()
+SUBSTITUTES = {"time": _time_without_clocks()}
 BUILTINS = vars(builtins) | {
     **annotations.NAMES,
     "__import__": _import,

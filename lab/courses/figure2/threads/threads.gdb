@@ -4,6 +4,7 @@
 # This file needs no Python, because some builds of gdb have none.
 set confirm off
 set pagination off
+set max-value-size unlimited
 skip -gfile threads/*.c
 set $is_quiet = 0
 
@@ -97,6 +98,15 @@ define threads
     if $first_level >= 0
       select-frame level $first_level
     end
+  end
+end
+
+# raftlab-struct prints the student's struct of the server that has run last.
+define raftlab-struct
+  if ::this_node && ::this_node->raft
+    printf "\n*nodes[%d]->raft = ", ::this_node->id
+    output *::this_node->raft
+    echo \n
   end
 end
 
