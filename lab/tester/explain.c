@@ -11,9 +11,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Below 0, `most` means that the screen is full even without events. Then a rule has only its name,
- * and the variables and the prints lose lines. At this value, they have none. */
-#define SHORTEST (-12)
+/* Below 0, `most` means that the screen is full even without events. Then the variables and the
+ * prints lose lines. */
+#define SHORTEST (-12) /* they have none left */
+#define SHORTEST_WITH_RULE (-4) /* below this, a rule has only its name */
 #define VARIABLE_ROWS_PER_PRINT 4
 
 const char *explain_command(const struct play *play)
@@ -97,7 +98,8 @@ static void say_output(const char *output, int most)
 static void say_prints(const struct verdict *v, int most)
 {
 	const struct shown_prints *shown;
-	int least = ((most < 0 ? most : 0) - SHORTEST - 1) / VARIABLE_ROWS_PER_PRINT + 1;
+	int rows = (most < 0 ? most : 0) - SHORTEST;
+	int least = (rows + VARIABLE_ROWS_PER_PRINT - 1) / VARIABLE_ROWS_PER_PRINT;
 
 	if (v->prints.at_end.count == 0 || most == SHORTEST)
 		return;
@@ -141,7 +143,7 @@ static void say_rule(const struct verdict *v, int most)
 
 	wrap_printf(WORDS("  %s%s: %s\n", "  %s%s：%s\n"), course.first_rule[zh],
 		time_text(WORDS("at", "在 "), v->broke.at), v->rule->place);
-	if (most >= 0)
+	if (most >= SHORTEST_WITH_RULE)
 		say_indented("    ", v->rule->text[zh]);
 	if (strstr(v->text[zh], v->broken[zh]) !=
 		v->text[zh]) /* don't repeat the failure message */
@@ -286,10 +288,10 @@ static void say_cause(const struct verdict *v)
 {
 	bool zh = lab_chinese();
 
-	if (v->variables[0] && v->guess_at[zh] > 0)
-		wrap_printf("    %.*s\n", v->guess_at[zh], v->cause[zh]);
-	else
+	if (!v->variables[0] || !v->has_guess)
 		say_indented("    ", v->cause[zh]);
+	else if (v->guess_at[zh] > 0)
+		wrap_printf("    %.*s\n", v->guess_at[zh], v->cause[zh]);
 }
 
 void explain_failure(const struct play *play, const char *path, int most)

@@ -141,11 +141,11 @@ void verdict_add_cause(const char *en, const char *zh, ...)
 	va_end(ap);
 }
 
-void verdict_add_guess(const char *en, const char *zh)
+void verdict_begin_guess(void)
 {
+	verdict->has_guess = true;
 	for (int i = 0; i < 2; i++)
 		verdict->guess_at[i] = (int)strlen(verdict->cause[i]);
-	verdict_add_cause("%s%.0s", "%.0s%s", en, zh);
 }
 
 void verdict_add_history(const char *format, ...)

@@ -138,6 +138,8 @@ class Description:
         if set(map(type, items)) - {type(None)} == {raftlab.Entry}:
             self.is_partial = True
             return f"{opening}len {length}, terms {self._terms_text(items)}{closing}"
+        if length == 0 and base is set:
+            return "set()"
         if length > MAX_ITEMS:
             self.is_partial = True
             texts.append(f"len {length}: ...")

@@ -10,8 +10,8 @@ import words
 from server_globals import NAME
 from values import MAX_DEPTH, MAX_ITEMS, Contents, Description, attributes_of, base_of, is_own
 
-MAX_OLD_CHARACTERS = 30  # the screen leaves out a longer old value
-MAX_IN_ROW = 6  # a full screen leaves out whole rows
+MAX_OLD_CHARACTERS = 40  # the screen leaves out a longer old value
+ROW_COLUMNS = 72  # of 80; the screen adds an indentation, and "..." if it leaves out later rows
 
 
 @dataclasses.dataclass(frozen=True)
@@ -58,6 +58,20 @@ class Variable:
             remarks.append(words.say("was", value=self.old_text))
         text = f"{self.name}={self.text}"
         return f"{text} ({', '.join(remarks)})" if remarks else text
+
+
+def rows_of(label: str, texts: list[str]) -> list[str]:
+    """Lists texts after a label. A row ends only between two texts."""
+    rows = [f"{label}: {texts[0]}"]
+    for text in texts[1:]:
+        longer = f"{rows[-1]}, {text}"
+        wide_characters = sum(character >= "\u3000" for character in longer)
+        if len(longer) + wide_characters < ROW_COLUMNS:
+            rows[-1] = longer
+        else:
+            rows[-1] += ","
+            rows.append(f"  {text}")
+    return rows
 
 
 def is_data(value: object) -> bool:
@@ -153,9 +167,7 @@ class Variables:
                 label = words.say("this-event")
             elif event is EARLIER:
                 label = words.say("earlier")
-            texts = [variable.describe(current) for variable in group]
-            for first in range(0, len(texts), MAX_IN_ROW):
-                rows.append(f"{label}: " + ", ".join(texts[first : first + MAX_IN_ROW]))
+            rows += rows_of(label, [variable.describe(current) for variable in group])
         return rows
 
     def _aliases(self) -> list[str]:

@@ -4,6 +4,7 @@
 The changes go to the transcript (lab/tester/transcript.h)."""
 
 import collections
+import re
 import sys
 from types import FrameType
 from typing import Any
@@ -11,7 +12,7 @@ from typing import Any
 import words
 from loops import Stack
 from values import Description
-from variables import Event, Variable, Variables, is_data
+from variables import Event, Variable, Variables, is_data, rows_of
 
 # A comparison takes far longer than a line. So it is left out between two lines that have both
 # run so often in this event.
@@ -92,6 +93,7 @@ class Watcher:
         self.stopped_in: Stack = []  # after an exception, or in an endless loop
         self.ticks: dict[int, int] = collections.defaultdict(int)  # by server
         self.last_ticks: dict[tuple[int, str, int], int] = {}  # by server, variable and line
+        self.timers: set[tuple[int, str, int]] = set()
 
     def add_server(self, server: int, raft: object, module: dict[str, Any]) -> None:
         if server not in self.servers:
@@ -107,11 +109,12 @@ class Watcher:
             self.add_server(server, first, frame.f_globals)
 
     def is_timer(self, server: int, variable: Variable) -> bool:
-        """Whether the same line has changed this variable in the previous tick, too."""
+        """Whether the same line has changed this variable in two ticks in a row."""
         key = (server, variable.name, variable.line)
-        last = self.last_ticks.get(key)
+        if self.last_ticks.get(key) == self.ticks[server] - 1:
+            self.timers.add(key)
         self.last_ticks[key] = self.ticks[server]
-        return last == self.ticks[server] - 1
+        return key in self.timers
 
     def run(self, name: str, server: int, method: Any, *arguments: object) -> object:
         """Calls a method of a server, or its class."""
@@ -169,19 +172,22 @@ class Watcher:
                 is_message = type(value).__module__ == "raftlab"
                 is_repeated = id(value) in shown and (is_message or name == "self")
                 if is_data(value) and not is_repeated:
-                    texts.append(f"{name}={_local_text(value)}")
+                    texts += _local_texts(name, value)
                 shown.add(id(value))
             if texts:
                 place = words.say("in-function", name=frame.f_code.co_name, line=line)
-                rows.append(f"{place}: " + ", ".join(texts))
+                rows += rows_of(place, texts)
         return rows
 
 
-def _local_text(value: object) -> str:
+def _local_texts(name: str, value: object) -> list[str]:
+    """A message is long, so each of its fields is a text."""
     text = Description(value).text
     kind = type(value)
     is_message = kind.__module__ == "raftlab" and kind.__name__.endswith(("Args", "Reply"))
-    return text.removeprefix(kind.__name__) if is_message else text
+    if not is_message:
+        return [f"{name}={text}"]
+    return re.split(r", (?=\w+=)", f"{name}={text.removeprefix(kind.__name__)}")
 
 
 def _ranges_text(lines: list[int]) -> str:

@@ -108,19 +108,20 @@ static void say_turn(const struct server *s, bool leads)
 
 	say_event(s, &past->current, "would have answered correctly until an earlier event:",
 		"本来能正确应答，直到更早的事件");
+	verdict_begin_guess();
 	if (past->changes & (1U << RESTARTED))
-		verdict_add_guess(
+		verdict_add_cause(
 			"That is a restart: what does it load?", "这是一次重启：它加载了什么？");
 	else if (past->changes & (1U << CHANGED_VOTE) && probe.is_vote && !probe.wrong_answer)
-		verdict_add_guess(
+		verdict_add_cause(
 			"There it voted in an earlier term, which may be right. Does a new term clear the vote?",
 			"它在该事件中为更早的任期投了票，这本身可能没错。进入新任期时清除投票了吗？");
 	else if (leads)
-		verdict_add_guess(
+		verdict_add_cause(
 			"It leads after that event. What does the event change, and how does a leader handle the call?",
 			"该事件之后它是领导者。该事件改变了什么？领导者如何处理这次调用？");
 	else
-		verdict_add_guess(
+		verdict_add_cause(
 			"What does that event change, and how does the answer depend on it?",
 			"该事件改变了什么？应答如何依赖于它？");
 }
@@ -142,7 +143,8 @@ static void probe_if_due(struct server *s)
 	} else {
 		say_event(s, &past->current, "would give the same answer right after",
 			"在以下事件刚结束时就会这样应答：");
-		verdict_add_guess(
+		verdict_begin_guess();
+		verdict_add_cause(
 			"Either the call's handler is wrong, or the vote or log that this event leaves.",
 			"要么是该调用的处理函数有错，要么是该事件留下的投票或日志有错。");
 	}
@@ -296,10 +298,11 @@ void cause_describe(const struct server *s, const struct call *wrong_answer, int
 		leave_probe(wrong_answer, change);
 		return;
 	}
+	verdict_begin_guess();
 	if (!s->cluster->is.by_hand) /* otherwise the failure names the event */
 		say_event(s, &pasts[s->id].current, "first shows this in", "最先表现出这一点是在");
 	if (rule == STATE && is_first_save_after_restart(s))
-		verdict_add_guess(
+		verdict_add_cause(
 			"This is its first save after a restart: what has raft_make() loaded?",
 			"这是它重启后的第一次保存：raft_make() 加载了什么？");
 	else if (is_first_commit_after_restart(s))
@@ -316,6 +319,7 @@ enum answer { UNKNOWN, RIGHT, WRONG };
 static void copy_cause(struct verdict *to, const struct verdict *from)
 {
 	memcpy(to->cause, from->cause, sizeof(to->cause));
+	to->has_guess = from->has_guess;
 	memcpy(to->guess_at, from->guess_at, sizeof(to->guess_at));
 }
 
