@@ -231,12 +231,18 @@ def as_raft(value):
     return value if tag == "raft" else None
 
 
+def is_declared_yet(name: str, frame: gdb.Frame) -> bool:
+    """A local variable holds garbage until its line has run."""
+    symbol, _ = gdb.lookup_symbol(name, frame.block())
+    return symbol is not None and (symbol.is_argument or not symbol.needs_frame or symbol.line < frame.find_sal().line)
+
+
 def raft_in_frames(frame):
     while frame is not None:
         for name in ("r", "rn"):
             try:
-                found = as_raft(frame.read_var(name))
-            except (ValueError, gdb.error):
+                found = as_raft(frame.read_var(name)) if is_declared_yet(name, frame) else None
+            except (ValueError, RuntimeError):
                 continue
             if found is not None:
                 return found
@@ -275,14 +281,24 @@ def storage_entries(r):
     return list(items(ms["ents"]))[1:]
 
 
-class RaftNode(gdb.Command):
+class NodeCommand(gdb.Command):
+    """A command that shows a part of a node."""
+
+    def invoke(self, arg, from_tty):
+        try:
+            self.show(find_raft(arg))
+        except gdb.MemoryError:
+            raise gdb.GdbError("this node is not set up yet, or is damaged: "
+                               "type `break raft_step` and `continue`") from None
+
+
+class RaftNode(NodeCommand):
     """raft-node [EXPR]: a node's role, term, vote, clocks, log marks and members."""
 
     def __init__(self):
         super().__init__("raft-node", gdb.COMMAND_DATA, gdb.COMPLETE_EXPRESSION)
 
-    def invoke(self, arg, from_tty):
-        r = find_raft(arg)
+    def show(self, r):
         log = r["raft_log"]
         print("node %s: State%s at term %d, voted for %s, leader %s" % (
             node_name(int(r["id"])), enum_name(r["state"], "RAFT_STATE_"), int(r["term"]),
@@ -300,14 +316,13 @@ class RaftNode(gdb.Command):
             print("  member   %s: %s" % (node_name(int(pr["id"])), progress_text(pr)))
 
 
-class RaftLog(gdb.Command):
+class RaftLog(NodeCommand):
     """raft-log [EXPR]: a node's log; each entry as term/index type payload."""
 
     def __init__(self):
         super().__init__("raft-log", gdb.COMMAND_DATA, gdb.COMPLETE_EXPRESSION)
 
-    def invoke(self, arg, from_tty):
-        r = find_raft(arg)
+    def show(self, r):
         log = r["raft_log"]
         offset = int(log["unstable"]["offset"])
         stable = [e for e in storage_entries(r) if int(e["index"]) < offset]
@@ -324,14 +339,13 @@ class RaftLog(gdb.Command):
             print("the log is empty")
 
 
-class RaftMsgs(gdb.Command):
+class RaftMsgs(NodeCommand):
     """raft-msgs [EXPR]: the messages that a node has queued."""
 
     def __init__(self):
         super().__init__("raft-msgs", gdb.COMMAND_DATA, gdb.COMPLETE_EXPRESSION)
 
-    def invoke(self, arg, from_tty):
-        r = find_raft(arg)
+    def show(self, r):
         for title, queue in (("may leave at once", r["msgs"]),
                              ("wait for the disk", r["msgs_after_append"])):
             print("%s: %d" % (title, int(queue["len"])))

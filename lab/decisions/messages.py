@@ -17,6 +17,7 @@ GUARDS = {
         "{call} 不返回：它陷入了死循环。",
     ),
     "division": ("{call} crashes: it divides by zero.", "{call} 崩溃了：它除以了零。"),
+    "assertion": ("{call} stops: an `assert` fails.", "{call} 停止了：有一个 `assert` 不成立。"),
     "crash": (
         "{call} crashes. Does it use an index outside an array or a wrong pointer, or call itself "
         "without end?",
@@ -59,6 +60,10 @@ GUARDS = {
         "这里没有 `{name}`。请检查拼写，或者在 {file} 中定义它。"
         "规则可以使用 `min`、`max` 和 libc 的少数函数。",
     ),
+    "no-assert": (
+        "`{name}` needs `#include <assert.h>` at the top of {file}.",
+        "使用 `{name}` 需要在 {file} 的开头写上 `#include <assert.h>`。",
+    ),
     "missing": (
         "{file} must define {rule}, as {header} declares it.",
         "{file} 必须按 {header} 中的声明定义 {rule}。",
@@ -78,6 +83,10 @@ COMMANDS = {
     "next": (
         "Fix {file}:{line}. Help: {script} hint {number} (or gdb {number}, timeline {number})",
         "请修改 {file}:{line}。帮助：{script} hint {number}（或 gdb {number}、timeline {number}）",
+    ),
+    "hidden-prints": (
+        "A check hides your prints. {script} gdb shows those of a failed run.",
+        "检查不显示你的输出。{script} gdb 会显示失败的运行中的输出。",
     ),
     "try-gdb": (
         "To stop in this call: {script} gdb {number}",

@@ -16,6 +16,7 @@ ALLOWED = re.compile(
     r"(?:floor|ceil|round|trunc|fmin|fmax|fabs)[fl]?|"
     r"ubsan_handle_(?:out_of_bounds|divrem_overflow)|GLOBAL_OFFSET_TABLE_|\w+[dt]i[23])(?:_chk)?"
 )
+PRINTING = re.compile(r"_*(?:f?printf|f?puts|putchar|f?putc|fwrite)(?:_chk)?")
 # The result of these depends on more than their arguments.
 STATEFUL = re.compile(
     r"_*(?:s?rand(?:om)?|[dlms]rand48|arc4random|getrandom|time|clock|clock_gettime|gettimeofday|"
@@ -32,7 +33,7 @@ SECTION = re.compile(r"^\.(?:text|rodata|t?bss|t?data(?:\.rel(?:\.ro)?(?:\.local
 
 @dataclass(frozen=True)
 class Impurity:
-    kind: str  # "variable", "function" or "unknown"
+    kind: str  # "variable", "function", "no-assert" or "unknown"
     name: str
     line: int  # 0: unknown
 
@@ -51,9 +52,14 @@ class Symbols:
         self.impurities[symbol] = Impurity("variable", name, line)
 
     def add_undefined(self, symbol: str, line: int) -> None:
-        if not ALLOWED.fullmatch(symbol):
+        if symbol == "assert":
+            self.impurities[symbol] = Impurity("no-assert", symbol, line)
+        elif not ALLOWED.fullmatch(symbol):
             kind = "function" if STATEFUL.fullmatch(symbol) else "unknown"
             self.impurities[symbol] = Impurity(kind, symbol, line)
+
+    def has_prints(self) -> bool:
+        return any(PRINTING.fullmatch(symbol) for used in self.uses.values() for symbol in used)
 
     def impurity_of(self, function: str) -> Impurity | None:
         """The first that a function uses, itself or through the functions that it calls."""

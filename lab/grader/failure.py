@@ -67,8 +67,14 @@ def make_failure(result, source, lang):
     if result.result == "crash":
         recurses = words.say(lang, "stack-full") in failure.seen
         failure.think = words.say(lang, "think-recursion" if recurses else "think-crash")
+    if is_failed_assert(failure):  # it says what is wrong, and no pointer is
+        failure.think = ""
     failure.expected = failure.expected or words.say(lang, "expect-end")
     return failure
+
+
+def is_failed_assert(failure: Failure) -> bool:
+    return failure.result == "crash" and "Assertion" in failure.happened
 
 
 def own_words(result):

@@ -53,6 +53,7 @@ class Failures(unittest.TestCase):
     def test_a_crash_gets_a_question_about_c(self):
         crash = {"result": "crash", "notes": ("think: why?",)}
         self.assertIn("pointer", self.make(**crash).think)
+        self.assertEqual("", self.make(**crash, message="Aborted: Assertion `r' failed.").think)
         self.assertIn("leads back", self.make(**crash, backtrace=("raft/raft.c:7",) * 9).think)
 
     def test_what_it_printed(self):

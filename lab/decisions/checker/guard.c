@@ -2,6 +2,7 @@
 #include "lab/decisions/checker/guard.h"
 #include "lab/process/subprocess.h"
 
+#include <assert.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,6 +44,20 @@ void guard_stop(const char *reason)
 		abort(); /* gdb shows the call */
 	decision_stopped(results, running, reason, 0);
 	_exit(0);
+}
+
+/* This replaces the function of libc that a failed assert() calls. */
+void __assert_fail(const char *assertion, const char *file, unsigned line, const char *function)
+{
+	if (results && running) {
+		uintptr_t in_call = (uintptr_t)__builtin_return_address(0) - 1;
+
+		decision_stopped(results, running, "assertion", in_call);
+		_exit(0);
+	}
+	fflush(stdout);
+	fprintf(stderr, "%s:%u: %s: Assertion `%s' failed.\n", file, line, function, assertion);
+	abort();
 }
 
 static void on_crash(int sig, siginfo_t *info, void *context)

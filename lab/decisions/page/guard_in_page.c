@@ -150,6 +150,5 @@ void runner_catch_abort(void) {}
 _Noreturn void host_end(enum runner_result result, const char *msg)
 {
 	(void)result;
-	(void)msg;
-	guard_stop("crash");
+	guard_stop(strstr(msg, "Assertion") ? "assertion" : "crash");
 }
