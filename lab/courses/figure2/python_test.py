@@ -87,7 +87,7 @@ class Verdicts(Program):
         output = self.fails(in_tick(code), r"tick\(\) of server 1 has crashed .*JSONDecodeError")
         self.assertEqual([str(self.source)], re.findall(r'File "(.*)"', output))
         self.assertIn("json.loads('')\n  Server 1 has been a follower", output)
-        self.assertIn("  your code has printed:\n    hi\n", output)
+        self.assertIn("  your code has printed:\n    0.010 server 1: hi\n", output)
         page = pathlib.Path(re.search(r"timeline: (.*)", output)[1]).read_text(encoding="utf-8")
         self.assertIn("def advance_commit_index", page)
 

@@ -55,6 +55,14 @@ def without_paths(timeline, program):
     return text.replace(f"{program.parent}/", "").split("\n")
 
 
+def drop_prints(timeline):
+    """--table captures no prints. They would also differ between the versions of Python."""
+    for event in timeline["events"] if timeline else ():
+        event["l"] = [[line, text, is_note] for line, text, is_note in event.get("l", ()) if is_note]
+        if not event["l"]:
+            del event["l"]
+
+
 def timeline_of(program, row):
     path = Path(f"{program}.failures", f"{row.test}-{row.seed}.html")
     if not path.exists():
@@ -76,6 +84,7 @@ def compare(verdict, program, part):
     failed = next((row for row in rows if row.result != "passed"), None)
     if failed:
         shown = json.loads(verdict["steps"][0]["card"]["timeline"] or "null")
+        drop_prints(shown)
         written = timeline_of(program, failed)
         check.assertEqual(without_paths(written, program), without_paths(shown, program))
 

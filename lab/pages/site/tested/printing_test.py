@@ -36,8 +36,9 @@ RUN = """import { readFileSync } from "node:fs";
 import { Tester } from "./check/tester.js";
 const tester = new Tester(readFileSync("test.wasm"), new Uint8Array());
 const test = ["TestInitialElection3A", "--seed", "1"];
-const run = (...more) => tester.run([...test, ...more], { RAFTLAB_LANG: "en" }).output;
-console.log(JSON.stringify([run("--table"), run()]));"""
+const run = (...more) => tester.run([...test, ...more], { RAFTLAB_LANG: "en" });
+const { output, timeline } = run();
+console.log(JSON.stringify([run("--table").output, output, timeline]));"""
 MISSING = subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).split()
 
 
@@ -69,7 +70,7 @@ class Printing(unittest.TestCase):
             native.checked("clang", *FLAGS, f"-I{COURSE.folder}", "-o", program, *inputs)
             output = subprocess.check_output(["node", "--input-type=module", "-e", RUN], cwd=folder)
 
-        row, report = json.loads(output)
+        row, report, self.timeline = json.loads(output)
         return row.split("\t")[1], report
 
     def test_each_server_has_its_own_static_variables(self):
@@ -89,7 +90,12 @@ class Printing(unittest.TestCase):
         ):
             result, report = self.run_with(f"for (;;) {call};")
             self.assertEqual("hangs", result)
-            self.assertIn("    again 1\n", report)
+            self.assertIn(" server 1: again 1\n", report)
+
+    def test_a_failure_has_the_prints_of_each_server(self):
+        _, report = self.run_with('printf("<%d>", me); if (me == 2) abort();')
+        self.assertIn("    0.000 server 1: <1>\n    0.000 server 2: <2>\n", report)
+        self.assertIn('[0,"\\u003c1>",0]', self.timeline)
 
     def test_only_a_report_formats_the_output(self):
         result, report = self.run_with('if (printf("%d\\n", me) > 0) abort();')
