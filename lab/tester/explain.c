@@ -13,7 +13,7 @@
 
 /* Below 0, `most` means that the screen is full even without events. Then the variables and the
  * prints lose lines. */
-#define SHORTEST (-12) /* they have none left */
+#define SHORTEST (-12)          /* they have none left */
 #define SHORTEST_WITH_RULE (-4) /* below this, a rule has only its name */
 #define VARIABLE_ROWS_PER_PRINT 4
 
@@ -105,7 +105,8 @@ static void say_prints(const struct verdict *v, int most)
 		return;
 	shown = prints_to_show(v, most > least ? most : least);
 	if (!shown->text[0]) {
-		wrap_printf(WORDS("  your code has printed nothing here %s\n", "  你的代码在此处没有输出%s\n"),
+		wrap_printf(WORDS("  your code has printed nothing here %s\n",
+				    "  你的代码在此处没有输出%s\n"),
 			shown->omission);
 		return;
 	}
@@ -131,9 +132,12 @@ static void say_variables(const char *lines, int most)
 static void say_transcript(const struct verdict *v)
 {
 	if (v->transcript_line == TRANSCRIPT_UNWRITABLE)
-		wrap_printf(WORDS("  can't write the whole run to %s\n", "  无法把完整的运行写入 %s\n"), transcript_path());
+		wrap_printf(
+			WORDS("  can't write the whole run to %s\n", "  无法把完整的运行写入 %s\n"),
+			transcript_path());
 	else if (v->transcript_line > 0)
-		wrap_command(WORDS("  the whole run: %s (this point is line %ld)\n", "  完整的运行：%s （此处在第 %ld 行）\n"),
+		wrap_command(WORDS("  the whole run: %s (this point is line %ld)\n",
+				     "  完整的运行：%s （此处在第 %ld 行）\n"),
 			transcript_path(), v->transcript_line);
 }
 

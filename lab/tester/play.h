@@ -18,7 +18,7 @@ struct play {
 	const struct test *test;
 	unsigned long seed;
 	struct verdict *verdict; /* the result */
-	char *output;            /* the end of the output that prints.h has not captured; on the heap */
+	char *output; /* the end of the output that prints.h has not captured; on the heap */
 };
 
 /* The information that a timeline page shows in addition to the recorded run. */

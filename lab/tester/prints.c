@@ -137,12 +137,14 @@ void prints_begin_case(void)
 
 /* ---- In its parent ---- */
 
-static void describe_omission(struct shown_prints *shown, unsigned long earlier, unsigned long later)
+static void describe_omission(
+	struct shown_prints *shown, unsigned long earlier, unsigned long later)
 {
 	shown->omission[0] = '\0';
 	if (earlier > 0 || later > 0)
 		snprintf(shown->omission, sizeof(shown->omission),
-			WORDS("(lines left out: %lu earlier, %lu later)", "（省略了之前的 %lu 行和之后的 %lu 行）"),
+			WORDS("(lines left out: %lu earlier, %lu later)",
+				"（省略了之前的 %lu 行和之后的 %lu 行）"),
 			earlier, later);
 }
 

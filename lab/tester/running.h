@@ -76,8 +76,8 @@ void running_leave(void);
 		struct running outer_ = running;                                                   \
 		running_switch(what);                                                              \
 		__VA_ARGS__;                                                                       \
-		if (prints_are_captured && !outer_.function) \
-			prints_flush(); \
+		if (prints_are_captured && !outer_.function)                                       \
+			prints_flush();                                                            \
 		statics_leave();                                                                   \
 		outer_.number = running.number;                                                    \
 		running = outer_;                                                                  \

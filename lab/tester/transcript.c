@@ -76,7 +76,8 @@ static void write_event(void)
 	if (!event.unwritten)
 		return;
 	if (last_case != running_case)
-		add_tester_line(WORDS("a new case begins, with new servers", "新的用例开始，服务器也是新的"));
+		add_tester_line(WORDS(
+			"a new case begins, with new servers", "新的用例开始，服务器也是新的"));
 	last_case = running_case;
 
 	snprintf(text, sizeof(text), "%s(%s)", event.unwritten, event.arguments);
@@ -196,7 +197,8 @@ void transcript_note_end(void)
 	if (verdict->ending == PASSED)
 		add_finding(WORDS("passed", "通过"), "", &original->end);
 	else
-		add_finding(WORDS("FAILED: ", "失败："), verdict->text[lab_chinese()], &original->end);
+		add_finding(
+			WORDS("FAILED: ", "失败："), verdict->text[lab_chinese()], &original->end);
 }
 
 /* ---- In the parent ---- */

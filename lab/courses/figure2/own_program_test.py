@@ -141,7 +141,9 @@ class InPython(python_test.Program):
         earlier, later = map(int, re.search(r"(\d+) earlier, (\d+) later", output).groups())
         self.assertGreater(later, 0)
         printed = re.compile(r"\d server \d: ")
-        self.assertEqual(len(printed.findall(whole)), earlier + len(printed.findall(output)) + later)
+        self.assertEqual(
+            len(printed.findall(whole)), earlier + len(printed.findall(output)) + later
+        )
 
         screen = testing.on_terminal(self.program, *run, "--brief").rpartition("Begin with")[2]
         self.assertLessEqual(len(screen.splitlines()), 21)
@@ -169,7 +171,9 @@ class InPython(python_test.Program):
 
     @more
     def test_only_the_failed_case_is_on_the_screen(self):
-        text = changed("return index >= self.last_index()", "return index >= min(1, self.last_index())")
+        text = changed(
+            "return index >= self.last_index()", "return index >= min(1, self.last_index())"
+        )
         text = replaced(text, "self.others =", "print('new'); self.others =")
         output = self.fails(text, r"in request_vote\(\).*args=", "TestUpToDate3B", "--quick")
         self.assertEqual(1, output.count("server 1: new"))

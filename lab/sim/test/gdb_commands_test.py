@@ -18,7 +18,9 @@ class Commands(unittest.TestCase):
         typed += "raft-node\nraft-log\nraft-msgs\nraft-log (struct raft *)8\n"
         gdb = ("gdb", "-q", "-nh", "-x", "raft/raft-gdb.py", "--args")
         output = native.run(*gdb, native.BUILT / "sim", *RUN, stdin=typed).stdout
-        self.assertRegex(output, r"(?s)node \d: State.* stable .* Entry.*wait for the disk.*damaged")
+        self.assertRegex(
+            output, r"(?s)node \d: State.* stable .* Entry.*wait for the disk.*damaged"
+        )
         self.assertNotIn("Error occurred", output)
 
 

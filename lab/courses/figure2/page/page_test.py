@@ -58,7 +58,9 @@ def without_paths(timeline, program):
 def drop_prints(timeline):
     """--table captures no prints. They would also differ between the versions of Python."""
     for event in timeline["events"] if timeline else ():
-        event["l"] = [[line, text, is_note] for line, text, is_note in event.get("l", ()) if is_note]
+        event["l"] = [
+            [line, text, is_note] for line, text, is_note in event.get("l", ()) if is_note
+        ]
         if not event["l"]:
             del event["l"]
 

@@ -16,7 +16,7 @@ from variables import Event, Variable, Variables, is_data, rows_of
 
 # A comparison takes far longer than a line. So it is left out between two lines that have both
 # run so often in this event.
-MAX_VISITS = 8
+MAX_HITS = 8
 MAX_BYTES = 3900  # a verdict has a fixed size
 MAX_FRAMES = 4  # whose local variables are shown
 
@@ -30,7 +30,7 @@ class Call:
         self.event = event
         self.frames: list[FrameType] = []  # the student's, the outermost first
         self.returned: Stack = []  # the method's own frame, after its end
-        self.visits: dict[int, int] = collections.defaultdict(int)  # by line, in order
+        self.hits: dict[int, int] = collections.defaultdict(int)  # by line, in order
         self.uncompared: set[int] = set()  # the lines that have run since the last comparison
         self.is_in_loop = False
         self.has_effect = event.method != "tick"
@@ -54,8 +54,8 @@ class Call:
         return self.trace_line
 
     def begin_line(self, line: int) -> None:
-        self.visits[line] += 1
-        is_frequent = self.visits[line] > MAX_VISITS
+        self.hits[line] += 1
+        is_frequent = self.hits[line] > MAX_HITS
         if not (is_frequent and self.is_in_loop):
             self.compare()
         self.is_in_loop = is_frequent
@@ -78,8 +78,8 @@ class Call:
         self.watcher.natives.effect(variable.describe(None))
 
     def write_lines(self) -> None:
-        if self.has_effect and self.visits:
-            self.watcher.natives.effect(words.say("ran", lines=_ranges_text(list(self.visits))))
+        if self.has_effect and self.hits:
+            self.watcher.natives.effect(words.say("ran", lines=_ranges_text(list(self.hits))))
 
 
 class Watcher:

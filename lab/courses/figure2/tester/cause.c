@@ -324,8 +324,7 @@ static void copy_cause(struct verdict *to, const struct verdict *from)
 }
 
 /* answer_after repeats a run. After a wrong answer, found->cause describes the event. */
-static enum answer answer_after(
-	const struct play *failed, int event, struct verdict *found)
+static enum answer answer_after(const struct play *failed, int event, struct verdict *found)
 {
 	enum answer answer = UNKNOWN;
 	struct play play;

@@ -219,7 +219,8 @@ void record_crash(struct server *s)
 {
 	if (!recording)
 		return;
-	transcript_action(WORDS("%sserver %d crashes", "%s服务器 %d 崩溃"), group_text(s->cluster), s->id);
+	transcript_action(
+		WORDS("%sserver %d crashes", "%s服务器 %d 崩溃"), group_text(s->cluster), s->id);
 	seen(s)->asked_in = seen(s)->heard_in = 0;
 	begin(s, "crash")->view = view_of(s);
 	end(s->cluster->record);
@@ -231,7 +232,8 @@ void record_link(struct server *s, struct server *other, bool is_whole)
 
 	if (!recording)
 		return;
-	transcript_action(WORDS("%sthe link between servers %d and %d %s", "%s服务器 %d 和 %d 之间的连接%s"),
+	transcript_action(
+		WORDS("%sthe link between servers %d and %d %s", "%s服务器 %d 和 %d 之间的连接%s"),
 		group_text(s->cluster), s->id, other->id,
 		is_whole ? WORDS("works again", "已恢复") : WORDS("is cut", "被切断"));
 	begin(other, kind)->peer = s->id;
@@ -433,14 +435,17 @@ void record_print(const char *line)
 	call = running.number;
 	prints_of_call++;
 	if (prints_of_call == MAX_PRINTS_OF_EVENT + 1)
-		add_print(WORDS("(the timeline shows only %d prints of an event)", "（时间线只显示一个事件的 %d 行输出）"), MAX_PRINTS_OF_EVENT);
+		add_print(WORDS("(the timeline shows only %d prints of an event)",
+				  "（时间线只显示一个事件的 %d 行输出）"),
+			MAX_PRINTS_OF_EVENT);
 	if (prints_of_call > MAX_PRINTS_OF_EVENT)
 		return;
 
 	add_print("%s", line);
 	bytes += strlen(line) + EVENT_JSON_BYTES;
 	if (bytes >> 20 >= MAX_PRINTS_MB)
-		record_narration(running.cluster, "the prints have reached the timeline's limit of %d MB, so later ones are left out",
+		record_narration(running.cluster,
+			"the prints have reached the timeline's limit of %d MB, so later ones are left out",
 			"输出已达到时间线 %d MB 的上限，因此省略了之后的输出", MAX_PRINTS_MB);
 }
 

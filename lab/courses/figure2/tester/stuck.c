@@ -90,7 +90,8 @@ void stuck_check_refusal(const struct call *call)
 	if (is_same_term && r->accepted > 0 && r->accepted >= args->prev_log_index)
 		fail("server %d acknowledged entry %ld at %.3f s, but has now refused prev_log_index %d, %d times in a row",
 			"服务器 %d 曾确认条目 %ld（%.3f 秒），现在却连续拒绝 prev_log_index %d 达 %d 次",
-			call->to->id, r->accepted, (double)r->accepted_at / SECOND, args->prev_log_index, MAX_REFUSALS);
+			call->to->id, r->accepted, (double)r->accepted_at / SECOND,
+			args->prev_log_index, MAX_REFUSALS);
 }
 
 /* ---- After a failure ---- */
