@@ -174,9 +174,8 @@ class Watcher:
                 if is_data(value) and not is_repeated:
                     texts += _local_texts(name, value)
                 shown.add(id(value))
-            if texts:
-                place = words.say("in-function", name=frame.f_code.co_name, line=line)
-                rows += rows_of(place, texts)
+            place = words.say("in-function", name=frame.f_code.co_name, line=line)
+            rows += rows_of(place, texts) if texts else [place]
         return rows
 
 
