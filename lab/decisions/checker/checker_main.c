@@ -196,6 +196,7 @@ static int replay(size_t call, const char *text)
 
 	if (!parse(text, &plan))
 		return refuse(text);
+	setvbuf(stdout, NULL, _IONBF, 0); /* in gdb, each print should show at once */
 	decider.stop_before = call;
 	play(&plan, NULL);
 	return 0;
