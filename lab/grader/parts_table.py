@@ -6,7 +6,7 @@ import codecs
 import csv
 import io
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -77,7 +77,7 @@ def _is_total(row: Row) -> bool:
 def _titles(cells: list[str]) -> list[str]:
     """The titles of the columns, if this row has them and `points` is among them."""
     titles = [" ".join(cell.lower().split()).lstrip("# ") for cell in cells]
-    if titles[:2] == ["", "id"] and cells[0].strip() == "#" and "#" not in cells[1]:
+    if titles[:3] == ["", "id", "marker"] and cells[0].strip() == "#" and "#" not in cells[1]:
         del titles[0]  # a tab follows the comment's sign
     filled = [title for title in titles if title]
     has_number = any(map(WHOLE_NUMBER.fullmatch, filled))
@@ -90,6 +90,8 @@ def _positions(place: str, titles: list[str]) -> list[int]:
     if titles.count("points") > 1:
         raise ValueError(f'{place}: several columns have the title "points". Rename all but one')
     titled = {name: titles.index(name) for name in COLUMNS if name in titles}
+    if "marker" not in titled:
+        titled.pop("id", None)  # it may be the teacher's title for the markers
     positions: list[int] = []
     free = 0
     for name in COLUMNS:
@@ -100,14 +102,27 @@ def _positions(place: str, titles: list[str]) -> list[int]:
     return positions
 
 
-def _in_columns(path: Path) -> Iterator[tuple[int, list[str]]]:
+def _layout(path: Path, rows: list[tuple[int, list[str]]], markers: Container[str]) -> list[int]:
+    """The position of each of COLUMNS. A comment may look like a heading, so the first heading
+    that finds the most markers counts."""
+
+    def markers_found(positions: list[int]) -> int:
+        at = positions[COLUMNS.index("marker")]
+        column = [cells[at] for _, cells in rows if at < len(cells)]
+        return sum(cell.strip().lower() in markers for cell in column)
+
+    layouts = []
+    for line, cells in rows:
+        if titles := _titles(cells):
+            layouts.append(_positions(f"{path}:{line}", titles))
+    layouts.append(list(range(len(COLUMNS))))
+    return max(layouts, key=markers_found)
+
+
+def _in_columns(path: Path, markers: Container[str]) -> Iterator[tuple[int, list[str]]]:
     """The line of each row, and its cells in the order of COLUMNS. Comments are left out."""
     rows = _cells(_text(path))
-    positions = list(range(len(COLUMNS)))
-    for line, raw in rows:
-        if titles := _titles(raw):
-            positions = _positions(f"{path}:{line}", titles)
-
+    positions = _layout(path, rows, markers)
     for line, raw in rows:
         cells = [" ".join(cell.split()) for cell in raw] + [""] * (max(positions) + 1)
         ordered = [cells[at] for at in positions]
@@ -120,7 +135,7 @@ def _rows(path: Path, names: Sequence[str]) -> Iterator[Row]:
     """The rows without comments, headings and totals. A known marker gets the course's spelling."""
     spellings = {name.lower(): name for name in names}
     is_heading = True
-    for line, cells in _in_columns(path):
+    for line, cells in _in_columns(path, spellings):
         row = Row(f"{path}:{line}", *cells)
         row.marker = spellings.get(row.marker.lower(), row.marker)
         first_words = " ".join(cells).lower().split()[:2]  # somebody may type spaces for tabs
