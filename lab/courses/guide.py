@@ -10,7 +10,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from lab.base.description import TOP, Description, read_all
+from lab.base.description import TOP, read_all, repeats_the_first
 
 ROWS = re.compile(r"(?<=\|---\|\n)(?:\|.*\n)*")
 OPTIONAL = {"en": " (optional)", "zh": "（选修）"}
@@ -37,26 +37,9 @@ def update(
     return status
 
 
-def repeats_the_first(course: Description) -> bool:
-    """The other courses in raft/ repeat the first at greater length."""
-    return course.is_in_raft and not course.first
-
-
-def in_order() -> list[Description]:
-    """The courses as each leads to the next, and then the others."""
-    left = read_all()
-    ordered = []
-    name = next((course.name for course in left.values() if course.first), "")
-    while name in left:
-        course = left.pop(name)
-        ordered.append(course)
-        name = course.sequel or course.next
-    return ordered + sorted(left.values(), key=repeats_the_first)
-
-
 def with_table(lang: str, path: Path, first_cell: int = 0) -> str:
     """The page with a row for each course. A course without a line `row` has its title there."""
-    courses = in_order()
+    courses = read_all().values()
     sequels = {course.sequel for course in courses}
     rows = ""
     for course in courses:

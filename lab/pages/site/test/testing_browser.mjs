@@ -22,8 +22,7 @@ export function contentType(name) {
 export const inTree = (path) =>
 	readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 
-// The site's own description of its courses: those that the grader judges come first, then those
-// with testers.
+// The site's own description of its courses.
 export async function coursesAt(address) {
 	const answer = await fetch(`${address}courses.js`);
 	const source = await answer.text();

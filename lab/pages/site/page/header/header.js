@@ -91,15 +91,17 @@ export class Header {
 		const courses = Object.entries(COURSES);
 		if (courses.length < 2) return null;
 
-		const options = courses.map(([value, { name }]) =>
-			el("option", { value }, inLanguage(name)),
+		const options = courses.map(([value, { name, of }]) =>
+			el("option", { value }, `${of} · ${inLanguage(name)}`),
 		);
 		const onchange = () => {
 			location.hash = `course=${choice.value}`;
 		};
 		const choice = el("select", { "aria-label": say("course"), onchange }, options);
 		choice.value = this.#page.name;
-		return el("span", { class: "course" }, choice, icon("down"));
+		// The header has room only for the title. The closed list lies invisibly above it.
+		const title = el("span", { "aria-hidden": "true" }, inLanguage(COURSES[choice.value].name));
+		return el("span", { class: "course" }, title, choice, icon("down"));
 	}
 
 	// Draws the row of steps. A course with few steps shows each step; the others show their parts.
