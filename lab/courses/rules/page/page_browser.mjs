@@ -185,10 +185,10 @@ TESTS["the tour's end leads to the course"] = async () => {
 	await page.goto(`${address}#tour`);
 	const frame = page.frameLocator("iframe");
 	await frame.locator(".tour-where button").last().click();
-	while (!(await frame.locator("#tour-c").count())) {
+	while (!(await frame.locator("#tour-little-c").count())) {
 		await frame.locator("#tour-next").click();
 	}
-	await frame.locator("#tour-next").click();
+	await frame.locator("#tour-little-c").click();
 	await page.waitForURL(/#course=rules/);
 };
 

@@ -168,10 +168,12 @@ const TESTS = {
 		await page.reload();
 		await page.frameLocator("iframe").locator("#strip").waitFor();
 	},
-	"the tour's end leads to Python": async () => {
-		const { page, frame } = await explore("#tour=20");
-		await press(frame, "Or write it in Python");
-		await page.waitForURL(({ hash }) => hash.startsWith(`#course=${IN_PYTHON}`));
+	"the tour's end has two exits": async () => {
+		const { frame } = await explore("#tour=20");
+		const buttons = frame.locator(".tour-text button, .tour-keys button");
+		await buttons.first().waitFor();
+		const names = await buttons.allTextContents();
+		deepEqual(names, ["New to C? Fix eight short rules first", "Back", "Now write it"]);
 	},
 	"two lines from an input method stay two lines": async () => {
 		const page = await inCourse(`#course=${FIRST}&step=e2`);

@@ -82,10 +82,10 @@ const TESTS = {
 			await at(page, `#tour=${number}`);
 		}
 		await until(() => wantsCompiler);
-		await inner(page).getByRole("button", { name: "Fix the rules" }).click();
+		await inner(page).getByRole("button", { name: "New to C?" }).click();
 		await at(page, "#course=\\w+&step=may_vote");
 		await back(page, "#tour=20");
-		await inner(page).getByRole("button", { name: "Or write Raft in C" }).click();
+		await inner(page).getByRole("button", { name: "Now write it" }).click();
 		await at(page, "#course=\\w+&step=e1");
 		await page.getByRole("link", { name: "See Raft in two minutes" }).waitFor();
 		await back(page, "#tour=20");
@@ -102,7 +102,7 @@ const TESTS = {
 			await picture(page, number);
 		}
 		ok(!asked.some((url) => url.includes("/courses/")), "a course loads");
-		await inner(page).getByRole("button", { name: "Fix the rules" }).tap();
+		await inner(page).getByRole("button", { name: "Now write it" }).tap();
 		await until(() => wantsCompiler);
 	},
 	"#step=e3 and Back keep the work, without a reload": async (page) => {

@@ -28,6 +28,8 @@ for (const [index, { part }] of STEPS.entries()) {
 const quietTourButton = (word, onclick) =>
 	textButton(word, onclick, { id: word, class: "text-button quiet" });
 
+const beginsWithRules = () => outerSite.firstCourse === outerSite.ofRules;
+
 export class Tour {
 	#unwanted = []; // buttons that are hidden while the tour is open
 
@@ -132,10 +134,10 @@ export class Tour {
 	next() {
 		const next = this.at + 1;
 		const isNearEnd = next >= STEPS.length - LAST_STEPS;
-		if (this.leadsOn && isNearEnd) outerSite.prepare(outerSite.ofRules);
+		if (this.leadsOn && isNearEnd) outerSite.prepare(outerSite.firstCourse);
 
 		if (next < STEPS.length) this.show(next);
-		else if (this.leadsOn) outerSite.openCourse(outerSite.ofRules);
+		else if (this.leadsOn) outerSite.openCourse(outerSite.firstCourse);
 		else this.leave();
 	}
 
@@ -255,42 +257,43 @@ export class Tour {
 		return el("nav", { class: "tour-where", "aria-label": label }, buttons);
 	}
 
+	// The main button opens the site's first course. The only other exit is the course of rules.
+	#textBeforeCourse() {
+		if (beginsWithRules()) return this.text("end-rules");
+
+		const text = this.text("end");
+		if (outerSite.ofRules) {
+			const open = () => outerSite.openCourse(outerSite.ofRules);
+			const props = { id: "tour-little-c", class: "tour-link" };
+			text.lastChild.append(" ", textButton("tour-little-c", open, props));
+		}
+		return text;
+	}
+
 	step() {
 		const { at, game } = this;
 		const { name, values } = this.plan.steps[at];
 		const isLast = at + 1 === STEPS.length;
 		const leadsOn = isLast && this.leadsOn;
-		const offersRules = leadsOn && outerSite.ofRules;
 
 		const backProps = { id: "tour-back", title: "←", disabled: at === 0 };
 		const keys = [textButton("tour-back", () => this.back(), backProps)];
-		if (leadsOn) keys.push(quietTourButton("tour-rules", () => outerSite.openRules()));
-		if (isLast) {
+		if (isLast && !leadsOn) {
 			const beginMission = () => game.beginMission(game.missions.first);
 			keys.push(quietTourButton("tour-mission", beginMission));
 		}
 
 		let nextWord = "tour-next";
-		if (offersRules) nextWord = "tour-decide";
+		if (leadsOn && beginsWithRules()) nextWord = "tour-decide";
 		else if (leadsOn) nextWord = "tour-now-write";
 		else if (isLast) nextWord = "tour-play-on";
 		const nextProps = { id: "tour-next", class: "text-button main", title: "→" };
 		keys.push(textButton(nextWord, () => this.next(), nextProps));
 
-		const end = offersRules ? "end-rules" : "end";
-		const text = this.text(leadsOn ? end : name, values);
-		const linkTo = (course, word) => {
-			const open = () => outerSite.openCourse(course);
-			const gap = text.querySelector(".tour-link") ? " · " : " ";
-			text.lastChild.append(gap, textButton(word, open, { id: word, class: "tour-link" }));
-		};
-		if (offersRules && outerSite.inC) linkTo(outerSite.inC, "tour-c");
-		if (leadsOn && outerSite.inPython) linkTo(outerSite.inPython, "tour-python");
-
 		return [
 			this.way(),
 			iconButton("close", say("tour-leave"), () => this.leave(), { id: "tour-leave" }),
-			text,
+			leadsOn ? this.#textBeforeCourse() : this.text(name, values),
 			el("div", { class: "tour-keys" }, keys),
 		];
 	}

@@ -5,7 +5,6 @@
 import { COURSES } from "../courses.js";
 import { switchColours } from "../header/site_header.js";
 import { el } from "../../../parts/dom.js";
-import { RULES_PAGE } from "../../../parts/site_links.js";
 import { watchTheme } from "../../../parts/theme.js";
 import { say } from "../../../parts/words.js";
 
@@ -51,10 +50,7 @@ export class PlaygroundFrame {
 			watch: (target) => site.watch(target),
 			speak: (language) => site.speak(language),
 			prepare: (name) => site.prepare(name),
-			// The name of the first course in which students write Raft itself, if the site has one.
-			inC: Object.keys(COURSES).find((name) => !COURSES[name].standalone),
-			// The name of a course in Python, if the site has one.
-			inPython: Object.keys(COURSES).find((name) => COURSES[name].binding),
+			firstCourse: Object.keys(COURSES)[0],
 			// The name of the course in which students decide the rules, if the site has it.
 			ofRules: Object.keys(COURSES).find(
 				(name) => COURSES[name].standalone && !COURSES[name].isSequel,
@@ -62,7 +58,6 @@ export class PlaygroundFrame {
 			openCourse: (name) =>
 				location.assign(new URL(name ? `#course=${name}` : "#start", location.href)),
 			openFinish: () => location.assign(new URL("#start&done", location.href)),
-			openRules: () => location.assign(new URL(RULES_PAGE, location.href)),
 			join: (inner) => {
 				this.#inner = inner;
 				this.#takeKeys();
