@@ -224,13 +224,12 @@ export class Writing {
 		if (!before.endsWith("*/")) return;
 
 		const start = Math.max(0, before.lastIndexOf("/*"));
-		const { head } = view.state.selection.main;
-		const needed = view.lineBlockAt(head).bottom - view.lineBlockAt(start).top;
-		const effects =
-			needed < view.scrollDOM.clientHeight
-				? EditorView.scrollIntoView(start, { y: "start" })
-				: EditorView.scrollIntoView(head, { y: "end", yMargin: view.defaultLineHeight });
-		view.dispatch({ effects });
+		view.dispatch({ effects: EditorView.scrollIntoView(start, { y: "start" }) });
+		// The editor knows the height of wrapped lines only after it has drawn them.
+		requestAnimationFrame(() => {
+			const line = view.state.doc.lineAt(view.state.selection.main.head);
+			view.dispatch({ effects: EditorView.scrollIntoView(line.to) });
+		});
 	}
 
 	// Marks the lines that have run (lines.js), if the editor still has the text that ran.
