@@ -5,9 +5,11 @@ import { learnWords, say } from "../../../parts/words.js";
 
 learnWords({ project: ["Project", "项目主页"] });
 
+export const projectAddress = () => document.querySelector("meta[name=project]")?.content;
+
 // Returns null if the teacher has set no address.
 export function projectLink() {
-	const href = document.querySelector("meta[name=project]")?.content;
+	const href = projectAddress();
 	if (!href) return null;
 	const props = {
 		class: "text-button",

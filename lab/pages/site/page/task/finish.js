@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The end of a course: the student's success, and the ways to go on.
 import { COURSES } from "../courses.js";
+import { projectAddress } from "../header/project.js";
 import { download, nameToHandIn } from "../saving/hand_in.js";
 import { el } from "../../../parts/dom.js";
 import { inLanguage, say } from "../../../parts/words.js";
@@ -16,12 +17,36 @@ function wayToCourse(word, name) {
 	return way(say(word), text, () => location.assign(`#course=${name}`));
 }
 
+// How the saved file becomes a server. The project's address need not be one that git can clone.
+function wayToServer(page) {
+	const href = projectAddress();
+	if (!href || !COURSES[page.name].first) return null;
+
+	const file = nameToHandIn(page);
+	const commands = [
+		"./raftLab_test.sh start my-server",
+		"cd my-server",
+		`cp ~/Downloads/${file} ${COURSES[page.name].paths[file]}`,
+		"./build.sh && ./bin/etcd",
+	];
+	const project = el("a", { href, target: "_blank", rel: "noopener" }, say("server-project"));
+	return el(
+		"section",
+		{ class: "to-server" },
+		el("h2", {}, say("server-title")),
+		el("p", {}, project, say("server-build", { file })),
+		el("pre", {}, commands.join("\n")),
+		el("p", {}, say("server-put")),
+		el("pre", {}, "./bin/etcdctl put hello raft"),
+	);
+}
+
 function waysOn(page) {
 	const { course, nodes } = page;
 	const kind = course.tested ? "file" : "server";
 	const usual = page.say(`on-${kind}-text`, { file: nameToHandIn(page) });
 	const handIn = course.finish ? inLanguage(course.finish.handIn) : usual;
-	const ways = [way(say("download"), handIn, () => download(page))];
+	const ways = [way(say("download"), handIn, () => download(page)), wayToServer(page)];
 	if (page.harm) {
 		const openQuestions = () => location.assign(SAFETY_QUESTIONS);
 		ways.push(way(say("on-safety"), say("on-safety-text"), openQuestions));
