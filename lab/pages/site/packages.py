@@ -43,12 +43,12 @@ PYTHON = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "pyodide-lock.js
 IN_PAGE = re.compile(r"(?<!testing)\.py$")  # the name of a module that the page may import
 
 
-def run(*argv: str) -> None:
-    """Runs a command in the folder of the packages."""
+def run(*argv: str, cwd: str | Path = NPM) -> None:
+    """Runs a command, by default in the folder of the packages."""
     try:
         done = subprocess.run(
             argv,
-            cwd=NPM,
+            cwd=cwd,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -78,20 +78,6 @@ def fetch_packages() -> None:
     except ValueError:
         os.remove(lock)
         raise
-
-
-def editor(kit: str) -> bytes:
-    """Bundles the modules of CodeMirror that the script at this path exports."""
-    shutil.copy(kit, NPM)
-    return bundled(os.path.basename(kit), "editor.js")
-
-
-def bundled(script: str, name: str) -> bytes:
-    """Joins a script and all that it imports into a file of this name."""
-    esbuild = os.path.join(PACKAGES, "esbuild", "bin", "esbuild")
-    options = ("--bundle", "--minify", "--format=esm", f"--outfile={name}")
-    run(esbuild, script, *options)
-    return read(os.path.join(NPM, name))
 
 
 def is_needed_for_c(entry: tarfile.TarInfo) -> bool:

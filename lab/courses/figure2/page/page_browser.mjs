@@ -55,25 +55,26 @@ function escapes(address) {
 const TESTS = {
 	"Pyodide has the inner names of sandbox.js": async (context, host) => {
 		const page = await context.newPage();
+		await site.serveSources(page);
 		await page.goto(`${host.address}files.json`);
 		const start = () =>
 			page.evaluate(async (course) => {
-				const { Lab } = await import("./lab.js");
+				const { Lab } = await import("./sources/site/page/check/lab.js");
 				return new Promise((resolve) => {
 					const hear = ({ ready, broken }) => (ready || broken) && resolve(broken ?? "");
 					new Lab(course, hear).begin();
 				});
 			}, COURSE);
-		await context.route("**/sandbox.js", (route) => route.continue()); // no cache
+		await context.route("**/worker.js", (route) => route.continue()); // no cache
 		equal(await start(), "");
 
-		const script = host.read("sandbox.js").toString();
+		const script = host.read("worker.js").toString();
 		for (const [old, changed, message] of [
 			[/VERSION = ".*"/, 'VERSION = "1.0"', /is [\d.]+\. Adapt sandbox.js, which is for 1.0/],
 			['"sbrk"', '"gone"', /does not export gone\. Adapt sandbox.js/],
-			["fd_seek:", "gone:", /does not import gone\. Adapt sandbox.js/],
+			[/fd_seek:/g, "gone:", /does not import gone\. Adapt sandbox.js/],
 		]) {
-			host.changed["sandbox.js"] = script.replace(old, changed);
+			host.changed["worker.js"] = script.replace(old, changed);
 			match(await start(), message);
 		}
 	},
@@ -187,7 +188,7 @@ const TESTS = {
 		if (!process.env.WHOLE) {
 			const argv = 'command.split(" ")';
 			const short = `[...${argv}, "--quick", "--seeds", "1"]`;
-			host.changed["runners.js"] = host.read("runners.js").toString().replace(argv, short);
+			host.changed["worker.js"] = host.read("worker.js").toString().replace(argv, short);
 		}
 		const page = await open(context, host);
 		await site.put(page, SOLUTION);

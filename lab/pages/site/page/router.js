@@ -11,6 +11,7 @@
 // A view has: elements; follow(words), which shows an address and returns false if it has no such
 // address; speak(), which redraws its texts; skip(), which moves the focus past the header; and
 // leave().
+import { unpacked } from "./check/packed.js";
 import { chosen, COURSES } from "./courses.js";
 import { Explore, isExplore } from "./explore/explore.js";
 import "./site_words.js";
@@ -24,6 +25,25 @@ const OF_COURSE = ["course", "step", "part", "start"];
 const ACTIONS = ["click", "keydown", "change"];
 const MOST_QUOTED = 60; // characters of an unknown address
 const PHONE = matchMedia("(pointer: coarse), (max-width: 700px), (max-height: 450px)");
+
+// The editor downloads beside the views, and not only when they ask for it.
+async function importViews() {
+	const editor = import("./editor/load_kit.js").then(({ kit }) => kit);
+	const [module] = await Promise.all([import("./course/views.js"), editor]);
+	return module;
+}
+
+let views = null;
+
+// Imports the views only once. editor.js has a top-level await, and in Safari a second import() may
+// resolve before that has ended.
+function loadViews() {
+	views ??= importViews().catch((error) => {
+		views = null;
+		throw error;
+	});
+	return views;
+}
 
 function shortAddress(address) {
 	return address.length > MOST_QUOTED ? `${address.slice(0, MOST_QUOTED)}…` : address;
@@ -128,7 +148,7 @@ export class Site {
 
 	async #viewFor(words) {
 		if (words.has("shared")) {
-			const { sharedView } = await import("./sharing/shared_view.js");
+			const { sharedView } = await loadViews();
 			return sharedView(this, words.get("shared"));
 		}
 		const resumesWork = !this.#isNew && !isExplore(words);
@@ -196,8 +216,8 @@ export class Site {
 	pageOf(name) {
 		const load = async () => {
 			const [{ Page }, course] = await Promise.all([
-				import("./course/page.js"),
-				fetch(COURSES[name].texts).then((answer) => answer.json()),
+				loadViews(),
+				unpacked(COURSES[name].texts).then((answer) => answer.json()),
 			]);
 			const page = new Page(this, name, course);
 			await page.begin();

@@ -11,6 +11,8 @@ import { ARGUMENTS, browser, contentType, newContext, run, until } from "./testi
 const [site, policy, ...words] = ARGUMENTS;
 const OUTER_PAGE = '<iframe src="lab/#tour=3" width="1000" height="700"></iframe>';
 const MOST_BYTES = 1.5e6;
+const MOST_REQUESTS = 25; // until a course starts its compiler
+let requested = [];
 let sent = 0;
 let wantsCompiler = false;
 
@@ -18,6 +20,7 @@ const readSiteFile = (name) => readFile(`${site}/${name}`).catch(() => "");
 
 const server = createServer(async ({ url }, answer) => {
 	const name = url.replace(/^\/lab\/|\?.*/g, "") || "index.html";
+	requested.push(name);
 	if (/^(clang|python)\//.test(name)) {
 		wantsCompiler = true;
 		return;
@@ -104,6 +107,11 @@ const TESTS = {
 		ok(!asked.some((url) => url.includes("/courses/")), "a course loads");
 		await inner(page).getByRole("button", { name: "Now write it" }).tap();
 		await until(() => wantsCompiler);
+	},
+	"#start needs few requests": async (page) => {
+		await page.waitForSelector(".cm-content");
+		await until(() => requested.includes("worker.js"));
+		ok(requested.indexOf("worker.js") < MOST_REQUESTS, requested.join(" "));
 	},
 	"#step=e3 and Back keep the work, without a reload": async (page) => {
 		await at(page, "#course=\\w+&step=e3");
@@ -206,6 +214,7 @@ async function inNewProfile(body, name) {
 	const page = await context.newPage();
 	const errors = [];
 	page.on("pageerror", ({ message }) => errors.push(message));
+	requested = [];
 	sent = 0;
 	wantsCompiler = false;
 

@@ -3,6 +3,7 @@
 //
 //	node editor_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ [WORDS]
 import { deepEqual, equal, match } from "node:assert/strict";
+import { membersAfter } from "../page/editor/members.js";
 import * as site from "./testing_browser.mjs";
 
 const [address, ...words] = site.ARGUMENTS;
@@ -67,16 +68,12 @@ function storeOldVersions(versions) {
 }
 
 // The names of the members that the editor offers after this code, joined by commas.
-function membersOffered(code) {
-	const inPage = async ({ before, texts }) => {
-		const { membersAfter } = await import("./members.js");
-		const answer = await fetch(texts);
-		const { beside } = await answer.json();
-		const members = membersAfter(before, Object.values(beside))?.members ?? [];
-		return members.map((member) => member.name).join();
-	};
+async function membersOffered(code) {
+	const answer = await fetch(address + COURSES[FIRST].texts);
+	const { beside } = await answer.json();
 	const head = "void f(struct raft *r, const struct raft_message *m, struct raft_entry *es)";
-	return page.evaluate(inPage, { before: `${head}\n{\n\t${code}`, texts: COURSES[FIRST].texts });
+	const members = membersAfter(`${head}\n{\n\t${code}`, Object.values(beside))?.members ?? [];
+	return members.map((member) => member.name).join();
 }
 
 async function open(course = FIRST) {

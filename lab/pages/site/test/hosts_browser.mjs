@@ -109,14 +109,14 @@ const TESTS = {
 	"a new version fetches only the files that changed": async (context, host) => {
 		const page = await openLight(context, host, READY);
 		await allKept(page);
-		host.publish("site.css", `${host.read("site.css")}\n:root { --version: new; }\n`);
+		host.publish("page.css", `${host.read("page.css")}\n:root { --version: new; }\n`);
 		host.asked = [];
 		await toldOfUpdate(page, host);
 		await page.reload();
 		await allKept(page);
-		const style = await served(page, "site.css");
-		truth(style.includes("--version"), "site.css is not the new one");
-		equal([...new Set(fetchedFrom(host))], ["site.css"], "files that were fetched");
+		const style = await served(page, "page.css");
+		truth(style.includes("--version"), "page.css is not the new one");
+		equal([...new Set(fetchedFrom(host))], ["page.css"], "files that were fetched");
 	},
 	"on a slow line, the first cluster takes 1.5 MB at most, and nothing is fetched twice": async (
 		context,
@@ -173,7 +173,7 @@ const TESTS = {
 		await page.reload();
 		await page.getByText("Perhaps you must log in again.").waitFor();
 		const html = await served(page);
-		truth(/version 2[^]*main\.js/.test(html), "it is not the whole new page");
+		truth(/version 2[^]*main-\w+\.js/.test(html), "it is not the whole new page");
 
 		await page.getByRole("button", { name: "Go to the server" }).click();
 		await page.waitForFunction(() => document.title === "Log in");
@@ -183,13 +183,13 @@ const TESTS = {
 		host,
 	) => {
 		const page = await openLight(context, host);
-		const old = host.read("site.css");
-		host.publish("site.css", `${old}/* new */`);
-		host.changed["site.css"] = old;
+		const old = host.read("page.css");
+		host.publish("page.css", `${old}/* new */`);
+		host.changed["page.css"] = old;
 		await page.reload();
 		await page.getByText("You are using an older version of this page.").waitFor();
 		await page.waitForSelector(".cm-content");
-		host.changed["site.css"] = `${old}/* new */`;
+		host.changed["page.css"] = `${old}/* new */`;
 		await toldOfUpdate(page, host, () =>
 			page.getByRole("button", { name: "Try again" }).click(),
 		);
@@ -243,12 +243,12 @@ const TESTS = {
 		equal(controller, null, "the service worker");
 	},
 	"update: a file that the teacher has edited is used, but not stored": async (context, host) => {
-		host.changed["site.css"] = `${host.read("site.css")}/* edited */`;
+		host.changed["page.css"] = `${host.read("page.css")}/* edited */`;
 		const page = await openLight(context, host);
-		const style = await served(page, "site.css");
-		truth(style.endsWith("/* edited */"), "site.css is not the teacher's");
+		const style = await served(page, "page.css");
+		truth(style.endsWith("/* edited */"), "page.css is not the teacher's");
 		const missing = await missingFiles(page);
-		truth(missing.includes("site.css"), "site.css is stored");
+		truth(missing.includes("page.css"), "page.css is stored");
 	},
 	"a login that has ended leaves nothing behind": async (context, host) => {
 		const page = await openLight(context, host);
@@ -271,7 +271,7 @@ const TESTS = {
 		}
 	},
 	"a file that doesn't arrive is reported": async (context, host) => {
-		host.missing.add("router.js");
+		host.missing.add("courses.js");
 		const page = await context.newPage();
 		await page.goto(host.address);
 		await page.getByText("one of its files did not arrive").waitFor();

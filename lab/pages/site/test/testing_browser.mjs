@@ -53,6 +53,18 @@ export const withoutCompiler = (target) =>
 		};
 	});
 
+// The site has only bundles. After this, a page without a service worker can also import the single
+// modules of lab/pages/, as "./sources/PATH".
+export const serveSources = (page) =>
+	page.route("**/sources/**", (route) => {
+		const [site, path] = route.request().url().split("/sources/");
+		const isGenerated = path === "site/page/courses.js";
+		const body = isGenerated
+			? `export * from "${site}/courses.js";`
+			: inTree(`lab/pages/${path}`);
+		return route.fulfill({ body, contentType: TYPES.js });
+	});
+
 // Opens an address that shows the editor.
 export async function open(context, address, hasCompiler = true) {
 	const page = await context.newPage();

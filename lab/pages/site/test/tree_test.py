@@ -68,7 +68,7 @@ class Tree(unittest.TestCase):
             "viewer/event_words.js",
             "parts/step_table.js",
         }
-        self.assertEqual(made | {"theme.css"}, wanted - set(shipped))
+        self.assertEqual(made, wanted - set(shipped))
         self.assertLessEqual({"stage/engine.js", "stage/logs.css", "parts/words.js"}, wanted)
 
 

@@ -4,14 +4,14 @@
 //
 //	node verdicts_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ TEXTS.json
 import { readFileSync } from "node:fs";
-import { ARGUMENTS, browser, newContext } from "./testing_browser.mjs";
+import { ARGUMENTS, browser, newContext, serveSources } from "./testing_browser.mjs";
 
 const [address, texts] = ARGUMENTS;
 const SILENCE_MS = 600000; // without a message from the grader
 
 // Runs in the page. Returns a function that checks a text, and resolves to the verdict.
 async function makeJudge(silenceMs) {
-	const { Lab } = await import("./lab.js");
+	const { Lab } = await import("./sources/site/page/check/lab.js");
 	let lab;
 	let current; // the running check: { course, part, resolve, reject }
 	let timer;
@@ -52,6 +52,7 @@ page.on("crash", () => {
 	console.log("the tab has crashed");
 	process.exit(1);
 });
+await serveSources(page);
 await page.goto(`${address}LICENSES.txt`); // any page of the site that does nothing
 
 const judge = await page.evaluateHandle(makeJudge, SILENCE_MS);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The parts of CodeMirror that the page uses. esbuild bundles them into one file (build.py).
+// The parts of CodeMirror that the page uses. esbuild bundles them into one file (scripts.py).
 export { basicSetup, EditorView } from "codemirror";
 export { acceptCompletion } from "@codemirror/autocomplete";
 export { cpp } from "@codemirror/lang-cpp";

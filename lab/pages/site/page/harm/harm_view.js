@@ -11,12 +11,6 @@ import { inflated } from "../../../parts/inflate.js";
 import { inLanguage, languageName, say } from "../../../parts/words.js";
 import "./harm_words.js";
 
-// The editor can't scroll to a rule before it has its size.
-const styled = new Promise((resolve) => {
-	const props = { rel: "stylesheet", href: "harm.css", onload: resolve, onerror: resolve };
-	document.head.append(el("link", props));
-});
-
 export class HarmView {
 	#page;
 	#naive;
@@ -29,7 +23,6 @@ export class HarmView {
 	static async load(page) {
 		const packed = Uint8Array.from(atob(page.course.naiveRuns), (c) => c.charCodeAt(0));
 		const json = new TextDecoder().decode(await inflated(packed, "deflate", Infinity));
-		await styled;
 		return new HarmView(page, JSON.parse(json));
 	}
 

@@ -87,7 +87,7 @@ export async function withServiceWorker(updated, failed = () => {}) {
 // in Python, it leaves out the compiler and the other courses. The other views wait for a verdict.
 export async function keepAll({ binding, texts }, hasVerdict = false) {
 	const isWanted = (name) => {
-		if (!binding || name === texts) return true;
+		if (!binding || name.startsWith(texts)) return true;
 		return FOR_OTHER_VIEWS.test(name) ? hasVerdict : !FOR_OTHER_COURSES.test(name);
 	};
 	if (!navigator.serviceWorker?.controller) return;

@@ -5,6 +5,7 @@
 // That page never opens the reader's saves, and stores no progress. Its code runs only in workers.
 // The playground runs code on the page's own thread, where an endless loop could freeze the tab, so
 // that page opens no playground.
+import { unpacked } from "../check/packed.js";
 import { Autosave } from "../saving/autosave.js";
 import { COURSES } from "../courses.js";
 import { Page } from "../course/page.js";
@@ -140,7 +141,7 @@ export async function sharedView(site, packed) {
 	try {
 		const { course: name, step, code, run } = await unpackShared(packed);
 		if (!Object.hasOwn(COURSES, name)) throw new LinkError("shared-other-steps");
-		const response = await fetch(COURSES[name].texts);
+		const response = await unpacked(COURSES[name].texts);
 		const page = new SharedPage(site, name, await response.json(), code);
 		await page.begin();
 		if (run) page.nodes?.replay(run);

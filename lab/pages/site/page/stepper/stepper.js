@@ -41,7 +41,6 @@ const mark = StateField.define({
 });
 
 const steppers = new WeakMap(); // by page: the one that is open
-document.head.append(el("link", { rel: "stylesheet", href: "stepper.css" }));
 
 // Gives an editor the mark, unless it has it, and redraws the open stepper after each edit.
 function addStepperMark(view, page) {
