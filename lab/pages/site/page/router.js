@@ -120,12 +120,12 @@ export class Site {
 		}
 
 		const isKnown = this.#isKnown(words);
-		this.#isLoading = true;
+		this.#setLoading(true);
 		try {
 			const view = await this.#viewFor(words);
 			if (turn !== this.#turn) return;
 			this.#show(view);
-			this.#isLoading = false;
+			this.#setLoading(false);
 			this.#hasActed = false;
 
 			const isFound = view.follow(words);
@@ -133,10 +133,15 @@ export class Site {
 				this.#notify(this.#notice, say("no-address", { address: shortAddress(asked) }));
 			}
 		} catch (error) {
-			this.#isLoading = false;
+			if (turn === this.#turn) this.#setLoading(false);
 			const text = say("not-loaded", { reason: error.message });
 			this.#notify(this.#notice, text, say("load-again"), () => location.reload());
 		}
+	}
+
+	#setLoading(isLoading) {
+		this.#isLoading = isLoading;
+		document.getElementById("busy").textContent = isLoading ? say("view-loading") : "";
 	}
 
 	#isKnown(words) {

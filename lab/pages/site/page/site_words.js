@@ -12,6 +12,7 @@ learnWords({
 	"to-line": ["Go to the line", "转到那一行"],
 	"to-own-code": ["Go to the code", "转到代码"],
 	"stop-check": ["Stop", "停止"],
+	"view-loading": ["Loading …", "正在加载……"],
 	loading: ["You can write already. The compiler is loading: {percent} %", "现在就可以写。正在加载编译器：{percent} %"],
 	starting: ["The compiler is starting ...", "编译器正在启动……"],
 	ready: ["Ready", "就绪"],

@@ -15,6 +15,7 @@ const MOST_REQUESTS = 25; // until a course starts its compiler
 let requested = [];
 let sent = 0;
 let wantsCompiler = false;
+let held = null; // a course's files are sent when this promise has resolved
 
 const readSiteFile = (name) => readFile(`${site}/${name}`).catch(() => "");
 
@@ -26,6 +27,7 @@ const server = createServer(async ({ url }, answer) => {
 		return;
 	}
 
+	if (name.startsWith("courses/")) await held;
 	const bytes = url === "/outer.html" ? OUTER_PAGE : await readSiteFile(name);
 	sent += bytes.length;
 	answer.writeHead(bytes ? 200 : 404, {
@@ -112,6 +114,16 @@ const TESTS = {
 		await page.waitForSelector(".cm-content");
 		await until(() => requested.includes("worker.js"));
 		ok(requested.indexOf("worker.js") < MOST_REQUESTS, requested.join(" "));
+	},
+	"#welcome on a phone says that a course loads": async (page) => {
+		await runs(page);
+		const sign = page.getByText("Loading …", { exact: true });
+		await sign.waitFor({ state: "hidden" });
+		held = sign.waitFor();
+		await inner(page).locator("#tour-to-code").tap();
+		await held;
+		await page.waitForSelector(".side .heading");
+		await sign.waitFor({ state: "hidden" });
 	},
 	"#step=e3 and Back keep the work, without a reload": async (page) => {
 		await at(page, "#course=\\w+&step=e3");
