@@ -31,7 +31,7 @@ OF_PAGE = (
 )
 FIXED = "page/fixed.py"  # in the course's folder
 FIGURE = "page/argument.svg"
-NAIVE_ANSWER = ("naive {call}: {answer}", "幼稚的 {call}：{answer}")
+NAIVE_ANSWER = ("naive {call}: {answer}", "朴素的 {call}：{answer}")
 PART_NAME = {"en": "Rules", "zh": "规则"}
 STEPS = {
     "en": """\
@@ -39,7 +39,7 @@ STEPS = {
 2. Fix the rule. You may use `min` and `max`.
 3. Press Check. Any rule passes that is safe and live, even if it differs from ours.""",
     "zh": """\
-1. 观看幼稚的规则破坏了什么。
+1. 观看朴素的规则破坏了什么。
 2. 修改这条规则。你可以使用 `min` 和 `max`。
 3. 点击“检查”。只要规则既安全又能保持活性，即使与我们的不同，也能通过。""",
 }

@@ -25,7 +25,7 @@ export const TOUR_WORDS = {
 	"tour-end": ["That is Raft. Now write it", "这就是 Raft。现在动手写吧"],
 	"tour-end-why": ["You write it in C, in this page, one step at a time. A check shows which step is wrong, and why.", "就在此页面中，用 C 一步一步地写。检查会指出哪一步错了，以及为什么。"],
 	"tour-end-rules": ["That is Raft. Now fix its rules", "这就是 Raft。现在来修正它的规则"],
-	"tour-end-rules-why": ["Eight naive rules do harm. Watch each one fail, and fix it in a few lines of C.", "八条幼稚的规则会造成危害。看它们怎样出错，再用几行 C 修正。"],
+	"tour-end-rules-why": ["Eight naive rules do harm. Watch each one fail, and fix it in a few lines of C.", "八条朴素的规则会造成危害。看它们怎样出错，再用几行 C 修正。"],
 	"tour-decide": ["Fix the rules", "修正规则"],
 	"tour-little-c": ["New to C? Fix eight short rules first", "不太会 C？先修正八条简短的规则"],
 	"tour-play-on": ["Play on", "接着玩"],

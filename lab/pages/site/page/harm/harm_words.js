@@ -9,10 +9,10 @@ learnWords({
 	"harm-pane": ["A run with your rule", "按你的规则进行的一次运行"],
 	"harm-run": ["The run that does harm", "造成危害的那次运行"],
 	"harm-same-run": ["The same run, with your fix", "同一次运行，用你修正后的规则"],
-	"harm-naive-run": ["The naive rule's run, with your fix", "幼稚规则出错的那次运行，用你的规则"],
+	"harm-naive-run": ["The naive rule's run, with your fix", "朴素规则出错的那次运行，用你的规则"],
 	"harm-begins": ["The nodes start with empty logs.", "节点启动，日志都是空的。"],
-	"harm-lead": ["Watch what the naive rule does. Then fix it, and press Check.", "先看看幼稚的规则造成了什么，再修改它，然后点击“检查”。"],
-	"harm-naive": ["The naive rule: {0}", "幼稚的规则：{0}"],
+	"harm-lead": ["Watch what the naive rule does. Then fix it, and press Check.", "先看看朴素的规则造成了什么，再修改它，然后点击“检查”。"],
+	"harm-naive": ["The naive rule: {0}", "朴素的规则：{0}"],
 	"harm-old": ["From the last check that ran", "来自上一次能运行的检查"],
 	"harm-without": ["Without rule {0}, {1}", "没有规则 {0}，{1}"],
 	"harm-play-without": ["Watch a run without rule {0}", "观看没有规则 {0} 的一次运行"],
@@ -40,7 +40,7 @@ learnWords({
 
 	// The labels of a picture (lab/decisions/page/picture.py). Below a node:
 	"pic-decides": ["your rule: {0}", "你的规则：{0}"],
-	"pic-naive": ["naive rule: {0}", "幼稚规则：{0}"],
+	"pic-naive": ["naive rule: {0}", "朴素规则：{0}"],
 	"pic-down": ["down", "宕机"],
 	"pic-crashed": ["crashed", "崩溃了"],
 	"pic-restarted": ["restarted", "重启了"],
