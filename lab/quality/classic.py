@@ -99,8 +99,10 @@ def all_columns() -> dict[str, Column]:
 def wrong_repairs() -> dict[str, Column]:
     """The answers that the column HUNTS may name, and the course of each."""
     found: dict[str, Column] = {}
-    for column in (Column("blanks"), Column("functions")):
-        found |= dict.fromkeys(column.wrong_answers, column)
+    for name, described in courses.ALL.items():
+        if described.is_in_raft:
+            column = Column(name)
+            found |= dict.fromkeys(column.wrong_answers, column)
     return found
 
 

@@ -11,6 +11,7 @@ from pathlib import Path
 from unittest import mock
 
 from lab.base import lookalikes, suite, testing
+from lab.base.description import read_all
 from lab.grader import verdict as v
 from lab.grader.blanks import Source, read_source
 from lab.grader.hints import read_task
@@ -84,7 +85,8 @@ class FullWidth(unittest.TestCase):
     def test_a_whole_file_in_python(self):
         source = self.folder / "a.py"
         source.write_text("if 4 // 2：\n    pass\n", encoding="utf-8")
-        script = suite.TOP / "lab/courses/figure2/python/main.py"
+        course = next(course for course in read_all().values() if course.python)
+        script = suite.TOP / course.folder / "python/main.py"
         done = native.run(sys.executable, "-B", script, "unused.so", source, "unused")
         self.assertIn("line 1: Python does not know '：'; write ':'", done.stdout)
 
