@@ -15,6 +15,7 @@ STATEMENT = re.compile(
     r"(?:\w\(.+\)|\w *\+\+|\+\+[\w>-]+|[\w\]] *[-+]?= *[^\s=].*)"
     r"[ \t]*[;；][ \t)]*(?:\*/|//.*)?$"
 )
+MAX_LINE_CHARACTERS = 200  # the search for a statement takes quadratic time
 
 
 def code_in_comment(source: Source, blank: Blank) -> int:
@@ -27,7 +28,7 @@ def code_in_comment(source: Source, blank: Blank) -> int:
             continue
         first = blank.begins + text.count("\n", 0, token.start)
         for number, line in enumerate(token.text.split("\n"), first):
-            if STATEMENT.search(line):
+            if len(line) <= MAX_LINE_CHARACTERS and STATEMENT.search(line):
                 return number
     return 0
 
