@@ -42,6 +42,7 @@ void process_capture_output(void)
 	if (!stream)
 		err(2, "fopencookie");
 	setvbuf(stream, buffer, _IOLBF, sizeof(buffer));
+	stream->_fileno = STDOUT_FILENO; /* or else fileno(stdout) fails, and the run differs */
 	stdout = stream;
 	stderr = stream;
 	atexit(prints_flush);

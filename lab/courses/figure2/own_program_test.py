@@ -103,6 +103,13 @@ class InC(answers_testing.Program):
         self.assertIn("can't write the whole run", native.run(program, *ELECTION).stdout)
 
     @more
+    def test_a_write_to_the_descriptor_of_stderr_keeps_the_run_the_same(self):
+        program = self.with_tick('dprintf(fileno(stderr), "unbuffered"); abort();')
+        output = native.run(program, *ELECTION).stdout
+        self.assertIn("unbuffered", output)
+        self.assertNotIn("different run", output)
+
+    @more
     def test_an_endless_printer_meets_a_limit(self):
         program = self.with_tick('puts("before"); while (r->me == 2) puts("again");')
         output = native.run(program, *ELECTION).stdout
