@@ -95,15 +95,21 @@ static void say_output(const char *output, int most)
 	say_last(title, output, most);
 }
 
-static void say_prints(const struct verdict *v, int most)
+static int lines_of_prints(int most)
 {
-	const struct shown_prints *shown;
 	int rows = (most < 0 ? most : 0) - SHORTEST;
 	int least = (rows + VARIABLE_ROWS_PER_PRINT - 1) / VARIABLE_ROWS_PER_PRINT;
 
+	return most > least ? most : least;
+}
+
+static void say_prints(const struct verdict *v, int most)
+{
+	const struct shown_prints *shown;
+
 	if (v->prints.at_end.count == 0 || most == SHORTEST)
 		return;
-	shown = prints_to_show(v, most > least ? most : least);
+	shown = prints_to_show(v, lines_of_prints(most));
 	if (!shown->text[0]) {
 		wrap_printf(WORDS("  your code has printed nothing here %s\n",
 				    "  你的代码在此处没有输出%s\n"),
@@ -322,7 +328,7 @@ void explain_failure(const struct play *play, const char *path, int most)
 	if (v->has_statics && most > 0)
 		say_statics();
 	say_prints(v, most);
-	say_output(play->output, most);
+	say_output(play->output, v->variables[0] ? lines_of_prints(most) : most);
 	say_commands(play, path);
 }
 
