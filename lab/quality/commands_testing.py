@@ -12,6 +12,15 @@ from lab.toolchain import native
 from server.test.ports import free_ports
 
 CLUSTER_ATTEMPTS = 10
+# The lines by which lab/console/prompt.py shows that a command has met a timeout or an election.
+DELAYS = (
+    r"^The request failed: .*(no answer|timed out|deadline exceeded)",
+    r"^The request failed: .*(no leader|leader changed|proposal dropped)",
+    r"^The request failed: .*Connection refused",  # the member does not listen yet
+    r"^\w +no answer ",  # a row of `status`
+    r"^\w \| is running$",  # at `restart`, the old process has not ended yet
+    r"^No member leads now",
+)
 
 
 def type_in(folder: Path, line: str, status: int = 0, typed: str = "") -> str:
@@ -30,21 +39,23 @@ def type_in(folder: Path, line: str, status: int = 0, typed: str = "") -> str:
     return done.stdout
 
 
-def cluster_sessions(folder: Path, typed: str) -> Iterator[str]:
-    """Types commands into a new `make cluster`, and yields its output, until the caller leaves the
-    loop. On a busy machine, a request may time out, or another member may lead. Such a session
-    only lacks an answer, so the caller takes the next one."""
+def cluster_sessions(folder: Path, typed: str, *elections: str) -> Iterator[str]:
+    """Types commands into a new `make cluster`, and yields its output. The caller leaves the loop
+    if it has the expected answers. Otherwise the test fails, unless the output shows a cause from a
+    busy machine: one of DELAYS, or an unplanned election that changes these commands' answers."""
     for _ in range(CLUSTER_ATTEMPTS):
         with tempfile.TemporaryDirectory(prefix="data-", dir=folder) as data:
             # Other suites may use the default ports.
             Path(data, "port").write_text(str(free_ports()), encoding="ascii")
             output = type_in(folder, f"make cluster DATA={Path(data).name}", typed=typed)
         yield output
+        was_busy = any(re.search(cause, output, re.M) for cause in (*DELAYS, *elections))
+        assert was_busy, f"no timeout or election explains these answers:\n{output}"
     raise AssertionError(f"no session had the expected answers. The last one:\n{output}")
 
 
-def expect_in_cluster(folder: Path, typed: str, pattern: str) -> None:
-    for output in cluster_sessions(folder, typed):
+def expect_in_cluster(folder: Path, typed: str, pattern: str, *elections: str) -> None:
+    for output in cluster_sessions(folder, typed, *elections):
         if re.search(pattern, output, re.M | re.S):
             return
 

@@ -13,6 +13,8 @@ from lab.courses.clients.course_testing import BANK, RULE_SET, SOLUTION
 from lab.decisions.folder_testing import InFolder
 from lab.quality.commands_testing import cluster_sessions
 
+LEADER_STEPS_DOWN = r"^\w \| steps down"  # then `cut` may take a former leader
+
 
 def commands_in(readme):
     return re.search(r"```text\n(put x 1\n.*?)```", RULE_SET.read(readme), re.S)[1]
@@ -24,7 +26,8 @@ class Finale(InFolder):
     def check(self, text, values):
         """A wrong answer fails at once."""
         self.write(text)
-        for output in cluster_sessions(self.folder, commands_in("README.md") + "status\nquit\n"):
+        typed = commands_in("README.md") + "status\nquit\n"
+        for output in cluster_sessions(self.folder, typed, LEADER_STEPS_DOWN):
             lines = output.splitlines()
             if lines.count("OK") < 2 or not re.search(r"(?m)^\w +leader .*cut off", output):
                 continue

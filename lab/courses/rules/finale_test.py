@@ -13,6 +13,8 @@ from lab.courses.rules.course_testing import BANK, RULE_SET, SOLUTION
 from lab.decisions.folder_testing import InFolder, run
 from lab.quality.commands_testing import expect_in_cluster
 
+SLOW_MEMBER_WINS = r"(?s)is no longer cut off.*^a \| LEADS"
+
 
 def commands_in(readme):
     text = RULE_SET.read(readme)
@@ -36,7 +38,7 @@ class Finale(InFolder):
         naive = "bool answers[2];\nanswers[my_term > 0] = true;\nreturn answers[my_term > 0];"
         self.write(BANK.solution_with(2, naive))
         disagreement = r"^OK$.*There is no such key\..*^1$"
-        expect_in_cluster(self.folder, commands_in("README.md"), disagreement)
+        expect_in_cluster(self.folder, commands_in("README.md"), disagreement, SLOW_MEMBER_WINS)
 
     def test_the_right_vote_keeps_the_write(self):
         output = self.play(SOLUTION, commands_in("README.md").replace("get x c\n", "get x c\n" * 5))
