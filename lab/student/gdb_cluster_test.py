@@ -66,6 +66,7 @@ class Terminal(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
+        suite.need_gdb()
         cls.top = Path(tempfile.mkdtemp(prefix="raftlab gdb."))
         cls.addClassCleanup(shutil.rmtree, cls.top)
         make_tree(cls.top, *cls.change)
