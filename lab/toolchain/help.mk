@@ -26,7 +26,7 @@ help: help-all
 else
 help:
 	@echo "make demo                 get what is missing, build, start a node, put and get"
-	@echo "make test                 test each feature once [ONLY='words']"
+	@echo "make test                 run the quick tests [ONLY='words']"
 	@echo "./raftLab_test.sh start   make a folder of your own, without the solutions"
 	@echo "make                      build libraft and the programs in bin/"
 	@echo "make cluster              run three members, and pause or crash them"
