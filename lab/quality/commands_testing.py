@@ -28,7 +28,7 @@ def type_in(folder: Path, line: str, status: int = 0, typed: str = "") -> str:
     done = subprocess.run(
         ["sh", "-c", line],
         cwd=folder,
-        env=native.ENV | {"LC_ALL": "C.UTF-8"},
+        env=native.ENV | {"LC_ALL": "C.UTF-8", "WERROR": ""},  # a student's code may have warnings
         input=typed,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

@@ -137,7 +137,8 @@ class Evidence(Class):
         self.check_seeds(range(2, 42))
 
     def test_a_zero_with_evidence_stands(self):
-        course, empty, solution = tasks()[-1]
+        in_one_file = [task for task in tasks() if not isinstance(task[0], InRaft)]
+        course, empty, solution = in_one_file[-1]
         ((name, text),) = solution.items()
         renamed = read(course.folder, "README.md").replace("\n", "\r\n")
         for files, expected in (
