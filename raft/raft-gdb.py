@@ -234,7 +234,10 @@ def as_raft(value):
 def is_declared_yet(name: str, frame: gdb.Frame) -> bool:
     """A local variable holds garbage until its line has run."""
     symbol, _ = gdb.lookup_symbol(name, frame.block())
-    return symbol is not None and (symbol.is_argument or not symbol.needs_frame or symbol.line < frame.find_sal().line)
+    if symbol is None:
+        return False
+    is_local = symbol.needs_frame and not symbol.is_argument
+    return not is_local or symbol.line < frame.find_sal().line
 
 
 def raft_in_frames(frame):

@@ -109,11 +109,13 @@ class Description:
             return self._text(value.__func__, depth)
         if kind is FunctionType or type in kind.__mro__:
             return value.__name__
-        if kind is range or (kind.__module__ == "host" and "__repr__" in vars(kind.__base__)):
+        has_our_repr = kind.__module__ == "host" and "__repr__" in vars(kind.__base__)
+        if kind is range or has_our_repr:
             return repr(value)
         if depth > 0 and base:
             return self._container_text(value, base, depth - 1)
-        if depth > 0 and (is_own(kind) or kind.__module__ == "raftlab") and kind.__name__ != "Raft":
+        has_fields = is_own(kind) or kind.__module__ == "raftlab"
+        if depth > 0 and has_fields and kind.__name__ != "Raft":
             return self._object_text(value, depth - 1)
         return f"<{kind.__name__}>"
 

@@ -41,7 +41,8 @@ class Variable:
             return False
         self.now = Description(value)
         self.contents = Contents(self.now.holders)
-        if self.now.text == self.text and not (has_other_items and self.now.is_partial):
+        may_hide_change = has_other_items and self.now.is_partial
+        if self.now.text == self.text and not may_hide_change:
             return False
         if event is not self.event:
             self.old_text = self.text
