@@ -154,6 +154,15 @@ TESTS["the last fix shows its run, and then the argument and the next courses"] 
 	await page.click(".main-key");
 	equal(await textOf(".side h1"), "Our runs found no harm");
 	equal(await textOf(".argument h2"), "Why Raft is safe");
+	match(await textOf(".ways-on"), /A safe log is not enough.*Ten blanks/);
+};
+
+TESTS["the finish does not offer a course that has passed"] = async () => {
+	await page.evaluate(() => {
+		const folder = new URL(".", location.href).pathname;
+		localStorage.setItem(`raftlab progress ${folder} blanks`, '{"isPass": true}');
+	});
+	await check("may_commit", `${given.solution}\n`);
 	match(await textOf(".ways-on"), /A safe log is not enough.*From an empty file/);
 };
 

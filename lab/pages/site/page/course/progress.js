@@ -32,6 +32,24 @@ function mergedResult(earlier, result) {
 	};
 }
 
+function storageKey(name) {
+	const folder = new URL(".", location.href).pathname;
+	return `raftlab progress ${folder} ${name}`;
+}
+
+function storedProgress(name) {
+	try {
+		return JSON.parse(kept(storageKey(name)) ?? "{}");
+	} catch {
+		return {}; // It is damaged. The next check replaces it.
+	}
+}
+
+// Whether the last check of a course in this browser has passed.
+export function hasPassed(name) {
+	return Boolean(storedProgress(name)?.isPass);
+}
+
 export class Progress {
 	#course;
 	#workspace;
@@ -54,19 +72,10 @@ export class Progress {
 		this.#course = course;
 		this.#workspace = workspace;
 		if (name) {
-			const folder = new URL(".", location.href).pathname;
-			this.#key = `raftlab progress ${folder} ${name}`;
-			this.#restore();
+			this.#key = storageKey(name);
+			Object.assign(this.#kept, storedProgress(name));
 		}
 		this.step = this.find(this.#kept.step) ?? course.steps[0];
-	}
-
-	#restore() {
-		try {
-			Object.assign(this.#kept, JSON.parse(kept(this.#key) ?? "{}"));
-		} catch {
-			// The stored progress is damaged. The next check replaces it.
-		}
 	}
 
 	// Only passed steps are stored, because a failure is of no use without its explanation.

@@ -45,6 +45,7 @@ export class Header {
 
 		const file = menuOf(
 			"file",
+			inMenu && course && [course, el("hr")],
 			inMenu && share,
 			key("download", () => download(page), { "aria-keyshortcuts": "Control+S" }),
 			this.saved,
@@ -52,7 +53,7 @@ export class Header {
 			key("versions", () => askVersions(page)),
 			editKeys(page),
 			!WIDE.matches && [el("hr"), ...placeLinks()],
-			inMenu && [el("hr"), course, play, ...settings],
+			inMenu && [el("hr"), play, ...settings],
 			el("hr"),
 			versionLabel(),
 		);
@@ -100,7 +101,9 @@ export class Header {
 		const choice = el("select", { "aria-label": say("course"), onchange }, options);
 		choice.value = this.#page.name;
 		// The header has room only for the title. The closed list lies invisibly above it.
-		const title = el("span", { "aria-hidden": "true" }, inLanguage(COURSES[choice.value].name));
+		const name = inLanguage(COURSES[choice.value].name);
+		const text = NARROW.matches ? say("course-in-menu", { name }) : name;
+		const title = el("span", { "aria-hidden": "true" }, text);
 		return el("span", { class: "course" }, title, choice, icon("down"));
 	}
 

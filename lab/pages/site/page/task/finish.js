@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The end of a course: the student's success, and the ways to go on.
+import { hasPassed } from "../course/progress.js";
 import { COURSES } from "../courses.js";
 import { projectAddress } from "../header/project.js";
 import { download, nameToHandIn } from "../saving/hand_in.js";
@@ -41,6 +42,16 @@ function wayToServer(page) {
 	);
 }
 
+// The name of the next course that the student has not passed, if there is one.
+function nextCourse({ name, course, harm }) {
+	const names = Object.keys(COURSES).filter((one) => !COURSES[one].binding);
+	const nextInList = names.indexOf(COURSES[name].of ?? name) + 1;
+	const start = names.includes(course.next) ? names.indexOf(course.next) : nextInList;
+	// The tour lets beginners fix rules before the first course.
+	const skipped = harm ? names.filter((one) => COURSES[one].first) : [];
+	return [...skipped, ...names.slice(start)].find((one) => !hasPassed(one));
+}
+
 function waysOn(page) {
 	const { course, nodes } = page;
 	const kind = course.tested ? "file" : "server";
@@ -58,10 +69,8 @@ function waysOn(page) {
 		ways.push(way(say("on-questions"), say("on-questions-text"), openQuestions));
 	}
 
-	const names = Object.keys(COURSES).filter((name) => !COURSES[name].binding);
-	const nextInList = names[names.indexOf(COURSES[page.name].of ?? page.name) + 1];
-	const following = names.includes(course.next) ? course.next : nextInList;
-	if (names.includes(course.sequel)) ways.push(wayToCourse("on-sequel", course.sequel));
+	const following = nextCourse(page);
+	if (Object.hasOwn(COURSES, course.sequel)) ways.push(wayToCourse("on-sequel", course.sequel));
 	if (following && following !== course.sequel) ways.push(wayToCourse("on-course", following));
 	return ways;
 }
