@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The course `rules` in the page. page_test.py starts this script.
-import { equal, match, ok } from "node:assert/strict";
+import { doesNotMatch, equal, match, ok } from "node:assert/strict";
 import {
 	address,
 	captionMatches,
@@ -157,13 +157,22 @@ TESTS["the last fix shows its run, and then the argument and the next courses"] 
 	match(await textOf(".ways-on"), /A safe log is not enough.*Ten blanks/);
 };
 
-TESTS["the finish does not offer a course that has passed"] = async () => {
-	await page.evaluate(() => {
+function markPassed(course) {
+	return page.evaluate((name) => {
 		const folder = new URL(".", location.href).pathname;
-		localStorage.setItem(`raftlab progress ${folder} blanks`, '{"isPass": true}');
-	});
+		localStorage.setItem(`raftlab progress ${folder} ${name}`, '{"isPass": true}');
+	}, course);
+}
+
+TESTS["the finish does not offer a course that has passed"] = async () => {
+	await markPassed("blanks");
 	await check("may_commit", `${given.solution}\n`);
 	match(await textOf(".ways-on"), /A safe log is not enough.*From an empty file/);
+
+	await markPassed("clients");
+	await markPassed("figure2.py");
+	await check("may_commit", `${given.solution}\n\n`);
+	doesNotMatch(await textOf(".ways-on"), /A safe log is not enough|From an empty file/);
 };
 
 TESTS["the finish names a safe rule's difference"] = async () => {

@@ -42,6 +42,11 @@ function wayToServer(page) {
 	);
 }
 
+function hasPassedInAnyLanguage(name) {
+	const variants = Object.keys(COURSES).filter((one) => COURSES[one].of === name);
+	return [name, ...variants].some(hasPassed);
+}
+
 // The name of the next course that the student has not passed, if there is one.
 function nextCourse({ name, course, harm }) {
 	const names = Object.keys(COURSES).filter((one) => !COURSES[one].binding);
@@ -49,7 +54,7 @@ function nextCourse({ name, course, harm }) {
 	const start = names.includes(course.next) ? names.indexOf(course.next) : nextInList;
 	// The tour lets beginners fix rules before the first course.
 	const skipped = harm ? names.filter((one) => COURSES[one].first) : [];
-	return [...skipped, ...names.slice(start)].find((one) => !hasPassed(one));
+	return [...skipped, ...names.slice(start)].find((one) => !hasPassedInAnyLanguage(one));
 }
 
 function waysOn(page) {
@@ -70,7 +75,8 @@ function waysOn(page) {
 	}
 
 	const following = nextCourse(page);
-	if (Object.hasOwn(COURSES, course.sequel)) ways.push(wayToCourse("on-sequel", course.sequel));
+	const offersSequel = Object.hasOwn(COURSES, course.sequel) && !hasPassed(course.sequel);
+	if (offersSequel) ways.push(wayToCourse("on-sequel", course.sequel));
 	if (following && following !== course.sequel) ways.push(wayToCourse("on-course", following));
 	return ways;
 }
