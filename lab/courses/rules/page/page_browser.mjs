@@ -165,7 +165,7 @@ function markPassed(course) {
 }
 
 TESTS["the finish does not offer a course that has passed"] = async () => {
-	await markPassed("blanks");
+	await markPassed(given.first);
 	await check("may_commit", `${given.solution}\n`);
 	match(await textOf(".ways-on"), /A safe log is not enough.*From an empty file/);
 
