@@ -44,7 +44,7 @@ function wayToServer(page) {
 
 function hasPassedInAnyLanguage(name) {
 	const variants = Object.keys(COURSES).filter((one) => COURSES[one].of === name);
-	return [name, ...variants].some(hasPassed);
+	return variants.some(hasPassed);
 }
 
 // The name of the next course that the student has not passed, if there is one.
@@ -75,7 +75,8 @@ function waysOn(page) {
 	}
 
 	const following = nextCourse(page);
-	const offersSequel = Object.hasOwn(COURSES, course.sequel) && !hasPassed(course.sequel);
+	const hasSequel = Object.hasOwn(COURSES, course.sequel);
+	const offersSequel = hasSequel && !hasPassedInAnyLanguage(course.sequel);
 	if (offersSequel) ways.push(wayToCourse("on-sequel", course.sequel));
 	if (following && following !== course.sequel) ways.push(wayToCourse("on-course", following));
 	return ways;
