@@ -157,6 +157,23 @@ TESTS["the last fix shows its run, and then the argument and the next courses"] 
 	match(await textOf(".ways-on"), /A safe log is not enough.*Ten blanks/);
 };
 
+TESTS["without storage, the finish does not lead back to the first course"] = async () => {
+	await page.evaluate(() => {
+		const { Storage, DOMException } = globalThis;
+		const { getItem } = Storage.prototype;
+		globalThis.allowStorage = () => {
+			Storage.prototype.getItem = getItem;
+		};
+		Storage.prototype.getItem = () => {
+			throw new DOMException("Access is denied", "SecurityError");
+		};
+	});
+	await check("may_commit", `${given.solution}// without storage\n`);
+	const ways = await textOf(".ways-on");
+	await page.evaluate(() => globalThis.allowStorage());
+	match(ways, /A safe log is not enough.*From an empty file/);
+};
+
 function markPassed(course) {
 	return page.evaluate((name) => {
 		const folder = new URL(".", location.href).pathname;

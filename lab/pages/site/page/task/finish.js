@@ -52,8 +52,10 @@ function nextCourse({ name, course, harm }) {
 	const names = Object.keys(COURSES).filter((one) => !COURSES[one].binding);
 	const nextInList = names.indexOf(COURSES[name].of ?? name) + 1;
 	const start = names.includes(course.next) ? names.indexOf(course.next) : nextInList;
-	// The tour lets beginners fix rules before the first course.
-	const skipped = harm ? names.filter((one) => COURSES[one].first) : [];
+	// The tour lets beginners fix rules before the first course. Without storage, that course would
+	// always look skipped.
+	const storesPasses = hasPassed(name);
+	const skipped = harm && storesPasses ? names.filter((one) => COURSES[one].first) : [];
 	return [...skipped, ...names.slice(start)].find((one) => !hasPassedInAnyLanguage(one));
 }
 
