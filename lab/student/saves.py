@@ -27,7 +27,7 @@ class SavedFile:
             found = [os.stat(path) for path in (self.path, *self.others)]
         except OSError:
             return None
-        return [(one.st_mtime_ns, one.st_size, one.st_ino) for one in found]
+        return [(one.st_mtime_ns, one.st_ctime_ns, one.st_size, one.st_ino) for one in found]
 
     def _read(self):
         try:

@@ -91,6 +91,15 @@ class Saves(Scratch):
         os.rename(other, self.path)
         self.assertTrue(self.looks(file))
 
+    def test_a_copy_with_the_same_size_and_date(self):
+        write(self.path, "one")
+        file = SavedFile(self.path)
+        found = os.stat(self.path)
+        while os.stat(self.path).st_ctime_ns == found.st_ctime_ns:  # until the kernel's clock ticks
+            write(self.path, "two")
+        os.utime(self.path, ns=(found.st_atime_ns, found.st_mtime_ns))
+        self.assertTrue(self.looks(file))
+
     def test_a_file_that_goes_and_comes(self):
         file = SavedFile(self.path)
         self.assertIsNone(file.text)
