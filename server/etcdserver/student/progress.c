@@ -2,6 +2,7 @@
 #include "server/etcdserver/student/progress.h"
 
 #include <assert.h>
+#include <pthread.h>
 
 #include "server/base/language.h"
 #include "server/base/log_line.h"
@@ -42,6 +43,18 @@ static struct {
 	uint64_t next_timeout_ns; /* no earlier timeout is reported */
 } writes;
 
+/* A committed request that the store has refused. */
+struct refusal {
+	struct mail mail;
+	raft_index index;
+	const char *error;
+};
+
+static struct {
+	pthread_mutex_t lock;
+	struct msg_queue queue; /* in the order of the log; student_applied takes each one */
+} refusals = {.lock = PTHREAD_MUTEX_INITIALIZER};
+
 /* The ticks since the node was idle or applied an entry, by what it has waited for. */
 static struct {
 	uint64_t raft_ticks, disk_ticks;
@@ -80,15 +93,41 @@ static void print_summary(void)
 {
 	if (!writes.counted)
 		return;
-	terminal_print(
-		TRANSLATED("... and %u more, up to entry %llu/%llu: all committed and applied\n",
-			"……另有 %u 次写入，直到条目 %llu/%llu：都已提交并应用\n"),
+	terminal_print(TRANSLATED("... and %u more, up to entry %llu/%llu: all committed\n",
+			       "……另有 %u 次写入，直到条目 %llu/%llu：都已提交\n"),
 		writes.counted, writes.term, writes.index);
 	writes.counted = 0;
 	writes.printed_ns = util_mono_ns();
 }
 
-static void print_write(const struct raft_entry *e, const struct strbuf *request)
+void student_refused(raft_index index, const char *error)
+{
+	struct refusal *r = xmalloc(sizeof *r);
+
+	*r = (struct refusal){.index = index, .error = error};
+	pthread_mutex_lock(&refusals.lock);
+	msg_queue_push(&refusals.queue, &r->mail);
+	pthread_mutex_unlock(&refusals.lock);
+}
+
+/* Returns: the store's error for this entry, or NULL. */
+static const char *take_refusal(raft_index index)
+{
+	const char *error = NULL;
+
+	pthread_mutex_lock(&refusals.lock);
+	struct mail *first = refusals.queue.first;
+	struct refusal *r = first ? container_of(first, struct refusal, mail) : NULL;
+	if (r && r->index == index) {
+		error = r->error;
+		msg_queue_pop(&refusals.queue);
+		free(r);
+	}
+	pthread_mutex_unlock(&refusals.lock);
+	return error;
+}
+
+static void print_write(const struct raft_entry *e, const struct strbuf *request, const char *error)
 {
 	struct strbuf text = {0};
 	bool is_own = e->term == roles.led_term;
@@ -104,10 +143,18 @@ static void print_write(const struct raft_entry *e, const struct strbuf *request
 	writes.printed++;
 	writes.printed_ns = writes.last_ns;
 	log_line_printable(&text, request->data, request->len);
-	terminal_print(TRANSLATED("%s: entry %llu/%llu is appended%s, committed%s and applied\n",
-			       "%s：条目 %llu/%llu 已追加%s、提交%s并应用\n"),
-		text.data, e->term, e->index, is_own ? blanks_label("append") : "",
-		still_leads ? blanks_label("commit") : "");
+	if (error)
+		terminal_print(
+			TRANSLATED(
+				"%s: entry %llu/%llu is committed, but the store refuses it:\n    %s\n",
+				"%s：条目 %llu/%llu 已提交，但被存储拒绝：\n    %s\n"),
+			text.data, e->term, e->index, error);
+	else
+		terminal_print(
+			TRANSLATED("%s: entry %llu/%llu is appended%s, committed%s and applied\n",
+				"%s：条目 %llu/%llu 已追加%s、提交%s并应用\n"),
+			text.data, e->term, e->index, is_own ? blanks_label("append") : "",
+			still_leads ? blanks_label("commit") : "");
 	strbuf_free(&text);
 }
 
@@ -117,9 +164,10 @@ void student_applied(const struct raft_entries *entries)
 
 	for (uint32_t i = 0; i < entries->len; i++) {
 		const struct raft_entry *e = &entries->v[i];
+		const char *error = take_refusal(e->index);
 		strbuf_clear(&request);
 		if (e->index > writes.old_index && trace_entry_name(&request, e))
-			print_write(e, &request);
+			print_write(e, &request, error);
 	}
 	strbuf_free(&request);
 	roles.lines = 0;

@@ -16,6 +16,10 @@ void student_begin(struct etcdserver *s);
 /* student_observe reports what has changed. Call it before raft's messages are sent. */
 void student_observe(struct etcdserver *s);
 
+/* student_refused notes that the store has refused an entry's request. Unlike the other functions,
+ * it is for the apply thread. error is a static text. */
+void student_refused(raft_index index, const char *error);
+
 /* student_applied reports the requests of clients among these entries. */
 void student_applied(const struct raft_entries *entries);
 

@@ -116,10 +116,12 @@ void terminal_explain_bind(const char *error)
 	if (!strcasestr(error, "address already in use"))
 		return;
 	terminal_print(TRANSLATED(
-		"Another program has this node's port. If that is an earlier node, stop it with\n"
+		"Another program has this node's port. If that is a server, etcdctl's put would\n"
+		"reach that server, and not this build of your code. Stop an earlier node with\n"
 		"Ctrl-C in its terminal. After Ctrl-Z, type fg first.\n",
-		"这个节点的端口被另一个程序占用了。如果那是之前启动的节点，请在它的终端里\n"
-		"按 Ctrl-C 停止它；如果按过 Ctrl-Z，请先输入 fg。\n"));
+		"这个节点的端口被另一个程序占用了。如果那是一个服务器，etcdctl 的 put 会发给它，\n"
+		"而不是你这次编译的代码。要停止之前启动的节点，请在它的终端里按 Ctrl-C；\n"
+		"如果按过 Ctrl-Z，请先输入 fg。\n"));
 }
 
 char *terminal_advice(void)
