@@ -132,12 +132,13 @@ class Student(unittest.TestCase):
         def entry(file, key, label):
             text = read(self.clone / ".vscode" / file)
             text = text.replace("${workspaceFolder}", "/raftlab").replace("${input:step}", "e3")
-            entries = json.loads(text.replace("${file}", f"/raftlab/{open_file}"))[key]
+            entries = json.loads(text.replace("${relativeFile}", open_file))[key]
             return next(each for each in entries if label in each.values())
 
         launch = entry("launch.json", "configurations", name)
         task = entry("tasks.json", "tasks", launch["preLaunchTask"])
-        commands = [each["text"].removeprefix("-gdb-") for each in launch["setupCommands"]]
+        texts = [each["text"].removeprefix("-gdb-") for each in launch["setupCommands"]]
+        commands = [text for text in texts if not text.startswith("-")]  # those are only for MI
         commands += ["break raft_become_candidate", "run", "info source"]
         gdb = ["gdb", "-batch", *(f"-ex={command}" for command in commands)]
         gdb += ["--args", launch["program"], *launch.get("args", ())]
@@ -151,9 +152,9 @@ class Student(unittest.TestCase):
         for name in ("A step's test", "The server"):
             output = self.press_f5(name, "my-blanks/raft/raft.h")
             self.assertIn("Located in /raftlab/my-blanks/raft/raft.c", output)
-            self.assertIn("open a file of your own", self.press_f5(name, "README.md", status=1))
-            output = self.press_f5(name, f"my-{other.name}/{other.files[0]}", status=1)
-            self.assertIn(f"Open /raftlab/my-{other.name}", output)
+            self.assertIn("Open a file of your own", self.press_f5(name, "README.md", status=2))
+        output = self.press_f5("The server", f"my-{other.name}/{other.files[0]}", status=2)
+        self.assertIn("no bin/etcd", output)
         output = self.press_f5("A step's test", "raft/raft.c")
         self.assertRegex(output, "(?s)our solution.*Located in /raftlab/raft/raft.c")
 

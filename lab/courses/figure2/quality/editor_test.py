@@ -12,6 +12,35 @@ class Editor(editor_testing.WithTester):
     files = ("figure2.c",)
     test = "TestInitialElection3A"
     statement = "reply->term = r->current_term;"
+    mistake = ("r->voted_for = args->candidate_id;", "")
+    function = "raft_request_vote"
+    cause = "vote"
+
+
+class Threads(Editor):
+    options = ("--threads",)
+
+    def solution(self, _name):
+        return super().solution("figure2_threads.c")
+
+
+class Python(editor_testing.Handout):
+    course = "figure2"
+    options = ("--python",)
+    files = ("figure2.py",)
+    statement = "self.voted_for = args.candidate_id"
+    mistake = (statement, "")
+    function = "request_vote"
+    cause = "vote"
+
+    def test_an_empty_file_gets_a_note(self):
+        self.check_an_empty_file_gets_a_note()
+
+    def test_f5_stops_in_the_function(self):
+        self.solve(*self.mistake)
+        for _ in self.workspaces():
+            _, output, _ = self.task("Build the last failure")
+            self.assertRegex(output, r"(?s)figure2\.py\(\d+\)request_vote\(\).*\(Pdb\)")
 
 
 if __name__ == "__main__":

@@ -12,6 +12,9 @@ class Editor(editor_testing.WithTester):
     files = ("store.c",)
     test = "TestBasic4A"
     statement = "rsm->applied = index;"
+    mistake = (statement, "free(rsm); " + statement)
+    function = "rsm_apply"
+    cause = "free"
 
 
 if __name__ == "__main__":

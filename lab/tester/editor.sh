@@ -1,0 +1,98 @@
+# SPDX-License-Identifier: Apache-2.0
+#
+# The part of raftLab_test.sh that serves .vscode/lab.sh: the mark of a check, and a run for the
+# editor's debugger.
+MESSAGES=build/messages # of make, the compiler and the linker
+
+# ---- The mark ----
+
+# Prints the lines of the student's file that the standard input names.
+named_lines() {
+	grep -aoE "$file:[0-9]+|\b[Ll]ines? [0-9]+|第 [0-9]+ 行" | sed 's/.*://' | tr -cd '0-9\n'
+}
+
+# definition_of FUNCTION prints its line. In Python, it is a method.
+definition_of() {
+	method=${1#raft_}
+	[ "$method" != make ] || method=__init__
+	awk -v in_c="^([A-Za-z_].*[ *])?$1 *[(]" -v in_python="^[ \t]*def +$method *[(]" '
+		$0 ~ in_python { print NR; exit }
+		$0 ~ in_c { line = NR }
+		line && /[{]/ { print line; exit }
+		/;/ { line = 0 } # it was a prototype' "$file"
+}
+
+# functions_in FIELD
+functions_in() {
+	remembered "$1" | LC_ALL=C grep -aoE '[A-Za-z0-9_]+\(' | tr -d '('
+}
+
+# The best place comes first. A failure of the whole cluster may have none.
+lines_of_failure() {
+	remembered Line | grep -vx 0
+	remembered Cause | named_lines
+	for function in $(functions_in Earlier) $(functions_in Event) $(remembered Inside) $(functions_in Cause); do
+		case $function in
+		call_*) grep -anE "^[^/*]*\b$function *\(" "$file" | cut -d : -f 1 ;; # a thread gets a reply there
+		*) definition_of "$function" ;;
+		esac
+	done
+}
+
+mark_failure() {
+	line=$(lines_of_failure | head -n 1)
+	cause=$({ remembered Cause && remembered Earlier; } | tr '\n' ' ')
+	printf '%s\n' "$file:${line:-1}: $(remembered Severity): $cause($(remembered Test))"
+}
+
+# The compiler's errors are marks already. Those of the linker and of compile.sh are not.
+mark_build() {
+	! grep -qaE '^[^: /][^:]*:[0-9:]+ (fatal )?error: ' $MESSAGES || return 0
+	message=$(grep -a -m 1 'undefined reference' $MESSAGES || tail -n 1 $MESSAGES)
+	line=$(printf '%s\n' "$message" | named_lines | head -n 1)
+	printf '%s\n' "$file:${line:-1}: error: ${message#*"$file:$line: "}"
+}
+
+check_with_mark() {
+	mkdir -p build
+	rm -f $LAST_FAILURE
+	{ run_make "$@" 2>&1 >&3; echo $? >build/status; } | tee $MESSAGES >&2
+	status=$(cat build/status)
+	if [ -f $LAST_FAILURE ]; then
+		mark_failure
+	elif [ "$status" != 0 ]; then
+		mark_build
+	fi
+	return "$status"
+} 3>&1
+
+# ---- The debugger ----
+
+# launch PROGRAM [ARGUMENT...] <COMMANDS. The check's program is optimised, which hides variables.
+launch() {
+	program=$1
+	shift
+	if [ "$program" = "build/$name" ] && [ "$form" = c ]; then
+		program=build/debug/$name
+		make -s -j"$(nproc)" B=build/debug CFLAGS=-O0 FILE="$file" "$program" </dev/null || return
+	fi
+	sh .vscode/prepare.sh "$program" "$@"
+}
+
+launch_failure() {
+	if [ "$form" = threads ]; then
+		sh threads/editor.sh "$file" "$(remembered Call)" $(remembered Command)
+	else
+		echo 'raftlab-after debug_moment'
+		echo "raftlab-stop $(remembered Function)"
+	fi | launch "$@"
+}
+
+# A test that passes stops in the first function of the student's that it calls.
+launch_pass() {
+	seed=$(printf '%s\n' "$@" | sed -n 's/^SEED=//p')
+	{
+		echo 'set $is_armed = 1'
+		nm "build/$name.o" | sed -n 's/^.* T \(student_\)\{0,1\}/raftlab-stop '"$file"':/p'
+	} | launch "build/$name" "$step" --seed "${seed:-1}" --debug 0
+}
