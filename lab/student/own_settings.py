@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Merges a student's own settings for editors into those of a newer handout.
 
-A value that the student has added, changed or removed stays so. All others are the new handout's."""
+A value that the student has added, changed or removed stays so. The others are updated."""
 
 import json
 import re

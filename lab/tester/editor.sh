@@ -79,12 +79,30 @@ launch() {
 	sh .vscode/prepare.sh "$program" "$@"
 }
 
+# gdb needs minutes to test a condition at each call of a long run. If it has Python, the last
+# breakpoint stays disabled until the moment.
+enable_at_moment() {
+	gdb -batch -nh -ex 'python pass' </dev/null >/dev/null 2>&1 || return 0
+	cat <<-'END'
+		python
+		in_function = gdb.breakpoints()[-1]
+		in_function.enabled = False
+		class Moment(gdb.Breakpoint):
+		    def stop(self):
+		        in_function.enabled = True
+		        return False
+		Moment("debug_moment", internal=True)
+		end
+	END
+}
+
 launch_failure() {
 	if [ "$form" = threads ]; then
 		sh threads/editor.sh "$file" "$(remembered Call)" $(remembered Command)
 	else
 		echo 'raftlab-after debug_moment'
 		echo "raftlab-stop $(remembered Function)"
+		enable_at_moment
 	fi | launch "$@"
 }
 
