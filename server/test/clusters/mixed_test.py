@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # exclusive: clusters
-"""Clusters of our members and real ones: peer TLS, and the v2 API. clusters_test.py has the checks
-that apply to all clusters.
+"""Clusters of our members and real ones: peer TLS, passwords and the v2 API. clusters_test.py has
+the checks that apply to all clusters.
 
     python3 -B -m server.test.clusters.mixed_test [NAME...]"""
 
@@ -70,6 +70,28 @@ def test_tls_of_their_own_making():
         with Cluster(kinds, ["--peer-auto-tls"], scheme="https") as c:
             c.settle()
             c.same()
+
+
+def test_passwords_that_a_lone_member_has_set():
+    for _, kind, _ in mixtures():
+        with Cluster(("ours",), begins=False) as c:
+            ours = c.members[0]
+            version = min(kind, "3.6")
+            ours.flags = [f"--max-cluster-version={version}"]
+            ours.start()
+            ours.put("k", "v")
+            decided = f'"etcdcluster":"{version}'
+            until(lambda ours=ours, decided=decided: decided in ours.http("/version")[1])
+            ours.call("auth/user/add", name="root", password="secret")
+            ours.call("auth/user/grant", user="root", role="root")
+            ours.call("auth/user/add", name="ann", password="old")
+            ours.call("auth/user/changepw", name="ann", password="new")
+
+            real = c.add(kind, by=ours)
+            real.call("auth/enable")
+            for member in real, ours:
+                member.call("auth/authenticate", name="root", password="secret")
+                member.call("auth/authenticate", name="ann", password="new")
 
 
 def test_requests_of_the_v2_api():
