@@ -7,6 +7,8 @@ at which it has closed a segment of its WAL, and so has released that segment's 
 import contextlib
 import itertools
 import os
+import shutil
+import subprocess
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
@@ -22,6 +24,23 @@ UNLOCKED = ("wal_before_create", REOPEN)
 IN_USE = "in use by another process"
 SEGMENT_BYTES = 4000
 SMALL_SEGMENTS = {"wal_segment_size": str(SEGMENT_BYTES)}
+
+# A mock of a kernel without open file description locks, such as gVisor.
+NO_OFD_LOCKS = """
+#define _GNU_SOURCE
+#include <errno.h>
+#include <linux/fcntl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int fcntl(int fd, int command, long argument)
+{
+    if (command != F_OFD_SETLK && command != F_OFD_GETLK)
+        return syscall(SYS_fcntl, fd, command, argument);
+    errno = EINVAL;
+    return -1;
+}
+int fcntl64(int, int, long) __attribute__((alias("fcntl")));
+"""
 
 
 @contextlib.contextmanager
@@ -86,6 +105,21 @@ def test_one_wal_dir_during_a_cut():
             check_refused(Server(ETCD, flags, wait=False), IN_USE)
             points.stall(REOPEN, 0)
             equal(200, put.result()[0])
+
+
+@testlib.unsanitized
+def test_one_wal_dir_without_ofd_locks():
+    with scratch() as (folder, _):
+        library = f"{folder}/mock.so"
+        command = ["cc", "-shared", "-fPIC", "-o", library, "-xc", "-"]
+        subprocess.run(command, input=NO_OFD_LOCKS, text=True, check=True)
+        options = {"args": [f"--wal-dir={folder}/wal"], "env": {"LD_PRELOAD": library}}
+        with Server(**options) as first:
+            first.stop()
+            shutil.copytree(f"{first.dir}/data", f"{folder}/data")
+            first.start()
+            check_refused(Server(data_dir=folder, wait=False, **options), IN_USE)
+            equal(200, first.put("key", "value")[0])
 
 
 @mock.patch.object(raftstore_test, "PROGRAM", f"{POINTS_BIN}/raftstore")
