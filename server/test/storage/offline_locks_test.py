@@ -68,6 +68,17 @@ def test_defrag_waits_for_a_server_of_1_6_0():
                     file.close()
 
 
+def test_defrag_waits_for_a_writer_but_not_for_a_reader():
+    with Server() as server:
+        server.stop()
+        data = Path(server.dir, "data")
+        with open(data / DB, "r+b") as writer, waiting_defrag(data):
+            writer.close()
+        with open(data / DB, "rb"):
+            code, _, error = utl("defrag", "--data-dir", str(data))
+        assert code == 0 and "waiting" not in error, error
+
+
 def test_no_server_starts_while_the_file_is_replaced():
     """The tool has no crash points, so a server's own defragmentation stands in for it."""
     for point in "defrag_before_rename", "backend_after_rename":
