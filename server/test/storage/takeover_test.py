@@ -22,6 +22,7 @@ import tarfile
 from server.test import http1, releases, testlib
 from server.test.certificates.table import authority, leaf, purposes
 from server.test.certificates.x509 import Files
+from server.test.clusters.members import Cluster
 from server.test.snapshot_test import (
     SEED,
     Scratch,
@@ -480,6 +481,40 @@ def test_a_folder_of_etcdutl_backup():
         subprocess.run([testlib.BIN + "/etcdutl", *command], capture_output=True, check=True)
         with Server(data_dir=tmp("new")) as s:
             equal("v\n", ok(s.ctl("get", "k", "--print-value-only")))
+
+
+@testlib.thorough("it needs a cluster of etcd 3.5")
+def test_a_removed_member_joins_again_as_the_refusal_says():
+    if not os.path.exists(releases.DEBIAN_13):
+        testlib.skip(releases.NO_3_5)
+    with Cluster(("3.5",) * 3) as c:
+        removed = c.leader()  # a follower can exit before it has applied its removal
+        running = c.others(removed)[0]
+        c.remove(removed, by=running)
+        removed.proc.wait(PATIENCE)
+        running.put("k", "v")
+        removed.start(others=c.members, kind="ours")
+        equal(1, removed.proc.wait(PATIENCE))
+
+        blanks = {
+            "NAME": removed.name,
+            "PEER_URL": removed.peer,
+            "RUNNING_MEMBER": running.client,
+            "NEW": f"{removed.dir}.new",
+        }
+        add, flags = (
+            [re.sub("[A-Z_]+$", lambda blank: blanks[blank[0]], word) for word in step.split()]
+            for step in re.findall("`(.*?)`", removed.log().splitlines()[-1])
+        )
+        env = dict(os.environ, PATH=testlib.BIN)
+        env.update(ETCDCTL_DIAL_TIMEOUT="100s", ETCDCTL_COMMAND_TIMEOUT="100s")
+        printed = subprocess.check_output(add, env=env, text=True)
+        members = re.search('ETCD_INITIAL_CLUSTER="(.*)"', printed)[1]
+        running.put("k", "after the addition")
+        removed.flags = [*flags, f"--initial-cluster={members}"]
+        removed.start()
+        equal("after the addition", removed.get("k"))
+        equal(3, len(removed.member_list()))
 
 
 if __name__ == "__main__":
