@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <stddef.h>
+#include <unistd.h>
 
 static volatile sig_atomic_t caught;
 
@@ -36,4 +37,36 @@ int signals_wait(const sigset_t *set, const struct timespec *timeout)
 	/* Not the action from before: SIG_IGN would discard a pending signal. */
 	set_handler(set, SIG_DFL);
 	return caught;
+}
+
+static void exit_by(int sig)
+{
+	sigset_t none;
+
+	sigemptyset(&none);
+	signal(sig, SIG_DFL);
+	pthread_sigmask(SIG_SETMASK, &none, NULL);
+	raise(sig);
+	_exit(128 + sig); /* process 1 of a container ignores signals with the default action */
+}
+
+sigset_t signals_allow_exit(void)
+{
+	sigset_t blocked, allowed;
+
+	pthread_sigmask(SIG_BLOCK, NULL, &blocked);
+	sigemptyset(&allowed);
+	if (sigismember(&blocked, SIGINT))
+		sigaddset(&allowed, SIGINT);
+	if (sigismember(&blocked, SIGTERM))
+		sigaddset(&allowed, SIGTERM);
+	set_handler(&allowed, exit_by);
+	pthread_sigmask(SIG_UNBLOCK, &allowed, NULL);
+	return allowed;
+}
+
+void signals_defer_exit(const sigset_t *allowed)
+{
+	pthread_sigmask(SIG_BLOCK, allowed, NULL);
+	set_handler(allowed, SIG_DFL);
 }

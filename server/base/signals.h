@@ -16,4 +16,11 @@
  *           default actions. Other signals of the set stay pending. */
 int signals_wait(const sigset_t *set, const struct timespec *timeout);
 
+/* A starting server blocks SIGINT and SIGTERM. Between these two calls they end the process at
+ * once, so that a stop need not wait for a name server. A signal that is not blocked keeps its action.
+ * Give the result of the first call to the second.
+ * Requires: this thread starts no thread meanwhile that would inherit its mask. */
+sigset_t signals_allow_exit(void);
+void signals_defer_exit(const sigset_t *allowed);
+
 #endif

@@ -3,13 +3,13 @@
 
 #include <assert.h>
 #include <netdb.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "server/base/log.h"
 #include "server/base/lookup.h"
+#include "server/base/signals.h"
 #include "server/base/util.h"
 
 /* A URL whose text is not in the other list, with its addresses. */
@@ -36,23 +36,6 @@ static bool needs_resolving(const struct config_url *u)
 	return !config_url_is_local(u) && strcmp(u->host, "localhost") != 0;
 }
 
-/* Signals are blocked during startup. Unblock a pending SIGINT or SIGTERM, so that it ends the
- * process without waiting for DNS. */
-static void deliver_pending_signals(void)
-{
-	static const int ends[] = {SIGINT, SIGTERM};
-	sigset_t pending;
-
-	sigpending(&pending);
-	for (size_t i = 0; i < sizeof ends / sizeof *ends; i++)
-		if (sigismember(&pending, ends[i])) {
-			sigset_t one;
-			sigemptyset(&one);
-			sigaddset(&one, ends[i]);
-			pthread_sigmask(SIG_UNBLOCK, &one, NULL);
-		}
-}
-
 /* Retries once a second until the deadline. Returns: NULL, or an error, which the caller frees. */
 static char *resolve(struct place *p, uint64_t deadline_ns)
 {
@@ -76,7 +59,6 @@ static char *resolve(struct place *p, uint64_t deadline_ns)
 			return xasprintf("failed to resolve \"%s\" (lookup %s: %s)", u->text,
 				u->host, lookup_error(rc));
 		sleep(1);
-		deliver_pending_signals();
 	}
 	if (logged)
 		log_info("resolved URL Host", LOG_STR("url", u->text), LOG_STR("host", u->host));
@@ -87,9 +69,13 @@ static char *resolve_all(struct places *p, uint64_t deadline_ns)
 {
 	char *error = NULL;
 
-	for (size_t i = 0; !error && i < p->n; i++)
-		if (needs_resolving(p->v[i].url))
-			error = resolve(&p->v[i], deadline_ns);
+	for (size_t i = 0; !error && i < p->n; i++) {
+		if (!needs_resolving(p->v[i].url))
+			continue;
+		sigset_t allowed = signals_allow_exit();
+		error = resolve(&p->v[i], deadline_ns);
+		signals_defer_exit(&allowed);
+	}
 	return error;
 }
 

@@ -4,6 +4,7 @@
 import contextlib
 import ctypes
 import fcntl
+import ipaddress
 import os
 import socket
 import struct
@@ -22,6 +23,7 @@ SIOCSIFFLAGS = 0x8914
 
 # RFC 1035 and RFC 2782
 TYPE_A = 1
+TYPE_PTR = 12
 TYPE_SRV = 33
 CLASS_INTERNET = 1
 HEADER_BYTES = 12
@@ -106,7 +108,12 @@ class NameServer:
 
     def __init__(self) -> None:
         self.records: dict[tuple[str, int], list[bytes]] = {}
+        self.asked: set[str] = set()  # the names of all queries so far
+        self.silent: set[str] = set()  # queries for these names wait in `held`
+        self.held: list[tuple[bytes, tuple[str, int]]] = []
+        self.lock = threading.Lock()
         self.socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 20)  # for bursts
         self.socket.bind(("127.0.0.1", 53))
         self.thread = threading.Thread(target=self.serve, daemon=True)
         self.thread.start()
@@ -127,6 +134,17 @@ class NameServer:
         data = struct.pack(">HHH", priority, 0, port) + encode_name(host)
         self.records.setdefault((name, TYPE_SRV), []).append(data)
 
+    def add_pointers(self, address: str, *hosts: str) -> None:
+        name = ipaddress.ip_address(address).reverse_pointer
+        self.records.setdefault((name, TYPE_PTR), []).extend(map(encode_name, hosts))
+
+    def end_silence(self) -> None:
+        with self.lock:
+            self.silent = set()
+            for query, sender in self.held:
+                self.socket.sendto(self.answer(query), sender)
+            self.held = []
+
     def forget_services(self) -> None:
         self.records = {
             (name, kind): data for (name, kind), data in self.records.items() if kind != TYPE_SRV
@@ -136,6 +154,15 @@ class NameServer:
         with contextlib.suppress(OSError, IndexError):  # after the shutdown, the query is empty
             while True:
                 query, sender = self.socket.recvfrom(4096)
+                self.receive(query, sender)
+
+    def receive(self, query: bytes, sender: tuple[str, int]) -> None:
+        name, _ = decode_name(query, HEADER_BYTES)
+        with self.lock:
+            self.asked.add(name)
+            if name in self.silent:
+                self.held.append((query, sender))
+            else:
                 self.socket.sendto(self.answer(query), sender)
 
     def answer(self, query: bytes) -> bytes:
@@ -145,7 +172,7 @@ class NameServer:
         question = query[HEADER_BYTES : end + 4]  # the name, the type and the class
 
         found = self.records.get((name, kind), [])
-        is_known = any(known == name for known, _ in self.records)
+        is_known = any(known == name for known, _ in list(self.records))
         code = NO_ERROR if is_known else NO_SUCH_NAME
 
         response = query_id + struct.pack(">HHHHH", RESPONSE_FLAGS | code, 1, len(found), 0, 0)

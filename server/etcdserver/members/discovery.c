@@ -12,6 +12,7 @@
 
 #include "server/base/log.h"
 #include "server/base/lookup.h"
+#include "server/base/signals.h"
 #include "server/base/util.h"
 #include "server/config/initial_cluster.h"
 #include "server/net/srv.h"
@@ -173,11 +174,13 @@ static char *ask_both(const struct config *c, const struct address *own, char **
 char *discovery_lookup(const struct config *c, char **cluster)
 {
 	struct address *own = xcalloc(c->initial_advertise_peer_urls.n, sizeof *own);
+	sigset_t allowed = signals_allow_exit();
 	char *error = resolve_own(&c->initial_advertise_peer_urls, own);
 
 	*cluster = NULL;
 	if (!error)
 		error = ask_both(c, own, cluster);
+	signals_defer_exit(&allowed);
 	if (!error)
 		error = find_self(c, *cluster);
 	free(own);
