@@ -149,6 +149,8 @@ def test_raftstore_serves_restarts_and_stops():
 
 
 def test_a_stop_during_the_start():
+    if "/thread/" in testlib.BIN:
+        testlib.skip("TSan runs a signal handler only after getaddrinfo has returned")
     own = f"http://127.0.0.1:{free_port()}"
     identity = ["--name=a", f"--initial-advertise-peer-urls={own}"]
     joins = "--initial-cluster-state=existing"
@@ -189,8 +191,13 @@ class PeerPort:
         context.load_cert_chain(*self.authority.give("peer", "peer", places))
         return context
 
-    def request(self, certificate):
+    def connect(self, certificate):
         peer = http.client.HTTPSConnection(self.endpoint, timeout=PATIENCE, context=certificate)
+        peer.connect()
+        return peer
+
+    def request(self, certificate):
+        peer = self.connect(certificate)
         peer.request("GET", "/version")
         return peer
 
@@ -239,9 +246,10 @@ def test_a_quick_match_starts_no_further_lookups():
 
         def spare_names_of_a_quick_match():
             spare = spare_names(40, f"spare{next(attempts)}-")
-            certificate = port.certificate(HERE, *spare)
+            peer = port.connect(port.certificate(HERE, *spare))
             start = time.monotonic()
-            assert is_served(port.request(certificate))
+            peer.request("GET", "/version")
+            assert is_served(peer)
             return spare if time.monotonic() - start < WIDEN_SECONDS else None
 
         spare = until(spare_names_of_a_quick_match, "no match was quick")
