@@ -42,10 +42,28 @@ static void read_and_check(struct backend *b, struct model *m, int from, int sto
 
 	m->next = from;
 	m->stop = stop;
-	backend_read_from(&r, BACKEND_KEY, (struct backend_value){key, len}, check, m);
+	backend_read_from(&r, BACKEND_KEY, (struct backend_value){key, len},
+		(struct backend_value){0}, check, m);
 	if (m->next <= stop)
 		while (m->next < KEYS)
 			EXPECT_EQ(0, m->values[m->next++]); /* none was left out */
+	backend_read_end(&r);
+}
+
+/* Reads the keys from `first` to `last`. The end is the last key with its zero byte. */
+static void read_up_to(struct backend *b, struct model *m, int first, int last)
+{
+	struct backend_read r = {.b = b};
+	char first_key[8], last_key[8];
+	const struct backend_value from = {first_key, key_of(first, first_key)};
+	const struct backend_value end = {last_key, key_of(last, last_key) + 1};
+
+	m->next = first;
+	m->stop = KEYS;
+	backend_read_from(&r, BACKEND_KEY, from, end, check, m);
+	EXPECT(m->next <= last + 1);
+	while (m->next <= last)
+		EXPECT_EQ(0, m->values[m->next++]);
 	backend_read_end(&r);
 }
 
@@ -69,6 +87,10 @@ TEST(backend_reads_in_order_without_waiting)
 		if (rand() % 8 == 0)
 			backend_commit(e.b);
 		read_and_check(e.b, &m, rand() % KEYS, rand() % (2 * KEYS));
+		int first = rand() % KEYS;
+		read_up_to(e.b, &m, i, i);
+		read_up_to(e.b, &m, first, first);
+		read_up_to(e.b, &m, first, first + rand() % (KEYS - first));
 	}
 	testdb_free(&e);
 }

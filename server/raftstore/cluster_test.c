@@ -242,7 +242,8 @@ void cluster_expect_sizes(const struct store *s)
 		struct replica sum = {.range = *s->map.v[i]};
 		const struct backend_value start = {sum.range.start.data, sum.range.start.len};
 		struct backend_read r = {.b = s->b};
-		backend_read_from(&r, BACKEND_KEY, start, add_size, &sum);
+		backend_read_from(
+			&r, BACKEND_KEY, start, (struct backend_value){0}, add_size, &sum);
 		backend_read_end(&r);
 		EXPECT_EQ(sum.size, replica_of(s->map.v[i])->size);
 	}
@@ -255,7 +256,8 @@ static char *content(const struct store *s)
 	struct strbuf all = {0};
 
 	cluster_expect_sizes(s);
-	backend_read_from(&r, BACKEND_KEY, (struct backend_value){0}, collect, &all);
+	backend_read_from(&r, BACKEND_KEY, (struct backend_value){0}, (struct backend_value){0},
+		collect, &all);
 	backend_read_end(&r);
 	for (size_t i = 0; i < s->map.n; i++) {
 		const struct range *range = s->map.v[i];
