@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* pages: everything that a node serves by plain HTTP. Clients get /ranges, /nodes, /backup,
- * /metrics, /health and the live page /lab. Other nodes get /join. */
+ * /metrics, /health, /readyz and the live page /lab. Other nodes get /join. */
 #ifndef SERVER_RAFTSTORE_PAGES_H
 #define SERVER_RAFTSTORE_PAGES_H
 
