@@ -33,7 +33,9 @@ def in_page(start):
 
 class Builds(unittest.TestCase):
     def setUp(self):
-        self.folder = Path(testing.enter(self, tempfile.TemporaryDirectory(prefix="raftlab cmake.")))
+        self.folder = Path(
+            testing.enter(self, tempfile.TemporaryDirectory(prefix="raftlab cmake."))
+        )
         shutil.copytree(suite.TOP / "raft", self.folder / "raftlab/raft")
 
     def output(self, *command):
