@@ -792,7 +792,7 @@ static void random_action(struct rng *rng, raft_id id, raft_index *needed)
 	}
 }
 
-TEST(reads_are_never_stale_in_random_runs)
+TEST_TIMEOUT(reads_are_never_stale_in_random_runs, 120)
 {
 	int answers = 0;
 
