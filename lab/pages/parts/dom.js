@@ -147,4 +147,9 @@ export function keep(name, value) {
 
 // A set of names that an earlier visit has stored.
 export const keptNames = (name) => new Set(kept(name)?.match(/[\w-]+/g));
-export const keepNames = (name, names) => keep(name, JSON.stringify([...names]));
+
+// Adds names to that set. Another tab may have added some, too.
+export function keepNames(name, names) {
+	const all = new Set([...keptNames(name), ...names]);
+	keep(name, JSON.stringify([...all]));
+}

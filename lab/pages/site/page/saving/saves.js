@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores a student's code for a course in the browser: the current text, and earlier versions.
 import { COURSES } from "../courses.js";
+import { Journal } from "./journal.js";
 
 const FOLDER = new URL(".", location.href);
 const NAME = `raftlab ${FOLDER.pathname}`; // several folders may share an origin
@@ -37,6 +38,11 @@ async function add(versions, text, reason, passed) {
 	for (const oldest of all.slice(0, excess)) await done(versions.delete(oldest.time));
 }
 
+async function putCurrent(now, { text, time }) {
+	await done(now.put(text, "raft.c"));
+	await done(now.put(time, "time"));
+}
+
 // The compiler takes most of the room, and can be fetched again (sw.js).
 async function freeSpace() {
 	for (const name of await caches.keys()) {
@@ -50,6 +56,7 @@ export class Saves {
 	#base;
 	#last = 0; // when this tab added its latest version
 	#channel;
+	#journal;
 	#own; // the text that this tab has read or written last
 
 	// changed(text) is called when another tab has written.
@@ -58,6 +65,7 @@ export class Saves {
 		const name = COURSES[course].first ? NAME : `${NAME} ${course}`;
 		const request = indexedDB.open(name, 1);
 		saves.#channel = new BroadcastChannel(name);
+		saves.#journal = new Journal(name);
 		request.onupgradeneeded = () => {
 			request.result.createObjectStore("now");
 			request.result.createObjectStore("versions", { keyPath: "time" });
@@ -89,7 +97,26 @@ export class Saves {
 		}
 	}
 
+	// Stores a text that a closed tab has left in the journal. If another tab has written since
+	// then, the text becomes a version.
+	async #recover(record) {
+		await this.#change(async (now, versions) => {
+			const stored = await done(now.get("raft.c"));
+			const storedAt = (await done(now.get("time"))) ?? 0;
+			if (stored === record.text) return;
+			if (storedAt > record.time) {
+				await add(versions, record.text, "other-tab-wrote");
+				return;
+			}
+			if (stored !== undefined) await add(versions, stored, "edited");
+			await putCurrent(now, record);
+		});
+		this.#journal.remove(record);
+	}
+
 	async now() {
+		// If the storage is full, a record stays for the next visit.
+		for (const record of this.#journal.records()) await this.#recover(record).catch(() => {});
 		this.#own = await done(this.#base.transaction("now").objectStore("now").get("raft.c"));
 		return this.#own;
 	}
@@ -97,12 +124,14 @@ export class Saves {
 	// Stores the text, and now and then a version of it. A text that another tab has written
 	// meanwhile becomes a version, too. Rejects if the storage is full.
 	async keep(text, passed) {
+		const record = this.#journal.write(text);
 		await this.#change(async (now, versions) => {
 			const other = await done(now.get("raft.c"));
 			const isOfOtherTab = other !== undefined && other !== this.#own;
 			if (isOfOtherTab && other !== text) await add(versions, other, "other-tab-wrote");
-			await done(now.put(text, "raft.c"));
+			await putCurrent(now, record);
 		});
+		this.#journal.remove(record);
 		this.#own = text;
 		this.#channel.postMessage(text);
 		if (Date.now() - this.#last > VERSION_INTERVAL_MS) {

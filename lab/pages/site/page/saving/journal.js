@@ -1,0 +1,48 @@
+// @ts-check
+// SPDX-License-Identifier: Apache-2.0
+// A write-ahead journal for saves.js. A browser aborts the database transactions of a page that is
+// closed or reloaded, but localStorage is written at once. Each tab has at most one record.
+import { keep, kept } from "../../../parts/dom.js";
+
+/** @typedef {{key: string, time: number, text: string}} JournalRecord */
+
+export class Journal {
+	#prefix;
+	#key;
+
+	/** @param {string} database */
+	constructor(database) {
+		this.#prefix = `${database} journal `;
+		this.#key = this.#prefix + Math.random().toString(36).slice(2);
+	}
+
+	/**
+	 * @param {string} text
+	 * @returns {JournalRecord}
+	 */
+	write(text) {
+		const record = { key: this.#key, time: Date.now(), text };
+		keep(record.key, JSON.stringify(record));
+		return record;
+	}
+
+	/**
+	 * Removes a record that the database has now, unless a later one has replaced it.
+	 * @param {JournalRecord} record
+	 */
+	remove(record) {
+		if (kept(record.key) === JSON.stringify(record)) localStorage.removeItem(record.key);
+	}
+
+	/** @returns {JournalRecord[]} those of all tabs, the oldest first */
+	records() {
+		try {
+			const own = Object.entries(localStorage).filter(([key]) =>
+				key.startsWith(this.#prefix),
+			);
+			return own.map(([, json]) => JSON.parse(json)).sort((a, b) => a.time - b.time);
+		} catch {
+			return []; // the page has no localStorage
+		}
+	}
+}
