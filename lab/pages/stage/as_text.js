@@ -50,13 +50,15 @@ function messagesInWords(scene) {
 	});
 }
 
-/** @param {any} scene */
-export function pictureInWords(scene) {
-	const sentences = [
-		...linksInWords(scene),
-		...electionInWords(scene),
-		...messagesInWords(scene),
-	];
+/**
+ * Votes, timers and messages are told only while time is stopped. Otherwise they change faster
+ * than anybody can listen, and a screen reader drops announcements.
+ * @param {any} scene
+ * @param {boolean} isStopped
+ */
+export function pictureInWords(scene, isStopped) {
+	const sentences = linksInWords(scene);
+	if (isStopped) sentences.push(...electionInWords(scene), ...messagesInWords(scene));
 	const request = scene.client()?.state;
 	if (request) {
 		const word = { "✓": "told-answered", "✗": "told-refused" }[String(request.at(-1))];

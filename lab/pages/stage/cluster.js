@@ -64,8 +64,11 @@ export class Cluster {
 		this.stop(fault);
 	}
 
-	advance(time) {
-		if (!this.broken) this.#live(() => this.engine.advance(Math.floor(time)));
+	// Returns the moment that was reached. mayStop: see Engine.advance().
+	advance(time, mayStop = false) {
+		const until = Math.floor(time);
+		if (!this.broken) this.#live(() => this.engine.advance(until, mayStop));
+		return this.now < until ? this.now : time;
 	}
 
 	step() {

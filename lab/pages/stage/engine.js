@@ -288,9 +288,10 @@ export class Engine {
 		this.#say(text, "begin");
 	}
 
-	// Runs until that moment, or until a safety property is violated.
-	advance(time) {
-		this.#guarded((instance) => instance.advance(time));
+	// Runs until that moment, or until a safety property is violated. With mayStop, it also returns
+	// after an event at which a mission may stop time.
+	advance(time, mayStop = false) {
+		this.#guarded((instance) => instance.advance(time, mayStop));
 	}
 
 	// Runs one event. Returns: false if a safety property is violated.

@@ -123,6 +123,7 @@ export class Stage {
 		this.scene = scene;
 		this.colours = colours;
 		this.still = still;
+		this.stands = stands;
 		this.rests = still || stands;
 		this.passed = now - (this.drawn ?? now);
 		this.drawn = now;
@@ -301,7 +302,7 @@ export class Stage {
 	// Sets each node's text for screen readers, if it has changed.
 	nameButtons() {
 		if (!this.scene) return; // nothing was drawn yet
-		setText(this.inWords, pictureInWords(this.scene));
+		setText(this.inWords, pictureInWords(this.scene, this.stands));
 		for (const [place, button] of this.buttons) {
 			const text = this.scene.describe(this.scene.nodes[place]);
 			if (button.getAttribute("aria-label") !== text) button.setAttribute("aria-label", text);

@@ -54,7 +54,10 @@ void mission_moved(struct mission *m, const char *line)
 {
 	bool draws = is_one_of(line, "cut heal");
 
-	if (!m || !begun(m) || m->kind->stage[m->reached] == NULL || is_one_of(line, "put get"))
+	if (!m || !begun(m) || m->kind->stage[m->reached] == NULL)
+		return;
+	m->dead_end = NULL;
+	if (is_one_of(line, "put get"))
 		return;
 	/* All cuts of one partition count as one move. */
 	m->moves += !draws || m->drawn_at != m->sim->now;
@@ -62,10 +65,33 @@ void mission_moved(struct mission *m, const char *line)
 		m->drawn_at = m->sim->now;
 }
 
-void mission_check(struct mission *m)
+/* Returns: whether a stop has begun or ended. */
+static bool check_stops(struct mission *m)
 {
-	while (m && begun(m) && m->kind->stage[m->reached] && m->kind->stage[m->reached](m))
+	const char *turn = m->turn, *dead_end = m->dead_end;
+
+	m->turn = mission_turn(m);
+	if (!m->dead_end)
+		m->dead_end = mission_dead_end(m);
+	return m->turn != turn || m->dead_end != dead_end;
+}
+
+bool mission_check(struct mission *m)
+{
+	bool has_advanced = false, has_stopped = false;
+
+	if (!m || !begun(m) || m->done_at)
+		return false;
+	while (m->kind->stage[m->reached] && m->kind->stage[m->reached](m)) {
 		m->reached++;
+		m->turn = m->dead_end = NULL;
+		has_advanced = true;
+	}
+	if (m->kind->stage[m->reached])
+		has_stopped = check_stops(m);
+	else
+		m->done_at = m->sim->now;
+	return has_advanced || has_stopped;
 }
 
 /* ---- Telling ------------------------------------------------------------------------------ */
@@ -90,6 +116,11 @@ void mission_json(struct json *j, const struct mission *m)
 		stages++;
 	json_begin(j, '{');
 	json_text_at(j, "name", m->kind->name);
+	json_unless_zero(j, "doneAt", m->done_at);
+	if (m->dead_end)
+		json_text_at(j, "deadEnd", m->dead_end);
+	else if (m->turn)
+		json_text_at(j, "turn", m->turn);
 	json_number_at(j, "stages", stages);
 	json_number_at(j, "reached", m->reached);
 	json_bool_at(j, "done", m->reached == stages);

@@ -215,6 +215,7 @@ test("a run that is left alone for hours does not take all memory", async (playe
 	await player.open("right", { hash: hashOf("13600.000 stop"), elected: false });
 	await player.shows("#toast", /another one begins/); // the text outlasts the toast
 	await player.settle();
+	await player.page.focus("#time-slider"); // while time runs, only this updates it
 	truth(Number(await player.page.inputValue("#time-slider")) < 1000000, "it is the same run");
 	await player.click("#undo");
 	truth(

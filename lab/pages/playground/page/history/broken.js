@@ -27,24 +27,26 @@ function eventsBeforeViolation(run, go) {
 	return [el("h3", {}, say("explanation")), el("ol", { class: "event-log" }, lines.map(item))];
 }
 
-// steps: the names of the steps at fault. go(time) shows a moment.
-export function brokenCard({ run }, steps, go) {
+// steps: the names of the steps at fault. go(time) shows a moment. harm: a headline that replaces
+// the checker's words, or null.
+export function brokenCard({ run }, steps, go, harm) {
 	const { failure } = run;
 	const { name, rest } = promiseOf(failure);
 	return el(
 		"section",
 		{ class: "card bad", id: "broken", tabindex: "-1", "aria-labelledby": "broken-name" },
 		el("p", { class: "kicker" }, say("broken")),
-		el("h2", { id: "broken-name" }, name),
-		el(
-			"dl",
-			{},
-			el("dt", {}, say("promise")),
-			el("dd", {}, rest),
-			el("dt", {}, say("happened")),
-			el("dd", { class: "violation" }, brokeText(run)),
-			stepsAtFault(steps),
-		),
+		el("h2", { id: "broken-name" }, harm?.title ?? name),
+		!harm &&
+			el(
+				"dl",
+				{},
+				el("dt", {}, say("promise")),
+				el("dd", {}, rest),
+				el("dt", {}, say("happened")),
+				el("dd", { class: "violation" }, brokeText(run)),
+				stepsAtFault(steps),
+			),
 		eventsBeforeViolation(run, go),
 	);
 }

@@ -114,9 +114,11 @@ export class EventLog {
 		return links ? say(key, listed([...links])) : say(key, ...values);
 	}
 
-	// Returns the text of the last line at a moment, or "", for screen readers.
+	// Returns the text of the last line at a moment, or "", for screen readers. It skips single
+	// votes, which would delay the name of the winner.
 	latest(time) {
-		const k = lastAtMost(this.lines, time, "time");
+		let k = lastAtMost(this.lines, time, "time");
+		while (this.lines[k]?.line[1] === "logged-votes") k--;
 		return k < 0 ? "" : this.textOf(this.lines[k]);
 	}
 

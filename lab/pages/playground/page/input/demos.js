@@ -126,6 +126,7 @@ function* figure8(sceneNow) {
 	yield ["restart 5", ...links("heal", 5, [2, 3, 4])];
 	yield* campaignUntilElected(sceneNow, 5);
 	yield* waitUntil(() => [2, 3].every((id) => termAt(id, place) === termAt(5, place)));
+	yield* waitUntil(() => view(5).commit >= place); // until then, a=1 could return
 	yield "figure-8-d";
 }
 
@@ -189,8 +190,7 @@ export class Demos {
 			this.turn();
 			if (!game.playing) return cluster.now;
 		}
-		cluster.advance(time);
-		return time;
+		return cluster.advance(time, true);
 	}
 
 	// Runs the script until it has to wait.

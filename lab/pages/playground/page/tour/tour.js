@@ -202,8 +202,10 @@ export class Tour {
 		else if (hadFocus) game.focusPicture();
 	}
 
+	// A step's text takes the focus, so a screen reader reads its title and then its sentences.
 	focus() {
-		this.element.querySelector(".main").focus({ preventScroll: true });
+		const selector = this.isOpen ? ".tour-text" : ".main";
+		this.element.querySelector(selector).focus({ preventScroll: true });
 	}
 
 	#content() {
@@ -214,11 +216,18 @@ export class Tour {
 	}
 
 	text(key, values = [], more = key) {
+		const props = {
+			class: "tour-text",
+			role: "group",
+			tabindex: "-1",
+			"aria-labelledby": "tour-title",
+			"aria-describedby": "tour-story",
+		};
 		return el(
 			"div",
-			{ class: "tour-text", "aria-live": "polite" },
-			el("h2", {}, say(`tour-${key}`, ...values)),
-			el("p", {}, say(`tour-${more}-why`, ...values)),
+			props,
+			el("h2", { id: "tour-title" }, say(`tour-${key}`, ...values)),
+			el("p", { id: "tour-story" }, say(`tour-${more}-why`, ...values)),
 		);
 	}
 
@@ -303,6 +312,7 @@ export class Tour {
 		const action = {
 			ArrowRight: () => this.next(),
 			Enter: () => this.next(),
+			" ": target.matches?.(".tour-text") && (() => this.next()),
 			ArrowLeft: () => this.back(),
 			Escape: () => this.leave(),
 		}[key];
