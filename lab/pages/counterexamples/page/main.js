@@ -205,6 +205,7 @@ function ruleView({ rule, isOn }) {
 		player.stage.element,
 		player.evidence,
 		player.caption,
+		player.spoken,
 		el("div", { class: "controls" }, player.controls(), onward(shown)),
 	);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Plays one run of a rule, step by step: the stage, the tables beside it, the caption and the
 // controls.
-import { el, iconButton, refill } from "../../parts/dom.js";
+import { el, iconButton, refill, setText } from "../../parts/dom.js";
 import { Player } from "../../parts/player.js";
 import { readColours, stillness, watchTheme } from "../../parts/theme.js";
 import { showPlaying, timeButtons } from "../../parts/widgets.js";
@@ -26,7 +26,8 @@ export class RulePlayer extends Player {
 		this.stage.keepWords(true);
 		this.colours = readColours();
 		this.evidence = el("div", { class: "evidence" });
-		this.caption = el("section", { class: "caption", id: "caption", "aria-live": "polite" });
+		this.caption = el("section", { class: "caption", id: "caption" });
+		this.spoken = el("p", { class: "unseen", role: "status" }); // the caption, as one text
 		this.stage.element.role = "img";
 		this.stage.element.tabIndex = 0;
 
@@ -180,6 +181,8 @@ export class RulePlayer extends Player {
 			run.ops.length ? logsOf(scene, rule) : ballotsOf(scene),
 		);
 		refill(this.caption, key, () => this.#captionParts());
+		const sentences = [...this.caption.children].map((part) => part.textContent);
+		setText(this.spoken, sentences.join(". "));
 
 		this.caption.dataset.tone = this.#tone;
 		document.body.dataset.result = this.#tone;

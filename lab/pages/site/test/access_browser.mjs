@@ -4,6 +4,7 @@
 //
 //	node access_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ [WORD...]
 import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { faultsOf } from "./sight_browser.mjs";
 import {
 	ARGUMENTS,
 	browser,
@@ -11,6 +12,7 @@ import {
 	newContext,
 	open,
 	press,
+	put,
 	ready,
 	run,
 	textOf,
@@ -24,11 +26,16 @@ const COURSES = Object.keys(DESCRIBED);
 const FIRST = COURSES.find((name) => DESCRIBED[name].first);
 const IN_PYTHON = COURSES.find((name) => DESCRIBED[name].binding);
 const ZOOMED = { viewport: { width: 320, height: 256 } }; // 1280 by 1024 at 400 %
+const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true };
 const CODEMIRROR_ESCAPE_MS = 2000; // for this time, it lets Tab leave
 
 async function explore(hash, options) {
 	const context = await newContext(options);
 	await withoutCompiler(context);
+	return exploreIn(context, hash);
+}
+
+async function exploreIn(context, hash) {
 	const page = await context.newPage();
 	await page.goto(address + hash);
 	await page.frameLocator("iframe").locator(".page:not([inert])").waitFor({ state: "attached" });
@@ -50,7 +57,138 @@ function canBeRead(element) {
 	});
 }
 
+// Runs in the page. Records the texts and values that change for a screen reader, and which of them
+// a live region announces.
+function listen() {
+	Object.assign(window, { changed: [], announced: [] });
+	const record = ({ target }) => {
+		if (!target.checkVisibility() || target.closest("[aria-hidden=true]")) return;
+		window.changed.push(target.id || target.className);
+		const region = target.closest("[aria-live], [role=status], [role=alert], output");
+		if (region) window.announced.push(region.textContent);
+	};
+	new MutationObserver((changes) => changes.forEach(record)).observe(document.body, {
+		subtree: true,
+		childList: true,
+		attributeFilter: ["aria-label", "aria-valuetext", "max"],
+	});
+}
+
+const hears = (frame, text) =>
+	until(() => frame.evaluate((part) => window.announced.join().includes(part), text));
+const focusedText = (frame) => frame.evaluate(() => document.activeElement.textContent);
+
+async function ticksOf(frame) {
+	const text = await frame.textContent("#clock");
+	return Number(/[\d.]+/.exec(text));
+}
+
+async function chooseAt(frame, node, action) {
+	await frame.click(`[data-place="${node - 1}"]`);
+	await frame.click(`#menu [data-do=do-${action}]`);
+}
+
+async function checkAndHearCause(page) {
+	await page.evaluate(() => window.announced.splice(0));
+	await page.keyboard.press("Control+Enter");
+	const cause = page.locator(".step-verdict.failed:not(.old) > .cause").first();
+	await hears(page, await cause.textContent());
+}
+
 const TESTS = {
+	"4.1.3: an idle cluster is silent, and its slider works by keyboard": async () => {
+		const { frame } = await explore("#mission=new-leader");
+		await until(async () => (await ticksOf(frame)) > 11);
+		await frame.locator("#spoken", { hasText: "Node 1 leads" }).waitFor();
+		await frame.evaluate(listen);
+		const since = await ticksOf(frame);
+		await until(async () => (await ticksOf(frame)) > since + 2);
+		deepEqual(await frame.evaluate(() => window.changed), []);
+
+		await frame.press("#time-slider", "ArrowLeft");
+		await frame.getByRole("button", { name: "Continue (space)" }).waitFor();
+		ok((await ticksOf(frame)) >= since + 2, "the slider has jumped to an old value");
+	},
+	"4.1.3: a mission speaks its hints, stages and dead ends": async () => {
+		const { frame } = await explore("#mission=new-member");
+		await frame.evaluate(listen);
+		for (const hint of [/^A learner/, /^Choose node 4/]) {
+			await frame.press("#tip", "Enter");
+			match(await focusedText(frame), hint);
+		}
+		await chooseAt(frame, 4, "add");
+		await hears(frame, "got its vote too soon");
+		await frame.click("#undo.is-next");
+		await frame.click("#mission-play.is-next");
+		await chooseAt(frame, 4, "learn");
+		await hears(frame, "Stage 1 of 3");
+		await frame.getByRole("button", { name: /^Node 4: learner/ }).waitFor();
+	},
+	"4.1.3: a step of the tour is read once, from its title": async () => {
+		const { page, frame } = await explore("#tour=5");
+		await frame.evaluate(listen);
+		await frame.press("#tour-next", "Enter");
+		await page.waitForURL(/tour=6/);
+		ok((await focusedText(frame)).startsWith(await frame.textContent("#tour h2")));
+		await page.keyboard.press("Space");
+		await page.waitForURL(/tour=7/);
+		deepEqual(await frame.evaluate(() => window.announced), []);
+	},
+	"4.1.3: a failed check speaks its cause each time": async () => {
+		const page = await open(await newContext(), `${address}#course=${FIRST}`);
+		await page.evaluate(listen);
+		await ready(page);
+		await press(page, "Show in the editor");
+		// The first line is wrong, and the second does not compile.
+		for (const typed of ["r->election_elapsed = 1;", "unknown++;"]) {
+			await page.keyboard.insertText(typed);
+			await checkAndHearCause(page);
+			await checkAndHearCause(page);
+		}
+	},
+	"a phone shows a mission's picture with its hints, its buttons and its lesson": async () => {
+		const { frame } = await explore("#mission=first-write", PHONE);
+		const shows = async (...selectors) =>
+			deepEqual(await faultsOf(frame, "", ["#stage", "#headline h2", ...selectors]), []);
+		await shows("#mission-task", "#tip", "#write");
+		await frame.tap("#tip");
+		await frame.tap("#write");
+		for (const stage of [1, 2]) {
+			await frame.waitForSelector(`.stages .done:nth-child(${stage})`, { state: "attached" });
+			await frame.waitForSelector("#mission-play.is-next");
+			await shows(".tip-text", "#mission-play", "[data-log] .log-node");
+			await frame.tap("#mission-play");
+		}
+		await frame.waitForSelector(".well-done");
+		await shows(".well-done", "#next-mission");
+		await frame.tap("#next-mission");
+		await frame.waitForSelector("#write", { state: "hidden" }); // this mission refuses writes
+	},
+	"saved: two tabs keep each other's missions": async () => {
+		const first = await explore("#bug=1");
+		await press(first.frame, "Stop time (space)");
+		const second = await exploreIn(first.page.context(), "#bug=2");
+		for (const button of ["#play", "#write", "#write"]) await second.frame.click(button);
+		await second.frame.waitForSelector(".well-done");
+		for (const node of [2, 3]) await chooseAt(first.frame, node, "campaign");
+		await first.frame.click("#play");
+		await first.frame.waitForSelector(".well-done");
+		const { frame } = await exploreIn(first.page.context(), "#missions");
+		equal(await frame.locator(".mission.done").count(), 2);
+	},
+	"saved: an edit just before a reload or a close": async () => {
+		const context = await newContext();
+		const openCourse = () => open(context, `${address}#course=figure2`, false);
+		const page = await openCourse();
+		await put(page, "int reloaded;\n");
+		await page.reload();
+		await page.waitForSelector(".cm-content");
+		equal(await textOf(page), "int reloaded;\n");
+
+		await put(page, "int closed;\n");
+		await Promise.all([page.waitForEvent("close"), page.close({ runBeforeUnload: true })]);
+		equal(await textOf(await openCourse()), "int closed;\n");
+	},
 	"2.1.4: a letter acts only in the picture, and space presses a button": async () => {
 		for (const [hash, button, picture] of [
 			["#missions", "[data-mission]", "#stage"],

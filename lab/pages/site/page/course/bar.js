@@ -136,6 +136,8 @@ export class Bar {
 		this.#key.classList.toggle("quiet", Boolean(isQuiet));
 		this.#key.classList.toggle("main", !isQuiet);
 		setText(this.#lead, lead ? say(lead) : "");
+		// A screen reader would read each percentage of the download.
+		this.#state.setAttribute("aria-live", !ready && percent > 0 ? "off" : "polite");
 		setText(this.#state, remark || this.#output);
 		setText(this.#runs, progressText(rest ?? {}));
 		this.#drawSecond();
