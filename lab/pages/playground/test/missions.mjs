@@ -119,25 +119,25 @@ function play(player, moves, seed) {
 	return showsLesson ? "" : "the last picture does not show the lesson";
 }
 
+// Plays a way with so many seeds, and prints its first fault. Returns how many seeds have won.
+function countWins(engine, mission, way, count) {
+	const faults = [];
+	for (let seed = 1; seed <= count; seed++) {
+		const player = new MissionPlayer(engine, mission);
+		const fault = play(player, movesOf(way, mission.moves), seed);
+		if (fault) faults.push(`seed ${seed}: ${fault}: ${player.shown.replaceAll("\n", " | ")}`);
+	}
+	if (faults.length) console.log(`${mission.name} (${way}) loses ${faults.length}; ${faults[0]}`);
+	return count - faults.length;
+}
+
 const finished = await Engine.load(readFileSync(finishedModule));
 const won = { byHints: 0, otherwise: 0 };
 for (const mission of JSON.parse(readFileSync(missionsFile, "utf8"))) {
 	const engine = mission.module ? await Engine.load(readFileSync(mission.module)) : finished;
-	const otherWays = OTHER_WAYS[mission.name] ?? [];
-	for (const way of ["hints 0-", ...otherWays]) {
-		const faults = [];
-		const players = otherWays.includes(way)
-			? Math.ceil(seeds / OTHER_WAY_EVERY)
-			: Number(seeds);
-		for (let seed = 1; seed <= players; seed++) {
-			const player = new MissionPlayer(engine, mission);
-			const fault = play(player, movesOf(way, mission.moves), seed);
-			if (fault)
-				faults.push(`seed ${seed}: ${fault}: ${player.shown.replaceAll("\n", " | ")}`);
-			else won[otherWays.includes(way) ? "otherwise" : "byHints"]++;
-		}
-		if (faults.length)
-			console.log(`${mission.name} (${way}) loses ${faults.length}; ${faults[0]}`);
+	won.byHints += countWins(engine, mission, "hints 0-", Number(seeds));
+	for (const way of OTHER_WAYS[mission.name] ?? []) {
+		won.otherwise += countWins(engine, mission, way, Math.ceil(seeds / OTHER_WAY_EVERY));
 	}
 }
 console.log(JSON.stringify(won));
