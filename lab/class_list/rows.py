@@ -40,7 +40,9 @@ STAFF_NAME = re.compile(
     rf"^(?:任课)?(?:{STAFF}|tas?) ?[:：]|[(（](?:{STAFF}|ta)[)）]$|^prof(?:\.|essor )", re.I
 )
 # Canvas and spreadsheets add these rows to a table.
-NO_STUDENTS = ["pointspossible", "studenttest", "teststudent", "total", "summe", "合计", "总计"]
+POINTS_POSSIBLE = "pointspossible"
+TEST_STUDENT = ("studenttest", "teststudent")  # a teacher who tries the student's view
+NO_STUDENTS = [POINTS_POSSIBLE, *TEST_STUDENT, "total", "summe", "合计", "总计"]
 PREVIEW_USER = "_previewuser"  # Blackboard adds this to a teacher who tries the student's view
 # Lines that people write between the names: comments, titles, sums, and the staff.
 REMARK = re.compile(
