@@ -6,8 +6,10 @@
 #include "lab/judge/check_internal.h"
 #include "lab/judge/check_testing.h"
 #include "lab/sim/schedule/schedule.h"
+#include "lab/timeline/describe.h"
 #include "lab/timeline/explanation.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 /* ---- Help ------------------------------------------------------------------------------ */
@@ -54,6 +56,24 @@ static void expect_explanations(struct sim *sim, const char *en, const char *zh)
 }
 
 /* ---- Elections ----------------------------------------------------------------------------- */
+
+TEST(sim_explanation_term_of_the_first_snapshot)
+{
+	struct sim_options o = sim_options_default();
+
+	o.start_term = 16;
+	struct sim *sim = recorded(o);
+	struct describer w = {0};
+
+	play(sim, "campaign 1\n"
+		  "campaign 2\n"
+		  "deliver 1->2 MsgVote\n");
+	describe_changes(&w, sim->trace, sim->trace->events_len - 1);
+	char *text = strbuf_take(&w.text);
+	EXPECT_STR_EQ(
+		"; refuses to vote for 1 in term 17; its own last entry is 1 (term 16)", text);
+	free(text);
+}
 
 TEST(sim_explanation_two_leaders)
 {
