@@ -13,17 +13,18 @@ from lab.grader import courses, next_commands
 from lab.grader.steps import FIRST, TOP, read_steps
 
 
+def finished(lang, columns):
+    return next_commands.finished(lang, columns, next_commands.after_blanks(lang))
+
+
 def lookup_of(command):
     """A shell command that only looks up the programs of this command."""
     parts = []
     for part in command.split(" && "):
         if "bin/" in part:
             continue  # ./build.sh makes these programs
-        if part.startswith("cd "):
-            parts.append(part)
-        else:
-            program = shlex.split(part)[0]
-            parts.append(f"command -v -- {shlex.quote(program)}")
+        program = shlex.split(part)[0]
+        parts.append(f"command -v -- {shlex.quote(program)}")
     return " && ".join(parts)
 
 
@@ -34,7 +35,7 @@ class Commands(unittest.TestCase):
 
     def commands(self, folder, lang="en", columns=100):
         os.chdir(folder)
-        lines = next_commands.finished(lang, columns)
+        lines = finished(lang, columns)
         return [line.strip() for line in lines if line.startswith("    ") and line[4] != " "]
 
     def test_from_the_top(self):
@@ -66,7 +67,7 @@ class Commands(unittest.TestCase):
 
     def test_the_next_course_without_a_clone(self):
         with mock.patch("lab.grader.handed_out.source", return_value=""):
-            self.assertIn("in a clone of RaftLab", " ".join(next_commands.finished("en", 1000)))
+            self.assertIn("in a clone of RaftLab", " ".join(finished("en", 1000)))
 
     def test_a_clone_points_to_the_students_folder(self):
         with tempfile.TemporaryDirectory() as top, mock.patch.object(next_commands, "TOP", top):
@@ -74,11 +75,11 @@ class Commands(unittest.TestCase):
             self.assertIn("    ./raftLab_test.sh start", next_commands.solutions("en", 80, FIRST))
             os.makedirs("my-blanks/lab/HANDOUT")
             lines = next_commands.solutions("en", 80, FIRST)
-            self.assertIn("    cd ./my-blanks && ./raftLab_test.sh", lines)
+            self.assertIn("    cd ./my-blanks\n    ./raftLab_test.sh\n", "\n".join(lines))
 
     def test_lines_of_a_narrow_terminal(self):
         for lang in ("en", "zh"):
-            for line in next_commands.finished(lang, 60):
+            for line in finished(lang, 60):
                 self.assertTrue(layout.width(line) <= 60 or line.startswith("    ."), line)
 
 

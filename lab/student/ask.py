@@ -36,7 +36,7 @@ FOLDER = Path(TOP, "build", "ask")
 def main(argv: list[str], lang: str, course: Any) -> int:
     """The exit status: 0 for any answer or none, 1 if there is no question yet."""
     if {"-h", "--help", "help"} & set(argv):
-        screen.show_help(usage(lang))
+        screen.show_help(usage(lang, course))
         return 0
     unknown = [arg for arg in argv if arg.startswith("-")]
     if unknown:
@@ -77,7 +77,7 @@ def main(argv: list[str], lang: str, course: Any) -> int:
     return 0
 
 
-def usage(lang: str) -> str:
+def usage(lang: str, course: InRaft) -> str:
     kinds_by_topic: dict[str, list[str]] = {}
     for question in pool():
         kinds = kinds_by_topic.setdefault(question.topic, [])
@@ -85,7 +85,10 @@ def usage(lang: str) -> str:
             kinds.append(question.kind)
     rows = [(topic, " ".join(kinds)) for topic, kinds in kinds_by_topic.items()]
     lines = table(rows, columns_of(sys.stdout) - 4)
-    return say(lang, "usage-ask", topics="\n".join("    " + line for line in lines))
+    text = say(lang, "usage-ask", topics="\n".join("    " + line for line in lines))
+    if course.scenes:
+        text += "\n\n" + say(lang, "ask-steps")
+    return text
 
 
 # --- choosing -------------------------------------------------------------------------------

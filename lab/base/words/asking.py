@@ -61,24 +61,25 @@ WORDS = {
                     "没有关于“{name}”的问题；主题有 {topics}（见 ask -h）"),
     "ask-near": ('there is no question about "{name}"; did you mean {near}? (see ask -h)',
                  "没有关于“{name}”的问题；你是不是想输入 {near}？（见 ask -h）"),
+    "ask-steps": ("After a step has passed, `ask STEP` asks about your own code in it.",
+                  "某一步通过之后，`ask 步骤` 会就你自己在这一步写的代码提问。"),
     "usage-ask": ("""\
-usage: ./raftLab_test.sh ask [TOPIC | KIND | QUESTION | STEP]
+usage: ./raftLab_test.sh ask [TOPIC | KIND | QUESTION]
 
 Asks a question about Raft, takes your answer, and shows the run that proves the right one.
 Each try gives another question. Your answers are not stored, and never change a grade.
 
-After a step has passed, `ask STEP` asks about your own code in it. All other questions
-also work while the blanks are empty. A plain `ask` leaves out what your course does not
-teach. The topics, and their kinds of questions:
+These questions work before you have written any code. A plain `ask` leaves out what your
+course does not teach. The topics, and their kinds of questions:
 
 {topics}""", """\
-用法：./raftLab_test.sh ask [主题 | 题型 | 问题 | 步骤]
+用法：./raftLab_test.sh ask [主题 | 题型 | 问题]
 
 提出一个关于 Raft 的问题，读入你的答案，再展示证明正确答案的那次运行。
 每次都会换一道题。你的答案不会保存，也不影响成绩。
 
-某一步通过之后，`ask 步骤` 会就你自己在这一步写的代码提问。其他问题在填空还空着时
-也能做。不带参数的 `ask` 不会问你的课程没有讲的内容。主题及其题型有：
+这些问题在你还没写代码时就能做。不带参数的 `ask` 不会问你的课程没有讲的内容。
+主题及其题型有：
 
 {topics}"""),
 }
