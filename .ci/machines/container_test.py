@@ -172,6 +172,7 @@ class Student(unittest.TestCase):
             typed = shlex.join([request] * ATTEMPTS + ["quit"])
             output = container.shell.type(f"printf '%s\\n' {typed} | make cluster DATA='my data'")
             self.assertRegex(output, rf"(?m)^{answer}\b")
+            self.assertNotRegex(output, "(?m)^NO_KEY|^There is no such key")
         self.second_shell(output, container).type("rm -r 'my data'")
 
     def test_the_cluster_of_each_course(self):

@@ -24,7 +24,7 @@ class InC(InCourse):
 
     def check_failure(self):
         self.expect(f"./raftLab_test.sh {ONE_RUN}", "0 passed, 1 failed", status=1)
-        self.expect("./raftLab_test.sh hint", r"\?")
+        self.expect_hints("./raftLab_test.sh hint", "3A")
         output = type_in(self.folder, "./raftLab_test.sh timeline")
         page = output.rpartition("browser: ")[2].strip()
         self.assertIn("TestInitialElection3A", self.read(page))

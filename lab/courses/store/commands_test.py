@@ -19,7 +19,7 @@ class Commands(InCourse):
 
     def test_from_the_empty_file_to_a_pass(self):
         self.expect(CHECK, r"store\.c has no \w+\(\) yet", status=1)
-        self.expect("./raftLab_test.sh hint 4B", r"\?")
+        self.expect_hints("./raftLab_test.sh hint 4B", "4B")
         shutil.copy(Path(__file__).with_name("store.c"), self.folder)
         self.expect(CHECK, "1 passed, 0 failed")
 

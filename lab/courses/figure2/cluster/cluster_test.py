@@ -145,7 +145,7 @@ class Mistakes(InFolder):
     def test_a_raft_of_part_3a(self):
         changes = {"def start(": "def unused(", "self.persister.save(state)": "print('.\\n' * 50)"}
         with self.start(IN_PYTHON, changes) as console:
-            console.type_until("put x 1", "need part 3B")
+            console.expect("put x 1", "need part 3B")
             console.wait_for("needs part 3C")
             console.wait_for("prints more")
 
@@ -171,9 +171,9 @@ class Handouts(InFolder):
         port = free_ports()
         command = [*make, "cluster", f"PORT={port}", f"WITH={other}", f"RAFTLAB_LANG={lang}"]
         with Console([*command, "DATA=it's $a folder"], port, self.folder) as console:
-            console.type_until("put x 'one 一'", "OK\n")
-            console.type_until("kill", "SIGKILL")
-            console.type_until("get x", "x\none 一\n")
+            console.expect("put x 'one 一'", "^OK$")
+            console.fail_leader("kill")
+            console.expect("get x", "^x\none 一$")
             console.wait_for(f"(?s){leads}.*{leads}")
             self.assertRegex(console.type("status"), r"\n[abc] .* - +- +-\n")
         self.assertEqual(0, console.process.returncode)

@@ -22,6 +22,7 @@ COURSE = Path(__file__).resolve().parent.parent
 IN_C = COURSE / "figure2.c"
 IN_PYTHON = COURSE / "figure2.py"
 LIMIT_SECONDS = 120  # it only ends a test that hangs
+NO_LEADER = "^No member leads now|^现在没有领导者"
 
 
 @contextlib.contextmanager
@@ -57,7 +58,15 @@ def post(port: int, path: str, body: Any, headers: dict[str, str] | None = None)
 
 
 class Console:
-    """A running `make cluster`."""
+    """A running `make cluster`. The clock is real, so any request may stay without an answer."""
+
+    # The lines that report a missing answer. A command is repeated only after one of them.
+    UNANSWERED: tuple[str, ...] = (
+        "^The request failed: (no answer|timed out|An election needs|It was not applied in time)",
+        "^The request failed: .*(Connection re|closed connection|Broken pipe)",
+        "^请求失败：.*(无响应|timed out|选举需要|请求没有及时被应用|连接)",
+        r"^\w +no answer ",  # a row of `status`
+    )
 
     def __init__(self, command: list[str], port: int, folder: Path) -> None:
         self.ports = {name: port + 2 * i for i, name in enumerate("abc")}
@@ -85,7 +94,13 @@ class Console:
         return self.output.read_text(encoding="utf-8", errors="replace")
 
     def wait_for(self, pattern: str, start: int = 0) -> str:
-        until(lambda: re.search(pattern, self.text()[start:]), pattern, LIMIT_SECONDS)
+        def is_printed() -> bool:
+            runs = self.process.poll() is None
+            found = re.search(pattern, self.text()[start:])
+            assert found or runs, f"the cluster has ended without {pattern!r}"
+            return bool(found)
+
+        until(is_printed, pattern, LIMIT_SECONDS)
         return self.text()[start:]
 
     def type(self, *lines: str) -> str:
@@ -96,8 +111,45 @@ class Console:
         self.process.stdin.flush()
         return self.wait_for(r"\n  quit ", start)
 
-    def type_until(self, line: str, answer: str) -> None:
-        until(lambda: answer in self.type(line), answer, LIMIT_SECONDS)
+    def expect(
+        self, line: str, right: str, *, repeated: str = "", wrong: str = ""
+    ) -> re.Match[str]:
+        """Types a command until it gets an answer, which must match `right`.
+
+        repeated: also right for a repeat, because the unanswered command may have had its effect.
+        wrong: never right, even if another part of the command gets no answer."""
+        matches: list[re.Match[str]] = []
+        patterns = {right}
+
+        def is_answered() -> bool:
+            output = self.type(line)
+            complaint = f"{line}: a wrong answer, not {right!r}:\n{output}"
+            assert not (wrong and re.search(wrong, output, re.M)), complaint
+            for pattern in filter(None, patterns):
+                matches.extend(re.finditer(pattern, output, re.M))
+            if matches:
+                return True
+            missing = re.search("|".join(self.UNANSWERED), output, re.M)
+            assert missing, complaint
+            print(f"repeat {line}: {missing[0]}")
+            patterns.add(repeated)
+            return False
+
+        until(is_answered, right, LIMIT_SECONDS)
+        return matches[0]
+
+    def fail_leader(self, line: str, effect: str = "SIGKILL") -> None:
+        """Types a fault as soon as a member leads, and waits for its effect."""
+
+        def finds_leader() -> bool:
+            missing = re.search(NO_LEADER, self.type(line), re.M)
+            if missing:
+                print(f"repeat {line}: {missing[0]}")
+            return not missing
+
+        start = len(self.text())
+        until(finds_leader, "a leader", LIMIT_SECONDS)
+        self.wait_for(effect, start)
 
     def ask(self, names: str, path: str, body: str, request_id: str = "") -> Any:
         """Sends a request to these members in turn, until one has executed it."""
@@ -111,6 +163,7 @@ class Console:
                 if status == 200:
                     answers.append(answer)
                     return True
+                print(f"repeat {path}: no answer from {name} (status {status})")
             return False
 
         until(is_executed, f"an answer of {names}", LIMIT_SECONDS)
