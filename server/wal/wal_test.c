@@ -428,7 +428,30 @@ TEST(wal_group_commit)
 	env_free(&e);
 }
 
-TEST_SLOW(wal_entry_too_large, 0)
+TEST_TIMEOUT(wal_entry_too_large, 120)
+{
+	struct env e = env_make();
+	struct wal_contents c;
+	struct wal_fault fault;
+	struct wal *w;
+	struct raft_entry ent = entry(1, 1, "refused by its length, and never read");
+
+	ent.len = WAL_MAX_ENTRY_DATA + 1;
+	EXPECT_WAL_OK(wal_create(e.dir, &md, &w, &fault));
+	EXPECT_EQ(WAL_ERR_TOO_LARGE, wal_save(w, NULL, &ent, 1, true, &fault));
+	save_one(w, 1, 1, "small");
+	close_wal(w);
+	EXPECT_WAL_OK(wal_open(e.dir, (struct wal_snapshot){0}, &w, &c, &fault));
+	EXPECT_EQ(1, c.entries.len);
+	EXPECT_MEM_EQ("small", c.entries.v[0].data, 5);
+	wal_contents_free(&c);
+	raft_buf_unref(ent.buf);
+	close_wal(w);
+	env_free(&e);
+}
+
+/* This writes and reads 256 MiB. Its limit only ends a test that hangs. */
+TEST_SLOW(wal_largest_entry, 900)
 {
 	struct env e = env_make();
 	struct wal_contents c;
@@ -436,12 +459,10 @@ TEST_SLOW(wal_entry_too_large, 0)
 	struct wal *w;
 	struct raft_entry ent = {.term = 1, .index = 1};
 
-	ent.len = WAL_MAX_ENTRY_DATA + 1;
+	ent.len = runner_cases(WAL_MAX_ENTRY_DATA);
 	ent.buf = raft_buf_new(ent.len);
 	ent.data = ent.buf->data;
 	EXPECT_WAL_OK(wal_create(e.dir, &md, &w, &fault));
-	EXPECT_EQ(WAL_ERR_TOO_LARGE, wal_save(w, NULL, &ent, 1, true, &fault));
-	ent.len = runner_cases(WAL_MAX_ENTRY_DATA);
 	memset(ent.buf->data, 'x', ent.len);
 	EXPECT_WAL_OK(wal_save(w, NULL, &ent, 1, true, &fault));
 	close_wal(w);
