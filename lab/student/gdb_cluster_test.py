@@ -101,6 +101,7 @@ class Terminal(unittest.TestCase):
             self.assertTrue(readable, text)
             data += os.read(self.terminal, 1 << 16)
             text = data.decode(errors="replace").replace("\r", "")
+            self.assertNotIn("Python Exception", text)  # the prompt may never return
         self.assertNotRegex(text, NOISE)
         return text
 
