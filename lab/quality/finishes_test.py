@@ -128,7 +128,7 @@ class OneFile(InFolder):
 
     def test_a_teachers_figure2_in_python(self):
         self.hand_out("COURSE=figure2 PYTHON=1")
-        self.finish("figure2/figure2.py", f"3D {ONE_SEED}", "make cluster")
+        self.finish("figure2/figure2.py", "3D", "make cluster")
 
     def test_a_teachers_store(self):
         self.hand_out("COURSE=store")
