@@ -112,6 +112,10 @@ COMMANDS = {
         "The next course: {script} start {sequel} (or start {next})",
         "下一门课程：{script} start {sequel}（或 start {next}）",
     ),
+    "needs-clone": (
+        "Type this command in a clone of RaftLab, or ask your teacher for the folder.",
+        "请在 RaftLab 的克隆目录里输入这条命令，或向老师索取这门课程的目录。",
+    ),
     "no-compile": ("{file} does not compile:", "{file} 无法编译："),
     "no-file": (
         "can't read {file}: {error}. `git checkout {file}` restores the last commit.",
