@@ -16,7 +16,7 @@ endif
 
 # The Makefile prints NEXT_STEP after a goal has passed.
 CLUSTER_AFTER := test 3D 3d
-NEXT_STEP      = $(if $(filter $(CLUSTER_AFTER),$@),$(TRY_CLUSTER))
+NEXT_STEP      = $(if $(filter $(CLUSTER_AFTER),$@),$(TRY_CLUSTER)$(if $(OTHER), FILE=$(FILE)))
 
 # $(call option,FLAG,VARIABLE). A shell's own PORT or DATA is meant for another program.
 option = $(if $(and $(filter command,$(origin $(2))),$(value $(2))),--$(1)='$(subst ','\'',$(value $(2)))')
