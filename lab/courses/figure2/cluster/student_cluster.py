@@ -143,7 +143,7 @@ class StudentCluster(Cluster):
     def show_frame(self, member: Member, file: str, line: str, function: str) -> None:
         self.frames[member] += 1
         if self.frames[member] <= FRAMES_MAX:
-            linecache.checkcache(file)
+            linecache.clearcache()  # checkcache() would go by the date
             code = linecache.getline(file, int(line)).strip()
             self.event(member, "frame", Path(file).name, line, function, code)
 
