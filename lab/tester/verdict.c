@@ -38,12 +38,12 @@ const struct run_point *verdict_point(const struct verdict *v)
 
 _Noreturn void verdict_end(enum ending ending)
 {
+	verdict->ending = ending;
+	verdict->end = run_point_now();
 	if (prints_are_captured)
 		prints_flush();
-	verdict->ending = ending;
 	if (verdict->is_unsafe && verdict->is_harmless)
 		verdict->rule = NULL; /* it can't be the cause */
-	verdict->end = run_point_now();
 	verdict->has_statics = statics_have_changed();
 	if (course.ops)
 		course.ops->measure(verdict);

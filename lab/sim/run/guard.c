@@ -2,6 +2,7 @@
 #include "lab/sim/run/guard.h"
 #include "raft/test/runner_internal.h"
 
+#include <execinfo.h>
 #include <setjmp.h>
 #include <stdio_ext.h>
 #include <stdlib.h>
@@ -187,8 +188,10 @@ static void begin(struct run *run, double seconds, int output)
 
 pid_t guard_fork(struct run *run, double seconds, int output)
 {
+	void *frame;
 	pid_t pid;
 
+	backtrace(&frame, 1); /* the first call loads a library, which a handler must not do */
 	run->over = run->hung = run->fatal = false;
 	pid = subprocess_fork(output);
 	if (pid == 0)
