@@ -121,6 +121,15 @@ struct play play_captured(const struct test *test, unsigned long seed)
 
 /* ---- Processes ---- */
 
+enum kept_output play_keeps = OUTPUT_OF_ALL_SEEDS;
+
+bool play_drops_output(unsigned long seed)
+{
+	if (play_keeps == OUTPUT_OF_ALL_SEEDS || wants_timeline || wants_prints)
+		return false;
+	return play_keeps == OUTPUT_OF_NO_SEED || seed != options.first || recording;
+}
+
 _Noreturn void play_in_process(const struct play *play, unsigned files)
 {
 	verdict = play->verdict;

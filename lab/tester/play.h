@@ -30,6 +30,14 @@ struct timeline {
 	size_t source_len;
 };
 
+/* Formatting can take far longer than a test, so most runs drop what the student's code prints. A
+ * run with a timeline or a transcript always keeps it. */
+enum kept_output { OUTPUT_OF_NO_SEED, OUTPUT_OF_FIRST_SEED, OUTPUT_OF_ALL_SEEDS };
+extern enum kept_output play_keeps;
+
+/* play_drops_output reports whether the run in this process drops it. */
+bool play_drops_output(unsigned long seed);
+
 /* play_here runs the test in this process, and then ends the process. */
 _Noreturn void play_here(const struct test *test, unsigned long seed);
 
