@@ -38,11 +38,13 @@ const struct run_point *verdict_point(const struct verdict *v)
 
 _Noreturn void verdict_end(enum ending ending)
 {
+	bool is_stopped = ending != PASSED && ending != FAILED;
+
 	verdict->ending = ending;
 	verdict->end = run_point_now();
 	if (prints_are_captured)
 		prints_flush();
-	if (verdict->is_unsafe && verdict->is_harmless)
+	if ((verdict->is_unsafe || is_stopped) && verdict->is_harmless)
 		verdict->rule = NULL; /* it can't be the cause */
 	verdict->has_statics = statics_have_changed();
 	if (course.ops)

@@ -270,7 +270,7 @@ static bool is_first_commit_after_restart(const struct server *s)
 	const struct past *past = &pasts[s->id];
 	const struct rule *rule = verdict->rule;
 	bool is_commit = rule == LEADERS_4 || rule == LEADERS_3_4 || rule == APPEND_ENTRIES_5 ||
-			 rule == ALL_1;
+			 rule == ALL_1 || rule == APPLYING;
 	bool has_counted = past->current.answerer != 0 && past->current.kind != REQUEST_VOTE;
 	bool has_applied = past->current.applied > past->last[RESTARTED].applied;
 
@@ -281,7 +281,10 @@ void cause_describe(const struct server *s, const struct call *wrong_answer, int
 {
 	static bool is_described;
 	const struct rule *rule = verdict->rule;
-	bool reads_log = rule == CANDIDATES_1 || rule == LEADERS_3 || rule == ALL_1;
+	bool is_about_disk = rule == STATE || rule == SAME_ENTRY || rule == SNAPSHOTS;
+	bool has_saved = s->disk.saves > pasts[s->id].current.saves;
+	bool reads_log = rule == ARGUMENTS || rule == LEADERS_3 || rule == ALL_1 ||
+			 (rule == SAME_ENTRY && !has_saved);
 
 	if (!rule || verdict->is_harmless || is_described || s->cluster->is.application)
 		return;
@@ -301,7 +304,7 @@ void cause_describe(const struct server *s, const struct call *wrong_answer, int
 	verdict_begin_guess();
 	if (!s->cluster->is.by_hand) /* otherwise the failure names the event */
 		say_event(s, &pasts[s->id].current, "first shows this in", "最先表现出这一点是在");
-	if (rule == STATE && is_first_save_after_restart(s))
+	if (is_about_disk && is_first_save_after_restart(s))
 		verdict_add_cause(
 			"This is its first save after a restart: what has raft_make() loaded?",
 			"这是它重启后的第一次保存：raft_make() 加载了什么？");

@@ -49,5 +49,5 @@ static const struct weight weights[] = {
 
 /* In 3D, only a few runs make a wrong server read below its snapshot. */
 const struct course course = {"figure2.c", COURSE_C, parts,
-	{"the first rule of the figure that this run breaks", "此运行最先违反的规则"},
-	.ops = &cluster_tester_ops, .weights = weights, .memory_part = "3D"};
+	{"the first rule that this run breaks", "此运行最先违反的规则"}, .ops = &cluster_tester_ops,
+	.weights = weights, .memory_part = "3D"};

@@ -210,7 +210,7 @@ static _Noreturn void fail_after_loss(struct server *behind, int index, int loss
 	model_tick(behind, 1); /* so that the failure lists its events */
 	if (behind == ONE)
 		model_fail_uncommitted(ONE, index);
-	trace_fail(model_of(behind)->now.leader_commit < index ? LEADER_COMMIT : APPEND_ENTRIES_5,
+	trace_fail(model_of(behind)->now.leader_commit < index ? LEADER_COMMIT : APPLYING,
 		"the leader has committed entry %d, but server %d never applies it",
 		"领导者已提交条目 %d，但服务器 %d 始终没有应用它", index, behind->id);
 }

@@ -201,7 +201,7 @@ static void try_no_call(const struct state *s, enum past past)
 	if (features == WITH_TERMS || !case_is_chosen())
 		return;
 	enter(s, past, 1);
-	one_show_log(past == HAS_RESTARTED ? STATE : APPEND_ENTRIES_2);
+	one_show_log(past == HAS_RESTARTED ? RESTARTS : APPEND_ENTRIES_2);
 	enter(s, past, 1);
 	one_campaign(ONE);
 }
@@ -308,7 +308,7 @@ void check_long_waits(void)
 		trace_focus();
 		one_show_vote(3);
 		if (any(2) == 0)
-			one_show_log(STATE);
+			one_show_log(SAME_ENTRY);
 		one_show_progress();
 	}
 }

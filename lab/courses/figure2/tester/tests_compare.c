@@ -60,8 +60,8 @@ static enum harm harm_of_last_term(const struct model *m, int term)
 
 static void compare_request(struct model *m, const struct request_vote_args *args, int id)
 {
-	expect_int(BLOCKS, CANDIDATES_1, "call_request_vote(term)", m->term, args->term);
-	expect_int(BLOCKS, CANDIDATES_1, "call_request_vote(candidate_id)", id, args->candidate_id);
+	expect_int(BLOCKS, ARGUMENTS, "call_request_vote(term)", m->term, args->term);
+	expect_int(BLOCKS, ARGUMENTS, "call_request_vote(candidate_id)", id, args->candidate_id);
 	if (!m->now.has_campaigned)
 		trace_fail(CANDIDATES_1,
 			"the server requests votes, but has not entered a new term for that",
@@ -69,11 +69,11 @@ static void compare_request(struct model *m, const struct request_vote_args *arg
 	if (features == WITH_TERMS || m->now.role != CANDIDATE)
 		return;
 	/* A candidate that claims too much can win without the committed entries. */
-	expect_range(args->last_log_index > m->log.length ? UNSAFE : BLOCKS, CANDIDATES_1,
+	expect_range(args->last_log_index > m->log.length ? UNSAFE : BLOCKS, ARGUMENTS,
 		"call_request_vote(last_log_index)", m->kept, m->log.length, args->last_log_index);
 	m->log.length = args->last_log_index;
 	m->kept = args->last_log_index;
-	expect_int(harm_of_last_term(m, args->last_log_term), CANDIDATES_1,
+	expect_int(harm_of_last_term(m, args->last_log_term), ARGUMENTS,
 		"call_request_vote(last_log_term)", last_term(&m->log), args->last_log_term);
 }
 
@@ -87,7 +87,7 @@ static void compare_entry(const struct rule *rule, const struct model *m, int in
 			"条目 %d（位于 %s）的任期应为 %d，实为 %d", index, where, term,
 			entry->term);
 	if (entry->command != model_command(index, term))
-		trace_report(UNSAFE, rule, "entry %d in %s has the wrong command",
+		trace_report(UNSAFE, SAME_ENTRY, "entry %d in %s has the wrong command",
 			"条目 %d（位于 %s）的命令不对", index, where);
 }
 
@@ -109,13 +109,13 @@ static void compare_entries(struct model *m, const struct append_entries_args *a
 
 	expect_range(BLOCKS, LEADERS_3, "call_append_entries(prev_log_index)", m->installed,
 		m->log.length, prev);
-	expect_int(prev == 0 ? HARMLESS : BLOCKS, LEADERS_3, "call_append_entries(prev_log_term)",
+	expect_int(prev == 0 ? HARMLESS : BLOCKS, ARGUMENTS, "call_append_entries(prev_log_term)",
 		term_at(&m->log, prev), args->prev_log_term);
 	expect_range(UNSAFE, LEADERS_3, "call_append_entries(n_entries)", 0, m->log.length - prev,
 		args->n_entries);
 	for (int i = 0; i < args->n_entries; i++)
 		compare_entry(
-			LEADERS_3, m, prev + 1 + i, &args->entries[i], "call_append_entries()");
+			SAME_ENTRY, m, prev + 1 + i, &args->entries[i], "call_append_entries()");
 	if (args->leader_commit > m->commit_max)
 		report_early_commit(m, args->leader_commit);
 	expect_range(HARMLESS, LEADER_COMMIT, "call_append_entries(leader_commit)",
@@ -135,12 +135,12 @@ static void compare_snapshot(
 	if (m->snapshot_max == 0)
 		trace_fail(LEADERS_3, "the server sends a snapshot, but has none",
 			"服务器发送了快照，但它没有快照");
-	expect_range(UNSAFE, LEADERS_3, "call_install_snapshot(last_included_index)",
+	expect_range(UNSAFE, SNAPSHOTS, "call_install_snapshot(last_included_index)",
 		threads ? m->installed : m->snapshot_min, m->snapshot_max, index);
-	expect_int(UNSAFE, LEADERS_3, "call_install_snapshot(last_included_term)",
+	expect_int(UNSAFE, SNAPSHOTS, "call_install_snapshot(last_included_term)",
 		term_at(&m->log, index), args->last_included_term);
 	if (args->snapshot != snapshot_after(index))
-		trace_report(UNSAFE, LEADERS_3,
+		trace_report(UNSAFE, SNAPSHOTS,
 			"the server sends a snapshot that is not the one of entry %d",
 			"服务器发送的快照不是条目 %d 的快照", index);
 	if (index < next_min(m, peer))
@@ -166,15 +166,15 @@ static void compare_call(struct model *m, const struct call *call)
 			"the server sends AppendEntries or InstallSnapshot, but is not the leader",
 			"服务器不是领导者，却发送了 AppendEntries 或 InstallSnapshot");
 	if (call->kind == INSTALL_SNAPSHOT) {
-		expect_range(BLOCKS, LEADERS_3, "call_install_snapshot(term)", before->term,
+		expect_range(BLOCKS, ARGUMENTS, "call_install_snapshot(term)", before->term,
 			m->term, term);
-		expect_int(HARMLESS, LEADERS_3, "call_install_snapshot(leader_id)", id,
+		expect_int(HARMLESS, ARGUMENTS, "call_install_snapshot(leader_id)", id,
 			call->args.install_snapshot.leader_id);
 		compare_snapshot(m, &call->args.install_snapshot, call->to->id);
 		return;
 	}
-	expect_range(BLOCKS, LEADERS_1, "call_append_entries(term)", before->term, m->term, term);
-	expect_int(HARMLESS, LEADERS_1, "call_append_entries(leader_id)", id,
+	expect_range(BLOCKS, ARGUMENTS, "call_append_entries(term)", before->term, m->term, term);
+	expect_int(HARMLESS, ARGUMENTS, "call_append_entries(leader_id)", id,
 		call->args.append_entries.leader_id);
 	if (features >= WITH_LOGS)
 		compare_entries(m, &call->args.append_entries, call->to->id);
@@ -231,7 +231,7 @@ static bool must_stay(const struct model *m, int index)
 static void compare_saves(const struct model *m)
 {
 	if (saves.mixes_snapshots)
-		trace_report(UNSAFE, STATE,
+		trace_report(UNSAFE, SNAPSHOTS,
 			"the server has saved a snapshot that does not fit last_included_index",
 			"服务器保存的快照与 last_included_index 不符");
 	if (saves.loses_vote)
@@ -268,20 +268,31 @@ static bool may_have_saved_log(const struct server *s, const struct model *m)
 	return s->disk.changed && !(ends_as_before && m->has_just_accepted);
 }
 
+/* Returns: the rule of the event, if that says which entries stay. */
+static const struct rule *rule_for_log(const struct model *m)
+{
+	bool is_old_call = m->rule == APPEND_ENTRIES_1 || m->rule == INSTALL_SNAPSHOT_1;
+	bool has_entries = m->rule == APPEND_ENTRIES_3 || m->rule == APPEND_ENTRIES_4;
+
+	return is_old_call || has_entries || m->rule == INSTALL_SNAPSHOT_7 ? m->rule : SAME_ENTRY;
+}
+
 static void compare_disk(const struct server *s, struct model *m)
 {
 	const struct persistent_state *disk = &s->disk.state;
-	const struct rule *rule = may_have_saved_log(s, m) ? m->rule : STATE;
+	const struct rule *rule = may_have_saved_log(s, m) ? rule_for_log(m) : STATE;
 	int snapshot = disk->last_included_index;
 	bool has_changed =
 		s->disk.changed || memcmp(&m->log, &trace_before()->log, sizeof(m->log)) != 0;
 
 	compare_term_and_vote(&s->disk, m);
-	expect_range(UNSAFE, rule, "persister_read()->last_included_index", m->snapshot_min,
-		m->snapshot_max, snapshot);
+	expect_range(UNSAFE, rule == STATE ? STATE : SNAPSHOTS,
+		"persister_read()->last_included_index", m->snapshot_min, m->snapshot_max,
+		snapshot);
 	m->snapshot_min = snapshot;
-	expect_int(snapshot == 0 ? HARMLESS : UNSAFE, rule, "persister_read()->last_included_term",
-		term_at(&m->log, snapshot), disk->last_included_term);
+	expect_int(snapshot == 0 ? HARMLESS : UNSAFE, SNAPSHOTS,
+		"persister_read()->last_included_term", term_at(&m->log, snapshot),
+		disk->last_included_term);
 	if (s->disk.changed)
 		m->unsent = 0;
 	expect_range(UNSAFE, rule, "persister_read()->log_length", m->kept - m->unsent - snapshot,
@@ -297,11 +308,12 @@ static void report_early_apply(const struct server *s, const struct model *m)
 {
 	const struct apply_ch *service = &s->service;
 	bool is_snapshot = service->last_snapshot > m->commit_max;
+	const struct rule *rule = m->now.leader_commit > 0 ? APPEND_ENTRIES_5 : APPLYING;
 
 	if (m->now.role == LEADER && !is_snapshot)
 		report_early_commit(m, service->last_applied);
-	expect_int(s->has_short_call ? BLOCKS : UNSAFE, is_snapshot ? m->rule : APPEND_ENTRIES_5,
-		"lastApplied", m->commit_max, service->last_applied);
+	expect_int(s->has_short_call ? BLOCKS : UNSAFE, is_snapshot ? m->rule : rule, "lastApplied",
+		m->commit_max, service->last_applied);
 }
 
 static void compare_applied(const struct server *s, struct model *m)
@@ -313,11 +325,11 @@ static void compare_applied(const struct server *s, struct model *m)
 	if (service->last_applied > m->commit_max)
 		report_early_apply(s, m);
 	if (snapshot != m->applied_snapshot && snapshot >= m->installed)
-		expect_int(HARMLESS, INSTALL_SNAPSHOT_7, "apply_snapshot(term)",
-			term_at(&m->log, snapshot), service->snapshot_term);
+		expect_int(HARMLESS, SNAPSHOTS, "apply_snapshot(term)", term_at(&m->log, snapshot),
+			service->snapshot_term);
 	for (int index = known + 1; index <= service->last_applied; index++) {
 		if (agreed_at(index) != model_command(index, term_at(&m->log, index)))
-			trace_report(UNSAFE, ALL_1,
+			trace_report(UNSAFE, SAME_ENTRY,
 				"the server applies a command that is not the leader's at index %d",
 				"服务器在索引 %d 处应用的命令与领导者的不同", index);
 		m->commit_min = max(m->commit_min, index);
@@ -342,17 +354,31 @@ void compare_begin(struct server *s)
 		.shortest = LONGEST_LOG};
 }
 
+/* Returns: the rule that decides the term and the role after this event. */
+static const struct rule *rule_for_role(const struct model *m)
+{
+	const struct rule *const deciding[] = {RESTARTS, CANDIDATES_1, CANDIDATES_2, REQUEST_VOTE_1,
+		APPEND_ENTRIES_1, INSTALL_SNAPSHOT_1, NULL};
+
+	if (m->term > trace_before()->term && m->now.role == FOLLOWER)
+		return ALL_2;
+	for (int i = 0; deciding[i]; i++)
+		if (m->rule == deciding[i])
+			return m->rule;
+	return ROLES;
+}
+
 void compare_end(struct server *s, struct model *m, bool must_save)
 {
-	bool sees_term = m->term > trace_before()->term && m->now.role == FOLLOWER;
-	const struct rule *rule = sees_term ? ALL_2 : m->rule;
 	int term = -1;
 	bool leads = server_get_state(s, &term);
 
-	expect_that(
-		leads ? UNSAFE : BLOCKS, rule, "raft_get_state()", m->now.role == LEADER, leads);
-	expect_int(
-		term < trace_before()->term ? UNSAFE : BLOCKS, rule, "currentTerm", m->term, term);
+	if (leads != (m->now.role == LEADER))
+		trace_report_bool(
+			leads ? UNSAFE : BLOCKS, rule_for_role(m), "raft_get_state()", leads);
+	if (term != m->term)
+		trace_report_int(term < trace_before()->term ? UNSAFE : BLOCKS, rule_for_role(m),
+			"currentTerm", m->term, term);
 	compare_applied(s, m);
 	compare_calls(m);
 	if (features >= WITH_DISKS &&
