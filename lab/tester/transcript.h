@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The transcript of an explained run: a text file with the student's prints and the tester's events.
- * An interpreter adds each change of a variable.
+ * An interpreter or the course adds each change of a variable.
  *
  * The run is repeated once more for it, and only in a student's own check. That run is confined like
  * any other: it writes to shared memory, and its parent writes the file.
@@ -22,17 +22,20 @@ const char *transcript_path(void);
 
 /* ---- In a run. Without a transcript, these functions do nothing. ---- */
 
-/* The point at which an interpreter shall describe its variables; NULL: it shall watch none. Its
+/* The point at which the variables are described; NULL: this run watches none. Its
  * `server` is the one whose variables the screen shows. */
 extern const struct run_point *transcript_watched;
 
 /* Whether the tester's events are written. In a test with many cases, only the explained case has
- * them all. */
+ * them. */
 bool transcript_wants_events(void);
 
 /* Call these around each call to the student's code. A tick gets a line only if it has an effect. */
 void transcript_enter(void);
 void transcript_leave(void);
+
+/* Returns: false if the current call is a tick that has had no effect so far. */
+bool transcript_has_event(void);
 
 /* transcript_arguments describes the arguments of the call that has just been entered. */
 void transcript_arguments(const char *format, ...) __attribute__((format(printf, 1, 2)));

@@ -3,6 +3,7 @@
 #include "lab/tester/binding.h"
 #include "lab/tester/play.h"
 #include "lab/tester/running.h"
+#include "lab/tester/stall.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -55,6 +56,8 @@ _Noreturn void verdict_end(enum ending ending)
 		verdict_list_events();
 	if (ending != PASSED && binding_has_threads())
 		binding->on_failure();
+	else if (prints_are_captured)
+		stall_find_call();
 	if (verdict->is_about_threads)
 		verdict->history[0] = '\0';
 	binding_translate(verdict->history, sizeof(verdict->history));

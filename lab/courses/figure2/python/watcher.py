@@ -19,6 +19,7 @@ from variables import Event, Variable, Variables, is_data, rows_of
 MAX_HITS = 8
 MAX_BYTES = 3900  # a verdict has a fixed size
 MAX_FRAMES = 4  # whose local variables are shown
+TIMER_NAME = re.compile("timer|timeout|deadline|elapsed", re.I)  # not each changes in each tick
 
 
 class Call:
@@ -146,47 +147,59 @@ class Watcher:
         self._write_all()
         if server not in self.servers:
             return ""
-        if not is_about_event or self.call.server != server:
-            rows = self.servers[server].rows(None)
-        else:
-            running = [(frame, frame.f_lineno) for frame in self.call.frames]
-            stack = self.stopped_in or running or self.call.returned
-            rows = self._local_rows(stack) + self.servers[server].rows(self.call.event)
+        rows = self._rows(server, is_about_event and self.call.server == server)
         text = "\n  ".join([words.say("variables", server=server), *rows])
         return text.encode(errors="replace")[:MAX_BYTES].decode(errors="ignore")
+
+    def _rows(self, server: int, is_about_event: bool) -> list[str]:
+        variables = self.servers[server]
+        timers = {name for _, name, _ in self.timers}
+        timers.update(filter(TIMER_NAME.search, variables.by_name))
+        event = self.call.event if is_about_event else None
+        fields = variables.rows(event, timers)
+        last = variables.timer_rows(event, timers)
+        if not is_about_event:
+            return fields + last
+
+        running = [(frame, frame.f_lineno) for frame in self.call.frames]
+        frames, messages = self._local_rows(self.stopped_in or running or self.call.returned)
+        if self.stopped_in:  # the failed line has probably used a local variable
+            return frames + fields + messages + last
+        return fields + frames + messages + last
 
     def _write_all(self) -> None:
         for server, variables in sorted(self.servers.items()):
             self.natives.action(words.say("variables", server=server))
-            for row in variables.rows(None):
+            for row in variables.rows(None, set()):
                 self.natives.action(f"  {row}")
 
-    def _local_rows(self, stack: Stack) -> list[str]:
+    def _local_rows(self, stack: Stack) -> tuple[list[str], list[str]]:
+        """Returns: the rows of the frames, and those of the messages in them."""
         if len(stack) > MAX_FRAMES:
             stack = [stack[0], *stack[1 - MAX_FRAMES :]]
         shown = set(map(id, self.servers[self.call.server].holders))
         rows = []
+        messages = []
         for frame, line in stack:
             texts = []
             for name, value in frame.f_locals.items():
-                is_message = type(value).__module__ == "raftlab"
-                is_repeated = id(value) in shown and (is_message or name == "self")
-                if is_data(value) and not is_repeated:
-                    texts += _local_texts(name, value)
+                is_ours = type(value).__module__ == "raftlab"
+                is_repeated = id(value) in shown and (is_ours or name == "self")
                 shown.add(id(value))
+                if is_repeated or not is_data(value):
+                    continue
+                if is_ours and type(value).__name__.endswith(("Args", "Reply")):
+                    messages += _message_rows(name, value)
+                else:
+                    texts.append(f"{name}={Description(value).text}")
             place = words.say("in-function", name=frame.f_code.co_name, line=line)
             rows += rows_of(place, texts) if texts else [place]
-        return rows
+        return rows, messages
 
 
-def _local_texts(name: str, value: object) -> list[str]:
-    """A message is long, so each of its fields is a text."""
-    text = Description(value).text
-    kind = type(value)
-    is_message = kind.__module__ == "raftlab" and kind.__name__.endswith(("Args", "Reply"))
-    if not is_message:
-        return [f"{name}={text}"]
-    return re.split(r", (?=\w+=)", f"{name}={text.removeprefix(kind.__name__)}")
+def _message_rows(name: str, message: object) -> list[str]:
+    text = Description(message).text.removeprefix(type(message).__name__)
+    return rows_of(name, re.split(r", (?=\w+=)", text[1:-1]))
 
 
 def _ranges_text(lines: list[int]) -> str:

@@ -33,6 +33,7 @@ WORDS: dict[str, Text] = {
     "line": ("line {line}", "第 {line} 行"),
     "was": ("was {value}", "原为 {value}"),
     "same-object": ("{first} and {second} are the same {kind}", "{first} 和 {second} 是同一个 {kind}"),
+    "timers": ("timers", "定时器"),
     "ran": ("ran lines {lines}", "执行过的行：{lines}"),
     # --- features that Python 3.10 lacks
     "warning": ("{file}:{line}: warning: {text}", "{file}:{line}: 警告：{text}"),
