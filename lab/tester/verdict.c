@@ -3,6 +3,7 @@
 #include "lab/tester/binding.h"
 #include "lab/tester/play.h"
 #include "lab/tester/running.h"
+#include "lab/tester/stall.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -38,12 +39,14 @@ const struct run_point *verdict_point(const struct verdict *v)
 
 _Noreturn void verdict_end(enum ending ending)
 {
+	bool is_stopped = ending != PASSED && ending != FAILED;
+
+	verdict->ending = ending;
+	verdict->end = run_point_now();
 	if (prints_are_captured)
 		prints_flush();
-	verdict->ending = ending;
-	if (verdict->is_unsafe && verdict->is_harmless)
+	if ((verdict->is_unsafe || is_stopped) && verdict->is_harmless)
 		verdict->rule = NULL; /* it can't be the cause */
-	verdict->end = run_point_now();
 	verdict->has_statics = statics_have_changed();
 	if (course.ops)
 		course.ops->measure(verdict);
@@ -53,6 +56,8 @@ _Noreturn void verdict_end(enum ending ending)
 		verdict_list_events();
 	if (ending != PASSED && binding_has_threads())
 		binding->on_failure();
+	else if (prints_are_captured)
+		stall_find_call();
 	if (verdict->is_about_threads)
 		verdict->history[0] = '\0';
 	binding_translate(verdict->history, sizeof(verdict->history));
