@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* language: chooses between English and Chinese, as ./raftLab_test.sh does. Only for advice in a
- * terminal: logs and errors are always in English. */
+ * terminal: logs and errors are always in English.
+ *
+ * lab/labkit/language.h does this for the lab. They share no code, because the server may not use
+ * lab/, and most handouts have no server/. */
 #ifndef SERVER_BASE_LANGUAGE_H
 #define SERVER_BASE_LANGUAGE_H
 

@@ -33,7 +33,7 @@ class KvCluster(StudentCluster):
                 return self.compiler.library_of(source)
             compile(Path(source).read_bytes(), source, "exec")
         except (OSError, SyntaxError, ValueError) as error:
-            reason = f"{error}\n{lookalikes.report(source)}".rstrip()
+            reason = f"{error}\n{lookalikes.report(source, self.terminal.lang)}".rstrip()
             raise Fault("does-not-compile", source, reason) from None
         return source
 

@@ -56,7 +56,7 @@ def report_lookalikes(path: str) -> str:
     for folder in Path(__file__).resolve().parents:
         module = folder / "lab/base/lookalikes.py"
         if module.exists():
-            return str(runpy.run_path(str(module))["report"](path))
+            return str(runpy.run_path(str(module))["report"](path, words.language()))
     return ""
 
 

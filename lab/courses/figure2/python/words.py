@@ -99,10 +99,14 @@ def both(key: str, **names: object) -> Text:
     return _format(key, 0, names), _format(key, 1, names)
 
 
+def language() -> str:
+    for variable in ("RAFTLAB_LANG", "LC_ALL", "LC_MESSAGES", "LANG"):
+        if locale := os.environ.get(variable):
+            return "zh" if locale.startswith("zh") else "en"
+    return "en"
+
+
 def say(key: str, **names: object) -> str:
     """A message in the user's language."""
     english, chinese = both(key, **names)
-    for variable in ("RAFTLAB_LANG", "LC_ALL", "LC_MESSAGES", "LANG"):
-        if os.environ.get(variable):
-            return chinese if os.environ[variable].startswith("zh") else english
-    return english
+    return chinese if language() == "zh" else english
