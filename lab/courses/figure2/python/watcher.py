@@ -57,14 +57,16 @@ class Call:
     def begin_line(self, line: int) -> None:
         self.hits[line] += 1
         is_frequent = self.hits[line] > MAX_HITS
-        if not (is_frequent and self.is_in_loop):
+        stays_in_loop = is_frequent and self.is_in_loop
+        if not stays_in_loop:
             self.compare()
         self.is_in_loop = is_frequent
         self.uncompared.add(line)
 
     def compare(self) -> None:
         variables = self.watcher.servers.get(self.server)
-        for variable in variables.update(self.event) if variables else ():
+        changed = variables.update(self.event) if variables else []
+        for variable in changed:
             if len(self.uncompared) == 1:
                 (variable.line,) = self.uncompared
             elif variable.line not in self.uncompared:  # or else a loop has repeated that line
