@@ -68,6 +68,13 @@ check_with_mark() {
 
 # ---- The debugger ----
 
+# The scripts need this folder, but the editor moves gdb into its own.
+load_scripts() {
+	script=lab/tester/values.gdb
+	[ "$form" != threads ] || script=threads/threads.gdb
+	printf '%s\n' "cd $PWD" "source $script" 'define hook-raftlab-struct' "cd $PWD" end
+}
+
 # launch PROGRAM [ARGUMENT...] <COMMANDS. The check's program is optimised, which hides variables.
 launch() {
 	program=$1
@@ -76,7 +83,7 @@ launch() {
 		program=build/debug/$name
 		make -s -j"$(nproc)" B=build/debug CFLAGS=-O0 FILE="$file" "$program" </dev/null || return
 	fi
-	sh .vscode/prepare.sh "$program" "$@"
+	{ load_scripts && cat; } | sh .vscode/prepare.sh "$program" "$@"
 }
 
 # gdb needs minutes to test a condition at each call of a long run. If it has Python, the last

@@ -37,7 +37,6 @@ fi
 line=$(found "^#.* at $file:\([0-9]*\)\$")
 thread=$(found '^thread=\(\w\+\)$')
 
-printf 'source %s/threads/threads.gdb\n' "$PWD"
 if [ -n "$line" ] && [ -n "$(found '^#.* \(thread_wait\) .*')" ]; then
 	# The thread wakes up, and returns to this address. Such a breakpoint can't wait for the program.
 	printf 'file %s\n' "$(printf %s "$PWD/$1" | sed "s/[ '\"\\]/\\\\&/g")"
