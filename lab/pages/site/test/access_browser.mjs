@@ -266,7 +266,7 @@ const TESTS = {
 	},
 	"1.1.1: the picture is also there as text": async () => {
 		for (const [step, text] of [
-			[12, /Votes for node 1: 1, 2\..*Message from node 4 to node 1: “✗ no”/],
+			[12, /Nodes that voted for node 1: 1, 2\..*Message from node 4 to node 1: “✗ no”/],
 			[16, /Cut links: between \d and \d.*The client waits for the answer to a=2\./],
 		]) {
 			const { frame } = await explore(`#tour=${step}`);
