@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Merges a student's own settings for editors into those of a newer handout.
 
-A value that the student has added, changed or removed stays so. The others are updated."""
+A value that the student has added, changed or removed stays so. The others are updated.
+The fields of a task or a launch configuration depend on each other, so an entry stays whole."""
 
 import json
 import re
@@ -11,7 +12,9 @@ from lab.base import editor
 
 FILES = (*editor.JSON_FILES, editor.FLAGS, ".clang-format", *editor.FOR_CLANGD)
 ABSENT = object()
-NAME_KEYS = ("label", "name", "id")  # of a task, a configuration, and an input
+# The lists of entries, and the field that names an entry.
+NAME_KEYS = {"tasks": "label", "configurations": "name", "inputs": "id"}
+OWN_SUFFIX = " (yours)"
 # VS Code's JSON allows comments, and a comma after the last item.
 STRING = r'("(?:[^"\\]|\\.)*")'
 COMMENT = re.compile(rf"{STRING}|(//[^\r\n]*|/\*.*?\*/)", re.S)
@@ -42,35 +45,41 @@ def _parse(data: bytes) -> Any:
 
 
 def _merge(old: Any, own: Any, new: Any) -> Any:
-    if own == old:
-        return new
-    if isinstance(own, dict) and isinstance(new, dict):
-        return _merge_keys(old if isinstance(old, dict) else {}, own, new)
+    if not isinstance(own, dict) or not isinstance(new, dict):
+        return new if own == old else own
+    if not isinstance(old, dict):
+        old = {}
 
-    own_entries = _by_name(own)
-    new_entries = _by_name([] if new is ABSENT else new)
-    if own_entries is None or new_entries is None:
-        return own
-    return list(_merge_keys(_by_name(old) or {}, own_entries, new_entries).values())
-
-
-def _merge_keys(old: dict[Any, Any], own: dict[Any, Any], new: dict[Any, Any]) -> dict[Any, Any]:
     result = {}
     for key in new | own:
-        value = _merge(old.get(key, ABSENT), own.get(key, ABSENT), new.get(key, ABSENT))
+        lists = [one.get(key, []) for one in (old, own, new)]
+        if key in NAME_KEYS and all(map(_is_entries, lists)):
+            value = _merge_entries(NAME_KEYS[key], *lists)
+        else:
+            value = _merge(old.get(key, ABSENT), own.get(key, ABSENT), new.get(key, ABSENT))
         if value is not ABSENT:
             result[key] = value
     return result
 
 
-def _by_name(entries: Any) -> dict[str, Any] | None:
-    """None unless this is a list in which each entry has a name of its own."""
-    if not isinstance(entries, list) or not all(isinstance(one, dict) for one in entries):
-        return None
-    named = {}
-    for entry in entries:
-        names = [str(entry[key]) for key in NAME_KEYS if key in entry]
-        if not names or names[0] in named:
-            return None
-        named[names[0]] = entry
-    return named
+def _is_entries(value: Any) -> bool:
+    return isinstance(value, list) and all(isinstance(one, dict) for one in value)
+
+
+def _merge_entries(name_key: str, old: list[Any], own: list[Any], new: list[Any]) -> list[Any]:
+    """An entry that we have dropped stays, because one of the student's may refer to it."""
+    updated = [entry for entry in new if entry not in old]
+    taken = [entry[name_key] for entry in updated]
+    result = list(updated)
+    for entry in own:
+        name = entry.get(name_key)
+        if name not in taken:
+            result.append(entry)
+        elif entry not in old and entry not in updated:
+            renamed = entry | {name_key: name + OWN_SUFFIX}
+            renamed.pop("group", None)  # with two default tasks, the key would ask which to run
+            result.append(renamed)
+
+    # Ours come first, in their order: F5 starts the first configuration.
+    ranks = {entry[name_key]: rank for rank, entry in enumerate(new)}
+    return sorted(result, key=lambda entry: ranks.get(str(entry.get(name_key)), len(new)))

@@ -27,11 +27,19 @@ class Merging(unittest.TestCase):
     def test_tasks_are_merged_by_their_labels(self):
         old = tasks(check="make", gone="x")
         own = tasks(mine="ls", check="make", gone="x")
-        self.assertEqual(tasks(check="sh", mine="ls"), merged(old, own, tasks(check="sh")))
+        expected = tasks(check="sh", mine="ls", gone="x")
+        self.assertEqual(expected, merged(old, own, tasks(check="sh")))
 
-    def test_two_tasks_with_one_label_both_stay(self):
-        own = {"tasks": [{"label": "a"}, {"label": "a", "command": "ls"}]}
-        self.assertEqual(own, merged({}, own, tasks(check="sh")))
+    def test_an_edited_task_stays_whole(self):
+        old = tasks(check="make")
+        edited = {"label": "check", "command": "make", "args": ["3A"]}
+        own = {"tasks": [edited | {"group": "build"}]}
+        self.assertEqual(own, merged(old, own, old))
+
+        new = tasks(check="sh")
+        both = [*new["tasks"], edited | {"label": "check (yours)"}]
+        for base in (old, {}):
+            self.assertEqual({"tasks": both}, merged(base, own, new))
 
     def test_json_as_people_save_it(self):
         own = '\ufeff{ // 字体 "\r\n "a": "http://x/*,}\\"", /* b */ "c": [1,],\r\n}'.encode()
