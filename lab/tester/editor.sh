@@ -31,7 +31,8 @@ functions_in() {
 lines_of_failure() {
 	remembered Line | grep -vx 0
 	remembered Cause | named_lines
-	for function in $(functions_in Earlier) $(functions_in Event) $(remembered Inside) $(functions_in Cause); do
+	for function in $(remembered Suspect) $(functions_in Event) $(remembered Inside) \
+		$(functions_in Earlier) $(functions_in Cause); do
 		case $function in
 		call_*) grep -anE "^[^/*]*\b$function *\(" "$file" | cut -d : -f 1 ;; # a thread gets a reply there
 		*) definition_of "$function" ;;
@@ -45,11 +46,11 @@ mark_failure() {
 	printf '%s\n' "$file:${line:-1}: $(remembered Severity): $cause($(remembered Test))"
 }
 
-# The compiler's errors are marks already. Those of the linker and of compile.sh are not.
+# The compiler's errors are marks already. Those of the linker, compile.sh and Python are not.
 mark_build() {
 	! grep -qaE '^[^: /][^:]*:[0-9:]+ (fatal )?error: ' $MESSAGES || return 0
-	message=$(grep -a -m 1 'undefined reference' $MESSAGES || tail -n 1 $MESSAGES)
-	line=$(printf '%s\n' "$message" | named_lines | head -n 1)
+	message=$(grep -aE -m 1 "undefined reference|$file, line" $MESSAGES || tail -n 1 $MESSAGES)
+	line=$({ printf '%s\n' "$message" && grep -aF "$file\", line" $MESSAGES; } | named_lines | head -n 1)
 	printf '%s\n' "$file:${line:-1}: error: ${message#*"$file:$line: "}"
 }
 

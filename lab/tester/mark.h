@@ -9,7 +9,7 @@
 
 /* mark_write adds fields to the file of explain_remember(): Severity, Cause, and Line, which may be
  * 0. If they are known, Inside is the function that went wrong, and Earlier tells what led to it.
- * With threads, Event is the last event of the server. */
+ * Suspect is the likelier function of the two. With threads, Event is the server's last event. */
 void mark_write(FILE *out, const struct verdict *v);
 
 #endif

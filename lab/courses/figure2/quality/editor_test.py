@@ -5,6 +5,7 @@
 
 from lab.base import suite
 from lab.quality import editor_testing
+from lab.quality.commands_testing import InCourse
 
 
 class Editor(editor_testing.WithTester):
@@ -15,6 +16,23 @@ class Editor(editor_testing.WithTester):
     mistake = ("r->voted_for = args->candidate_id;", "")
     function = "raft_request_vote"
     cause = "vote"
+
+
+class Causes(InCourse):
+    """The report names an earlier event, too. That event is only sometimes at fault."""
+
+    start = ("figure2",)
+
+    def test_the_likelier_function_gets_the_mark(self):
+        solution = (suite.TOP / "lab/courses/figure2/figure2.c").read_text(encoding="utf-8")
+        for right, wrong, tests, function in (
+            ("r->voted_for == 0", "true", "3A", "raft_request_vote"),
+            ("saved->last_included_term", "0", "TestSnapshotInstallCrash3D", "raft_make"),
+        ):
+            before, name, rest = solution.rpartition(f"{function}(")
+            self.write("figure2.c", before + name + rest.replace(right, wrong, 1))
+            line = before.count("\n") + 1
+            self.expect(f"RAFTLAB_EDITOR=1 ./raftLab_test.sh {tests}", f"c:{line}: error: ", 1)
 
 
 class Threads(Editor):
@@ -30,6 +48,7 @@ class Python(editor_testing.Handout):
     files = ("figure2.py",)
     statement = "self.voted_for = args.candidate_id"
     mistake = (statement, "")
+    compile_status = 2
     function = "request_vote"
     cause = "vote"
 

@@ -102,17 +102,26 @@ static bool ask(struct server *s)
 	return vote.vote_granted || reply.success;
 }
 
+static void set_suspect(const char *function)
+{
+	snprintf(verdict->suspect, sizeof(verdict->suspect), "%s", function);
+}
+
 static void say_turn(const struct server *s, bool leads)
 {
 	const struct past *past = &pasts[s->id];
+	bool kept_vote =
+		past->changes & (1U << CHANGED_VOTE) && probe.is_vote && !probe.wrong_answer;
 
+	if (!kept_vote && !leads)
+		set_suspect(past->current.function);
 	say_event(s, &past->current, "would have answered correctly until an earlier event:",
 		"本来能正确应答，直到更早的事件");
 	verdict_begin_guess();
 	if (past->changes & (1U << RESTARTED))
 		verdict_add_cause(
 			"That is a restart: what does it load?", "这是一次重启：它加载了什么？");
-	else if (past->changes & (1U << CHANGED_VOTE) && probe.is_vote && !probe.wrong_answer)
+	else if (kept_vote)
 		verdict_add_cause(
 			"There it voted in an earlier term, which may be right. Does a new term clear the vote?",
 			"它在该事件中为更早的任期投了票，这本身可能没错。进入新任期时清除投票了吗？");
@@ -138,6 +147,7 @@ static void probe_if_due(struct server *s)
 	leads = server_get_state(s, &term);
 	if (ask(s) != probe.wrong_answer)
 		verdict_end(PASSED);
+	set_suspect(probe.is_vote ? "raft_request_vote" : "raft_append_entries");
 	if (probed_event > probe.first) {
 		say_turn(s, leads);
 	} else {
@@ -297,6 +307,7 @@ void cause_describe(const struct server *s, const struct call *wrong_answer, int
 				 wrong_answer->args.any.term == voted_in;
 		enum state_change change = has_voted ? CHANGED_VOTE : CHANGED_LOG;
 
+		set_suspect(pasts[s->id].current.function);
 		say_last_change(s, change);
 		leave_probe(wrong_answer, change);
 		return;
@@ -322,6 +333,7 @@ enum answer { UNKNOWN, RIGHT, WRONG };
 static void copy_cause(struct verdict *to, const struct verdict *from)
 {
 	memcpy(to->cause, from->cause, sizeof(to->cause));
+	memcpy(to->suspect, from->suspect, sizeof(to->suspect));
 	to->has_guess = from->has_guess;
 	memcpy(to->guess_at, from->guess_at, sizeof(to->guess_at));
 }
