@@ -49,7 +49,9 @@ def functions(name: str) -> str:
     blanks = [blank for blank in source.blanks.values() if blank.file == name]
     blanks.sort(key=lambda blank: blank.start)
     original = source.parsed[name].text
-    text = both_texts(original, blanks, source.table, source, reference, list(source.blanks))
+    text = f'#line 1 "{name}"\n{original}'
+    if blanks:  # a lab may have none in this file
+        text = both_texts(original, blanks, source.table, source, reference, list(source.blanks))
     if name == RAFT_C:
         text += ids_of(source.table) + places(source)
     return text
