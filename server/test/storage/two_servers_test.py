@@ -107,7 +107,6 @@ def test_one_wal_dir_during_a_cut():
             equal(200, put.result()[0])
 
 
-@testlib.slow
 @testlib.unsanitized
 def test_one_wal_dir_without_ofd_locks():
     with scratch() as (folder, _):
