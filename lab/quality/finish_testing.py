@@ -127,7 +127,7 @@ def follow(folder: Path, offer: Offer) -> None:
     elif "cluster" in words:
         line = f"{offer.command} PORT={free_ports(CLUSTER_PORTS)}"
         output = type_in(folder, line, typed="status\nquit\n")
-        find(r"^c +(leader|follower|candidate|no leader|no answer) ", output)
+        find(r"^c +(leader|follower|no leader|no answer) ", output)
     else:
         raise AssertionError(f"no test follows this command: {offer.command}")
 
