@@ -12,9 +12,9 @@ class Editor(editor_testing.WithTester):
     files = ("store.c",)
     test = "TestBasic4A"
     statement = "rsm->applied = index;"
-    mistake = (statement, "free(rsm); " + statement)
+    mistake = (statement, "rsm->applied = *(volatile int *)NULL;")
     function = "rsm_apply"
-    cause = "free"
+    cause = "(?i)null"
 
 
 if __name__ == "__main__":
