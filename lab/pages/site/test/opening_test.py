@@ -2,6 +2,7 @@
 # make test-all
 # end to end: opens
 # needs: site/tested/sw.js
+# reads: tree manual
 # exclusive: site
 """Opens a built site in a browser, with whichever courses it has. .ci/run and site.yml run this.
 
