@@ -186,7 +186,8 @@ class Watcher:
             texts = []
             for name, value in frame.f_locals.items():
                 is_ours = type(value).__module__ == "raftlab"
-                is_repeated = id(value) in shown and (is_ours or name == "self")
+                is_shown_once = is_ours or name == "self"
+                is_repeated = is_shown_once and id(value) in shown
                 shown.add(id(value))
                 if is_repeated or not is_data(value):
                     continue
