@@ -31,7 +31,7 @@ def lookup_of(command):
 class Commands(unittest.TestCase):
     def setUp(self):
         self.addCleanup(os.chdir, os.getcwd())
-        testing.enter(self, mock.patch("lab.grader.handed_out.source", return_value=TOP))
+        testing.enter(self, mock.patch.object(next_commands, "clone_of_handout", return_value=TOP))
 
     def commands(self, folder, lang="en", columns=100):
         os.chdir(folder)
@@ -66,7 +66,7 @@ class Commands(unittest.TestCase):
                     self.assertEqual(0, output.returncode, f"{folder}: {command}")
 
     def test_the_next_course_without_a_clone(self):
-        with mock.patch("lab.grader.handed_out.source", return_value=""):
+        with mock.patch.object(next_commands, "clone_of_handout", return_value=None):
             self.assertIn("in a clone of RaftLab", " ".join(finished("en", 1000)))
 
     def test_a_clone_points_to_the_students_folder(self):
