@@ -275,6 +275,18 @@ static bool is_first_save_after_restart(const struct server *s)
 	return is_after(past, RESTARTED, BEGAN_EMPTY) && saves_now && !has_saved_before;
 }
 
+/* Whether raft_make() has loaded the data of the broken rule. A new snapshot replaces the old one. */
+static bool is_about_loaded_data(const struct server *s)
+{
+	const struct past *past = &pasts[s->id];
+	bool installs = past->current.is_call && past->current.kind == INSTALL_SNAPSHOT;
+	bool has_new_snapshot = installs || (past->changes & (1U << MADE_SNAPSHOT));
+
+	if (verdict->rule == SNAPSHOTS)
+		return !has_new_snapshot;
+	return verdict->rule == STATE || verdict->rule == SAME_ENTRY;
+}
+
 static bool is_first_commit_after_restart(const struct server *s)
 {
 	const struct past *past = &pasts[s->id];
@@ -291,10 +303,9 @@ void cause_describe(const struct server *s, const struct call *wrong_answer, int
 {
 	static bool is_described;
 	const struct rule *rule = verdict->rule;
-	bool is_about_disk = rule == STATE || rule == SAME_ENTRY || rule == SNAPSHOTS;
 	bool has_saved = s->disk.saves > pasts[s->id].current.saves;
-	bool reads_log = rule == ARGUMENTS || rule == LEADERS_3 || rule == ALL_1 ||
-			 (rule == SAME_ENTRY && !has_saved);
+	bool reads_log = rule == ARGUMENTS || rule == LEADERS_3 || rule == CATCHING_UP ||
+			 rule == ALL_1 || (rule == SAME_ENTRY && !has_saved);
 
 	if (!rule || verdict->is_harmless || is_described || s->cluster->is.application)
 		return;
@@ -315,7 +326,7 @@ void cause_describe(const struct server *s, const struct call *wrong_answer, int
 	verdict_begin_guess();
 	if (!s->cluster->is.by_hand) /* otherwise the failure names the event */
 		say_event(s, &pasts[s->id].current, "first shows this in", "最先表现出这一点是在");
-	if (is_about_disk && is_first_save_after_restart(s))
+	if (is_about_loaded_data(s) && is_first_save_after_restart(s))
 		verdict_add_cause(
 			"This is its first save after a restart: what has raft_make() loaded?",
 			"这是它重启后的第一次保存：raft_make() 加载了什么？");

@@ -15,6 +15,7 @@ extern const struct rule STATE[], LEADER_COMMIT[], ALL_1[], ALL_2[], FOLLOWERS_2
 	APPEND_ENTRIES_5[], INSTALL_SNAPSHOT_1[], INSTALL_SNAPSHOT_7[];
 
 /* These are for a check that is about no single rule of the figure. */
-extern const struct rule SAME_ENTRY[], SNAPSHOTS[], ARGUMENTS[], ROLES[], RESTARTS[], APPLYING[];
+extern const struct rule SAME_ENTRY[], SNAPSHOTS[], ARGUMENTS[], ROLES[], RESTARTS[], APPLYING[],
+	CATCHING_UP[];
 
 #endif

@@ -71,7 +71,7 @@ static struct call *bring(int peer, int index)
 			return call;
 		model_answer(call);
 	}
-	trace_fail(LEADERS_3, "the server never sends entry %d to server %d",
+	trace_fail(CATCHING_UP, "the server never sends entry %d to server %d",
 		"服务器始终没有把条目 %d 发给服务器 %d", index, peer);
 }
 

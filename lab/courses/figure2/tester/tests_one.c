@@ -106,7 +106,7 @@ void one_replicate(int peer)
 			return;
 		}
 	}
-	trace_fail(LEADERS_3, "server %d has answered %d calls, but still lacks entry %d",
+	trace_fail(CATCHING_UP, "server %d has answered %d calls, but still lacks entry %d",
 		"服务器 %d 已应答 %d 次调用，却仍缺少条目 %d", peer, model_timeout_ticks(ONE),
 		m->log.length);
 }

@@ -48,7 +48,7 @@ static void add_members(const struct field *outer)
 {
 	const struct die *type = outer->type;
 
-	/* The events show the entries. */
+	/* The peers are ours, and a log is too long for a line. */
 	if (strcmp(type->name, "peers") == 0 || strcmp(type->name, "entry") == 0)
 		return;
 	for (const struct die *m = dwarf_child(type, type); m; m = dwarf_child(type, m)) {
