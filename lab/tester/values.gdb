@@ -3,6 +3,7 @@
 # gdb's command `raftlab-struct`. You can load this file before the program runs. gdb must be in the
 # student's folder when you use the command. It needs no Python, and calls nothing in the program.
 set max-value-size unlimited
+set pagination off
 
 # raftlab-items POINTER LENGTH prints the last items of an array, as an expression that you can type.
 define raftlab-items
