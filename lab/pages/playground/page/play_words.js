@@ -135,6 +135,7 @@ learnWords({
 	"time-runs": ["now; time is running", "现在；时间在走"],
 	"your-turn": ["{0} Time has stopped for your move.", "{0}时间已暂停，等你操作。"],
 	"dead-end": ["{0} Press “Undo”, or start again.", "{0}请点“撤销”，或重新开始。"],
+	"dead-end-again": ["{0} Press “Start again”.", "{0}请点“重新开始”。"],
 	"stage-reached": ["Stage {0} of {1}: {2}.", "第 {0} 阶段，共 {1} 个：{2}。"],
 	"well-done": ["Done!", "完成！"],
 	"next-mission": ["Next mission", "下一个任务"],

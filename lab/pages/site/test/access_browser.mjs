@@ -124,6 +124,18 @@ const TESTS = {
 		await hears(frame, "Stage 1 of 3");
 		await frame.getByRole("button", { name: /^Node 4: learner/ }).waitFor();
 	},
+	"a link to a dead end names a button that works": async () => {
+		const first = await explore("#mission=new-member");
+		await chooseAt(first.frame, 4, "add");
+		await first.frame.waitForSelector("#undo.is-next");
+		await first.frame.waitForSelector("html:not([data-address])");
+		const { frame } = await explore(new URL(first.page.url()).hash);
+		const headline = await frame.textContent("#headline.of-mission");
+		equal(await frame.locator(".is-next:disabled").count(), 0);
+		const [, button] = /Press “(.*)”/.exec(headline);
+		await press(frame, button);
+		await frame.waitForSelector("#headline:not(.of-mission)");
+	},
 	"4.1.3: a step of the tour is read once, from its title": async () => {
 		const { page, frame } = await explore("#tour=5");
 		await frame.evaluate(listen);

@@ -74,7 +74,11 @@ export class Attempt {
 		const time = Math.floor(scene.time);
 		if (time === doneAt) return this.outcome(scene.run);
 		if (time < this.#cluster.now) return null;
-		if (deadEnd) return this.#headline(deadEnd, "bad", "dead-end");
+		if (deadEnd) {
+			// After a reload, or from a link, a run has no actions to undo.
+			const advice = this.#cluster.done.length ? "dead-end" : "dead-end-again";
+			return this.#headline(deadEnd, "bad", advice);
+		}
 		return turn && !isPlaying ? this.#headline(turn, "vote", "your-turn") : null;
 	}
 
