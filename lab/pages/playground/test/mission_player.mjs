@@ -93,6 +93,10 @@ export class MissionPlayer {
 		} else if (label === say("undo")) {
 			this.attempt.undo();
 			this.isPlaying = false;
+		} else if (label === say("again")) {
+			this.cluster.begin(this.attempt.mission.begin);
+			this.cluster.done = [];
+			this.isPlaying = true;
 		} else {
 			throw new Error("there is no such button");
 		}

@@ -17,6 +17,9 @@ const MOVING = [0.3, 8];
 const LONGEST_WAIT_S = 120;
 const OTHER_WAY_EVERY = 5; // each other way gets a fifth of the seeds
 
+// A player looks for a bug before asking for hints, and so another node may lead.
+const AFTER_AN_ELECTION = "1 Stop it; until Node [2-5]: leader; 1 Start it; hints 0-";
+
 // Other ways that must win. "hints 3" stands for the first three moves of the hints, and "hints 3-"
 // for the others. A move after "at once" has no delay.
 const OTHER_WAYS = {
@@ -53,7 +56,11 @@ const OTHER_WAYS = {
 		"hints 11; Continue; until lost too soon.*Undo; Undo; hints 11-",
 		"hints 21; Continue; until can't get lost any more.*Undo; 1 Stop it; Undo; hints 21-",
 	],
-	"bug-8": ["hints 6; Continue; until lost too soon.*Undo; Undo; hints 6-"],
+	"bug-4": [AFTER_AN_ELECTION],
+	"bug-5": [AFTER_AN_ELECTION],
+	"bug-6": [AFTER_AN_ELECTION],
+	"bug-7": [AFTER_AN_ELECTION],
+	"bug-8": [AFTER_AN_ELECTION, "hints 7; Continue; until lost too soon.*Undo; Undo; hints 7-"],
 };
 
 // The lesson, as the last picture must show it.
@@ -107,6 +114,7 @@ function play(player, moves, seed) {
 	for (const move of moves) {
 		try {
 			make(player, move, random(MOVING));
+			if (move === "Start again") player.wait(random(READING));
 		} catch (error) {
 			return `"${move}": ${error.message}`;
 		}

@@ -136,6 +136,15 @@ const TESTS = {
 		await press(frame, button);
 		await frame.waitForSelector("#headline:not(.of-mission)");
 	},
+	"a hint stays when the mission starts again": async () => {
+		const { frame } = await explore("#bug=6", PHONE);
+		await chooseAt(frame, 1, "stop");
+		await frame.waitForSelector(".moves");
+		await frame.tap("#tip");
+		await frame.tap("#again");
+		await frame.waitForSelector(".moves", { state: "detached" });
+		equal(await frame.locator(".tip-text").count(), 1);
+	},
 	"4.1.3: a step of the tour is read once, from its title": async () => {
 		const { page, frame } = await explore("#tour=5");
 		await frame.evaluate(listen);
