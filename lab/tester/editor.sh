@@ -40,7 +40,20 @@ lines_of_failure() {
 	done
 }
 
+# file_named_in TEXT prints the first of the student's files that the text names. The Raft of `store`
+# is one of them if the student has changed it.
+file_named_in() {
+	named=$(printf '%s\n' "$1" | LC_ALL=C grep -aoE '[a-z0-9_]+\.c:[0-9]' | head -n 1 | cut -d : -f 1)
+	handout=$(git log -1 --format=%H -- lab/HANDOUT 2>/dev/null)
+	if [ -f "$named" ] && ! git diff --quiet "$handout" -- "$named" 2>/dev/null; then
+		printf '%s\n' "$named"
+	else
+		printf '%s\n' "$file"
+	fi
+}
+
 mark_failure() {
+	file=$(file_named_in "$(remembered Cause)")
 	line=$(lines_of_failure | head -n 1)
 	cause=$({ remembered Cause && remembered Earlier; } | tr '\n' ' ')
 	printf '%s\n' "$file:${line:-1}: $(remembered Severity): $cause($(remembered Test))"
@@ -50,6 +63,7 @@ mark_failure() {
 mark_build() {
 	! grep -qaE '^[^: /][^:]*:[0-9:]+ (fatal )?error: ' $MESSAGES || return 0
 	message=$(grep -aE -m 1 "undefined reference|$file, line" $MESSAGES || tail -n 1 $MESSAGES)
+	file=$(file_named_in "$message")
 	line=$({ printf '%s\n' "$message" && grep -aF "$file\", line" $MESSAGES; } | named_lines | head -n 1)
 	printf '%s\n' "$file:${line:-1}: error: ${message#*"$file:$line: "}"
 }
