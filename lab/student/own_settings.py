@@ -66,6 +66,14 @@ def _is_entries(value: Any) -> bool:
     return isinstance(value, list) and all(isinstance(one, dict) for one in value)
 
 
+def _without_same_default(task: dict[str, Any], ours: list[Any]) -> dict[str, Any]:
+    """With two default tasks in a group, its key would ask which to run."""
+    group = task.get("group")
+    if isinstance(group, dict) and any(one.get("group") == group for one in ours):
+        return task | {"group": group["kind"]}
+    return task
+
+
 def _merge_entries(name_key: str, old: list[Any], own: list[Any], new: list[Any]) -> list[Any]:
     """An entry that we have dropped stays, because one of the student's may refer to it."""
     updated = [entry for entry in new if entry not in old]
@@ -74,11 +82,10 @@ def _merge_entries(name_key: str, old: list[Any], own: list[Any], new: list[Any]
     for entry in own:
         name = entry.get(name_key)
         if name not in taken:
-            result.append(entry)
+            result.append(_without_same_default(entry, updated))
         elif entry not in old and entry not in updated:
             renamed = entry | {name_key: name + OWN_SUFFIX}
-            renamed.pop("group", None)  # with two default tasks, the key would ask which to run
-            result.append(renamed)
+            result.append(_without_same_default(renamed, updated))
 
     # Ours come first, in their order: F5 starts the first configuration.
     ranks = {entry[name_key]: rank for rank, entry in enumerate(new)}

@@ -33,13 +33,22 @@ class Merging(unittest.TestCase):
     def test_an_edited_task_stays_whole(self):
         old = tasks(check="make")
         edited = {"label": "check", "command": "make", "args": ["3A"]}
-        own = {"tasks": [edited | {"group": "build"}]}
+        own = {"tasks": [edited]}
         self.assertEqual(own, merged(old, own, old))
 
         new = tasks(check="sh")
         both = [*new["tasks"], edited | {"label": "check (yours)"}]
         for base in (old, {}):
             self.assertEqual({"tasks": both}, merged(base, own, new))
+
+    def test_one_task_is_the_default(self):
+        group = {"kind": "build", "isDefault": True}
+        new = {"tasks": [{"label": "check", "command": "sh", "group": group}]}
+        for label in ("check", "check 3A"):
+            own = {"tasks": [{"label": label, "command": "make", "group": group}]}
+            groups = [task["group"] for task in merged({}, own, new)["tasks"]]
+            self.assertEqual([group, "build"], groups)
+            self.assertEqual(own, merged(new, own, new))
 
     def test_json_as_people_save_it(self):
         own = '\ufeff{ // 字体 "\r\n "a": "http://x/*,}\\"", /* b */ "c": [1,],\r\n}'.encode()
