@@ -8,7 +8,9 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from lab import handout
 from lab.base import suite, testing
+from lab.grader import courses
 from lab.quality.commands_testing import type_in
 from lab.quality.finish_testing import find, follow_finish
 
@@ -47,6 +49,13 @@ class Remedies(unittest.TestCase):
             type_in(self.new, f"{SCRIPT} hint fill_entries 4")  # only short tasks have this hint
             first_check = output.splitlines()[-1]
             find("0 of 4 functions", type_in(self.new, first_check, 1))
+            shutil.rmtree(self.new)
+
+    def test_two_labs(self):
+        for words in ("ready safety", "ready --labs=safety --python"):
+            self.follow_start(suite.TOP, f"{words} '{self.new}'", 2)
+            options = handout.options_of(self.new, courses.ALL["functions"])
+            self.assertCountEqual(["ready", "safety"], options["labs"].split())
             shutil.rmtree(self.new)
 
     def test_the_finish_of_a_teachers_rules(self):
