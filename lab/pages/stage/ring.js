@@ -60,7 +60,10 @@ export class Ring {
 		this.middle = { x: ellipse.x - aside, y: ellipse.y };
 		if (!aside) {
 			// On a low stage, the client makes room for the word below the top node.
-			this.middle.y += Math.max(0, this.#marginBelow + HALF_CLIENT_PX - ellipse.radiusY);
+			const drop = Math.max(0, this.#marginBelow + HALF_CLIENT_PX - ellipse.radiusY);
+			const reachesBottom = drop + HALF_CLIENT_PX + this.r > ellipse.radiusY;
+			if (places.length === 4 && reachesBottom) this.middle.x -= ellipse.radiusX / 2;
+			else this.middle.y += drop;
 		}
 		this.#placeNodes(ellipse, appears);
 		return true;
