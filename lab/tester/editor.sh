@@ -40,7 +40,7 @@ lines_of_failure() {
 	done
 }
 
-# file_named_in TEXT prints the first of the student's files that the text names. The Raft of `store`
+# file_named_in TEXT prints the first of the student's files that the text names. A given Raft
 # is one of them if the student has changed it.
 file_named_in() {
 	named=$(printf '%s\n' "$1" | LC_ALL=C grep -aoE '[a-z0-9_]+\.c:[0-9]' | head -n 1 | cut -d : -f 1)
