@@ -35,8 +35,11 @@ async function waitForChoice(prefix, name) {
 	const choice = choices.filter({ hasText: name }).first();
 	await until(name, async () => {
 		await search(prefix + name);
+		await choices.first().waitFor();
 		await sleep(4 * POLL_MS);
-		return choice.isVisible();
+		if (await choice.isVisible()) return true;
+		await page.keyboard.press("Escape"); // an open list never gets commands that arrive later
+		return false;
 	});
 	return choice;
 }
