@@ -2,7 +2,8 @@
 """Merges a student's own settings for editors into those of a newer handout.
 
 A value that the student has added, changed or removed stays so. The others are updated.
-The fields of a task or a launch configuration depend on each other, so an entry stays whole."""
+The fields of a task or a launch configuration depend on each other, so an entry stays whole.
+But an updated default task gets its key back."""
 
 import json
 import re
