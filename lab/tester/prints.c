@@ -154,14 +154,15 @@ const struct shown_prints *prints_to_show(const struct verdict *v, int most)
 	const struct prints *prints = &v->prints;
 	bool ends_at_rule = verdict_point(v) == &v->broke && prints->rule_call == v->broke.number;
 	const struct last_prints *last = ends_at_rule ? &prints->at_rule : &prints->at_end;
-	unsigned long count = last->count - last->before_case;
+	unsigned long in_case = last->count - last->before_case;
+	unsigned long count = in_case;
 	char *end = shown.text;
 
 	if (most > PRINTS_KEPT_LINES)
 		most = PRINTS_KEPT_LINES;
 	if (count > (unsigned long)most)
 		count = (unsigned long)most;
-	describe_omission(&shown, last->count - count, prints->at_end.count - last->count);
+	describe_omission(&shown, in_case - count, prints->at_end.count - last->count);
 
 	*end = '\0';
 	for (unsigned long n = last->count - count; n < last->count; n++)

@@ -52,7 +52,7 @@ struct verdict;
 /* The lines up to the point that an explanation is about. */
 struct shown_prints {
 	char text[PRINTS_KEPT_LINES * PRINTS_KEPT_LINE_BYTES + 1];
-	char omission[128]; /* counts the other lines, in parentheses; "": there are none */
+	char omission[128]; /* counts the case's other lines, in parentheses; "": none */
 };
 
 /* Returns: at most `most` lines, until the next call. */
