@@ -187,8 +187,8 @@ def test_a_leader_that_is_cut_off_does_not_commit():
         tempfile.TemporaryDirectory(prefix="raftlab-") as folder,
         contextlib.closing(Terminal(folder)) as terminal,
     ):
-        terminal.wait_for("you can type", "the commands are not listed")
-        assert "LEADS" not in terminal.text_after("you can type"), terminal.text()
+        terminal.wait_for("Type put", "the commands are not listed")
+        assert "LEADS" not in terminal.text_after("Type put"), terminal.text()
         until(lambda: "commits (r4) OK" in terminal.answer("put x 1"), "no commit is described")
 
         old = re.search(r"(\w) \| is cut off", terminal.answer("cut"))[1]
