@@ -37,20 +37,23 @@ def get_libraries(files: Files) -> list[str]:
     return flags
 
 
+def run_make(tree: Path, *targets: str) -> None:
+    """Builds with the flags that compile fastest. Raises NotBuilt."""
+    env = native.ENV | {"BUILD": "build", "WERROR": ""}
+    env["CFLAGS"] = env.get("CFLAGS", "") + " -O0 -g0 -U_FORTIFY_SOURCE"
+    command = ["make", "-s", f"-j{native.jobs()}", "OPT=-O0", *targets]
+    done = subprocess.run(command, cwd=tree, env=env, capture_output=True, check=False)
+    if done.returncode:
+        raise NotBuilt(done.stderr.decode(errors="replace"))
+
+
 def server_base(files: Files, folder: Path, waiting: Callable[[], None]) -> Path:
     """A folder with etcdctl, and with all parts of etcd but the rules."""
 
     def make(tree: Path, products: Path) -> None:
         waiting()
-        env = native.ENV | {"BUILD": "build"}
-        env["CFLAGS"] = env.get("CFLAGS", "") + " -O0 -g0 -U_FORTIFY_SOURCE"
         get_libraries(files)
-
-        targets = ["bin/etcdctl", "build/libraft.o", *(f"build/{part}" for part in PARTS)]
-        command = ["make", "-s", f"-j{native.jobs()}", "OPT=-O0", *targets]
-        done = subprocess.run(command, cwd=tree, env=env, capture_output=True, check=False)
-        if done.returncode:
-            raise NotBuilt(done.stderr.decode(errors="replace"))
+        run_make(tree, "bin/etcdctl", "build/libraft.o", *(f"build/{part}" for part in PARTS))
 
         for path in ("bin/etcdctl", *(f"build/{part}" for part in PARTS)):
             shutil.copy(tree / path, products)

@@ -7,10 +7,13 @@ import subprocess
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from lab.base import suite
+from lab.decisions import build, cluster, sealed
 from lab.decisions.bank import Bank
 from lab.decisions.rule_set import RuleSet
+from lab.quality import prebuilt
 
 ENV = os.environ | {"RAFTLAB_LANG": "en", "LC_ALL": "C.UTF-8"}
 
@@ -30,6 +33,15 @@ def run(*command: str | Path, cwd: Path = suite.TOP, typed: str = "") -> tuple[i
     return done.returncode, done.stdout
 
 
+def _write_out_with_objects(files: sealed.Files, tree: Path) -> None:
+    """Adds this tree's objects of the server and the client, although their flags differ."""
+    sealed.write_out(files, tree)
+    prebuilt.copy_objects(tree)
+    shutil.rmtree(tree / "build/obj/raft")
+    cluster.run_make(tree, "build/flags")
+    os.utime(tree / "build/flags", (0, 0))
+
+
 class InFolder(unittest.TestCase):
     """The tests of a class share one folder. It gets the nodes that the tree has compiled."""
 
@@ -47,6 +59,12 @@ class InFolder(unittest.TestCase):
         assert status == 0, output
         nodes = Bank(cls.rule_set).nodes.parent
         shutil.copytree(nodes, cls.folder / "lab/build" / nodes.name)
+
+    def build_server(self) -> None:
+        """Saves the first `make cluster` most of its compiling."""
+        files = sealed.unseal(self.folder / self.rule_set.folder / sealed.SERVER)
+        with mock.patch.object(build, "write_out", _write_out_with_objects):
+            cluster.server_base(files, self.folder / "lab/build", lambda: None)
 
     def write(self, text: str) -> None:
         (self.folder / self.rule_set.file).write_text(text, encoding="utf-8")
