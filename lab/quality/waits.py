@@ -177,7 +177,8 @@ def compare(old: Version, new: Version, names: list[str], pairs: int) -> None:
     order = [old, new]
     for name in names:
         wait = WAITS[name]
-        is_short = not wait.is_first and (wait.fails or wait.course == BLANKS)
+        ends_soon = wait.fails or wait.course == BLANKS
+        is_short = ends_soon and not wait.is_first
         samples: dict[Version, list[Sample]] = {old: [], new: []}
         for pair in range(pairs * SHORT_PAIRS_FACTOR if is_short else pairs):
             for version in order:
