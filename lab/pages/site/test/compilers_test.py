@@ -86,6 +86,8 @@ return n;
 BLANK = (
     "r->election_elapsed++;\nint n = r->id;\nif (n > 77777) {{\n{statements}\nr->term = n;\n}}\n"
 )
+# By step: a declaration whose name the given code of that function has taken.
+TAKEN_NAMES = {"r4": "bool committed = false;\n", "e5": "struct raft_message m = {0};\n"}
 
 
 @dataclass
@@ -94,6 +96,7 @@ class Trial:
     course: str
     text: str
     expected: str
+    step: str = "e1"  # of blanks
 
 
 def trials(blanks: Lab) -> Iterator[Trial]:
@@ -109,6 +112,9 @@ def trials(blanks: Lab) -> Iterator[Trial]:
             written = dict.fromkeys(reference.texts, "") | {"e1": BLANK.format(**vars(example))}
             text = reference.source.graft(written)
             yield Trial(f"blanks, {example.name}", courses.FIRST, text, example.in_blank)
+    for step, declaration in TAKEN_NAMES.items():
+        text = reference.source.graft(reference.texts | {step: reference.texts[step] + declaration})
+        yield Trial(f"blanks, a taken name in {step}", courses.FIRST, text, REFUSED, step)
 
 
 def word_for(compiles: bool) -> str:
@@ -119,7 +125,7 @@ def at_school(trial: Trial, blanks: Lab, handout: Path) -> dict[str, str]:
     """The results of the grader, and of make if the course has another command for students."""
     if trial.course == courses.FIRST:
         verdict = blanks.judge({RAFT_C: trial.text}, RAFT_C, "en")
-        return {"grader": word_for(verdict.steps["e1"].status != COMPILE_ERROR)}
+        return {"grader": word_for(verdict.steps[trial.step].status != COMPILE_ERROR)}
 
     (file,) = TESTED.files
     verdict = TESTED.judge({file: trial.text}, file, "en")
@@ -145,7 +151,9 @@ def tests(scratch: Path) -> Iterator[Event]:
 
     def compare_next(verdict: dict[str, Any]) -> list[Event]:
         trial = waiting.pop(0)
-        found = {"page": word_for(verdict["steps"][0]["status"] != COMPILE_ERROR)}
+        statuses = {step["id"]: step["status"] for step in verdict["steps"]}
+        status = statuses.get(trial.step, verdict["steps"][0]["status"])
+        found = {"page": word_for(status != COMPILE_ERROR)}
         if trial.expected != STRICT:
             found |= at_school(trial, blanks, handout)
         expected = word_for(trial.expected == ACCEPTED)
