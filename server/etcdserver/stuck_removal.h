@@ -36,4 +36,17 @@ bool stuck_removal_is_final(const struct stuck_removal *r, raft_id self, size_t 
 /* stuck_removal_advance makes a pending decision as soon as it can. Raft thread. */
 void stuck_removal_advance(struct raft_thread *t);
 
+/* The last removal that the WAL showed as committed at the start; all 0 if there was none. The
+ * transport refuses a former member only when its removal is applied. A member that applies its log
+ * again must not elect it meanwhile: another member's stuck_removal_is_final relies on that. */
+struct last_removal {
+	raft_index index;
+	raft_id member;
+};
+
+struct last_removal last_removal_find(const struct raft_entries *ents, raft_index commit);
+
+/* last_removal_shuts_out reports whether to drop a message of the sender. Raft thread. */
+bool last_removal_shuts_out(const struct raft_thread *t, raft_id sender);
+
 #endif

@@ -9,7 +9,7 @@ import struct
 import time
 
 from server.simulation import simulation
-from server.test import simulated, testlib
+from server.test import crash_points, simulated, testlib
 from server.test.faults.api.json_api import NoAnswer, NotSent, decode, encode
 from server.test.faults.machines.cluster import Member, until
 from server.test.faults.machines.simulated_machine import SimulatedMachine
@@ -334,6 +334,27 @@ def test_a_removal_waits_if_former_members_can_replace_it():
     wait_for_log(c, "became leader")
     with fails():
         put(leader, "second leader")
+
+
+@simulated.test
+def test_a_member_that_applies_its_log_again_elects_no_former_member():
+    """c misses the commit of its removal. Its requests for a vote find the leader restarting."""
+    cluster, (leader, b, c) = start("abc")
+    b.lose_power()
+    c.host.link_from(leader.host).delay_ns = SLOW_NS // 4
+    remove(c, at=leader)
+    c.lose_power()
+    leader.lose_power()
+    equal(1, uncommitted(c))
+
+    cluster.start(c)
+    leader.points.stall("before_apply_one_conf_change", crash_points.HANG)
+    cluster.start(leader)
+    time.sleep(10)
+    assert "sent MsgPreVote" in c.output(c.log_offset)
+    assert "became leader" not in c.output(c.log_offset)
+    leader.points.stall("before_apply_one_conf_change", 0)
+    wait_for_log(c, "permanently removed")
 
 
 if __name__ == "__main__":
