@@ -14,7 +14,7 @@
 #include "server/metrics/metrics.h"
 
 /* A member's turn to ask for votes must be longer than an election, which takes two round trips and
- * two syncs. */
+ * two syncs. So a turn lasts --heartbeat-interval, plus this time and two round trips. */
 #define SYNC_NS (SECOND_NS / 20)
 
 /* --- writes that went to the leader ---------------------------------------------------------- */

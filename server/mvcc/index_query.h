@@ -34,7 +34,11 @@ void index_query_by_key(struct index *idx, struct index_query *q);
 
 /* index_query_by_revision visits the first `limit` keys that pass the filter, in the order of their
  * create or mod revisions. Keys with equal revisions come in no special order. If the walk starts
- * at a bound of the filter, it reads the summary of each leaf with revisions on both sides. */
+ * at a bound of the filter, it reads the summary of each leaf with revisions on both sides.
+ *
+ * A waiter for a lock finds its predecessor in this way. The waiters' keys are sorted by their lease
+ * ids. If the ids grow with time, the walk skips most leaves. If they are random, it reads the
+ * summary of each leaf, which is one for about fifty waiters. */
 void index_query_by_revision(
 	struct index *idx, struct index_query *q, enum revision_kind kind, int64_t limit);
 

@@ -4,6 +4,10 @@
  * certificate lists that address, or a DNS name that resolves to it, or a name from its reverse
  * lookup. A certificate without addresses and names matches any address.
  *
+ * Each PTR record of the address may match, although glibc's own reverse lookup returns only the
+ * first. But if /etc/hosts lists the address, no PTR record counts. The names are then those of the
+ * first line that has the address (base/lookup.h).
+ *
  * The connection waits while the names are resolved. They are tried one after the other, and the
  * reverse lookup last, until one matches. Any of these lookups may get no answer. So if the check
  * takes long, the reverse lookup starts early, and more and more names are tried at once. */

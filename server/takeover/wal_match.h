@@ -3,7 +3,9 @@
  *
  * IDs are not enough, because clusters that start with the same flags have the same IDs. So our
  * database records a checksum of an entry that it has applied (kvstore_last_entry). A database of
- * etcd or of an earlier release has none, and is compared by its members and its newest pair.
+ * etcd or of an earlier release has none, and is compared by its members, its terms and its newest
+ * pair. These can be equal in the files of two members, of two restores, or of two clusters with
+ * the same IDs. Such a mix may go unnoticed.
  *
  * Only a contradiction counts. Facts that a file lacks are not compared. */
 #ifndef SERVER_TAKEOVER_WAL_MATCH_H
