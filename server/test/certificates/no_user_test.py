@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 """With authentication, a trusted certificate that names no user passes `endpoint health`, and can
-list the alarms. It can do nothing else."""
+list the alarms and the members. It can do nothing else."""
 
 import contextlib
 import json
@@ -60,6 +60,7 @@ def check_health(server, client):
     with serving(server) as url:
         for own in NO_USERS:
             must(client, url, own, "endpoint health")
+            must(client, url, own, "endpoint health --cluster")
             equal("", must(client, url, own, "alarm list"))
             for line in "get k", "put k v", "del k":
                 assert DENIED in ctl(client, url, own, line).stderr, (own.name, line)
@@ -78,7 +79,7 @@ def test_health():
 def test_all_else_is_refused():
     with serving(OURS) as url:
         for own in NO_USERS:
-            for line in "endpoint status", "member list", "user list", "lease grant 60":
+            for line in "endpoint status", "member remove 1", "user list", "lease grant 60":
                 done = ctl(OURS, url, own, line)
                 assert done.returncode and "etcdserver: " in done.stderr, (own.name, line, done)
 
