@@ -33,8 +33,6 @@ class Doubt(Exception):
 def clone_of(submission: Submission) -> Path | None:
     """The student's clone that has the judged file. A repository further up is the teacher's."""
     file = Path(submission.judged[0].path)
-    if not file.is_file():  # it is in an archive
-        return None
     folders = [folder for folder in file.parents if folder.is_relative_to(submission.student)]
     in_handout = submission.course.files[0]
     if ends_with(str(file), in_handout):  # the teacher may have named the file itself
@@ -100,6 +98,13 @@ def commit_time(clone: Path, commit: str, files: list[File]) -> int:
     return int(found[1])
 
 
+def file_time(file: File) -> float:
+    """A file in an archive has the time of the archive. Raises OSError."""
+    path = Path(file.path)
+    on_disk = next(filter(os.path.isfile, path.parents), path)
+    return on_disk.stat().st_mtime
+
+
 def local_time(seconds: float) -> str:
     return datetime.fromtimestamp(seconds).astimezone().strftime("%Y-%m-%d %H:%M %z")
 
@@ -116,6 +121,6 @@ def date_line(submission: Submission, lang: str) -> str:
         return say(lang, "page-commit", commit=commit[:SHORT_ID], date=date)
 
     with contextlib.suppress(OSError, OverflowError, ValueError):
-        changed = max(os.path.getmtime(file.path) for file in submission.judged)
+        changed = max(map(file_time, submission.judged))
         return say(lang, "page-file-date", date=local_time(changed))
     return ""

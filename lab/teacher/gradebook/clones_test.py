@@ -84,11 +84,19 @@ class Clones(Class):
         os.mkfifo("clones/bo/.git/HEAD")
         self.assertEqual(self.dates(), [FILE_DATE, FILE_DATE])
 
+    def test_an_archive_in_a_clone_has_the_date_of_the_archive(self):
+        archive = shutil.make_archive("clones/ada/lab", "zip", "clones/ada/raft")
+        os.utime(archive, (FILE_SECONDS, FILE_SECONDS))
+        shutil.rmtree("clones/ada/raft")
+        self.assertEqual(self.dates(), [FILE_DATE, self.of_bo])
+
     def test_the_teachers_repository_is_no_clone(self):
         for name in ("ada", "bo"):
             shutil.rmtree(f"clones/{name}/.git")
         commit(".", code(), "2027-03-01 12:00")
         self.assertEqual(self.dates(), ["", ""])
+        shutil.make_archive("download", "zip", "clones")
+        self.assertEqual(self.dates("download.zip"), ["", ""])
 
     def test_no_program_of_a_clones_settings_runs(self):
         """With these settings, git fetches a missing object by a command of the student."""
