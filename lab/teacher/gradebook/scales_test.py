@@ -55,6 +55,9 @@ class Scales(Class):
         for written, most, schema in (
             ("100 22 Point Scale", 100, "22 Point Scale"),
             ("20 100 Point Scale", 20, "100 Point Scale"),
+            ("20 100 Points", 20, "100 Points"),
+            ("5 100 Points", 5, "100 Points"),
+            ("100 100", 100, "100"),
             ("7.5 4.0 Scale", 7.5, "4.0 Scale"),
             ("10 1-5", 10, "1-5"),
             ("1 000 22 Point Scale", 1000, "22 Point Scale"),
@@ -63,6 +66,8 @@ class Scales(Class):
             ("100 Escala Chilena", 100, "Escala Chilena"),
             ("100 Puntuación", 100, ""),
             ("1 500 Note", 1500, ""),
+            ("1 200 Pourcentage", 1200, "Pourcentage"),
+            ("10 000 Note", 10000, ""),
             ("1 250,5 Score", 1250.5, ""),
             ("1'500 Punkte", 1500, ""),
             ("20", 20, ""),
