@@ -32,14 +32,12 @@ FAST = ("--unsafe-no-fsync", "--bcrypt-cost=4")
 NOT_IN_SYNC = "can only promote a learner member which is in sync with leader"
 ROOT = "--user=root:secret"
 
-covered = set()  # the commands of all marks @covers
 succeeded = []  # the command lines of the running test
 
 
 def covers(program, commands):
     """Marks the test of these commands. It fails unless each of them has succeeded in it."""
     names = [f"{program} {command}" for command in commands.split(", ")]
-    covered.update(names)
 
     def mark(test):
         @functools.wraps(test)
@@ -49,6 +47,7 @@ def covers(program, commands):
             for name in names:
                 assert any(f"{line} ".startswith(f"{name} ") for line in succeeded), name
 
+        checked.commands = [*names, *getattr(test, "commands", [])]
         return checked
 
     return mark
@@ -127,9 +126,17 @@ def commands_of_etcdutl(*words):
     return [command for name in names for command in commands_of_etcdutl(*words, name)]
 
 
+def covered_commands():
+    """A test doesn't count if a mark such as @thorough skips it."""
+    tests = [test for name, test in globals().items() if name.startswith("test_")]
+    played = [test for test in tests if not getattr(test, "__unittest_skip__", False)]
+    return {command for test in played for command in getattr(test, "commands", [])}
+
+
 def test_each_command_of_the_help_has_a_test():
     listed = {*commands_of_etcdctl(), *commands_of_etcdutl()}
-    equal(set(), listed - covered - set(EXEMPT), "write a test with @covers for these commands")
+    covered = covered_commands()
+    equal(set(), listed - covered - set(EXEMPT), "these commands need a test with @covers")
     equal(set(), (covered | set(EXEMPT)) - listed, "the help lacks these commands")
     equal(set(), covered & set(EXEMPT), "these commands need no exemption")
 
@@ -460,7 +467,7 @@ WITHOUT_SERVER = (
 @covers("etcdctl", WITHOUT_SERVER)
 @covers("etcdutl", WITHOUT_SERVER)
 def test_texts():
-    """Of the shells, the gate has only bash."""
+    """Of the shells, the gate has only bash. For the others, it runs what their scripts call."""
     for program in ("etcdctl", "etcdutl"):
         assert f"{program} snapshot status <filename>" in run(program, "help", "snapshot", "status")
         assert run(program, "version").startswith(f"{program} version: {testlib.VERSION}\n")
@@ -469,7 +476,11 @@ def test_texts():
             ("powershell", f"\nRegister-ArgumentCompleter -Native -CommandName {program} "),
             ("zsh", f"compdef _{program} {program}"),
         ):
-            assert registration in run(program, "completion", shell), shell
+            script = run(program, "completion", shell)
+            assert registration in script, shell
+            (hidden_command,) = re.findall(r"\] ?\S* (__\w+) ", script)
+            offered = run(program, hidden_command, "snapshot", "r")
+            assert offered.startswith("restore\t"), (shell, offered)
 
         script = run(program, "completion", "bash")
         script += (
