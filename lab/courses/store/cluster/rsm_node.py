@@ -50,6 +50,7 @@ class Machine:
         self.reply = Reply()
         self.result = Bytes(addressof(self.reply), sizeof(Reply))
         self.last_snapshot = Bytes()
+        self.has_done_op = False  # since the rsm got its latest entry or snapshot
         program.provide("do_op", self._do_op, c_size_t, returns=c_size_t)
         program.provide("snapshot", self._snapshot, returns=c_size_t)
         program.provide("restore", self._restore, c_size_t)
@@ -58,6 +59,7 @@ class Machine:
         content = from_c(address)
         if len(content) != sizeof(Request):
             raise Fault("bad-size", "do_op", len(content), sizeof(Request))
+        self.has_done_op = True
         request = Request.from_buffer_copy(content)
         ctypes.memset(byref(self.reply), 0, sizeof(Reply))
         self.program.call(f"{self.kind}_do", self.state, byref(request), byref(self.reply))
@@ -82,6 +84,7 @@ class RsmNode(Node[Snapshot]):
         self.cut_file = settings.cut_file
         self.is_made = False  # whether the rsm exists
         self.rsm_index = 0  # Invariant: rsm_index <= applied_index.
+        self.index_before: int | None = None  # during rsm_apply(): the rsm_index before this entry
         # Each has the rsm's function, an index, and a command or a snapshot.
         self.deliveries: collections.deque[tuple[str, int, Packed]] = collections.deque()
         self.pointers = unique_pointers()
@@ -95,11 +98,11 @@ class RsmNode(Node[Snapshot]):
             self.restore(self.snapshots.stores[self.applied_index])
         self.make_raft()
         if settings.has_shards:
-            machine = Machine(program, "group", c_bool(group == 1))
+            self.machine = Machine(program, "group", c_bool(group == 1))
         else:
-            machine = Machine(program, "store")
+            self.machine = Machine(program, "store")
         most_log_bytes = 0 if first_missing(program.library, SNAPSHOT_PARTS) else MOST_LOG_BYTES
-        self.rsm = program.new("rsm", program.raft, machine.pointer, most_log_bytes)
+        self.rsm = program.new("rsm", program.raft, self.machine.pointer, most_log_bytes)
         self.is_made = True
         self._after_event()
 
@@ -127,12 +130,16 @@ class RsmNode(Node[Snapshot]):
         if not self.is_made or self.program.is_in_call:
             return
         while self.deliveries:
-            function, self.rsm_index, packed = self.deliveries.popleft()
+            function, index, packed = self.deliveries.popleft()
+            self.index_before = self.rsm_index if function == "rsm_apply" else None
+            self.rsm_index = index
+            self.machine.has_done_op = False
             assert self.rsm_index <= self.applied_index
             content = in_c(self.program.data.unpack(packed))
             if function == "rsm_restore":
                 self.restored.append(content)
             self.program.call(function, self.rsm, self.rsm_index, content)
+        self.index_before = None
 
     # --- the functions that the rsm calls --------------------------------------------------
 
@@ -184,7 +191,8 @@ class RsmNode(Node[Snapshot]):
 
     def _snapshot_of(self, index: int, address: int) -> int:
         """Returns: index + 1, which is never NULL."""
-        if index != self.rsm_index:
+        is_before_op = index == self.index_before and not self.machine.has_done_op
+        if index != self.rsm_index and not is_before_op:
             raise Fault("bad-index", index, self.rsm_index)
         if index and index not in self.snapshots.stores:
             self.snapshots.add_now(Snapshot(index, self.program.data.pack(from_c(address))))
