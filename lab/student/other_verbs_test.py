@@ -43,8 +43,9 @@ class WithTester(InCourse):
         expect_next_course(self)
 
     def test_watch(self):
-        self.write("store.c", "first_error")
-        command = ["./raftLab_test.sh", "--watch", "2", "CFLAGS=-O0"]
+        """The macro shows that the check gets the arguments."""
+        self.write("store.c", "int number = MACRO;")
+        command = ["./raftLab_test.sh", "--watch", "2", "CFLAGS=-O0 -DMACRO=first_error"]
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "encoding": "utf-8"}
         with subprocess.Popen(command, cwd=self.folder, env=ENV, **pipes) as watch:
             try:
