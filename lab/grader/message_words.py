@@ -121,3 +121,8 @@ def sentence(finding: Finding, place: str, lang: str) -> str:
         return _compared(message, wanted, place, lang)
     surplus = _described(message, (), lang)
     return str(say(lang, "trace-" + finding.key, place=place, message=surplus))
+
+
+def refused(unsent: Any, place: str, lang: str) -> str:
+    """For a line in which raft has refused a message. unsent: the reference's message."""
+    return str(say(lang, "trace-refused", place=place, message=_told(_read(unsent), lang)))

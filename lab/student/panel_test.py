@@ -101,6 +101,20 @@ class Screens(unittest.TestCase):
         (mark,) = self.marks(verdict_of(e1=failed("e1", trace=trace)))
         self.assertRegex(mark.text, r"^this line sent .*expected!.*think!.*about!")
 
+    def test_a_mark_lies_where_the_trace_points(self):
+        blank = SOURCE.blanks["e1"]
+        for trace, line in (
+            ({"text": "no line sent it", "lead": blank.begins}, blank.begins),
+            ({"text": f"after raft/raft.c:{blank.begins}, it was sent", "line": 7}, 7),
+        ):
+            (mark,) = self.marks(verdict_of(e1=failed("e1", trace=trace)))
+            self.assertEqual(f"raft/raft.c:{line}", mark.place)
+
+    def test_chinese_has_no_space_around_this_line(self):
+        verdict = verdict_of(e1=failed("e1", trace={"text": "在 raft/raft.c:7 的条件为假"}))
+        (mark,) = marks.of_report(Report(verdict, SOURCE, "zh", io.StringIO()), [])
+        self.assertRegex(mark.text, "^在这一行的条件为假")
+
     def test_a_compile_error_begins_with_our_advice(self):
         diagnostics = "raft/raft.c:8:2: error: expected ';'\nraft/raft.c:9:1: error: another"
         for advice, wanted in (
