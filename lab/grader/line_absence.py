@@ -29,7 +29,7 @@ HIDES_FLOW = r"\b(?:switch|goto) |# "
 
 @dataclass
 class Lead:
-    """The line to look at. Its sentence is "lead-" + key, with these names. If a statement is
+    """The line to look at. Its sentence has this key in words/, and these names. If a statement is
     missing, the key is empty, and the line is that of the task."""
 
     key: str
@@ -99,7 +99,8 @@ def find(
 ) -> Lead | None:
     """Returns None if no line is certain."""
     effect = _step_with_effect(finding, reference)
-    if not effect or context.code.find(HIDES_FLOW):
+    is_readable = context.code.text and not context.code.find(HIDES_FLOW)  # a huge one has no text
+    if not effect or not is_readable:
         return None
     pattern, kind = _patterns_of(context.reference, effect.line - blank.ends)  # its last line is 0
     if not pattern:
@@ -156,7 +157,9 @@ def _other_receivers(finding: Finding, yours: Run) -> Lead | None:
             sent_type, _, to, *_ = message.data
             is_for_another = sent_type == type_ and to != receiver
             if is_for_another and message not in before and yours.steps[at].line:
-                return Lead("other-receiver", yours.steps[at].line, {"type": type_, "to": str(to)})
+                return Lead(
+                    "lead-other-receiver", yours.steps[at].line, {"type": type_, "to": str(to)}
+                )
     return None
 
 
@@ -165,12 +168,15 @@ def _without_effect(finding: Finding, flow: _Flow, counterpart: Match) -> Lead |
     line = flow.code.line(start)
     step = flow.steps_of(start)[-1]
     if flow.is_branch(start):  # `&&` or `||` may have skipped the call
-        return None if flow.shares_line(start) else Lead("condition-" + _outcome(step), line)
+        return None if flow.shares_line(start) else Lead("lead-condition-" + _outcome(step), line)
     if function := counterpart.groupdict().get("function"):
-        return Lead("call", line, {"name": function})
+        return Lead("lead-call", line, {"name": function})
 
-    is_kept = step.values.get(finding.name) == finding.names["new"]
-    return Lead("assignment", line) if is_kept and not flow.shares_line(start) else None
+    expected = finding.names["expected"]
+    value = step.values.get(finding.name, expected)
+    if value == expected or flow.shares_line(start):
+        return None
+    return Lead("trace-set", line, {"new": value})
 
 
 def _substitute(flow: _Flow, reference: Code, kind: str) -> Lead | None:
@@ -180,7 +186,7 @@ def _substitute(flow: _Flow, reference: Code, kind: str) -> Lead | None:
         is_foreign = not reference.find(rf"\b{re.escape(found['head'])} ")
         if is_foreign and flow.steps_of(found.start()):
             lines.append(flow.code.line(found.start()))
-    return Lead("substitute", lines[0]) if len(lines) == 1 else None
+    return Lead("lead-substitute", lines[0]) if len(lines) == 1 else None
 
 
 def _skipped(flow: _Flow, start: int) -> Lead | None:
@@ -192,7 +198,7 @@ def _skipped(flow: _Flow, start: int) -> Lead | None:
         return None
 
     line = flow.code.line(condition)
-    lead = Lead("skipped-" + _outcome(steps[0]), line, {"skipped": str(flow.code.line(start))})
+    lead = Lead("lead-skipped-" + _outcome(steps[0]), line, {"skipped": str(flow.code.line(start))})
     if earlier := _earlier_call(flow, condition):
         lead.question = "think-twice"
         lead.names |= {"name": earlier[1], "first": str(flow.code.line(earlier.start()))}

@@ -59,7 +59,7 @@ class Absence(unittest.TestCase):
     def test_a_statement_has_no_effect(self):
         self.expect(
             {
-                "e1": (f"r->election_elapsed = 0;{HERE}", "^this line set .* to 0, .*expected 1"),
+                "e1": (f"r->election_elapsed = 0;{HERE}", "^this line set .* to 0; expected 1"),
                 "e2": (
                     HUP.replace("MSG_HUP", "MSG_BEAT") + f"raft_step(r, &hup);{HERE}",
                     r"^raft_step\(\) at this line did not .*Compare its type",
@@ -143,7 +143,12 @@ class Absence(unittest.TestCase):
 
     def test_chinese(self):
         code = f"if (!raft_maybe_commit(r)){HERE}\nraft_bcast_append(r);"
-        self.expect({"r4": (code, r"^这一行的条件为假，所以第 \d+ 行的语句没有执行")}, "zh")
+        early = f"{CANDIDATE}r->vote = RAFT_NONE;{HERE}\nraft_reset(r, r->term + 1);\n"
+        cases = {
+            "e3": (early + "r->tick = raft_tick_election;", "^这一行把投票设为 无；期望是 3"),
+            "r4": (code, r"^这一行的条件为假，所以第 \d+ 行的语句没有执行"),
+        }
+        self.expect(cases, "zh")
 
 
 if __name__ == "__main__":
