@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/labkit/language.h"
 #include "lab/tester/binding.h"
+#include "lab/tester/mark.h"
 #include "lab/tester/play.h"
 #include "lab/tester/running.h"
 #include "lab/tester/stall.h"
@@ -13,10 +14,26 @@ struct verdict *verdict;
 bool verdict_is_strict;
 void (*verdict_list_events)(void);
 
-/* Otherwise the last function is only the one that happened to run. */
-static const char *function_to_mark(void)
+/* Of verdict_blame(). */
+static bool has_blamed;
+static const char *blamed;
+
+void verdict_blame(const char *function)
 {
+	has_blamed = true;
+	blamed = function;
+}
+
+/* Returns: the function to mark for this rule, or for a failure that has none; or NULL. */
+static const char *function_to_mark(const struct rule *rule)
+{
+	if (has_blamed)
+		return blamed;
 	if (verdict->is_stall)
+		return running_judged;
+	if (!rule)
+		return NULL;
+	if (course.is_late_effect && course.is_late_effect(rule))
 		return running_judged;
 	if (running.function)
 		return running.function;
@@ -25,13 +42,7 @@ static const char *function_to_mark(void)
 	return running_case > 0 ? running.last : NULL;
 }
 
-static void set_marked_function(struct run_point *point, const char *function)
-{
-	snprintf(point->marked_function, sizeof(point->marked_function), "%s",
-		function ? function : "");
-}
-
-static struct run_point run_point_now(void)
+static struct run_point run_point_now(const char *marked_function)
 {
 	struct run_point m = {
 		.number = running.number,
@@ -43,7 +54,7 @@ static struct run_point run_point_now(void)
 	};
 
 	snprintf(m.function, sizeof(m.function), "%s", running.last ? running.last : "");
-	set_marked_function(&m, function_to_mark());
+	mark_function(&m, marked_function);
 	if (binding_has_threads())
 		binding_translate(m.function, sizeof(m.function));
 	return m;
@@ -61,7 +72,7 @@ _Noreturn void verdict_end(enum ending ending)
 	bool is_stopped = ending != PASSED && ending != FAILED;
 
 	verdict->ending = ending;
-	verdict->end = run_point_now();
+	verdict->end = run_point_now(is_stopped ? running.function : function_to_mark(NULL));
 	if (prints_are_captured)
 		prints_flush();
 	if ((verdict->is_unsafe || is_stopped) && verdict->is_harmless)
@@ -200,9 +211,7 @@ static void note_rule(const struct rule *rule, const char *en, const char *zh, v
 		memcpy(verdict->parts, next_parts, sizeof(next_parts));
 	verdict->rule = rule;
 	verdict->is_harmless = false;
-	verdict->broke = run_point_now();
-	if (!verdict->is_stall && course.is_late_effect && course.is_late_effect(rule))
-		set_marked_function(&verdict->broke, running_judged);
+	verdict->broke = run_point_now(function_to_mark(rule));
 	make_texts(verdict->broken, en, zh, ap);
 	if (binding_has_threads())
 		binding->on_rule();

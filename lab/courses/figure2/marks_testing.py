@@ -13,13 +13,14 @@ mark_failure"""
 
 
 def check(program: pathlib.Path, file: str, *arguments: str) -> tuple[str, int]:
-    """Runs a tester whose student's file is beside it. Returns: its output, and the marked line."""
+    """Runs a tester whose student's file is beside it.
+    Returns: its output, with the mark in a last line; and the marked line."""
     remembered = program.with_name("last-failure")
     remembered.unlink(missing_ok=True)
     output = native.run(program, *arguments, "--remember", remembered).stdout
     assert remembered.exists(), output
     mark = native.checked("sh", "-c", MARK, native.TOP, program.parent, file)
-    return output, int(mark.split(":")[1])
+    return output + mark, int(mark.split(":")[1])
 
 
 def function_at(text: str, line: int) -> str:

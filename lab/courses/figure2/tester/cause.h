@@ -32,8 +32,9 @@ struct past_event {
 	int number; /* at this server, from 1; 0: none */
 	const char *function;
 	long at;
-	unsigned long saves; /* before the event */
-	int applied;         /* likewise */
+	unsigned long saves;        /* before the event */
+	int applied;                /* likewise */
+	int saved_term, saved_vote; /* likewise */
 	bool is_call;
 	int answerer; /* 0: the event is no answer */
 	enum call_kind kind;
@@ -65,6 +66,9 @@ void cause_describe(const struct server *s, const struct call *wrong_answer, int
 
 /* Returns: the function of the last event that had to restart the election timer; or NULL. */
 const char *cause_timer_function(const struct server *s);
+
+/* Returns: whether a snapshot or a restart has had to set the server's lastApplied. */
+bool cause_has_moved_applied(const struct server *s);
 
 /* cause_is_late_effect is is_late_effect() of struct course. */
 bool cause_is_late_effect(const struct rule *rule);

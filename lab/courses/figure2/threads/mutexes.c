@@ -96,11 +96,14 @@ static bool is_busy(const struct mutex *m)
 {
 	bool is_recursive = (m->kind & KIND_BITS) == PTHREAD_MUTEX_RECURSIVE;
 
-	if (m->kind & ~(KIND_BITS | ELISION_BITS))
+	if (m->kind & ~(KIND_BITS | ELISION_BITS)) {
+		failure_line =
+			1; /* the whole file: the mistake is where the mutex is made or freed */
 		thread_fail(
 			"%s() uses a mutex at %s that is not initialized, or is destroyed or freed",
 			"%s() 在%s使用的互斥锁未初始化，或已被销毁、释放", this_thread->name,
 			place_text(this_thread->place));
+	}
 	return m->owner && !(is_recursive && m->owner == this_thread);
 }
 
@@ -108,11 +111,13 @@ static void wait_for_owner(struct mutex *m)
 {
 	const struct thread *last = m->owner;
 
-	if (last == this_thread)
+	if (last == this_thread) {
+		failure_line = place_calling_line(last->place);
 		thread_fail(
 			"deadlock: %s() locks a mutex at %s, but has already locked it at %s. The thread would wait for itself. Is an unlock missing?",
 			"死锁：%s() 在%s锁互斥锁，但它已在%s锁住了它。该线程会等待自己。是否缺少解锁？",
 			last->name, place_text(last->place), place_text(m->locked_at));
+	}
 	this_thread->awaited = m;
 	thread_set_state(this_thread, LOCKING, NEVER);
 	while (last != this_thread && last->state == LOCKING)

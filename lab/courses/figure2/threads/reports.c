@@ -12,10 +12,18 @@
 #define MAX_CHAIN 3   /* of the threads that a report follows */
 
 char place_quotes[];
+int failure_line;
 
 int place_line(uint32_t offset)
 {
 	return offset < student_text_bytes ? student_lines[offset] : 0;
+}
+
+int place_calling_line(struct place place)
+{
+	int caller = place_line(place.caller);
+
+	return caller ? caller : place_line(place.at);
 }
 
 const char *place_function(uint32_t offset)
@@ -105,6 +113,9 @@ _Noreturn void thread_fail_blocked(const struct thread *first)
 	char *end = chain;
 	const struct thread *t = first;
 
+	/* Any thread may have to wait for a mutex. The mistake is that its owner waits, too. */
+	if (first->state == LOCKING)
+		failure_line = place_line(((const struct mutex *)first->awaited)->owner->place.at);
 	for (int i = 0; i < MAX_CHAIN && (i == 0 || t != first); i++) {
 		const struct mutex *m = t->awaited;
 

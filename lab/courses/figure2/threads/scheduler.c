@@ -100,11 +100,13 @@ void thread_wake_all(enum thread_state state, const void *awaited)
 
 void thread_spin(void)
 {
-	if (++spins_now > MAX_SPINS)
+	if (++spins_now > MAX_SPINS) {
+		failure_line = place_calling_line(this_thread->place);
 		thread_fail(
 			"busy loop: %s() passes %s again and again, and never waits for time to pass. The loop needs usleep() or pthread_cond_wait()",
 			"忙循环：%s() 反复经过%s，从不等待时间流逝。这个循环需要 usleep() 或 pthread_cond_wait()",
 			this_thread->name, place_text(this_thread->place));
+	}
 	thread_wake_all(PAUSED, NULL);
 	thread_set_state(this_thread, RUNNABLE, NEVER); /* behind the others */
 	thread_wait(RUNNABLE, NULL, NEVER);

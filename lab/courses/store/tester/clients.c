@@ -222,9 +222,12 @@ int call_server(struct client *client, int server, const struct request *request
 			"客户端 %d 调用服务器 %d：服务器的编号为 1 到 %d", client->id, server,
 			client->servers);
 	check_may_send();
-	if (!client->waits)
+	if (!client->waits) {
+		verdict_blame(
+			NULL); /* the function that has ended the task may not have noted that */
 		unmet(DONE_1, "the clerk sends %s, but its client has no request",
 			"clerk 发出了 %s，但客户端并没有请求", request_text(request));
+	}
 	if (client->mock)
 		return mock_sends(client, server, request);
 	requests_note(client, named, client->calls + 1, request, NULL);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/courses/figure2/tester/checks.h"
+#include "participants.h"
 #include "specification.h"
 
 #include <string.h>
@@ -36,13 +37,20 @@ static const struct weight weights[] = {
 	{0},
 };
 
-/* rsm_apply() only passes a request to the machine, whose state may have gone wrong anywhere. */
 static bool is_late_effect(const struct rule *rule)
 {
 	bool is_about_machine =
 		rule == STORE_1 || rule == STORE_2 || rule == STORE_3 || rule == SHARD_1;
 
-	return is_about_machine && running.function && strcmp(running.function, "rsm_apply") == 0;
+	if (!running.function)
+		return false;
+	if (participants_judge_copied_state())
+		return true;
+	/* The bytes of a machine's snapshot may be wrong, or its restore. */
+	if (rule == SNAPSHOT_1)
+		return strncmp(running.function, "rsm_", strlen("rsm_")) != 0;
+	/* rsm_apply() only passes a request to the machine, whose state may have gone wrong anywhere. */
+	return is_about_machine && strcmp(running.function, "rsm_apply") == 0;
 }
 
 const struct course course = {"store.c", COURSE_C, parts,

@@ -262,6 +262,9 @@ static void judge_plain(int g, struct model *values, const struct request *reque
 			"%s: group %d replies %s, but the shard is frozen or in another group, so the reply should be WRONG_GROUP",
 			"%s：组 %d 的应答为 %s，但该分片已冻结或在其他组中，应答应为 WRONG_GROUP",
 			what, g, reply_text(request, reply));
+	/* Either the step has not locked the key, or participant_do() ignores the lock. */
+	if (holder && strcmp(running.function, "participant_step") == 0)
+		verdict_blame(NULL);
 	if (holder)
 		unmet_safety(PARTICIPANT_1,
 			"%s: group %d replies %s, but transaction %d has locked the key, so the reply should be WRONG_GROUP",
@@ -456,11 +459,25 @@ static void judge_step(struct replica *r, struct model *values, const struct wra
 	look_at(r, values, address_of(step), step_text(step));
 }
 
+static bool judges_copied_state;
+
+bool participants_judge_copied_state(void)
+{
+	return judges_copied_state;
+}
+
+/* After a move, judge_move() has checked the keys, but not the decisions and the prepared PUTs. */
+static bool needs_moved_records(const struct txn_request *step)
+{
+	return step->step != TXN_PREPARE && places[shard_of(address_of(step))].num > 0;
+}
+
 void participants_judge(struct replica *r, struct model *values, const struct request *request)
 {
 	const struct wrapped *wrapped = wrapped_in(request);
 	struct running student = function_of(r->server, "participant_do");
 
+	judges_copied_state = r->restores > 0 || (wrapped && needs_moved_records(&wrapped->step));
 	/* gdb stops in the function that is running when a rule is broken. */
 	if (wrapped)
 		WITHIN(function_of(r->server, "participant_step"), judge_step(r, values, wrapped));
@@ -468,4 +485,5 @@ void participants_judge(struct replica *r, struct model *values, const struct re
 		WITHIN(student, judge_plain(r->number, values, request, &r->reply, ""));
 	else
 		WITHIN(student, judge_move(r, values, request));
+	judges_copied_state = false;
 }

@@ -41,6 +41,10 @@ void participants_execute(struct replica *r, const struct request *request, stru
  * the correct contents of the store. */
 void participants_judge(struct replica *r, struct model *values, const struct request *request);
 
+/* Returns: whether participants_judge() is running, and the reply depends on state that a restore or
+ * a move has copied. */
+bool participants_judge_copied_state(void);
+
 /* ---- Facts ---- */
 
 enum outcome { UNDECIDED, COMMITS, ABORTS };

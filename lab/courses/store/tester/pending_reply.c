@@ -20,7 +20,7 @@ _Noreturn void caller_fail_pending(const struct caller *caller)
 	requests_focus(NULL); /* the mistake is the server's */
 	if (caller->done_here) {
 		debug_in(caller->executed);
-		running_judged = "rsm_apply";
+		running_judged = NULL; /* rsm_submit() may have failed to note the caller */
 		stall_fail(RSM_4,
 			"rsm_apply() of server %d executed a request at %.3f s, but its caller still waits for answer()",
 			"服务器 %d 的 rsm_apply() 在 %.3f 秒时执行了请求，但调用者仍在等待 answer()",

@@ -37,6 +37,9 @@ static bool replies(struct client *client, const struct sent *sent, struct reply
 		reply->version = reply->error == OK ? fixture.config.num : 0;
 		return true;
 	}
+	/* Only clerk_ask() and shard_ask() are given the request. The others send their copy. */
+	if (running_judged && !strstr(running_judged, "_ask"))
+		running_judged = NULL;
 	if (got->op == INSTALL && got->data != want->data)
 		unmet(CLERK_4, "the clerk sends %s without the request's `data`",
 			"clerk 发出 %s 时丢掉了请求的 `data`", request_text(got));

@@ -50,12 +50,14 @@ static void judge_shards(const struct config *config)
 				want.error = want.error == OK ? NO_KEY : WRONG_GROUP;
 			}
 			got = group_ask(fixture.groups[g], put);
-			if (got.error != want.error)
+			if (got.error != want.error) {
+				verdict_blame(NULL); /* the group is the student's, too */
 				unmet(SHARD_1,
 					"configuration %s is posted, but group %d replies to a PUT in shard %d with %s, not %s",
 					"已发布配置 %s，但组 %d 对分片 %d 中的 PUT 应答 %s，而不是 %s",
 					config_text(config), g, shard, reply_text(&put, &got),
 					reply_text(&put, &want));
+			}
 		}
 	fixture.version++;
 }

@@ -12,9 +12,11 @@ static struct model *store;
 
 static bool executes(struct client *client, const struct sent *sent, struct reply *reply)
 {
-	if (strncmp(sent->request.key, client->request.key, KEY_ROOM) != 0)
+	if (strncmp(sent->request.key, client->request.key, KEY_ROOM) != 0) {
+		verdict_blame(NULL); /* only lock_make() is given the key */
 		unmet(LOCK_3, "the lock at the key \"%s\" sends %s", "键 \"%s\" 上的锁发出了 %s",
 			key_text(client->request.key), request_text(&sent->request));
+	}
 	*reply = model_do(store, &sent->request);
 	return true;
 }
@@ -69,13 +71,26 @@ static void release(struct client *client)
 	succeeds(client);
 }
 
+static bool has_sent_put(const struct client *client)
+{
+	const struct mock *mock = client->mock;
+
+	for (int i = mock->first; i < mock->count; i++)
+		if (mock->sent[i].request.op == PUT)
+			return true;
+	return false;
+}
+
 static void has_to_wait(struct client *client, long time)
 {
 	mock_for(client, executes, time);
-	if (!client->waits)
-		unmet_safety(LOCK_1,
-			"lock_acquired() is called while another client holds the lock",
-			"调用了 lock_acquired()，而锁仍在另一个客户端手中");
+	if (client->waits)
+		return;
+	/* The lock may take the holder's name for its own, because lock_make() gives both the same. */
+	if (!has_sent_put(client))
+		verdict_blame(NULL);
+	unmet_safety(LOCK_1, "lock_acquired() is called while another client holds the lock",
+		"调用了 lock_acquired()，而锁仍在另一个客户端手中");
 }
 
 static int held_back; /* the number of a PUT that has no reply yet; -1: none */

@@ -479,6 +479,7 @@ static struct bytes machine_save(const struct replica *r)
 
 static struct replica *machine_restore(struct replica *r, struct bytes snapshot)
 {
+	r->restores++;
 	AT_MACHINE("restore", group_restore(r->group, snapshot),
 		participant_restore(r->participant, snapshot));
 	spoil(snapshot);
