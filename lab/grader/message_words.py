@@ -93,10 +93,11 @@ def _compared(sent: Message, wanted: Message, place: str, lang: str) -> str:
     def wrong(new: str, right: str) -> str:
         return str(say(lang, "trace-sent-wrong", place=place, new=new, wanted=right))
 
-    if sent["type"] != wanted["type"]:
-        return wrong(_described(sent, (), lang), _told(wanted, lang))
-
     fields = _differing(sent, wanted)
+    if sent["type"] != wanted["type"]:
+        telling = [name for name in TELLING.get(wanted["type"], ()) if name in fields]
+        return wrong(_described(sent, (), lang), _described(wanted, telling, lang))
+
     new = _described(sent, fields, lang)
     if sent["to"] != wanted["to"]:
         return wrong(new, _described(wanted, fields, lang))
@@ -125,4 +126,5 @@ def sentence(finding: Finding, place: str, lang: str) -> str:
 
 def refused(unsent: Any, place: str, lang: str) -> str:
     """For a line in which raft has refused a message. unsent: the reference's message."""
-    return str(say(lang, "trace-refused", place=place, message=_told(_read(unsent), lang)))
+    message = _described(_read(unsent), (), lang)
+    return str(say(lang, "trace-refused", place=place, message=message))

@@ -44,6 +44,11 @@ class Sentences(unittest.TestCase):
         self.assertIn("a MsgHup to the node itself, but no such message", text)
         self.assertIn("to node 2 once too often", sentence("sent-again", message(), message(to=1)))
 
+    def test_a_field_that_may_be_right_is_not_named(self):
+        self.assertNotIn("reject", sentence("sent", message(type="MsgVote"), message()))
+        self.assertIn("reject", sentence("sent", message(type="MsgVote", reject=1), message()))
+        self.assertNotIn("reject", message_words.refused(message(), "line 7", "en"))
+
     def test_a_missing_message_is_named_by_what_it_carries(self):
         text = sentence("not-sent", message(**APPEND))
         self.assertIn(
