@@ -245,8 +245,8 @@ static void members_play(const char *file, int line, uint64_t seed)
 
 	lab_about(SAY(
 		"Random run %llu of a cluster whose members change. The reference ran first, then your code. "
-		"Your nodes behave differently from the event shown below on.",
-		"成员不断变更的集群的第 %llu 次随机运行。先运行参考实现，再运行你的代码。从下面的事"
+		"In one event, your nodes begin to behave differently.",
+		"成员不断变更的集群的第 %llu 次随机运行。先运行参考实现，再运行你的代码。从某个事"
 		"件起，你的节点的行为与参考实现不同。",
 		(unsigned long long)seed));
 	members_begin(&run, seed);

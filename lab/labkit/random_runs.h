@@ -19,10 +19,10 @@ static inline void cluster_random_runs(
 		if (fault_free)
 			s.lose = s.cut = s.restart = 0;
 		lab_about(SAY(
-			"Random run %llu of %d nodes (pre-vote %s, check-quorum %s). The reference ran first, then your code. Your nodes "
-			"behave differently from the event shown below on.",
-			"%2$d 个节点的第 %1$llu 次随机运行（pre-vote %3$s，check-quorum %4$s）。先运行参考实现，再运行你的代码。从下面"
-			"的事件起，你的节点的行为与参考实现不同。",
+			"Random run %llu of %d nodes (pre-vote %s, check-quorum %s). The reference ran first, then your code. In one event, "
+			"your nodes begin to behave differently.",
+			"%2$d 个节点的第 %1$llu 次随机运行（pre-vote %3$s，check-quorum %4$s）。先运行参考实现，再运行你的代码。从某个"
+			"事件起，你的节点的行为与参考实现不同。",
 			(unsigned long long)seed, s.n,
 			s.pre_vote ? WORDS("on", "启用") : WORDS("off", "未启用"),
 			s.check_quorum ? WORDS("on", "启用") : WORDS("off", "未启用")));
