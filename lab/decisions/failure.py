@@ -12,6 +12,7 @@ from lab.decisions import report, tasks
 from lab.decisions.check import Result
 from lab.decisions.rule_set import RuleSet
 from lab.timeline.harm.drawing import COLUMNS
+from lab.timeline.harm.words import CHINESE_GAP
 
 SCRIPT = "./raftLab_test.sh"
 
@@ -69,7 +70,7 @@ class Failure:
     def _decision(self) -> str:
         assert self.result.harm
         marked = self.result.harm.explanation.marked
-        return f"{marked.text} {marked.code}"
+        return CHINESE_GAP.sub("", f"{marked.text} {marked.code}")
 
     def _summary(self, passed: Sequence[Result]) -> list[str]:
         """The panel shows only the last rows, and the explanation may be longer."""
