@@ -12,11 +12,14 @@ from unittest import mock
 
 from lab.base import lookalikes, suite, testing
 from lab.base.description import read_all
+from lab.grader import courses
 from lab.grader import verdict as v
 from lab.grader.blanks import Source, read_source
 from lab.grader.hints import read_task
+from lab.grader.judge import Case
 from lab.grader.notice import code_in_comment
 from lab.grader.report import SCREEN_ROWS, Report
+from lab.grader.steps import FIRST
 from lab.toolchain import native
 
 SOLVED = Source(read_source(suite.TOP / "raft/raft.c"))
@@ -55,6 +58,14 @@ class EmptyStep(unittest.TestCase):
             self.assertEqual(line, code_in_comment(source, source.blanks["e1"]))
         for blank in EMPTY.blanks.values():
             self.assertEqual(0, code_in_comment(EMPTY, blank))
+
+    def test_code_in_a_comment_is_not_sent_to_its_own_line(self):
+        reference = courses.make(FIRST).reference()
+        for comments, names_line in (("", False), ("// one tick\n", True)):
+            text = EMPTY.graft({"e1": comments + "// r->election_elapsed++;"})
+            with Case(text, "raft/raft.c", reference, "en") as case:
+                (slip,) = case.verdict().outside
+            self.assertEqual(names_line, "in line" in slip.text, slip)
 
     @suite.slow
     def test_the_commands_of_the_server(self):

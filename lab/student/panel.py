@@ -31,14 +31,14 @@ def lines_of(report: Report, remarks: Sequence[str], find_harm: FindHarm) -> lis
     """The marks have the compiler's warnings, so these lines don't."""
     step = report.first_to_mend()
     if step and report.verdict.steps[step.id].status != EMPTY:
-        end = [report.bar(), "", *_failure(report, step, find_harm)]
+        end = [*report.bar(), "", *_failure(report, step, find_harm)]
         before = report.outside_blanks()
     elif report.passes() or report.is_on_track():
-        end = report.outside_blanks() + _ending(report)
+        end = _ending(report)
         before = [line for one in report.verdict.table for line in report.prints(one)]
         before += report.output()
     else:  # the mistake is in no step
-        end = [report.bar(), "", *filter(None, report.outside_blanks() or report.slips())]
+        end = [*report.bar(), "", *filter(None, report.outside_blanks() or report.slips())]
         before = []
 
     for text in [*remarks, *report.note()]:
@@ -47,12 +47,17 @@ def lines_of(report: Report, remarks: Sequence[str], find_harm: FindHarm) -> lis
 
 
 def _ending(report: Report) -> list[str]:
-    """After a long task, the progress and the task's place are repeated."""
+    """After a long task, the progress and the task's place are repeated. Changes to the given code
+    come last, because no mark shows them."""
     lines: list[str] = report.ending()
-    is_too_long = len(fold(lines, report.columns)) > editor_tasks.rows_in_view(has_failed=False)
-    if report.is_on_track() and is_too_long:
-        return [*lines, "", *(line for line in lines if not line.startswith(INDENT))]
-    return lines
+    outside: list[str] = report.outside_blanks()
+    if not report.is_on_track():
+        return outside + lines
+
+    outside = [line for line in outside if line]
+    if len(fold(lines + outside, report.columns)) > editor_tasks.rows_in_view(has_failed=False):
+        lines = [*lines, "", *(line for line in lines if not line.startswith(INDENT))]
+    return lines + outside
 
 
 def _failure(report: Report, step: Step, find_harm: FindHarm) -> list[str]:

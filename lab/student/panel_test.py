@@ -79,6 +79,33 @@ class Screens(unittest.TestCase):
             self.assertIn("error", [mark.severity for mark in self.marks(verdict)])
         self.assertIn(SLIP, self.in_view(with_slip))
 
+    def test_a_slip_is_the_only_mark_of_its_step(self):
+        verdict = verdict_of()
+        verdict.outside = [v.Placed.at("raft/raft.c", SOURCE.blanks["e1"].first, SLIP.text)]
+        self.assertEqual([SLIP.text], [mark.text for mark in self.marks(verdict)])
+
+    def test_a_change_to_the_given_code_stays_in_view(self):
+        verdict = verdict_of(e1=v.PASSED)
+        verdict.outside = ["Changed outside the blanks. " * 4]
+        with mock.patch("lab.grader.report.read_task", return_value=["A long task."] * 12):
+            self.assertRegex(self.in_view(verdict), r"(?s)Next: e2.*Changed outside")
+
+    def test_a_compile_error_in_given_code_says_how_to_undo_it(self):
+        verdict = verdict_of(e1=v.PASSED)
+        seen = "raft/raft.c:2:9: error: expected ';'"
+        verdict.outside_failure = v.Failure("raft/raft.c", v.COMPILE_ERROR, seen=seen)
+        self.assertEqual(["expected ';'"], [mark.text for mark in self.marks(verdict)])
+
+        verdict.changed_outside = [2]
+        (mark,) = self.marks(verdict)
+        self.assertRegex(mark.text, r"^You have changed the given code.*git.diff.*expected ';'")
+        self.assertIn("Put it back", self.in_view(verdict))
+
+    def test_a_long_bar_leaves_its_words_whole(self):
+        report = Report(verdict_of(), SOURCE, "en", io.StringIO())
+        report.columns = 20
+        self.assertEqual(["[---]", "0 of 3 steps passed"], report.bar())
+
     def test_the_first_failure_stays_in_view(self):
         for words in (1, 8, 14):
             verdict = verdict_of(e1=failed("e1", words), e2=failed("e2"))

@@ -83,7 +83,7 @@ class WatchReport:
         if failure and self.harm:
             room = shutil.get_terminal_size().lines - OTHER_ROWS - len(failure)
             failure += filter(None, report.harm_lines(self.harm, failure[1:], [], room))
-        lines = [report.bar(), *failure, *report.outside()]
+        lines = [*report.bar(), *failure, *report.outside()]
         if self.tty:
             lines += self.printed
         if not failure or not self.has_keys():
