@@ -76,7 +76,7 @@ class Lines(unittest.TestCase):
                 "r2": (
                     "raft_bcast_heartbeat(r);",
                     "{0} sent a MsgHeartbeat to node 2; "
-                    "expected a MsgApp to node 2 with entry 3 of term 4, commit = 0",
+                    "expected a MsgApp to node 2 with entry 3 of term 4",
                 ),
             }
         )
