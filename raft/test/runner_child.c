@@ -25,6 +25,7 @@ extern void (*raft_panic_hook)(const char *msg) __attribute__((weak));
 extern void __lsan_disable(void) __attribute__((weak));
 extern void __lsan_enable(void) __attribute__((weak));
 extern void __sanitizer_set_death_callback(void (*fn)(void)) __attribute__((weak));
+extern int __asan_report_present(void) __attribute__((weak));
 
 static struct runner_slot *child_slot;
 static const struct runner_kit *child_kit;
@@ -270,6 +271,10 @@ static void child_on_signal(int sig, siginfo_t *info, void *context)
 		child_slot->flooded = true;
 		return;
 	}
+	/* To look up the lines of its report, the sanitizer may need more time than the test has.
+	 * That is no endless loop: the process ends after the report. */
+	if (sig == SIGPROF && __asan_report_present && __asan_report_present())
+		return;
 	result = child_meaning(sig, info, &msg);
 	/* In this order: of a stack in ruins there is no backtrace, but a second crash. */
 	if (child_note(result, msg)) {

@@ -529,6 +529,29 @@ TEST_SLOW(runner_kit_counts_processor_time, 20)
 	EXPECT_STR_EQ("timeout", run_in_kit(naughty_deaf_loop).result);
 }
 
+#ifdef NAUGHTY_ASAN
+void __asan_set_error_report_callback(void (*fn)(const char *report));
+
+static void naughty_time_is_up(const char *report)
+{
+	(void)report;
+	raise(SIGPROF);
+}
+
+static void naughty_slow_report(void)
+{
+	char two[2], *volatile p = two;
+
+	__asan_set_error_report_callback(naughty_time_is_up);
+	p[2] = 0;
+}
+
+TEST(runner_kit_lets_a_sanitizer_finish_its_report)
+{
+	EXPECT_STR_EQ("crash", run_in_kit(naughty_slow_report).result);
+}
+#endif
+
 TEST(runner_kit_limits_output)
 {
 	struct report r = run_in_kit(naughty_flood);
