@@ -7,19 +7,10 @@ from itertools import pairwise
 
 from lab.base import lookalikes
 from lab.base.editor_tasks import Mark
-from lab.base.words.causes import WORDS
+from lab.base.words.causes import IN_C, WORDS
 from lab.timeline.harm.words import Words
 
-OTHER_LANGUAGES = {
-    "and": "&&",
-    "or": "||",
-    "not": "!",
-    "elif": "else if",
-    "True": "true",
-    "False": "false",
-    "None": "0",  # the rules get numbers, and 0 stands for none
-    "nil": "0",
-}
+OTHER_LANGUAGES = IN_C | {"None": "0", "nil": "0"}  # the rules get numbers, and 0 stands for none
 UNDECLARED = re.compile(r"(\w+). undeclared|undeclared identifier .(\w+)")
 NO_RETURN = re.compile("control reaches end of non-void|non-void function does not return")
 NO_SEMICOLON = re.compile(r"expected (?:.,. or )?.;.(?: before .(?P<token>\w+|\}))?")

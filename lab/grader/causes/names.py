@@ -5,26 +5,21 @@ import difflib
 import re
 from collections.abc import Iterable
 
+from lab.base.words.causes import IN_C
 from lab.grader.causes import headers
 from lab.grader.causes.code import DECLARATION, Cause, Context
 
-OTHER_LANGUAGES = {
+OTHER_LANGUAGES = IN_C | {
     "self": "r",
     "this": "r",
     "rf": "r",
     "nil": "NULL",
     "null": "NULL",
     "nullptr": "NULL",
-    "True": "true",
     "TRUE": "true",
-    "False": "false",
     "FALSE": "false",
     "boolean": "bool",
     "uint64": "uint64_t",
-    "elif": "else if",
-    "and": "&&",
-    "or": "||",
-    "not": "!",
 }
 # Parts of names in the paper or in plain English, and the same parts in raft/.
 SYNONYMS = {
