@@ -9,6 +9,7 @@ import unittest
 from lab.base import editor_tasks, suite
 from lab.decisions import advice, build
 
+FLAGS = (*build.STUDENTS_FLAGS, "-Wno-error=implicit-function-declaration")  # as in compile.sh
 # The body begins in line 4.
 FILE = """#line 1 "rules.c"
 #include <stdbool.h>
@@ -51,7 +52,7 @@ NOT_ADVISED = (
 
 def advice_on(body, compiler):
     text = FILE.format(body)
-    command = [compiler, *build.STUDENTS_FLAGS, "-S", "-o", "-", "-x", "c", "-"]
+    command = [compiler, *FLAGS, "-S", "-o", "-", "-x", "c", "-"]
     done = subprocess.run(command, input=text, capture_output=True, encoding="utf-8", check=False)
     first = next(mark for mark in editor_tasks.of_compiler(done.stderr) if mark.severity == "error")
     return advice.on_error(first, "rules.c", text.partition("\n")[2], "en")
