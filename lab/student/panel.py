@@ -33,7 +33,7 @@ def lines_of(report: Report, remarks: Sequence[str], find_harm: FindHarm) -> lis
     if step and report.verdict.steps[step.id].status != EMPTY:
         end = [*report.bar(), "", *_failure(report, step, find_harm)]
         before = report.outside_blanks()
-    elif report.passes() or report.is_on_track():
+    elif report.finds_nothing_wrong():
         end = _ending(report)
         before = [line for one in report.verdict.table for line in report.prints(one)]
         before += report.output()
