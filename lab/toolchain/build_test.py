@@ -130,6 +130,7 @@ class Flags(Case):
         for setting in ("OPT=-O2", "CFLAGS=-O2"):
             self.assertEqual([], unoptimised("bin/etcd", setting), setting)
 
+    @suite.thorough("plans five whole builds")
     def test_a_students_programs_are_not_optimised_unless_they_are_measured(self):
         def unoptimised(goal):
             return unoptimised_sources(self.make("-n", goal, "HANDOUT=lab/HANDOUT"))
@@ -139,6 +140,7 @@ class Flags(Case):
         for goal in ("bench-server", f"{self.build}/libraft.a"):
             self.assertEqual([], unoptimised(goal), goal)
 
+    @suite.thorough("plans two whole builds")
     def test_only_the_server_needs_raft_c(self):
         clients = self.make("-n", f"{self.build}/bin/etcdctl", f"{self.build}/bin/etcdutl")
         self.assertNotRegex(clients, r"raft/raft\.c|live\.html")

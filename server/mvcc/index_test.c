@@ -124,7 +124,7 @@ TEST_TIMEOUT(index_random_against_model, 60)
 	static struct model m;
 	struct index idx = {0};
 
-	for (int i = 0; i < 100000; i++) {
+	for (int i = 0; i < (int)runner_cases(100000); i++) {
 		struct index_iter it;
 		struct key_index *ki;
 		struct key k;

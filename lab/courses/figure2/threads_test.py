@@ -232,6 +232,7 @@ class Bank(Program):
     def test_a_pause_a_stall_and_an_overlap(self):
         self.expect_caught(["step-down-in-two-parts", "waits-for-all-votes", "vote-in-two-parts"])
 
+    @suite.thorough("needs many seeds")
     def test_an_acknowledgement_after_a_gap(self):
         self.expect_caught(["only-role-after-gap"])
 

@@ -229,8 +229,8 @@ static void compare_random_ranges(uint64_t seed, uint32_t keys, int transactions
 TEST_SLOW(kv_range_answers_as_etcd, 0)
 {
 	compare_random_ranges(1, 40, 500); /* the index has one level */
-	compare_random_ranges(2, 900, 1200);
-	compare_random_ranges(3, 10000, 150); /* three levels */
+	compare_random_ranges(2, 900, runner_cases(1200));
+	compare_random_ranges(3, 10000, runner_cases(150)); /* three levels */
 }
 
 /* --- work ------------------------------------------------------------------------------------ */

@@ -18,7 +18,7 @@ from lab.pages.site import build, courses
 
 class Tree(unittest.TestCase):
     # The playground's bugs are data, and only clang can make them. site_test.py plays them.
-    @suite.slow
+    @suite.thorough("solutions_test.py runs each course in the gate")
     @mock.patch.object(courses, "make_base", lambda: None)
     @mock.patch.object(courses.missions, "bugs", dict)
     def test_each_course_finds_what_it_imports(self):
