@@ -8,9 +8,9 @@
  *   - The function has broken a rule, and the course knows of no earlier call that could have
  *     caused that: is_late_effect() of struct course.
  *   - The check names the function: verdict_blame(), or running_judged.
- *   - A thread waits there. The mark says so, and that the line may be right.
  *
- * Any other failure is a note on the whole file, in its first line.
+ * Any other failure is a note on the whole file, in its first line. That includes a thread that waits
+ * in vain: the mistake is usually in the function that should send the signal.
  */
 #ifndef LAB_TESTER_MARK_H
 #define LAB_TESTER_MARK_H
