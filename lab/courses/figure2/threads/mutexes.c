@@ -97,8 +97,8 @@ static bool is_busy(const struct mutex *m)
 	bool is_recursive = (m->kind & KIND_BITS) == PTHREAD_MUTEX_RECURSIVE;
 
 	if (m->kind & ~(KIND_BITS | ELISION_BITS)) {
-		failure_line =
-			1; /* the whole file: the mistake is where the mutex is made or freed */
+		/* The mistake is where the mutex is made or freed. */
+		failure_line = WHOLE_FILE;
 		thread_fail(
 			"%s() uses a mutex at %s that is not initialized, or is destroyed or freed",
 			"%s() 在%s使用的互斥锁未初始化，或已被销毁、释放", this_thread->name,
