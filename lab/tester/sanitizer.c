@@ -5,6 +5,7 @@
 #include "lab/tester/running.h"
 
 #include <execinfo.h>
+#include <signal.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -60,8 +61,10 @@ static void note_error(const char *kind)
 	if (!access->has_line && running.function)
 		snprintf(access->place, sizeof(access->place), "%s()", running.function);
 	backtrace(access->frames, VERDICT_FRAMES);
-	if (options.memory) /* otherwise the sanitizer goes on, and prints its whole report */
+	if (options.memory)
 		_exit(1);
+	/* The sanitizer goes on, and prints its whole report. That time is no endless loop. */
+	signal(SIGPROF, SIG_IGN);
 }
 
 /* The tester itself ends a run with _exit(). */
