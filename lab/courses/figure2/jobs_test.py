@@ -31,7 +31,7 @@ class Screens(Program):
 
     def test_a_failure(self):
         text = SOLUTION.replace(OWN_VOTE, f"{OWN_VOTE} {SOMETIMES} become_leader(r);")
-        program = self.build(text)
+        program = self.build("struct raft;\nstatic void become_leader(struct raft *r);\n" + text)
         self.check(program, "FAILED with seed", *TESTS)
         self.check(program, "\tfailed\t", "--table", "--points", *TESTS)
 
