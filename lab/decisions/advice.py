@@ -17,7 +17,15 @@ EARLY_END = re.compile(r"expected .[,;)]")  # the expression ends before the stu
 FOREIGN_SYNTAX = re.compile(r"\b(?:and|or|not|elif)\b")
 NO_SEMICOLON = re.compile(r"expected (?:.,. or )?.;.(?: before .(?P<token>\w+|\S))?")
 ENDS_WITH_VALUE = re.compile(r"(?:[\w)\]]|\+\+|--)$")
-BEGINS_STATEMENT = re.compile(r"[\w}]")
+# Any other line may be the rest of an expression. Then an operator is missing, such as `||`.
+BEGINS_STATEMENT = re.compile(
+    r"""}
+    | (?:if|else|return|for|while|do|switch|case|default|break|continue) \b
+    | \w+ \s+ \w+  # a declaration
+    | (?:[\w.\[\]]|->)+ \s* (?:[-+*/&|]?=(?!=)|\+\+|--)  # an assignment
+    """,
+    re.VERBOSE,
+)
 # After one of these, a `;` would satisfy the compiler and hide the mistake.
 MISTYPED_IF = re.compile(r"\b(?:else|else?if|If|IF)\s*\(")
 

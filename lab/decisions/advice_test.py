@@ -35,11 +35,17 @@ ADVISED = (
     ("bool ok = vote // why\n\nreturn ok;", SEMICOLON),
     ("if (vote) return true\nelse return false;", SEMICOLON),
     ("int None = 0; return vote == None", SEMICOLON),
+    ("bool ok = vote\nlong next = term + 1;\nreturn ok && next;", SEMICOLON),
+    ("bool ok = vote\nok &= term > 0;\nreturn ok;", SEMICOLON),
+    ("bool ok = vote\nterm++;\nreturn ok && term;", SEMICOLON),
 )
 # A `;` at the end of the line, or another word, would mend none of these.
 NOT_ADVISED = (
     "return vote term",
     "return vote == 0)",
+    "return vote == 0\nvote == term;",
+    "bool ok = term > 1\nvote >= 1;\nreturn ok;",
+    "return vote == 0\nrule(0, 0);",
     "return true if vote else false",
     "return vote in (0, term)",
     "if (term) return true;\nelse (vote)\nreturn false;",
