@@ -327,12 +327,17 @@ const TESTS = {
 		await page.reload();
 		await page.frameLocator("iframe").locator("#strip").waitFor();
 	},
-	"the tour's end has two exits": async () => {
+	"the tour's end has three exits": async () => {
 		const { frame } = await explore("#tour=20");
 		const buttons = frame.locator(".tour-text button, .tour-keys button");
 		await buttons.first().waitFor();
 		const names = await buttons.allTextContents();
-		deepEqual(names, ["New to C? Fix eight short rules first", "Back", "Now write it"]);
+		deepEqual(names, [
+			"New to C? Fix eight short rules first",
+			"Back",
+			"First mission",
+			"Now write it",
+		]);
 	},
 	"two lines from an input method stay two lines": async () => {
 		const page = await inCourse(`#course=${FIRST}&step=e2`);
