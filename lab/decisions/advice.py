@@ -21,8 +21,9 @@ ENDS_WITH_VALUE = re.compile(r"(?:[\w)\]]|\+\+|--)$")
 BEGINS_STATEMENT = re.compile(
     r"""}
     | (?:if|else|return|for|while|do|switch|case|default|break|continue) \b
+    | (?:printf|puts|assert) \b
     | \w+ \s+ \w+  # a declaration
-    | (?:[\w.\[\]]|->)+ \s* (?:[-+*/&|]?=(?!=)|\+\+|--)  # an assignment
+    | [^(=]* (?:(?<![<>!])=(?!=)|\+\+|--)  # an assignment
     """,
     re.VERBOSE,
 )

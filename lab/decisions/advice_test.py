@@ -37,6 +37,9 @@ ADVISED = (
     ("int None = 0; return vote == None", SEMICOLON),
     ("bool ok = vote\nlong next = term + 1;\nreturn ok && next;", SEMICOLON),
     ("bool ok = vote\nok &= term > 0;\nreturn ok;", SEMICOLON),
+    ("bool ok = vote\nterm %= 2;\nreturn ok && term;", SEMICOLON),
+    ("bool ok = vote\nlong *p = &term;\nreturn ok && *p;", SEMICOLON),
+    ('bool ok = vote\nprintf("%ld", term);\nreturn ok;', SEMICOLON),
     ("bool ok = vote\nterm++;\nreturn ok && term;", SEMICOLON),
 )
 # A `;` at the end of the line, or another word, would mend none of these.
@@ -45,6 +48,7 @@ NOT_ADVISED = (
     "return vote == 0)",
     "return vote == 0\nvote == term;",
     "bool ok = term > 1\nvote >= 1;\nreturn ok;",
+    "return vote == 0\nterm + 1 != vote;",
     "return vote == 0\nrule(0, 0);",
     "return true if vote else false",
     "return vote in (0, term)",
