@@ -55,6 +55,11 @@ def test_a_peer_port_with_http_shows_none():
     assert not peer_port_shows_a_put("http")
 
 
+def test_a_peer_port_with_https_that_needs_no_certificate_shows_none():
+    flags = "--peer-client-cert-auth=false", "--peer-trusted-ca-file="
+    assert not peer_port_shows_a_put("https", *flags)
+
+
 def test_a_trusted_ca_file_without_the_flag_protects_the_puts():
     flags = "--client-cert-auth=false", "--peer-client-cert-auth=false"
     assert not peer_port_shows_a_put("http", *flags)
