@@ -214,6 +214,12 @@ bool config_parse_yaml(struct config *c, const char *file, const char *text, siz
 	return config_load_text(c, file, text, len, set) && config_check(c, set);
 }
 
+bool config_requires_certificates(const struct config *c, bool peers)
+{
+	return peers ? c->peer_client_cert_auth || *c->peer_trusted_ca_file
+		     : c->client_cert_auth || *c->trusted_ca_file;
+}
+
 void config_free(struct config *c)
 {
 	const struct config_flag *f;

@@ -157,6 +157,10 @@ bool config_parse_yaml(struct config *c, const char *file, const char *text, siz
 
 void config_free(struct config *c);
 
+/* config_requires_certificates reports whether peers, or else clients, need a certificate at a URL
+ * with https. As in etcd, a trusted CA file requires one even without --client-cert-auth. */
+bool config_requires_certificates(const struct config *c, bool peers);
+
 /* config_duration_parse parses Go's durations: "1h30m", "1.5s", "-10ms", "0". The units are ns, us,
  * µs, ms, s, m, h.
  *

@@ -244,13 +244,13 @@ static void check_members(struct watcher *w)
 /* --- a watcher --------------------------------------------------------------------------- */
 
 /* Entries contain clients' data. If the client port requires certificates and the peer port does
- * not, the peer port must not reveal entries. As in net/tls.c, a trusted CA file alone requires
- * certificates. A peer URL with http requires none, whatever the flags say. */
+ * not, the peer port must not reveal entries. A peer URL with http requires no certificate,
+ * whatever the flags say. */
 static bool may_read_entries(const struct web_request *rq)
 {
 	const struct config *c = web_config(rq);
-	bool clients_need_certificates = c->client_cert_auth || *c->trusted_ca_file;
-	bool peers_need_certificates = c->peer_client_cert_auth || *c->peer_trusted_ca_file;
+	bool clients_need_certificates = config_requires_certificates(c, false);
+	bool peers_need_certificates = config_requires_certificates(c, true);
 
 	if (rq->port == WEB_CLIENT || !clients_need_certificates)
 		return true;

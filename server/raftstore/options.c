@@ -303,14 +303,6 @@ void options_free(struct options *o)
 	free(o->host_whitelist);
 }
 
-bool options_need_certificate(const struct options *o, bool peers)
-{
-	const struct config *c = &o->config;
-
-	return peers ? c->peer_client_cert_auth || *c->peer_trusted_ca_file
-		     : c->client_cert_auth || *c->trusted_ca_file;
-}
-
 static bool urls_have_host(const struct config_urls *urls, const char *host)
 {
 	for (size_t i = 0; i < urls->n; i++)

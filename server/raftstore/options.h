@@ -27,10 +27,6 @@ struct options {
 bool options_parse(struct options *o, int argc, char *const *argv);
 void options_free(struct options *o);
 
-/* options_need_certificate reports whether the flags ask other nodes, or clients, for certificates.
- * As in etcd, naming an authority does that, too. */
-bool options_need_certificate(const struct options *o, bool peers);
-
 /* options_allow_host reports whether the Host header of a request names this node. A web page can
  * point its own domain at this node (DNS rebinding), but can't change that header. */
 bool options_allow_host(const struct options *o, const char *header);
