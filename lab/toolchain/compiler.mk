@@ -6,7 +6,7 @@
 #	OPT=-O3                      one level of optimisation for libraft and the programs
 #	SAN=address, SAN=thread      ASan and UBSan, or TSan
 #	CPPFLAGS= CFLAGS= LDFLAGS=   more flags. They follow ours, so they win
-#	WERROR=1                     warnings are errors. Only .ci/run sets this
+#	WERROR=1                     warnings are errors. Only the scripts in .ci/ set this
 #	BUILD=dir                    another folder than build/
 #	V=1                          show each command in full
 
