@@ -115,6 +115,11 @@ class Code:
         """The bracket that closes around an offset, or else the end of the code."""
         return max(self._same_depth(inside))
 
+    def without_nested(self, start: int) -> str:
+        """The code from an offset on, with only the opening bracket of each nested part."""
+        ends = ((at, self.text.find(" ", at)) for at in self._same_depth(start))
+        return "".join(self.text[at : end + 1] for at, end in ends)
+
     def arguments(self, start: int) -> list[str]:
         """The arguments of a call. start: the offset of the first one."""
         commas = [at for at in self._same_depth(start) if self.text.startswith(",", at)]
