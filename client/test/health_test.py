@@ -2,9 +2,12 @@
 # make test-ci
 """`endpoint health` and alarms, and an endpoint without a host."""
 
+import contextlib
 import json
 import os
 import subprocess
+import tempfile
+from unittest import mock
 
 from client.test.effects_test import CTL, ctl
 from client.test.fake_server import FakeServer, field
@@ -94,8 +97,18 @@ def test_only_alarms_among_the_errors_count():
     assert UNHEALTHY + "Active Alarm(s): NOSPACE CORRUPT \n" in done.stderr, done.stderr
 
 
+@contextlib.contextmanager
+def resolver_may_leak():
+    """gRPC's resolver, c-ares 1.18, leaks the name `localhost` if /etc/hosts has no IPv6 address
+    for it. Under ASan, any other leak still fails the command."""
+    with tempfile.NamedTemporaryFile("w", prefix="raftlab-") as suppressions:
+        print("leak:ares_strdup", file=suppressions, flush=True)
+        with mock.patch.dict(os.environ, LSAN_OPTIONS=f"suppressions='{suppressions.name}'"):
+            yield
+
+
 def test_an_endpoint_without_a_host_is_this_machine():
-    with Server() as s:
+    with Server() as s, resolver_may_leak():
         for endpoint in f":{s.port}", f"http://:{s.port}":
             done = run(endpoint, "endpoint", "status", "--write-out=json")
             equal(0, done.returncode, done.stderr)
