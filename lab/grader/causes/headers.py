@@ -28,6 +28,11 @@ def functions() -> dict[str, list[str]]:
     return found
 
 
+@functools.cache
+def functions_returning_bool() -> set[str]:
+    return set(re.findall(r"^(?:static inline )?bool (\w+)\(", _text(), re.M))
+
+
 def prototype(function: str) -> str:
     parameters = ", ".join(functions()[function])
     return f"{function}({parameters})"
