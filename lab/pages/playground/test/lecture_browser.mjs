@@ -213,6 +213,7 @@ test("a page within another page hands itself on as a file", async (player) => {
 
 test("a run that is left alone for hours does not take all memory", async (player) => {
 	await player.open("right", { hash: hashOf("13600.000 stop"), elected: false });
+	await player.click("#play");
 	await player.shows("#toast", /another one begins/); // the text outlasts the toast
 	await player.settle();
 	await player.page.focus("#time-slider"); // while time runs, only this updates it

@@ -4,7 +4,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import { runTests } from "../../browser/harness.mjs";
+import { runTests, truth } from "../../browser/harness.mjs";
 
 const [, , module, chromiumPath] = process.argv;
 export const folder = process.argv[4]; // has the pages that page_test.py has built
@@ -53,8 +53,15 @@ class Player {
 		await this.set("#speed", speed);
 		if (elected) await this.says(/^Node \d leads|^节点 \d 是任期/);
 		if (running) return;
-		await this.click("#play");
+		// A link to a run opens paused, so a click would start it.
+		if (!(await this.isPaused())) await this.click("#play");
+		truth(await this.isPaused(), "time still runs");
 		await this.focusPicture();
+	}
+
+	async isPaused() {
+		await this.settle();
+		return /^Continue|^继续/.test(await this.page.getAttribute("#play", "aria-label"));
 	}
 
 	// Keys of one character act only there.
