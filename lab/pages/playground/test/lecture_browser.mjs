@@ -10,16 +10,14 @@ import { folder, hashOf, runPlayerTests } from "./page_testing.mjs";
 
 test("Space stops and starts time in the picture, and presses a button elsewhere", async (player) => {
 	await player.open("right", { running: true });
-	const stands = async () =>
-		/Continue/.test(await player.page.getAttribute("#play", "aria-label"));
 	for (const expected of [true, false]) {
 		await player.pressInPicture("Space");
-		equal(await stands(), expected, "whether time stands");
+		equal(await player.isPaused(), expected, "whether time stands");
 	}
 	for (const place of ["#speed", "#log-scroll", "#write"]) {
 		await player.page.focus(place);
 		await player.press("Space");
-		truth(!(await stands()), `time stops at ${place}`);
+		truth(!(await player.isPaused()), `time stops at ${place}`);
 	}
 	equal((await player.done()).length, 1, "the writes");
 
