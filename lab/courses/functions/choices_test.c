@@ -31,15 +31,51 @@ LAB_TEST(choices_of_step_vote)
 	lab_about(names.s);
 }
 
+/* counts_pre_vote reports whether a pre-candidate of term 2 counts a pre-vote for this term. */
+static bool counts_pre_vote(raft_term term)
+{
+	struct raft *r = lab_node(1, 3, 2, NULL, 0);
+	struct raft_message grant = {.type = MSG_PRE_VOTE_RESP, .from = 2, .to = 1, .term = term};
+	int granted, rejected;
+
+	raft_become_pre_candidate(r);
+	lab_step(r, grant);
+	tracker_tally_votes(&r->trk, &granted, &rejected);
+	return granted > 0;
+}
+
+static struct lab_text ignored_pre_votes(void)
+{
+	struct lab_text names = {0};
+
+	if (!counts_pre_vote(2))
+		lab_text_add(&names, " earlier-pre-vote");
+	if (!counts_pre_vote(4))
+		lab_text_add(&names, " later-pre-vote");
+	return names;
+}
+
+LAB_TEST(choices_of_raft_step_candidate)
+{
+	struct lab_text names = ignored_pre_votes();
+
+	lab_about(names.s);
+}
+
 LAB_TEST(choices_of_step_candidate_vote_resp)
 {
+	struct lab_text names = ignored_pre_votes();
 	struct raft *r = lab_node(1, 3, 1, NULL, 0);
 
 	lab_be_candidate(r);
 	lab_step(r, (struct raft_message){.type = MSG_VOTE_RESP, .from = 2, .to = 1, .term = 2});
 	const struct raft_message *first = lab_nth_message(r, 0);
-	if (lab_count(r, MSG_HEARTBEAT, 2) > 0)
-		lab_about(first->type == MSG_HEARTBEAT ? "heartbeat-first" : "heartbeat-last");
+	if (lab_count(r, MSG_HEARTBEAT, 2) > 0) {
+		const char *when = first->type == MSG_HEARTBEAT ? "first" : "last";
+
+		lab_text_add(&names, " heartbeat-%s", when);
+	}
+	lab_about(names.s);
 }
 
 LAB_TEST(choices_of_step_leader_app_resp_rejected)
