@@ -126,6 +126,62 @@ TEST(config_warnings)
 	config_free(&c);
 }
 
+TEST(config_zero_means_the_default)
+{
+	EXPECT(PARSE("--snapshot-count=0", "--snapshot-catchup-entries=0",
+		"--watch-progress-notify-interval=0", "--self-signed-cert-validity=0"));
+	EXPECT_EQ(10000, c.snapshot_count);
+	EXPECT_EQ(5000, c.snapshot_catchup_entries);
+	EXPECT_EQ(600000000000, c.watch_progress_notify_interval_ns);
+	EXPECT_EQ(1, c.self_signed_cert_validity);
+	config_free(&c);
+	EXPECT(PARSE("--snapshot-catchup-entries=1", "--watch-progress-notify-interval=-1s"));
+	EXPECT_EQ(1, c.snapshot_catchup_entries);
+	EXPECT_EQ(600000000000, c.watch_progress_notify_interval_ns);
+	config_free(&c);
+}
+
+TEST(config_max_cluster_version_is_never_refused)
+{
+	static const struct {
+		char *value;
+		const char *used, *warning;
+	} rows[] = {{"3.4", "3.4", NULL}, {"v3.4", "3.4", NULL}, {"v3.5.30", "3.5.30", NULL},
+		{"", "", NULL}, {"3.4x", "3.4x", "is read as 3.4"}, {"v", "", "is ignored"},
+		{"3", "", "is ignored"}, {"auto", "", "is ignored"}, {"3.40", "", "is ignored"},
+		{"v2.3", "", "is ignored"}};
+
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+		EXPECT(PARSE("--max-cluster-version", rows[i].value));
+		EXPECT_STR_EQ(rows[i].used, c.max_cluster_version);
+		if (rows[i].warning)
+			EXPECT(c.warnings && strstr(c.warnings[0], rows[i].warning));
+		else
+			EXPECT(!c.warnings);
+		config_free(&c);
+	}
+}
+
+TEST(config_warns_of_peer_urls_that_certificates_do_not_protect)
+{
+	static char *const flags[] = {"--peer-client-cert-auth", "--peer-trusted-ca-file=ca.pem"};
+
+	for (size_t i = 0; i < sizeof flags / sizeof *flags; i++) {
+		EXPECT(PARSE(flags[i], "--peer-auto-tls",
+			"--listen-peer-urls=https://127.0.0.1:1,http://127.0.0.1:2"));
+		EXPECT(c.warnings && strstr(c.warnings[0], "this URL: http://127.0.0.1:2."));
+		EXPECT(!c.warnings[1]);
+		config_free(&c);
+	}
+}
+
+TEST(config_warns_that_force_new_cluster_must_not_stay)
+{
+	EXPECT(PARSE_ENV("ETCD_FORCE_NEW_CLUSTER=true"));
+	EXPECT(c.warnings && strstr(c.warnings[0], "remove --force-new-cluster before you add"));
+	config_free(&c);
+}
+
 /* An env-file is read by no shell. */
 TEST(config_quotes_that_are_part_of_a_value)
 {
