@@ -87,7 +87,7 @@ def test_a_server_that_shows_no_status_is_healthy():
     assert "code = Unavailable" in done.stderr, done.stderr
 
 
-def test_only_alarms_among_the_errors_count():
+def test_alarms_among_the_errors_count_and_a_missing_leader_does_not():
     no_leader = field(8, b"etcdserver: no leader")
     equal(0, health_with_status(no_leader).returncode)
 
@@ -95,6 +95,13 @@ def test_only_alarms_among_the_errors_count():
     done = health_with_status(no_leader + alarms)
     equal(1, done.returncode)
     assert UNHEALTHY + "Active Alarm(s): NOSPACE CORRUPT \n" in done.stderr, done.stderr
+
+
+def test_hung_writes_fail_the_check():
+    hang = "etcdserver: writes hang: its disk hangs"
+    done = health_with_status(field(8, hang.encode()))
+    equal(1, done.returncode)
+    assert UNHEALTHY + hang in done.stderr, done.stderr
 
 
 @contextlib.contextmanager

@@ -22,10 +22,14 @@ from server.test.testlib import equal, thorough
 
 LIVENESS = ("/livez", "/health?serializable=true")
 READINESS = ("/health", "/readyz")
+STATUS = "/v3/maintenance/status"  # `etcdctl endpoint health` looks for a hang in its errors
 RAFTSTORE = os.path.join(simulated.POINTS_BIN, "raftstore")
 
 
 def page(member, path):
+    if path == STATUS:
+        _, text = simulated.http_request(member, PORT, path, "{}")
+        return (503 if "etcdserver: writes hang" in text else 200), text
     return simulated.http_request(member, PORT, path)
 
 
@@ -81,10 +85,12 @@ def test_a_hung_disk_ends_readiness_and_not_liveness():
         status, text = page(member, "/readyz")
         equal(503, status)
         assert "[-]linearizable_read failed: its disk hangs\n" in text, text
+        errors = json.loads(page(member, STATUS)[1]).get("errors")
+        equal(["etcdserver: writes hang: its disk hangs"], errors)
 
     assert services.writes(member)
     with takes(0, 0.2):
-        until(lambda: all(passes(member, path) for path in READINESS))
+        until(lambda: all(passes(member, path) for path in (*READINESS, STATUS)))
 
 
 @contextlib.contextmanager
@@ -172,7 +178,7 @@ def test_a_node_with_a_hung_disk_is_live_and_not_ready():
 # --- both -----------------------------------------------------------------------------------------
 
 
-@simulated.test_each((start_etcd, LIVENESS + READINESS), (start_raftstore, READINESS))
+@simulated.test_each((start_etcd, (*LIVENESS, *READINESS, STATUS)), (start_raftstore, READINESS))
 def test_one_slow_sync_fails_no_probe(case):
     start, paths = case
     cluster, member = start()
@@ -183,7 +189,7 @@ def test_one_slow_sync_fails_no_probe(case):
 
 
 @thorough("a rare case")
-@simulated.test_each((start_etcd, LIVENESS), (start_raftstore, ["/health"]))
+@simulated.test_each((start_etcd, (*LIVENESS, STATUS)), (start_raftstore, ["/health"]))
 def test_a_pause_fails_no_liveness_probe(case):
     start, paths = case
     cluster, member = start()
