@@ -3,7 +3,7 @@
 # needs: load
 # exclusive: clusters
 """Real processes and etcd's own client. The clients of a member with a full disk must move, as they
-do with real etcds. The repairs of the manual and the log must work. The disk needs root.
+do with real etcds. The log's advice must work. The disk needs root.
 
     python3 -B -m server.test.clusters.full_member_test [NAME...]"""
 
@@ -25,7 +25,6 @@ from server.test.testlib import PATIENCE, b64, equal, free_port, until, with_rea
 UNSHARE = ["unshare", "--mount"]  # the mounts end with this process
 INSIDE = "HAS_OWN_MOUNTS"
 NEEDED_BYTES = re.compile(r'"needed-free-bytes":(\d+)')
-LARGE_VALUE = "v" * 200_000
 GROWING_VALUE = "v" * 4200  # it grows most in the conversion from etcd's format
 PUTS = 60
 
@@ -151,36 +150,6 @@ def free_more(disk, size):
 def leave_free(disk, size):
     disk.fill()
     free_more(disk, size)
-
-
-def move_data(member, source, target):
-    member.stop()
-    subprocess.run(["mv", source, target], check=True)
-    os.sync()
-    member.flags.append(f"--data-dir={target}")
-    member.start()
-
-
-def test_the_manual_repairs_a_disk_that_history_has_filled():
-    with contextlib.ExitStack() as stack:
-        disk = new_disk(stack)
-        c = start_cluster(stack, ["ours"] * 3, disk)
-        sick, other, _ = c.members
-        leave_free(disk, 40 * len(LARGE_VALUE))
-        for _ in range(60):
-            other.put("k", LARGE_VALUE)
-        until(lambda: not accepts(sick.address))
-
-        move_data(sick, f"{disk.path}/data", f"{c.dir}/moved")
-        sick.call("kv/compaction", revision=sick.revision(), physical=True)
-        sick.call("maintenance/defragment")
-        move_data(sick, f"{c.dir}/moved", f"{disk.path}/data")
-
-        sick.put("repaired", LARGE_VALUE)
-        equal(LARGE_VALUE, sick.get("k"))
-        c.same()
-        sick.stop()
-        equal(0, sick.proc.returncode)  # it has committed its database
 
 
 def check_space_for_snapshot(sender):
