@@ -110,7 +110,8 @@ def resolver_may_leak():
     for it. Under ASan, any other leak still fails the command."""
     with tempfile.NamedTemporaryFile("w", prefix="raftlab-") as suppressions:
         print("leak:ares_strdup", file=suppressions, flush=True)
-        with mock.patch.dict(os.environ, LSAN_OPTIONS=f"suppressions='{suppressions.name}'"):
+        options = f"suppressions='{suppressions.name}':print_suppressions=0"
+        with mock.patch.dict(os.environ, LSAN_OPTIONS=options):
             yield
 
 
