@@ -87,7 +87,7 @@ def test_a_server_that_shows_no_status_is_healthy():
     assert "code = Unavailable" in done.stderr, done.stderr
 
 
-def test_only_alarms_among_the_errors_count():
+def test_alarms_among_the_errors_count_and_a_missing_leader_does_not():
     no_leader = field(8, b"etcdserver: no leader")
     equal(0, health_with_status(no_leader).returncode)
 
@@ -97,13 +97,21 @@ def test_only_alarms_among_the_errors_count():
     assert UNHEALTHY + "Active Alarm(s): NOSPACE CORRUPT \n" in done.stderr, done.stderr
 
 
+def test_hung_writes_fail_the_check():
+    hang = "etcdserver: writes hang: its disk hangs"
+    done = health_with_status(field(8, hang.encode()))
+    equal(1, done.returncode)
+    assert UNHEALTHY + hang in done.stderr, done.stderr
+
+
 @contextlib.contextmanager
 def resolver_may_leak():
     """gRPC's resolver, c-ares 1.18, leaks the name `localhost` if /etc/hosts has no IPv6 address
     for it. Under ASan, any other leak still fails the command."""
     with tempfile.NamedTemporaryFile("w", prefix="raftlab-") as suppressions:
         print("leak:ares_strdup", file=suppressions, flush=True)
-        with mock.patch.dict(os.environ, LSAN_OPTIONS=f"suppressions='{suppressions.name}'"):
+        options = f"suppressions='{suppressions.name}':print_suppressions=0"
+        with mock.patch.dict(os.environ, LSAN_OPTIONS=options):
             yield
 
 
