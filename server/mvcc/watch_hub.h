@@ -128,8 +128,14 @@ struct watcher *watcher_new(struct watch_hub *hub, const struct watch_request *r
  * timer, but not in a handler, because the list of watchers is in use then. */
 void watcher_cancel(struct watcher *w);
 
-/* watcher_resume reports that the handler has room again. It affects only a stalled watcher. */
-void watcher_resume(struct watcher *w);
+/* watcher_resume reports that the handler has room again. It affects only a stalled watcher.
+ * Returns: an estimate of the events in its next batch, at least 1; 0 if it was not stalled. */
+size_t watcher_resume(struct watcher *w);
+
+/* watcher_stall_again undoes watcher_resume, so that the hub reads no history in vain. Call it in a
+ * task or a timer.
+ * Requires: the handler has accepted no events since the watcher stalled. */
+void watcher_stall_again(struct watcher *w);
 
 void *watcher_arg(const struct watcher *w);
 /* watcher_request is what w watches; it is valid as long as w. */
