@@ -253,6 +253,8 @@ static void expect_told(struct env *e, struct told *t, const char *want)
 struct resume {
 	struct watch_task task;
 	struct told *told;
+	bool stalls_again;
+	size_t expected; /* the result of watcher_resume */
 	atomic_bool done;
 };
 
@@ -261,7 +263,9 @@ static void run_resume(struct watch_hub *hub, struct watch_task *task)
 	struct resume *r = container_of(task, struct resume, task);
 
 	(void)hub;
-	watcher_resume(r->told->w);
+	r->expected = watcher_resume(r->told->w);
+	if (r->stalls_again)
+		watcher_stall_again(r->told->w);
 	atomic_store(&r->done, true);
 }
 
@@ -274,6 +278,18 @@ static void resume(struct env *e, struct told *t)
 	watch_hub_run(e->hub, &r.task);
 	while (!atomic_load(&r.done))
 		usleep(100);
+}
+
+/* Resumes a watcher, and stalls it again. Returns: the estimate of its next batch. */
+static size_t expected_events(struct env *e, struct told *t)
+{
+	struct resume r = {.task.run = run_resume, .told = t, .stalls_again = true};
+
+	settle(e);
+	watch_hub_run(e->hub, &r.task);
+	while (!atomic_load(&r.done))
+		usleep(100);
+	return r.expected;
 }
 
 static void cancel(struct env *e, struct told *t)
@@ -542,6 +558,28 @@ TEST(watch_hub_stalled_for_several_slices)
 	expect_told(&e, slow, "");
 	resume(&e, slow);
 	expect_told(&e, slow, "[1001: a=1][1002: b=2]");
+	cancel(&e, slow);
+	env_free(&e);
+}
+
+TEST(watch_hub_estimates_the_next_batch)
+{
+	struct env e = env_make();
+	struct told *slow = watch_as(&e, "a..c", 0, WATCH_NO_DELETE, false);
+
+	EXPECT_EQ(0, expected_events(&e, slow));
+	atomic_store(&slow->full, true);
+	write_txn(&e, "a=1 b=1");
+	write_txn(&e, "-a b=2 x=1");
+	EXPECT_EQ(3, expected_events(&e, slow));
+	for (int i = 0; i < WATCH_SLICE_CHANGES; i++)
+		write_txn(&e, "x=1");
+	write_txn(&e, "b=3"); /* in the second slice */
+	EXPECT_EQ(3, expected_events(&e, slow));
+	settle(&e);
+	EXPECT_EQ(1, atomic_load(&slow->refused)); /* it has stalled again without a batch */
+	resume(&e, slow);
+	expect_told(&e, slow, "[998: a=1 b=1 b=2][1004: b=3]");
 	cancel(&e, slow);
 	env_free(&e);
 }

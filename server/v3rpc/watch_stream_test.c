@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "raft/test/runner.h"
+#include "server/mvcc/watch_internal.h"
 #include "server/test/testdir.h"
 #include "server/base/util.h"
 
@@ -30,6 +31,7 @@ struct client {
 	pthread_mutex_t lock;
 	struct answer *first, **tail;
 	size_t queued, most_queued;
+	atomic_size_t looks; /* at `queued` */
 	unsigned pause_us, seed;
 	pthread_t thread;
 	atomic_bool stop;
@@ -67,6 +69,7 @@ static size_t front_queued(struct rpc_stream *st)
 
 	pthread_mutex_lock(&c->lock);
 	size_t n = c->queued;
+	c->looks++;
 	pthread_mutex_unlock(&c->lock);
 	return n;
 }
@@ -322,6 +325,102 @@ TEST_TIMEOUT(watch_stream_resumes_all_stalled_watches, 60)
 	watch_stream_ended(&c.st);
 	watch_hub_stop(hub);
 	EXPECT(!take(&c));
+	kvstore_close(kv);
+	backend_close(b);
+	testdir_remove(root);
+	free(path);
+}
+
+struct idle {
+	struct watch_task task;
+	struct watch_timer poll;
+	int64_t rev;
+	atomic_bool done;
+};
+
+/* The hub calls this after the stream's timer, which was added earlier. */
+static void look_if_idle(struct watch_hub *hub, struct watch_timer *timer)
+{
+	struct idle *idle = container_of(timer, struct idle, poll);
+
+	if (hub->told < idle->rev || !TAILQ_EMPTY(&hub->unsynced))
+		return;
+	watch_timer_remove(hub, timer);
+	atomic_store(&idle->done, true);
+}
+
+static void begin_to_look(struct watch_hub *hub, struct watch_task *task)
+{
+	watch_timer_add(hub, &container_of(task, struct idle, task)->poll);
+}
+
+/* Waits until the hub has dispatched revision rev, and no watcher reads the history. */
+static void wait_until_idle(struct watch_hub *hub, int64_t rev)
+{
+	struct idle idle = {.task.run = begin_to_look, .poll.fn = look_if_idle, .rev = rev};
+
+	watch_hub_run(hub, &idle.task);
+	while (!atomic_load(&idle.done))
+		usleep(100);
+}
+
+/* Empties the queue, in which one response must wait. Returns: its watch. */
+static int64_t take_only_response(struct client *c)
+{
+	struct answer *a = take(c);
+
+	EXPECT(a && !take(c));
+	Etcdserverpb__WatchResponse *r =
+		etcdserverpb__watch_response__unpack(NULL, a->len, a->data);
+	int64_t id = r->watch_id;
+
+	etcdserverpb__watch_response__free_unpacked(r, NULL);
+	free(a->data);
+	free(a);
+	return id;
+}
+
+/* Each watch lags by more than a slice, and one slice fills the queue. */
+TEST_TIMEOUT(watch_stream_lagging_watches_take_turns, 60)
+{
+	enum { LAGGING = 41, LOOKS_PER_TURN = 20 };
+	static const char value[300];
+	char *root = testdir_make(), *path = xasprintf("%s/db", root), *error;
+	struct client c = {.st.front = &front, .lock = PTHREAD_MUTEX_INITIALIZER, .tail = &c.first};
+	bool has_had_turn[LAGGING] = {0};
+	struct backend *b;
+	struct kvstore *kv;
+
+	if (!backend_open(path, 0, &b, &error) || !kvstore_open(b, &kv, &error))
+		FAIL("%s", error);
+	struct watch_hub *hub = watch_hub_start(kv);
+	struct watch_service service = {
+		.hub = hub, .term = term, .fragment_bytes = 2 << 20, .progress_ns = 1000000000};
+	watch_stream_open(&c.st, &service);
+	for (int i = 0; i < LAGGING; i++)
+		create(&c, 0, false);
+	skip_answers(&c, LAGGING);
+	front_send(&c.st, xmalloc(1 << 20), 1 << 20); /* fills the queue */
+	for (int i = 0; i < 2 * WATCH_SLICE_CHANGES; i++)
+		put(kv, value, sizeof value);
+	int64_t rev = kvstore_rev(kv);
+	wait_until_idle(hub, rev);
+
+	c.looks = 0;
+	skip_answers(&c, 1);
+	for (int turn = 0; turn < LAGGING; turn++) {
+		if (turn > 0)
+			watch_stream_drained(&c.st);
+		wait_until_idle(hub, rev);
+		int64_t id = take_only_response(&c);
+		EXPECT(!has_had_turn[id]);
+		has_had_turn[id] = true;
+	}
+	/* The stream looks at its queue twice for each batch that it refuses. */
+	EXPECT(c.looks < LAGGING * LOOKS_PER_TURN);
+
+	watch_stream_ended(&c.st);
+	watch_hub_stop(hub);
 	kvstore_close(kv);
 	backend_close(b);
 	testdir_remove(root);

@@ -6,7 +6,10 @@ import time
 
 from server.simulation import simulation
 from server.test import simulated, testlib
+from server.test.differential import protobuf
+from server.test.faults.api.grpc_api import GrpcConnection
 from server.test.faults.api.json_api import Connection
+from server.test.h2 import field
 from server.test.simulated_server import elected, error, members, ok, peer_url, takes, until
 from server.test.testlib import equal
 
@@ -35,6 +38,34 @@ def test_leases_are_asked_of_any_member():
 
         answer = renew(s, 7)
         equal(("7", "5", s.id), (answer["ID"], answer["TTL"], answer["header"]["member_id"]))
+
+
+@simulated.test
+def test_waiting_renewals_are_answered_in_order():
+    """Further requests arrive while others wait. The leases 0 and 3 do not exist."""
+    leader, follower, _ = members()
+    ttls = {0: 0, 1: 100, 2: 200, 3: 0}
+    for lease in 1, 2:
+        ok(leader.post("lease/grant", TTL=ttls[lease], ID=lease))
+    asked = [1, 2, 0, 2, 3, 1, 1] * 5
+
+    def expect_answer(c, lease):
+        answer = protobuf.decode("LeaseKeepAliveResponse", c.receive(), as_json=True)
+        equal((lease, ttls[lease]), (int(answer.get("ID", 0)), int(answer.get("TTL", 0))))
+
+    for s in leader, follower:
+        c = GrpcConnection(s.address, 5)
+        c.connect()
+        c.open("/etcdserverpb.Lease/LeaseKeepAlive", None)
+        for lease in asked:
+            c.send(field(1, lease), last=False)
+        for lease in asked:
+            expect_answer(c, lease)
+            c.send(field(1, lease), last=False)
+        c.send(field(1, 1), last=True)
+        for lease in *asked, 1:
+            expect_answer(c, lease)
+        c.wait_for_end()
 
 
 @simulated.test
