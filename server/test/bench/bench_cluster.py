@@ -18,7 +18,7 @@ import signal
 import time
 from collections.abc import Callable, Iterator
 
-from server.test.bench import compare
+from server.test.bench import backlogs, compare
 from server.test.bench.compare import PUT, UPDATED_KEYS, Server
 from server.test.bench.rounds import Metrics
 from server.test.waiting import until
@@ -155,6 +155,12 @@ class Bench(compare.Load):
         """The reads are linearizable, so the follower asks the leader for a read index."""
         self.load(cluster.members[0], "fill", requests=1000, clients=2)
         yield from self.measured(cluster, cluster.members[1], "range", clients=64)
+
+    def bench_keep_alives_2000(self, cluster: Cluster) -> Metrics:
+        return backlogs.waiting_keep_alives(cluster.members, cluster.members[1], 2000)
+
+    def bench_keep_alives_200000(self, cluster: Cluster) -> Metrics:
+        return backlogs.waiting_keep_alives(cluster.members, cluster.members[1], 200_000)
 
     def bench_leader_killed(self, cluster: Cluster) -> Iterator[Metrics]:
         """The outage that a client sees if it keeps retrying at a follower."""

@@ -12,7 +12,7 @@ import statistics
 import subprocess
 import tempfile
 
-from server.test.bench.compare import PUT, ROOT, Server
+from server.test.bench.compare import PUT, ROOT, Server, wait_until_idle
 from server.test.bench.growth_client import Client
 from server.test.bench.growth_rows import ROWS, Row
 
@@ -31,7 +31,7 @@ def seconds_of(row: Row, n: int, args: argparse.Namespace) -> float:
             with client.connection:
                 for step in row.setup:
                     step(client, n)
-                client.wait_until_idle()
+                wait_until_idle([server])
                 before = server.cpu()
                 row.job(client, n)
                 return server.cpu() - before

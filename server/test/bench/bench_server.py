@@ -17,10 +17,13 @@ import time
 
 sys.path.append(os.path.abspath(f"{__file__}/../../../.."))
 
+import backlogs
 import compare
 from compare import COUNT, PUT, UPDATED_KEYS, Server
 
 BIG = 1_000_000
+LARGE_PUTS_BYTES = 100_000_000
+COMMIT_SECONDS = 1
 
 
 class Bench(compare.Load):
@@ -57,6 +60,26 @@ class Bench(compare.Load):
         for cost, after in compare.costs([server]).items():
             r[cost] = (after - before[cost]) / r["requests"]
         return self.figures(server, r)
+
+    def large_puts(self, server, size):
+        """The cost includes the last commit of the database."""
+        before = server.cpu()
+        r = self.load(server, "put", requests=LARGE_PUTS_BYTES // size, clients=4, value=size)
+        time.sleep(COMMIT_SECONDS)
+        compare.wait_until_idle([server])
+        return {"ops/s": r["ops"], "server cpu us/op": 1e6 * (server.cpu() - before) / r["requests"]}
+
+    def bench_large_put_100kb(self, server):
+        return self.large_puts(server, 100_000)
+
+    def bench_large_put_1mb(self, server):
+        return self.large_puts(server, 1_000_000)
+
+    def bench_lagging_watchers_100(self, server):
+        return backlogs.lagging_watchers(server, self.program, 100)
+
+    def bench_lagging_watchers_1000(self, server):
+        return backlogs.lagging_watchers(server, self.program, 1000)
 
     def bench_txn_1(self, server):
         """One client updates small objects as Kubernetes does."""

@@ -241,6 +241,15 @@ def costs(members: Sequence[Server]) -> Metrics:
     }
 
 
+def wait_until_idle(members: Sequence[Server]) -> None:
+    """Waits up to two seconds for the end of their background work."""
+    for _ in range(100):
+        before = sum(member.cpu() for member in members)
+        time.sleep(0.02)
+        if sum(member.cpu() for member in members) - before < 0.0005:
+            return
+
+
 def select(names: Sequence[str], words: Sequence[str]) -> list[str]:
     """A word selects the benchmark of that name, or else all whose names contain it."""
     chosen = set()

@@ -4,7 +4,6 @@ that need an earlier answer use one connection of this process."""
 
 import struct
 import subprocess
-import time
 from collections.abc import Iterable
 from typing import Any
 
@@ -81,11 +80,3 @@ class Client:
 
     def call(self, method: str, **request: Any) -> Message:
         return self.begin(method, request).receive()
-
-    def wait_until_idle(self) -> None:
-        """Waits up to two seconds for the end of the server's background work."""
-        for _ in range(100):
-            before = self.server.cpu()
-            time.sleep(0.02)
-            if self.server.cpu() - before < 0.0005:
-                return

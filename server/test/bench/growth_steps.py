@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+from server.test.bench.compare import wait_until_idle
 from server.test.bench.growth_client import Call, Client, Message
 
 Step = Callable[[Client, int], None]
@@ -220,7 +221,7 @@ def cancel_all(client: Client, n: int) -> None:
     for call in client.calls:
         client.connection.reset(call.number)
     client.call("Status")
-    client.wait_until_idle()
+    wait_until_idle([client.server])
 
 
 def in_turn(*steps: Step) -> Step:
