@@ -213,7 +213,7 @@ def test_many_unread_answers_are_dropped():
         equal("0", s.grpc().call(PUT, field(1, "a")).result[0])
         until(lambda: "were not read" in s.log_text())
 
-    time.sleep(5)
+    time.sleep(6)  # the server trims its heap every five seconds
     with open(f"/proc/{s.pid}/status", encoding="ascii") as file:
         resident_mb = int(file.read().split("VmRSS:")[1].split()[0]) // 1024
     assert testlib.SANITIZED or resident_mb < 350, resident_mb  # a sanitizer keeps freed memory
