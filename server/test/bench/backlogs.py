@@ -58,7 +58,7 @@ def initial_window(connection: Connection) -> int:
     head = connection.sock.recv(9, socket.MSG_PEEK | socket.MSG_WAITALL)
     size = len(head) + int.from_bytes(head[:3], "big")
     payload = connection.sock.recv(size, socket.MSG_PEEK | socket.MSG_WAITALL)[len(head) :]
-    settings = dict(struct.iter_unpack(">HI", payload))
+    settings = {pair[0]: pair[1] for pair in struct.iter_unpack(">HI", payload)}
     return settings.get(bench_kubernetes.SETTINGS_INITIAL_WINDOW_SIZE, DEFAULT_WINDOW)
 
 
