@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# make test-ci
+# make test-all
 # needs: simulation
 """Both servers reuse the buffers of large requests, and return the memory of a burst."""
 
