@@ -30,6 +30,7 @@ DEADLINE_EXCEEDED = 4
 UNAVAILABLE = 14
 DISK_FAULTS = (inject.full_disk, inject.full_cow_disk, inject.hung_disk, inject.very_slow_disk)
 RECOVERY_SECONDS = 5
+ALL_LIMITS_SMALL = 3509  # a seed that shrinks each limit of CRASH_POINT_SIZE
 
 
 def start(ranges=1, prepare=lambda: None):
@@ -142,6 +143,43 @@ def test_nodes_crash_while_ranges_split_and_move():
     )
     for wanted in ("before_split", "after_snapshot", "before_conf_change", "after_split"):
         assert wanted in summary, summary
+
+
+@thorough("full_ready_test.c cuts the log at the same places")
+def test_nodes_crash_between_the_records_of_one_write():
+    """Slow syncs let the log grow while a checkpoint waits for the database."""
+    summary = play(
+        """
+        2 0 crash a store_inside_checkpoint
+        4 0 crash b store_inside_checkpoint
+        6 2 kill c
+        8.01 0 crash c store_inside_ready
+        12 0 crash a store_inside_checkpoint""",
+        keys=10,
+        value_bytes=1500,
+        range_bytes=100_000,
+        log_bytes=8000,
+        sync_ms=100,
+        small_limits=ALL_LIMITS_SMALL,
+    )
+    for wanted in ("inside_checkpoint", "inside_ready"):
+        assert wanted in summary, summary
+
+
+@thorough("the random seeds cross most of these limits")
+def test_ranges_move_while_all_limits_are_small():
+    play(
+        """
+        3 4 kill b
+        10 0 retire c""",
+        initial_ranges=10,
+        range_bytes=100_000,
+        keys=100,
+        value_bytes=1500,
+        latency_ms=40,
+        sync_ms=30,
+        small_limits=ALL_LIMITS_SMALL,
+    )
 
 
 @simulated.test

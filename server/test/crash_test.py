@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# needs: simulation bin/etcdutl
+# needs: simulation bin/etcdutl bin/raftstore
 """In the simulation, a member is killed at each crash point (server/base/crash_point.h): once
 without and once with a power cut. Clients work meanwhile, and the judge of `make sim-server` checks
 all that they were told.
@@ -302,8 +302,8 @@ def test_each_place_is_reached():
 
 
 def test_the_release_has_no_such_places():
-    forbidden = [*names(), "crash_point", "CRASH_POINT"]
-    for program in "etcd", "etcdctl", "etcdutl":
+    forbidden = [*names(), *names(raftstore=True), "crash_point", "CRASH_POINT", "small_limits"]
+    for program in "etcd", "etcdctl", "etcdutl", "raftstore":
         with open(os.path.join(ROOT, "bin", program), "rb") as f:
             code = f.read()
         equal([], [name for name in forbidden if name.encode() in code], program)

@@ -113,6 +113,9 @@ class Node(Member):
         self.view = View(0, {}, [])  # the latest one
         self.has_gap = False  # in that view
 
+    def environment(self) -> dict[str, str]:
+        return super().environment() | {"small_limits": str(self.options.raftstore.small_limits)}
+
     def go_to(self, point: str) -> None:
         """The clients' writes reach all crash points."""
 
