@@ -122,6 +122,25 @@ TEST(shared_log_takes_much_at_once)
 	testdir_remove(root);
 }
 
+/* One range needs a sync. The next ones don't, and they fill the batch. */
+TEST(shared_log_syncs_if_any_item_needs_it)
+{
+	char *root = testdir_make(), *dir = xasprintf("%s/log", root);
+	struct shared_log l = {.stopping = &stopping, .refusing = &refusing};
+	const struct raft_message state = {.type = MSG_STORAGE_APPEND, .term = 3};
+
+	shared_log_batch_bytes = 50;
+	EXPECT(!shared_log_create(&l, dir, &me));
+	for (uint64_t range = 0; range < RANGES; range++)
+		shared_log_add(&l, range, &state, range == 0);
+	shared_log_flush(&l);
+	EXPECT(l.last > 1);
+	EXPECT_EQ(1, l.syncs);
+	shared_log_close(&l);
+	free(dir);
+	testdir_remove(root);
+}
+
 static size_t count_files(const char *dir)
 {
 	char *command = xasprintf("ls %s | wc -l", dir), line[16];

@@ -37,6 +37,9 @@ void testdisk_interrupt(bool on);
 void testdisk_keep(const char *path);
 void testdisk_lose_power(void);
 
+/* testdisk_before_syncs makes each fsync and fdatasync call fn first. NULL ends this. */
+void testdisk_before_syncs(void (*fn)(int fd));
+
 /* testdisk_synced is for the file that stands in for libc's fdatasync. */
 void testdisk_synced(int fd, bool ok);
 bool testdisk_interrupted(void);

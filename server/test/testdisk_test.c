@@ -44,10 +44,20 @@ void testdisk_break(const char *path)
 	broken = st.st_ino;
 }
 
+static void (*_Atomic before_sync)(int fd);
+
+void testdisk_before_syncs(void (*fn)(int fd))
+{
+	before_sync = fn;
+}
+
 static int sync_file(int fd, long call)
 {
+	void (*fn)(int fd) = before_sync;
 	struct stat st;
 
+	if (fn)
+		fn(fd);
 	if (testdisk_interrupted())
 		return -1;
 	bool fails = broken && fstat(fd, &st) == 0 && st.st_ino == broken;
