@@ -5,7 +5,7 @@
 DIR/profiles/ has the counters of the programs, which clang has instrumented. This prints the share
 of branches that ran in each folder of raft/ and server/, and lists the other branches in
 DIR/unreached.txt. A branch is one outcome of a condition. Conditions inside macros, such as
-assert(), don't count."""
+assert(), don't count. It also prints how often the tests cross each limit of limits.txt."""
 
 import json
 import linecache
@@ -17,6 +17,7 @@ from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
+LIMITS = Path(".ci/limits.txt")
 MEASURED = re.compile(r"(raft|server)/(?!test/|example/|.*(_test|_testing|_fuzz)\.[ch]$)")
 
 
@@ -52,6 +53,28 @@ def branches(exported: str) -> Counter[Branch]:
     return counts
 
 
+def read_probes(path: Path) -> dict[str, Branch]:
+    """Reads a file like probes.txt. Returns: the branches by their events."""
+    probes = {}
+    for line in path.read_text(encoding="utf-8").splitlines():
+        if not line or line.startswith("#"):
+            continue
+        event, name, outcome, text = line.split(" ; ")
+        file = f"server/{name}"
+        condition = text.encode().decode("unicode_escape")
+        before, *after = Path(file).read_text(encoding="utf-8").split(condition)
+        if len(after) != 1:
+            sys.exit(f"{path}: {file} has `{text}` {len(after)} times: give a unique text")
+        lines = before.split("\n")
+        probes[event] = Branch(file, len(lines), len(lines[-1]) + 1, outcome == "true")
+    return probes
+
+
+def print_probes(probes: dict[str, Branch], counts: Counter[Branch]) -> None:
+    for event, branch in probes.items():
+        print(f"{counts[branch]:8} times: {event}")
+
+
 def describe(branch: Branch) -> str:
     outcome = "true" if branch.outcome else "false"
     code = linecache.getline(branch.file, branch.line).strip()
@@ -77,7 +100,9 @@ def write_report(folder: Path, counts: Counter[Branch]) -> None:
 
 
 def main(folder: Path, programs: list[str]) -> None:
-    write_report(folder, branches(export(folder, programs)))
+    counts = branches(export(folder, programs))
+    print_probes(read_probes(LIMITS), counts)
+    write_report(folder, counts)
 
 
 if __name__ == "__main__":

@@ -12,28 +12,10 @@ from collections import Counter
 from pathlib import Path
 
 import coverage
-from coverage import Branch
 
 PROBES = Path(".ci/probes.txt")
 FOLDERS = ("etcdserver", "mvcc", "wal", "lease", "auth", "membership", "rafthttp")
 BATCH_SEEDS = 50
-
-
-def read_probes() -> dict[str, Branch]:
-    """Returns: the branches by their events."""
-    probes = {}
-    for line in PROBES.read_text(encoding="utf-8").splitlines():
-        if not line or line.startswith("#"):
-            continue
-        event, name, outcome, text = line.split(" ; ")
-        file = f"server/{name}"
-        condition = text.encode().decode("unicode_escape")
-        before, *after = Path(file).read_text(encoding="utf-8").split(condition)
-        if len(after) != 1:
-            sys.exit(f"{PROBES}: {file} has `{text}` {len(after)} times: give a unique text")
-        lines = before.split("\n")
-        probes[event] = Branch(file, len(lines), len(lines[-1]) + 1, outcome == "true")
-    return probes
 
 
 def run_seeds(folder: Path, seeds: range) -> bool:
@@ -55,7 +37,7 @@ def main() -> int:
     if args.seed < 0 or args.seeds < 1:
         parser.error("SEED must be 0 or more, and SEEDS 1 or more")
 
-    probes = read_probes()
+    probes = coverage.read_probes(PROBES)
     shutil.rmtree(args.folder / "profiles", ignore_errors=True)
     seeds = range(args.seed, args.seed + args.seeds)
     passed = True
@@ -66,8 +48,7 @@ def main() -> int:
         if args.check and not missed:
             break
 
-    for event, branch in probes.items():
-        print(f"{counts[branch]:8} times: {event}")
+    coverage.print_probes(probes, counts)
     wanted = {each: count for each, count in counts.items() if each.file.split("/")[1] in FOLDERS}
     coverage.write_report(args.folder, Counter(wanted))
     if args.check and missed:

@@ -857,3 +857,33 @@ TEST(kvstore_revision_when_compacting_is_cut_short)
 	EXPECT_EQ(3, kvstore_rev(e.s));
 	env_free(&e);
 }
+
+/* With all cases, the index is restored in several chunks, and the compaction's list fills up
+ * before it has seen all keys. The hash takes several slices in any case. */
+TEST_TIMEOUT(kvstore_compacts_millions_of_revisions, 600)
+{
+	bool has_all_cases = runner_cases(5) == 5;
+	int keys = has_all_cases ? 100000 : 5000, rounds = has_all_cases ? 50 : 2;
+	struct env e = env_make();
+
+	for (int round = 0; round < rounds; round++) {
+		struct kvstore_write tw;
+		char key[16];
+
+		kvstore_write_begin(e.s, &tw);
+		for (int i = 0; i < keys; i++)
+			kvstore_put(&tw, key, (size_t)sprintf(key, "%06d", i), "", 0, 0);
+		kvstore_write_end(&tw);
+		EXPECT(backend_sync(e.b));
+	}
+	env_reopen(&e);
+	EXPECT_EQ(MVCC_OK, kvstore_compact(e.s, kvstore_rev(e.s)));
+	kvstore_compact_finish(e.s);
+	EXPECT(backend_sync(e.b));
+	EXPECT_EQ(keys, pairs_in_backend(&e));
+	put(&e, "later", "", 0);
+	uint32_t hash = hash_at(&e, 0);
+	env_reopen(&e);
+	EXPECT_EQ(hash, hash_at(&e, 0));
+	env_free(&e);
+}

@@ -104,6 +104,29 @@ TEST(backup_is_restored_into_a_working_cluster)
 	cluster_free(new);
 }
 
+/* A restore writes the database after each 16 MiB, and reads a range in pieces of 1 MiB. Only
+ * make test-all has enough values for the first. */
+TEST(backup_of_large_ranges_is_restored)
+{
+	int values = (int)runner_cases(40);
+	struct strbuf file = {0};
+	struct cluster_options o = {.nodes = 1, .ranges = 3};
+	struct cluster *old = cluster_make(&o);
+
+	old->nodes[0].o.max_answer_bytes = 1 << 30;
+	fill(old, 0, values, 700000);
+	EXPECT_EQ(RPC_OK, cluster_backup(old, 0, NULL, &file));
+	o.backup = &file;
+	struct cluster *new = cluster_make(&o);
+	char *before = cluster_content(old->nodes[0].s), *after = cluster_content(new->nodes[0].s);
+	EXPECT_STR_EQ(before, after);
+	free(before);
+	free(after);
+	strbuf_free(&file);
+	cluster_free(old);
+	cluster_free(new);
+}
+
 static void change_a_key(struct cluster *c)
 {
 	EXPECT_EQ(RPC_OK, cluster_put(c, 0, "37", "changed"));

@@ -9,7 +9,9 @@
 #include "server/base/crc32c.h"
 #include "server/base/dirs.h"
 #include "server/raftstore/join.h"
+#include "server/raftstore/msg_batch.h"
 #include "server/raftstore/restore.h"
+#include "server/test/testcrash.h"
 #include "server/test/testdir.h"
 #include "server/v3rpc/service.h"
 
@@ -31,10 +33,10 @@ static raft_id id_of(const struct cluster_node *n)
 /* Copies a node's files, as they are now. */
 static void take_image(struct cluster_node *n)
 {
-	char *copy = xasprintf("cp -r %s %s.killed", n->dir, n->dir);
+	char *copy = xasprintf("%s.killed", n->dir);
 
-	backend_wait(n->s->b); /* cp is not atomic */
-	EXPECT_EQ(0, system(copy));
+	backend_wait(n->s->b); /* copying is not atomic */
+	testcrash_copy(n->dir, copy);
 	free(copy);
 	n->image = true;
 }
@@ -77,6 +79,19 @@ static void send_batch(void *arg, struct raft_message *m)
 	} else {
 		raft_message_free(m);
 		c->missed[a][b] = true;
+	}
+}
+
+void cluster_drop_acknowledgements(struct raft_message *batch)
+{
+	for (uint32_t i = 0; i < batch->entries.len; i++) {
+		struct raft_entry *item = &batch->entries.v[i];
+		struct raft_message m;
+		if (item_kind(item) != ITEM_RAFT || !item_decode_raft(item, &m))
+			continue;
+		if (m.type == MSG_APP_RESP)
+			item->len = 0;
+		raft_message_free(&m);
 	}
 }
 
@@ -249,8 +264,7 @@ void cluster_expect_sizes(const struct store *s)
 	}
 }
 
-/* All keys of a node, and where its ranges are cut. */
-static char *content(const struct store *s)
+char *cluster_content(const struct store *s)
 {
 	struct backend_read r = {.b = s->b};
 	struct strbuf all = {0};
@@ -273,12 +287,12 @@ static char *content(const struct store *s)
 
 void cluster_expect_same(struct cluster *c)
 {
-	char *first = content(c->nodes[c->n - 1].s);
+	char *first = cluster_content(c->nodes[c->n - 1].s);
 
 	for (int i = 0; i < c->n - 1; i++) {
 		if (c->nodes[i].replaced)
 			continue;
-		char *other = content(c->nodes[i].s);
+		char *other = cluster_content(c->nodes[i].s);
 		EXPECT_STR_EQ(first, other);
 		free(other);
 	}
@@ -304,14 +318,16 @@ static void *start(struct raft_cluster *net, raft_id id, void *cluster)
 static void stop(void *node)
 {
 	struct cluster_node *n = node;
-	char *back = xasprintf("rm -r %s && mv %s.killed %s", n->dir, n->dir, n->dir);
+	char *copy = xasprintf("%s.killed", n->dir);
 
 	EXPECT(!n->s || store_close(n->s));
 	n->s = NULL;
 	cluster_disconnect(n->cluster, (int)id_of(n) - 1);
-	if (n->image)
-		EXPECT_EQ(0, system(back));
-	free(back);
+	if (n->image) {
+		dirs_remove(n->dir);
+		EXPECT_EQ(0, rename(copy, n->dir));
+	}
+	free(copy);
 	n->image = false;
 }
 
@@ -362,7 +378,7 @@ static void use_memory(void)
 
 	if (statvfs(dir, &fs) == 0 && access(dir, W_OK) == 0 && fs.f_bavail * fs.f_bsize > 1 << 30)
 		setenv("TMPDIR", dir, 0);
-	wal_segment_size = 1 << 20;
+	wal_segment_size = 128 << 10;
 }
 
 static void restore_node(const struct cluster_node *n, const struct strbuf *backup)

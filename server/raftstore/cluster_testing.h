@@ -83,6 +83,9 @@ int cluster_replace(struct cluster *c, int node);
  * lost. */
 void cluster_disconnect(struct cluster *c, int node);
 
+/* For `intercept`: makes each MsgAppResp of the batch unreadable. */
+void cluster_drop_acknowledgements(struct raft_message *batch);
+
 /* A client's request. */
 struct asked {
 	struct rpc_call call; /* first */
@@ -119,6 +122,10 @@ enum rpc_error cluster_backup(
 
 /* cluster_expect_sizes fails the test unless each range of a node has the size of its keys. */
 void cluster_expect_sizes(const struct store *s);
+
+/* cluster_content describes all keys of a node, and where its ranges are cut. The caller frees the
+ * text. */
+char *cluster_content(const struct store *s);
 
 /* cluster_expect_same fails the test unless all nodes have the same ranges, keys and sizes.
  * Like the conditions of cluster_until, it leaves out the nodes that are replaced. */

@@ -48,6 +48,11 @@ static bool a_knows_four_nodes(const struct cluster *c)
 	return c->nodes[A].s->table.n == 4;
 }
 
+static bool a_has_a_learner(const struct cluster *c)
+{
+	return c->nodes[A].s->replicas[0]->members.learner;
+}
+
 static bool newest_has_a_range(const struct cluster *c)
 {
 	return c->nodes[c->n - 1].s->map.n > 0;
@@ -110,6 +115,35 @@ TEST(move_keeps_a_running_node_until_the_new_one_votes)
 	expect_keys(c, B);
 	cluster_start(c, A);
 	finish(c);
+	cluster_free(c);
+}
+
+/* Node b answers heartbeats, but none of its acknowledgements arrives. */
+static void drop_acknowledgements_of_b(struct raft_message *batch)
+{
+	if (batch->from == B + 1)
+		cluster_drop_acknowledgements(batch);
+}
+
+/* The old node runs, but it has fallen far behind while the new one was getting its copy. */
+TEST(move_does_not_wait_for_a_node_that_lags)
+{
+	enum { LAG_MAX_ENTRIES = 1000 };
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
+
+	cluster_until(c, cluster_asleep);
+	int leader = (int)replica_leader(c->nodes[A].s->replicas[0]) - 1;
+	EXPECT(leader != B);
+	cluster_replace(c, B);
+	cluster_until(c, a_has_a_learner);
+	c->nodes[D].paused = true;
+	c->intercept = drop_acknowledgements_of_b;
+	for (int i = 0; i <= LAG_MAX_ENTRIES; i++)
+		EXPECT_EQ(RPC_OK, cluster_put(c, leader, "key", "value"));
+	c->nodes[D].paused = false;
+	char *steps = steps_of_first_range(c);
+	EXPECT_STR_EQ("a,b,c,(d) a,c,(d) a,c,d ", steps);
+	free(steps);
 	cluster_free(c);
 }
 
