@@ -1123,3 +1123,33 @@ TEST(wal_cut_syncs_what_is_before)
 	close_wal(w);
 	env_free(&e);
 }
+
+/* The term and the vote were saved only in a segment that is then removed. */
+TEST(wal_keeps_the_vote_of_a_purged_segment)
+{
+	const struct raft_hard_state hs = {.term = 2, .vote = 7, .commit = 1};
+	const struct raft_entry entries[] = {{.term = 2, .index = 1}, {.term = 2, .index = 2}};
+	const struct wal_snapshot snap = {3, 2};
+	char *root = testdir_make(), *path = xasprintf("%s/wal", root);
+	struct wal_contents contents;
+	struct wal_fault why;
+	struct wal *w;
+	size_t removed = 0;
+
+	EXPECT_EQ(WAL_OK, wal_create(path, &(struct wal_metadata){1, 1}, &w, &why));
+	EXPECT_EQ(WAL_OK, wal_save(w, &hs, entries, 1, true, &why));
+	EXPECT_EQ(WAL_OK, wal_cut(w, &why));
+	EXPECT_EQ(WAL_OK, wal_save(w, NULL, entries + 1, 1, true, &why));
+	EXPECT_EQ(WAL_OK, wal_begin_behind(w, snap, &why));
+	wal_release_to(w, snap.index);
+	EXPECT_EQ(WAL_OK, wal_purge(w, 1, &removed, &why));
+	EXPECT_EQ(1, removed);
+	EXPECT_EQ(WAL_OK, wal_close(w, &why));
+
+	EXPECT_EQ(WAL_OK, wal_open(path, snap, &w, &contents, &why));
+	EXPECT(contents.hard_state.term == hs.term && contents.hard_state.vote == hs.vote);
+	wal_contents_free(&contents);
+	EXPECT_EQ(WAL_OK, wal_close(w, &why));
+	free(path);
+	testdir_remove(root);
+}
