@@ -18,9 +18,11 @@
 struct raft_app;
 
 struct raft_app_ops {
-	/* install replaces all data by the snapshot, on the disk and in the store. */
+	/* install replaces all data by the snapshot, on the disk and in the store. It syncs only
+	 * the snapshot, so a later save needs its own sync. */
 	void (*install)(struct raft_app *a, struct raft_snapshot *snap);
-	/* save writes to the disk. Without sync, a crash may undo it. */
+	/* save writes to the disk, atomically. It skips an empty hs. Without sync, a crash may undo
+	 * the write. With sync, all earlier writes become durable, too, even if this one is empty. */
 	void (*save)(struct raft_app *a, struct raft_hard_state hs, const struct raft_entry *ents,
 		size_t len, bool sync);
 	/* send takes over the contents of m. It does not wait until the message arrives. */
