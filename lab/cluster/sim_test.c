@@ -172,6 +172,46 @@ TEST(sim_calm_notices_that_nothing_moves)
 	EXPECT(!sim_do(sim, &calm));
 }
 
+/* With this hint, a leader goes back by only one entry. */
+static void weaken_hint(void *sim, raft_id from, raft_id to, const struct sim_packet *p)
+{
+	struct sim_link *link = &((struct sim *)sim)->link[from][to];
+	struct raft_message *m = &link->v[link->len - 1].m;
+
+	if (p->m.type == MSG_APP_RESP && p->m.reject) {
+		m->reject_hint = m->index - 1;
+		m->log_term = 0;
+	}
+}
+
+/* Node 5 does not know that it is removed, and deposes each leader until node 4 has caught up. */
+TEST(sim_calm_tells_slow_from_stuck)
+{
+	struct sim_options o = sim_options_default();
+
+	o.voters = 5;
+	o.election_tick = 3;
+	for (int is_weak = 0; is_weak < 2; is_weak++) {
+		struct sim *sim = new_test_sim(o);
+
+		sim->on_send = is_weak ? weaken_hint : NULL;
+		sim->on_send_arg = sim;
+		play(sim, "calm 100 majority\n");
+		raft_id lead = sim_leader(sim);
+		for (uint64_t i = 1; i <= 100; i++)
+			EXPECT(sim_do(sim, &SIM_ACTION(SIM_PUT, .node = lead, .client = 1, .key = 1,
+						   .value = i)));
+		struct sim_action removal = SIM_ACTION(SIM_CHANGE, .node = lead, .changes_len = 1);
+		removal.changes[0].type = RAFT_CONF_CHANGE_REMOVE_NODE;
+		removal.changes[0].node_id = 5;
+		EXPECT(sim_do(sim, &removal));
+		play(sim, "calm 100 majority\n");
+		EXPECT(sim_do(sim, &SIM_ACTION(SIM_CRASH, .node = lead)));
+		play(sim, "calm 100\n");
+		EXPECT_EQ(is_weak, sim->catches_up_slowly);
+	}
+}
+
 /* A panic is a failure of the run, not the end of the program. */
 TEST(sim_catches_panics)
 {

@@ -17,6 +17,8 @@ struct calm {
 	size_t op;                   /* its place in sim->ops */
 	bool out[SIM_MAX_NODES + 1]; /* these stay down */
 	bool commit_in_votes;
+	bool protects_leader; /* the nodes get pre-vote and check-quorum */
+	unsigned short_steps; /* rejections after which a leader went back by only one entry */
 };
 
 /* do_now performs an action of the calm, like any other action. */
@@ -54,17 +56,47 @@ static void repair(struct calm *c)
 
 #define ROUNDS 5 /* in a tick */
 
-static void deliver_link(struct sim *sim, raft_id from, raft_id to)
+/* probed_index returns the entry that a leader's next probe of a follower compares, or 0. */
+static raft_index probed_index(const struct sim *sim, raft_id lead, raft_id follower)
 {
-	const struct sim_link *link = &sim->link[from][to];
+	const struct raft *r = sim_raft(sim, lead);
+	const struct progress *pr = NULL;
 
-	for (uint32_t n = link->len; n > 0 && link->len > 0 && !sim->failure.property; n--)
-		do_now(sim, SIM_ACTION(SIM_DELIVER, .peer = from, .node = to,
-				    .type = link->v[0].m.type));
+	if (r && r->state == RAFT_STATE_LEADER)
+		pr = tracker_get(&r->trk, follower);
+	return pr && pr->state == RAFT_PROGRESS_PROBE ? pr->next - 1 : 0;
 }
 
-static void round_of(struct sim *sim)
+/* probe_must_fail tells whether the follower lacks the leader's entry at an index. */
+static bool probe_must_fail(const struct sim *sim, raft_id lead, raft_id follower, raft_index index)
 {
+	const struct raft_entry *leaders = sim_check_entry(&sim->node[lead], index);
+	const struct raft_entry *own = sim_check_entry(&sim->node[follower], index);
+
+	if (!leaders || index <= sim->node[follower].applied)
+		return false;
+	return !own || own->term != leaders->term;
+}
+
+static void deliver_link(struct calm *c, raft_id from, raft_id to)
+{
+	struct sim *sim = c->sim;
+	const struct sim_link *link = &sim->link[from][to];
+
+	for (uint32_t n = link->len; n > 0 && link->len > 0 && !sim->failure.property; n--) {
+		const struct raft_message *m = &link->v[0].m;
+		raft_index probed = m->reject ? probed_index(sim, to, from) : 0;
+
+		do_now(sim, SIM_ACTION(SIM_DELIVER, .peer = from, .node = to, .type = m->type));
+		if (probed > 1 && probed_index(sim, to, from) == probed - 1)
+			c->short_steps += probe_must_fail(sim, to, from, probed - 1);
+	}
+}
+
+static void round_of(struct calm *c)
+{
+	struct sim *sim = c->sim;
+
 	for (raft_id id = 1; id <= sim->nodes; id++) {
 		while (!sim->failure.property && sim->node[id].append_work.len > 0)
 			do_now(sim, SIM_ACTION(SIM_APPEND, .node = id));
@@ -73,7 +105,7 @@ static void round_of(struct sim *sim)
 	}
 	for (raft_id from = 1; from <= sim->nodes; from++)
 		for (raft_id to = 1; to <= sim->nodes; to++)
-			deliver_link(sim, from, to);
+			deliver_link(c, from, to);
 }
 
 /* ---- Snapshots that never arrived ----------------------------------------------------- */
@@ -272,8 +304,6 @@ static void complain(struct sim *sim, unsigned ticks, bool majority)
 	raft_id lead = sim_leader(sim);
 	struct sim_failure f = {.property = SIM_PROGRESS, .node = lead};
 
-	if (may_stay_stuck(sim, lead))
-		return;
 	if (!lead) {
 		sim_fail(sim, f, "after %u ticks %s%.0s there is no leader",
 			"%1$u 个 tick 里%2$.0s%3$s，仍没有领导者", ticks, how, how_zh);
@@ -322,14 +352,19 @@ static void one_tick(struct calm *c)
 
 	report_lost_snapshots(sim);
 	run_members(c);
-	for (raft_id id = 1; id <= sim->nodes; id++)
-		if (c->commit_in_votes && sim->node[id].rn)
-			raft_rawnode_enable_commit_in_votes(sim->node[id].rn);
+	for (raft_id id = 1; id <= sim->nodes; id++) {
+		struct raft_rawnode *rn = sim->node[id].rn;
+
+		if (rn && c->commit_in_votes)
+			raft_rawnode_enable_commit_in_votes(rn);
+		if (rn && c->protects_leader)
+			rn->raft->pre_vote = rn->raft->check_quorum = true;
+	}
 	for (raft_id id = 1; id <= sim->nodes; id++)
 		do_now(sim, SIM_ACTION(SIM_TICK_CLOCK, .node = id, .times = 1));
 	for (unsigned i = 1; i <= ROUNDS && !sim->failure.property; i++) {
 		sim->now = began + i * SIM_TICK / (ROUNDS + 1);
-		round_of(sim);
+		round_of(c);
 	}
 	sim->now = began + SIM_TICK;
 }
@@ -392,6 +427,23 @@ static bool stays_stuck(struct calm *c, unsigned ticks)
 	return true;
 }
 
+/* A leader that follows the hints of rejections never takes so many short steps. */
+#define MANY_SHORT_STEPS 20
+
+/* is_only_slow tells whether the cluster has not recovered because its leaders go back by one entry
+ * for each rejection, as figure 2 of the paper permits. Without pre-vote and check-quorum, a removed
+ * node deposes each leader before it reaches a lagging follower, and the next leader begins at the
+ * end of its log again. Such code is right if the cluster recovers once a leader can stay. */
+static bool is_only_slow(struct calm *c, unsigned ticks)
+{
+	if (progress_is_promised(c->sim) || c->short_steps < MANY_SHORT_STEPS)
+		return false;
+	c->protects_leader = true;
+	c->commit_in_votes = true;
+	c->value = 0;
+	return !stays_stuck(c, ticks);
+}
+
 /* The nodes send etcd's messages as long as those can elect a leader. So the commit index in votes
  * hides no mistake of a student, and the seeds of hunts keep their runs. */
 void sim_calm(struct sim *sim, unsigned ticks, bool majority)
@@ -409,5 +461,10 @@ void sim_calm(struct sim *sim, unsigned ticks, bool majority)
 		if (!stays_stuck(&c, ticks))
 			return;
 	}
-	complain(sim, ticks, majority);
+	if (may_stay_stuck(sim, sim_leader(sim)))
+		return;
+	if (is_only_slow(&c, ticks))
+		sim->catches_up_slowly = !sim->failure.property;
+	else
+		complain(sim, ticks, majority);
 }

@@ -27,6 +27,7 @@ struct board {
 	_Atomic uint64_t stop; /* none from here on */
 	_Atomic uint64_t runs, events;
 	_Atomic uint64_t undecided; /* runs whose history the judge has given up on */
+	_Atomic bool is_slow;       /* a run has caught up slowly */
 	_Atomic bool prints;        /* the code under test has printed something */
 };
 
@@ -71,6 +72,8 @@ static void work(const struct args *a, struct board *board, const struct worker 
 		board->runs++;
 		board->events += run->events;
 		board->undecided += run->history_undecided;
+		if (run->catches_up_slowly)
+			board->is_slow = true;
 		fflush(NULL);
 		board->prints = board->prints || lseek(w->output, 0, SEEK_END) > 0;
 	}
@@ -183,6 +186,8 @@ static void summary(const struct many *m)
 			(unsigned long long)m->board->undecided);
 	else
 		puts(WORDS(", nothing went wrong", "，没有出错"));
+	if (m->found_len == 0 && m->board->is_slow)
+		report_slowness();
 	if (m->found_len == 0 && m->board->prints)
 		printf(WORDS("The output of raft.c is shown only for a single run: %s --seed "
 			     "1\nRAFT_NOTE(r, ...) works like printf, and puts your text into the "

@@ -120,6 +120,8 @@ static int show_clean(const struct args *a, const struct run *run, const struct 
 	if (run->history_undecided)
 		puts(WORDS("Linearizability is undecided: too many requests overlap",
 			"线性一致性未能判定：相互重叠的请求太多"));
+	if (run->catches_up_slowly)
+		report_slowness();
 	if (whole && s->expect)
 		printf(WORDS("The schedule comes from a run that broke this promise: %s\n",
 			       "这份调度脚本出自一次失败的运行，那次运行打破了这条承诺：%s\n"),

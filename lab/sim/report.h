@@ -14,4 +14,7 @@ void report_failure(const struct args *a, struct run *run, const char *printed);
 /* The report needs at most this many bytes of output. */
 #define REPORT_PRINTED (1 << 16)
 
+/* report_slowness explains a run that has not failed, but has catches_up_slowly. */
+void report_slowness(void);
+
 #endif

@@ -30,6 +30,7 @@ struct run {
 	volatile bool hung;  /* it was ended because it made no progress */
 	struct sim_failure failure;
 	bool history_undecided; /* as in struct sim */
+	bool catches_up_slowly; /* as in struct sim */
 	struct run_work work;
 	uint64_t digest; /* of the state of the nodes at the end */
 	bool idle;       /* no node has ever committed anything */
