@@ -107,8 +107,8 @@ static const char *state_lacks(struct raft_hard_state hs, raft_term term, raft_i
 	bool has_vote = hs.term > term || (hs.term == term && hs.vote == vote);
 
 	if (vote != RAFT_NONE && !has_vote)
-		return SAY("its vote for node %llu in term %llu", "投给节点 %llu 的选票（任期 %llu）",
-			vote, term);
+		return SAY("its vote for node %llu in term %llu",
+			"投给节点 %llu 的选票（任期 %llu）", vote, term);
 	return hs.term < term ? SAY("its term %llu", "任期 %llu", term) : NULL;
 }
 
@@ -138,7 +138,8 @@ static void check_entries(const struct checked_node *n, const struct raft_entry 
 			SAY("the Ready's entries are written as they are",
 				"原样写入 Ready 的日志条目"),
 			SAY("writes an entry %llu that the node's log does not have at this place",
-				"写入的日志条目 %llu 与节点日志里这个位置的条目不同", ents[i].index));
+				"写入的日志条目 %llu 与节点日志里这个位置的条目不同",
+				ents[i].index));
 
 	const char *gap = log_lacks(&n->work, n->disk.cached, ents[0].index - 1);
 	REQUIRE(n, !gap,
@@ -262,9 +263,10 @@ static void send(struct raft_app *a, struct raft_message *m)
 static void take_in(struct checked_node *n, const struct raft_entry *e, bool is_change)
 {
 	bool is_committed = is_own(&n->work, e) && e->index <= n->work.hs.commit;
-	REQUIRE(n, is_committed, SAY("only committed entries are applied", "只应用已提交的日志条目"),
-		SAY("applies entry %llu, which is not among them", "应用了日志条目 %llu，它不在其中",
-			e->index));
+	REQUIRE(n, is_committed,
+		SAY("only committed entries are applied", "只应用已提交的日志条目"),
+		SAY("applies entry %llu, which is not among them",
+			"应用了日志条目 %llu，它不在其中", e->index));
 
 	const struct raft_memory_storage *disk = n->is_in_round ? n->disk.cached : n->disk.durable;
 	const char *lost = log_lacks(&n->work, disk, e->index);
@@ -398,16 +400,18 @@ static void end_work(struct checked_node *n)
 	LAB_EXPECT(n->applied >= w->apply_to,
 		SAY("the store has applied the entries up to %llu", "存储已应用到日志条目 %llu",
 			w->apply_to),
-		SAY("it has applied the entries up to %llu", "它只应用到日志条目 %llu", n->applied));
+		SAY("it has applied the entries up to %llu", "它只应用到日志条目 %llu",
+			n->applied));
 	for (int i = 0; i < READS_MAX; i++)
 		LAB_EXPECT(w->reads[i] == 0,
 			SAY("ops->read gets each read of the Ready",
 				"Ready 中的每次读取都交给 ops->read"),
-			SAY("it does not get the read at index %llu", "索引为 %llu 的读取没有交给它",
-				w->reads[i]));
+			SAY("it does not get the read at index %llu",
+				"索引为 %llu 的读取没有交给它", w->reads[i]));
 	LAB_EXPECT(!n->group.app.rn->ready_is_out,
 		SAY("the node knows that the Ready is done", "节点知道这个 Ready 已经完成"),
-		SAY("it still waits for raft_rawnode_advance()", "它还在等待 raft_rawnode_advance()"));
+		SAY("it still waits for raft_rawnode_advance()",
+			"它还在等待 raft_rawnode_advance()"));
 	raft_entries_free(&w->log);
 }
 

@@ -120,6 +120,14 @@ static void refuse_vote(struct raft_rawnode *rn)
 	deliver(rn, (struct raft_message){.type = MSG_VOTE, .from = 3, .term = rn->raft->term + 1});
 }
 
+/* The Ready has no message, unless other events follow. */
+static void learn_term(struct raft_rawnode *rn)
+{
+	struct raft_message m = {.type = MSG_APP_RESP, .from = 3, .term = rn->raft->term + 1};
+
+	deliver(rn, m);
+}
+
 /* The node votes in its current term if it still can. */
 static void vote(struct raft_rawnode *rn)
 {
@@ -171,6 +179,7 @@ static const struct event follower_events[] = {
 static const struct event leader_events[] = {
 	{get_acknowledgement, "gets an acknowledgement of its log", "收到对其日志的确认"},
 	{propose, "gets a proposal", "收到一个提议"},
+	{learn_term, "learns of a new term", "得知有新的任期"},
 	{vote, "votes for another node", "投票给另一个节点"},
 	{get_snapshot, "gets a new leader's snapshot", "收到新领导者的快照"},
 	{get_entry, "gets a new leader's entry", "收到新领导者的日志条目"},
@@ -203,7 +212,8 @@ static void elect(struct checked_node *n)
 
 	time_out(rn);
 	checked_node_handle_ready(n);
-	deliver(rn, (struct raft_message){.type = MSG_VOTE_RESP, .from = 1, .term = rn->raft->term});
+	deliver(rn,
+		(struct raft_message){.type = MSG_VOTE_RESP, .from = 1, .term = rn->raft->term});
 	checked_node_handle_ready(n);
 }
 
