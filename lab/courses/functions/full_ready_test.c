@@ -159,7 +159,7 @@ static void propose(struct raft_rawnode *rn)
 }
 
 struct event {
-	void (*happen)(struct raft_rawnode *rn);
+	void (*run)(struct raft_rawnode *rn);
 	const char *en, *zh;
 };
 
@@ -193,14 +193,14 @@ static const struct event burst_events[] = {
 
 /* --- combinations ----------------------------------------------------------------------------- */
 
-/* A story is told with each subset of its events, in their order. */
-struct story {
+/* A scenario is tried with each subset of its events, in their order. */
+struct scenario {
 	bool leads; /* before the events */
 	const struct event *events;
 	int len;
 };
 
-static const struct story stories[] = {
+static const struct scenario scenarios[] = {
 	{false, follower_events, LENGTH(follower_events)},
 	{true, leader_events, LENGTH(leader_events)},
 	{false, burst_events, LENGTH(burst_events)},
@@ -218,24 +218,24 @@ static void elect(struct checked_node *n)
 }
 
 /* fill_ready lets some events happen, and describes them. Bit i of `chosen` is for event i. */
-static void fill_ready(struct checked_node *n, const struct story *story, unsigned chosen)
+static void fill_ready(struct checked_node *n, const struct scenario *scenario, unsigned chosen)
 {
 	struct raft_rawnode *rn = checked_node_rawnode(n);
 	struct lab_text about = {.len = 0};
 	const char *separator = "";
 
-	if (story->leads)
+	if (scenario->leads)
 		elect(n);
 	lab_text_either(&about,
 		"Node %d is %s in term %llu, and its log ends at entry %llu. Before its next Ready, it ",
 		"节点 %d 是%s，任期是 %llu，日志止于条目 %llu。在下一个 Ready 之前，它", CHECKED_ID,
 		lab_role(rn->raft->state), rn->raft->term, last_of(rn).index);
-	for (int i = 0; i < story->len; i++) {
-		const struct event *event = &story->events[i];
+	for (int i = 0; i < scenario->len; i++) {
+		const struct event *event = &scenario->events[i];
 
 		if (!(chosen >> i & 1))
 			continue;
-		event->happen(rn);
+		event->run(rn);
 		lab_text_add(&about, "%s%s", separator, WORDS(event->en, event->zh));
 		separator = WORDS(", then ", "，然后");
 	}
@@ -243,34 +243,34 @@ static void fill_ready(struct checked_node *n, const struct story *story, unsign
 	lab_about(about.s);
 }
 
-static void try_story(const struct story *story, void (*handle)(struct checked_node *n))
+static void try_scenario(const struct scenario *scenario, void (*handle)(struct checked_node *n))
 {
-	for (int events = 1; events <= story->len; events++) {
-		for (unsigned chosen = 1; chosen < 1U << story->len; chosen++) {
+	for (int events = 1; events <= scenario->len; events++) {
+		for (unsigned chosen = 1; chosen < 1U << scenario->len; chosen++) {
 			if (__builtin_popcount(chosen) != events)
 				continue;
 			struct checked_node *n = checked_node_new();
 
-			LAB_AS_REFERENCE(fill_ready(n, story, chosen));
+			LAB_AS_REFERENCE(fill_ready(n, scenario, chosen));
 			handle(n);
 			checked_node_free(n);
 		}
 	}
 }
 
-static void try_stories(void (*handle)(struct checked_node *n))
+static void try_scenarios(void (*handle)(struct checked_node *n))
 {
 	lab_call_ignore();
-	for (size_t i = 0; i < LENGTH(stories); i++)
-		try_story(&stories[i], handle);
+	for (size_t i = 0; i < LENGTH(scenarios); i++)
+		try_scenario(&scenarios[i], handle);
 }
 
 LAB_TEST(TestOneReadyForManyMessages2B)
 {
-	try_stories(checked_node_handle_ready);
+	try_scenarios(checked_node_handle_ready);
 }
 
 LAB_TEST(TestOneRoundForManyMessages3B)
 {
-	try_stories(checked_node_run_round);
+	try_scenarios(checked_node_run_round);
 }
