@@ -19,7 +19,7 @@ struct raft_app;
 
 struct raft_app_ops {
 	/* install replaces all data by the snapshot, on the disk and in the store. It syncs only
-	 * the snapshot, so a later save needs its own sync. */
+	 * the snapshot, so a later save needs its own sync. Requires: snap is not empty. */
 	void (*install)(struct raft_app *a, struct raft_snapshot *snap);
 	/* save writes to the disk, atomically. It skips an empty hs. Without sync, a crash may undo
 	 * the write. With sync, all earlier writes become durable, too, even if this one is empty. */

@@ -127,7 +127,12 @@ static void install(struct raft_app *a, struct raft_snapshot *snap)
 {
 	struct checked_node *n = begin_call(a, "install");
 
-	if (!raft_snapshot_empty(snap) && raft_disk_install(&n->disk, snap))
+	REQUIRE(n, !raft_snapshot_empty(snap),
+		SAY("ops->install is called only if the Ready has a snapshot",
+			"只有 Ready 里有快照时才调用 ops->install"),
+		SAY("gets no snapshot, which would crash bin/raftstore",
+			"没有得到快照，这会使 bin/raftstore 崩溃"));
+	if (raft_disk_install(&n->disk, snap))
 		n->applied = snap->metadata.index;
 }
 
