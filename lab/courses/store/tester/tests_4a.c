@@ -71,6 +71,7 @@ static int count_one(void)
 		}
 		pass_time(50 * MS);
 	}
+	cluster_select_connected(cluster);
 	stall_fail(NULL, "no server completed an increment within ten seconds",
 		"十秒内没有服务器完成一次计数");
 }
