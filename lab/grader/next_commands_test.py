@@ -10,7 +10,7 @@ from unittest import mock
 
 from lab.base import layout, suite, testing
 from lab.grader import courses, next_commands
-from lab.grader.steps import FIRST, TOP, read_steps
+from lab.grader.steps import FIRST, TOP
 
 
 def finished(lang, columns):
@@ -42,14 +42,12 @@ class Commands(unittest.TestCase):
         self.assertEqual(
             [
                 "./build.sh && ./bin/etcd",
+                "make cluster",
                 "./raftLab_test.sh gdb cluster",
-                "./raftLab_test.sh gdb e6",
-                "./raftLab_test.sh sim",
                 f"./raftLab_test.sh start {courses.ALL[courses.FIRST].next}",
             ],
             self.commands(TOP),
         )
-        self.assertIn(next_commands.SHOWN_IN_GDB, [step.id for step in read_steps()])
 
     def test_as_they_are_typed(self):
         """A shell finds the programs of these commands from any folder."""

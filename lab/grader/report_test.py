@@ -38,7 +38,7 @@ class Lines(unittest.TestCase):
     def test_pass(self):
         for lang, said in (("en", "Well done!"), ("zh", "恭喜")):
             text = self.text(self.verdict(), lang)
-            self.assertRegex(text, rf"\n\[###\]  .*\n\n{said}(?s:.*)bin/etcd\n(?s:.*) gdb e6\n(?s:.*) start \w+\n")
+            self.assertRegex(text, rf"\n\[###\]  .*\n\n{said}(?s:.*)bin/etcd\n(?s:.*) make .*cluster\n(?s:.*) start \w+\n")
             self.assertTrue(text.endswith("\nPASS"))
             self.assertNotIn("\x1b", text)
 

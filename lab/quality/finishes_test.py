@@ -19,6 +19,7 @@ from lab.quality.commands_testing import type_in
 from lab.quality.finish_testing import follow_finish, running
 
 CHECK = "./raftLab_test.sh"
+AFTER_BLANKS = ("bin/etcd", "make ", "gdb cluster", "start")
 ON_ETCD = ("bin/etcd", "gdb cluster", "gdb ", "sim")
 # Without optimisation, a tester builds in half the time.
 ONE_SEED = "SEED=1 CFLAGS=-O0"
@@ -53,13 +54,13 @@ class Blanks(InFolder):
     def test_from_the_folder_raft(self):
         self.start("blanks")
         self.solve()
-        follow_finish(self.folder / "raft", CHECK, *ON_ETCD, "start")
+        follow_finish(self.folder / "raft", CHECK, *AFTER_BLANKS)
         self.assertIn("ask STEP", type_in(self.folder, f"{CHECK} ask -h"))
 
     def test_a_teachers_blanks(self):
         self.hand_out("")
         self.solve()
-        follow_finish(self.folder, CHECK, *ON_ETCD, "start")
+        follow_finish(self.folder, CHECK, *AFTER_BLANKS)
 
 
 class Functions(InFolder):
