@@ -5,7 +5,7 @@ import re
 
 from lab.base import words
 from lab.grader import subjects
-from lab.grader.program import VALUES
+from lab.grader.program import VALUES, Result
 from lab.grader.verdict import Failure
 
 # How the record describes a node's action in a completed event (lab/labkit/departure.c).
@@ -16,7 +16,8 @@ RECORDED = re.compile("node |节点|it does|发生了")
 def rank(result, id_, sanitized=False):
     """The sort key that puts the most useful failure first. The step's own tests come first. Among them, a test that
     states its expectation, or has values that differ from the reference's, comes before one that only quotes its C. A
-    crash comes last. With sanitizers, crashes come first."""
+    crash comes last. With sanitizers, crashes come first. A run with large numbers follows all others, because its advice
+    on types is no help if small numbers fail, too."""
     own = result.name.startswith(id_ + "_")
     explicit = result.result == "fail" and result.message.startswith("expected: ") and "\nseen: " in result.message
     differs = bool(result.note("expected-values"))
@@ -25,7 +26,7 @@ def rank(result, id_, sanitized=False):
     crash = sanitized and result.result == "crash"
     is_stopped = result.result != "fail"
     only_quotes_c = not is_stopped and not (explicit or differs)
-    return (not own, not crash, is_stopped, only_quotes_c)
+    return (bool(result.note("types")), not own, not crash, is_stopped, only_quotes_c)
 
 
 def most_telling(results, id_, sanitized=False):
@@ -49,6 +50,9 @@ def make_failure(result, source, lang):
         about=result.note("about"), event=result.note("departs"), reference=result.note("reference"),
         yours=result.note("yours"), think=subjects.question_of(result), printed=own_words(result),
         values=tuple(map(result.note, VALUES)))
+    if result.note("types") and not _floods(result):
+        failure.types = result.note("types")
+        failure.about = words.say(lang, "types-and-about", types=failure.types, about=failure.about)
     if result.result in ("fail", "reference"):
         failure.expected, failure.seen = _explicit(result.message)
         failure.compared = _compared(result.message)
@@ -62,6 +66,8 @@ def make_failure(result, source, lang):
     if failure.event and not RECORDED.match(failure.yours):
         # The test died in the first event that differs, so the reference's action in this event is the expected one.
         failure.expected, failure.reference, failure.yours = failure.reference, "", ""
+        if failure.types:  # that action has too many digits
+            failure.expected = ""
     if result.result == "timeout":  # the test's own expectation and question are about something else
         failure.expected, failure.think = words.say(lang, "expect-return"), words.say(lang, "think-loop")
     if result.result == "crash":
@@ -71,6 +77,11 @@ def make_failure(result, source, lang):
         failure.think = ""
     failure.expected = failure.expected or words.say(lang, "expect-end")
     return failure
+
+
+def _floods(result: Result) -> bool:
+    """Whether the test has printed too much. All of its runs count for that, and not only the last."""
+    return result.result == "timeout" and result.message.startswith("printed")
 
 
 def is_failed_assert(failure: Failure) -> bool:
@@ -124,7 +135,7 @@ def _compared(message):
 def _end(result, lang):
     """Describes why the test was stopped."""
     if result.result == "timeout":
-        return words.say(lang, "seen-printing" if result.message.startswith("printed") else "seen-loop")
+        return words.say(lang, "seen-printing" if _floods(result) else "seen-loop")
     what = _crash(result, lang) if result.result == "crash" else result.message
     key = "seen-" + result.result
     return words.say(lang, key, what=what) if key in words.WORDS else what

@@ -90,6 +90,15 @@ class Failures(unittest.TestCase):
         self.assertEqual(["e1_c", "e1_b", "e1_a", "election_a"], rank)
         self.assertEqual("e1_a", failure.most_telling([telling, crash], "e1", True)[0].name)
 
+    def test_large_numbers_are_shown_only_if_small_ones_pass(self):
+        large = Result("e1_a", "fail", message="expected: a\nseen: b", notes=("types: Use raft_id.",))
+        self.assertEqual("election_a", failure.most_telling([large, Result("election_a", "crash")], "e1")[0].name)
+
+    def test_a_flood_of_output_gets_no_advice_on_types(self):
+        notes = ("types: Use raft_id.", "about: Run 4.")
+        self.assertEqual("Use raft_id. Run 4.", self.make(notes=notes).about)
+        self.assertEqual("Run 4.", self.make(result="timeout", message="printed without end", notes=notes).about)
+
 
 if __name__ == "__main__":
     sys.exit(testing.main(sys.modules[__name__]))

@@ -66,7 +66,7 @@ def _notes(text):
     notes = []
     for line in text.split("\n"):
         name = line.split(": ", 1)[0]
-        if name in ("about", "think", "think-about", "departs", "reference", "yours", *VALUES) or not notes:
+        if name in ("types", "about", "think", "think-about", "departs", "reference", "yours", *VALUES) or not notes:
             notes.append(line)
         else:
             notes[-1] += "\n" + line

@@ -56,6 +56,7 @@ class Failure:
     values: tuple = ()  # the notes of program.VALUES
     compared: tuple = ()  # of EXPECT_EQ: the expression, its expected value, and its value
     happened: str = ""  # `seen` without its place
+    types: str = ""  # of a run with large numbers: the advice on C's types, with which `about` begins
 
 
 @dataclass

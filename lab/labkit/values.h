@@ -6,7 +6,8 @@
  *     ENTRIES  [[term, index], ...]
  *     MESSAGE  ["type", from, to, term, log_term, index, commit, reject, reject_hint,
  *               number of entries, hash of payloads and context, its first ENTRIES]
- *     EVENT    {"node": id, "message": the MESSAGE that it receives from another node, or null}
+ *     EVENT    {"number": its place in the phase, from 1, "node": id,
+ *               "message": the MESSAGE that it receives from another node, or null}
  *     STATE    {"name": value, ..., "log": its last ENTRIES, "outbox": [MESSAGE, ...]}
  */
 #ifndef LAB_VALUES_H

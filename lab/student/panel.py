@@ -73,5 +73,6 @@ def _failure(report: Report, step: Step, find_harm: FindHarm) -> list[str]:
     facts.append(("more", report.say("panel-more", id=step.id)))
 
     labelled = {report.say("label-" + name): text for name, text in facts if text}
-    spare = [report.say("label-" + name) for name in SPARE]
+    kept = "about" if found.failures[0].types else ""  # it has the advice on types
+    spare = [report.say("label-" + name) for name in SPARE if name != kept]
     return editor_tasks.fit_panel([report.headline(step)], labelled, spare, report.columns)

@@ -113,6 +113,14 @@ class Screens(unittest.TestCase):
             self.assertRegex(text, r"(?s)e1 .*raft/raft\.c:7.*expected!.*seen!.*think!")
             self.assertNotIn("e2", text)
 
+    def test_the_advice_on_types_stays_in_view_and_begins_the_mark(self):
+        step = failed("e1", words=6, trace={"text": "raft/raft.c:7 changed the term"})
+        step.failures[0].types = "types!"
+        step.failures[0].about = "types! " + "about! " * 12
+        self.assertIn("types!", self.in_view(verdict_of(e1=step)))
+        (mark,) = self.marks(verdict_of(e1=step))
+        self.assertRegex(mark.text, r"^types! \| this line changed .*situation: about!")
+
     def test_only_v_says_that_there_was_no_harm(self):
         verdict = verdict_of(e1=failed("e1"))
         harm = Harm("Nothing was found.", is_none=True)

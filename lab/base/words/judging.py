@@ -123,6 +123,10 @@ WORDS = {
     "outside-helps": ("{steps}: correct only with code that you added outside the blanks. That code is not graded, "
                       "so move it into the blank.",
                       "{steps}：只有带上你在填空以外添加的代码才正确。那些代码不参加评分，请把它们移到填空里。"),
+    "needs-outside": ("This line needs code that you added outside the blanks. That code is not graded, so move it into "
+                      "the blank. If it is a function, move only its statements.",
+                      "这一行用到了你在填空以外添加的代码。那些代码不参加评分，请把它们移到填空里。"
+                      "如果是函数，只移动它的语句。"),
     "outside-files": ("Other changed files: {files}. These changes are not graded.",
                       "此外还改动了：{files}。这些改动不参加评分。"),
     # --- courses with testers of their own
