@@ -34,8 +34,9 @@ static bool hosts_file_line_names(char *line, const char *host)
 	return false;
 }
 
-/* hosts_file_line_prefers_dns looks for a line of nsswitch.conf such as "hosts: dns files". */
-static bool hosts_file_line_prefers_dns(char *line, const char *database)
+/* hosts_file_line_avoids_files looks for a line of nsswitch.conf that lacks "files", or has "dns"
+ * before it. */
+static bool hosts_file_line_avoids_files(char *line, const char *database)
 {
 	char *rest;
 	const char *word = strtok_r(line, " \t:", &rest);
@@ -45,7 +46,7 @@ static bool hosts_file_line_prefers_dns(char *line, const char *database)
 	while ((word = strtok_r(NULL, hosts_file_blanks, &rest)) && strcmp(word, "files") != 0)
 		if (strcmp(word, "dns") == 0)
 			return true;
-	return false;
+	return !word;
 }
 
 /* hosts_file_has_line tells whether a line of a file matches, without its comment. */
@@ -99,5 +100,5 @@ bool hosts_file_decides(struct pool *p, const char *const *endpoints, size_t n)
 			has_other_name = true;
 	}
 	return has_other_name &&
-	       !hosts_file_has_line(_PATH_NSSWITCH_CONF, hosts_file_line_prefers_dns, "hosts");
+	       !hosts_file_has_line(_PATH_NSSWITCH_CONF, hosts_file_line_avoids_files, "hosts");
 }

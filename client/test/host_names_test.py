@@ -47,7 +47,7 @@ def start(*args, **variables):
     usual = {
         name: value
         for name, value in os.environ.items()
-        if not name.startswith("GRPC") and not name.lower().endswith("_proxy")
+        if not name.startswith(("GRPC", "RESOLV")) and not name.lower().endswith("_proxy")
     }
     with subprocess.Popen(
         [CTL, "--command-timeout=60s", *args],
@@ -94,6 +94,17 @@ def test_the_name_server_is_not_asked_for_listed_names():
         equal(set(), names.asked)
 
 
+def test_each_address_of_a_listed_name_is_tried():
+    """/etc/host.conf is empty here, so by default glibc would read only the first line."""
+    with name_server("::1 db\n127.0.0.9 db\n127.0.0.2 db\n"), MovingServer("127.0.0.2") as s:
+        equal("OK\n", ctl(endpoints(s, "db"), "put", "k", "v"))
+
+
+def test_a_listed_name_is_found_if_the_system_ignores_the_hosts_file():
+    with name_server("127.0.0.1 db\n", sources="myhostname"), Server() as s:
+        equal("OK\n", ctl(endpoints(s, "db"), "put", "k", "v"))
+
+
 def test_localhost_needs_no_hosts_file():
     with name_server(""), Server() as s:
         for host in "localhost", "":
@@ -104,6 +115,7 @@ def test_the_command_of_a_lock_gets_the_users_environment():
     with name_server("127.0.0.1 db\n"), Server() as s:
         variables = ctl(endpoints(s, "db"), "lock", "l", "env")
         assert "ETCD_LOCK_KEY=" in variables and "GRPC" not in variables, variables
+        assert "RESOLV_MULTI" not in variables, variables
         variables = ctl(endpoints(s, "db"), "lock", "l", "env", GRPC_DNS_RESOLVER="ares")
         assert "GRPC_DNS_RESOLVER=ares\n" in variables, variables
 
@@ -213,6 +225,8 @@ if __name__ == "__main__":
     try:
         dns.leave_network()
         dns.mount_over("/etc/hosts", "")
+        if os.path.exists("/etc/host.conf"):
+            dns.mount_over("/etc/host.conf", "")
     except OSError as e:
         testlib.main(globals(), skip_reason=f"cannot create a network namespace ({e})")
     else:
