@@ -12,6 +12,7 @@ import contextlib
 import http.client
 import re
 import shutil
+import signal
 from pathlib import Path
 
 from server.test import testlib
@@ -132,6 +133,26 @@ def test_quota_while_a_member_is_down():
         down.start()
         exceed_quota(down)  # at once, because its database has not shrunk
         c.type(*quota_recipe())
+        check_recovery(c)
+
+
+def test_quota_with_a_slow_member():
+    """It starts to compact so late that the first `defrag` may find all of its history."""
+    with TypedCluster(QUOTA) as c:
+        c.start()
+        leader = c.leader()
+        slow = c.others(leader)[0]
+        exceed_quota(leader)
+        c.use_endpoints([leader])
+        for command in quota_recipe():
+            is_paused = "compaction" in command
+            slow.proc.send_signal(signal.SIGSTOP if is_paused else signal.SIGCONT)
+            c.type(command)
+
+        c.type(FULL_DATABASE.code("endpoint status"))
+        until(lambda: FULL_DATABASE.code("finished") in slow.log())
+        failures = failures_of(c, quota_recipe())
+        assert FULL_DATABASE.code("has been compacted") in failures, failures
         check_recovery(c)
 
 
