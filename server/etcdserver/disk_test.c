@@ -127,3 +127,43 @@ TEST(disk_among_signals)
 	teardown();
 	testdisk_interrupt(false);
 }
+
+static _Atomic int syncs;
+
+static void count_sync(int fd)
+{
+	(void)fd;
+	syncs++;
+}
+
+static void send_save(struct raft_hard_state hs, bool sync)
+{
+	struct storage_msg *w = xcalloc(1, sizeof *w);
+
+	w->mail.kind = THREAD_MSG_SAVE;
+	w->m = (struct raft_message){.type = MSG_STORAGE_APPEND,
+		.to = RAFT_LOCAL_APPEND_THREAD,
+		.term = hs.term,
+		.commit = hs.commit};
+	w->sync = sync;
+	mailbox_send(&server->wal.inbox, &w->mail);
+}
+
+/* The test runs the WAL thread's function, which finds all three mails in one batch. */
+TEST(disk_is_synced_if_any_save_of_a_batch_needs_it)
+{
+	setup(NULL);
+	stop();
+	EXPECT_STR_EQ(NULL, etcdserver_open(&config, &server));
+	const struct raft_hard_state hs = {.term = server->term + 1, .commit = server->committed};
+	send_save(hs, true);
+	send_save(hs, false);
+	mailbox_send(&server->wal.inbox, &(struct mail){.kind = THREAD_MSG_STOP});
+	testdisk_before_syncs(count_sync);
+	wal_thread_main(&server->wal);
+	testdisk_before_syncs(NULL);
+	EXPECT(syncs > 0);
+	this_thread = THREAD_OTHER;
+	EXPECT(etcdserver_release(server));
+	teardown_stopped();
+}

@@ -161,6 +161,24 @@ TEST(store_opens_what_1_9_0_has_made_of_a_torn_checkpoint)
 	cluster_free(c);
 }
 
+/* The node lacks the range's keys, but it may have voted already. */
+TEST(store_keeps_the_vote_of_an_uninitialized_range_in_a_checkpoint)
+{
+	enum { RANGE = 99 };
+	const struct raft_message vote = {.type = MSG_STORAGE_APPEND, .term = 7, .vote = 2};
+	struct raft_message saved;
+
+	c = lone_node();
+	replica_log_saved(replica_get(store(), RANGE), &vote);
+	write_long_checkpoint();
+	restart();
+	replica_log_state(replica_get(store(), RANGE), &saved);
+	EXPECT_EQ(vote.term, saved.term);
+	EXPECT_EQ(vote.vote, saved.vote);
+	raft_message_free(&saved);
+	cluster_free(c);
+}
+
 /* --- entries that raft has dropped ---------------------------------------------------- */
 
 /* Gives raft the log of the leader of that term. Each digit of `terms` is the term of one entry.
