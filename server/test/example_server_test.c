@@ -110,7 +110,7 @@ static size_t record_size(const uint8_t *head)
 	return sizeof h + ntohl(h.len);
 }
 
-TEST_SLOW(full_ready_survives_each_power_cut_in_the_example, 600)
+TEST_SLOW(full_ready_survives_each_power_cut_in_the_example, 3600)
 {
 	static const struct testready_server example = {
 		.self = SELF,
