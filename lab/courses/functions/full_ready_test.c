@@ -83,14 +83,30 @@ static void get_replacement(struct raft_rawnode *rn)
 	append(rn, m, committed);
 }
 
-static void get_snapshot(struct raft_rawnode *rn)
+static void get_snapshot_with(struct raft_rawnode *rn, struct raft_conf_state members)
 {
 	struct raft_message m = from_leader(rn, MSG_SNAP);
-	struct raft_snapshot_metadata metadata = {.index = last_of(rn).index + 2, .term = m.term};
+	struct raft_snapshot_metadata metadata = {
+		.conf_state = members, .index = last_of(rn).index + 2, .term = m.term};
 
-	tracker_conf_state(&rn->raft->trk, &metadata.conf_state);
 	m.snapshot = raft_snapshot_new(&metadata, NULL);
 	deliver(rn, m);
+}
+
+static void get_snapshot(struct raft_rawnode *rn)
+{
+	get_snapshot_with(rn, (struct raft_conf_state){.voters = {.len = 3, .id = {1, 2, 3}}});
+}
+
+static void become_learner(struct raft_rawnode *rn)
+{
+	get_snapshot_with(rn, (struct raft_conf_state){.voters = {.len = 2, .id = {1, 3}},
+				      .learners = {.len = 1, .id = {CHECKED_ID}}});
+}
+
+static void get_heartbeat(struct raft_rawnode *rn)
+{
+	deliver(rn, from_leader(rn, MSG_HEARTBEAT));
 }
 
 static void learn_commit(struct raft_rawnode *rn)
@@ -145,6 +161,12 @@ static void time_out(struct raft_rawnode *rn)
 	EXPECT(raft_rawnode_campaign(rn) == RAFT_OK);
 }
 
+static void time_out_with_pre_vote(struct raft_rawnode *rn)
+{
+	rn->raft->pre_vote = true;
+	time_out(rn);
+}
+
 static void get_acknowledgement(struct raft_rawnode *rn)
 {
 	struct raft_message m = {.type = MSG_APP_RESP, .from = 1, .term = rn->raft->term};
@@ -186,6 +208,17 @@ static const struct event leader_events[] = {
 	{time_out, "is asked to campaign", "被要求发起选举"},
 };
 
+/* These have their own list, because each event of a list doubles its combinations. */
+static const struct event more_follower_events[] = {
+	{get_heartbeat, "gets a heartbeat", "收到一个心跳"},
+	{become_learner, "gets a snapshot in which it is a learner",
+		"收到一个快照，在其中它是 learner"},
+	{get_entry, "gets an entry", "收到一个日志条目"},
+	{vote, "grants a vote", "投出选票"},
+	{time_out_with_pre_vote, "reaches its election timeout, with pre-vote",
+		"选举超时（启用了预投票）"},
+};
+
 static const struct event burst_events[] = {
 	{get_hundred_entries, "gets a hundred entries", "收到一百个日志条目"},
 	{learn_commit, "learns that its log is committed", "得知自己的日志已提交"},
@@ -203,6 +236,7 @@ struct scenario {
 static const struct scenario scenarios[] = {
 	{false, follower_events, LENGTH(follower_events)},
 	{true, leader_events, LENGTH(leader_events)},
+	{false, more_follower_events, LENGTH(more_follower_events)},
 	{false, burst_events, LENGTH(burst_events)},
 };
 
