@@ -11,7 +11,6 @@
 #include "server/raftstore/join.h"
 #include "server/raftstore/msg_batch.h"
 #include "server/raftstore/restore.h"
-#include "server/test/testcrash.h"
 #include "server/test/testdir.h"
 #include "server/v3rpc/service.h"
 
@@ -36,7 +35,7 @@ static void take_image(struct cluster_node *n)
 	char *copy = xasprintf("%s.killed", n->dir);
 
 	backend_wait(n->s->b); /* copying is not atomic */
-	testcrash_copy(n->dir, copy);
+	testdir_copy(n->dir, copy, testdir_copy_file);
 	free(copy);
 	n->image = true;
 }

@@ -5,11 +5,8 @@
  * and the log as it is written. The log's unsynced records may or may not survive, so an image
  * stands for several states. Names of files always survive.
  *
- *	testcrash_begin(dir, scratch, &log, before_sync);
- *	... the server works, and calls testcrash_take ...
- *	testcrash_end();
- *	for (size_t cut = 0; testcrash_restore(image, &log, cut, dir); cut++)
- *		... start the server in dir ... */
+ * A test takes images while the server works, between testcrash_begin and testcrash_end. Then it
+ * restores each cut of each image, and starts the server there. testready_test.c does that. */
 #ifndef SERVER_TEST_TESTCRASH_H
 #define SERVER_TEST_TESTCRASH_H
 
@@ -40,9 +37,6 @@ void testcrash_end(void);
 /* Between these two calls, the syncs of other threads wait. The calls may nest. */
 void testcrash_lock(void);
 void testcrash_unlock(void);
-
-/* testcrash_copy copies a directory as it is, and so as kill -9 leaves it. `to` must not exist. */
-void testcrash_copy(const char *from, const char *to);
 
 struct testcrash_image {
 	char *dir;

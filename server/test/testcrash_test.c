@@ -25,44 +25,6 @@ static struct {
 
 /* --- files ---------------------------------------------------------------------------- */
 
-/* A missing file gives an empty one. */
-static void copy_file(const char *from, const char *to)
-{
-	size_t len;
-	char *data = testdir_read(from, &len);
-
-	testdir_write(to, data ? data : "", len);
-	free(data);
-}
-
-/* Creates the directories of `from` in `to`, and calls copy() for each file. */
-static void copy_tree(
-	const char *from, const char *to, void (*copy)(const char *from, const char *to))
-{
-	DIR *dir = opendir(from);
-
-	EXPECT(dir && mkdir(to, 0700) == 0);
-	for (const struct dirent *e; (e = readdir(dir));) {
-		char *source = xasprintf("%s/%s", from, e->d_name);
-		char *target = xasprintf("%s/%s", to, e->d_name);
-		struct stat st;
-		if (e->d_name[0] != '.' && stat(source, &st) == 0) {
-			if (S_ISDIR(st.st_mode))
-				copy_tree(source, target, copy);
-			else
-				copy(source, target);
-		}
-		free(source);
-		free(target);
-	}
-	closedir(dir);
-}
-
-void testcrash_copy(const char *from, const char *to)
-{
-	copy_tree(from, to, copy_file);
-}
-
 /* Returns: the path of the copy that has a file's synced contents. It follows a renamed file. */
 static char *synced_path(const char *path)
 {
@@ -77,7 +39,7 @@ static void note_synced(const char *path, const char *unused)
 	char *synced = synced_path(path);
 
 	(void)unused;
-	copy_file(path, synced);
+	testdir_copy_file(path, synced);
 	free(synced);
 }
 
@@ -85,7 +47,7 @@ static void copy_synced(const char *from, const char *to)
 {
 	char *synced = synced_path(from);
 
-	copy_file(synced, to);
+	testdir_copy_file(synced, to);
 	free(synced);
 }
 
@@ -195,7 +157,7 @@ void testcrash_begin(const char *dir, const char *scratch, const struct testcras
 	recording.scratch = scratch;
 	recording.log = log;
 	recording.before_sync = before_sync;
-	copy_tree(dir, folders, note_synced);
+	testdir_copy(dir, folders, note_synced);
 	testdisk_before_syncs(record_sync);
 	free(folders);
 }
@@ -223,13 +185,13 @@ struct testcrash_image testcrash_take(void)
 
 	testcrash_lock();
 	image.dir = xasprintf("%s/image-%u", recording.scratch, recording.images++);
-	copy_tree(recording.dir, image.dir, copy_synced);
+	testdir_copy(recording.dir, image.dir, copy_synced);
 
 	char *written = last_log_file(recording.dir, recording.log);
 	char *copy = last_log_file(image.dir, recording.log);
 	keep_common_prefix(copy, written);
 	image.synced = skip_records(copy, recording.log, 0, SIZE_MAX);
-	copy_file(written, copy);
+	testdir_copy_file(written, copy);
 	image.written = skip_records(copy, recording.log, image.synced, SIZE_MAX);
 	testcrash_unlock();
 	free(copy);
@@ -250,7 +212,7 @@ bool testcrash_restore(const struct testcrash_image *image, const struct testcra
 	if (!exists)
 		return false;
 	dirs_remove(dir);
-	testcrash_copy(image->dir, dir);
+	testdir_copy(image->dir, dir, testdir_copy_file);
 	path = last_log_file(dir, log);
 	EXPECT_EQ(0, stat(path, &st));
 	EXPECT_EQ(0, truncate(path, (off_t)(end + next_end) / 2));

@@ -4,10 +4,12 @@
 
 /* Scratch directories and whole files, for tests. */
 
+#include <dirent.h>
 #include <ftw.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "server/base/util.h"
@@ -69,6 +71,42 @@ static inline void testdir_write(const char *path, const void *data, size_t len)
 		perror(path);
 		abort();
 	}
+}
+
+/* A missing file gives an empty one. */
+static inline void testdir_copy_file(const char *from, const char *to)
+{
+	size_t len;
+	char *data = testdir_read(from, &len);
+
+	testdir_write(to, data ? data : "", len);
+	free(data);
+}
+
+/* testdir_copy creates `to` and the directories below `from`, and calls copy() for each file. */
+static inline void testdir_copy(
+	const char *from, const char *to, void (*copy)(const char *from, const char *to))
+{
+	DIR *dir = opendir(from);
+
+	if (!dir || mkdir(to, 0700) != 0) {
+		perror(dir ? to : from);
+		abort();
+	}
+	for (const struct dirent *e; (e = readdir(dir));) {
+		char *source = xasprintf("%s/%s", from, e->d_name);
+		char *target = xasprintf("%s/%s", to, e->d_name);
+		struct stat st;
+		if (e->d_name[0] != '.' && stat(source, &st) == 0) {
+			if (S_ISDIR(st.st_mode))
+				testdir_copy(source, target, copy);
+			else
+				copy(source, target);
+		}
+		free(source);
+		free(target);
+	}
+	closedir(dir);
 }
 
 #endif
