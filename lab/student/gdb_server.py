@@ -17,9 +17,10 @@ from lab.base import rerun, screen
 from lab.base.container import second_shell
 from lab.base.words import say
 from lab.grader.blanks import Blank, SourceError
-from lab.grader.build import Build
+from lab.grader.build import FOREIGN
 from lab.grader.steps import TOP
 from lab.student import debugger
+from lab.toolchain.native import environment_without
 
 PROGRAM = os.path.join("bin", "etcd")
 LIBRARY = os.path.join("build", "libsimulation.so")
@@ -63,8 +64,10 @@ def blank_settings(blanks: list[Blank], chosen: Sequence[str]) -> dict[str, Any]
 
 
 def succeeds(*command: str, quiet: bool = False) -> bool:
-    """Runs a command at the top of the tree, without the settings of an outer make."""
-    done = subprocess.run(command, cwd=TOP, env=Build().env, capture_output=quiet, check=False)
+    """Runs a command at the top of the tree, without the settings of an outer make. It keeps the
+    locale, because gcc prints a character beyond ASCII as a code in the locale C."""
+    env = environment_without(FOREIGN)
+    done = subprocess.run(command, cwd=TOP, env=env, capture_output=quiet, check=False)
     return done.returncode == 0
 
 
