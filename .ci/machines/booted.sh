@@ -60,7 +60,7 @@ add_checks() {
 use_installed="sh /opt/installed.sh $(sed -n '1s/.*(\(.*\)).*/\1/p' server/debian/changelog) /opt/counter_main.c"
 
 courses=$(python3 -B -c 'from lab.grader import courses; print(*courses.ALL)')
-unwritten='not filled in yet|Rule 1 of |not written yet|Write that function first'
+unwritten='not filled in yet|Rule 1 of |not written yet|need more functions|Write that function first'
 # Only a course outside raft/ has this file.
 solution_of() { echo "lab/courses/$1/$1.c"; }
 
