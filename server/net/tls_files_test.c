@@ -8,9 +8,9 @@
 #include <unistd.h>
 
 #include "raft/test/runner.h"
-#include "server/base/dirs.h"
 #include "server/base/util.h"
 #include "server/net/tls_context.h"
+#include "server/test/testdir.h"
 
 /* The trusted authority is a link to one of two certificates. */
 static struct {
@@ -20,11 +20,9 @@ static struct {
 
 static void set_up(void)
 {
-	const char *tmp = getenv("TMPDIR");
 	char error[512], *key;
 
-	f.dir = xasprintf("%s/tls_files.XXXXXX", tmp ? tmp : "/tmp");
-	EXPECT(mkdtemp(f.dir));
+	f.dir = testdir_make();
 	for (int i = 0; i < 2; i++) {
 		char *dir = xasprintf("%s/%d", f.dir, i);
 		EXPECT(tls_self_signed(dir, &(struct config_urls){0}, 1, &f.versions[i], &key,
@@ -44,11 +42,10 @@ static void tear_down(void)
 {
 	EXPECT(!tls_files_renew(&f.files));
 	tls_files_close(&f.files);
-	dirs_remove(f.dir);
+	testdir_remove(f.dir);
 	free(f.versions[0]);
 	free(f.versions[1]);
 	free(f.link);
-	free(f.dir);
 }
 
 /* As if the last change had come in the same tick of the file system's clock as the one before. */
