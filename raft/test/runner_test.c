@@ -64,6 +64,8 @@ static void naughty_deaf_loop(void)
 {
 	sigset_t all;
 
+	for (int sig = 1; sig < 65; sig++)
+		signal(sig, SIG_IGN);
 	sigfillset(&all);
 	sigprocmask(SIG_BLOCK, &all, NULL);
 	naughty_spin();
@@ -396,13 +398,6 @@ static void naughty_close_all(void)
 		close(fd);
 }
 
-static void naughty_handlers(void)
-{
-	for (int sig = 1; sig < 65; sig++)
-		signal(sig, SIG_IGN);
-	naughty_spin();
-}
-
 static void naughty_jump(void)
 {
 	jmp_buf nowhere;
@@ -427,11 +422,6 @@ TEST(runner_files_are_out_of_reach)
 {
 	expect_result("pass", naughty_write_everywhere);
 	expect_result("pass", naughty_close_all);
-}
-
-TEST_SLOW(runner_handlers_can_be_changed, 20)
-{
-	EXPECT_STR_EQ("timeout", run_endless(naughty_handlers).result);
 }
 
 TEST(runner_jump_to_nowhere_is_a_crash)

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """Our server takes over the data directory of a real etcd, and continues where that stopped.
 
     python3 -B -m server.test.storage.takeover_test [NAME...]
     python3 -B -m server.test.storage.takeover_test --record    rewrites its archive in records/
 
-`make test` uses a recorded directory of etcd 3.4.23, which was killed with many writes only in its
+`.ci/run` uses a recorded directory of etcd 3.4.23, which was killed with many writes only in its
 WAL. That etcd's answers after a restart are recorded, too. If a real etcd is installed, further
 tests make such directories afresh."""
 
@@ -269,7 +270,6 @@ def test_recorded_directory():
         equal(before, tree(tmp("d")))
 
 
-@testlib.slow
 def test_wal_elsewhere():
     """The takeover needs etcd's --wal-dir, and accepts its outdated --initial-cluster flags."""
     with Scratch() as tmp:
@@ -303,7 +303,6 @@ def unpack_as(where, version):
     db.write_bytes(recorded.replace(b"clusterVersion3.4.0", b"clusterVersion" + version))
 
 
-@testlib.slow
 def test_versions_up_to_3_7():
     with Scratch() as tmp:
         unpack_as(tmp("known"), b"3.7.0")
@@ -318,7 +317,6 @@ def test_versions_up_to_3_7():
         equal(before, tree(tmp("newer")))
 
 
-@testlib.slow
 def test_an_authority_that_only_etcd_accepts():
     with Scratch() as tmp:
         unpack(tmp("d"))
