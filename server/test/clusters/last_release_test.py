@@ -20,20 +20,20 @@ OLD = "released"  # the kind of its members
 CLIENTS = 16
 
 
-def build_release():
+def build_release(target):
     tree = Path(testlib.ROOT, "build/releases", LAST_RELEASE)
-    program = tree / "bin/etcd"
+    program = tree / target
     if not program.exists():
         shutil.rmtree(tree, ignore_errors=True)
         repository_with(LAST_RELEASE).export(LAST_RELEASE, tree)
-        command = ["make", "-s", f"-j{os.cpu_count()}", "OPT=-O0", "bin/etcd"]
+        command = ["make", "-s", f"-j{os.cpu_count()}", "OPT=-O0", "bin/etcd", "bin/raftstore"]
         # The suite's variables, such as BIN_DIR, are meant for this tree.
         subprocess.run(command, cwd=tree, env={"PATH": os.environ["PATH"]}, check=True)
     return str(program)
 
 
 def released_cluster():
-    PROGRAMS[OLD] = build_release()
+    PROGRAMS[OLD] = build_release("bin/etcd")
     SHORT_LOGS[OLD] = SHORT_LOGS["ours"]
     BEHIND[OLD] = BEHIND["ours"]
     cluster = Cluster((OLD, OLD, OLD))

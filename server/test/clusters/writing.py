@@ -30,16 +30,18 @@ class Writers:
         self.burst = [BURST] * clients  # the writes that each has left at full speed
         self.threads = [threading.Thread(target=self.write, args=(n,)) for n in range(clients)]
 
+    def put(self, turn: int, key: str) -> None:
+        members = self.cluster.members
+        members[turn % len(members)].ask("kv/put", timeout=2, key=b64(key), value=b64("x"))
+
     def write(self, client: int) -> None:
         turn = client
         n = 0
         while not self.ends.is_set():
-            members = self.cluster.members
-            member = members[turn % len(members)]
             n += 1
             key = f"{self.key}/{client}-{n}"
             try:
-                member.ask("kv/put", timeout=2, key=b64(key), value=b64("x"))
+                self.put(turn, key)
                 self.acked[client].append(key)
                 self.burst[client] -= 1
                 self.ends.wait(PAUSE if self.burst[client] < 0 else 0)

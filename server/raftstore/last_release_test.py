@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: Apache-2.0
+# make test-all
+# exclusive: clusters
+# needs: bin/raftstore
+"""Upgrades a raftstore cluster of our last release node by node, while clients write."""
+
+import itertools
+import re
+import signal
+
+from server.raftstore.raftstore_test import NAMES, PROGRAM, PUT, Cluster, page
+from server.test import h2, testlib
+from server.test.clusters.last_release_test import build_release
+from server.test.clusters.members import Refused
+from server.test.clusters.writing import Writers
+from server.test.testlib import until
+
+CLIENTS = 6
+VALUE_BYTES = 1000
+# With these limits, ranges split and the log restarts during the test.
+FLAGS = ("--election-timeout=1000", "--range-bytes=50000", "--log-bytes=100000")
+
+
+def value_of(key):
+    return key.ljust(VALUE_BYTES, ".")
+
+
+class ReleasedCluster(Cluster):
+    def __init__(self):
+        self.programs = dict.fromkeys(NAMES, build_release("bin/raftstore"))
+        super().__init__(*FLAGS)
+
+    def command(self, name):
+        _, *flags = super().command(name)
+        return [self.programs[name], *flags]
+
+    def count(self, name, metric):
+        """Returns: 0 while the node does not listen."""
+        found = re.search(rf"^raftstore_{metric}_total (\d+)", page(self, name, "/metrics"), re.M)
+        return int(found[1]) if found else 0
+
+
+class StoreWriters(Writers):
+    def put(self, turn, key):
+        port = self.cluster.ports[NAMES[turn % len(NAMES)]]
+        with h2.Connection(port, timeout=2) as client:
+            try:
+                answer = client.call(PUT, h2.field(1, key) + h2.field(2, value_of(key)))
+            except EOFError as error:
+                raise ConnectionError from error
+        if answer.result != ("0", ""):
+            raise Refused(answer.result)
+
+    def outgrow_log(self):
+        """Afterwards, a node that is down needs a snapshot. The first checkpoint may have begun
+        before that node ended, and the second may keep entries for it."""
+        count = self.cluster.count
+        goals = {name: count(name, "checkpoints") + 3 for name in self.cluster.processes}
+
+        def have_all_compacted():
+            self.go_on()
+            return all(count(name, "checkpoints") >= goal for name, goal in goals.items())
+
+        until(have_all_compacted, "the logs do not restart")
+
+    def check_at(self, name):
+        def read():
+            status, output = self.cluster.ctl(name, "get", f"{self.key}/", "--prefix")
+            if status:
+                print(f"repeat the get at {name}: {output}")
+                return None
+            return output.splitlines()
+
+        lines = until(read, f"{name} does not answer")
+        stored = dict(zip(lines[::2], lines[1::2], strict=True))
+        acked = list(itertools.chain.from_iterable(self.acked))
+        lost = [key for key in acked if stored.get(key) != value_of(key)]
+        assert not lost, f"{name} lacks {lost[:20]}, of {len(acked)} keys"
+
+    def check(self):
+        """Only a range's leader reads its own copy, so each node stops once."""
+        for name, reader in zip(NAMES, NAMES[1:] + NAMES[:1], strict=True):
+            self.cluster.end(name)
+            self.check_at(reader)
+            self.cluster.start(name)
+
+
+def upgrade(how):
+    """The first upgraded node can get its snapshots only from the release."""
+    with ReleasedCluster() as cluster, StoreWriters(cluster, "load", CLIENTS) as writers:
+        writers.outgrow_log()
+        for name in NAMES:
+            cluster.end(name, how)
+            writers.outgrow_log()
+            cluster.programs[name] = PROGRAM
+            cluster.start(name)
+            until(lambda name=name: cluster.count(name, "snapshots_installed"), "no snapshot came")
+            writers.go_on()
+
+
+def test_nodes_are_stopped_and_upgraded():
+    upgrade(signal.SIGTERM)
+
+
+def test_nodes_are_killed_and_upgraded():
+    upgrade(signal.SIGKILL)
+
+
+if __name__ == "__main__":
+    testlib.main(globals())
