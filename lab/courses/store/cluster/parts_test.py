@@ -82,6 +82,9 @@ class Header(unittest.TestCase):
         enumerators = re.findall(r"^\t([A-Z_]+)\b", text, re.M)
         self.assertEqual([*header.OPS, *header.ERRORS], enumerators)
 
+    def test_each_part_has_its_functions(self):
+        self.assertEqual({*header.BASIC_PARTS, *header.SHARD_PARTS}, set(header.FUNCTIONS))
+
 
 class Words(node_test.Words):
     words = WORDS
