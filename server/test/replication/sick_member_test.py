@@ -27,7 +27,7 @@ from server.simulation import simulation
 from server.test import simulated, testlib, waiting
 from server.test.faults.api.json_api import encode
 from server.test.faults.clients import services
-from server.test.faults.clients.failover_client import FailoverClient
+from server.test.faults.clients.failover_client import RENEWAL_PAUSE_SECONDS, FailoverClient
 from server.test.faults.inject import inject
 from server.test.faults.machines.cluster import Cluster
 from server.test.faults.plan.options import Options
@@ -203,8 +203,10 @@ def may_lose(case):
         lost |= writing
     if case.voters > 2 or case.fault == "slow":  # a read waits until all commits are saved
         lost |= of_sick_client({"read"})
-    if case == Case("slow", "leader", 2, has_learner=True):
-        lost |= of_sick_client({"renewal"})  # a leader renews in such a read
+    if (case.fault, case.role, case.voters) == ("slow", "leader", 2):
+        # This leader stays. It applies a committed change of members only after one more sync, and
+        # renewals wait for that. A test below has no such change.
+        lost |= {"renewal", "sick:renewal"}
     return lost
 
 
@@ -242,6 +244,20 @@ def test_a_leader_that_does_not_apply_transfers_leadership():
 @thorough("it takes eighty clusters")
 def test_each_case():
     check(CASES)
+
+
+@thorough("test_each_case has this leader, too")
+@simulated.test
+def test_writes_delay_no_renewal_at_a_slow_leader_of_two():
+    scenario = Scenario(2)
+    voters = [scenario.leader, *scenario.followers]
+    clients = [FailoverClient(member, voters) for member in voters]
+    scenario.begin("slow", scenario.leader)
+    for member in 5 * voters:
+        services.writes(member)
+    for client in clients:
+        gap_seconds = max(client.longest_gap_seconds, time.monotonic() - client.renewed_at)
+        assert gap_seconds < RENEWAL_PAUSE_SECONDS + 0.5, gap_seconds
 
 
 # --- one slow sync --------------------------------------------------------------------------------

@@ -14,6 +14,7 @@ from server.test.faults.machines.cluster import Member
 from server.test.web_socket import WebSocket
 
 TTL_SECONDS = 6
+RENEWAL_PAUSE_SECONDS = TTL_SECONDS / services.RENEWALS_PER_TTL
 RECONNECT_SECONDS = 0.05
 EVENT_SECONDS = 0.2
 NO_TIMEOUT_SECONDS = 3600
@@ -29,6 +30,7 @@ class FailoverClient:
         granted = home.ask("/v3/lease/grant", {"TTL": TTL_SECONDS})
         self.lease = granted["ID"]
         self.renewed_at = time.monotonic()
+        self.longest_gap_seconds = 0.0  # between two renewals
         self.revision = revision(granted)  # of the last event
         for path, use in ("/v3/watch", self.watch), ("/v3/lease/keepalive", self.keep_alive):
             threading.Thread(target=self.keep_stream, args=[path, use], daemon=True).start()
@@ -56,8 +58,10 @@ class FailoverClient:
         while True:
             stream.send(json.dumps({"ID": self.lease}))
             if "TTL" in next_result(stream):
-                self.renewed_at = time.monotonic()
-            time.sleep(TTL_SECONDS / services.RENEWALS_PER_TTL)
+                now = time.monotonic()
+                self.longest_gap_seconds = max(self.longest_gap_seconds, now - self.renewed_at)
+                self.renewed_at = now
+            time.sleep(RENEWAL_PAUSE_SECONDS)
 
     def gets_event(self, writer: Member) -> bool:
         answer = writer.try_to_ask("/v3/kv/put", services.KEY)
