@@ -5,14 +5,14 @@
 """Upgrades a raftstore cluster of our last release node by node, while clients write."""
 
 import itertools
-import re
 import signal
+from functools import partial
 
 from server.raftstore.raftstore_test import NAMES, PROGRAM, PUT, Cluster, page
-from server.test import h2, testlib
+from server.test import h2, metrics, testlib
 from server.test.clusters.last_release_test import build_release
 from server.test.clusters.members import Refused
-from server.test.clusters.writing import Writers
+from server.test.clusters.writing import BaseWriters
 from server.test.testlib import until
 
 CLIENTS = 6
@@ -36,11 +36,24 @@ class ReleasedCluster(Cluster):
 
     def count(self, name, metric):
         """Returns: 0 while the node does not listen."""
-        found = re.search(rf"^raftstore_{metric}_total (\d+)", page(self, name, "/metrics"), re.M)
-        return int(found[1]) if found else 0
+        return metrics.value(page(self, name, "/metrics"), f"raftstore_{metric}_total")
 
 
-class StoreWriters(Writers):
+class StoreWriters(BaseWriters):
+    def __init__(self, cluster):
+        super().__init__("load", CLIENTS)
+        self.cluster = cluster
+
+    def until(self, condition, what):
+        """Fails at once if a node ends by itself."""
+
+        def check_nodes_and_condition():
+            for name, process in self.cluster.processes.items():
+                assert process.poll() is None, f"{name} has ended with {process.returncode}"
+            return condition()
+
+        return until(check_nodes_and_condition, what)
+
     def put(self, turn, key):
         port = self.cluster.ports[NAMES[turn % len(NAMES)]]
         with h2.Connection(port, timeout=2) as client:
@@ -61,7 +74,7 @@ class StoreWriters(Writers):
             self.go_on()
             return all(count(name, "checkpoints") >= goal for name, goal in goals.items())
 
-        until(have_all_compacted, "the logs do not restart")
+        self.until(have_all_compacted, "the logs do not restart")
 
     def check_at(self, name):
         def read():
@@ -71,7 +84,7 @@ class StoreWriters(Writers):
                 return None
             return output.splitlines()
 
-        lines = until(read, f"{name} does not answer")
+        lines = self.until(read, f"{name} does not answer")
         stored = dict(zip(lines[::2], lines[1::2], strict=True))
         acked = list(itertools.chain.from_iterable(self.acked))
         lost = [key for key in acked if stored.get(key) != value_of(key)]
@@ -87,14 +100,14 @@ class StoreWriters(Writers):
 
 def upgrade(how):
     """The first upgraded node can get its snapshots only from the release."""
-    with ReleasedCluster() as cluster, StoreWriters(cluster, "load", CLIENTS) as writers:
+    with ReleasedCluster() as cluster, StoreWriters(cluster) as writers:
         writers.outgrow_log()
         for name in NAMES:
             cluster.end(name, how)
             writers.outgrow_log()
             cluster.programs[name] = PROGRAM
             cluster.start(name)
-            until(lambda name=name: cluster.count(name, "snapshots_installed"), "no snapshot came")
+            writers.until(partial(cluster.count, name, "snapshots_installed"), "no snapshot came")
             writers.go_on()
 
 

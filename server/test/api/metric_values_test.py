@@ -9,7 +9,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from server.simulation import simulation
-from server.test import simulated, testlib
+from server.test import metrics, simulated, testlib
 from server.test.faults.api.json_api import encode
 from server.test.simulated_server import Server, error, members, ok, peer_url, until
 from server.test.testlib import equal
@@ -21,11 +21,7 @@ READ_TXN = {"success": [{"request_range": {"key": encode("k")}}]}
 
 
 def metric(server, series):
-    """0 if the series does not exist yet."""
-    for line in server.http("/metrics")[1].splitlines():
-        if line.startswith(series + " "):
-            return float(line.split()[1])
-    return 0
+    return metrics.value(server.http("/metrics")[1], series)
 
 
 def logged(server, message):

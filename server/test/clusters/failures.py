@@ -3,7 +3,6 @@
 
 import concurrent.futures
 import contextlib
-import re
 from typing import Any, Iterator
 
 from server.test import http1
@@ -174,20 +173,13 @@ def check_each_follower_hangs(cluster: Cluster) -> None:
             hangs.put("woken", "x")
 
 
-def counted(member: Member, name: str) -> float:
-    """The sum of a metric, whatever its labels."""
-    _, metrics = member.http("/metrics")
-    values = re.findall(rf"^etcd_network_{name}\{{.*\}} (\S+)$", metrics, re.M)
-    return sum(float(value) for value in values)
-
-
 def check_lost_ones_are_counted(cluster: Cluster) -> None:
     away = cluster.followers()[0]
     cluster.ids()
-    metric = "disconnected_peers_total"
-    before = {member: counted(member, metric) for member in cluster.members}
+    metric = "etcd_network_disconnected_peers_total"
+    before = {member: member.metric(metric) for member in cluster.members}
     with killed(cluster, away) as others:
-        until_each(others, lambda member: counted(member, metric) > before[member], "misses nobody")
+        until_each(others, lambda member: member.metric(metric) > before[member], "misses nobody")
 
 
 def check_rubbish_is_counted(cluster: Cluster) -> None:
@@ -201,9 +193,9 @@ def check_rubbish_is_counted(cluster: Cluster) -> None:
     for n, member in enumerate(cluster.members):
         sender_id = int(cluster.members[n - 1].id)
         sender["X-Server-From"] = f"{sender_id:x}"
-        before = counted(member, "peer_received_failures_total")
+        before = member.metric("etcd_network_peer_received_failures_total")
         equal(400, http1.request(member.listens + "/raft", b"\xff", sender).status)
-        equal(before + 1, counted(member, "peer_received_failures_total"))
+        equal(before + 1, member.metric("etcd_network_peer_received_failures_total"))
 
 
 def check_two_hang(cluster: Cluster) -> None:

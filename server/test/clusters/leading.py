@@ -2,7 +2,6 @@
 """Leadership, the status and the metrics of members, and alarms."""
 
 import json
-import math
 import subprocess
 import tempfile
 import threading
@@ -49,19 +48,9 @@ def check_all_are_healthy(cluster: Cluster) -> None:
     until_each(cluster.members, lambda member: member.http("/health")[0] == 200, "is not healthy")
 
 
-def metric(member: Member, name: str) -> float:
-    """Returns: NaN if the member lacks the metric."""
-    _, body = member.http("/metrics")
-    for line in body.splitlines():
-        found, _, value = line.partition(" ")
-        if found == name:
-            return float(value)
-    return math.nan
-
-
 def check_metrics_know_who_leads(cluster: Cluster) -> None:
     def values(name: str) -> list[float]:
-        return [metric(member, name) for member in cluster.members]
+        return [member.metric(name) for member in cluster.members]
 
     until(lambda: values("etcd_server_has_leader") == [1, 1, 1], "a member has no leader")
     until(lambda: sum(values("etcd_server_is_leader")) == 1, "not exactly one member leads")

@@ -16,7 +16,7 @@ import tempfile
 import time
 from typing import Any, Callable, NamedTuple, Sequence
 
-from server.test import http1, releases, testlib
+from server.test import http1, metrics, releases, testlib
 from server.test.clusters.links import Links
 from server.test.command_line import etcd_flags
 from server.test.testlib import BIN, OURS, PATIENCE, b64, free_port, until
@@ -169,6 +169,10 @@ class Member:
 
         answer = http1.request(f"http://{self.address}{path}", body, headers, timeout=timeout)
         return answer.status, answer.text
+
+    def metric(self, name: str) -> float:
+        _, page = self.http("/metrics")
+        return metrics.value(page, name)
 
     def ask(
         self, path: str, timeout: float = PATIENCE, headers: Headers | None = None, **body: Any

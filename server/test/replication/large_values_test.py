@@ -5,11 +5,10 @@
 simulation."""
 
 import contextlib
-import re
 from concurrent.futures import ThreadPoolExecutor
 
 from server.simulation import simulation
-from server.test import simulated, testlib
+from server.test import metrics, simulated, testlib
 from server.test.faults.api.json_api import PORT, NoAnswer, decode, encode
 from server.test.faults.inject import inject
 from server.test.faults.machines.cluster import until
@@ -29,9 +28,8 @@ def put_of(number, size):
 
 
 def metric(member, name):
-    """The sum over all labels."""
     _, page = http_request(member, PORT, "/metrics")
-    return sum(map(float, re.findall(rf"^{name}\S* (\S+)$", page, re.M)))
+    return metrics.value(page, name)
 
 
 def expect_values(cluster, member, count, size):
