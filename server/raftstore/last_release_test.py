@@ -78,7 +78,8 @@ class StoreWriters(BaseWriters):
 
     def check_at(self, name):
         def read():
-            status, output = self.cluster.ctl(name, "get", f"{self.key}/", "--prefix")
+            get = "get", f"{self.key}/", "--prefix", "--command-timeout=10s"
+            status, output = self.cluster.ctl(name, *get)
             if status:
                 print(f"repeat the get at {name}: {output}")
                 return None
