@@ -4,8 +4,8 @@
 import re
 
 
-def value(page: str, name: str) -> float:
-    """The sum over all labels, unless `name` ends with its labels. Returns: 0 if the page lacks the
-    metric, because a series with labels appears only with its first event."""
+def value(page: str, name: str, missing: float = 0) -> float:
+    """The sum over all labels, unless `name` ends with its labels. Returns: `missing` if the page
+    lacks the metric. A counter with labels appears only with its first event."""
     series = re.findall(rf"^{re.escape(name)}(?:\{{.*\}})? (\S+)$", page, re.M)
-    return sum(map(float, series))
+    return sum(map(float, series)) if series else missing

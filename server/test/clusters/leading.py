@@ -2,6 +2,7 @@
 """Leadership, the status and the metrics of members, and alarms."""
 
 import json
+import math
 import subprocess
 import tempfile
 import threading
@@ -50,7 +51,7 @@ def check_all_are_healthy(cluster: Cluster) -> None:
 
 def check_metrics_know_who_leads(cluster: Cluster) -> None:
     def values(name: str) -> list[float]:
-        return [member.metric(name) for member in cluster.members]
+        return [member.metric(name, missing=math.nan) for member in cluster.members]
 
     until(lambda: values("etcd_server_has_leader") == [1, 1, 1], "a member has no leader")
     until(lambda: sum(values("etcd_server_is_leader")) == 1, "not exactly one member leads")

@@ -170,9 +170,9 @@ class Member:
         answer = http1.request(f"http://{self.address}{path}", body, headers, timeout=timeout)
         return answer.status, answer.text
 
-    def metric(self, name: str) -> float:
+    def metric(self, name: str, missing: float = 0) -> float:
         _, page = self.http("/metrics")
-        return metrics.value(page, name)
+        return metrics.value(page, name, missing)
 
     def ask(
         self, path: str, timeout: float = PATIENCE, headers: Headers | None = None, **body: Any
