@@ -12,7 +12,6 @@ import contextlib
 import http.client
 import re
 import shutil
-import signal
 from pathlib import Path
 
 from server.test import testlib
@@ -137,22 +136,26 @@ def test_quota_while_a_member_is_down():
 
 
 def test_quota_with_a_slow_member():
-    """It starts to compact so late that the first `defrag` may find all of its history."""
+    """A member that is defragmented before it has compacted keeps its size. No test can order the
+    two, so the first `defrag` leaves that member out, which has the same result."""
     with TypedCluster(QUOTA) as c:
         c.start()
-        leader = c.leader()
-        slow = c.others(leader)[0]
-        exceed_quota(leader)
-        c.use_endpoints([leader])
-        for command in quota_recipe():
-            is_paused = "compaction" in command
-            slow.proc.send_signal(signal.SIGSTOP if is_paused else signal.SIGCONT)
-            c.type(command)
+        slow, *others = c.members
 
+        def is_much_larger():
+            sizes = [int(member.status()["dbSize"]) for member in (slow, others[0])]
+            return sizes[0] > 5 * sizes[1]
+
+        exceed_quota(slow)
+        c.use_endpoints(others[:1])
+        c.type(*quota_recipe(has_cluster_flag=False))
         c.type(FULL_DATABASE.code("endpoint status"))
+        assert is_much_larger()
+
         until(lambda: FULL_DATABASE.code("finished") in slow.log())
         failures = failures_of(c, quota_recipe())
         assert FULL_DATABASE.code("has been compacted") in failures, failures
+        assert not is_much_larger()
         check_recovery(c)
 
 
