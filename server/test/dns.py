@@ -21,9 +21,10 @@ MS_PRIVATE = 0x40000
 IFF_UP = 1
 SIOCSIFFLAGS = 0x8914
 
-# RFC 1035 and RFC 2782
+# RFC 1035, RFC 2782 and RFC 3596
 TYPE_A = 1
 TYPE_PTR = 12
+TYPE_AAAA = 28
 TYPE_SRV = 33
 CLASS_INTERNET = 1
 HEADER_BYTES = 12
@@ -128,7 +129,9 @@ class NameServer:
         self.socket.close()
 
     def add_address(self, name: str, address: str = "127.0.0.1") -> None:
-        self.records.setdefault((name, TYPE_A), []).append(socket.inet_aton(address))
+        parsed = ipaddress.ip_address(address)
+        kind = TYPE_A if parsed.version == 4 else TYPE_AAAA
+        self.records.setdefault((name, kind), []).append(parsed.packed)
 
     def add_service(self, name: str, host: str, port: int, priority: int = 0) -> None:
         data = struct.pack(">HHH", priority, 0, port) + encode_name(host)
