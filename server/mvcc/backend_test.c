@@ -431,8 +431,9 @@ TEST(backend_made_in_part)
 	testdb_free(&e);
 }
 
-/* Writes pairs and, with each, how many there are, until it is killed. */
-static _Noreturn void write_until_killed(const char *path)
+/* Writes pairs and, with each, how many there are, until it is killed. When `durable` pairs are on
+ * the disk, it writes a byte to `ready`. */
+static _Noreturn void write_until_killed(const char *path, uint64_t durable, int ready)
 {
 	struct backend *b;
 	unsigned char key[8];
@@ -447,6 +448,8 @@ static _Noreturn void write_until_killed(const char *path)
 		backend_put(b, BACKEND_META, "n", 1, &n, sizeof(n));
 		if (n % 100 == 0)
 			backend_commit(b);
+		if (n == durable && (!backend_sync(b) || write(ready, "", 1) != 1))
+			_exit(1);
 	}
 }
 
@@ -465,16 +468,23 @@ TEST_TIMEOUT(backend_kill_9, 120)
 
 	for (int round = 0; round < 10; round++) {
 		struct testdb e = {.path = xasprintf("%s/db%d", root, round)};
-		uint64_t n = 0, stored = 0;
-		pid_t pid = fork();
+		uint64_t n = 0, stored = 0, durable = 1000;
+		int ready[2], status;
 		size_t len;
+		char byte;
 		void *v;
 
+		EXPECT_EQ(0, pipe(ready));
+		pid_t pid = fork();
 		if (pid == 0)
-			write_until_killed(e.path);
-		usleep(20000 + 7919u * (unsigned)round);
+			write_until_killed(e.path, durable, ready[1]);
+		close(ready[1]);
+		EXPECT_EQ(1, read(ready[0], &byte, 1));
+		close(ready[0]);
+		usleep(7919u * (unsigned)round); /* only varies the moment of the kill */
 		kill(pid, SIGKILL);
-		waitpid(pid, NULL, 0);
+		waitpid(pid, &status, 0);
+		EXPECT(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL);
 		testdb_open(&e, 0);
 		EXPECT(backend_for_each(e.b, BACKEND_KEY, count, &n));
 		if (backend_get(e.b, BACKEND_META, "n", 1, &v, &len)) {
@@ -482,6 +492,7 @@ TEST_TIMEOUT(backend_kill_9, 120)
 			free(v);
 		}
 		EXPECT_EQ(stored, n);
+		EXPECT(n >= durable);
 		EXPECT(backend_close(e.b));
 		free(e.path);
 	}

@@ -2,9 +2,10 @@
 # make test-ci
 # needs: simulation
 """Clients that send too slowly, read nothing, or ping or cancel too often are disconnected on
-time, and no others."""
+time, and no others. A request that comes too late for a closing connection is not started."""
 
 import contextlib
+import signal
 import socket
 import ssl
 import struct
@@ -15,7 +16,7 @@ from dataclasses import dataclass
 from server.simulation import simulation
 from server.test import h2, simulated, testlib
 from server.test.h2 import field, frame, message
-from server.test.simulated_server import PORT, Server, ok, takes, until
+from server.test.simulated_server import PORT, Server, members, ok, takes, until
 from server.test.testlib import equal
 
 PUT = "/etcdserverpb.KV/Put"
@@ -254,6 +255,43 @@ def test_a_put_after_too_many_resets_is_refused_and_not_applied():
     assert c.last_stream < put
     ok(s.put("later"))
     equal(None, s.get("k"))
+
+
+@simulated.test
+def test_requests_after_goaway_are_not_started():
+    """A GOAWAY names the last request that is served. Clients retry later ones, even writes."""
+    leader, follower = members(names="ab")
+    c = leader.grpc()
+
+    def expect_frame(kind):
+        while True:
+            head = c._bytes(9)
+            payload = c._bytes(int.from_bytes(head[:3], "big"))
+            if head[3] == kind:
+                return payload
+
+    # This put waits for the follower, and so keeps the leader running.
+    follower.pause()
+    waiting = c.open(PUT, message(field(1, "early") + field(2, "v")))
+    time.sleep(0.01)
+    leader.signal(signal.SIGTERM)
+    ping = expect_frame(h2.PING)
+    equal((1 << 31) - 1, int.from_bytes(expect_frame(h2.GOAWAY)[:4], "big"))
+
+    late = c.next
+    c.send(
+        frame(h2.PING, h2.ACK, 0, ping)  # the server waits for this
+        + begin_call(late, PUT)
+        + frame(h2.DATA, h2.END_STREAM, late, message(field(1, "late")))
+    )
+    equal(waiting, int.from_bytes(expect_frame(h2.GOAWAY)[:4], "big"))
+    time.sleep(0.01)  # enough to propose the late put
+    follower.pause(False)
+    equal(0, leader.wait())
+
+    leader.launch()
+    until(lambda: leader.put("after")[0] == 200)
+    equal(("v", None), (leader.get("early"), leader.get("late")))
 
 
 @simulated.test

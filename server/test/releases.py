@@ -22,6 +22,15 @@ def version_of(program: str) -> str:
     return match[1] if match else ""
 
 
+def is_at_least(version: str, minor: str) -> bool:
+    """Whether a version, such as "3.6.14", belongs to this minor release or to a later one."""
+
+    def numbers(text: str) -> list[int]:
+        return [int(number) for number in re.findall(r"\d+", text)]
+
+    return numbers(version) >= numbers(minor)
+
+
 def by_minor() -> dict[str, str]:
     """Maps each minor release, such as "3.4", to its program: $REAL, or else the newest."""
     if os.environ.get("GATE") == "1":  # `make test` uses no real etcd

@@ -76,18 +76,21 @@ static const struct rpc_stream_handler echo = {
 /* Sends `flood_n` numbered messages from its own thread, and pauses while the queue is full. */
 enum { FLOOD_QUEUE = 64 * 1024, FLOOD_SIZE = 4096 };
 
-static int flood_n;
+static _Atomic int flood_n, flood_sent, flood_pauses;
 
 static void *flood_main(void *arg)
 {
 	struct rpc_stream *st = arg;
 
 	for (int i = 0; i < flood_n; i++) {
-		while (rpc_stream_queued(st) > FLOOD_QUEUE && !ended)
+		while (rpc_stream_queued(st) > FLOOD_QUEUE && !ended) {
+			flood_pauses++;
 			nanosleep(&(struct timespec){.tv_nsec = 100000}, NULL);
+		}
 		uint8_t *data = xcalloc(1, FLOOD_SIZE);
 		memcpy(data, &i, sizeof i);
 		rpc_stream_send(st, data, FLOOD_SIZE);
+		flood_sent++;
 		if (rpc_stream_queued(st) > most_queued)
 			most_queued = rpc_stream_queued(st);
 	}
@@ -346,28 +349,43 @@ TEST(stream_without_messages)
 	teardown();
 }
 
+/* Returns when the client's window is full: the sender has only paused during a round trip on the
+ * same connection. */
+static void wait_for_full_window(void)
+{
+	int sent, pauses;
+
+	do {
+		sent = flood_sent;
+		pauses = flood_pauses;
+		EXPECT(sent < flood_n);
+		end(begin("/test.Streams/Unknown", false), GRPC_STATUS_UNIMPLEMENTED, NULL);
+	} while (flood_sent != sent || flood_pauses == pauses);
+}
+
 /* All messages arrive in order, followed by the status. The queue for a slow client stays within
  * the handler's limit. */
 TEST(stream_to_a_slow_reader)
 {
 	struct client_call call;
 	size_t len;
+	int received = 0;
 
 	setup();
-	flood_n = 1000;
+	flood_n = 100000; /* more than any window holds */
 	call = begin("/test.Streams/Flood", false);
 	EXPECT(put(&call, "", 0));
 	half_close(&call);
-	wait_for(&messages, 1);
-	nanosleep(&(struct timespec){.tv_nsec = 200000000}, NULL);
+	wait_for_full_window();
 	EXPECT(most_queued <= FLOOD_QUEUE + FLOOD_SIZE);
-	for (int i = 0; i < flood_n; i++) {
-		uint8_t *data = get(&call, &len);
-		EXPECT_MEM_EQ(&i, data, sizeof i);
+	flood_n = flood_sent + 1000;
+	for (uint8_t *data; (data = get(&call, &len)); received++) {
+		EXPECT_MEM_EQ(&received, data, sizeof received);
 		EXPECT_EQ(FLOOD_SIZE, len);
 		free(data);
 	}
-	EXPECT(!get(&call, &len));
+	EXPECT(received >= flood_n);
+	EXPECT_EQ(flood_sent, received);
 	end(call, 15, "flooded");
 	EXPECT_EQ(1, half_closed);
 	teardown();
