@@ -9,7 +9,7 @@ the checks that apply to all clusters.
 from server.test import testlib
 from server.test.clusters.members import PROGRAMS, Cluster
 from server.test.grpc_test import Authority
-from server.test.releases import NO_REAL
+from server.test.releases import NO_REAL, is_at_least
 from server.test.testlib import until
 
 
@@ -96,7 +96,10 @@ def test_passwords_that_a_lone_member_has_set():
 
 def test_requests_of_the_v2_api():
     """A real member logs them, and as the leader it also logs a SYNC when a key expires."""
-    for kinds in mixtures():
+    with_v2 = [kinds for kinds in mixtures() if not is_at_least(kinds[1], "3.6")]
+    if not with_v2:
+        testlib.skip("etcd has no v2 API since 3.6, and there is no older etcd here")
+    for kinds in with_v2:
         with Cluster(kinds) as c:
             c.settle()
             ours, real, _ = c.members

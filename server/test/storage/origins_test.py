@@ -136,6 +136,7 @@ def test_each_pair_of_etcd():
 
 
 @with_real
+@testlib.before_etcd("3.6", "has no `etcdctl snapshot restore`")
 def test_etcd_killed_before_its_first_commit_after_a_restore():
     with Server(REAL) as s:
         back_up(s)

@@ -260,6 +260,7 @@ def undo_commands(log):
     return [line["commands"] for line in log if "commands" in line][-1]
 
 
+@testlib.before_etcd("3.6", "is too new for the recorded directory")
 def test_recorded_directory():
     with Scratch() as tmp:
         unpack(tmp("d"))
@@ -357,6 +358,7 @@ def test_anew():
 
 
 @with_real
+@testlib.before_etcd("3.7", "has no --experimental-compaction-batch-limit")
 def test_compaction_under_way():
     """etcd compacts one key every ten milliseconds here, and is killed after the first few."""
     with Scratch() as tmp:
@@ -390,6 +392,7 @@ def test_random_history():
 
 
 @with_real
+@testlib.before_etcd("3.6", "has no `etcdctl snapshot restore`")
 def test_restored_by_etcdctl():
     """No etcd has run in such a directory yet, and its database still names the old members."""
     with Scratch() as tmp, Server(REAL) as real:
