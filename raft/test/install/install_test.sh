@@ -16,12 +16,12 @@ passed=0 failed=0
 check() { # check NAME COMMAND...
 	name=$1
 	shift
-	if "$@" >"$scratch/log" 2>&1; then
-		passed=$((passed + 1))
-	else
+	if ! "$@" >"$scratch/log" 2>&1; then
 		failed=$((failed + 1))
 		echo "FAIL $name"
 		cat "$scratch/log"
+	elif ! grep '^skipped: ' "$scratch/log"; then
+		passed=$((passed + 1))
 	fi
 }
 
