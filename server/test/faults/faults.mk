@@ -22,6 +22,8 @@ RECORDER_WRAPS  = $(shell sed -n 's/^WRAPPER(\(.*\));/\1/p' $(RECORDER)/recorder
 RECORDER_FLAGS  = -fno-lto $(RECORDER_WRAPS:%=-Wl,--wrap=%)
 recorded_raft   = $(call objects,$(RECORDER)/recorder.c $(RECORDER)/$(1).c) $(LIBRAFT_O)
 
+$(call objects,$(call files,server/test/faults/%.c)): | $(PROTO_H)
+
 $(POINTS)/bin/etcd: $(filter-out $(POINTS)/obj/server/raftstore/%,$(POINTS_O)) \
 		$(call recorded_raft,etcd) \
 		$(B)/libserver.a
