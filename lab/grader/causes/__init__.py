@@ -4,5 +4,5 @@ question about Raft. A cause changes only words: the tests alone decide whether 
 
 explain.py is the entry. errors.py and names.py explain code that does not compile. operators.py,
 variables.py and calls.py read code that compiles; they use its tokens, so that all compilers give
-the same words. trials.py tries the advice first. The texts are in
-lab/base/words/causes.py."""
+the same words. formats.py reads the compiler's warnings. trials.py tries the advice first. The
+texts are in lab/base/words/causes.py."""

@@ -31,6 +31,7 @@ class Cause:
     key: str
     names: dict[str, str] = field(default_factory=dict)
     mended: str = ""  # the code after the advice, if the advice is an exact edit
+    crashes_at: tuple[str, ...] = ()  # if not empty, it explains only a crash at these "file:line"
 
     def say(self, lang: str) -> str:
         return visible(words.say(lang, "cause-" + self.key, **self.names))

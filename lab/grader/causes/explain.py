@@ -8,7 +8,7 @@ from dataclasses import replace
 from lab.base import lookalikes, words
 from lab.grader import notice
 from lab.grader.blanks import Blank, Source
-from lab.grader.causes import calls, errors, operators, variables
+from lab.grader.causes import calls, errors, formats, operators, variables
 from lab.grader.causes.code import Cause, Code, Context
 from lab.grader.verdict import Failure
 
@@ -53,7 +53,7 @@ def _search(context: Context) -> Iterator[Cause]:
 
 def of_failure(context: Context, blank: Blank, log: str) -> list[Cause]:
     """The possible causes of a failed test, the likeliest first. log: the compiler's warnings."""
-    causes = in_code(context)
+    causes = [*formats.numbers_as_strings(context.code, blank, log), *in_code(context)]
     for file, line, warning in SERIOUS.findall(log):
         if blank.covers((file, int(line))):
             causes.append(Cause(int(line), "warning", {"warning": warning}))
@@ -68,6 +68,9 @@ def of_failure(context: Context, blank: Blank, log: str) -> list[Cause]:
 def reword(failure: Failure, cause: Cause, lang: str) -> None:
     """Puts the cause in place of the test's question."""
     failure.think = words.say(lang, "cause-in-line", line=cause.line, text=cause.say(lang))
+    if cause.key == "counted-ids" and failure.types:  # the large ids fail, but no type is at fault
+        failure.about = failure.about.removeprefix(failure.types).strip()
+        failure.types = cause.say(lang)
     if cause.key.startswith("unset-") or cause.key == "shadows":
         garbage = words.say(lang, "value-garbage")
         failure.seen = GARBAGE.sub(garbage, failure.seen)
