@@ -23,7 +23,7 @@ def shown(form, reason, diagnostics):
 
 
 class CompileErrors(unittest.TestCase):
-    def test_a_named_error_stands_alone(self):
+    def test_a_named_error_hides_the_others(self):
         *lines, more = shown(brief_lines, CAUSE, ALL)
         self.assertEqual(NAMED, lines)
         self.assertRegex(more, r"^more +\./raftLab_test.sh -v e1$")

@@ -109,6 +109,10 @@ class Printing(unittest.TestCase):
         self.assertIn("    0.000 server 1: <1>\n    0.000 server 2: <2>\n", report)
         self.assertIn('[0,"\\u003c1>",0]', self.timeline)
 
+    def test_a_number_for_a_string_crashes(self):
+        result, _ = self.run_with('char text[9]; if (snprintf(text, 9, "%s", me) < 0) return 0;')
+        self.assertEqual("crashed", result)
+
     def test_only_a_report_formats_the_output(self):
         result, report = self.run_with('if (printf("%d\\n", me) > 0) abort();')
         self.assertEqual("passed", result)
