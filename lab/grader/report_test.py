@@ -72,8 +72,13 @@ class Lines(unittest.TestCase):
         self.assertIn("it printed  x is 2\n", text)
         self.assertIn("x is 89\n", text)
         self.assertLess(text.count("x is"), 2 + report.PRINTED)
-        self.assertEqual(1, text.count("RAFT_NOTE"))
         self.assertIn("它输出了", self.text(verdict, "zh"))
+
+    def test_only_a_screen_without_a_failure_advises_notes(self):
+        for status, count in ((v.PASSED, 1), (v.EMPTY, 1), (v.FAILED, 0), (v.COMPILE_ERROR, 0)):
+            verdict = self.verdict(e2=status)
+            verdict.steps["e1"].prints = Result("e1_a", "pass", printed="x is 1\n")
+            self.assertEqual(count, self.text(verdict).count("RAFT_NOTE"), status)
 
     def test_notices(self):
         source = blanks.Source(PRISTINE.graft({"e1": "\n\treturn x;\n"}), TABLE)
