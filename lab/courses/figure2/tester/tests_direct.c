@@ -25,6 +25,7 @@ static void count_votes(void)
 	cases_begin(WITH_TERMS);
 	enumerate_elections();
 	enumerate_late_answers(REQUEST_VOTE);
+	try_overlaps(OVERLAP_ELECTIONS);
 }
 
 static void terms(void)

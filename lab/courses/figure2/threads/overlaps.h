@@ -5,8 +5,9 @@
  *
  * A scenario has two events for one server. A trial begins the first, and pauses one thread before a
  * lock, an apply or an atomic operation. Then it runs the second, and lets the thread continue. There
- * is a trial for each such point. Only the server's replies, calls and saves are judged, so its style
- * of locking does not matter.
+ * is a trial for each such point. The server's own timeout is an event, too: the next election can
+ * fool a thread that checks only its role. Only the server's replies, calls and saves are judged, so
+ * its style of locking does not matter.
  */
 #ifndef FIGURE2_THREADS_OVERLAPS_H
 #define FIGURE2_THREADS_OVERLAPS_H
