@@ -19,6 +19,7 @@ from server.test import testlib
 from server.test.ports import free_ports
 from server.test.testlib import BIN, PATIENCE, ROOT, SANITIZER, equal, until
 
+SCREEN_LINES = 24
 STATUS_TABLE = re.compile(
     r"^member +role +term +committed +applied\n(a .*)\n(b .*)\n(c .*)\n", re.M
 )
@@ -120,6 +121,29 @@ def is_settled(table):
         return False
     _, committed, applied = numbers.pop()
     return committed == applied and applied != "0"
+
+
+def test_the_advice_is_on_the_screen_when_the_cluster_is_ready():
+    """The port is not etcdctl's default, so its commands need the line with `export`."""
+    with (
+        tempfile.TemporaryDirectory(prefix="raftlab-") as folder,
+        contextlib.closing(Terminal(folder)) as terminal,
+    ):
+        terminal.wait_for("Type put", "the commands are not listed")
+        output = terminal.text().partition("Type put")[0]
+        screen = output.splitlines()[-(SCREEN_LINES - 2) :]  # that line and the prompt follow
+        advice = "\n".join(line for line in screen if line.startswith("  "))
+        assert "export ETCDCTL_ENDPOINTS=" in advice, output
+
+        def has_answer():
+            done = subprocess.run(["sh", "-ec", advice], capture_output=True, check=False)
+            if done.returncode != 0:
+                print(f"repeat the advice: {done.stderr.decode()}")
+                return False
+            equal(b"OK\ngreeting\nhello\n", done.stdout)
+            return True
+
+        until(has_answer, "the advice does not work")
 
 
 def test_the_leader_is_killed_and_comes_back():
