@@ -29,6 +29,7 @@ OF_PAGE = (
     *("arrows", "good_end", "harm", "in_page", "lesson", "llvm_ir", "picture", "replay", "stage"),
     *("rounds", "told"),
 )
+BASICS = re.compile(r".*(?:paragraphs|段话)")  # the title of a section of the README
 FIXED = "page/fixed.py"  # in the course's folder
 FIGURE = "page/argument.svg"
 NAIVE_ANSWER = ("naive {call}: {answer}", "朴素的 {call}：{answer}")
@@ -119,8 +120,11 @@ def how_to_begin(course: Any, lang: str) -> str:
 
 
 def basics(course: Any, lang: str) -> dict[str, str]:
-    """The README's first section, which explains the words of the rules."""
-    title, _, text = readme(course, lang).split("\n## ")[1].partition("\n")
+    """The README's section that explains the words of the rules. A teacher may have put her own
+    before it."""
+    _, *sections = readme(course, lang).split("\n## ")
+    section = next(filter(BASICS.match, sections), sections[0])
+    title, _, text = section.partition("\n")
     return {"title": title, "text": to_html(text)}
 
 
