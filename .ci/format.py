@@ -33,6 +33,7 @@ def main(named: list[str]) -> int:
         status |= subprocess.call([sys.executable, lint.NPM, "format", *scripts])
     if os.path.exists(".git") and os.path.exists("lab/files.txt"):
         status |= subprocess.call([sys.executable, "-B", "-m", "lab.base.tree_files", "--write"])
+    if os.path.exists(".git") and os.path.exists("lab/courses/sums.txt"):
         status |= subprocess.call([sys.executable, "-B", "-m", "lab.courses.adapted"])
     return status
 
