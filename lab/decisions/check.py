@@ -46,8 +46,12 @@ class Checker:
         self.words = self.rule_set.words(lang)
         self.plans = list(self.rule_set.kept_runs().values())
 
-    def results(self, rules: Sequence[Rule]) -> Iterator[Result]:
-        """A result for each rule. If several pass, a last result is for those together."""
+    def results(self, rules: Sequence[Rule], optional: Sequence[Rule] = ()) -> Iterator[Result]:
+        """A result for each rule. If several pass, a last result is for those together. Optional
+        rules are checked only alone, so they can't make a required rule fail."""
+        yield from map(self.check, optional)
+        if not rules:
+            return
         like_ours, runs = self._like_ours(rules)
         passed = []
         for rule in rules:

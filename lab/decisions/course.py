@@ -4,7 +4,7 @@
 import functools
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -13,13 +13,13 @@ from lab.decisions import build, report
 from lab.decisions.check import SECONDS_MAX, Checker
 from lab.decisions.program import Program
 from lab.decisions.rule_set import NAIVE, RuleSet
-from lab.decisions.table import COMMENT
+from lab.decisions.table import COMMENT, Rule
 from lab.grader import course
 from lab.grader import verdict as v
 from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
 from lab.grader.parts_table import read_rules
-from lab.grader.steps import Step
+from lab.grader.steps import Step, required
 from lab.toolchain import native
 
 
@@ -53,6 +53,10 @@ class Course(course.Course):
     @property
     def course(self) -> "Course":
         return self
+
+    def rules_of(self, steps: Sequence[Step]) -> list[Rule]:
+        ids = {step.id for step in steps}
+        return [rule for rule in self.rule_set.rules if str(rule.number) in ids]
 
     def worked(self, text: str) -> bool:
         return _code(text) != _code(read_source(self.rule_set.path / NAIVE))
@@ -91,9 +95,9 @@ class Course(course.Course):
 
             checker = Checker(program, lang)
             steps = {}
-            ids = {step.id for step in self.table}
-            assigned = [rule for rule in self.rule_set.rules if str(rule.number) in ids]
-            for result in checker.results(assigned):
+            needed = self.rules_of(required(self.table))
+            optional = [rule for rule in self.rules_of(self.table) if rule not in needed]
+            for result in checker.results(needed, optional):
                 # A harm of the rules together counts against the rule whose decision is marked.
                 if result.rule:
                     id_ = str(result.rule.number)
@@ -103,7 +107,7 @@ class Course(course.Course):
                         steps[id_].status = v.FAILED
                         steps[id_].reason = report.heading(result, checker.words)
                         steps[id_].diagnostics = "\n".join(report.details(result))
-            return steps
+            return dict(sorted(steps.items(), key=lambda item: int(item[0])))
 
     def try_solution(self, name: str, lang: str) -> str:
         """Judges our own file. Returns its first failure, or ""."""

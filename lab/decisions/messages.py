@@ -107,6 +107,15 @@ COMMANDS = {
         "Our runs found no harm. That is evidence, not a proof.",
         "我们的运行没有发现危害。这是证据，不是证明。",
     ),
+    "optional-left": (
+        "Every required rule passes. Optional, and not passed yet: {names}. The real servers of "
+        "the finale need the optional rules, too.",
+        "必做的规则都通过了。选做且尚未通过：{names}。终章中真正的服务器也需要选做的规则。",
+    ),
+    "optional-check": (
+        "To check an optional rule: {script} {number}",
+        "检查选做的规则：{script} {number}",
+    ),
     "finale": (
         'Now run real servers on your rules: see "The finale" in README.md.',
         "现在让真正的服务器按你的规则运行：见 README.zh.md 的“终章”。",

@@ -4,7 +4,7 @@
 import math
 from collections.abc import Sequence
 
-from lab.grader.steps import Step
+from lab.grader.steps import Step, required
 from lab.grader.tester import Row
 
 SLIP_ONE_IN = 10  # of all points
@@ -30,7 +30,7 @@ def points_before_slips(parts: Sequence[Step], rows: dict[str, list[Row]]) -> di
     for part in parts:
         earned = earned_by_tests(part, rows[part.id])
         is_unsafe = any(row.is_unsafe for row in rows[part.id])
-        if is_unsafe and not has_paid:
+        if is_unsafe and not has_paid and not part.is_optional:
             has_paid = True
             earned = max(0, earned - penalty(parts))
         points[part.id] = earned
@@ -45,7 +45,7 @@ def points_by_part(parts: Sequence[Step], rows: dict[str, list[Row]]) -> dict[st
     """As points_before_slips(), but after the parts have paid for the slips."""
     points = points_before_slips(parts, rows)
     due = 0
-    for part in parts:
+    for part in required(parts):
         due += cost_of_slip(parts) * sum(row.new_slips for row in rows[part.id])
         paid = min(due, points[part.id])
         points[part.id] -= paid

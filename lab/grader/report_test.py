@@ -6,6 +6,7 @@ import io
 import os
 import sys
 import unittest
+from dataclasses import replace
 from unittest import mock
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
@@ -47,6 +48,32 @@ class Lines(unittest.TestCase):
         testing.enter(self, mock.patch("lab.grader.next_commands.OWN_PREFIX", "no-such-"))  # this clone may have a my-blanks
         self.assertRegex(self.text(self.verdict()),
                          r"\n\nThese are the solutions(?s:.*)raftLab_test.sh start\n(?s:.*)PASS$")
+
+    def with_optional(self, *ids, **statuses):
+        verdict = self.verdict(**statuses)
+        verdict.table = [replace(step, points=0) if step.id in ids else step for step in TABLE]
+        return verdict
+
+    def test_an_optional_step_holds_back_no_pass(self):
+        for status in (v.EMPTY, v.FAILED, v.NOT_JUDGED):
+            verdict = self.with_optional("e2", e2=status)
+            self.assertEqual(("pass", []), (verdict.verdict, verdict.blamed))
+            text = self.text(verdict)
+            self.assertRegex(text, r"(?s)\ne2 [^\n]* optional, .*not passed yet: e2.\nThe server runs.*\nPASS$")
+            self.assertNotIn("bin/etcd", text)
+            self.assertIn("选做", self.text(verdict, "zh"))
+        self.assertIn("bin/etcd", self.text(self.with_optional("e2")))
+
+    def test_a_required_step_is_explained_before_an_optional_one(self):
+        verdict = self.with_optional("e1", e1=v.FAILED, r1=v.FAILED)
+        self.assertRegex(self.text(verdict), r"(?s)\nr1 .*why\?.*Next: r1.*FAIL$")
+        self.assertIn("Next: r1", self.text(self.with_optional("e1", e1=v.FAILED, r1=v.EMPTY)))
+
+    def test_the_limits_of_optional(self):
+        for status in (v.COMPILE_ERROR, v.TAMPERED):
+            self.assertEqual(status, self.with_optional("e2", e2=status).verdict)
+        self.assertEqual(v.EMPTY, self.with_optional("e1", "e2", "r1", e2=v.EMPTY).verdict)
+        self.assertEqual("fail", self.with_optional("e2", e2=v.FAILED).without_excuses().verdict)
 
     def test_nearly_done(self):
         self.assertIn("One step is left", self.text(self.verdict(r1=v.EMPTY)))

@@ -20,7 +20,7 @@ from lab.grader.course import Course, Sign
 from lab.grader.parts_table import parts_of_tester, read_parts
 from lab.grader.points import cost_of_slip, earned_by_tests, points_before_slips, points_by_part
 from lab.grader.replay import add_explanation
-from lab.grader.steps import TOP, Step
+from lab.grader.steps import TOP, Step, required
 from lab.toolchain import native
 
 # Maps the tester's word for a failed test to the result of a Failure.
@@ -237,7 +237,8 @@ class Tested(Course):
     ) -> dict[str, v.StepVerdict]:
         steps = {}
         rows = {}
-        for part in self.table:
+        # A slip counts in the first part that shows it, so optional parts run last.
+        for part in sorted(self.table, key=lambda part: part.is_optional):
             try:
                 rows[part.id] = self._run_part(part, program, lang, seconds)
                 steps[part.id] = judge_part(part, rows[part.id], lang)
@@ -248,12 +249,12 @@ class Tested(Course):
         if has_weights and not self.is_all_or_nothing:
             points = points_by_part(self.table, rows)
             before_slips = points_before_slips(self.table, rows)
-            for part in self.table:
+            for part in required(self.table):
                 unsafe = penalty_of(part, rows[part.id], before_slips[part.id], lang)
                 slips = slips_of(part, rows[part.id], cost_of_slip(self.table), lang)
                 steps[part.id].points = points[part.id]
                 steps[part.id].penalty = f"{unsafe} {slips}".strip()
-        return steps
+        return {part.id: steps[part.id] for part in self.table}
 
     def _run_part(
         self, part: Part, program: pathlib.Path, lang: str, seconds: float

@@ -2,9 +2,9 @@
 """The grader's findings about one raft.c. judge.py makes these values, and all reports (terminal, JSON, JUnit,
 Gradescope, CSV) are made from them."""
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
-from lab.grader.steps import FIRST
+from lab.grader.steps import FIRST, required
 
 # The verdicts on a step.
 PASSED = "passed"
@@ -105,11 +105,27 @@ class Verdict:
     changed_outside: list = field(default_factory=list)  # the numbers of changed lines outside the blanks
 
     @property
+    def excused(self) -> list:
+        """The optional steps of the table that have not passed, and that hold back nothing. Code that does not compile
+        breaks the whole file, so it is never excused."""
+        must_pass = {step.id for step in required(self.table)}
+        optional = [step for step in self.table if step.id in self.steps and step.id not in must_pass]
+        return [step for step in optional if self.steps[step.id].status in (EMPTY, FAILED, NOT_JUDGED)]
+
+    def _counted(self) -> list[StepVerdict]:
+        excused = {step.id for step in self.excused}
+        return [s for s in self.steps.values() if s.id not in excused]
+
+    def without_excuses(self) -> "Verdict":
+        """The verdict if all steps were required, for the checks of a course's tests."""
+        return replace(self, table=[replace(step, points=step.points or 1) for step in self.table])
+
+    @property
     def verdict(self):
         """pass, or a word of GRAVITY."""
         if self.unjudged:  # it may have no steps, if its course is unknown
             return "not-judged"
-        statuses = {s.status for s in self.steps.values()}
+        statuses = {s.status for s in self._counted()}
         for status, word in GRAVITY:
             if status in statuses:
                 return word
@@ -118,11 +134,11 @@ class Verdict:
     @property
     def blamed(self):
         """The wrong steps, in the order in which the student should fix them. Empty steps are listed only if no step is
-        wrong. The list is empty if there was no raft.c."""
+        wrong, and excused steps never. The list is empty if there was no raft.c."""
         if self.unjudged:
             return []
-        at_fault = [s for s in self.steps.values() if s.status not in (PASSED, EMPTY)]
-        return at_fault or [s for s in self.steps.values() if s.status == EMPTY]
+        at_fault = [s for s in self._counted() if s.status not in (PASSED, EMPTY)]
+        return at_fault or [s for s in self._counted() if s.status == EMPTY]
 
     @property
     def most(self):

@@ -22,10 +22,11 @@ def message(verdict, lang):
     empty = []
     for step in verdict.table:
         found = verdict.steps[step.id]
+        name = step.labelled(step.name, lang)
         if found.status == v.EMPTY:
-            empty.append(step.name)
+            empty.append(name)
         elif found.status != v.PASSED:
-            told.setdefault(step_line(found, lang), []).append(step.name)
+            told.setdefault(step_line(found, lang), []).append(name)
     parts = [f"{' '.join(who)}: {why}" for why, who in told.items()]
     if empty:
         parts.append(say(lang, "all-empty", steps=" ".join(empty)))

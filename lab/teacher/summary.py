@@ -25,7 +25,8 @@ class StepSummary:
 
 def first_not_passed(verdict):
     """The id of the step where a student has got stuck; None if nowhere."""
-    return next((step.id for step in verdict.table if verdict.steps[step.id].status != v.PASSED), None)
+    counted = [step for step in verdict.table if step not in verdict.excused]
+    return next((step.id for step in counted if verdict.steps[step.id].status != v.PASSED), None)
 
 
 class Summary:

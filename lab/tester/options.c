@@ -65,7 +65,7 @@ bool options_want(const struct part *part, const struct test *test)
 		if (strcasecmp(options.wanted[i], part->name) == 0 ||
 			strcasecmp(options.wanted[i], test->name) == 0)
 			return true;
-	return options.n_wanted == 0;
+	return options.n_wanted == 0 && (options.table || !points_is_optional(part));
 }
 
 static int list(void)

@@ -33,7 +33,8 @@ void options_read(int argc, char **argv);
 /* options_refuse ends the program, because the argument `what` is wrong. */
 _Noreturn void options_refuse(const char *reason, const char *what);
 
-/* options_want reports whether the command line asks for a test. */
+/* options_want reports whether the command line asks for a test. A student's run has an optional
+ * part only if it names the part or the test. */
 bool options_want(const struct part *part, const struct test *test);
 
 /* options_apply prepares the next test of a part. */

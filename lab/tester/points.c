@@ -48,6 +48,8 @@ static struct score *score_of(const struct part *part)
 
 static void list_parts(void)
 {
+	if (n_scores > 0)
+		return;
 	for (const struct part *p = course.parts; p->name; p++)
 		for (const struct test *t = p->tests; t->name; t++) {
 			score_of(p)->weight += points_of_test(t);
@@ -59,8 +61,7 @@ void points_add(const struct part *part, const struct test *test, const struct v
 {
 	struct score *score;
 
-	if (n_scores == 0)
-		list_parts();
+	list_parts();
 	score = score_of(part);
 	score->tests_left--;
 	score->slips += v->new_slips;
@@ -109,6 +110,50 @@ static bool read_table(void)
 	return true;
 }
 
+/* Returns: the points of the whole course; 0 if the table can't be opened. */
+static int points_of_course(void)
+{
+	static int most = -1;
+
+	if (most >= 0)
+		return most;
+	most = 0;
+	list_parts();
+	if (read_table())
+		for (int i = 0; i < n_scores; i++)
+			most += scores[i].most;
+	return most;
+}
+
+static bool is_optional(const struct score *score)
+{
+	return points_of_course() > 0 && score->most == 0;
+}
+
+bool points_is_optional(const struct part *part)
+{
+	list_parts();
+	return is_optional(score_of(part));
+}
+
+void points_print_optional(void)
+{
+	bool has_any = false;
+
+	for (const struct score *s = scores; s < scores + n_scores; s++) {
+		if (!is_optional(s))
+			continue;
+		has_any = true;
+		wrap_printf(WORDS("%s is optional, and has not run. To test it: make %s\n",
+				    "%s 是选做部分，没有运行。要测试它：make %s\n"),
+			s->part, s->part);
+	}
+	if (has_any)
+		wrap_printf("%s\n",
+			WORDS("The servers of make cluster may need your code for optional parts, too.",
+				"make cluster 的服务器可能也需要你为选做部分写的代码。"));
+}
+
 static bool has_complete_part(void)
 {
 	for (int i = 0; i < n_scores; i++)
@@ -140,7 +185,7 @@ static int penalty(void)
 static const struct score *first_unsafe(void)
 {
 	for (int i = 0; i < n_scores; i++)
-		if (scores[i].unsafe_test && counts(&scores[i]))
+		if (scores[i].unsafe_test && counts(&scores[i]) && !is_optional(&scores[i]))
 			return &scores[i];
 	return NULL;
 }
@@ -174,11 +219,7 @@ static void say_penalty(const struct score *unsafe)
 
 static int cost_of_slip(void)
 {
-	int most = 0;
-
-	for (int i = 0; i < n_scores; i++)
-		most += scores[i].most;
-	return (most + SLIP_ONE_IN - 1) / SLIP_ONE_IN;
+	return (points_of_course() + SLIP_ONE_IN - 1) / SLIP_ONE_IN;
 }
 
 static const char *title(void)
@@ -203,6 +244,8 @@ static void say_points(void)
 	for (const struct score *s = scores; s < scores + n_scores; s++) {
 		size_t used = strlen(list);
 
+		if (is_optional(s))
+			continue;
 		slips += s->slips;
 		if (!counts(s))
 			continue;

@@ -93,6 +93,16 @@ WORDS = {
     "compile-error": ("does not compile", "编译不过"),
     "not-judged": ("not judged", "未评判"),
     "tampered": ("tampered with", "动过手脚"),
+    # --- steps without points
+    "optional": ("{name} (optional)", "{name}（选做）"),
+    "optional-word": ("optional", "选做"),
+    "required-passed": ("All required steps passed.", "所有必做的步骤都通过了。"),
+    "optional-left": ("Optional, and not passed yet: {names}.", "选做且尚未通过：{names}。"),
+    "optional-needed": ("The server runs optional code, too, so it is complete only when all of that passes.",
+                        "服务器也会运行选做的代码，所以要等这些代码全部通过，它才完整。"),
+    "well-done-required": ("Well done! Every required step passes. You can go on with this:",
+                           "恭喜你！必做的步骤都通过了。接下来可以这样做："),
+    "see-optional": ("checks an optional step: {title}", "检查一个选做的步骤：{title}"),
     # --- more verdicts, on a whole file
     "pass": ("pass", "通过"),
     "fail": ("fail", "未通过"),

@@ -4,8 +4,7 @@
 import os
 from typing import Any
 
-from lab.courses.functions.case import PARTS
-from lab.courses.functions.source import read_texts
+from lab.courses.functions.source import PARTS, read_texts
 from lab.pages.site.courses import LANGS, begin_of, beside, step_of, to_html
 
 NAMES = {

@@ -21,6 +21,7 @@ from lab.decisions.program import Program
 from lab.decisions.table import Rule
 from lab.grader import verdict as v
 from lab.grader.blanks import encode
+from lab.grader.steps import required
 from lab.pages.site import in_page, in_parts
 from lab.pages.site.cards import of_run
 from lab.pages.site.cards.card import Card, place_at, sentence
@@ -122,9 +123,11 @@ class Check(in_parts.Check):
     def results(self, first: str) -> Iterator[in_parts.Update]:
         rules = [rule for rule in RULES if rule.name == first or self._is_edited(rule)]
         steps = {rule: {"id": rule.name, "status": NOT_CHECKED} for rule in RULES}
+        needed = in_page.COURSE.rules_of(required(in_page.COURSE.table))
+        optional = [rule for rule in rules if rule not in needed]
         differing = []
         if self.checker:
-            for result in self.checker.results(rules):
+            for result in self.checker.results([one for one in rules if one in needed], optional):
                 if result.differing:
                     differing.append(result.differing)
                 if result.rule:
@@ -134,9 +137,10 @@ class Check(in_parts.Check):
             for rule in RULES:
                 steps[rule] |= self._of_unbuilt()
 
-        passes = all(step["status"] == v.PASSED for step in steps.values())
+        passed = {rule for rule in RULES if steps[rule]["status"] == v.PASSED}
+        passes = passed >= set(needed)
         whole = in_parts.result(list(steps.values()), compiler=self.compiler)
-        if passes:
+        if passed == set(RULES):
             whole["argument"] = argument_of(RULE_SET, differing)
         yield {"verdict": whole | {"verdict": "pass" if passes else "fail"}}
 

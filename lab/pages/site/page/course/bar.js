@@ -82,7 +82,8 @@ export class Bar {
 			};
 		}
 		if (progress.isFinished) {
-			return { word: page.harm ? "to-argument" : "to-finish", action: () => page.finish() };
+			const hasArgument = page.harm && !progress.optionalLeft.length;
+			return { word: hasArgument ? "to-argument" : "to-finish", action: () => page.finish() };
 		}
 		if (progress.isChecked && kind === "passed" && next) {
 			return {

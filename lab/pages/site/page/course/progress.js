@@ -248,11 +248,19 @@ export class Progress {
 		return steps.filter((step) => this.shapeOf(step) === shape);
 	}
 
-	// The first wrong step, or else the next open one.
+	// The optional steps that have not passed.
+	get optionalLeft() {
+		return this.#course.steps.filter(
+			(step) => step.isOptional && this.shapeOf(step) !== "passed",
+		);
+	}
+
+	// The first wrong step, or else the next open one. Optional steps come last.
 	get next() {
 		const { steps } = this.#course;
 		const at = steps.indexOf(this.step);
 		const following = [...steps.slice(at + 1), ...steps.slice(0, at)];
-		return this.having("failed")[0] ?? this.having("open", following)[0];
+		const left = [...this.having("failed"), ...this.having("open", following)];
+		return left.find((step) => !step.isOptional) ?? left[0];
 	}
 }

@@ -5,7 +5,7 @@ import { askVersions, editKeys } from "../saving/files.js";
 import { download, openFile } from "../saving/hand_in.js";
 import { redraw } from "../redraw.js";
 import { openShare } from "../sharing/sharing.js";
-import { sign } from "../task/signs.js";
+import { labelled, sign } from "../task/signs.js";
 import {
 	coloursButton,
 	home,
@@ -141,7 +141,7 @@ export class Header {
 
 	#step(step, number) {
 		const { progress } = this.#page;
-		const title = inLanguage(step.title);
+		const title = labelled(step, inLanguage(step.title));
 		const isOld = progress.isOld(step) && progress.shapeOf(step) !== "open";
 		let status = say(progress.statusOf(step));
 		if (isOld) status = progress.error ? say("last-check", status) : say("edited-since");
@@ -160,7 +160,8 @@ export class Header {
 		const [open] = progress.having("open", steps);
 		const step = wrong ?? open ?? steps[0];
 		const kind = progress.shapeOf(step);
-		const title = inLanguage(part.name);
+		const isOptional = steps.every((one) => one.isOptional);
+		const title = labelled({ isOptional }, inLanguage(part.name));
 		const isOld = steps.some((one) => progress.isOld(one));
 		const passed = progress.having("passed", steps);
 		const count = steps.length > 1 ? ` ${passed.length}/${steps.length}` : "";

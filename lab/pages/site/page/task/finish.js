@@ -76,6 +76,12 @@ function waysOn(page) {
 		ways.push(way(say("on-questions"), say("on-questions-text"), openQuestions));
 	}
 
+	return [...ways, ...waysToCourses(page)];
+}
+
+function waysToCourses(page) {
+	const { course } = page;
+	const ways = [];
 	const following = nextCourse(page);
 	const hasSequel = Object.hasOwn(COURSES, course.sequel);
 	const offersSequel = hasSequel && !hasPassedInAnyLanguage(course.sequel);
@@ -84,8 +90,28 @@ function waysOn(page) {
 	return ways;
 }
 
+// The finish while optional steps are left. It offers nothing that would run their code.
+function drawWithoutOptional(page, left) {
+	const all = page.course.steps.length;
+	const score = say("required-pass", { passed: all - left.length, all });
+	const title = el("h1", { tabindex: -1 }, say("done-required"));
+	const handIn = say("on-work-text", { file: nameToHandIn(page) });
+	const ways = [
+		way(say("download"), handIn, () => download(page)),
+		way(say("on-optional"), inLanguage(left[0].title), () => page.choose(left[0].id)),
+		...waysToCourses(page),
+	];
+	return [
+		el("div", {}, el("p", { class: "where" }, score), title),
+		el("p", {}, say(page.course.tested ? "optional-may-be-needed" : "optional-needed")),
+		el("nav", { class: "ways-on", "aria-label": say("ways-on") }, ways),
+	];
+}
+
 export function drawFinish(page) {
-	const { course, nodes } = page;
+	const { course, nodes, progress } = page;
+	if (progress.optionalLeft.length) return drawWithoutOptional(page, progress.optionalLeft);
+
 	const score = el("p", { class: "where" }, say("all-pass", { all: course.steps.length }));
 	const usual = say(course.tested ? "done-code" : "done");
 	const title = el(

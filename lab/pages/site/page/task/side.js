@@ -6,7 +6,7 @@ import { drawFinish } from "./finish.js";
 import { linkNames } from "./names.js";
 import { OwnQuestion } from "./own_question.js";
 import { prose, quietButton, redraw } from "../redraw.js";
-import { sign } from "./signs.js";
+import { labelled, sign } from "./signs.js";
 import { drawError, drawRaw, drawTests, drawVerdict } from "./verdict.js";
 import { el, icon } from "../../../parts/dom.js";
 import { hasModifier } from "../../../parts/widgets.js";
@@ -132,7 +132,8 @@ export class Side {
 			all: steps.length,
 		});
 		const title = el("h1", {}, inLanguage(step.title));
-		return el("div", { class: "heading" }, el("p", { class: "where" }, where), title);
+		const label = el("p", { class: "where" }, labelled(step, where));
+		return el("div", { class: "heading" }, label, title);
 	}
 
 	// A wrong step fits its verdict and its task into the window, above the hints. Its introduction
@@ -267,7 +268,7 @@ export class Side {
 			onclick: () => this.#page.choose(step.id),
 		};
 		const mark = sign(progress.shapeOf(step), { isOld: progress.isOld(step) });
-		return el("button", props, mark, `${step.id}()`);
+		return el("button", props, mark, labelled(step, `${step.id}()`));
 	}
 
 	#tests(part, steps) {
