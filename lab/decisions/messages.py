@@ -107,6 +107,7 @@ COMMANDS = {
         "Our runs found no harm. That is evidence, not a proof.",
         "我们的运行没有发现危害。这是证据，不是证明。",
     ),
+    "these-together": ("these together", "这些规则一起"),
     "optional-left": (
         "Every required rule passes. Optional, and not passed yet: {names}. The real servers of "
         "the finale need the optional rules, too.",

@@ -59,7 +59,7 @@ class Lines(unittest.TestCase):
             verdict = self.with_optional("e2", e2=status)
             self.assertEqual(("pass", []), (verdict.verdict, verdict.blamed))
             text = self.text(verdict)
-            self.assertRegex(text, r"(?s)\ne2 [^\n]* optional, .*not passed yet: e2.\nThe server runs.*\nPASS$")
+            self.assertRegex(text, r"(?s)\ne2 [^\n]* optional, .*not passed yet: e2\nThe server needs.*\nPASS$")
             self.assertNotIn("bin/etcd", text)
             self.assertIn("选做", self.text(verdict, "zh"))
         self.assertIn("bin/etcd", self.text(self.with_optional("e2")))

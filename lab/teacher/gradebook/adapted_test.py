@@ -38,7 +38,7 @@ class Adapted(Class):
     def test_other_points_are_named_and_change_no_grade(self):
         for printed in self.printed(folder(OTHER_POINTS)):
             self.assertRegex(
-                printed, r"(?m)other points.*: 7 for e1 \(here 5\)\. .*Ann/raft/raft.c$"
+                printed, r"(?m)other points.*: 7 for step e1 \(here 5\)\. .*Ann/raft/raft.c$"
             )
         self.assertEqual(["100", "90"], list(self.imported(CODE, "name").values()))
 

@@ -50,6 +50,11 @@ class AddedStep(unittest.TestCase):
         shown = self.shown(self.steps_with(*ROW))
         self.assertEqual({"text": "Do more", "ids": ["x1"]}, shown["ability"])
         self.assertEqual("Do more. You built that.", shown["title"])
+        self.assertEqual(("x1", []), (shown["next"], shown["optionalLeft"]))
+
+    def test_an_optional_step_comes_last(self):
+        shown = self.shown(self.steps_with(*ROW[:2], "0", *ROW[3:]))
+        self.assertEqual(("e1", ["x1"]), (shown["next"], shown["optionalLeft"]))
 
     def test_a_step_can_name_an_ability_and_an_effect(self):
         steps = self.steps_with(*ROW, "", "keep", "commit")
