@@ -5,18 +5,15 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import TypeVar
 
 from lab.base.spreadsheet import Layout, Row
-from lab.grader.steps import Step
+from lab.grader.steps import AnyStep, Step
 
 TABLE = "parts.tsv"
 LAYOUT = Layout(("id", "marker", "points", "read on", "title (en)", "title (zh)"), "marker", r"\w+")
 # In a tester's course.c.
 PARTS = re.compile(r"struct part \w+\[\] = \{.*?\};", re.S)
 PART_NAME = re.compile(r'\{\s*(?:\.name = )?"([^"]+)"')
-
-AnyStep = TypeVar("AnyStep", bound=Step)
 
 
 def _rows(path: Path, names: Sequence[str]) -> Iterator[Row]:

@@ -38,9 +38,10 @@ export class HarmView {
 
 	draw() {
 		const { course, progress, view, workspace } = this.#page;
-		const { step } = progress;
 		const { argument } = this.lessons;
 		const isFinish = view === "finish";
+		// The argument needs all rules. Without it, the finish shows an optional rule's harm.
+		const step = (isFinish && progress.optionalLeft[0]) || progress.step;
 		const passes = progress.shapeOf(step) === "passed";
 		const lesson = passes && !isFinish && this.lessons.of(step);
 		const harm = progress.foundOf(step).card?.harm;
