@@ -102,7 +102,7 @@ class Chinese(InFolder):
             for name in ("guide", "hints"):
                 text = Path(step.text_path(name, "zh")).read_text(encoding="utf-8")
                 self.assertRegex(text, "[\u4e00-\u9fff]", step.id)
-        for name in ("texts", "short"):
+        for name in ("texts", "contracts"):
             for function, (task, *_) in source.read_texts("zh", name).items():
                 self.assertRegex(task, "[\u4e00-\u9fff]", function)
 
