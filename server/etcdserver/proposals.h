@@ -12,7 +12,8 @@ struct raft_thread;
 
 struct proposal {
 	struct mail mail;
-	uint64_t id; /* of the call that waits for it; 0: none */
+	uint64_t id;  /* of the call that waits for it; 0: none */
+	raft_id from; /* the member that has forwarded it (held_changes.h); 0: this member */
 	uint64_t deadline_ns;
 	bool conf_change;  /* data is an encoded raft_conf_change */
 	raft_term only_in; /* if not 0, id is 0; propose it only as this term's leader */
@@ -26,6 +27,10 @@ struct proposals {
 
 /* proposal_fail answers the call that waits for p, if there is one, and frees p. */
 void proposal_fail(struct proposal *p, struct wait *wait, enum rpc_error error);
+
+/* proposal_propose_change passes the change of members p to raft, and frees p. If raft refuses the
+ * change, it answers the call. */
+void proposal_propose_change(struct raft_thread *t, struct proposal *p);
 
 /* proposals_advance passes the waiting proposals to raft, if raft accepts proposals now.
  * Requires: proposals_expire has removed all expired proposals. */

@@ -25,6 +25,7 @@ enum thread_msg_kind {
 	THREAD_MSG_PING,         /* struct barrier: show that raft does not hang */
 	THREAD_MSG_TRANSFER,     /* struct rpc_call: transfer leadership to its id */
 	THREAD_MSG_PROMOTE,      /* struct rpc_call: make the member with its id a voter */
+	THREAD_MSG_CHECKED,      /* struct change_check, back from net's thread */
 	/* to the WAL thread */
 	THREAD_MSG_SAVE,     /* struct storage_msg: a MsgStorageAppend */
 	THREAD_MSG_SNAPSHOT, /* struct snapshot_mark: the store is durable up to here */

@@ -22,6 +22,7 @@ from server.test.testlib import equal
 
 GET = {"key": encode("k")}
 LAX = ["--strict-reconfig-check=false"]
+HELD_CHANGES_MAX = 64  # of held_changes.c
 
 
 def id_of(member):
@@ -194,15 +195,17 @@ def test_an_isolated_leader_revokes_no_lease():
 
 @simulated.test
 def test_a_refused_change_of_members_extends_no_lease():
-    """Raft replaces the second change with an empty entry, like the first entry of a term."""
-    leader, *followers = roles(simulated.cluster())
+    """The leader holds only so many changes. Raft replaces a further one with an empty entry, like
+    the first entry of a term."""
+    leader, follower, _ = roles(simulated.cluster())
     lease = leader.ask("/v3/lease/grant", {"TTL": "100"})["ID"]
     time.sleep(3)
     leader.points.stall("before_apply_one_conf_change", 1000)
-    for member in followers:
-        update = {"ID": id_of(member), "peerURLs": [member.peer_url]}
+    update = {"ID": id_of(follower), "peerURLs": [follower.peer_url]}
+    for _ in range(1 + HELD_CHANGES_MAX + 1):
         with contextlib.suppress(NoAnswer):
-            member.ask("/v3/cluster/member/update", update, 0.2)
+            follower.ask("/v3/cluster/member/update", update, 0.01)
+    leader.points.stall("before_apply_one_conf_change", 0)
     leader.ask("/v3/kv/put", WRITE)
     answer = leader.ask("/v3/lease/timetolive", {"ID": lease})
     assert "ignoring conf change" in log(leader)
