@@ -117,7 +117,7 @@ def test_several_changes_wait_in_order() -> None:
 
 @thorough("a rare case")
 @simulated.test
-def test_changes_arrive_at_the_same_moment() -> None:
+def test_changes_arrive_together() -> None:
     """The leader gets them in one turn of its raft thread."""
     members = start()
     members[LEADER].points.stall("raft_before_leader_send", 200)
