@@ -16,19 +16,36 @@ from pathlib import Path
 
 from server.test import testlib
 from server.test.clusters.members import Refused
-from server.test.clusters.typed import Section, TypedCluster, TypedMember, enter_own_network
+from server.test.clusters.typed import (
+    Section,
+    TypedCluster,
+    TypedMember,
+    enter_own_network,
+    host_of,
+)
 from server.test.testlib import b64, equal, until
 
 QUOTA = "--quota-backend-bytes=6000000"
 LARGE_VALUE = "v" * 200_000
 NO_SPACE = "database space exceeded"
 ONLY_IN_A_CLUSTER = "# only in a cluster"
-SINGLE = "--initial-cluster=a=http://10.0.0.1:2380"
+FIRST_URL = "http://10.0.0.1:2380"
+DEFAULT_URL = "http://localhost:2380"
+SINGLE = "--initial-cluster=a=" + FIRST_URL
+CONFIGURATION = f"""\
+name: a
+data-dir: a.etcd
+listen-client-urls: http://10.0.0.1:2379
+advertise-client-urls: http://10.0.0.1:2379
+listen-peer-urls: {FIRST_URL}
+initial-advertise-peer-urls: {FIRST_URL}
+"""
 
 FULL_DATABASE = Section("operating.md", "If the quota is reached")
 FULL_DISK = Section("cluster.md", "When a member closes its client ports")
 HUNG_DISK = Section("cluster.md", "If a disk hangs")
 CHANGES = Section("cluster.md", "Change the members")
+GROWTH = Section("cluster.md", "Grow from one member")
 REMOVED_MEMBER = Section("cluster.md", "When a removed member exits")
 LOST_MEMBER = Section("cluster.md", "Replace a lost member")
 LOST_MAJORITY = Section("cluster.md", "If the majority is lost")
@@ -162,7 +179,7 @@ def test_quota_with_a_slow_member():
 def test_quota_with_a_learner():
     with TypedCluster(QUOTA) as c:
         c.start()
-        learner = add_member(c, "d", "--learner")
+        learner = add_member_d(c, "--learner")
         exceed_quota(c.members[0])
         failures = failures_of(c, quota_recipe())
         equal([learner.client], re.findall(r"Failed to defragment etcd member\[(.*?)\]", failures))
@@ -297,28 +314,35 @@ def repeat_while(c, command, error):
 
 
 def id_of(c, name):
-    members = c.type("bin/etcdctl member list")
-    return re.search(rf"^(\w+), started, {name},", members, re.M)[1]
+    """A new member may serve clients before the endpoint has applied its name."""
+    row = re.compile(rf"^(\w+), started, {name},", re.M)
+    return until(lambda: row.search(c.type("bin/etcdctl member list")))[1]
 
 
-def join(c, name, add_command):
-    """Starts a new member with the settings that `member add` prints."""
+def announce(c, name, add_command):
+    """Returns: a new member with the settings that `member add` prints. It does not run yet."""
     printed = repeat_while(c, add_command, TOO_EARLY)
     settings = dict(re.findall(r'^ETCD_(\w+)="(.*)"', printed, re.M))
     member = TypedMember(c, name)
     member.flags.append("--initial-cluster=" + settings["INITIAL_CLUSTER"])
     member.flags.append("--initial-cluster-state=" + settings["INITIAL_CLUSTER_STATE"])
+    return member
+
+
+def start_new(c, member):
     c.members.append(member)
     member.start()
     until(lambda: "serving client traffic" in member.log())
     return member
 
 
-def add_member(c, name, flags=""):
+def join(c, name, add_command):
+    return start_new(c, announce(c, name, add_command))
+
+
+def add_member_d(c, flags=""):
     command = CHANGES.block("member add d")[0]
-    if name == "e":
-        command = command.replace("add d", "add e").replace("10.0.0.4", "10.0.0.5")
-    return join(c, name, f"{command} {flags}")
+    return join(c, "d", f"{command} {flags}")
 
 
 def lose(c, member):
@@ -356,6 +380,12 @@ def test_a_member_is_replaced_during_the_alarm_corrupt():
         check_recovery(c)
 
 
+def move(member, url):
+    """The member uses this peer URL from its next start on."""
+    member.peer = url
+    member.flags += ["--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url]
+
+
 def test_a_member_moves():
     with TypedCluster() as c:
         c.start()
@@ -364,7 +394,7 @@ def test_a_member_moves():
         update = CHANGES.code("member update").replace("ID", id_of(c, "c")).replace("...", url)
         c.type("bin/etcdctl " + update)
         member.stop()
-        member.flags += ["--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url]
+        move(member, url)
         member.start()
         check_recovery(c)
 
@@ -384,11 +414,94 @@ def test_members_are_removed_and_added():
         c.start()
         first, *others = c.members
         c.make_lead(first)
+        others.append(add_member_d(c))
         for member in others:
             remove_member(c, member)
         check_recovery(c)
-        add_member(c, "d")
-        add_member(c, "e")
+        grow(c)
+        check_recovery(c)
+
+
+def correct_peer_url(c, url):
+    """The first two steps of growing. The other machines can reach only this URL."""
+    (first,) = c.members
+    ident, _, _, listed, *_ = c.type(GROWTH.code("member list")).split(", ")
+    if listed == url:
+        return
+    update = GROWTH.code("member update").replace("ID", ident)
+    c.type(update.replace(FIRST_URL, url))
+    first.stop()
+    move(first, url)
+    first.start()
+    first.put("moved", "yes")
+
+
+def announce_learner(c, name):
+    command = GROWTH.code("bin/etcdctl member add").replace("add b", "add " + name)
+    return announce(c, name, command.replace("10.0.0.2", host_of(name)))
+
+
+def promote(c, name):
+    command = GROWTH.code("member promote").replace("ID", id_of(c, name))
+    repeat_while(c, command, "in sync with leader|" + TOO_EARLY)
+
+
+def grow(c, url=FIRST_URL):
+    correct_peer_url(c, url)
+    for name in "bc":
+        start_new(c, announce_learner(c, name))
+        promote(c, name)
+
+
+def start_with_default_url(c):
+    (first,) = c.members
+    move(first, DEFAULT_URL)
+    first.flags.append("--initial-cluster=a=" + DEFAULT_URL)
+    c.start()
+    return first
+
+
+def test_a_server_with_the_default_url_grows():
+    with TypedCluster(names="a") as c:
+        start_with_default_url(c)
+        grow(c)
+        check_recovery(c)
+
+
+def test_a_second_member_cannot_join():
+    """The operator has changed the server's flags, and skips the check of its URL."""
+    with TypedCluster(names="a") as c:
+        first = start_with_default_url(c)
+        first.stop()
+        move(first, FIRST_URL)
+        first.start()
+        first.put("moved", "yes")
+
+        second = announce_learner(c, "b")
+        c.gone.append(second)
+        second.start()
+        equal(1, second.proc.wait(testlib.PATIENCE))
+        c.type("bin/etcdctl put k v", "bin/etcdctl get k")
+        ident = re.search(r"^(\w+), unstarted", c.type(GROWTH.code("member list")), re.M)[1]
+        c.type(GROWTH.code("bin/etcdctl member remove").replace("ID", ident))
+
+        grow(c)
+        check_recovery(c)
+
+
+def test_a_second_member_joins_after_a_correction():
+    with TypedCluster(SINGLE, names="a") as c:
+        c.start()
+        second = announce_learner(c, "b")
+        second.flags.append("--initial-cluster=a=http://10.0.0.9:2380,b=" + second.peer)
+        c.gone.append(second)
+        second.start()
+        equal(1, second.proc.wait(testlib.PATIENCE))
+        c.type("bin/etcdctl put k v", "bin/etcdctl get k")
+
+        second.flags.pop()
+        start_new(c, second)
+        promote(c, "b")
         check_recovery(c)
 
 
@@ -406,21 +519,57 @@ def force_new_cluster(c, survivor):
             survivor.flags.remove(removed[1])
         if re.search(r"Start one|start it again", step):
             survivor.start()
-        if "Add new members" in step:
+        if "(#grow-from-one-member)" in step:
             survivor.put("alone", "yes")
-            add_member(c, "d")
-            add_member(c, "e")
+            grow(c, survivor.peer)
     equal(3, len(c.members))
     equal(1, survivor.log().count("remove --force-new-cluster before you add members"))
 
 
+def lose_majority(c):
+    """Returns: the remaining member."""
+    c.start()
+    survivor, *lost = c.members
+    for member in lost:
+        lose(c, member)
+    return survivor
+
+
 def test_a_lost_majority_is_replaced():
     with TypedCluster() as c:
-        c.start()
-        survivor, *lost = c.members
-        for member in lost:
-            lose(c, member)
+        force_new_cluster(c, lose_majority(c))
+        check_recovery(c)
+
+
+def test_a_lost_majority_is_replaced_at_a_new_address():
+    with TypedCluster() as c:
+        survivor = lose_majority(c)
+        move(survivor, "http://10.0.0.9:2380")
         force_new_cluster(c, survivor)
+        check_recovery(c)
+
+
+def test_a_new_cluster_is_forced_in_a_configuration_file():
+    with TypedCluster() as c:
+        survivor = lose_majority(c)
+        survivor.stop()
+        file = survivor.machine / "etcd.yml"
+        file.write_text(CONFIGURATION)
+        survivor.flags += ["--config-file=etcd.yml", "--force-new-cluster"]
+        survivor.start()
+        advice = until(lambda: re.search(r'"warn".*put `(.*?)` into etcd.yml', survivor.log()))[1]
+        equal(LOST_MAJORITY.code("force-new-cluster:"), advice)
+        survivor.stop()
+
+        file.write_text(CONFIGURATION + advice)
+        survivor.start()
+        survivor.put("alone", "yes")
+        survivor.stop()
+        equal(1, survivor.log().count("are ignored with a configuration file"))
+
+        file.write_text(CONFIGURATION)
+        survivor.flags.pop()
+        survivor.start()
         check_recovery(c)
 
 

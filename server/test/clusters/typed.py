@@ -57,6 +57,10 @@ def enter_own_network() -> None:
         fcntl.ioctl(s, SIOCSIFADDR, struct.pack("16sH2x4s16x", b"lo:1", socket.AF_INET, address))
 
 
+def host_of(name: str) -> str:
+    return f"10.0.0.{NAMES.index(name) + 1}"
+
+
 def environment() -> dict[str, str]:
     kept = {
         name: value
@@ -104,7 +108,7 @@ class TypedMember(Member):
 
     def __init__(self, cluster: "TypedCluster", name: str) -> None:
         super().__init__(cluster, name, "ours")
-        self.host = f"10.0.0.{NAMES.index(name) + 1}"
+        self.host = host_of(name)
         self.client = f"http://{self.host}:2379"
         self.peer = f"http://{self.host}:2380"
         self.flags = list(cluster.flags)
