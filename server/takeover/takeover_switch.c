@@ -75,11 +75,16 @@ static char *name_for(const char *path)
 	return name;
 }
 
+/* Renames durably, or not at all. Requires: both names are in one directory. */
 static char *put(const char *from, const char *to)
 {
-	if (rename(from, to) == 0)
+	if (rename(from, to) != 0)
+		return xasprintf("cannot rename %s to %s: %s", from, to, strerror(errno));
+	if (dirs_try_sync_name(to))
 		return NULL;
-	return xasprintf("cannot rename %s to %s: %s", from, to, strerror(errno));
+	char *error = xasprintf("cannot sync the directory of %s: %s", to, strerror(errno));
+	rename(to, from);
+	return error;
 }
 
 /* Renames path to an unused name. *kept is that name, or NULL if path does not exist.
@@ -104,7 +109,6 @@ static char *switch_wal(const struct takeover_places *p, char **kept)
 	char *error = keep(p->old.wal, kept);
 	if (!error)
 		error = put(p->made.wal, p->old.wal);
-	dirs_sync_name(p->old.wal);
 	return error;
 }
 
@@ -151,9 +155,11 @@ static void undo(const struct takeover_places *p, const char *member, const char
 	if (wal) {
 		rename(p->old.wal, p->made.wal); /* fails harmlessly if step 3 was not made */
 		rename(wal, p->old.wal);
+		dirs_sync_name(p->old.wal);
 	}
 	if (member)
 		rename(member, p->old.member);
+	dirs_sync_name(p->old.member); /* the caller already has an error to report */
 }
 
 char *takeover_switch(const struct takeover_places *p, char **way_back)
@@ -164,14 +170,12 @@ char *takeover_switch(const struct takeover_places *p, char **way_back)
 	*way_back = NULL;
 	if (error)
 		return error;
-	dirs_sync_name(p->old.member);
 	error = switch_wal(p, &wal);
 	if (!error)
 		error = put(p->made.member, p->old.member);
-	if (error)
+	if (error) {
 		undo(p, member, wal);
-	dirs_sync_name(p->old.member);
-	if (!error) {
+	} else {
 		put_move(&commands, member, p->old.member);
 		put_move(&commands, wal, p->old.wal);
 		*way_back = strbuf_take(&commands);

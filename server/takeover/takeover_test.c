@@ -14,6 +14,7 @@
 #include "server/base/dirs.h"
 #include "server/snapshot/offline.h"
 #include "server/test/testclient.h"
+#include "server/test/testdisk.h"
 #include "server/wal/wal_scan.h"
 
 /* --- crashes ----------------------------------------------------------------------- */
@@ -238,6 +239,52 @@ TEST_TIMEOUT(takeover_killed_many_times, 60)
 	setup_etcd();
 	for (int n = 1; die_at(n); n++)
 		;
+	expect_all_keys();
+	expect_kept();
+	teardown_etcd();
+}
+
+static int syncs_left; /* of directories, until one fails */
+
+static void break_nth_directory(int fd)
+{
+	char path[32];
+	struct stat st;
+
+	snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+	if (fstat(fd, &st) != 0 || !S_ISDIR(st.st_mode))
+		return;
+	syncs_left--;
+	testdisk_break(syncs_left == 0 ? path : NULL);
+}
+
+/* Returns: false if the takeover syncs fewer than n directories; it has then succeeded. */
+static bool fail_sync_at(int n)
+{
+	syncs_left = n;
+	testdisk_before_syncs(break_nth_directory);
+	char *error = takeover_run(&config, UINT64_MAX);
+	testdisk_before_syncs(NULL);
+	testdisk_break(NULL);
+	bool has_failed = syncs_left <= 0;
+	if (has_failed != (error != NULL))
+		FAIL("sync %d: %s", n, error ? error : "its failure is not reported");
+	free(error);
+	return has_failed;
+}
+
+TEST_SLOW(takeover_reports_each_failed_sync_of_a_directory, 60)
+{
+	int n = 1;
+
+	setup_etcd();
+	remove_files();
+	free(config.wal_dir);
+	config.wal_dir = path_of(dir, "elsewhere/wal");
+	write_files();
+	while (fail_sync_at(n))
+		n++;
+	EXPECT(n > 5);
 	expect_all_keys();
 	expect_kept();
 	teardown_etcd();
