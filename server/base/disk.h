@@ -18,6 +18,11 @@ enum { DISK_ERROR_SIZE = 512 };
 	"if there are other members, remove this one (etcdctl member remove), and add it as a "    \
 	"new one with an empty data directory; if it is alone, restore a snapshot"
 
+/* Advice for the log of a server that can't write. */
+#define DISK_FULL_ADVICE                                                                           \
+	"if the disk is full, free some space, but delete none of this server's files, except "    \
+	"those that end in .broken: the others hold acknowledged writes"
+
 /* disk_full reports whether an error number means that space has run out: on the file system, in a
  * quota, or by the limit on file size. */
 bool disk_full(int err);

@@ -781,6 +781,25 @@ TEST(watch_hub_goes_on_in_another_file)
 	free(other.path);
 }
 
+/* LMDB would make a new database of such a file. */
+TEST(backend_replace_refuses_an_empty_or_missing_file)
+{
+	struct env e = env_make();
+	char *path = xasprintf("%s/lost", e.root);
+
+	testdir_write(path, "", 0);
+	for (int i = 0; i < 2; i++) {
+		char *error = NULL;
+		kvstore_lock(e.kv);
+		EXPECT(!backend_replace(e.b, path, &error));
+		kvstore_unlock(e.kv);
+		EXPECT_EQ(-1, access(path, F_OK));
+		free(error);
+	}
+	free(path);
+	env_free(&e);
+}
+
 /* What is no database changes nothing. */
 TEST(backend_replace_refuses_what_is_none)
 {

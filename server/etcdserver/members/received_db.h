@@ -10,6 +10,10 @@
 /* received_db_path returns the path of the file for this index. Ownership: free() it. */
 char *received_db_path(const char *dir, raft_index index);
 
+/* received_db_exists reports whether the file for this index exists and is not empty. An operator
+ * who needs space may delete or empty it. */
+bool received_db_exists(const char *dir, raft_index index);
+
 /* received_db_keep renames the file at path to that name. If a file for this index exists, it may
  * be in use already, so the new file is removed instead. Returns: false and errno on failure. */
 bool received_db_keep(const char *dir, const char *path, raft_index index);

@@ -13,6 +13,7 @@ import os
 import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from server.simulation import simulation
 from server.test import crash_points, simulated, testlib
@@ -26,6 +27,7 @@ OPTIONS = Options(snapshot_count=5, catchup_entries=1, segment_bytes=4000, max_w
 KEYS = {"key": encode("k"), "range_end": encode("l"), "keys_only": True}
 STALL_MS = 200  # until() looks several times meanwhile
 REOPEN_SECONDS = 6
+KEEP_LOG_SECONDS = 31  # a leader keeps its log for 30 s after it has sent a snapshot
 STARTUP_POINTS = {
     "received_before_finish",
     "start_before_first_entry",
@@ -214,6 +216,86 @@ def test_the_disk_of_a_snapshots_sender_is_full(copy_on_write):
     if copy_on_write:  # otherwise the database may have enough free pages
         assert "failed to send database snapshot" in simulated.log(scenario.member)
     scenario.expect_recovery()
+
+
+def received(scenario):
+    return sorted(Path(scenario.member.host.disk).glob("data/member/snap/received-*.db"))
+
+
+def sent_snapshots(scenario):
+    logs = map(simulated.log, scenario.others)
+    return sum(text.count("sending database snapshot") for text in logs)
+
+
+@contextlib.contextmanager
+def snapshot_waits_for_wal(scenario):
+    """The disk has space for snapshots, but the WAL can't create its next segment."""
+    obstacle = Path(scenario.member.host.disk, "data/member/wal/0.tmp")
+    obstacle.mkdir()
+    until(lambda: scenario.write() and received(scenario), lambda: "no snapshot arrives")
+    time.sleep(1)
+    yield
+    obstacle.rmdir()
+
+
+def empty(file):
+    file.write_bytes(b"")
+
+
+def expect_exit(member, text):
+    until(lambda: not member.runs(), lambda: "the member does not exit")
+    equal(1, member.host.status)
+    assert text in member.output(member.log_offset), simulated.log(member)[-600:]
+
+
+@thorough("it takes minutes of simulated time")
+@simulated.test
+def test_only_one_snapshot_waits_for_the_wal():
+    scenario = Scenario()
+    with snapshot_waits_for_wal(scenario):
+        first = received(scenario)
+        for _ in range(2):
+            time.sleep(KEEP_LOG_SECONDS)
+            scenario.write(100)
+        assert sent_snapshots(scenario) > 1
+        equal(first, received(scenario))
+
+        time.sleep(KEEP_LOG_SECONDS)
+        scenario.write()
+        before = sent_snapshots(scenario)
+        time.sleep(10)
+        assert sent_snapshots(scenario) - before <= 1, "the leader resends its database"
+        assert "except those that end in .broken" in simulated.log(scenario.member)
+    scenario.expect_recovery()
+
+
+@thorough("lost_files_test.py loses this file in a stopped member")
+@simulated.test_each(*itertools.product((Path.unlink, empty), (False, True)))
+def test_a_restart_suffices_if_a_snapshot_is_lost_before_its_record(case):
+    """After a restart, the snapshot's record is the first write that has to wait."""
+    lose, has_restarted = case
+    scenario = Scenario()
+    with snapshot_waits_for_wal(scenario):
+        if has_restarted:
+            scenario.member.kill()
+            scenario.write()
+            scenario.cluster.start(scenario.member)
+            time.sleep(5)
+        lose(*received(scenario))
+    expect_exit(scenario.member, "start this member again")
+    scenario.start_again()
+
+
+@thorough("lost_files_test.py loses this file in a stopped member")
+@simulated.test_each(Path.unlink, empty)
+def test_a_member_refuses_if_a_snapshot_is_lost_after_its_record(lose):
+    scenario = Scenario(copy_on_write=True)
+    scenario.fill_at("raft_after_save_snap")
+    lose(*received(scenario))
+    scenario.member.host.fill_disk(False)
+    expect_exit(scenario.member, "replace this member")
+    scenario.cluster.start(scenario.member)
+    expect_exit(scenario.member, "replace the member")
 
 
 @thorough("it takes a hundred clusters")
