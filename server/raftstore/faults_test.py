@@ -4,16 +4,19 @@
 
 python3 -B -m server.raftstore.faults_test [NAME...]"""
 
+import contextlib
 import itertools
 import os
 import tarfile
 import time
+from pathlib import Path
 
 from server.simulation import simulation
-from server.test import simulated
-from server.test.faults.api.json_api import NoAnswer, NotSent, decode, encode
+from server.test import http1, simulated
+from server.test.faults.api.json_api import PORT, NoAnswer, NotSent, decode, encode
 from server.test.faults.clients import services
 from server.test.faults.inject import inject
+from server.test.faults.inject.syscall_faults import run_tool
 from server.test.faults.machines.cluster import until
 from server.test.faults.machines.simulated_machine import SimulatedMachine
 from server.test.faults.model.promises import describe
@@ -30,6 +33,7 @@ DEADLINE_EXCEEDED = 4
 UNAVAILABLE = 14
 DISK_FAULTS = (inject.full_disk, inject.full_cow_disk, inject.hung_disk, inject.very_slow_disk)
 RECOVERY_SECONDS = 5
+NEWEST_IS_GONE = "the newest file"
 ALL_LIMITS_SMALL = 3509  # a seed that shrinks each limit of CRASH_POINT_SIZE
 
 
@@ -352,6 +356,73 @@ def test_the_successor_of_a_single_node_loses_power():
     new.lose_power()
     cluster.start(new)
     equal(["kept"], values(cluster, new))
+
+
+def lose_power_often(cluster, nodes):
+    """A power cut may keep the database's last commit, and lose the unsynced end of the log."""
+    for turn in range(12):
+        for _ in range(1 + turn % 3):
+            put(cluster, nodes[0], f"{turn:300}")
+        time.sleep((0, 0.1, 1, 3)[turn % 4])
+        for node in nodes:
+            node.lose_power()
+        for node in nodes:
+            cluster.start(node)
+        for node in nodes:
+            equal([f"{turn:300}"], values(cluster, node))
+            assert NEWEST_IS_GONE not in log(node)
+
+
+def restore_all(cluster):
+    put(cluster, cluster.nodes[0], "saved")
+    address = cluster.nodes[0].host.address
+    with contextlib.closing(http1.send(f"http://{address}:{PORT}/backup")) as connection:
+        Path("backup").write_bytes(connection.getresponse().read())
+    for node in cluster.nodes:
+        node.kill()
+        node.host.clear_disk()
+        equal("", run_tool(node, [PROGRAM, *cluster.flags(node), "--restore=backup"]))
+    for node in cluster.nodes:
+        cluster.start(node)
+
+
+def retire_first(cluster):
+    old = cluster.nodes[0]
+    with retire(cluster, old):
+        equal(0, wait_for_exit(old))
+    wait_for_move(cluster)
+
+
+def do_nothing(_):
+    pass
+
+
+@thorough("it takes six clusters through many power cuts")
+@simulated.test_each(*itertools.product((do_nothing, restore_all, retire_first), ("a", "abc")))
+def test_only_a_node_without_its_newest_log_file_reports_that(case):
+    """The earlier log is longer than that of a restored or a new node."""
+    change, names = case
+    options = Options(segment_bytes=4000, raftstore=StoreOptions(log_bytes=6000))
+    cluster = StoreCluster(simulated.new_machines(names), dict.fromkeys(names, PROGRAM), options)
+    for _ in range(30):
+        put(cluster, cluster.nodes[0], "earlier")
+    change(cluster)
+    lose_power_often(cluster, cluster.nodes)
+
+    node = cluster.nodes[0]
+    node.stop()
+    cluster.start(node, "--log-bytes=1000000")
+    for value in "x" * 4000, "last":  # the first fills a segment
+        put(cluster, node, value)
+    time.sleep(1)
+    node.stop()
+    max(Path(node.host.disk).glob("data/log/*.wal")).unlink()
+    cluster.start(node)
+    wait_for_log(node, NEWEST_IS_GONE)
+    if len(names) == 1:
+        equal(["last"], values(cluster, node))
+    else:
+        equal(1, wait_for_exit(node))
 
 
 def check_sick_node(fault, role, size):

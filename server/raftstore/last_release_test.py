@@ -120,5 +120,17 @@ def test_nodes_are_killed_and_upgraded():
     upgrade(signal.SIGKILL)
 
 
+def test_the_release_runs_between_two_runs_of_this_build():
+    """A release may leave KEY_LOG_SYNCED as it is, while it replaces the whole log."""
+    with ReleasedCluster() as cluster, StoreWriters(cluster) as writers:
+        released = cluster.programs["a"]
+        for program in PROGRAM, released, PROGRAM:
+            for name in NAMES:
+                cluster.end(name, signal.SIGKILL)
+                cluster.programs[name] = program
+                cluster.start(name)
+            writers.outgrow_log()
+
+
 if __name__ == "__main__":
     testlib.main(globals())
