@@ -23,6 +23,7 @@ from pathlib import Path
 from server.simulation import simulation
 from server.test import simulated, testlib
 from server.test.faults.api.json_api import NoAnswer, NotSent, encode
+from server.test.faults.inject import inject
 from server.test.faults.machines.cluster import Cluster, until
 from server.test.faults.plan.options import Options, StoreOptions
 from server.test.faults.raftstore.nodes import StoreCluster, replace
@@ -34,6 +35,7 @@ SEGMENT_BYTES = 8000
 VALUE_BYTES = 1000
 FILLER = {"key": encode("filler"), "value": encode("v" * VALUE_BYTES)}
 COMMIT_SECONDS = 2  # after this time without writes, a database has all keys
+SHORT_LOG = ("--snapshot-count=5", "--snapshot-catchup-entries=1")
 OLDEST, MIDDLE, NEWEST = 0, 1, -1
 
 
@@ -216,12 +218,33 @@ def starts_first(point: str, scenario: Scenario) -> None:
 
 def receives(point: str, scenario: Scenario) -> None:
     """The victim crashes while it catches up by a snapshot."""
-    scenario.restart_all("--snapshot-count=5", "--snapshot-catchup-entries=1")
+    scenario.restart_all(*SHORT_LOG)
     scenario.victim.stop()
     for _ in range(12):
         scenario.write()
     scenario.cluster.start(scenario.victim)
     scenario.run_to(point, lambda: None)
+
+
+def was_deposed(scenario: Scenario) -> None:
+    """Like has_record. But the victim's WAL has uncommitted entries beyond the snapshot's index."""
+    cluster, victim = scenario.cluster, scenario.victim
+    scenario.restart_all(*SHORT_LOG)
+
+    def leads() -> bool:
+        with inject.lead(cluster, victim):
+            return cluster.leader() is victim
+
+    until(leads, lambda: "the member does not lead")
+    scenario.write()
+    with inject.refuse(cluster, victim):
+        for _ in range(40):
+            victim.try_to_ask("/v3/kv/deleterange", {"key": encode("none")}, seconds=0.01)
+        victim.kill()
+        for _ in range(12):
+            scenario.write()
+    cluster.start(victim)
+    scenario.run_to("raft_after_save_snap", lambda: None)
 
 
 creates_database = functools.partial(starts_first, "backend_before_create")
@@ -251,7 +274,7 @@ SINGLE = (1,)
 IN_CLUSTER = (3,)
 SNAP = "member/snap/"
 
-RECORDED_SNAPSHOT = Row(SNAP + "received-*.db", has_record, REFUSES, REFUSES, sizes=IN_CLUSTER)
+RECORDED_SNAPSHOT = Row(SNAP + "received-*.db", was_deposed, REFUSES, REFUSES, sizes=IN_CLUSTER)
 ETCD_TABLE = (
     Row(SNAP + "db", stopped, KEEPS, KEEPS),
     Row(SNAP + "db", has_purged, REFUSES, REFUSES),
@@ -268,6 +291,7 @@ ETCD_TABLE = (
     Row(SNAP + "incoming-?.db", ends_conversion, KEEPS, KEEPS, sizes=IN_CLUSTER),
     Row(SNAP + "incoming-?.db-lock", ends_conversion, KEEPS, KEEPS, sizes=IN_CLUSTER),
     Row(SNAP + "received-*.db", lacks_record, KEEPS, KEEPS, sizes=IN_CLUSTER),
+    Row(SNAP + "received-*.db", has_record, REFUSES, REFUSES, sizes=IN_CLUSTER),
     RECORDED_SNAPSHOT,
     Row(SNAP + "received-*.db-lock", has_record, KEEPS, KEEPS, sizes=IN_CLUSTER),
     Row(ETCD.segments, stopped, REFUSES, REFUSES, OLDEST),
@@ -371,7 +395,7 @@ def test_raftstore_refuses_a_log_without_its_newest_file():
 def test_no_crash_leaves_another_kind_of_file(server):
     scenario = Scenario(server, 3)
     if server is ETCD:
-        scenario.restart_all("--snapshot-count=5", "--snapshot-catchup-entries=1", "--max-wals=1")
+        scenario.restart_all(*SHORT_LOG, "--max-wals=1")
     else:
         scenario.restart_all("--range-bytes=20000", f"--log-bytes={SEGMENT_BYTES}")
 
