@@ -370,7 +370,7 @@ def check_table(server: Server) -> None:
     assert not failures, "\n".join(failures)
 
 
-@thorough("it takes eighty clusters")
+@thorough("it takes a hundred clusters")
 def test_each_file_of_etcd():
     check_table(ETCD)
 
