@@ -56,6 +56,18 @@ def matches(expected, seen):
     return re.fullmatch(pattern, "".join(line + "\n" for line in seen)) is not None
 
 
+def patched(text, diff):
+    """The text with the hunk put where its old lines are; without any, at the end."""
+    lines = diff.splitlines()
+    old = "".join(line[1:] + "\n" for line in lines if line[:1] in (" ", "-"))
+    new = "".join(line[1:] + "\n" for line in lines if line[:1] in (" ", "+"))
+    if not old:
+        return text + new
+    if text.count(old) != 1:
+        raise ValueError(f"the old lines are there {text.count(old)} times, not once")
+    return text.replace(old, new)
+
+
 class Tally:
     """Counts what holds, and tells what does not. again: the command that checks it alone."""
 
