@@ -349,18 +349,22 @@ TEST(stream_without_messages)
 	teardown();
 }
 
-/* Returns when the client's window is full: the sender has only paused during a round trip on the
- * same connection. */
+/* Returns when the client's window is full: the sender still finds its queue full after a round
+ * trip on the same connection. */
 static void wait_for_full_window(void)
 {
-	int sent, pauses;
+	int sent;
 
 	do {
 		sent = flood_sent;
-		pauses = flood_pauses;
 		EXPECT(sent < flood_n);
 		end(begin("/test.Streams/Unknown", false), GRPC_STATUS_UNIMPLEMENTED, NULL);
-	} while (flood_sent != sent || flood_pauses == pauses);
+
+		/* The next pause may follow a look at the queue from before the round trip. */
+		int pauses = flood_pauses + 2;
+		while (flood_sent == sent && flood_pauses < pauses)
+			nanosleep(&(struct timespec){.tv_nsec = 100000}, NULL);
+	} while (flood_sent != sent);
 }
 
 /* All messages arrive in order, followed by the status. The queue for a slow client stays within
