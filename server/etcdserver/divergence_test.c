@@ -2,7 +2,6 @@
 /* The server's threads don't run: the tests play the raft thread. server/test/storage/restore_test.py has a
  * whole cluster. */
 #include "server/api/raft_request.h"
-#include "server/etcdserver/blanks.h"
 #include "server/etcdserver/entry_payload.h"
 #include "server/test/testclient.h"
 
@@ -41,8 +40,6 @@ static bool accepts(enum raft_message_type type, raft_term term, raft_index inde
 
 TEST(divergence_of_an_acknowledgement_beyond_what_was_sent)
 {
-	if (blanks_of_student())
-		return;
 	open_only();
 	sends(MSG_APP, TERM, 10);
 	EXPECT(accepts(MSG_APP_RESP, TERM, 10) && accepts(MSG_READ_INDEX, 0, 0));
@@ -83,8 +80,6 @@ static bool accepts_put(raft_term leaders_term, struct raft_entry *e)
 
 TEST(divergence_of_an_entry_that_was_applied)
 {
-	if (blanks_of_student())
-		return;
 	open_only();
 	raft_rawnode_step(server->raft.node,
 		&(struct raft_message){.type = MSG_HEARTBEAT, .from = PEER, .term = TERM});
