@@ -42,3 +42,12 @@ unit_objects    = $(call objects,$(call test_files,$(1)) $(call fuzz_files,$(1))
 # This lets a target depend on a variable. A file records the variable's value, and is .PHONY when
 # the value has changed. Then make writes it again, and rebuilds all targets that depend on it.
 if_differs = $(shell [ "$$(cat $(1) 2>/dev/null)" = $(call shell_word,$(2)) ] || echo $(1))
+
+# $(eval $(call record_sources,FILE,VARIABLE)): the rule for such a file, with a list of sources. A
+# target that depends on it is built again when a source is removed, which make does not notice.
+define record_sources
+.PHONY: $$(call if_differs,$(1),$$($(2)))
+$(1):
+	@mkdir -p $$(@D)
+	@printf '%s\n' $$(call shell_word,$$($(2))) >$$@
+endef
