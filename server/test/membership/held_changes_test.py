@@ -247,6 +247,26 @@ def test_a_leader_that_steps_down_drops_its_changes(event: str) -> None:
 
 @thorough("a rare case")
 @simulated.test
+def test_a_leader_that_shuts_down_proposes_no_held_change() -> None:
+    """It has no successor. It applies the first change while it waits for a defragmentation, and
+    its transport is closed by then, so the strict check is impossible."""
+    cluster = simulated.cluster("a", flags=["--max-learners=20"])
+    [leader] = cluster.members.values()
+    leader.points.stall("defrag_before_rename", 5000)
+    begin(leader.ask, "/v3/maintenance/defragment", {})
+    leader.points.stall(APPLY, 2000)
+    for number in range(2):
+        begin(add_learner, leader, number)
+    leader.stop()
+    equal([], leader.ended)
+
+    leader.points.stall(APPLY, 0)
+    cluster.start(leader)
+    expect_members(2, leader)
+
+
+@thorough("a rare case")
+@simulated.test
 def test_a_change_expires_while_all_disks_hang() -> None:
     """The first change is in the log, so it is applied late. The leader stays."""
     members = start()
