@@ -78,6 +78,18 @@ def test_raftstore_does_not_start_empty_after_an_aborted_restore(loses_power):
 
 
 @simulated.test_each(stopped_node, stopped_member)
+def test_a_restore_can_be_repeated_after_a_full_disk(prepare):
+    cluster, restore = prepare()
+    member = cluster.members["a"]
+    member.host.clear_disk()
+    Path(member.host.disk, "data").mkdir()
+    member.host.fill_disk(True)
+    equal(1, run(member, restore))
+    member.host.fill_disk(False)
+    equal(0, run(member, restore), member.output())
+
+
+@simulated.test_each(stopped_node, stopped_member)
 def test_a_restore_reports_each_failed_sync_of_a_directory(prepare):
     cluster, restore = prepare()
     host = cluster.members["a"].host
