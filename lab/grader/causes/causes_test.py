@@ -30,6 +30,11 @@ class Causes(unittest.TestCase):
         self.assertIn("ids can have gaps", failure.think)
         self.assertNotIn("Use raft_id.", failure.about + failure.types)
 
+    def test_a_counter_without_an_increment_operator(self):
+        (cause,) = causes_of("for (raft_id i = 1; i <= n; i = i + 1) raft_send_append(r, i);")
+        self.assertEqual("counted-ids", cause.key)
+        self.assertEqual([], causes_of("for (; i; i = next + 1) raft_send_append(r, i);"))
+
     def test_an_index_is_no_id(self):
         self.assertEqual([], causes_of("for (int i = 0; i < n; i++) raft_send_append(r, ids[i]);"))
 
