@@ -322,6 +322,20 @@ LAB_TEST(TestOneTickCountsOnce3B)
 		SAY("its turn comes in 2 ticks: each call of group_stands_now counts down",
 			"再过 2 个 tick 轮到它：每次调用 group_stands_now 都会倒数一次"),
 		SAY("it comes in %d", "再过 %d 个", g->stand_in));
+
+	lab_about(SAY("A member has no leader. One tick passes, and its turn has come.",
+		"一个成员没有领导者。过了一个 tick，轮到它发起选举。"));
+	g = group_at(all, 3, 0);
+	r = raft_of(g);
+	LAB_AS_REFERENCE(raft_become_follower(r, r->term, RAFT_NONE));
+	g->stand_in = 1;
+	raft_multi_tick(g->multi);
+	LAB_EXPECT(r->state != RAFT_STATE_FOLLOWER, SAY("the member campaigns", "该成员发起选举"),
+		SAY("it is still a follower", "它仍是跟随者"));
+	LAB_EXPECT(g->busy,
+		SAY("the group is busy, so that the next round sends its requests for votes",
+			"该组被标记为有工作，这样下一轮就发出它的投票请求"),
+		SAY("it is not busy", "它没有被标记为有工作"));
 }
 
 LAB_TEST(TestOnlyAnIdleGroupIsHandedOver3B)
