@@ -3,7 +3,7 @@
 """Formats C, Python and JavaScript files, and sorts Python's imports: make format [ARGS="path..."]
 
 The files in .ci/unlinted.txt stay as they are, even if you name them. In a clone, this also writes
-lab/files.txt, the list of the files that git tracks, and the digests in lab/courses/sums.txt."""
+lab/files.txt, the list of the files that git tracks."""
 
 import os
 import subprocess
@@ -33,8 +33,6 @@ def main(named: list[str]) -> int:
         status |= subprocess.call([sys.executable, lint.NPM, "format", *scripts])
     if os.path.exists(".git") and os.path.exists("lab/files.txt"):
         status |= subprocess.call([sys.executable, "-B", "-m", "lab.base.tree_files", "--write"])
-    if os.path.exists(".git") and os.path.exists("lab/courses/sums.txt"):
-        status |= subprocess.call([sys.executable, "-B", "-m", "lab.courses.adapted"])
     return status
 
 
