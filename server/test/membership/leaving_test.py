@@ -120,6 +120,20 @@ def test_a_learner_joins():
     expect_removed(b)
 
 
+@simulated.test
+def test_a_removed_url_is_added_again_at_once():
+    """An ID is a hash of the URLs and the second, and a removed member's ID stays forbidden."""
+    a = Server()
+    ok(a.put("k", "1"))
+    ids = set()
+    with takes(0, 0.9):  # so at least two of the three additions fall into the same second
+        for _ in range(3):
+            added = ok(add(a, "b", isLearner=True))["member"]["ID"]
+            ok(a.post("cluster/member/remove", ID=added))
+            ids.add(added)
+    equal(3, len(ids))
+
+
 if __name__ == "__main__":
     simulation.preload()
     testlib.main(globals())
