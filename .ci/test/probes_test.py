@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: Apache-2.0
+# make test-ci
+# reads: server
+"""Checks that each line of probes.txt and limits.txt still names one place in the server.
+
+The targets that count these branches take minutes, and so run long after an edit of the server."""
+
+import os
+import sys
+import unittest
+
+sys.path.insert(0, os.path.abspath(f"{__file__}/../.."))
+sys.path.insert(0, os.path.abspath(f"{__file__}/../../.."))
+
+import coverage
+import sim_coverage
+
+from lab.base import suite
+
+
+class Probes(unittest.TestCase):
+    def test_each_rare_event_has_one_branch(self):
+        self.assertTrue(coverage.read_probes(sim_coverage.PROBES))
+
+    def test_each_limit_has_one_branch(self):
+        self.assertTrue(coverage.read_probes(coverage.LIMITS))
+
+
+if __name__ == "__main__":
+    os.chdir(suite.TOP)
+    suite.main()
