@@ -275,6 +275,9 @@ def test_one_of_three(cluster):
         crash(cluster, follower, FOLLOWING, power_cut, write)
         for _ in range(OPTIONS.snapshot_count + OPTIONS.catchup_entries + 5):
             cluster.ask_one_of([leader], "/v3/kv/put", WRITE)
+        # A host without power answers no SYN. If the leader's connections did not time out first,
+        # their appends could arrive after the restart, and the follower would need no snapshot.
+        time.sleep(syscall_faults.FALL_BEHIND_SECONDS)
         for point in points:
             crash(cluster, follower, point, power_cut)
         recover(cluster, follower)
