@@ -65,6 +65,8 @@ def read_probes(path: Path) -> dict[str, Branch]:
         before, *after = Path(file).read_text(encoding="utf-8").split(condition)
         if len(after) != 1:
             sys.exit(f"{path}: {file} has `{text}` {len(after)} times: give a unique text")
+        if re.fullmatch(r"\w\w", before[-1:] + condition[0]):
+            sys.exit(f"{path}: `{text}` begins inside a name in {file}: give the whole name")
         lines = before.split("\n")
         probes[event] = Branch(file, len(lines), len(lines[-1]) + 1, outcome == "true")
     return probes
