@@ -60,6 +60,8 @@ def read_probes(path: Path) -> dict[str, Branch]:
         if not line or line.startswith("#"):
             continue
         event, name, outcome, text = line.split(" ; ")
+        if outcome not in ("true", "false"):
+            sys.exit(f"{path}: the outcome of `{text}` is `{outcome}`: write true or false")
         file = f"server/{name}"
         condition = text.encode().decode("unicode_escape")
         before, *after = Path(file).read_text(encoding="utf-8").split(condition)

@@ -7,7 +7,9 @@ The targets that count these branches take minutes, and so run long after an edi
 
 import os
 import sys
+import tempfile
 import unittest
+from pathlib import Path
 
 sys.path.insert(0, os.path.abspath(f"{__file__}/../.."))
 sys.path.insert(0, os.path.abspath(f"{__file__}/../../.."))
@@ -24,6 +26,13 @@ class Probes(unittest.TestCase):
 
     def test_each_limit_has_one_branch(self):
         self.assertTrue(coverage.read_probes(coverage.LIMITS))
+
+    def test_a_misspelt_outcome_is_refused(self):
+        with tempfile.TemporaryDirectory() as folder:
+            table = Path(folder, "probes.txt")
+            table.write_text(sim_coverage.PROBES.read_text().replace(" ; true ; ", " ; ture ; "))
+            with self.assertRaisesRegex(SystemExit, "`ture`: write true or false"):
+                coverage.read_probes(table)
 
 
 if __name__ == "__main__":
