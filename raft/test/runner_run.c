@@ -482,6 +482,31 @@ static void run_finish(struct run_job *j, const struct runner_options *o)
 	j->slot = NULL;
 }
 
+/* Reports whether SIGINT would end this process. A shell makes a background job ignore it. */
+static bool run_ends_on_sigint(const sigset_t *mask)
+{
+	struct sigaction action;
+
+	return !sigismember(mask, SIGINT) && sigaction(SIGINT, NULL, &action) == 0 &&
+	       action.sa_handler == SIG_DFL;
+}
+
+/* Names the tests that are still running, and then lets SIGINT end this process. Without these
+ * lines, a run that is stopped from outside would not show which test hangs. */
+static void run_interrupted(const struct run_job *jobs, size_t n, FILE *out, const sigset_t *mask)
+{
+	for (size_t i = 0; out && i < n; i++) {
+		const struct runner_test *t = jobs[i].test;
+
+		if (!jobs[i].over)
+			fprintf(out, "interrupted %s (%s:%d) after %.0f s\n", t->name, t->file,
+				t->line, run_now() - jobs[i].started);
+	}
+	fflush(NULL);
+	raise(SIGINT);
+	sigprocmask(SIG_SETMASK, mask, NULL);
+}
+
 /* The tests in processes of their own, jobs of them at a time. */
 static void run_forked(struct run_job *jobs, size_t n, const struct runner_options *o)
 {
@@ -489,18 +514,22 @@ static void run_forked(struct run_job *jobs, size_t n, const struct runner_optio
 	size_t next = 0, printed = 0;
 	long running = 0;
 	bool stopped = false;
-	sigset_t chld, mask;
+	sigset_t awaited, mask;
 
 	signal(SIGCHLD, SIG_DFL); /* with an inherited SIG_IGN, wait4() gets no status */
-	sigemptyset(&chld);
-	sigaddset(&chld, SIGCHLD);
-	sigprocmask(SIG_BLOCK, &chld, &mask);
+	sigprocmask(SIG_SETMASK, NULL, &mask);
+	sigemptyset(&awaited);
+	sigaddset(&awaited, SIGCHLD);
+	if (run_ends_on_sigint(&mask))
+		sigaddset(&awaited, SIGINT);
+	sigprocmask(SIG_BLOCK, &awaited, NULL);
 	while (printed < next || (next < n && !stopped)) {
 		struct timespec pause = {.tv_nsec = 50 * 1000 * 1000};
 
 		for (; next < n && running < at_a_time && !stopped; next++, running++)
 			run_start(&jobs[next], o, &mask);
-		sigtimedwait(&chld, NULL, &pause);
+		if (sigtimedwait(&awaited, NULL, &pause) == SIGINT)
+			run_interrupted(jobs, next, o->out, &mask);
 		for (size_t i = printed; i < next; i++) {
 			struct run_job *j = &jobs[i];
 			struct rusage used;

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -650,4 +651,63 @@ TEST_TIMEOUT(runner_stops_on_hang, 20)
 
 	EXPECT_EQ(1, tally.passed);
 	EXPECT_EQ(1, tally.failed);
+}
+
+static void naughty_interrupt(void)
+{
+	kill(getppid(), SIGINT);
+}
+
+static void naughty_interrupt_and_hang(void)
+{
+	naughty_interrupt();
+	pause();
+}
+
+/* Runs a quick test and then fn, in a runner whose SIGINT has this action.
+ * Returns: that runner's wait status. */
+static int run_with_sigint(void (*action)(int), void (*fn)(void), FILE *out)
+{
+	struct runner_test quick = {.name = "quick", .timeout = 60, .fn = naughty_pass};
+	struct runner_test last = {.name = "last", .file = "a.c", .line = 7, .timeout = 60, .fn = fn};
+	struct runner_test *tests[] = {&quick, &last};
+	struct runner_options o = {.jobs = 1, .out = out};
+	pid_t runner = fork();
+	sigset_t none;
+	int status;
+
+	if (runner == 0) {
+		sigemptyset(&none);
+		sigprocmask(SIG_SETMASK, &none, NULL);
+		signal(SIGINT, action);
+		_exit(runner_run(tests, 2, &o).passed == 2 ? 0 : 1);
+	}
+	EXPECT_EQ(runner, waitpid(runner, &status, 0));
+	return status;
+}
+
+TEST_TIMEOUT(runner_names_the_interrupted_test, 120)
+{
+	FILE *out = tmpfile();
+	char line[256];
+
+	EXPECT(out != NULL);
+	int status = run_with_sigint(SIG_DFL, naughty_interrupt_and_hang, out);
+	EXPECT(WIFSIGNALED(status) && WTERMSIG(status) == SIGINT);
+	rewind(out);
+	EXPECT(fgets(line, sizeof(line), out) != NULL);
+	EXPECT(strstr(line, "interrupted last (a.c:7) after ") == line);
+	EXPECT_EQ(EOF, fgetc(out));
+	fclose(out);
+}
+
+TEST_TIMEOUT(runner_leaves_sigint_ignored, 120)
+{
+	FILE *out = tmpfile();
+
+	EXPECT(out != NULL);
+	EXPECT_EQ(0, run_with_sigint(SIG_IGN, naughty_interrupt, out));
+	rewind(out);
+	EXPECT_EQ(EOF, fgetc(out));
+	fclose(out);
 }
