@@ -4,6 +4,8 @@ import socket
 import struct
 import threading
 
+from client.test.listener import Listener, start_thread
+
 
 class FakeServer:
     """Just enough HTTP/2 to answer any call with one message of given bytes."""
@@ -21,18 +23,10 @@ class FakeServer:
         if not unix:
             self.port = self.sock.getsockname()[1]
             self.ep = "127.0.0.1:%d" % self.port
-        threading.Thread(target=self.accept, daemon=True).start()
+        self.listener = Listener(self.sock, lambda c: start_thread(self.serve, c))
 
     def stop(self):
-        self.sock.close()
-
-    def accept(self):
-        while True:
-            try:
-                c, _ = self.sock.accept()
-            except OSError:
-                return
-            threading.Thread(target=self.serve, args=(c,), daemon=True).start()
+        self.listener.stop()
 
     @staticmethod
     def frame(kind, flags, stream, payload):

@@ -12,6 +12,7 @@ import threading
 from collections.abc import Callable
 from typing import BinaryIO
 
+from client.test.listener import Listener, start_thread
 from server.test import h2
 
 NO_ERROR = 0
@@ -53,10 +54,6 @@ def goaway(_: int) -> bytes:
     return h2.frame(h2.GOAWAY, 0, 0, b"\0" * 8)
 
 
-def _start_thread(target: Callable[..., None], *args: object) -> None:
-    threading.Thread(target=target, args=args, daemon=True).start()
-
-
 def _is_last_frame(kind: int, flags: int) -> bool:
     return kind in (h2.HEADERS, h2.DATA) and bool(flags & h2.END_STREAM)
 
@@ -93,8 +90,8 @@ class _Connection:
         from_client = client.makefile("rb")
         from_server = server.makefile("rb")
         self.server.send(from_client.read(len(h2.PREFACE)))
-        _start_thread(self.forward, from_client, self.client, self.server, self.on_client_frame)
-        _start_thread(self.forward, from_server, self.server, self.client, self.on_server_frame)
+        start_thread(self.forward, from_client, self.client, self.server, self.on_client_frame)
+        start_thread(self.forward, from_server, self.server, self.client, self.on_server_frame)
 
     def forward(
         self, file: BinaryIO, back: _Side, to: _Side, on_frame: Callable[[int, int, int], None]
@@ -155,20 +152,17 @@ class Proxy:
         self.connections: list[_Connection] = []
         self.refusal: Ending | None = None  # if set, it ends each new stream
         self.streams = 0  # how many streams clients have opened
-        self.sock = socket.create_server(("127.0.0.1", 0))
-        self.ep = "127.0.0.1:%d" % self.sock.getsockname()[1]
-        _start_thread(self.accept)
+        sock = socket.create_server(("127.0.0.1", 0))
+        self.ep = "127.0.0.1:%d" % sock.getsockname()[1]
+        self.listener = Listener(sock, self.connect)
 
-    def accept(self) -> None:
-        with contextlib.suppress(OSError):
-            while True:
-                client, _ = self.sock.accept()
-                try:
-                    server = socket.create_connection(("127.0.0.1", self.server_port))
-                except OSError:
-                    client.close()
-                    continue
-                self.connections.append(_Connection(self, client, server))
+    def connect(self, client: socket.socket) -> None:
+        try:
+            server = socket.create_connection(("127.0.0.1", self.server_port))
+        except OSError:
+            client.close()
+            return
+        self.connections.append(_Connection(self, client, server))
 
     def open(self) -> int:
         """Counts the streams that are open in both directions, and have had a response."""
@@ -189,7 +183,7 @@ class Proxy:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.sock.close()
+        self.listener.stop()
         self.hang_up()
 
 
@@ -201,15 +195,9 @@ class Tunnel:
         self.server_port = port
         self.refusal = refusal
         self.asked: list[str] = []  # the heads of the requests
-        self.sock = socket.create_server(("127.0.0.1", 0))
-        self.ep = "127.0.0.1:%d" % self.sock.getsockname()[1]
-        _start_thread(self.accept)
-
-    def accept(self) -> None:
-        with contextlib.suppress(OSError):
-            while True:
-                client, _ = self.sock.accept()
-                _start_thread(self.serve, client)
+        sock = socket.create_server(("127.0.0.1", 0))
+        self.ep = "127.0.0.1:%d" % sock.getsockname()[1]
+        self.listener = Listener(sock, lambda client: start_thread(self.serve, client))
 
     def serve(self, client: socket.socket) -> None:
         head = b""
@@ -227,7 +215,7 @@ class Tunnel:
 
         server = socket.create_connection(("127.0.0.1", self.server_port))
         client.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
-        _start_thread(self.forward, client, server)
+        start_thread(self.forward, client, server)
         self.forward(server, client)
 
     @staticmethod
@@ -241,4 +229,4 @@ class Tunnel:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.sock.close()
+        self.listener.stop()
