@@ -16,6 +16,13 @@
 
 enum { PROBE_BYTES = 4096 };
 
+/* On a socket with a timeout, a call fails with EINTR even after Ctrl-Z and fg. That says nothing
+ * about the server, so the call is repeated. */
+static ssize_t probe_receive(int fd, void *bytes, size_t size, int flags)
+{
+	return TEMP_FAILURE_RETRY(recv(fd, bytes, size, flags));
+}
+
 /* --- connecting ------------------------------------------------------------------------ */
 
 static int probe_connect(int family, const struct sockaddr *to, socklen_t len)
@@ -25,7 +32,7 @@ static int probe_connect(int family, const struct sockaddr *to, socklen_t len)
 
 	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &second, sizeof(second));
 	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &second, sizeof(second));
-	if (fd < 0 || connect(fd, to, len) == 0)
+	if (fd < 0 || TEMP_FAILURE_RETRY(connect(fd, to, len)) == 0)
 		return fd;
 	close(fd);
 	return -1;
@@ -97,7 +104,7 @@ static const char *probe_tunnel(
 
 	send(fd, request, strlen(request), MSG_NOSIGNAL);
 	while (n < sizeof(answer) - 1 && !strstr(answer, "\r\n\r\n")) {
-		ssize_t got = recv(fd, answer + n, 1, 0); /* don't read past the header */
+		ssize_t got = probe_receive(fd, answer + n, 1, 0); /* don't read past the header */
 
 		if (got <= 0)
 			break;
@@ -153,7 +160,7 @@ static void probe_send(struct probe *b)
 static bool probe_more(struct probe *b)
 {
 	char bytes[PROBE_BYTES];
-	ssize_t n = recv(b->fd, bytes, sizeof(bytes), 0);
+	ssize_t n = probe_receive(b->fd, bytes, sizeof(bytes), 0);
 
 	b->closed = n == 0 || (n < 0 && errno != EAGAIN);
 	if (n > 0)
@@ -209,6 +216,6 @@ bool probe_plain(struct probe *b)
 	char answer[9];
 
 	send(b->fd, hello, sizeof(hello) - 1, MSG_NOSIGNAL);
-	return recv(b->fd, answer, sizeof(answer), MSG_WAITALL) == sizeof(answer) &&
+	return probe_receive(b->fd, answer, sizeof(answer), MSG_WAITALL) == sizeof(answer) &&
 	       (answer[3] == 4 || memcmp(answer, "HTTP/", 5) == 0);
 }
