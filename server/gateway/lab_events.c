@@ -330,6 +330,8 @@ void web_lab_events(struct web_request *rq)
 	bool require_leader;
 	char *token;
 
+	if (web_refuses_rebinding(rq))
+		return;
 	web_read_metadata(rq, &token, &require_leader);
 	enum rpc_error error = may_watch(rq, token);
 	if (error != RPC_OK || watchers >= WATCHERS_MAX) {

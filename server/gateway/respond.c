@@ -7,7 +7,8 @@
 #include "server/base/json_text.h"
 #include "server/gateway/web_internal.h"
 
-/* The value of Access-Control-Allow-Origin (--cors); NULL: the origin is not allowed. */
+/* The value of Access-Control-Allow-Origin; NULL: the page may not read the answer. "*" is safe,
+ * because web_refuses_origin has turned the foreign pages away. */
 static const char *allowed_origin(const struct web_request *rq)
 {
 	const struct config_list *cors = &web_config(rq)->cors;

@@ -3,6 +3,7 @@
  *
  *   web.c          a request from its first byte to its last
  *   route.c        chooses the handler of a request
+ *   foreign_pages.c  refuses the web pages of other sites
  *   respond.c      answers: their headers, and the formats of errors
  *   gateway.c      /v3/..., calls with one answer
  *   web_stream.c   /v3/..., streams
@@ -84,6 +85,13 @@ void web_respond_too_large(struct web_request *rq, size_t len);
 
 /* web_route answers, or starts to answer, a complete request or a stream. */
 void web_route(struct web_request *rq);
+
+/* --- foreign_pages.c ------------------------------------------------------------------ */
+
+/* web_refuses_rebinding guards a GET that shows keys. A browser sends no Origin with a GET to the
+ * page's own host, so this takes the Host header for the origin. Returns: whether it has
+ * answered. */
+bool web_refuses_rebinding(struct web_request *rq);
 
 /* --- gateway.c ----------------------------------------------------------------------- */
 
