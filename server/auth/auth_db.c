@@ -96,8 +96,7 @@ static bool load_user(void *arg, struct backend_value key, struct backend_value 
 
 	if (m) {
 		struct auth_user *u = auth_new_user(l->s, name);
-		free(u->password);
-		u->password = xmemdup(m->password.data, m->password.len);
+		auth_user_set_password(u, m->password.data, m->password.len, auth_revision(l->s));
 		u->has_options = m->options != NULL;
 		u->no_password = m->options && m->options->no_password;
 		for (size_t i = 0; i < m->n_roles; i++)

@@ -45,6 +45,9 @@ void auth_drop_role(struct auth_store *s, struct auth_role *r);
 /* auth_drop_all empties both tables. */
 void auth_drop_all(struct auth_store *s);
 
+/* auth_user_set_password gives u a copy of the len bytes of hash, from this revision on. */
+void auth_user_set_password(struct auth_user *u, const void *hash, size_t len, uint64_t revision);
+
 /* auth_user_add_role inserts role in sorted order. Returns: false if u already has it. */
 bool auth_user_add_role(struct auth_store *s, struct auth_user *u, const char *role);
 /* auth_user_drop_role removes role. Returns: false if u does not have it. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The users and the roles in memory: arrays in the order of names. */
 #include <assert.h>
+#include <openssl/sha.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -129,6 +130,21 @@ void auth_drop_user(struct auth_store *s, struct auth_user *u)
 	free(u->id.name);
 	free(u->password);
 	free(u);
+}
+
+void auth_user_set_password(struct auth_user *u, const void *hash, size_t len, uint64_t revision)
+{
+	/* Six bytes fit into a number of JSON. They reveal nothing, since the hash has a salt. */
+	enum { ID_BYTES = 6 };
+	unsigned char digest[SHA256_DIGEST_LENGTH];
+
+	free(u->password);
+	u->password = xmemdup(hash, len);
+	u->password_revision = revision;
+	SHA256((const unsigned char *)u->password, len, digest);
+	u->password_id = 0;
+	for (size_t i = 0; i < ID_BYTES; i++)
+		u->password_id = u->password_id << 8 | digest[i];
 }
 
 bool auth_user_add_role(struct auth_store *s, struct auth_user *u, const char *role)

@@ -10,7 +10,7 @@
 
 #include "server/base/log.h"
 #include "server/base/util.h"
-#include "server/config/config.h"
+#include "server/base/duration.h"
 
 enum { KEY_FILE_MAX = 1 << 16, TTL_DEFAULT_S = 300 };
 
@@ -107,7 +107,7 @@ static char *set_ttl(struct jwt_options *o, const char *value)
 {
 	int64_t ns;
 
-	if (!config_duration_parse(value, &ns))
+	if (!duration_parse(value, &ns, NULL))
 		return xstrdup("auth: invalid auth options");
 	o->ttl_s = ns / 1000000000;
 	return NULL;

@@ -2,13 +2,13 @@
 #include "server/auth/jwt_token.h"
 
 #include <inttypes.h>
-#include <jansson.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "server/auth/jwt_keys.h"
 #include "server/base/base64.h"
+#include "server/base/json_scan.h"
 #include "server/base/json_text.h"
 #include "server/base/util.h"
 
@@ -19,7 +19,7 @@ enum {
 
 struct claims {
 	char *user;
-	uint64_t revision;
+	struct token_login login;
 	/* Not before, not after; seconds since 1970. */
 	double from, until;
 };
@@ -52,16 +52,17 @@ static void add_part(struct strbuf *token, struct strbuf *part)
 	strbuf_clear(part);
 }
 
-char *jwt_tokens_sign(struct jwt_tokens *t, const char *user, uint64_t revision, int64_t now_s)
+char *jwt_tokens_sign(
+	struct jwt_tokens *t, const char *user, struct token_login login, int64_t now_s)
 {
 	const struct jwt_options *o = &t->options;
 	struct strbuf token = {0}, part = {0};
 
 	strbuf_printf(&part, "{\"alg\":\"%s\",\"typ\":\"JWT\"}", o->method->name);
 	add_part(&token, &part);
-	strbuf_printf(&part,
-		"{\"exp\":%" PRId64 ",\"revision\":%" PRIu64 ",\"username\":", now_s + o->ttl_s,
-		revision);
+	strbuf_printf(&part, "{\"exp\":%" PRId64, now_s + o->ttl_s);
+	strbuf_printf(&part, ",\"password_id\":%" PRIu64, login.password_id);
+	strbuf_printf(&part, ",\"revision\":%" PRIu64 ",\"username\":", login.revision);
 	json_text_string(&part, user, strlen(user));
 	strbuf_putc(&part, '}');
 	add_part(&token, &part);
@@ -78,57 +79,80 @@ char *jwt_tokens_sign(struct jwt_tokens *t, const char *user, uint64_t revision,
 
 /* --- verifying ------------------------------------------------------------------- */
 
-/* Reads a time claim. It may be absent, but otherwise it must be a number. */
-static bool time_claim(json_t *claims, const char *name, double absent, double *value)
+/* Returns the string in a field of an object; NULL if there is none, or it contains a NUL. */
+static const char *read_string(const struct json_value *object, const char *name, struct arena *a)
 {
-	json_t *v = json_object_get(claims, name);
+	const struct json_value *v = json_value_get(object, name);
+	size_t len;
 
-	if (v && !json_is_number(v))
+	if (!v || *v->text != '"')
+		return NULL;
+	const char *text = json_value_text(v, a, &len);
+	return strlen(text) == len ? text : NULL;
+}
+
+/* Reads a claim that may be absent, and then leaves *value alone. Returns: false if the claim is
+ * no number. */
+static bool read_number(
+	const struct json_value *claims, const char *name, struct arena *a, double *value)
+{
+	const struct json_value *v = json_value_get(claims, name);
+	size_t len;
+
+	if (!v)
+		return true;
+	if (!strchr("-0123456789", *v->text))
 		return false;
-	*value = v ? json_number_value(v) : absent;
+	*value = strtod(json_value_text(v, a, &len), NULL);
 	return true;
 }
 
-static bool read_claims(json_t *claims, struct claims *c)
+static uint64_t whole_number(double v)
 {
-	const char *user = json_string_value(json_object_get(claims, "username"));
-	json_t *revision = json_object_get(claims, "revision");
-	double issued, not_before, ends;
+	return v >= 0 && v < 1e18 ? (uint64_t)v : 0;
+}
 
-	if (!user || !json_is_number(revision) || !time_claim(claims, "exp", 1e18, &ends) ||
-		!time_claim(claims, "iat", 0, &issued) ||
-		!time_claim(claims, "nbf", 0, &not_before))
+static bool read_claims(const struct json_value *claims, struct arena *a, struct claims *c)
+{
+	const char *user = read_string(claims, "username", a);
+	double revision = 0, password_id = 0, issued = 0, not_before = 0, ends = 1e18;
+
+	if (!user || !json_value_get(claims, "revision") ||
+		!read_number(claims, "revision", a, &revision) ||
+		!read_number(claims, "exp", a, &ends) || !read_number(claims, "iat", a, &issued) ||
+		!read_number(claims, "nbf", a, &not_before))
 		return false;
-	double rev = json_number_value(revision);
-	c->revision = rev >= 0 && rev < 1e18 ? (uint64_t)rev : 0;
+	read_number(claims, "password_id", a, &password_id); /* other issuers may use that name */
+	c->login = (struct token_login){whole_number(revision), whole_number(password_id)};
 	c->from = issued > not_before ? issued : not_before;
 	c->until = ends;
 	c->user = xstrdup(user);
 	return true;
 }
 
-/* Returns the object in a part of a token, or NULL if it is invalid. */
-static json_t *read_part(const char *part, size_t len)
+/* Returns the object in a part of a token, or NULL if it is invalid. The object lives in a. */
+static const struct json_value *read_part(const char *part, size_t len, struct arena *a)
 {
 	struct strbuf text = {0};
-	json_t *object = NULL;
+	const struct json_value *value = NULL;
+	struct json_scan scan;
 
-	if (base64url_decode(&text, part, len))
-		object = json_loadb(text.data, text.len, 0, NULL);
+	if (base64url_decode(&text, part, len) && json_scan_whole(&scan, text.data, text.len)) {
+		char *copy = memcpy(arena_alloc(a, text.len + 1), text.data, text.len + 1);
+		value = json_value_read(copy, text.len, a);
+	}
 	strbuf_free(&text);
-	return object;
+	return value && *value->text == '{' ? value : NULL;
 }
 
 /* The key belongs to one method. A token that names another method is not ours, even if its
  * signature verifies. */
-static bool right_method(const struct jwt_tokens *t, const char *head, size_t len)
+static bool right_method(const struct jwt_tokens *t, const char *head, size_t len, struct arena *a)
 {
-	json_t *object = read_part(head, len);
-	const char *name = json_string_value(json_object_get(object, "alg"));
-	bool right = name && strcmp(name, t->options.method->name) == 0;
+	const struct json_value *object = read_part(head, len, a);
+	const char *name = object ? read_string(object, "alg", a) : NULL;
 
-	json_decref(object);
-	return right;
+	return name && strcmp(name, t->options.method->name) == 0;
 }
 
 static bool right_signature(
@@ -147,25 +171,27 @@ static bool decode(const struct jwt_tokens *t, const char *token, struct claims 
 {
 	const char *claims = strchr(token, '.'),
 		   *signature = claims ? strchr(claims + 1, '.') : NULL;
+	const struct json_value *object = NULL;
+	struct arena a;
 
-	if (!signature || !right_method(t, token, (size_t)(claims - token)) ||
-		!right_signature(t, token, (size_t)(signature - token), signature + 1))
-		return false;
-	json_t *object = read_part(claims + 1, (size_t)(signature - claims - 1));
-	bool ok = read_claims(object, c);
-	json_decref(object);
+	arena_init(&a);
+	if (signature && right_method(t, token, (size_t)(claims - token), &a) &&
+		right_signature(t, token, (size_t)(signature - token), signature + 1))
+		object = read_part(claims + 1, (size_t)(signature - claims - 1), &a);
+	bool ok = object && read_claims(object, &a, c);
+	arena_free(&a);
 	return ok;
 }
 
-static bool take(
-	const struct claims *c, int64_t now_s, char *name, size_t name_size, uint64_t *revision)
+static bool take(const struct claims *c, int64_t now_s, char *name, size_t name_size,
+	struct token_login *login)
 {
 	double now = (double)now_s;
 
 	if (now < c->from || now > c->until || strlen(c->user) >= name_size)
 		return false;
 	strcpy(name, c->user);
-	*revision = c->revision;
+	*login = c->login;
 	return true;
 }
 
@@ -188,7 +214,7 @@ static void forget(struct verified *v)
 }
 
 bool jwt_tokens_verify(struct jwt_tokens *t, const char *token, int64_t now_s, char *name,
-	size_t name_size, uint64_t *revision)
+	size_t name_size, struct token_login *login)
 {
 	size_t len = strlen(token);
 	struct verified *v = cache_slot_of(t, token, len), found = {0};
@@ -197,11 +223,11 @@ bool jwt_tokens_verify(struct jwt_tokens *t, const char *token, int64_t now_s, c
 	pthread_mutex_lock(&t->lock);
 	known = v->token && strcmp(v->token, token) == 0;
 	if (known)
-		ok = take(&v->claims, now_s, name, name_size, revision);
+		ok = take(&v->claims, now_s, name, name_size, login);
 	pthread_mutex_unlock(&t->lock);
 	if (known || !decode(t, token, &found.claims))
 		return ok;
-	ok = take(&found.claims, now_s, name, name_size, revision);
+	ok = take(&found.claims, now_s, name, name_size, login);
 	if (ok && len <= VERIFIED_TOKEN_MAX) {
 		struct verified old;
 		found.token = xstrdup(token);
@@ -235,7 +261,7 @@ struct jwt_tokens *jwt_tokens_new(const char *options, char **error)
 	/* Only a trial shows whether the key suits the method: an RSA key must be long enough. */
 	if (!*error && jwt_tokens_can_sign(t)) {
 		struct claims c = {0};
-		char *text = jwt_tokens_sign(t, "root", 1, 0);
+		char *text = jwt_tokens_sign(t, "root", (struct token_login){.revision = 1}, 0);
 		if (!text || !decode(t, text, &c))
 			*error = xstrdup("auth: the key does not suit the signature method");
 		free(c.user);

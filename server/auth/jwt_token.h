@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* jwt_token: signed JSON Web Tokens (etcd's jwt.go, options.go), with the claims username, revision
- * and exp. A token can't be revoked. It becomes useless when it expires, or when users or roles
- * change.
+ * and exp, and our own claim password_id. A token can't be withdrawn, so auth_identify compares its
+ * claims with the table of users.
  *
  * All functions may be called by any thread. */
 #ifndef SERVER_AUTH_JWT_TOKEN_H
@@ -10,6 +10,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+
+#include "server/auth/token.h"
 
 struct jwt_tokens;
 
@@ -23,12 +25,13 @@ bool jwt_tokens_can_sign(const struct jwt_tokens *t);
 
 /* jwt_tokens_sign makes a token; now_s is since 1970.
  * Ownership: the caller frees it. Returns: NULL if the library fails. */
-char *jwt_tokens_sign(struct jwt_tokens *t, const char *user, uint64_t revision, int64_t now_s);
+char *jwt_tokens_sign(
+	struct jwt_tokens *t, const char *user, struct token_login login, int64_t now_s);
 
 /* jwt_tokens_verify verifies a token and finds its user. A recently verified token costs only a
  * comparison.
  * Returns: false if the token is not ours, or has expired. */
 bool jwt_tokens_verify(struct jwt_tokens *t, const char *token, int64_t now_s, char *name,
-	size_t name_size, uint64_t *revision);
+	size_t name_size, struct token_login *login);
 
 #endif

@@ -49,14 +49,14 @@ static char *sign(const uint8_t *claims, size_t size)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	char name[64];
-	uint64_t revision;
+	struct token_login login;
 
 	if (!tokens)
 		set_up();
 	if (size == 0)
 		return 0;
 	char *token = data[0] == 's' ? sign(data + 1, size - 1) : xmemdup(data + 1, size - 1);
-	jwt_tokens_verify(tokens, token, 50, name, sizeof name, &revision);
+	jwt_tokens_verify(tokens, token, 50, name, sizeof name, &login);
 	free(token);
 	return 0;
 }

@@ -100,13 +100,13 @@ static bool simple_info(
 }
 
 bool token_info(struct token_provider *p, const char *token, uint64_t now_ns, char *name,
-	size_t name_size, uint64_t *revision)
+	size_t name_size, struct token_login *login)
 {
 	switch (p->kind) {
 	case TOKEN_SIMPLE:
 		return simple_info(p, token, now_ns, name, name_size);
 	case TOKEN_JWT:
-		return jwt_tokens_verify(p->jwt, token, now_s(), name, name_size, revision);
+		return jwt_tokens_verify(p->jwt, token, now_s(), name, name_size, login);
 	default:
 		return false;
 	}
@@ -115,14 +115,14 @@ bool token_info(struct token_provider *p, const char *token, uint64_t now_ns, ch
 void token_prefetch(struct token_provider *p, const char *token)
 {
 	char name[1024];
-	uint64_t revision;
+	struct token_login login;
 
 	if (p->kind == TOKEN_JWT)
-		jwt_tokens_verify(p->jwt, token, now_s(), name, sizeof name, &revision);
+		jwt_tokens_verify(p->jwt, token, now_s(), name, sizeof name, &login);
 }
 
 enum rpc_error token_draw(
-	struct token_provider *p, const char *user, uint64_t revision, char **text)
+	struct token_provider *p, const char *user, struct token_login login, char **text)
 {
 	char letters[SIMPLE_TOKEN_LETTERS + 1];
 
@@ -135,7 +135,7 @@ enum rpc_error token_draw(
 	case TOKEN_JWT:
 		if (!jwt_tokens_can_sign(p->jwt))
 			return RPC_AUTH_VERIFY_ONLY;
-		*text = jwt_tokens_sign(p->jwt, user, revision, now_s());
+		*text = jwt_tokens_sign(p->jwt, user, login, now_s());
 		return *text ? RPC_OK : RPC_AUTH_FAILED;
 	default:
 		return RPC_AUTH_FAILED;

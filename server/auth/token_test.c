@@ -64,21 +64,21 @@ TEST(simple_token_invalidate_user)
 {
 	struct token_provider *p;
 	char *error, *token = NULL, *other = NULL, name[64];
-	uint64_t revision = 7;
+	struct token_login login = {.revision = 7};
 
 	p = token_provider_new("simple", 0, &error);
 	token_provider_enable(p);
 	EXPECT_EQ(RPC_OK, token_assign(p, "u", "letters", 5, SECOND, &token));
 	EXPECT_EQ(RPC_OK, token_assign(p, "v", "letters", 6, SECOND, &other));
 	EXPECT_STR_EQ("letters.5", token);
-	EXPECT(token_info(p, token, SECOND, name, sizeof name, &revision));
+	EXPECT(token_info(p, token, SECOND, name, sizeof name, &login));
 	EXPECT_STR_EQ("u", name);
-	EXPECT_EQ(7, revision); /* a simple token has no revision */
+	EXPECT_EQ(7, login.revision); /* a simple token has no revision */
 	token_provider_invalidate_user(p, "u");
-	EXPECT(!token_info(p, token, SECOND, name, sizeof name, &revision));
-	EXPECT(token_info(p, other, SECOND, name, sizeof name, &revision));
+	EXPECT(!token_info(p, token, SECOND, name, sizeof name, &login));
+	EXPECT(token_info(p, other, SECOND, name, sizeof name, &login));
 	token_provider_disable(p);
-	EXPECT(!token_info(p, other, SECOND, name, sizeof name, &revision));
+	EXPECT(!token_info(p, other, SECOND, name, sizeof name, &login));
 	free(token);
 	free(other);
 	token_provider_free(p);
@@ -101,7 +101,8 @@ TEST(token_provider_specs)
 	char *error, *text = NULL;
 	struct token_provider *p = token_provider_new("", 0, &error);
 
-	EXPECT(p && token_draw(p, "u", 1, &text) == RPC_AUTH_FAILED);
+	EXPECT(p &&
+		token_draw(p, "u", (struct token_login){.revision = 1}, &text) == RPC_AUTH_FAILED);
 	token_provider_free(p);
 	expect_refused("no", "auth: invalid auth options");
 	expect_refused("simpler", "auth: invalid auth options");
@@ -164,24 +165,24 @@ static void check_tokens(const char *method, EVP_PKEY *key)
 	char *fmt_pub = xasprintf("sign-method=%s,pub-key=%%s%%.0s", method);
 	struct jwt_tokens *t = open_with(fmt, k.priv, k.pub), *v = open_with(fmt_pub, k.pub, "");
 	char name[64];
-	uint64_t rev = 0;
+	struct token_login login = {.revision = 0};
 
 	EXPECT(jwt_tokens_can_sign(t));
 	EXPECT(!jwt_tokens_can_sign(v));
-	char *token = jwt_tokens_sign(t, "u", 42, 1000);
+	char *token = jwt_tokens_sign(t, "u", (struct token_login){.revision = 42}, 1000);
 	EXPECT(token != NULL);
 	for (int i = 0; i < 2; i++) { /* again: from the cache */
-		EXPECT(jwt_tokens_verify(t, token, 1000, name, sizeof name, &rev));
-		EXPECT(jwt_tokens_verify(v, token, 1010, name, sizeof name, &rev));
+		EXPECT(jwt_tokens_verify(t, token, 1000, name, sizeof name, &login));
+		EXPECT(jwt_tokens_verify(v, token, 1010, name, sizeof name, &login));
 		EXPECT_STR_EQ("u", name);
-		EXPECT_EQ(42, rev);
-		EXPECT(!jwt_tokens_verify(t, token, 1011, name, sizeof name, &rev));
+		EXPECT_EQ(42, login.revision);
+		EXPECT(!jwt_tokens_verify(t, token, 1011, name, sizeof name, &login));
 	}
 	/* any changed byte makes it invalid */
 	for (size_t i = 0; i + 2 < strlen(token); i += 7) {
 		char was = token[i];
 		token[i] = was == 'A' ? 'B' : 'A';
-		EXPECT(!jwt_tokens_verify(t, token, 1000, name, sizeof name, &rev));
+		EXPECT(!jwt_tokens_verify(t, token, 1000, name, sizeof name, &login));
 		token[i] = was;
 	}
 	free(token);
@@ -250,13 +251,13 @@ TEST(jwt_of_a_real_etcd)
 		"ImFMLkpKm65y-7I4dqlAvjGsawumDvtoWelJjguS0onqau6EenAasDRqofPjw56gMSG6iBcVBSA1gew__s"
 		"YqW4SQOyjmB7sw";
 	char *dir = testdir_make(), *path = xasprintf("%s/key", dir), name[64];
-	uint64_t rev;
+	struct token_login login;
 
 	testdir_write(path, key, strlen(key));
 	struct jwt_tokens *t = open_with("sign-method=PS256,pub-key=%s%.0s", path, "");
-	EXPECT(jwt_tokens_verify(t, token, 1798002869, name, sizeof name, &rev));
+	EXPECT(jwt_tokens_verify(t, token, 1798002869, name, sizeof name, &login));
 	EXPECT_STR_EQ("root", name);
-	EXPECT_EQ(10, rev);
+	EXPECT_EQ(10, login.revision);
 	jwt_tokens_free(t);
 	free(path);
 	testdir_remove(dir);
@@ -265,12 +266,12 @@ TEST(jwt_of_a_real_etcd)
 TEST(jwt_hmac)
 {
 	char *dir = testdir_make(), *path = xasprintf("%s/key", dir), name[64];
-	uint64_t rev;
+	struct token_login login;
 
 	testdir_write(path, "some secret", 11);
 	struct jwt_tokens *t = open_with("sign-method=HS256,priv-key=%s%.0s", path, "");
-	char *token = jwt_tokens_sign(t, "root", 1, 5);
-	EXPECT(jwt_tokens_verify(t, token, 5, name, sizeof name, &rev));
+	char *token = jwt_tokens_sign(t, "root", (struct token_login){.revision = 1}, 5);
+	EXPECT(jwt_tokens_verify(t, token, 5, name, sizeof name, &login));
 	EXPECT_STR_EQ("root", name);
 	free(token);
 	jwt_tokens_free(t);
@@ -309,6 +310,10 @@ TEST(jwt_without_claims)
 		{false, "{\"username\":\"root\",\"revision\":1,\"exp\":4}"},
 		{false, "{\"username\":\"root\",\"revision\":1,\"exp\":\"5\"}"},
 		{false, "{\"username\":\"root\",\"revision\":1,\"nbf\":6}"},
+		{true, "{\"username\":\"root\",\"revision\":1,\"id\":18446744073709551615}"},
+		{true, "{\"username\":\"root\",\"revision\":1,\"\\u0000\":\"\\u0000\\ud800\"}"},
+		{true, " {\"username\":\"root\",\"revision\":1,\"password_id\":\"other\"}\n"},
+		{false, "{\"username\":\"root\\u0000x\",\"revision\":1}"},
 		{false, "{\"username\":\"root\"}"},
 		{false, "{\"revision\":1}"},
 		{false, "{\"username\":1,\"revision\":1}"},
@@ -319,13 +324,13 @@ TEST(jwt_without_claims)
 		{false, ""},
 	};
 	char *dir = testdir_make(), *path = xasprintf("%s/key", dir), name[64];
-	uint64_t rev;
+	struct token_login login;
 
 	testdir_write(path, "some secret", 11);
 	struct jwt_tokens *t = open_with("sign-method=HS256,priv-key=%s%.0s", path, "");
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		char *token = sign_claims("some secret", cases[i].claims);
-		if (jwt_tokens_verify(t, token, 5, name, sizeof name, &rev) != cases[i].good)
+		if (jwt_tokens_verify(t, token, 5, name, sizeof name, &login) != cases[i].good)
 			FAIL("%s", cases[i].claims);
 		free(token);
 	}
@@ -340,14 +345,15 @@ TEST_SLOW(jwt_method_confusion, 60)
 	struct keys k = make_keys(EVP_RSA_gen(2048));
 	struct jwt_tokens *real = open_with("sign-method=RS256,pub-key=%s%.0s", k.pub, "");
 	struct jwt_tokens *forger = open_with("sign-method=HS256,priv-key=%s%.0s", k.pub, "");
-	char *token = jwt_tokens_sign(forger, "root", 1, 5), name[64];
-	uint64_t rev;
+	char *token = jwt_tokens_sign(forger, "root", (struct token_login){.revision = 1}, 5),
+	     name[64];
+	struct token_login login;
 
-	EXPECT(!jwt_tokens_verify(real, token, 5, name, sizeof name, &rev));
+	EXPECT(!jwt_tokens_verify(real, token, 5, name, sizeof name, &login));
 	/* {"alg":"none"}.{"username":"root","revision":1}. */
 	EXPECT(!jwt_tokens_verify(real,
 		"eyJhbGciOiJub25lIn0.eyJ1c2VybmFtZSI6InJvb3QiLCJyZXZpc2lvbiI6MX0.", 5, name,
-		sizeof name, &rev));
+		sizeof name, &login));
 	free(token);
 	jwt_tokens_free(real);
 	jwt_tokens_free(forger);
@@ -363,14 +369,14 @@ TEST(jwt_nonsense)
 		"eyJhbGciOiJFUzI1NiJ9.e30.+/==", "eyJhbGciOjF9.e30.AAAA", "W10.e30.AAAA",
 		"\xff\xfe.\x80.\x80"};
 	char name[64], *longest = xmalloc(100001);
-	uint64_t rev;
+	struct token_login login;
 
 	for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
-		EXPECT(!jwt_tokens_verify(t, bad[i], 5, name, sizeof name, &rev));
+		EXPECT(!jwt_tokens_verify(t, bad[i], 5, name, sizeof name, &login));
 	memset(longest, 'a', 100000);
 	longest[100000] = 0;
 	longest[5000] = longest[50000] = '.';
-	EXPECT(!jwt_tokens_verify(t, longest, 5, name, sizeof name, &rev));
+	EXPECT(!jwt_tokens_verify(t, longest, 5, name, sizeof name, &login));
 	free(longest);
 	jwt_tokens_free(t);
 	keys_free(&k);

@@ -246,11 +246,43 @@ TEST(access_that_a_watch_keeps)
 	struct client *c = client_open("etcdserverpb.Watch", "Watch");
 	client_write(c, "{`create_request`:{`key`:'r'}}");
 	EXPECT_READ("{`created`:true}", c);
-	ask_as_root("UserChangePassword", "{`name`:`u`,`password`:`q`}");
-	ASK("etcdserver: invalid auth token", "Range", "{`key`:'r'}");
+	ask_as_root("UserAdd", "{`name`:`other`,`password`:`p`}");
+	ask_as_root("UserChangePassword", "{`name`:`other`,`password`:`q`}");
 	ask_as_root("Put", "{`key`:'r'}");
 	EXPECT(strstr(client_read(c), "events"));
 	client_close(c);
+	teardown();
+}
+
+TEST(access_of_streams_ends_with_their_password)
+{
+	setup(NULL);
+	make_users();
+	ask_as_root("RoleGrantPermission",
+		"{`name`:`some`,`perm`:{`permType`:`READWRITE`,`key`:'n',`range_end`:'o'}}");
+	ask_as_root("LeaseGrant", "{`ID`:`7`,`TTL`:`1000`}");
+	ask_as_root("Put", "{`key`:'n/1'}");
+	login("u");
+	struct client *watch = client_open("etcdserverpb.Watch", "Watch");
+	client_write(watch, "{`create_request`:{`key`:'n/1'}}");
+	EXPECT_READ("{`created`:true}", watch);
+	struct client *observer = client_open("v3electionpb.Election", "Observe");
+	client_write(observer, "{`name`:'n'}");
+	EXPECT(strstr(client_read(observer), "kv"));
+	struct client *renewer = client_open("etcdserverpb.Lease", "LeaseKeepAlive");
+	client_write(renewer, "{`ID`:`7`}");
+	EXPECT_READ("{`ID`:`7`,`TTL`:`1000`}", renewer);
+
+	ask_as_root("UserChangePassword", "{`name`:`u`,`password`:`q`}");
+	ask_as_root("Put", "{`key`:'n/1',`value`:'secret'}");
+	EXPECT(strstr(client_read(watch), "invalid auth token"));
+	EXPECT(watch->ended);
+	EXPECT_STR_EQ("", client_read(observer));
+	client_write(renewer, "{`ID`:`7`}");
+	EXPECT_READ("etcdserver: invalid auth token", renewer);
+	client_close(watch);
+	client_close(observer);
+	client_close(renewer);
 	teardown();
 }
 
