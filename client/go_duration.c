@@ -3,83 +3,25 @@
 #include "client/go_text.h"
 
 #include <stdio.h>
-#include <string.h>
 
-static const struct go_unit {
-	const char *name;
-	uint64_t ns;
-} go_units[] = {
-	{"ns", 1},
-	{"us", 1000},
-	{"\xc2\xb5s", 1000}, /* micro sign */
-	{"\xce\xbcs", 1000}, /* Greek mu */
-	{"ms", 1000000},
-	{"s", 1000000000},
-	{"m", 60000000000},
-	{"h", 3600000000000},
-};
-
-/* go_duration_part reads one number with its unit and adds it to *sum. Returns: NULL; "" for a
- * malformed number; or another error. */
-static const char *go_duration_part(struct pool *p, const char **s, uint64_t *sum)
-{
-	const char *unit;
-	uint64_t v = 0, max = (uint64_t)INT64_MAX + 1;
-	double fraction = 0, scale = 1;
-	bool digits = false;
-
-	for (; **s >= '0' && **s <= '9'; (*s)++, digits = true) {
-		if (v > max / 10)
-			return "";
-		v = v * 10 + (uint64_t)(**s - '0');
-	}
-	if (**s == '.') {
-		for ((*s)++; **s >= '0' && **s <= '9'; (*s)++, digits = true)
-			fraction += (**s - '0') * (scale /= 10);
-	}
-	if (!digits || v > max)
-		return "";
-	unit = *s;
-	*s += strcspn(*s, ".0123456789");
-	if (*s == unit)
-		return pool_printf(p, "missing unit in duration");
-	for (size_t i = 0; i < ARRAY_SIZE(go_units); i++) {
-		const struct go_unit *u = &go_units[i];
-
-		if (strlen(u->name) != (size_t)(*s - unit) ||
-			memcmp(u->name, unit, strlen(u->name)) != 0)
-			continue;
-		if (v > max / u->ns)
-			return "";
-		v = v * u->ns + (uint64_t)(fraction * (double)u->ns + 1e-6);
-		*sum += v;
-		return v > max || *sum > max ? "" : NULL;
-	}
-	return pool_printf(p, "unknown unit %s in duration",
-		go_quoted(p, pool_strndup(p, unit, (size_t)(*s - unit))));
-}
+#include "server/base/duration.h"
 
 const char *go_parse_duration(struct pool *p, const char *text, int64_t *out)
 {
-	const char *s = text, *bad;
-	bool negative = *s == '-';
-	uint64_t sum = 0;
+	struct duration_error error;
 
-	s += *s == '-' || *s == '+';
-	if (strcmp(s, "0") == 0) {
-		*out = 0;
+	if (duration_parse(text, out, &error))
 		return NULL;
+	switch (error.kind) {
+	case DURATION_MISSING_UNIT:
+		return pool_printf(p, "time: missing unit in duration %s", go_quoted(p, text));
+	case DURATION_UNKNOWN_UNIT:
+		return pool_printf(p, "time: unknown unit %s in duration %s",
+			go_quoted(p, pool_strndup(p, error.unit, error.unit_len)),
+			go_quoted(p, text));
+	default:
+		return pool_printf(p, "time: invalid duration %s", go_quoted(p, text));
 	}
-	bad = *s ? NULL : "";
-	while (*s && !bad)
-		bad = go_duration_part(p, &s, &sum);
-	if (!bad && !negative && sum > INT64_MAX)
-		bad = "";
-	if (bad)
-		return pool_printf(
-			p, "time: %s %s", *bad ? bad : "invalid duration", go_quoted(p, text));
-	*out = negative ? (int64_t)-sum : (int64_t)sum;
-	return NULL;
 }
 
 /* go_fraction prints v / scale without trailing zeros. */

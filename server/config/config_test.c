@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/config/config.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "raft/test/runner.h"
+#include "server/base/duration.h"
+#include "server/base/util.h"
 
 static struct config c;
 
@@ -41,7 +44,7 @@ TEST(config_defaults)
 	EXPECT_EQ(5000000000, c.grpc_keepalive_min_time_ns);
 	EXPECT_EQ(7200000000000, c.grpc_keepalive_interval_ns);
 	EXPECT_EQ(0, c.listen_metrics_urls.n);
-	EXPECT(config_list_has(&c.cors, "*"));
+	EXPECT_EQ(0, c.cors.n);
 	EXPECT(c.strict_reconfig_check && c.enable_grpc_gateway);
 	config_free(&c);
 }
@@ -215,11 +218,11 @@ TEST(config_durations)
 	int64_t ns;
 
 	for (size_t i = 0; i < sizeof good / sizeof *good; i++) {
-		EXPECT(config_duration_parse(good[i].text, &ns));
+		EXPECT(duration_parse(good[i].text, &ns, NULL));
 		EXPECT_EQ(good[i].ns, ns);
 	}
 	for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
-		EXPECT(!config_duration_parse(bad[i], &ns));
+		EXPECT(!duration_parse(bad[i], &ns, NULL));
 }
 
 /* As Go reads them. */
@@ -441,6 +444,36 @@ TEST(config_errors_name_the_flag)
 	}
 }
 
+#define HTTPS_BESIDE_HTTP                                                                          \
+	"--listen-client-urls=http://127.0.0.1:1,https://127.0.0.1:2",                             \
+		"--advertise-client-urls=https://a:2", "--cert-file=c", "--key-file=k"
+
+TEST(config_refuses_certificate_flags_that_protect_nothing)
+{
+	static char *const demands[] = {"--client-cert-auth", "--trusted-ca-file=ca"};
+	static char *const filters[] = {"--client-crl-file=f", "--client-cert-allowed-hostname=h",
+		"--peer-crl-file=f", "--peer-cert-allowed-cn=n", "--peer-cert-allowed-hostname=h"};
+
+	for (size_t i = 0; i < sizeof demands / sizeof *demands; i++) {
+		EXPECT(!PARSE(demands[i], "--cert-file=c", "--key-file=k"));
+		EXPECT(strstr(c.error, "protects only https URLs"));
+		config_free(&c);
+		EXPECT(PARSE(demands[i], HTTPS_BESIDE_HTTP));
+		config_free(&c);
+	}
+	for (size_t i = 0; i < sizeof filters / sizeof *filters; i++) {
+		EXPECT(!PARSE(filters[i], HTTPS_BESIDE_HTTP));
+		const char *advised = strstr(c.error, "Add --");
+		EXPECT(advised);
+		advised += strlen("Add ");
+		char *flag = xasprintf("%.*s=ca", (int)strcspn(advised, ","), advised);
+		config_free(&c);
+		EXPECT(PARSE(filters[i], HTTPS_BESIDE_HTTP, flag));
+		config_free(&c);
+		free(flag);
+	}
+}
+
 TEST(config_env)
 {
 	EXPECT(PARSE_ENV("ETCD_NAME=fromenv"));
@@ -455,7 +488,7 @@ TEST(config_env)
 	EXPECT_STR_EQ("default", c.name);
 	config_free(&c);
 	EXPECT(PARSE_ENV("ETCD_NO_SUCH=1"));
-	EXPECT_STR_EQ("ETCD_NO_SUCH=1", c.unknown_env[0]);
+	EXPECT_STR_EQ("ETCD_NO_SUCH", c.unknown_env[0]);
 	EXPECT(!c.unknown_env[1]);
 	config_free(&c);
 	EXPECT(!PARSE_ENV("ETCD_ELECTION_TIMEOUT=x"));

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "server/base/bytes.h"
+#include "server/base/duration.h"
 #include "server/base/items.h"
 #include "server/config/config_internal.h"
 #include "server/base/util.h"
@@ -68,77 +69,6 @@ static const char *parse_int(const char *s, int64_t *v)
 	return error;
 }
 
-/* --- durations ------------------------------------------------------------------- */
-
-static uint64_t unit_of(const char *s, size_t *len)
-{
-	static const struct {
-		const char *name;
-		uint64_t ns;
-	} units[] = {
-		{"ns", 1},
-		{"us", 1000},
-		{"\xc2\xb5s", 1000},
-		{"\xce\xbcs", 1000},
-		{"ms", 1000000},
-		{"s", 1000000000},
-		{"m", 60 * 1000000000ull},
-		{"h", 3600 * 1000000000ull},
-	};
-
-	for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
-		*len = strlen(units[i].name);
-		if (strncmp(s, units[i].name, *len) == 0 && s[*len] != 's')
-			return units[i].ns;
-	}
-	return 0;
-}
-
-/* One number and its unit, added to *sum; s moves behind it. */
-static bool add_part(const char **s, uint64_t *sum)
-{
-	uint64_t whole = 0, part, unit;
-	double fraction = 0, scale = 1;
-	bool digits = false;
-	size_t len;
-
-	for (; isdigit((unsigned char)**s); (*s)++, digits = true)
-		if (__builtin_mul_overflow(whole, 10, &whole) ||
-			__builtin_add_overflow(whole, **s - '0', &whole))
-			return false;
-	if (**s == '.') {
-		(*s)++;
-		for (; isdigit((unsigned char)**s); (*s)++, digits = true) {
-			scale /= 10;
-			fraction += (**s - '0') * scale;
-		}
-	}
-	unit = unit_of(*s, &len);
-	if (!digits || !unit)
-		return false;
-	*s += len;
-	return !__builtin_mul_overflow(whole, unit, &part) &&
-	       !__builtin_add_overflow(part, (uint64_t)(fraction * (double)unit + 0.5), &part) &&
-	       !__builtin_add_overflow(*sum, part, sum);
-}
-
-bool config_duration_parse(const char *s, int64_t *ns)
-{
-	bool negative = *s == '-';
-	uint64_t sum = 0;
-
-	s += *s == '-' || *s == '+';
-	if (strcmp(s, "0") != 0) {
-		if (!*s)
-			return false;
-		while (*s)
-			if (!add_part(&s, &sum) || sum > INT64_MAX)
-				return false;
-	}
-	*ns = negative ? -(int64_t)sum : (int64_t)sum;
-	return true;
-}
-
 /* --- one flag --------------------------------------------------------------------- */
 
 static const char *set_string(char **field, const char *value)
@@ -198,7 +128,7 @@ static const char *set_field(const struct config_flag *f, void *field, const cha
 	case FLAG_INT64:
 		return parse_int(value, field);
 	case FLAG_DURATION:
-		return config_duration_parse(value, field) ? NULL : "parse error";
+		return duration_parse(value, field, NULL) ? NULL : "parse error";
 	case FLAG_URLS:
 		return set_urls(field, value, f->preset);
 	case FLAG_LIST:
