@@ -124,7 +124,7 @@ TEST(ctl_run_takes_the_environment)
 	f.ctl.environ = environ_good;
 	EXPECT_EQ(CTL_BAD_FEATURE, ctl_run(&f.ctl, (const char *[]){"get", "a"}, 2));
 	fake_flush(&f);
-	EXPECT(strstr(f.err, "unrecognized environment variable ETCDCTL_ENDPOINTS="));
+	EXPECT(strstr(f.err, "unrecognized environment variable ETCDCTL_ENDPOINTS"));
 	EXPECT(strstr(f.err, "Error: unsupported output format\n"));
 	EXPECT(!strstr(f.err, "PATH"));
 	fake_close(&f);

@@ -28,6 +28,12 @@ static void check(const char *want, const ProtobufCMessageDescriptor *type, cons
 	free(json);
 }
 
+TEST(request_text_hides_passwords_and_their_hashes)
+{
+	check("name:\"u\" ", &etcdserverpb__auth_user_add_request__descriptor,
+		"{`name`:`u`,`password`:`p`,`hashedPassword`:`h`}");
+}
+
 TEST(request_text_is_that_of_etcd)
 {
 	check("key:\"foo\" range_end:\"fop\" limit:5 revision:2 sort_order:DESCEND keys_only:true ",
