@@ -40,6 +40,27 @@ TEST(http1_heads)
 	strbuf_free(&x.fields);
 }
 
+/* Each line has blanks that the limit for the fields does not count. */
+static int read_head_of(size_t bytes)
+{
+	struct strbuf head = {0};
+
+	strbuf_puts(&head, "GET / HTTP/1.1\r\nHost: x\r\n");
+	while (head.len < bytes)
+		strbuf_printf(&head, "A:%1000s\r\n", "b");
+	strbuf_puts(&head, "\r\n");
+	int status = read_head(head.data);
+	strbuf_free(&head);
+	strbuf_free(&x.fields);
+	return status;
+}
+
+TEST(http1_heads_beyond_a_megabyte)
+{
+	EXPECT_EQ(0, read_head_of(1 << 20));
+	EXPECT_EQ(431, read_head_of(HTTP1_FIELDS_MAX));
+}
+
 TEST(http1_heads_that_are_none)
 {
 	static const struct {
