@@ -13,7 +13,8 @@ enum { KEYS_MAX_LEN = 500 };
 /* Each of these carries out the encoded `request`, and fills in *a except for its recipient. The
  * pointers in *a lead into the store's arena. If the keys are not in the range, or no longer,
  * nothing is done and the outcome is AGAIN. */
-void keys_get(const struct replica *r, ProtobufCBinaryData request, Raftstore__Answer *a);
+void keys_get(const struct replica *r, ProtobufCBinaryData request, bool revision_only,
+	Raftstore__Answer *a);
 void keys_put(struct replica *r, ProtobufCBinaryData request, Raftstore__Answer *a);
 void keys_delete_range(struct replica *r, ProtobufCBinaryData request, Raftstore__Answer *a);
 

@@ -9,7 +9,7 @@
 
 void scan_take(struct scan *scan, const struct subrequest *range)
 {
-	struct scan_tally *tally = scan->phase == SCAN_READING ? &scan->read : &scan->checked;
+	struct range_tally *tally = scan->phase == SCAN_READING ? &scan->read : &scan->checked;
 
 	assert(scan->phase != SCAN_ENDED && range->answered);
 	tally->ranges++;

@@ -11,12 +11,6 @@
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 #include "server/raftstore/requests.h"
 
-/* Revisions only grow, and ranges only split. So two passes saw the same data if their tallies
- * agree. */
-struct scan_tally {
-	uint64_t ranges, revisions;
-};
-
 struct scan {
 	struct rpc_call call; /* first; asks for the current piece */
 
@@ -33,7 +27,7 @@ struct scan {
 	int64_t revision; /* the highest one of the ranges */
 	bool point_in_time;
 
-	struct scan_tally read, checked;
+	struct range_tally read, checked;
 	range_key next; /* the first key of the next piece; empty: this is the first piece */
 	bool more;
 	struct strbuf request;
