@@ -11,6 +11,10 @@
 
 struct watcher;
 
+/* The error of watches that can't resume (watch_history.h). */
+#define WATCHER_RESTORED                                                                           \
+	"the cluster was restored from a backup or replaced, so the watch could miss changes"
+
 /* A key or range that is to be watched. */
 struct watch_spec {
 	ProtobufCBinaryData key;
@@ -47,5 +51,10 @@ void watcher_progress(struct watcher *w);
  * Ownership: the event lives in p.
  * Returns:   false if all watches have ended, or after rpc_interrupt(). */
 bool watcher_next(struct watcher *w, struct pool *p, struct watcher_event *e);
+
+/* watcher_next_within is like watcher_next. But if the stream is silent for timeout nanoseconds, it
+ * returns an event that is all zeros. */
+bool watcher_next_within(
+	struct watcher *w, struct pool *p, int64_t timeout, struct watcher_event *e);
 
 #endif
