@@ -45,9 +45,14 @@ const char *election_get(struct election *e, const Etcdserverpb__RangeResponse *
 /* election_wait waits for a signal. Returns: false if the lease was lost first. */
 bool election_wait(struct election *e);
 
-/* election_warn arranges for text to be printed on ctl->err when the lease is lost.
- * Returns: false if it is already lost. */
-bool election_warn(struct election *e, const char *text);
+/* election_guard arranges for another thread to call on_loss, once, if the key is deleted or its
+ * lease may have expired. After success, the next call for e must be election_end_guard().
+ * Returns: NULL; `lost` if that has already happened; or another error. */
+const char *election_guard(struct election *e, void (*on_loss)(struct ctl *ctl), const char *lost);
+
+/* election_end_guard asks the server whether the key has existed all the time.
+ * Returns: NULL if it has; `lost`; or another error. */
+const char *election_end_guard(struct election *e, const char *lost);
 
 /* election_signalled reports whether a signal has arrived. */
 bool election_signalled(struct election *e);

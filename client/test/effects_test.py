@@ -215,23 +215,6 @@ def test_observer_of_an_election_after_a_compaction() -> None:
         equal(["e/1", "two"], p.lines(2))
 
 
-def test_lock_lost_while_a_command_runs() -> None:
-    """etcdctl warns, lets the command finish, and exits with its status."""
-    with Server(args=testlib.TICKS) as s:
-        flag = os.path.join(s.dir, "flag")
-        command = f"echo runs >{flag}; while [ -e {flag} ]; do sleep 0.02; done; exit 3"
-        args = ["lock", "--ttl=2", "l", "--", "sh", "-c", command]
-        with Running(s, *args, stderr=subprocess.STDOUT) as p:
-            until(lambda: os.path.exists(flag))
-            for key in lock_queue(s):
-                ctl(s, "lease", "revoke", key.removeprefix("l/"))
-            warning = "Warning: the lock is lost because its session expired; the command continues"
-            equal([warning], p.lines(1))
-
-            os.unlink(flag)
-            equal((3, "Error: exit status 3\n"), p.finish())
-
-
 # --- watches and mirrors ----------------------------------------------------------------
 
 
