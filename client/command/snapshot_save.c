@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "client/command/snapshot_internal.h"
 #include "client/print/printer.h"
@@ -105,7 +106,9 @@ static const char *save_try(struct save *s, struct rpc *rpc, bool *again)
 {
 	Etcdserverpb__SnapshotRequest request = ETCDSERVERPB__SNAPSHOT_REQUEST__INIT;
 	struct rpc_stream *stream;
-	const char *error = rpc_stream_open(rpc, &rpc_snapshot, save_left(s), &stream);
+	/* Only the download may take any time. A server that has exited may never return. */
+	int64_t timeout = MIN(save_left(s), MAX(session_timeout(s->ctl), rpc_dial_timeout(rpc)));
+	const char *error = rpc_stream_open(rpc, &rpc_snapshot, timeout, &stream);
 
 	*again = false;
 	if (error)

@@ -56,35 +56,40 @@ def test_alarms_are_reported_as_by_etcdctl_3_5():
 
 
 class WithStatus(FakeServer):
-    """Answers the first call, which is the read. Later calls get this answer."""
+    """Answers the first call, which is the read. Later calls get these answers, in turn."""
 
-    def __init__(self, message, status=b"0"):
-        self.later = message, status
+    def __init__(self, *answers):
+        self.later = list(answers)
         super().__init__(b"")
 
     def answer(self, c, stream):
         if self.calls:
-            self.message, self.status = self.later
+            self.message, self.status = self.later.pop(0)
         super().answer(c, stream)
 
 
-def health_with_status(message, status=b"0"):
-    server = WithStatus(message, status)
+def health_with(*answers):
+    server = WithStatus(*answers)
     done = run(server.ep, "endpoint", "health")
     server.stop()
-    equal(2, server.calls)
+    equal([], server.later)
     return done
 
 
-def test_a_server_that_shows_no_status_is_healthy():
-    permission_denied, failed_precondition, unimplemented, unavailable = b"7", b"9", b"12", b"14"
-    for code in permission_denied, failed_precondition, unimplemented:
-        done = health_with_status(None, code)
-        equal((0, ""), (done.returncode, done.stderr), code)
+def health_with_status(message):
+    return health_with((message, b"0"))
 
-    done = health_with_status(None, unavailable)
-    equal(0, done.returncode)
-    assert "code = Unavailable" in done.stderr, done.stderr
+
+def test_a_server_that_shows_no_status_is_asked_for_its_alarms():
+    denied, unimplemented = (None, b"7"), (None, b"12")
+    for answers in (denied, (b"", b"0")), (unimplemented, unimplemented):
+        done = health_with(*answers)
+        equal((0, ""), (done.returncode, done.stderr), answers)
+
+    no_space = field(2, field(2, 1)), b"0"
+    for alarms, error in (no_space, "Active Alarm(s): NOSPACE"), (denied, "Unable to fetch"):
+        done = health_with(denied, alarms)
+        assert done.returncode == 1 and UNHEALTHY + error in done.stderr, done
 
 
 def test_alarms_among_the_errors_count_and_a_missing_leader_does_not():

@@ -66,8 +66,7 @@ def check_health(server, client):
                 assert DENIED in ctl(client, url, own, line).stderr, (own.name, line)
 
         before = raft_index(url)
-        for own in ADMIN, *NO_USERS:
-            must(OURS, url, own, "endpoint health")
+        must(OURS, url, ADMIN, "endpoint health")
         equal(before, raft_index(url), "our etcdctl has written to the log")
 
 
@@ -96,6 +95,7 @@ def test_it_sees_an_alarm_and_cannot_clear_it():
         for own in NO_USERS:
             assert ctl(OURS, url, own, "alarm disarm").returncode, own.name
             assert "alarm:NOSPACE" in must(OURS, url, own, "alarm list"), own.name
+            assert "Active Alarm(s): NOSPACE" in ctl(OURS, url, own, "endpoint health").stderr
 
 
 @thorough("asks a real etcd")
