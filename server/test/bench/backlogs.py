@@ -17,8 +17,9 @@ MARK = b"<value>"
 VALUE = base64.b64encode(MARK.ljust(600, b"v")).decode()
 MISSED_PUTS = 2000
 MEASURED_EVENTS = 150_000
-MEASURED_RENEWALS = 2000
+LEASES = range(1, 2001)
 TTL = 3600
+RENEWED = field(3, TTL)
 FRAME_BYTES = 16_000
 DEFAULT_WINDOW = 65535
 
@@ -62,22 +63,39 @@ def initial_window(connection: Connection) -> int:
     return settings.get(bench_kubernetes.SETTINGS_INITIAL_WINDOW_SIZE, DEFAULT_WINDOW)
 
 
-def waiting_keep_alives(members: Sequence[Server], follower: Server, waiting: int) -> Metrics:
-    """Sends so many keep-alives at once, as far as flow control allows. The cost includes that of
-    receiving them."""
-    with Connection(follower.port) as connection:
-        window = initial_window(connection)
-        connection.call(bench_kubernetes.GRANT, field(1, TTL) + field(2, 1))
-        wait_until_idle(members)
+def grant_leases(members: Sequence[Server], load: str) -> None:
+    client = Client(members[0], load)
+    with client.connection:
+        client.replay("LeaseGrant", [{"TTL": TTL, "ID": lease} for lease in LEASES])
+    wait_until_idle(members)
 
+
+def waiting_keep_alives(members: Sequence[Server], load: str, waiting: int) -> Metrics:
+    """Sends so many keep-alives to a follower at once, as far as flow control allows. The cost
+    includes that of receiving them."""
+    grant_leases(members, load)
+    requests = b"".join(message(field(1, lease)) for lease in LEASES) * (waiting // len(LEASES))
+    with Connection(members[1].port) as connection:
+        window = initial_window(connection)
         before = costs(members)["cpu"]
         number = connection.open(bench_kubernetes.KEEP, b"", end=False)
         stream = connection.streams[number]
-        requests = message(field(1, 1)) * waiting
         sent = answers = 0
-        while answers < MEASURED_RENEWALS:
+        while answers < len(LEASES):
             while piece := requests[sent : min(sent + FRAME_BYTES, window + stream.granted)]:
                 connection.send(frame(DATA, 0, number, piece))
                 sent += len(piece)
-            answers += read_marks(connection, number, field(2, 1) + field(3, TTL), 1)
+            answers += read_marks(connection, number, RENEWED, 1)
         return {"members' cpu us/op": (costs(members)["cpu"] - before) / answers}
+
+
+def lone_keep_alives(members: Sequence[Server], load: str) -> Metrics:
+    """Sends a follower each keep-alive only when the last one is answered."""
+    grant_leases(members, load)
+    with Connection(members[1].port) as connection:
+        before = costs(members)["cpu"]
+        number = connection.open(bench_kubernetes.KEEP, b"", end=False)
+        for lease in LEASES:
+            connection.send(frame(DATA, 0, number, message(field(1, lease))))
+            read_marks(connection, number, RENEWED, 1)
+        return {"members' cpu us/op": (costs(members)["cpu"] - before) / len(LEASES)}

@@ -156,11 +156,14 @@ class Bench(compare.Load):
         self.load(cluster.members[0], "fill", requests=1000, clients=2)
         yield from self.measured(cluster, cluster.members[1], "range", clients=64)
 
+    def bench_keep_alives_1(self, cluster: Cluster) -> Metrics:
+        return backlogs.lone_keep_alives(cluster.members, self.program)
+
     def bench_keep_alives_2000(self, cluster: Cluster) -> Metrics:
-        return backlogs.waiting_keep_alives(cluster.members, cluster.members[1], 2000)
+        return backlogs.waiting_keep_alives(cluster.members, self.program, 2000)
 
     def bench_keep_alives_200000(self, cluster: Cluster) -> Metrics:
-        return backlogs.waiting_keep_alives(cluster.members, cluster.members[1], 200_000)
+        return backlogs.waiting_keep_alives(cluster.members, self.program, 200_000)
 
     def bench_leader_killed(self, cluster: Cluster) -> Iterator[Metrics]:
         """The outage that a client sees if it keeps retrying at a follower."""

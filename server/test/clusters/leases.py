@@ -51,6 +51,22 @@ def check_keep_alive_through_each(cluster: Cluster) -> None:
         equal("-1", time_of(member, "77")["TTL"])
 
 
+def check_many_keep_alives_on_one_stream(cluster: Cluster) -> None:
+    """A follower forwards them together. Each gets its own answer, in order."""
+    ttls: dict[str, str | None] = {grant(cluster.leader(), 900 + i): str(900 + i) for i in range(7)}
+    asked = [*ttls, "77"] * 10
+    requests = "".join(json.dumps({"ID": lease}) for lease in asked)
+    for member in cluster.members:
+
+        def answers(member: Member = member) -> list[Any]:
+            _, body = member.http("/v3/lease/keepalive", requests)
+            results = [json.loads(line).get("result") for line in body.splitlines()]
+            return results if all(results) else []
+
+        results = until(answers, f"{member!r} renews nothing")
+        equal([(id_, ttls.get(id_)) for id_ in asked], [(r["ID"], r.get("TTL")) for r in results])
+
+
 def check_kept_alive_by_followers(cluster: Cluster) -> None:
     """The lease lives for longer than its TTL."""
     lease = grant(cluster.members[0], 5)
