@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/base/base64.h"
 
+#include <openssl/evp.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* The value of each base64 digit, plus one; 0: not a digit. */
 /* clang-format off */
@@ -107,26 +109,14 @@ bool base64_decode(const char *s, size_t len, uint8_t *to, size_t *n)
 
 void base64_encode(struct strbuf *t, const uint8_t *s, size_t len)
 {
-	static const char abc[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-	char *to = strbuf_reserve(t, (len + 2) / 3 * 4);
+	/* OpenSSL counts in ints. Only the last piece is padded, since the others have whole groups. */
+	enum { PIECE_BYTES = 3 << 20 };
+	unsigned char *to = (unsigned char *)strbuf_reserve(t, (len + 2) / 3 * 4);
 
-	for (; len >= 3; len -= 3, s += 3, to += 4) {
-		uint32_t v = (uint32_t)s[0] << 16 | (uint32_t)s[1] << 8 | s[2];
-		to[0] = abc[v >> 18];
-		to[1] = abc[v >> 12 & 63];
-		to[2] = abc[v >> 6 & 63];
-		to[3] = abc[v & 63];
-	}
-	if (len) {
-		uint32_t v = (uint32_t)s[0] << 16 | (len > 1 ? (uint32_t)s[1] << 8 : 0);
-		*to++ = abc[v >> 18];
-		*to++ = abc[v >> 12 & 63];
-		*to++ = len > 1 ? abc[v >> 6 & 63] : '=';
-		*to++ = '=';
-	}
 	*to = 0;
-	t->len = (size_t)(to - t->data);
+	for (size_t at = 0; at < len; at += PIECE_BYTES)
+		to += EVP_EncodeBlock(to, s + at, (int)MIN(len - at, PIECE_BYTES));
+	t->len = (size_t)((char *)to - t->data);
 }
 
 void base64url_encode(struct strbuf *t, const uint8_t *s, size_t len)

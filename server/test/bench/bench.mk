@@ -11,7 +11,7 @@ $(LOAD_O): | $(PROTO_H)
 
 # The load generator.
 $(B)/load: $(LOAD_O) $(LOAD_BASE_O) $(TEXT_O) $(PROTO_O)
-	$(LINK) -o $@ $^ -lnghttp2 -ljansson -lprotobuf-c
+	$(LINK) -o $@ $^ -lnghttp2 -ljansson -lprotobuf-c -lcrypto
 
 # A server that only syncs. It shows the limit of the disk and the network.
 $(B)/limit: $(OBJ)/server/test/bench/limit_main.o $(OBJ)/server/base/util.o $(TEXT_O)
