@@ -51,7 +51,7 @@ def normalized_answer(server, request):
 
 def test_http():
     with (
-        Server(OURS, FIXED_IDS) as ours,
+        Server(OURS, [*FIXED_IDS, "--cors=*"]) as ours,
         Differences() as differences,
         contextlib.ExitStack() as stack,
     ):
