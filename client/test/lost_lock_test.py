@@ -50,6 +50,14 @@ def test_a_command_that_succeeds_without_its_lock_fails():
         assert status != 0 and output.endswith(LOST), (status, output)
 
 
+def test_the_command_ends_if_etcdctl_is_killed():
+    """The output ends only when the command has ended."""
+    with Server() as s, job(s, wait_for(s.dir + "/never"), "--ttl=600") as p:
+        equal(["runs"], p.lines(1))
+        p.proc.kill()
+        equal((-signal.SIGKILL, ""), p.finish())
+
+
 def test_a_restart_of_the_server_stops_no_command():
     with Server() as s, job(s, wait_for(s.dir + "/end"), "--ttl=600") as p:
         equal(["runs"], p.lines(1))
