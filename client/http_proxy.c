@@ -159,3 +159,8 @@ const struct http_proxy *http_proxy_find(struct pool *p, const char *server)
 		proxy->address = pool_printf(p, "%s:%s", proxy->address, tls ? "443" : "80");
 	return proxy;
 }
+
+bool http_proxy_has_password(void)
+{
+	return strchr(http_proxy_env("HTTPS_PROXY", "https_proxy"), '@') != NULL;
+}

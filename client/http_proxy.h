@@ -15,4 +15,7 @@ struct http_proxy {
  * Connections to this machine are always direct. */
 const struct http_proxy *http_proxy_find(struct pool *p, const char *server);
 
+/* http_proxy_has_password reports whether the environment gives a user or a password for a proxy. */
+bool http_proxy_has_password(void);
+
 #endif

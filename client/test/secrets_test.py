@@ -48,5 +48,14 @@ def test_the_log_shows_no_password():
     assert "SECRET" not in log, log
 
 
+def test_the_log_shows_no_password_of_a_proxy():
+    proxy = f"http://me:SECRET@127.0.0.1:{testlib.free_port()}"
+    env = dict(os.environ, HTTPS_PROXY=proxy, NO_PROXY="", no_proxy="")
+    command = [CTL, "--endpoints=etcd.invalid:1", "--debug", "--command-timeout=200ms", "get", "k"]
+    log = subprocess.run(command, env=env, capture_output=True, text=True, check=False).stderr
+    assert "ETCDCTL_DEBUG=true" in log, log
+    assert "SECRET" not in log and testlib.b64("me:SECRET") not in log, log
+
+
 if __name__ == "__main__":
     testlib.main(globals())
