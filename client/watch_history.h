@@ -10,7 +10,7 @@
 #include "client/rpc.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 
-/* What the responses so far have shown. All zeros: there were none. */
+/* The state that the responses have shown so far. All zeros: there were none. */
 struct watch_history {
 	uint64_t cluster;
 	int64_t revision; /* the highest one */

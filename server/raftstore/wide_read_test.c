@@ -93,7 +93,7 @@ static void get_next(int node)
 }
 
 /* No tick passes, so no hold ends by time, and the readers can't have waited in a cycle. */
-TEST(wide_reads_show_one_moment_beside_steady_writes)
+TEST(wide_reads_are_atomic_beside_steady_writes)
 {
 	struct cluster *c = make_cluster();
 

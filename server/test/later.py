@@ -8,6 +8,7 @@ FLAGS = [
     "dest-user",
     "dest-password",
     "max-txn-ops",
+    "keep-unknown-keys",
     "progress-notify",
     "count-only",
     "min-create-rev",

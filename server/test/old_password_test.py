@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A signed token ends with its user's password, and with no other change. server/v3rpc/access_test.c
-tests the same for streams."""
+"""A signed token ends with its user's password, and with no other change.
+server/v3rpc/access_test.c tests the same for streams."""
 
 import os
 import tempfile

@@ -57,6 +57,8 @@ def check_many_keep_alives_on_one_stream(cluster: Cluster) -> None:
     asked = [*ttls, "77"] * 10
     requests = "".join(json.dumps({"ID": lease}) for lease in asked)
     for member in cluster.members:
+        if member.kind != "ours":  # etcd's gateway reads only a part of such a body
+            continue
 
         def answers(member: Member = member) -> list[Any]:
             _, body = member.http("/v3/lease/keepalive", requests)
