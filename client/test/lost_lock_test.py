@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
+# exclusive: clock
 """A command under `etcdctl lock` ends if the lock is lost, and only then."""
 
 import os

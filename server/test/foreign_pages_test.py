@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # needs: bin/raftstore
+# exclusive: pages
+# reads: pages
 """Web pages of other sites get nothing from a server. Its own pages, and clients without a browser,
 notice nothing."""
 

@@ -77,6 +77,8 @@ def waiting_keep_alives(members: Sequence[Server], load: str, waiting: int) -> M
     requests = b"".join(message(field(1, lease)) for lease in LEASES) * (waiting // len(LEASES))
     with Connection(members[1].port) as connection:
         window = initial_window(connection)
+        # The window counts only after we have acknowledged the SETTINGS, which any call does.
+        connection.call(bench_kubernetes.GRANT, field(1, TTL))
         before = costs(members)["cpu"]
         number = connection.open(bench_kubernetes.KEEP, b"", end=False)
         stream = connection.streams[number]
