@@ -11,8 +11,8 @@ import subprocess
 from client.test.effects_test import CTL, Running, ctl
 from client.test.fake_server import FakeServer, field
 from client.test.health_test import run
-from server.test import testlib
-from server.test.testlib import Server, equal, until
+from server.test import releases, testlib
+from server.test.testlib import Server, equal, thorough, until
 
 RESTORED = "the cluster was restored from a backup"
 
@@ -23,7 +23,7 @@ def restore(s, backup):
     shutil.rmtree(s.dir + "/data")
     flags = [f"--data-dir={s.dir}/data", f"--initial-cluster=default={s.peer_url}"]
     flags += [f"--initial-advertise-peer-urls={s.peer_url}", "--initial-cluster-token=same"]
-    equal(0, s.ctl("snapshot", "restore", backup, *flags)[0])
+    equal(0, s.ctl("snapshot", "restore", backup, *flags, binary=CTL)[0])
     s.start()
 
 
@@ -31,7 +31,7 @@ def test_a_watch_ends_after_a_restore():
     """First the cluster's ID changes. Then only the history does, and is shorter or longer."""
     with Server() as s:
         backup = s.dir + "/backup"
-        equal(0, s.ctl("snapshot", "save", backup)[0])
+        equal(0, s.ctl("snapshot", "save", backup, binary=CTL)[0])
         for new_puts in 0, 0, 3:
             s.put("k", "lost")
             with Running(s, "watch", "k", "--rev=2", stderr=subprocess.STDOUT) as watch:
@@ -48,11 +48,11 @@ def test_a_watch_ends_after_a_restore():
 def test_a_watch_resumes_if_the_backup_has_all_that_it_saw():
     with Server() as s:
         backup = s.dir + "/backup"
-        equal(0, s.ctl("snapshot", "save", backup)[0])
+        equal(0, s.ctl("snapshot", "save", backup, binary=CTL)[0])
         restore(s, backup)
         s.put("k", "1")
         ctl(s, "del", "k")
-        equal(0, s.ctl("snapshot", "save", backup)[0])
+        equal(0, s.ctl("snapshot", "save", backup, binary=CTL)[0])
         with Running(s, "watch", "k", "--rev=3") as watch:
             equal(["DELETE", "k", ""], watch.lines(3))
             restore(s, backup)
@@ -64,16 +64,17 @@ def compact(s):
     ctl(s, "compaction", s.put("clock", "1")[1]["header"]["revision"])
 
 
-def test_a_mirror_stops_at_keys_that_a_compaction_hides():
+def check_mirror_stops(program):
     """The source is idle, so no event marks the end of its history."""
-    with Server() as source, Server() as to:
+    ticks = [] if program == testlib.OURS else testlib.TICKS
+    with Server(program, ticks) as source, Server() as to:
         for s in source, to:
             s.put("early", "1")
             s.put("late", "1")
         ctl(source, "del", "early")
         compact(source)
         ctl(source, "del", "late")
-        status, _, error = source.ctl("make-mirror", to.url)
+        status, _, error = source.ctl("make-mirror", to.url, binary=CTL)
         equal((1, ['"early"']), (status, re.findall("only at the destination: (.*)", error)))
         equal("", ctl(to, "get", "late"))
 
@@ -81,6 +82,18 @@ def test_a_mirror_stops_at_keys_that_a_compaction_hides():
             source.put("new", "1")
             until(lambda: ctl(to, "get", "new"))
         equal("early\n1\n", ctl(to, "get", "early"))
+
+
+def test_a_mirror_stops_at_keys_that_a_compaction_hides():
+    check_mirror_stops(testlib.OURS)
+
+
+@thorough("asks a real etcd")
+def test_a_mirror_of_etcd_3_5_stops_too():
+    real = releases.by_minor().get("3.5")
+    if not real:
+        testlib.skip(releases.NO_3_5)
+    check_mirror_stops(real)
 
 
 def test_a_mirror_goes_on_if_the_history_explains_all_keys():
