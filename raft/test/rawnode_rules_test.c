@@ -56,6 +56,26 @@ TEST(report_snapshot)
 	}
 }
 
+/* The follower acknowledges a snapshot, although its term, its vote and its entries stay. */
+TEST(must_sync_for_a_snapshot)
+{
+	struct raft_rawnode *rn =
+		new_test_rawnode(1, 10, 1, new_test_memory_storage(with_peers(1, 2)));
+	struct raft_message heartbeat = MSG(.type = MSG_HEARTBEAT, .from = 2, .to = 1, .term = 1);
+	const struct raft_snapshot_metadata at = {
+		.index = 11, .term = 1, .conf_state.voters = {2, {1, 2}}};
+	struct raft_message snap = MSG(.type = MSG_SNAP, .from = 2, .to = 1, .term = 1,
+		.snapshot = raft_snapshot_new(&at, NULL));
+
+	EXPECT_EQ(RAFT_OK, raft_rawnode_step(rn, &heartbeat));
+	raft_rawnode_ready(rn);
+	raft_rawnode_advance(rn);
+	EXPECT_EQ(RAFT_OK, raft_rawnode_step(rn, &snap));
+	const struct raft_ready *rd = raft_rawnode_ready(rn);
+	EXPECT(!raft_snapshot_empty(rd->snapshot) && rd->entries_len == 0);
+	EXPECT(rd->must_sync);
+}
+
 /* What is handed out counts as applied when the application says so. */
 TEST(ready_is_applied_by_advance)
 {
