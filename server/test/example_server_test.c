@@ -26,9 +26,8 @@ static struct testready_node open_server(void)
 	for (int id = 1; id <= NODES; id++) /* it counts as connected, so it opens no socket */
 		conns[id].fd = open("/dev/null", O_WRONLY | O_CLOEXEC);
 
-	EXPECT_EQ(0, chdir(dir));
 	storage = raft_memory_storage_new();
-	open_log();
+	open_log(dir);
 	start_raft(SELF);
 	return (struct testready_node){.rn = node,
 		.log = raft_memory_storage_base(storage),
@@ -125,6 +124,8 @@ TEST_SLOW(full_ready_survives_each_power_cut_in_the_example, 3600)
 	};
 
 	dir = testdir_make();
+	create_log(dir);
+	close(log_fd);
 	open_server();
 	handle_readys(); /* the bootstrap */
 	close_server();
