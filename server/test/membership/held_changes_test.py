@@ -174,6 +174,49 @@ def test_held_additions_keep_a_running_majority(case: tuple[int, str]) -> None:
     equal(1, members[LEADER].output().count(DROPPED))
 
 
+@slow
+@simulated.test
+def test_additions_through_a_slow_member_keep_a_running_majority() -> None:
+    """The follower checks each addition against three members. The leader has long had five."""
+    leader, follower, _ = start()
+    follower.points.stall(APPLY, 60_000)
+    for number in range(2):
+        change(leader, "add", peerURLs=nowhere(number))
+    time.sleep(2 * REQUEST_SECONDS)
+    expect(TIMED_OUT, begin(change, follower, "add", peerURLs=nowhere(2)))
+    follower.points.stall(APPLY, 0)
+    expect_members(5, leader)
+    equal(1, leader.output().count(DROPPED))
+
+
+@thorough("a rare case")
+@simulated.test
+def test_a_leader_that_has_just_started_takes_a_safe_change() -> None:
+    cluster = simulated.cluster("abcde")
+    old, new, follower, *_ = simulated.roles(cluster)
+    new_id = id_of(new)
+    time.sleep(PEERS_ACTIVE_SECONDS)
+    new.stop()
+    cluster.start(new)
+    cluster.ask_one_of([new], "/v3/kv/range", {"key": "aw=="})
+    transfer(old, new_id)
+    put(follower, "v")
+    change(follower, "add", peerURLs=nowhere(0))
+
+
+@thorough("a rare case")
+@simulated.test
+def test_a_held_addition_is_no_promotion() -> None:
+    """Both additions have the same URL and second, and so the same ID."""
+    leader, follower, _ = start()
+    time.sleep(1 - time.time() % 1)
+    delay_leader(leader, follower, 300)
+    learner = begin(add_learner, leader, 0)
+    voter = begin(change, leader, "add", peerURLs=nowhere(0))
+    expect(OK, learner)
+    expect("already exist", voter)
+
+
 @thorough("a rare case")
 @simulated.test_each("add", "remove")
 def test_a_member_fails_while_a_change_waits(verb: str) -> None:
