@@ -2,6 +2,7 @@
 #include "server/base/notify.h"
 
 #include <errno.h>
+#include <pthread.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,9 +12,20 @@
 #include <unistd.h>
 
 #include "server/base/log.h"
+#include "server/base/mailbox.h"
+#include "server/base/util.h"
 
 /* How long a send may block if systemd is busy. */
 enum { SEND_TIMEOUT_S = 5 };
+
+#define EXTENSION "EXTEND_TIMEOUT_USEC=60000000"
+#define EXTENSION_PAUSE_NS (10 * SECOND_NS)
+
+static struct {
+	pthread_t thread;
+	struct mailbox inbox; /* a mail ends the thread */
+	bool runs;
+} extender;
 
 /* Returns: 0, also if NOTIFY_SOCKET is not set; or an error number. */
 static int send_state(const char *state, int flags)
@@ -50,6 +62,35 @@ void notify_send(const char *state)
 		log_error("failed to notify systemd", LOG_STR("state", state),
 			LOG_STR("socket", getenv("NOTIFY_SOCKET")),
 			LOG_STR("error", strerror(error)));
+}
+
+static void *extend_start(void *arg)
+{
+	(void)arg;
+	while (!mailbox_take(&extender.inbox, util_mono_ns() + EXTENSION_PAUSE_NS))
+		notify_send(EXTENSION);
+	return NULL;
+}
+
+void notify_start_begins(void)
+{
+	if (!getenv("NOTIFY_SOCKET"))
+		return;
+	mailbox_init(&extender.inbox);
+	if (pthread_create(&extender.thread, NULL, extend_start, NULL) != 0)
+		log_fatal("cannot start a thread");
+	extender.runs = true;
+}
+
+void notify_start_ends(void)
+{
+	struct mail end = {0};
+
+	if (!extender.runs)
+		return;
+	mailbox_send(&extender.inbox, &end);
+	pthread_join(extender.thread, NULL);
+	extender.runs = false;
 }
 
 void notify_alive(void)

@@ -10,6 +10,12 @@
 /* notify_send sends "READY=1" or "STOPPING=1". A failure is logged. */
 void notify_send(const char *state);
 
+/* Between these two calls, a thread keeps asking systemd for more time. A start may take over a
+ * large directory, check a large database, or wait for a quorum.
+ * Requires: the signals that the main thread waits for are blocked. */
+void notify_start_begins(void);
+void notify_start_ends(void);
+
 /* notify_alive sends "WATCHDOG=1". It never waits. */
 void notify_alive(void);
 

@@ -26,8 +26,6 @@ static const struct {
 		"--experimental-txn-mode-write-with-shared-buffer is deprecated in v3.6 and will be "
 		"decommissioned in v3.7. Use '--feature-gates=TxnModeWriteWithSharedBuffer=true' "
 		"instead."},
-	{"v2-deprecation", "--v2-deprecation is deprecated and scheduled for removal in v3.8. The "
-			   "default value is enforced, ignoring user input."},
 };
 
 void config_warn_deprecated(struct config *c, const bool *set)

@@ -60,12 +60,10 @@ const struct config_flag config_flags_known[] = {
 	IDLE_EXPERIMENTAL("compaction-sleep-interval", FLAG_DURATION, "10ms"),
 	IDLE("experimental-txn-mode-write-with-shared-buffer", FLAG_BOOL, "true"),
 	IDLE("experimental-stop-grpc-service-on-defrag", FLAG_BOOL, "false"),
-	/* SO_REUSEADDR is always set; the gateway needs no certificate to reach this server; and
-	 * there is no v2 store. */
+	/* SO_REUSEADDR is always set, and the gateway needs no certificate to reach this server. */
 	IDLE_AT("socket-reuse-address", FLAG_BOOL, "false", PLACE_SOCKET),
 	IDLE_AT("client-cert-file", FLAG_STRING, "", PLACE_CLIENT),
 	IDLE_AT("client-key-file", FLAG_STRING, "", PLACE_CLIENT),
-	IDLE("v2-deprecation", FLAG_STRING, ""),
 
 	LACKS("enable-pprof", FLAG_BOOL, "false", "use gdb or perf, or look at /metrics"),
 	LACKS("enable-v2", FLAG_BOOL, "false", V2),

@@ -14,12 +14,21 @@
 
 struct etcdserver;
 
+/* Each kind has its own limit, so that clients can't use up what replication needs, and backups
+ * that nobody reads don't stop other requests. */
+enum job_kind {
+	JOB_MEMBERS, /* snapshots between members, and the member's own work */
+	JOB_BACKUP,
+	JOB_REQUEST, /* a hash or a defragmentation that somebody has asked for */
+	JOB_KINDS,
+};
+
 enum { JOBS_MAX = 64 };
 
 struct jobs {
 	pthread_mutex_t lock;
 	pthread_cond_t ended;
-	unsigned running; /* at most JOBS_MAX; guarded by lock */
+	unsigned running[JOB_KINDS]; /* each at most JOBS_MAX; guarded by lock */
 };
 
 void jobs_init(struct jobs *j);
@@ -28,8 +37,9 @@ void jobs_wait(struct jobs *j);
 void jobs_destroy(struct jobs *j);
 
 /* etcdserver_start_job calls run(arg) in a new thread.
- * Returns: false if too many jobs are running, or the server has stopped. */
-bool etcdserver_start_job(struct etcdserver *s, void (*run)(void *arg), void *arg);
+ * Returns: false if too many jobs of this kind are running, or the server has stopped. */
+bool etcdserver_start_job(
+	struct etcdserver *s, enum job_kind kind, void (*run)(void *arg), void *arg);
 
 /* A requested view of the store. It shows everything that was applied when it was requested. */
 struct etcdserver_view {

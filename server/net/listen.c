@@ -44,7 +44,7 @@ struct listener {
 	struct net_timer backoff; /* pauses accepting, as after EMFILE */
 	uint64_t warn_again_ns;
 	struct net_timer change; /* ends the grace of a suspension, or retries to resume */
-	bool reuse_port, started, suspended;
+	bool is_for_peers, reuse_port, started, suspended;
 };
 
 /* --- addresses --------------------------------------------------------------------------- */
@@ -212,6 +212,11 @@ void listener_reuse_port(struct listener *l)
 	l->reuse_port = true;
 }
 
+void listener_for_peers(struct listener *l)
+{
+	l->is_for_peers = true;
+}
+
 bool listener_bind(struct listener *l, const struct config_urls *urls, bool secure,
 	const struct http_port *port, char *error, size_t error_size)
 {
@@ -229,13 +234,14 @@ bool listener_bind(struct listener *l, const struct config_urls *urls, bool secu
 
 /* Would one more connection leave enough descriptors for data files? A new descriptor gets the
  * lowest free number, so a dup shows how many are in use. */
-static bool has_spare_fd(int listen_fd)
+static bool has_spare_fd(const struct listener *l, int listen_fd)
 {
+	int kept = l->is_for_peers ? util_files_kept() / 2 : util_files_kept();
 	int fd = fcntl(listen_fd, F_DUPFD_CLOEXEC, 0);
 
 	if (fd >= 0)
 		close(fd);
-	if (fd >= 0 && fd < util_file_limit() - util_files_kept())
+	if (fd >= 0 && fd < util_file_limit() - kept)
 		return true;
 	errno = EMFILE;
 	return false;
@@ -260,7 +266,7 @@ static void accept_clients(struct listen_socket *d)
 	if (d->is_shut_down)
 		return;
 	for (int i = 0; i < ACCEPTS; i++) {
-		int fd = has_spare_fd(d->fd)
+		int fd = has_spare_fd(l, d->fd)
 				 ? accept4(d->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC)
 				 : -1;
 		if (fd >= 0 && l->suspended) {

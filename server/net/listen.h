@@ -14,6 +14,10 @@ struct listener *listener_new(struct net *n);
 /* listener_reuse_port lets other processes listen on the same ports: before listener_bind. */
 void listener_reuse_port(struct listener *l);
 
+/* listener_for_peers lets l use half of the descriptors that other listeners leave free, so that
+ * members can connect when clients have used up theirs. */
+void listener_for_peers(struct listener *l);
+
 /* listener_bind listens on all addresses of the urls with TLS if `secure`, or else of those
  * without. 0.0.0.0 and [::] both mean all IPv4 and IPv6 addresses of the machine.
  *

@@ -134,14 +134,19 @@ static void put_hash(struct raft_entry *e, const struct parsed *p, unsigned cost
 /* --- v2 ---------------------------------------------------------------------------- */
 
 /* The v2 store keeps users' keys below /1. */
-static bool changes_v2_key(const struct raft_entry *e)
+bool etcd_request_writes_v2_key(const struct raft_entry *e)
 {
+	struct parsed p;
+
+	if (e->type != RAFT_ENTRY_NORMAL || !e->len || parse(e, &p))
+		return false;
 	Etcdserverpb__Request *r = etcdserverpb__request__unpack(NULL, e->len, e->data);
-	bool changes = r && strlen(r->path) > 2 && strncmp(r->path, "/1", 2) == 0 &&
-		       strcmp(r->method, "QGET") != 0;
+	bool is_user_key = r && strlen(r->path) > 2 && strncmp(r->path, "/1", 2) == 0;
+	bool writes =
+		is_user_key && (strcmp(r->method, "PUT") == 0 || strcmp(r->method, "POST") == 0);
 
 	etcdserverpb__request__free_unpacked(r, NULL);
-	return changes;
+	return writes;
 }
 
 enum etcd_request etcd_request_translate(struct raft_entry *e, unsigned cost)
@@ -152,9 +157,8 @@ enum etcd_request etcd_request_translate(struct raft_entry *e, unsigned cost)
 	if (e->len == 0)
 		return ETCD_REQUEST_TAKEN;
 	if (!parse(e, &p)) {
-		bool key = changes_v2_key(e);
 		replace(e, NULL, 0);
-		return key ? ETCD_REQUEST_V2_KEY : ETCD_REQUEST_TAKEN;
+		return ETCD_REQUEST_TAKEN;
 	}
 	number = pb_number(&p.request);
 	if (means_nothing_here(number))

@@ -15,7 +15,6 @@
 
 enum etcd_request {
 	ETCD_REQUEST_TAKEN,
-	ETCD_REQUEST_V2_KEY,  /* a change of a key of the v2 API, which is left out */
 	ETCD_REQUEST_UNKNOWN, /* from a newer etcd; the entry is unchanged */
 };
 
@@ -25,5 +24,8 @@ enum etcd_request etcd_request_translate(struct raft_entry *e, unsigned cost);
 /* etcd_request_version returns the cluster version that an entry of etcd 3.6 or a newer one sets,
  * or NULL for any other entry. Ownership: the caller frees it. */
 char *etcd_request_version(const struct raft_entry *e);
+
+/* etcd_request_writes_v2_key reports whether e creates or changes a key of the v2 API. */
+bool etcd_request_writes_v2_key(const struct raft_entry *e);
 
 #endif

@@ -57,12 +57,29 @@ TEST(etcd_request_that_only_etcd_needs)
 					       "3.4.0\x28\x00"));
 	expect_empty(ETCD_REQUEST_TAKEN, ENTRY("\x08\x07\x12\x04SYNC\x1a\x00\x22\x00"));
 	expect_empty(ETCD_REQUEST_TAKEN, ENTRY("\x08\x07\x12\x04QGET\x1a\x04/1/x\x22\x00"));
-	expect_empty(ETCD_REQUEST_V2_KEY, ENTRY("\x08\x07\x12\x03PUT\x1a\x04/1/x\x22\x01y"));
+	expect_empty(ETCD_REQUEST_TAKEN, ENTRY("\x08\x07\x12\x03PUT\x1a\x04/1/x\x22\x01y"));
 	/* auth_status 1013; cluster_version_set 1300, cluster_member_attr_set 1301 */
 	expect_empty(ETCD_REQUEST_TAKEN, ENTRY("\xaa\x3f\x00" HEADER));
 	expect_empty(ETCD_REQUEST_TAKEN, ENTRY("\xa2\x51\x07\x0a\x05"
 					       "3.6.0" HEADER));
 	expect_empty(ETCD_REQUEST_TAKEN, ENTRY("\xaa\x51\x02\x08\x07" HEADER));
+}
+
+static bool writes_v2_key(struct raft_entry e)
+{
+	bool writes = etcd_request_writes_v2_key(&e);
+
+	raft_buf_unref(e.buf);
+	return writes;
+}
+
+TEST(etcd_request_writes_a_v2_key)
+{
+	EXPECT(writes_v2_key(ENTRY("\x08\x07\x12\x03PUT\x1a\x04/1/x\x22\x01y")));
+	EXPECT(writes_v2_key(ENTRY("\x08\x07\x12\x04POST\x1a\x04/1/x\x22\x01y")));
+	EXPECT(!writes_v2_key(ENTRY("\x08\x07\x12\x04QGET\x1a\x04/1/x\x22\x00")));
+	EXPECT(!writes_v2_key(ENTRY("\x08\x07\x12\x03PUT\x1a\x04/0/x\x22\x01y")));
+	EXPECT(!writes_v2_key(ENTRY("\x22\x08\x0a\x02k1\x12\x02v1" HEADER)));
 }
 
 TEST(etcd_request_sets_a_version)

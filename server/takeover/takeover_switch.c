@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "server/base/dirs.h"
+#include "server/base/shell_quote.h"
 #include "server/base/util.h"
 
 /* --- the places -------------------------------------------------------------------- */
@@ -120,34 +121,14 @@ bool takeover_switch_pending(const struct takeover_places *p)
 
 /* --- the way back ------------------------------------------------------------------ */
 
-/* Appends a path, quoted for the shell if necessary. */
-static void put_path(struct strbuf *out, const char *path)
-{
-	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-				    "0123456789/._-+:@%";
-
-	if (path[strspn(path, plain)] == 0) {
-		strbuf_printf(out, " %s", path);
-		return;
-	}
-	strbuf_puts(out, " '");
-	for (; *path; path++) {
-		if (*path == '\'')
-			strbuf_puts(out, "'\\'");
-		strbuf_putc(out, *path);
-	}
-	strbuf_putc(out, '\'');
-}
-
 static void put_move(struct strbuf *out, const char *kept, const char *path)
 {
 	if (!kept)
 		return;
-	strbuf_puts(out, out->len ? " && rm -r" : "rm -r");
-	put_path(out, path);
-	strbuf_puts(out, " && mv");
-	put_path(out, kept);
-	put_path(out, path);
+	char *from = shell_quote(kept), *to = shell_quote(path);
+	strbuf_printf(out, "%srm -r %s && mv %s %s", out->len ? " && " : "", to, from, to);
+	free(to);
+	free(from);
 }
 
 static void undo(const struct takeover_places *p, const char *member, const char *wal)

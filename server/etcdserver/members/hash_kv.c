@@ -104,7 +104,7 @@ void hash_kv_compacting(struct etcdserver *s, int64_t before)
 
 	assert(this_thread == THREAD_APPLY);
 	kvstore_compact_hold(kv);
-	if (etcdserver_start_job(s, hash_compaction, copy))
+	if (etcdserver_start_job(s, JOB_MEMBERS, hash_compaction, copy))
 		return;
 	free(copy);
 	kvstore_compact_go_on(kv);

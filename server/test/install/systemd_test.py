@@ -10,6 +10,8 @@ import tempfile
 from server.test import testlib
 from server.test.testlib import PATIENCE, Server, equal
 
+EXTENSION = "EXTEND_TIMEOUT_USEC="
+
 
 class Systemd:
     """A socket that receives notifications in place of systemd; a context manager."""
@@ -23,7 +25,10 @@ class Systemd:
         self.env = {"NOTIFY_SOCKET": "@" + path if abstract else path}
 
     def receive(self):
-        return self.socket.recv(1000).decode()
+        """Skips the requests for more time, which a slow machine sends."""
+        while (state := self.socket.recv(1000).decode()).startswith(EXTENSION):
+            pass
+        return state
 
     def __enter__(self):
         return self

@@ -56,7 +56,7 @@ class Server:
     advice: str  # a regular expression
 
 
-ETCD = Server("etcd", Cluster, "member/wal/*.wal", "member remove|snapshot restore")
+ETCD = Server("etcd", Cluster, "member/wal/*.wal", "member remove|snapshot restore|truncate")
 RAFTSTORE = Server("raftstore", StoreCluster, "log/*.wal", "files back.*--replaces.*--restore")
 
 
@@ -162,6 +162,13 @@ def stopped(scenario: Scenario, how: signal.Signals = signal.SIGTERM) -> None:
 
 def killed(scenario: Scenario) -> None:
     stopped(scenario, signal.SIGKILL)
+
+
+def killed_before_a_commit(scenario: Scenario) -> None:
+    """The database has nothing of the newest segment."""
+    time.sleep(COMMIT_SECONDS)
+    scenario.restart_all("--backend-batch-interval=1h", "--backend-batch-limit=1000000")
+    killed(scenario)
 
 
 def has_snapshot_records(scenario: Scenario) -> None:
@@ -298,6 +305,7 @@ ETCD_TABLE = (
     Row(ETCD.segments, stopped, REFUSES, REFUSES, MIDDLE),
     Row(ETCD.segments, stopped, REFUSES, REFUSES, NEWEST),
     Row(ETCD.segments, killed, REFUSES, REFUSES, NEWEST),
+    Row(ETCD.segments, killed_before_a_commit, REFUSES, REFUSES, NEWEST),
     Row(ETCD.segments, has_snapshot_records, KEEPS, KEEPS, OLDEST),
     Row(ETCD.segments, has_snapshot_records, KEEPS, KEEPS, MIDDLE),
     Row(ETCD.segments, has_purged, REFUSES, REFUSES, NEWEST),

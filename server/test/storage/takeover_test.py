@@ -24,6 +24,7 @@ from server.test import http1, releases, testlib
 from server.test.certificates.table import authority, leaf, purposes
 from server.test.certificates.x509 import Files
 from server.test.clusters.members import Cluster
+from server.test.install.systemd_test import EXTENSION, Systemd
 from server.test.snapshot_test import (
     SEED,
     Scratch,
@@ -296,6 +297,19 @@ def test_wal_elsewhere():
         equal(before, tree(tmp.dir))
 
 
+@testlib.thorough("it waits ten seconds")
+def test_systemd_hears_from_a_slow_takeover():
+    """etcd's snapshot files are pipes, so the takeover waits for ever."""
+    with Scratch() as tmp, Systemd() as systemd:
+        unpack(tmp("d"))
+        for file in list(pathlib.Path(tmp("d")).glob("data/member/snap/*.snap")):
+            file.unlink()
+            os.mkfifo(file)
+        with Server(data_dir=tmp("d"), env=systemd.env, wait=False) as s:
+            assert systemd.socket.recv(1000).decode().startswith(EXTENSION)
+            assert "took over" not in s.log_text()
+
+
 def unpack_as(where, version):
     unpack(where)
     db = pathlib.Path(where, "data/member/snap/db")
@@ -355,6 +369,29 @@ def test_anew():
         with Server(REAL, data_dir=tmp("d"), wait=False) as real:  # etcd still accepts it
             wait_for(real)
             equal("k1\ncompacted here\n", ok(real.ctl(*ROOT_LOGIN, "get", "k1")))
+
+
+@with_real
+@testlib.before_etcd("3.6", "has no v2 API")
+def test_v2_keys_are_dropped_only_as_the_refusal_says():
+    """The key is in the WAL, or in a snapshot file. It has zero bytes."""
+    form = {"Content-Type": "application/x-www-form-urlencoded"}
+    for count in 1000, 5:
+        with Scratch() as tmp:
+            flags = ["--enable-v2", f"--snapshot-count={count}"]
+            with Server(REAL, flags, data_dir=tmp.dir) as real:
+                equal(201, real.http("PUT", "/v2/keys/a%00b", "value=c%00d", headers=form).status)
+                for number in range(20):
+                    real.put("k", str(number))
+                real.stop()
+            before = tree(tmp.dir)
+            with Server(data_dir=tmp.dir, wait=False) as s:
+                equal(1, s.proc.wait(PATIENCE))
+                equal(before, tree(tmp.dir))
+                s.args = re.findall(r"add `(--\S+)`", s.log_text())
+                s.start()
+                equal(b64("19"), s.range("k")[1]["kvs"][0]["value"])
+                assert "damaged" not in s.log_text()
 
 
 @with_real
