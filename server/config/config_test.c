@@ -175,13 +175,6 @@ TEST(config_warns_of_peer_urls_that_certificates_do_not_protect)
 	}
 }
 
-TEST(config_warns_that_force_new_cluster_must_not_stay)
-{
-	EXPECT(PARSE_ENV("ETCD_FORCE_NEW_CLUSTER=true"));
-	EXPECT(c.warnings && strstr(c.warnings[0], "remove --force-new-cluster before you add"));
-	config_free(&c);
-}
-
 /* An env-file is read by no shell. */
 TEST(config_quotes_that_are_part_of_a_value)
 {

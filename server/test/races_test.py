@@ -194,12 +194,8 @@ def test_an_isolated_leader_revokes_no_lease():
 
 
 @simulated.test
-def test_a_refused_change_of_members_extends_no_lease():
-    """The leader holds only so many changes. Raft replaces a further one with an empty entry, like
-    the first entry of a term."""
+def test_a_leader_holds_only_so_many_changes():
     leader, follower, _ = roles(simulated.cluster())
-    lease = leader.ask("/v3/lease/grant", {"TTL": "100"})["ID"]
-    time.sleep(3)
     leader.points.stall("before_apply_one_conf_change", 1000)
     update = {"ID": id_of(follower), "peerURLs": [follower.peer_url]}
     for _ in range(1 + HELD_CHANGES_MAX + 1):
@@ -207,9 +203,8 @@ def test_a_refused_change_of_members_extends_no_lease():
             follower.ask("/v3/cluster/member/update", update, 0.01)
     leader.points.stall("before_apply_one_conf_change", 0)
     leader.ask("/v3/kv/put", WRITE)
-    answer = leader.ask("/v3/lease/timetolive", {"ID": lease})
-    assert "ignoring conf change" in log(leader)
-    assert int(answer["TTL"]) <= 97, answer
+    assert log(leader).count("too many requests") == 1
+    assert "ignoring conf change" not in log(leader)
 
 
 if __name__ == "__main__":

@@ -523,7 +523,7 @@ def force_new_cluster(c, survivor):
             survivor.put("alone", "yes")
             grow(c, survivor.peer)
     equal(3, len(c.members))
-    equal(1, survivor.log().count("remove --force-new-cluster before you add members"))
+    assert "--force-new-cluster is ignored" not in survivor.log()
 
 
 def lose_majority(c):

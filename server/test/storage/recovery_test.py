@@ -185,6 +185,8 @@ def test_force_is_repeated_after_a_torn_write(kept_removals):
 
     while not is_torn():
         erase_last_record(member)
+    # The server creates this file only after those records are durable.
+    pathlib.Path(member.host.disk, "data/member/forced").unlink()
     expect_recovery_by_force(cluster, member, "kept")
 
 
