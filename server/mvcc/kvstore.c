@@ -158,6 +158,7 @@ bool kvstore_open_leased(struct backend *b, kvstore_lease_fn *on_lease, void *ar
 	s->on_lease = on_lease;
 	s->on_lease_arg = arg;
 	s->compact_batch = KVSTORE_COMPACT_BATCH;
+	backend_record_crashes(b);
 	if (!load(s, error)) {
 		destroy(s);
 		return false;

@@ -21,7 +21,7 @@ from server.test.faults.scenarios.context import (
     pair,
     refusal_of,
 )
-from server.test.faults.scenarios.disks import MARKER, damaged
+from server.test.faults.scenarios.disks import MARKER, accept_damage, damaged
 
 CORRUPT = "etcdserver: corrupt cluster"
 
@@ -96,6 +96,9 @@ def damage_database(c: Context) -> None:
     c.settle()
 
     with damaged(c.member, "snap/db"):
+        c.cluster.start(c.member)
+        c.expect_exit("a checksum of its database is wrong")
+        accept_damage(c.member)
         c.cluster.start(c.member, "--feature-gates=InitialCorruptCheck=true")
         c.expect_exit("its hash differs from that of its peers")
         c.cluster.start(c.member, *flags)
@@ -106,6 +109,7 @@ def damage_database(c: Context) -> None:
         found = until(c.alarms, lambda: f"member {c.member.name} is damaged, and has no alarm")
         if by_compaction or c.cluster.leader() is c.other:
             expect(ALARM, c.other, "the alarms", found, wanted)
+    accept_damage(c.member)
     c.cluster.start(c.member)
     c.restart(c.peers)
     c.clear_alarms()

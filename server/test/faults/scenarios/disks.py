@@ -53,6 +53,12 @@ def damaged(member: Member, pattern: str) -> Iterator[None]:
     replace(DAMAGE, MARKER)
 
 
+def accept_damage(member: Member) -> None:
+    """Asks a stopped member to start with its damaged database."""
+    crash(member)  # ends the journal of the disk
+    pathlib.Path(member.host.disk, "data/member/snap/db.accept-damage").touch()
+
+
 def damage_wal(c: Context) -> None:
     """A member does not take a damaged record in the middle of its WAL for a torn write."""
     c.configure(LONG_LOG)
