@@ -19,8 +19,8 @@ struct offline_save {
 	void *arg;
 };
 
-/* offline_save writes a snapshot of the database in a data directory. *missing describes the
- * changes that only the WAL has, or is NULL.
+/* offline_save writes a snapshot of the database in a data directory. It fails if only the WAL has
+ * some acknowledged writes. *missing describes other changes that may be missing, or is NULL.
  * Returns: NULL, or an error message. The caller frees both texts. */
 char *offline_save(const struct offline_save *s, char **missing);
 
