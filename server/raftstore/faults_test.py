@@ -419,10 +419,7 @@ def test_only_a_node_without_its_newest_log_file_reports_that(case):
     max(Path(node.host.disk).glob("data/log/*.wal")).unlink()
     cluster.start(node)
     wait_for_log(node, NEWEST_IS_GONE)
-    if len(names) == 1:
-        equal(["last"], values(cluster, node))
-    else:
-        equal(1, wait_for_exit(node))
+    equal(1, wait_for_exit(node))
 
 
 def check_sick_node(fault, role, size):

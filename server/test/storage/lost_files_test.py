@@ -306,7 +306,7 @@ ETCD_TABLE = (
     Row("member/wal.tmp/*.wal", creates_log, KEEPS, KEEPS, sizes=SINGLE),
 )
 
-NEWEST_OF_RAFTSTORE = Row(RAFTSTORE.segments, killed, REFUSES, REFUSES, NEWEST, IN_CLUSTER)
+NEWEST_OF_RAFTSTORE = Row(RAFTSTORE.segments, killed, REFUSES, REFUSES, NEWEST)
 RAFTSTORE_TABLE = (
     Row("db", stopped, REFUSES, REFUSES),
     Row("db-lock", killed, KEEPS, KEEPS),
@@ -315,12 +315,10 @@ RAFTSTORE_TABLE = (
     Row("db.new-lock", creates_database, KEEPS, KEEPS, sizes=SINGLE),
     Row(RAFTSTORE.segments, stopped, REFUSES, REFUSES, OLDEST),
     Row(RAFTSTORE.segments, stopped, REFUSES, REFUSES, MIDDLE),
-    Row(RAFTSTORE.segments, stopped, REFUSES, REFUSES, NEWEST, IN_CLUSTER),
-    Row(RAFTSTORE.segments, stopped, WARNS, REFUSES, NEWEST, SINGLE),
-    Row(RAFTSTORE.segments, killed, WARNS, REFUSES, NEWEST, SINGLE),
+    Row(RAFTSTORE.segments, stopped, REFUSES, REFUSES, NEWEST),
     NEWEST_OF_RAFTSTORE,
     Row(RAFTSTORE.segments, has_checkpoints, REFUSES, REFUSES, OLDEST),
-    Row(RAFTSTORE.segments, has_checkpoints, REFUSES, REFUSES, NEWEST, IN_CLUSTER),
+    Row(RAFTSTORE.segments, has_checkpoints, REFUSES, REFUSES, NEWEST),
     Row("log/*.broken", has_repaired, KEEPS, KEEPS),
     Row("log/0.tmp", cuts, KEEPS, KEEPS),
     Row("log.tmp/*.wal", creates_log, KEEPS, KEEPS, sizes=SINGLE),
@@ -388,6 +386,21 @@ def test_etcd_refuses_an_emptied_snapshot():
 @simulated.test
 def test_raftstore_refuses_a_log_without_its_newest_file():
     lose_file(RAFTSTORE, NEWEST_OF_RAFTSTORE, 3, empties=False)
+
+
+@simulated.test
+def test_a_single_raftstore_node_starts_without_its_newest_file_on_request():
+    scenario = Scenario(RAFTSTORE, 1)
+    scenario.restart_all("--log-bytes=1000000")
+    scenario.begin_segment()
+    scenario.victim.kill()  # the database knows nothing of the new file
+    scenario.files(RAFTSTORE.segments)[NEWEST].unlink()
+    equal(REFUSES, scenario.start())
+
+    Path(re.search("create the file (.+?) and try", scenario.last_log())[1]).touch()
+    equal(WARNS, scenario.start())
+    scenario.victim.kill()
+    equal(KEEPS, scenario.start())
 
 
 @thorough("it starts a member at each crash point")
