@@ -201,7 +201,26 @@ TEST(backend_damage_is_not_seen_after_a_writer_without_sums)
 	remove_files(&db);
 }
 
-/* Each byte near the start of a page is changed in turn. LMDB keeps its structure there. */
+enum outcome { WHOLE, REFUSED, WRONG };
+
+/* This takes its own process, because LMDB leaks memory if it crashes in a guard. */
+static enum outcome open_and_read(const char *path)
+{
+	pid_t child = fork();
+	int status;
+
+	if (child == 0) {
+		struct backend *b;
+		char *error;
+		if (!backend_open(path, 1 << 20, &b, &error))
+			_exit(REFUSED);
+		_exit(has_all(b) ? WHOLE : WRONG);
+	}
+	EXPECT_EQ(child, waitpid(child, &status, 0));
+	return WIFEXITED(status) ? (enum outcome)WEXITSTATUS(status) : WRONG;
+}
+
+/* Bytes near the start of each page are changed in turn. LMDB keeps its structure there. */
 TEST_SLOW(backend_damage_of_the_structure_gives_no_wrong_pair, 300)
 {
 	enum { HEAD_BYTES = 160 };
@@ -212,18 +231,13 @@ TEST_SLOW(backend_damage_of_the_structure_gives_no_wrong_pair, 300)
 
 	for (size_t i = 0; i < len / backend_page_bytes() * HEAD_BYTES; i += step) {
 		size_t at = i / HEAD_BYTES * backend_page_bytes() + i % HEAD_BYTES;
-		char *error;
 
 		testdir_write(db.path, whole, len);
-		write_at(db.path, at, &(char){whole[at] ^ 0x10}, 1);
-		if (!backend_open(db.path, 1 << 20, &db.b, &error)) {
-			refused++;
-			free(error);
-			continue;
-		}
-		if (!has_all(db.b))
+		write_at(db.path, at, &(char){(char)(whole[at] ^ 0x10)}, 1);
+		enum outcome outcome = open_and_read(db.path);
+		if (outcome == WRONG)
 			FAIL("a change of byte %zu is not noticed", at);
-		backend_close(db.b);
+		refused += outcome == REFUSED;
 	}
 	EXPECT(refused > 10);
 	free(whole);
