@@ -154,5 +154,5 @@ bool health_is_good(const struct store_counts *c)
 
 bool health_is_ready(const struct store_counts *c)
 {
-	return health_is_good(c) && c->caught_up;
+	return health_is_good(c) && c->caught_up && !c->files_displaced;
 }
