@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""An operator deletes or moves the files of a running bin/etcd (own_files.h), or starts it without
+"""An operator deletes or moves the files of a running bin/etcd, or starts it without
 some of them."""
 
 import os
@@ -99,6 +99,13 @@ def test_each_deleted_file():
     check_deletion("data/member/wal/*.wal")
     check_deletion("data/member/snap/db")
     check_deletion("data", wal_elsewhere=True)
+
+
+def test_a_replaced_database_takes_no_write():
+    with Server() as server:
+        db = Path(server.dir, "data/member/snap/db")
+        Path(shutil.copy(db, server.dir)).replace(db)
+        expect_refused_write(server)
 
 
 def test_writes_go_on_when_a_moved_directory_is_back():
