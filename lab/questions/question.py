@@ -49,7 +49,7 @@ class Option:
     text: Words
     is_right: bool
     reason: Words  # the rule if the answer is right, else the mistake that leads to it
-    # The wrong versions whose runs give this wrong answer.
+    # The wrong versions that give this wrong answer, and whose misconceptions explain it.
     mistakes: list[str] = field(default_factory=list)
 
 

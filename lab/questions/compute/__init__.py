@@ -6,7 +6,9 @@ from lab/mutants/.
 
 Each topic has a file in topics/ with the scripts of its kinds. scene.py says what a script does,
 and proof.py says how a script becomes a question. The kinds in safety/ ask about all runs, and have
-their own proofs. balanced.py makes the questions whose options must not reveal the answer."""
+their own proofs. balanced.py makes the questions whose options must not reveal the answer.
+mistakes.tsv has the reason against each wrong version's answer, and conditions.py says when that
+reason is true."""
 
 import multiprocessing
 import os
