@@ -28,9 +28,10 @@ learnWords({
 	"leads": ["{0} leads", "{0} 是领导者"],
 	"leads-all": ["All members follow it, and are up to date.", "所有成员都跟随，日志没有落后。"],
 	"leads-alone": ["It is the only member.", "它是唯一的成员。"],
-	"leads-without": ["{0} missing. {1} of {2} members are up: enough to continue.", "{0} 失联。{2} 个成员中有 {1} 个在线：足以继续。"],
+	"leads-without": ["No contact with {0}. {1} of {2} members are enough to continue.", "与 {0} 失联。{2} 个成员中有 {1} 个，足以继续。"],
 	"leads-behind": ["{0} behind. {1} sends the missing entries.", "{0} 落后。{1} 正在发送所缺的日志条目。"],
-	"leads-few": ["But {0} of {1} members are too few: nothing can be written.", "但 {1} 个成员中只有 {0} 个在线，太少：无法写入。"],
+	"believes": ["{0} believes that it leads", "{0} 认为自己是领导者"],
+	"leads-few": ["A write needs {0}.", "写入需要 {0} 个。"],
 	"is": ["{0} is", "{0}"],
 	"are": ["{0} are", "{0}"],
 	"stands": ["{0} wants to lead", "{0} 想成为领导者"],
@@ -38,22 +39,25 @@ learnWords({
 	"asks": ["{0} asks who would vote for it", "{0} 询问谁会投票给它"],
 	"asks-why": ["So far {0} would. When {1} would, it starts an election in a new term.", "目前有 {0} 个。达到 {1} 个，它就开启新任期并参选。"],
 	"nobody": ["Nobody leads", "没有领导者"],
-	"nobody-lost": ["The leader, {0}, is gone. The others wait for its heartbeats. Soon one of them will ask for votes.",
-		"领导者 {0} 已失联。其他成员还在等它的心跳，很快就会有成员请求投票。"],
+	"nobody-lost": ["No contact with the leader, {0}. If the others miss its heartbeats, too, one of them will soon ask for votes.",
+		"与领导者 {0} 失联。如果其他成员也收不到它的心跳，很快就会有成员请求投票。"],
 	"nobody-yet": ["Soon the timer of a member will expire, and it will ask for votes.", "很快会有一个成员的计时器到时，它会请求投票。"],
-	"few": ["Too few members", "成员太少，无法继续"],
-	"few-why": ["{0} of {1} members are up. An election needs {2}: start another member.", "{1} 个成员中有 {0} 个在线。选出领导者需要 {2} 个：请再启动一个。"],
+	"few": ["Too few members in contact", "联系得上的成员太少"],
+	"few-why": ["An election needs {0}.", "选出领导者需要 {0} 个。"],
+	"few-reached": ["This page looks through {0}, and has contact with {1} of {2} members.", "此页面通过 {0} 观察，{2} 个成员中只联系得上 {1} 个。"],
+	"few-others": ["The others may be stopped, or may continue on their own. Look there: {0}", "其他成员可能已停止，也可能在自行继续。可以到那里查看：{0}"],
+	"through": ["seen through {0}", "通过 {0} 观察"],
 
 	"logged-leads": ["{0} leads in term {1}", "{0} 在任期 {1} 成为领导者"],
 	"logged-stands": ["{0} asks for votes in term {1}", "{0} 在任期 {1} 请求投票"],
 	"logged-asks": ["{0} asks who would vote for it", "{0} 询问谁会投票给它"],
 	"logged-votes": ["{0} votes for {1} in term {2}", "{0} 在任期 {2} 投票给 {1}"],
 	"logged-down": ["{0} steps down", "{0} 不再是领导者"],
-	"logged-gone": ["{0} is gone", "{0} 失联"],
-	"logged-back": ["{0} is back", "{0} 回来了"],
+	"logged-gone": ["no contact with {0}", "与 {0} 失联"],
+	"logged-back": ["contact with {0} again", "与 {0} 恢复联系"],
 	"logged-snapshot": ["{0} gets a snapshot: the log does not go back far enough", "{0} 得到快照：日志已不够长"],
 
-	"gone": ["gone", "失联"],
+	"gone": ["no contact", "失联"],
 	"unknown": ["no contact yet", "尚无消息"],
 	"inferred": ["seen by the others", "由其他成员所见"],
 	"committed-to": ["committed to {0}", "已提交到 {0}"],
@@ -109,4 +113,11 @@ export function named(member) {
 // Lists the members' names without a final "and", which differs between languages.
 export function namedAll(members) {
 	return members.flatMap((m, i) => (i ? [", ", named(m)] : [named(m)]));
+}
+
+// Links to the members' own pages.
+export function linksTo(members) {
+	const link = (member, url) => el("a", { href: `${url}/lab` }, nameOf(member));
+	const links = members.flatMap((member) => member.urls.map((url) => link(member, url)));
+	return links.flatMap((one, i) => (i ? [", ", one] : [one]));
 }

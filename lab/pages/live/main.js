@@ -10,14 +10,15 @@ import { Feed } from "./feed.js";
 import { Playback, placeAt } from "./playback.js";
 import { drawPicture, markerKey } from "./picture.js";
 import { askForUser } from "./sign_in.js";
-import { nameOf, sayWith } from "./live_words.js";
+import { linksTo, nameOf, sayWith } from "./live_words.js";
 import { eventLine, clusterAt, summarize } from "./summary.js";
 
 const MOST_EVENTS = 40; // lines that are kept
 const STEP_MS = 1000; // how far an arrow key moves
 
-function eventLogItem({ tone, parts, x }) {
-	const time = new Date(performance.timeOrigin + x).toTimeString().slice(0, 8);
+// The time is that of the member's own log. The playback shows an election later.
+function eventLogItem({ tone, parts, change }) {
+	const time = new Date(change.happened).toTimeString().slice(0, 8);
 	const copies = parts.map((part) => (part instanceof Node ? part.cloneNode(true) : part));
 	return el("li", { "data-tone": tone }, el("time", {}, time), el("span", {}, ...copies));
 }
@@ -187,6 +188,8 @@ class Page extends Player {
 	remarks() {
 		const { playback, time } = this;
 		const remarks = [];
+		if (playback.viewpoint && !this.lost)
+			remarks.push(say("through", nameOf(playback.viewpoint)));
 		if (!this.playing) remarks.push(say("held", Math.round((this.now - time) / 1000)));
 		const more = playback.countMore(time);
 		if (more) remarks.push(say("more", more));
@@ -195,12 +198,7 @@ class Page extends Player {
 	}
 
 	describeLost() {
-		const links = [];
-		for (const member of this.playback.list()) {
-			for (const url of member.urls) {
-				links.push(el("a", { href: `${url}/lab` }, nameOf(member)), " ");
-			}
-		}
+		const links = linksTo(this.playback.list());
 		return { tone: "bad", title: sayWith("lost"), text: [...sayWith("lost-why"), ...links] };
 	}
 
@@ -216,6 +214,7 @@ class Page extends Player {
 		const key = `${shown.length} ${shown[0]?.x} ${languageName()} ${mayTry}`;
 		refill(this.lines, key, () => {
 			if (!shown.length && mayTry) return [el("li", {}, say("try"))];
+			shown.sort((a, b) => b.change.happened - a.change.happened);
 			return shown.map(eventLogItem);
 		});
 	}

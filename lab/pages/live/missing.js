@@ -109,7 +109,7 @@ function diagnoseCluster(playback, cluster, x) {
 
 // Returns parts of a text, or null.
 export function whatIsMissing(playback, cluster, x) {
-	if (!blanks.student || cluster.votersThere < cluster.needed) return null;
+	if (!blanks.student) return null;
 	const diagnosis = diagnoseCluster(playback, cluster, x);
 	if (!diagnosis?.steps.length) return null;
 

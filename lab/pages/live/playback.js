@@ -50,6 +50,7 @@ class Member {
 		this.learner = false;
 		this.listed = false; // it is in the latest list of members
 		this.gone = false;
+		this.regained = 0; // the time of day at which contact with it was last restored
 		this.clock = Infinity; // the offset from the member's time to ours
 		this.read = 0; // the time of the last accepted line
 		this.heard = 0; // when that line arrived
@@ -67,8 +68,8 @@ class Member {
 }
 
 export class Playback {
-	// Calls onChange({ x, member, before, state }) when a member's state changes, and
-	// onChange({ x, member, snapshot }) when it receives a snapshot.
+	// Calls onChange({ x, happened, member, before, state }) when a member's state changes, and
+	// onChange({ x, happened, member, snapshot }) when it receives a snapshot.
 	constructor(onChange) {
 		this.onChange = onChange;
 		this.members = new Map();
@@ -81,6 +82,8 @@ export class Playback {
 		this.clock = Infinity; // the smallest of the members' clock offsets
 		this.settled = false;
 		this.missed = 0;
+		this.heard = 0; // when the latest line arrived
+		this.happened = 0; // the member's time of day of the event that is being placed
 	}
 
 	member(id) {
@@ -95,6 +98,11 @@ export class Playback {
 		return listed.sort((a, b) => label(a).localeCompare(label(b), "en", { numeric: true }));
 	}
 
+	// The member through which the page sees the cluster.
+	get viewpoint() {
+		return this.settings.self ? this.member(this.settings.self) : null;
+	}
+
 	// The offset from the cluster's time to ours, or 0 while it is unknown.
 	get offset() {
 		return Number.isFinite(this.clock) ? this.clock : 0;
@@ -103,10 +111,12 @@ export class Playback {
 	// A new stream begins. It sends past events first.
 	connected(now) {
 		this.begins = now + REORDER_MS;
+		for (const m of this.members.values()) m.heard &&= now;
 	}
 
 	// One line of /lab/events.
 	take(line, now) {
+		this.heard = now;
 		if (line.members) this.takeMembers(line, now);
 		else if (line.missed) this.missed += line.missed;
 		else if (line.entry) this.entries.take(line);
@@ -129,6 +139,7 @@ export class Playback {
 		if (line.at <= m.read) return; // another member has already reported it
 		m.read = line.at;
 		m.heard = now;
+		if (m.gone) m.regained = now - this.offset;
 		m.gone = false;
 		m.clock = Math.min(m.clock + DRIFT, now - at);
 
@@ -159,7 +170,8 @@ export class Playback {
 		if (now < this.begins) return;
 		this.settled = now > this.begins + SETTLED;
 		for (const m of this.list()) {
-			const isSilent = m.view === "live" && m.heard && now - m.heard > SILENCE;
+			// If the whole stream is silent, that says nothing about the members that it relays.
+			const isSilent = m.view === "live" && m.heard && this.heard - m.heard > SILENCE;
 			if (isSilent) this.lose(m, now);
 		}
 		for (let member = this.next(now); member; member = this.next(now)) {
@@ -232,6 +244,7 @@ export class Playback {
 			x = Math.max(x, this.member(line.from).last.x + FLIGHT);
 		}
 		member.last = { x, natural };
+		this.happened = event.at;
 
 		if (line.gone) this.push(member, { term: 0, ...member.states.at(-1), x, role: "-" });
 		else if (line.sent) this.send(line, x, alignedTime);
@@ -272,7 +285,9 @@ export class Playback {
 			message.end = x + (isSlow(line.sent) ? FLIGHT : 0);
 			to.last = { x: message.end, natural: x };
 		}
-		if (line.sent === "MsgSnap") this.onChange({ x, member: to, snapshot: true });
+		if (line.sent === "MsgSnap") {
+			this.onChange({ x, happened: this.happened, member: to, snapshot: true });
+		}
 	}
 
 	hear(member, line, x, sent) {
@@ -376,7 +391,9 @@ export class Playback {
 		if (staysUp && before.vote !== state.vote) {
 			member.votes.push({ x: state.x, to: state.vote });
 		}
-		this.onChange({ x: state.x, member, before, state });
+		// A member that was only cut off reports its events afterwards.
+		const happened = before.role === "-" ? member.regained || this.happened : this.happened;
+		this.onChange({ x: state.x, happened, member, before, state });
 	}
 
 	// Returns the number of messages in the second before x that members only counted.

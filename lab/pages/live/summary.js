@@ -2,7 +2,7 @@
 // Describes the cluster in a sentence or two that need no knowledge of Raft, and lists past events,
 // one line each.
 import { roleChangeLine } from "../parts/kinds.js";
-import { sayWith, named, namedAll } from "./live_words.js";
+import { linksTo, sayWith, named, namedAll } from "./live_words.js";
 import { blanks, whatIsMissing } from "./missing.js";
 
 const FAR_BEHIND = 50; // entries
@@ -39,21 +39,33 @@ function votesFor(playback, id, type, term, x) {
 	return 1 + new Set(granted.map((m) => m.from)).size;
 }
 
+// The page knows only what one member reaches. The others may be a majority with a new leader.
+function summarizeMinority(playback, { gone, leader, needed, voters, votersThere }) {
+	const text = [
+		...sayWith("few-reached", named(playback.viewpoint), votersThere, voters),
+		" ",
+		...sayWith(leader ? "leads-few" : "few-why", needed),
+		" ",
+		...sayWith("few-others", linksTo(gone.map(({ member }) => member))),
+	];
+	const title = leader ? sayWith("believes", named(leader.member)) : sayWith("few");
+	return { tone: "bad", title, text };
+}
+
 function describeLeader(cluster) {
-	const { all, there, gone, votersThere, needed, leader, voters } = cluster;
+	const { all, there, gone, votersThere, leader, voters } = cluster;
 	const missing = gone.map(({ member }) => member);
 	const behind = there
 		.filter(({ state }) => leader.state.last - state.last > FAR_BEHIND)
 		.map(({ member }) => member);
 	const are = (members) => sayWith(members.length > 1 ? "are" : "is", namedAll(members));
 
-	if (votersThere < needed) return sayWith("leads-few", votersThere, voters);
 	if (behind.length) return sayWith("leads-behind", are(behind), named(leader.member));
-	if (missing.length) return sayWith("leads-without", are(missing), votersThere, voters);
+	if (missing.length) return sayWith("leads-without", namedAll(missing), votersThere, voters);
 	return sayWith(all.length > 1 ? "leads-all" : "leads-alone");
 }
 
-// Returns the last leader, if it went down as the leader and is still down. Otherwise null.
+// Returns the last leader, if contact with it was lost while it led, and still is. Otherwise null.
 function lostLeader(playback, x) {
 	let last = null;
 	for (const member of playback.list()) {
@@ -66,12 +78,7 @@ function lostLeader(playback, x) {
 	return last.member.at(x)?.role === "-" ? last.member : null;
 }
 
-function summarizeLeaderless(playback, { there, needed, voters, votersThere }, x) {
-	if (votersThere < needed) {
-		const text = sayWith("few-why", votersThere, voters, needed);
-		return { tone: "bad", title: sayWith("few"), text };
-	}
-
+function summarizeLeaderless(playback, { there, needed }, x) {
 	const candidate = latestInRole(there, "C");
 	if (candidate) {
 		const { member, state } = candidate;
@@ -98,6 +105,7 @@ export function summarize(playback, x) {
 	const cluster = clusterAt(playback, x);
 	const { there, leader, needed, votersThere } = cluster;
 	if (!there.length) return { tone: "none", title: sayWith("waiting"), text: [] };
+	if (votersThere < needed) return summarizeMinority(playback, cluster);
 
 	const title = leader ? sayWith("leads", named(leader.member)) : sayWith("nobody");
 	const missing = whatIsMissing(playback, cluster, x);
@@ -106,7 +114,7 @@ export function summarize(playback, x) {
 
 	const text = describeLeader(cluster);
 	if (blanks.empty.length) text.push(" ", ...sayWith("missing-empty", blanks.empty.join(", ")));
-	return { tone: votersThere < needed ? "bad" : "good", title, text };
+	return { tone: "good", title, text };
 }
 
 // Returns a line of the event log, { tone, parts }, if the change is important enough.

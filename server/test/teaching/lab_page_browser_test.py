@@ -29,6 +29,20 @@ def test_another_leads_when_the_page_has_lost_its_member(tab):
 
 
 @in_browser
+def test_a_member_without_contact_is_not_called_stopped(tab):
+    """The page can't tell whether the others are stopped or cut off, so killing them will do."""
+    with three_members(with_page="abc") as (a, b, c):
+        tab.call("goto", a.url + "/lab")
+        wait_for_leader(tab, [a, b, c])
+        b.kill()
+        c.kill()
+        tab.wait_for(".reason", "looks through a, and has contact with 1 of 3 .* Look there: b, c")
+        equal(2, tab.text(".lane .role").count("no contact"))
+        links = tab.call("evaluate", "[...document.querySelectorAll('.reason a')].map(a => a.href)")
+        equal([b.url + "/lab", c.url + "/lab"], links)
+
+
+@in_browser
 def test_small_and_large_windows(tab):
     with three_members(with_page="abc") as members:
         tab.call("goto", members[0].url + "/lab")

@@ -1,0 +1,33 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs the pages' modules in Node.js, for tests that need no browser."""
+
+import json
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+
+PAGES = Path(__file__).parents[1]
+
+needs_node = unittest.skipUnless(shutil.which("node"), "node is not installed")
+
+
+def evaluate(script: str, given: object = None) -> Any:
+    """Runs a module that imports from "./live/", "./parts/" and the like. It finds its input in
+    `given`, and returns the JSON that it prints."""
+    reading = 'import { readFileSync } from "node:fs";\n'
+    reading += 'const given = JSON.parse(readFileSync(0, "utf8"));\n'
+    with tempfile.TemporaryDirectory() as scratch:
+        # Node.js 18 takes a file for a module only below such a package.json.
+        Path(scratch, "package.json").write_text('{"type": "module"}', encoding="utf-8")
+        for source in PAGES.rglob("*.js"):
+            copy = Path(scratch, source.relative_to(PAGES))
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copyfile(source, copy)
+        Path(scratch, "script.js").write_text(reading + script, encoding="utf-8")
+        output = subprocess.check_output(
+            ["node", "script.js"], cwd=scratch, input=json.dumps(given), encoding="utf-8"
+        )
+    return json.loads(output)
