@@ -148,11 +148,14 @@ export class Nodes {
 	fact(place, view, name) {
 		const { run, cursor } = this.app;
 		const isNodeId = name === "vote" || name === "lead";
-		let text = String(view[name]);
-		if (isNodeId) text = view[name] ? run.nameOf(view[name]) : "–";
+		const value = name === "vote" ? run.voteAt(place, cursor) : view[name];
+		let text = String(value);
+		if (isNodeId) text = value ? run.nameOf(value) : "–";
 		const cell = el("td", { "data-label": say(`col-${name}`), class: `fact ${name}` }, text);
 
-		const hasChanged = this.hasEvent(place) && view[name] !== run.previous[cursor][name];
+		const before =
+			name === "vote" ? run.voteAt(place, cursor - 1) : run.previous[cursor]?.[name];
+		const hasChanged = this.hasEvent(place) && value !== before;
 		if (hasChanged && view.role !== "-" && run.events[cursor].k !== "start") {
 			cell.classList.add("changed");
 		}
