@@ -128,18 +128,18 @@ export function saveFile(text, name, type = "text/plain") {
 }
 
 // The value that an earlier visit has stored, or undefined. A page from the disk may have no
-// storage.
-export function kept(name) {
+// storage. With "sessionStorage", the value belongs to this tab.
+export function kept(name, storage = "localStorage") {
 	try {
-		return localStorage.getItem(name) ?? undefined;
+		return globalThis[storage].getItem(name) ?? undefined;
 	} catch {
 		return undefined;
 	}
 }
 
-export function keep(name, value) {
+export function keep(name, value, storage = "localStorage") {
 	try {
-		localStorage.setItem(name, value);
+		globalThis[storage].setItem(name, value);
 	} catch {
 		/* without storage, the value is lost when the page closes */
 	}

@@ -31,6 +31,11 @@ export class Headline {
 		this.element.dataset.tone = tone;
 	}
 
+	// Most titles have no full stop of their own.
+	speakWhole({ title, reason }) {
+		this.speak(/[.。]$/.test(title) ? `${title} ${reason}` : `${title}. ${reason}`);
+	}
+
 	speak(text) {
 		clearTimeout(this.later);
 		if (this.spoken.textContent === text) return;

@@ -143,6 +143,7 @@ learnWords({
 	"all-missions": ["All missions", "全部任务"],
 
 	"share": ["Share", "分享"],
+	"share-past": ["The shared run ends at the moment in view. It leaves out what happened later.", "分享的运行到画面上的这一刻为止，不含之后发生的事。"],
 	"share-why": ["A run records what you did to the cluster, and when. Anyone with the same page sees the same run, event by event.", "一次运行记录了你对集群做了什么、在何时做的。有同一页面的人会看到完全相同的运行。"],
 	"link-to-run": ["A link to this run", "此运行的链接"],
 	"save-file": ["Save only the run", "只保存运行"],

@@ -6,7 +6,16 @@
 import { deepStrictEqual as equal, ok } from "node:assert";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
-import { ARGUMENTS, browser, contentType, newContext, run, until } from "./testing_browser.mjs";
+import { deflateRawSync, inflateRawSync } from "node:zlib";
+import {
+	ARGUMENTS,
+	browser,
+	contentType,
+	inTree,
+	newContext,
+	run,
+	until,
+} from "./testing_browser.mjs";
 
 const [site, policy, ...words] = ARGUMENTS;
 const OUTER_PAGE = '<iframe src="lab/#tour=3" width="1000" height="700"></iframe>';
@@ -51,6 +60,53 @@ const picture = (page, number) =>
 async function back(page, hash) {
 	await page.evaluate(() => history.back());
 	await at(page, hash);
+}
+
+// A link to a mission's solution, up to a time.
+function linkToWin(mission, end) {
+	const start = inTree(`lab/runs/missions/${mission}.sim`).replace(/^#.*\n/gm, "");
+	const moves = inTree(`lab/runs/missions/test/${mission}.sim`).replace(
+		/\S+ stop/,
+		`${end} stop`,
+	);
+	const text = `# mission ${mission}\n${start}${moves}`;
+	return `#r=${deflateRawSync(text).toString("base64url")}`;
+}
+
+// Each kind of address, and what the playground shows for it. A course has no playground.
+const USUAL = ".page:not(.welcome, .touring, .lecture)";
+const KINDS = {
+	"#welcome": ".page.welcome #tour-take",
+	"#play": `${USUAL} [data-mission=figure-8]`,
+	"#mission=figure-8": `${USUAL} .missions[aria-label="Figure 8"]`,
+	"#bug=1": `${USUAL} .kicker:has-text("bug")`,
+	[linkToWin("new-leader", "45.000")]: `${USUAL} .well-done`,
+	"#tour=3": '.page.touring [aria-label^="Step 3 of"]',
+	"#ask=votes": ".quiz[open] .quiz-options",
+	"#nodes=2": `${USUAL} .stage:has([data-place="1"]):not(:has([data-place="2"]))`,
+	"#lecture&show=partition": ".page.lecture:not(.welcome, .touring) .headline",
+	"#step=e3": null,
+};
+
+async function shows(page, hash) {
+	if (!KINDS[hash]) {
+		await page.locator("[data-name=e3][aria-current]").waitFor();
+		return;
+	}
+	await runs(page);
+	await inner(page).locator(KINDS[hash]).waitFor();
+	if (!hash.startsWith("#ask"))
+		await inner(page).locator(".quiz[open]").waitFor({ state: "hidden" });
+}
+
+let entered = "#welcome";
+
+async function enter(page, hash) {
+	if (hash === entered) return;
+	const step = `from ${entered} to ${hash}`;
+	entered = hash;
+	await go(page, hash);
+	await shows(page, hash).catch((error) => ok(false, `${step}: ${error.message}`));
 }
 
 // Each test begins with the address in its name, in a browser that has not seen the site.
@@ -195,7 +251,7 @@ const TESTS = {
 	},
 	"#<b>nowhere</b> and other unknown addresses get a message": async (page) => {
 		await page.getByText("has no page #%3Cb%3Enowhere").waitFor();
-		for (const hash of ["#mission=none", "#show=none"]) {
+		for (const hash of ["#mission=none", "#show=none", "#nodes=2.5"]) {
 			await go(page, hash);
 			const hasText = "This address can’t be read";
 			const toast = inner(page).locator("#toast:not(.unseen)", { hasText });
@@ -206,6 +262,56 @@ const TESTS = {
 			await go(page, hash);
 			await page.getByText(`has no page ${hash}`).waitFor();
 		}
+	},
+	"#welcome and each other kind of address lead to each other, in one tab": async (page) => {
+		const kinds = Object.keys(KINDS);
+		await shows(page, "#welcome");
+		for (const [i, one] of kinds.entries()) {
+			for (const other of kinds.slice(i + 1)) {
+				for (const hash of [one, other, one]) await enter(page, hash);
+			}
+		}
+	},
+	"#mission=new-leader is ticked when it is won here, and not by a link": async (page) => {
+		const ticks = inner(page).locator(".mission.done");
+		async function tickCount() {
+			await inner(page).locator("#leave").click();
+			await inner(page).locator("[data-mission=figure-8]").waitFor();
+			return ticks.count();
+		}
+		await runs(page);
+		await go(page, linkToWin("new-leader", "45.000"));
+		await inner(page).locator(".well-done").waitFor();
+		await page.click("[data-name=language]");
+		equal(await tickCount(), 0);
+
+		await go(page, linkToWin("new-leader", "40.000"));
+		await inner(page).locator(".stages .done").nth(1).waitFor();
+		await inner(page).locator("#play").click();
+		await inner(page).locator(".well-done").waitFor();
+		equal(await tickCount(), 1);
+	},
+	"#play shares a run up to the moment in view": async (page) => {
+		await runs(page);
+		await go(page, linkToWin("new-leader", "45.000"));
+		await inner(page).locator(".well-done").waitFor();
+		await inner(page).locator("#time-slider").press("Home");
+		await inner(page).locator("#past").waitFor();
+		await page.click("#share");
+		await inner(page).getByText("ends at the moment in view").waitFor();
+		const [, packed] = (await inner(page).locator("#link").textContent()).split("#r=");
+		const text = inflateRawSync(Buffer.from(packed, "base64url")).toString();
+		ok(text.endsWith("\n0.000 stop\n") && !text.includes("crash"), text);
+	},
+	"#ask=votes keeps its topic and its score in a reload": async (page) => {
+		await runs(page);
+		await inner(page).locator(".quiz-options button").first().click();
+		await page.keyboard.press("ArrowRight");
+		const score = await page.locator(".quiz-score:not(:empty)").textContent();
+		await page.reload();
+		await runs(page);
+		equal(await page.inputValue("#quiz-topic"), "votes");
+		equal(await page.textContent(".quiz-score"), score);
 	},
 	"the site works in a frame": async (page) => {
 		await page.goto(new URL("/outer.html", address).href);

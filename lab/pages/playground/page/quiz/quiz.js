@@ -5,7 +5,7 @@
 // The questions cover the playground and have their own stage, so its headline, event log and
 // timeline can't give an answer away, and its run waits unchanged. They always run on the finished
 // raft.c.
-import { el, iconButton } from "../../../parts/dom.js";
+import { el, iconButton, keep, kept } from "../../../parts/dom.js";
 import { toggleTheme, watchTheme } from "../../../parts/theme.js";
 import {
 	hasModifier,
@@ -25,6 +25,7 @@ import { labText, situationText } from "./quiz_text.js";
 import "./quiz_words.js";
 
 const OPTION_KEYS = ["A", "B", "C", "D"];
+const KEPT_ROUND = "raftlab-playground-quiz"; // the topic and the score, until the tab is closed
 const QUIZ_TOAST_MS = 5000;
 // The ways to lay out a question on a projector: [the text's percentage of the width, the scale of
 // its words]. A long question takes room from the stage. Words shrink only in an unusual window, or
@@ -61,9 +62,10 @@ export class Quiz {
 		this.question = null;
 		this.phase = "asks";
 		this.chosen = null;
-		this.topic = "";
-		this.right = 0;
-		this.tried = 0;
+		const round = new URLSearchParams(kept(KEPT_ROUND, "sessionStorage"));
+		this.topic = round.get("topic") ?? "";
+		this.right = Number(round.get("right"));
+		this.tried = Number(round.get("tried"));
 		this.player = new QuizPlayer(() => this.explain());
 		this.toast = new Toast(QUIZ_TOAST_MS);
 		this.toast.element.id = "quiz-toast";
@@ -95,7 +97,7 @@ export class Quiz {
 		const question = pool.named(wanted);
 		this.further = further.filter((kind) => pool.has(kind));
 		this.isOfCourse = Boolean(outerSite) && further.length > 0;
-		// The browser's Back to an earlier question keeps the topic.
+		// A reload, or the browser's Back to an earlier question, keeps the topic.
 		if (question?.topic !== this.topic) this.topic = pool.topics.includes(wanted) ? wanted : "";
 
 		if (!element.open) {
@@ -137,6 +139,7 @@ export class Quiz {
 		this.chosen = null;
 		this.more = "";
 		writeAddress(`ask=${question.name}`);
+		this.#keepRound();
 		this.player.begin(question, playbackOf(this.engine, question));
 		this.draw();
 		for (const scrolled of [this.element, this.words]) scrolled.scrollTo(0, 0);
@@ -158,8 +161,14 @@ export class Quiz {
 		if (this.chosen) {
 			this.tried++;
 			if (this.chosen.is_right) this.right++;
+			this.#keepRound();
 		}
 		this.draw();
+	}
+
+	#keepRound() {
+		const { topic, right, tried } = this;
+		keep(KEPT_ROUND, String(new URLSearchParams({ topic, right, tried })), "sessionStorage");
 	}
 
 	// Does what the last button says. A lecturer needs only this.

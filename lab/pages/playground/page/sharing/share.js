@@ -5,6 +5,7 @@ import { el, saveFile } from "../../../parts/dom.js";
 import { copyButton, textButton } from "../../../parts/widgets.js";
 import { say } from "../../../parts/words.js";
 import { blanks } from "../../../stage/missing.js";
+import { stoppedAt } from "../../../stage/recording.js";
 import { outerSite, writeAddress } from "./address.js";
 import { Dialog } from "../dialog.js";
 import { linkReaches, linkTo, packText, pageWith } from "./link.js";
@@ -31,6 +32,12 @@ export class ShareDialog extends Dialog {
 		return this.game.cluster.engine.text();
 	}
 
+	// A shared run ends at the moment in view.
+	#sharedText() {
+		const { isPast, time } = this.game;
+		return isPast ? stoppedAt(this.#runText(), Math.floor(time)) : this.#runText();
+	}
+
 	// A value with a title, and a button that copies it.
 	#field(id, title, value) {
 		const code = el("code", { id, tabindex: "0" }, value);
@@ -41,7 +48,7 @@ export class ShareDialog extends Dialog {
 
 	#fileButtons(reaches) {
 		const savePage = async () => {
-			const page = await pageWith(this.#runText());
+			const page = await pageWith(this.#sharedText());
 			saveFile(page, PAGE_FILE, "text/html");
 		};
 		const savePageClass = reaches === "all" ? "text-button" : "text-button main";
@@ -49,7 +56,7 @@ export class ShareDialog extends Dialog {
 			"div",
 			{ class: "row" },
 			textButton("save-page", savePage, { id: "save-page", class: savePageClass }),
-			textButton("save-file", () => saveFile(this.#runText(), FILE), { id: "save" }),
+			textButton("save-file", () => saveFile(this.#sharedText(), FILE), { id: "save" }),
 			textButton("open-file", () => this.file.click(), { id: "open" }),
 			this.file,
 		);
@@ -58,7 +65,8 @@ export class ShareDialog extends Dialog {
 	async open() {
 		const reaches = linkReaches();
 		this.game.hold(this.element.id, true); // while the link is made
-		const { link, about, remarks } = await this.link(reaches, this.#runText());
+		const { link, about, remarks } = await this.link(reaches, this.#sharedText());
+		if (this.game.isPast) remarks.unshift(say("share-past"));
 		this.show(
 			"share",
 			el("p", {}, about),

@@ -284,7 +284,7 @@ export class NodesPlayer extends ClusterPlayer {
 		this.summary = summary;
 		this.headline.show(summary);
 		// A screen reader gets the outcome of a run, and not each event.
-		if (summary.isOutcome) this.headline.speak(`${summary.title}. ${summary.reason}`);
+		if (summary.isOutcome) this.headline.speakWhole(summary);
 		this.link.hidden = !summary.place;
 
 		if (this.stage.hinted !== summary.node) this.frames.wake();
