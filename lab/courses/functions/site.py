@@ -6,6 +6,7 @@ from typing import Any
 
 from lab.courses.functions.source import PARTS, read_texts
 from lab.pages.site.courses import LANGS, begin_of, beside, step_of, to_html
+from lab.pages.site.headers import further_headers
 
 NAMES = {
     "2aa": ("Election", "选举"),
@@ -38,4 +39,5 @@ def texts(course: Any) -> dict[str, Any]:
         "parts": parts,
         "begin": {lang: to_html(begin_of(course, lang, "raft/rawnode.c")) for lang in LANGS},
         "beside": beside(HEADERS),
+        "further": further_headers(course.files, HEADERS),
     }

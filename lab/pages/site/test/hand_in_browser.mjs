@@ -6,9 +6,11 @@
 // A work is {course, files: {name: text}, folder}. Its download goes to that folder.
 import { deepEqual, equal, match } from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { zipped } from "../page/saving/zip.js";
 import {
 	ARGUMENTS,
 	browser,
+	coursesAt,
 	inMenu,
 	newContext,
 	open,
@@ -84,6 +86,27 @@ const TESTS = {
 		await choose(page, [["work.zip", readFileSync(SEVERAL.compressed)]]);
 		await opened(page, Object.keys(SEVERAL.files).join(", "));
 		deepEqual(await textsOf(page), SEVERAL.files);
+	},
+	"a zip's path names a file whose functions are hidden": async () => {
+		const page = await openCourse(SEVERAL.course);
+		const files = { ...SEVERAL.files, "app.c": `#if 0\n${SEVERAL.files["app.c"]}#endif\n` };
+		const { paths } = (await coursesAt(address))[SEVERAL.course];
+		const zip = zipped(Object.entries(files).map(([name, text]) => [paths[name], text]));
+		await choose(page, [["work.zip", Buffer.from(await new Blob([zip]).arrayBuffer())]]);
+		await opened(page, Object.keys(files).join(", "));
+		deepEqual(await textsOf(page), files);
+	},
+	"a file in the course's other language switches to that language": async () => {
+		const inPython = WORKS.find(({ course }) => course.endsWith(".py"));
+		const inC = WORKS.find(({ course }) => `${course}.py` === inPython.course);
+		const page = await openCourse(inC.course);
+		for (const { course, files } of [inPython, inC]) {
+			const [[name, text]] = Object.entries(files);
+			await openFile(page, text, "work.txt");
+			await opened(page, name);
+			equal(new URLSearchParams(new URL(page.url()).hash.slice(1)).get("course"), course);
+			equal(await textOf(page), text);
+		}
 	},
 	"the content decides which file is replaced, and not the name": async () => {
 		const page = await openCourse(SEVERAL.course);

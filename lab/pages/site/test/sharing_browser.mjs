@@ -12,6 +12,7 @@ import {
 	ARGUMENTS,
 	browser,
 	coursesAt,
+	inMenu,
 	newContext,
 	press,
 	put as putText,
@@ -239,6 +240,44 @@ const TESTS = {
 		assert.equal(await textOf(other), shared);
 		const stored = await storage(other);
 		assert.ok(stored.includes(JSON.stringify(own)), "the old text is a version");
+	},
+	"page: the menu File knows that the code is shared": async () => {
+		const page = await open(await linkTo({ e3: "int theirs;\n" }), false);
+		await page.getByText("Somebody’s shared code.").waitFor();
+		const [file] = await Promise.all([
+			page.waitForEvent("download"),
+			page.keyboard.press("Control+s"),
+		]);
+		assert.equal(file.suggestedFilename(), "shared-raft.c");
+		await page.getByText("This is not your work.").waitFor();
+
+		await press(page, "File");
+		await shot(page, "menu");
+		const entries = await page.locator(".file-menu button:visible").allTextContents();
+		assert.deepEqual(entries, [
+			"Save the shared code",
+			"Reset this step",
+			"Unlock the given text",
+		]);
+		await page.locator(".file-menu [data-name=reset-step]").click();
+		await page.getByText("This changes only the shared code.").waitFor();
+		assert.doesNotMatch(
+			await page.textContent("body"),
+			/hand it in|to hand in|Earlier versions/,
+		);
+	},
+	"page: Begin anew offers to undo, and ends the message on copied code": async () => {
+		const page = await open(`${address}#course=${FIRST}`, false);
+		await type(page, "int mine;");
+		await page.goto(await linkTo({ e3: "int theirs;\n" }));
+		await press(page, "Copy into my work");
+		await page.getByText("The shared code is now your work.").waitFor();
+		await inMenu(page, "Earlier versions");
+		await press(page, "Begin anew");
+		await page.getByText("Your old code is in the menu File").waitFor();
+		assert.equal(await page.getByText("The shared code is now your work.").count(), 0);
+		await press(page, "Undo");
+		assert.match(await textOf(page), /int theirs;/);
 	},
 	"compiler: another browser shows the same code, step, run and moment": async () => {
 		const page = await open(`${address}#course=${FIRST}&step=e3`);

@@ -47,7 +47,7 @@ class InParts(unittest.TestCase):
 
     def setUp(self):
         self.runs = []
-        self.wrong = None
+        self.wrong = []
         listed = ""
         for part in TABLE:
             for name in ("long", "short"):
@@ -71,7 +71,7 @@ class InParts(unittest.TestCase):
         if not is_long:
             self.runs.append(name)
 
-        if name == self.wrong:
+        if name in self.wrong and not is_long:
             done = {"output": f"{name}\tfailed\t1\t\t\n"}
         elif self.runs.count(name) == RUNS:
             done = {"output": f"{name}\tpassed\t1\t\t\n"}
@@ -87,13 +87,21 @@ class InParts(unittest.TestCase):
                 yield found.get("verdict"), statuses
 
     def test_a_failure_in_the_chosen_part_comes_first_and_before_long_runs(self):
-        self.wrong = "short" + PART.marker
+        self.wrong = ["short" + PART.marker]
         results = self.results(PART.id)
         self.assertEqual((None, [(PART.id, v.FAILED)]), next(results))
-        self.assertEqual([self.wrong], self.runs)
+        self.assertEqual(self.wrong, self.runs)
 
         statuses = [(part.id, v.FAILED if part == PART else v.PASSED) for part in TABLE]
         self.assertEqual(("fail", statuses), list(results)[-1])
+
+    def test_the_card_stays_when_an_earlier_test_fails_later(self):
+        self.wrong = ["long" + PART.marker, "short" + PART.marker]
+        cards = set()
+        for update in self.check.results(PART.id):
+            found = update.get("interim") or update.get("verdict") or {"steps": []}
+            cards |= {step["card"] for step in found["steps"] if step["id"] == PART.id}
+        self.assertEqual({"short" + PART.marker}, cards)
 
     def test_a_part_passes_only_after_all_runs_and_no_run_is_repeated(self):
         with mock.patch.object(in_page.in_parts, "FIRST_RESULT_SECONDS", -1):

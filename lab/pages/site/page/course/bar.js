@@ -81,7 +81,7 @@ export class Bar {
 				lead: progress.error.isOld ? null : "to-own-code",
 			};
 		}
-		if (progress.isFinished) {
+		if (progress.isFinished && !page.shared) {
 			const hasArgument = page.harm && !progress.optionalLeft.length;
 			return { word: hasArgument ? "to-argument" : "to-finish", action: () => page.finish() };
 		}
@@ -173,15 +173,16 @@ export class Bar {
 		return say(isOwn ? "rest-own" : "rest-part", { part: part.toUpperCase() });
 	}
 
-	// Counts the passed tests, or the passed steps if the verdict lists no tests.
+	// Counts the passed tests of a tester, or else the passed steps. A function can be right long
+	// before a test passes, because a test needs many functions.
 	#scoreText() {
 		const { progress, course } = this.#page;
 		const tests = Object.values(progress.verdict.tests ?? {}).flat();
-		if (!tests.length) {
+		if (tests.length && !progress.isChecked) return say("old-verdict");
+		if (!tests.length || !course.tested) {
 			const passed = progress.having("passed").length;
 			return say("took", { passed, all: course.steps.length });
 		}
-		if (!progress.isChecked) return say("old-verdict");
 		const passed = tests.filter(({ result }) => result === "passed").length;
 		const score = say("took-tests", { passed, all: tests.length });
 		const wasQuick = this.#page.isPython && !this.#page.lab.isFull;

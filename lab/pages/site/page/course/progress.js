@@ -53,8 +53,8 @@ export function hasPassed(name) {
 export class Progress {
 	#course;
 	#workspace;
-	#key;
-	#asked = null; // the digests of the text that is being checked: {whole, steps}
+	#name;
+	#asked = null; // the text that is being checked, and its digests: {text, whole, steps}
 	#early = new Map(); // while tests run: the first failure of each step, or ""
 	// The part that outlasts a visit. steps is {id: [status, digest of its code]}; whole is the
 	// digest of all files.
@@ -62,28 +62,41 @@ export class Progress {
 	checkedStep = null; // the step that was chosen when the latest check began
 	// The grader's latest answer. Its field `verdict` is missing until all parts have run.
 	verdict = null;
+	verdictText = ""; // the text to which its line numbers refer
 	// Whether that answer deserves the student's attention, or only updates the signs.
 	needsAttention = false;
 	#hasResult = false; // whether the latest check has one
-	#error = null; // {card, whole}, if the latest check found that the file does not compile
+	#error = null; // {card, text}, if the latest check found that the file does not compile
 
 	// name is the course's name, or null for shared code, whose progress is not stored.
 	constructor(name, course, workspace) {
 		this.#course = course;
 		this.#workspace = workspace;
-		if (name) {
-			this.#key = storageKey(name);
-			Object.assign(this.#kept, storedProgress(name));
-		}
+		this.#name = name;
+		if (name) Object.assign(this.#kept, storedProgress(name));
 		this.step = this.find(this.#kept.step) ?? course.steps[0];
 	}
 
-	// Only passed steps are stored, because a failure is of no use without its explanation.
-	#keep() {
-		if (!this.#key) return;
-		const steps = Object.entries(this.#kept.steps);
-		const passed = steps.filter(([, [status]]) => status === "passed");
-		keep(this.#key, JSON.stringify({ ...this.#kept, steps: Object.fromEntries(passed) }));
+	// Changes some fields of the stored record. Another tab may have written the others.
+	#keep(fields) {
+		if (!this.#name) return;
+		keep(storageKey(this.#name), JSON.stringify({ ...storedProgress(this.#name), ...fields }));
+	}
+
+	// Only passed steps are stored, because a failure is of no use without its explanation. A check
+	// in this tab does not take back what has passed in another tab, which has other code.
+	#keepVerdict(before) {
+		const stored = { steps: {}, begun: [], ...storedProgress(this.#name) };
+		const { whole, isPass, uncompilable } = this.#kept;
+		const isOfOtherTab = ([id, [, code]]) => code !== before.steps[id]?.[1];
+		const hasPassed = ([, [status]]) => status === "passed";
+		const steps = Object.fromEntries([
+			...Object.entries(stored.steps).filter(isOfOtherTab),
+			...Object.entries(this.#kept.steps).filter(hasPassed),
+		]);
+		const begun = [...new Set([...stored.begun, ...this.#kept.begun])];
+		const isFinishedElsewhere = stored.isPass && stored.whole !== before.whole && !isPass;
+		this.#keep({ steps, begun, uncompilable, ...(!isFinishedElsewhere && { whole, isPass }) });
 	}
 
 	#markBegun(ids) {
@@ -96,8 +109,7 @@ export class Progress {
 
 	choose(id) {
 		this.step = this.find(id) ?? this.step;
-		this.#kept.step = this.step.id;
-		this.#keep();
+		this.#keep({ step: this.step.id });
 	}
 
 	#digestOf(step) {
@@ -109,7 +121,8 @@ export class Progress {
 		const steps = Object.fromEntries(
 			this.#course.steps.map((step) => [step.id, this.#digestOf(step)]),
 		);
-		this.#asked = { whole: digest(this.#workspace.text), steps };
+		const { text } = this.#workspace;
+		this.#asked = { text, whole: digest(text), steps };
 		this.checkedStep = this.step;
 		this.#hasResult = false;
 		this.#markBegun([this.step.id]);
@@ -131,15 +144,15 @@ export class Progress {
 	takeError({ steps }) {
 		const broken = steps.filter(({ status }) => status === "compile-error");
 		const isWhole = broken.length === this.#course.steps.length;
-		this.#error = isWhole ? { card: broken[0].card, whole: this.#asked.whole } : null;
+		this.#error = isWhole ? { card: broken[0].card, text: this.#asked.text } : null;
 		return isWhole;
 	}
 
-	// That error as {card, isOld}, or null. Undoing the edit brings the last verdict back.
+	// That error as {card, text, isOld}, or null. Undoing the edit brings the last verdict back.
 	get error() {
 		if (!this.#error) return null;
-		const isOld = this.#error.whole !== digest(this.#workspace.text);
-		return isOld && this.isChecked ? null : { card: this.#error.card, isOld };
+		const isOld = this.#error.text !== this.#workspace.text;
+		return isOld && this.isChecked ? null : { ...this.#error, isOld };
 	}
 
 	get hasCurrentError() {
@@ -149,7 +162,7 @@ export class Progress {
 	// Records that the compiler has refused the editor's text. The next visit knows that, too.
 	noteUncompilable() {
 		this.#kept.uncompilable = digest(this.#workspace.text);
-		this.#keep();
+		this.#keep({ uncompilable: this.#kept.uncompilable });
 	}
 
 	get isUncompilable() {
@@ -159,7 +172,7 @@ export class Progress {
 	// Records the grader's verdict, or an interim result on some steps. Returns: the ids of the
 	// steps that did not pass before.
 	take(result) {
-		const before = this.#kept.steps;
+		const before = { ...this.#kept };
 		const passed = result.steps.filter(({ status }) => status === "passed").map(({ id }) => id);
 		const isWhole = "verdict" in result;
 		const isSame = this.#kept.whole === this.#asked.whole;
@@ -167,6 +180,7 @@ export class Progress {
 
 		const earlier = isSame && !isWhole ? this.verdict : null;
 		this.verdict = mergedResult(earlier, result);
+		this.verdictText = this.#asked.text;
 		this.#early.clear();
 
 		const steps = isWhole ? {} : this.#stepsCarriedOver(isSame);
@@ -181,8 +195,8 @@ export class Progress {
 		const hasStayed = this.step === this.checkedStep;
 		this.needsAttention = !this.#hasResult || (isFirstFailure && hasStayed);
 		this.#hasResult = true;
-		this.#keep();
-		return passed.filter((id) => before[id]?.[0] !== "passed");
+		this.#keepVerdict(before);
+		return passed.filter((id) => before.steps[id]?.[0] !== "passed");
 	}
 
 	// The statuses that apply until a check reaches their steps. If the text has changed, passed

@@ -4,7 +4,7 @@ export { basicSetup, EditorView } from "codemirror";
 export { acceptCompletion } from "@codemirror/autocomplete";
 export { cpp } from "@codemirror/lang-cpp";
 export { python } from "@codemirror/lang-python";
-export { indentWithTab, isolateHistory, undo } from "@codemirror/commands";
+export { indentWithTab, isolateHistory } from "@codemirror/commands";
 export { HighlightStyle, indentUnit, syntaxHighlighting } from "@codemirror/language";
 export {
 	Compartment,
@@ -14,5 +14,13 @@ export {
 	StateField,
 	Transaction,
 } from "@codemirror/state";
-export { Decoration, gutter, GutterMarker, keymap, WidgetType } from "@codemirror/view";
+export {
+	Decoration,
+	gutter,
+	GutterMarker,
+	keymap,
+	MatchDecorator,
+	ViewPlugin,
+	WidgetType,
+} from "@codemirror/view";
 export { tags } from "@lezer/highlight";

@@ -131,8 +131,9 @@ function searchesFor(word, files) {
 	const isStructOrEnum = word.includes(" ");
 	if (isStructOrEnum) return [[new RegExp(`^${word} \\{`, "m"), files]];
 
-	const declaration = `^(?:[a-z][\\w *]*\\b${word}\\(|#define ${word}\\b|typedef .* ${word};)`;
+	const declaration = `^(?:\\w[\\w *]*\\b${word}\\(|#define ${word}\\b|typedef .* ${word};)`;
 	const fieldOrConstant = `^\\t(?:X\\()?(?:[a-z][\\w ,*]*[ *])?${word}(?:\\[.*\\])?(?:[;,]| =)`;
+	const callback = `^\\t\\w[\\w *]*\\(\\*${word}\\)\\(`;
 	const headers = files.filter(([file]) => file.endsWith(".h"));
 	const inPython = files.filter(([file]) => file.endsWith(".py"));
 	if (inPython.length) {
@@ -143,6 +144,7 @@ function searchesFor(word, files) {
 		[definition(word), files],
 		[new RegExp(declaration, "m"), files],
 		[new RegExp(fieldOrConstant, "m"), headers],
+		[new RegExp(callback, "m"), headers],
 	];
 }
 

@@ -6,6 +6,7 @@ import "./editor_words.js";
 import { Lock } from "./lock.js";
 import { blankIn, functionIn, grafted, indented, insideOf } from "./places.js";
 import { redraw } from "../redraw.js";
+import { difference } from "../saving/difference.js";
 import { Writing } from "./writing.js";
 import { el } from "../../../parts/dom.js";
 import { say } from "../../../parts/words.js";
@@ -33,6 +34,7 @@ export class Workspace {
 	#keyHelp = el("p", { class: "key-help", id: "key-help" });
 	saved = el("span", { class: "kept" });
 	languages = el("nav", { class: "code-languages" }); // header.js fills it
+	keysWord = "editor-keys"; // the help below the editor
 	lockKey = null; // the menu's button, if the course has blanks
 	element = el(
 		"section",
@@ -100,13 +102,22 @@ export class Workspace {
 	get files() {
 		return [
 			...this.names.map((name) => [name, this.textOf(name)]),
-			...Object.entries(this.#course.beside),
+			...Object.entries(this.#givenFiles),
 		];
+	}
+
+	get #givenFiles() {
+		return { ...this.#course.beside, ...this.#course.further };
+	}
+
+	// A further header gets its tab when a link has led to it.
+	#hasTab(name) {
+		return this.#editors.has(name) || Object.hasOwn(this.#course.beside, name);
 	}
 
 	show(name) {
 		const isOwn = this.names.includes(name);
-		if (!this.#editors.has(name)) this.#open(name, this.#course.beside[name]);
+		if (!this.#editors.has(name)) this.#open(name, this.#givenFiles[name]);
 		this.#visible = name;
 		if (isOwn) this.#shown = name;
 		for (const [other, { element }] of this.#editors) element.hidden = other !== name;
@@ -115,12 +126,13 @@ export class Workspace {
 
 	speak() {
 		this.#tabs.ariaLabel = say("files");
-		this.#keyHelp.textContent = say("editor-keys");
+		this.#keyHelp.textContent = say(this.keysWord);
 		this.#drawLock();
 		const word = this.#visible === this.#shown ? "editor" : "header";
 		this.#of(this.#visible).label(say(word, { file: this.#visible }));
 
-		const tabs = this.files.map(([name]) => this.#tab(name));
+		const names = this.files.map(([name]) => name).filter((name) => this.#hasTab(name));
+		const tabs = names.map((name) => this.#tab(name));
 		redraw(this.#tabs, tabs);
 		const current = this.#tabs.querySelector("[aria-current]");
 		current.scrollIntoView({ block: "nearest", inline: "nearest" });
@@ -302,6 +314,21 @@ export class Workspace {
 		this.writing.enter(place, focus);
 		// A rule's comment is its task.
 		if (place && this.#course.showsHarm) this.writing.showCommentBefore(place.from);
+	}
+
+	// The place that a line of an earlier joined text has now. A line that was changed leads to the
+	// beginning of the change.
+	moved(earlier, { file = this.names[0], line }) {
+		const old = this.split(earlier)[file];
+		if (old === undefined) return { file, line }; // a given file
+
+		let shift = 0;
+		for (const { line: first, removed, added } of difference(old, this.textOf(file))) {
+			if (line < first) break;
+			if (line < first + removed.length) return { file, line: first + shift };
+			shift += added.length - removed.length;
+		}
+		return { file, line: line + shift };
 	}
 
 	// Shows a file, at a position or a line if one is given.

@@ -5,6 +5,7 @@ import {
 	basicSetup,
 	Compartment,
 	cpp,
+	Decoration,
 	EditorState,
 	EditorView,
 	HighlightStyle,
@@ -12,10 +13,11 @@ import {
 	indentWithTab,
 	isolateHistory,
 	keymap,
+	MatchDecorator,
 	python,
 	syntaxHighlighting,
 	tags,
-	undo,
+	ViewPlugin,
 } from "./editor.js";
 import { completeAttributes } from "./attributes.js";
 import { hearPlayground, lineMarks, markRan, markUnreached } from "./lines.js";
@@ -64,6 +66,21 @@ const severalLines = EditorView.domEventHandlers({
 	},
 });
 
+// A browser would wrap a long line between the two characters of "->".
+const arrows = new MatchDecorator({
+	regexp: /->/g,
+	decoration: Decoration.mark({ class: "arrow" }),
+});
+const wholeArrows = ViewPlugin.define(
+	(view) => ({
+		marks: arrows.createDeco(view),
+		update(change) {
+			this.marks = arrows.updateDeco(change, this.marks);
+		},
+	}),
+	{ decorations: (plugin) => plugin.marks },
+);
+
 const isTyped = (edit) => edit.isUserEvent("input") || edit.isUserEvent("delete");
 
 function editorKeys(press, isWritable) {
@@ -109,6 +126,7 @@ export class Writing {
 			editorKeys(press, Boolean(changed)),
 			patientEscape,
 			severalLines,
+			wholeArrows,
 			lineMarks,
 			stepMarks,
 			paragraphs(given),
@@ -144,11 +162,6 @@ export class Writing {
 			filter: false,
 			annotations: isolateHistory.of("full"),
 		});
-	}
-
-	undo() {
-		undo(this.#view);
-		this.focus();
 	}
 
 	// The state of the lock (lock.js), or undefined.

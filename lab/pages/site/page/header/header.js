@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The header of a course: the choice of the course, the row of its steps, and the menu File.
 import { COURSES } from "../courses.js";
-import { askVersions, editKeys } from "../saving/files.js";
-import { download, openFile } from "../saving/hand_in.js";
+import { editKeys } from "../saving/files.js";
+import { download, downloadWord, openFile } from "../saving/hand_in.js";
+import { askVersions } from "../saving/versions.js";
 import { redraw } from "../redraw.js";
 import { openShare } from "../sharing/sharing.js";
 import { labelled, sign } from "../task/signs.js";
@@ -47,10 +48,10 @@ export class Header {
 			"file",
 			inMenu && course && [course, el("hr")],
 			inMenu && share,
-			key("download", () => download(page), { "aria-keyshortcuts": "Control+S" }),
+			key(downloadWord(page), () => download(page), { "aria-keyshortcuts": "Control+S" }),
 			this.saved,
-			key("open-file", () => openFile(page)),
-			key("versions", () => askVersions(page)),
+			!page.shared && key("open-file", () => openFile(page)),
+			!page.shared && key("versions", () => askVersions(page)),
 			editKeys(page),
 			!WIDE.matches && [el("hr"), ...placeLinks()],
 			inMenu && [el("hr"), play, ...settings],

@@ -3,13 +3,17 @@
 import { el } from "../../../parts/dom.js";
 import { say } from "../../../parts/words.js";
 
-export { askVersions } from "./versions.js";
-
-// Replaces the text. The old one stays as a version, and a remark offers to undo the change.
-function replaceWithRemark(page, text) {
+// Replaces the text, and offers to undo that. The old text stays as a version, unless it is shared
+// code.
+export function replaceWithRemark(page, text) {
+	const old = page.workspace.text;
 	page.replace(text);
 	page.write();
-	page.workspace.remark(say("old-text-kept"), say("undo"), () => page.workspace.writing.undo());
+	const word = page.shared ? "shared-replaced" : "old-text-kept";
+	page.workspace.remark(say(word), say("undo"), () => {
+		page.replace(old);
+		page.write();
+	});
 }
 
 // Gives the chosen step the text of the handout.

@@ -20,20 +20,28 @@ export function nameToHandIn({ name, workspace }) {
 	return workspace.names.length > 1 ? `raftlab-${name}.zip` : workspace.names[0];
 }
 
+/** @param {Page} page */
+export const downloadWord = ({ shared }) => (shared ? "shared-download" : "download");
+
 /**
+ * Shared code gets another name, so that nobody hands it in by mistake.
  * A zip has the paths of a handout, so it can be unpacked over one.
  * @param {Page} page
  */
 export function download(page) {
 	const { workspace } = page;
 	const { paths } = /** @type {any} */ (COURSES)[page.name];
-	const name = nameToHandIn(page);
+	const name = page.shared ? `shared-${nameToHandIn(page)}` : nameToHandIn(page);
 	if (workspace.names.length > 1) {
 		/** @type {(file: string) => [string, string]} */
 		const entry = (file) => [paths[file], workspace.textOf(file)];
 		saveFile(zipped(workspace.names.map(entry)), name, "application/zip");
 	} else {
 		saveFile(workspace.text, name, name.endsWith(".py") ? "text/x-python" : "text/x-c");
+	}
+	if (page.shared) {
+		page.notify(say("shared-downloaded", { name }));
+		return;
 	}
 	page.downloaded = workspace.text;
 	workspace.remarkUntilEdit(say("downloaded", { name }));
@@ -77,11 +85,11 @@ function decodedText(bytes) {
 /**
  * The student's files in a text, as {name: text}; empty if the text is not of this course.
  * @param {Page} page
- * @param {string} text
+ * @param {Opened} opened
  * @returns {Record<string, string>}
  */
-function recognised({ name, workspace, course }, text) {
-	const { sign } = /** @type {any} */ (COURSES)[name];
+function recognised({ name, workspace, course }, { name: path, text }) {
+	const { sign, paths } = /** @type {any} */ (COURSES)[name];
 	if (workspace.names.length === 1) return has(sign, text) ? { [workspace.names[0]]: text } : {};
 	if (new RegExp(sign.unless).test(text)) return {};
 	if (isJoined(text)) return workspace.split(text);
@@ -92,7 +100,26 @@ function recognised({ name, workspace, course }, text) {
 		const steps = course.steps.filter((/** @type {any} */ step) => step.file === file);
 		return steps.filter(({ id }) => functionIn(text, id)).length > steps.length / 2;
 	});
-	return fitting.length === 1 ? { [fitting[0]]: text } : {};
+	if (fitting.length === 1) return { [fitting[0]]: text };
+
+	// A student may have hidden functions from the compiler. A zip's path still names the file.
+	const named = Object.keys(paths).find((file) => `/${path}`.endsWith(`/${paths[file]}`));
+	return named ? { [named]: text } : {};
+}
+
+/**
+ * The page of this course in the programming language of a text.
+ * @param {Page} page
+ * @param {Opened[]} texts
+ * @returns {Promise<Page>}
+ */
+async function pageFor(page, texts) {
+	const courses = /** @type {any} */ (COURSES);
+	const fits = (/** @type {string} */ name) =>
+		courses[name].of === courses[page.name].of &&
+		texts.some(({ text }) => has(courses[name].sign, text));
+	const name = [page.name, ...Object.keys(courses)].find(fits) ?? page.name;
+	return page.site.pageOf(name);
 }
 
 /**
@@ -121,7 +148,7 @@ async function workIn(page, files) {
 	const work = {};
 	for (const file of files) {
 		const texts = await textsIn(file);
-		const own = texts.flatMap(({ text }) => Object.entries(recognised(page, text)));
+		const own = texts.flatMap((opened) => Object.entries(recognised(page, opened)));
 		if (!own.length) {
 			const word = /** @type {any} */ (COURSES)[page.name].first
 				? "no-lab-file"
@@ -138,21 +165,23 @@ async function workIn(page, files) {
 
 /**
  * Opens all of these files, or none. The old text stays as a version.
- * @param {Page} page
+ * @param {Page} shown
  * @param {File[]} files
  */
-async function openAll(page, files) {
-	const { workspace } = page;
+async function openAll(shown, files) {
 	try {
+		const page = await pageFor(shown, await textsIn(files[0]));
+		const { workspace } = page;
 		const work = await workIn(page, files);
 		const names = Object.keys(work);
 		page.notify();
 		page.replace(joined({ ...workspace.split(workspace.text), ...work }));
 		if (!names.includes(workspace.shown)) workspace.show(names[0]);
 		workspace.remark(say("opened", { names: names.join(", ") }));
+		if (page !== shown) location.hash = `course=${page.name}`;
 	} catch (error) {
 		if (!(error instanceof Unopened)) throw error;
-		page.notify(error.message);
+		shown.notify(error.message);
 	}
 }
 

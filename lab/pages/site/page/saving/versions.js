@@ -2,6 +2,7 @@
 // The dialog with the earlier versions of a student's code. It shows what a version would change
 // before it restores it.
 import { difference } from "./difference.js";
+import { replaceWithRemark } from "./files.js";
 import { joined } from "../editor/workspace.js";
 import { el } from "../../../parts/dom.js";
 import { inLanguage, languageName, say } from "../../../parts/words.js";
@@ -83,8 +84,8 @@ export async function askVersions(page) {
 
 	let chosen = versions.find(({ text }) => text !== page.workspace.text) ?? versions[0];
 	const restore = (text) => {
-		page.replace(text);
 		dialog.close();
+		replaceWithRemark(page, text);
 	};
 	const choose = (version) => {
 		chosen = version;

@@ -39,6 +39,7 @@ class SharedPage extends Page {
 	// A check must not replace the link's run by the celebration of a passed step.
 	async begin() {
 		await super.begin();
+		this.workspace.keysWord = "shared-editor-keys";
 		if (this.nodes) this.nodes.passed = () => {};
 	}
 
@@ -100,7 +101,7 @@ class SharedView {
 		}
 		own.workspace.text = workspace.text;
 		await own.autosave.flush();
-		if (hasWork) own.notify(say("shared-copied"));
+		if (hasWork) own.notifyUntilEdit(say("shared-copied"));
 		location.hash = `course=${name}&step=${progress.step.id}`;
 	}
 

@@ -33,7 +33,8 @@ const mark = StateField.define({
 		const { line, text } = put?.value ?? {};
 		if (!line) return put || docChanged ? Decoration.none : value;
 
-		const attributes = { "data-changes": text };
+		// A word joiner prevents a line break within an arrow.
+		const attributes = { "data-changes": text.replaceAll("->", "-\u2060>") };
 		const stepped = Decoration.line({ class: "cm-stepped", attributes });
 		return Decoration.set(stepped.range(newDoc.line(line).from));
 	},

@@ -26,9 +26,19 @@ learnWords({
 	"card-raw": ["Full output", "完整输出"],
 });
 
+/**
+ * The spans prevent a line break within an arrow.
+ * @param {string} code
+ */
+function drawCode(code) {
+	const parts = code.split(/(->)/);
+	const drawn = parts.map((part, i) => (i % 2 ? el("span", { class: "arrow" }, part) : part));
+	return el("code", {}, drawn);
+}
+
 /** @param {Text} text */
 export function drawText(text) {
-	return text.map((part, i) => (i % 2 ? el("code", {}, part) : part));
+	return text.map((part, i) => (i % 2 ? drawCode(part) : part));
 }
 
 /**

@@ -217,7 +217,7 @@ export class Side {
 		if (lockKey) return null;
 		const cards = page.progress.verdict?.outside ?? [];
 		const content = cards.flatMap((card) => [
-			...drawCause(card, (place) => page.show(place)),
+			...drawCause(card, (place) => page.showAsIn(page.progress.verdictText, place)),
 			drawRaw(card, (...all) => this.#fold(...all), "outside"),
 		]);
 		return cards.length ? el("div", { class: "outside" }, content) : null;

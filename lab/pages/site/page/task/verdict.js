@@ -13,14 +13,15 @@ export function drawRaw({ raw }, fold, name = "more") {
 	return fold(name, [say("card-raw")], el("pre", { class: "raw", tabindex: 0 }, raw));
 }
 
-function drawCard(page, card, stepThrough, fold) {
+// text is the code that was checked.
+function drawCard(page, { card, text }, stepThrough, fold) {
 	const { question, timeline } = card;
 	const showTimeline = () => page.showTimeline(timeline);
 	const button = timeline
 		? quietButton("timeline", say("run-timeline"), showTimeline)
 		: stepThrough;
 	return [
-		...drawCause(card, (place) => page.show(place)),
+		...drawCause(card, (place) => page.showAsIn(text, place)),
 		drawComparison(card),
 		drawFacts(card),
 		question.length > 0 && el("p", { class: "question" }, drawText(question)),
@@ -58,7 +59,7 @@ export function drawVerdict(page, step, fold) {
 		el("h2", {}, sign(kind, { isOld }), el("span", {}, titleOf(status, card, lesson))),
 		isOld && el("p", { class: "since" }, say("old-verdict")),
 		lesson && prose("reason", inLanguage(lesson.reason)),
-		card && drawCard(page, card, stepThrough, fold),
+		card && drawCard(page, { card, text: progress.verdictText }, stepThrough, fold),
 	);
 	element.classList.toggle("old", isOld);
 	return element;
@@ -68,7 +69,7 @@ export function drawVerdict(page, step, fold) {
 export function drawError(page, fold) {
 	const { progress, course } = page;
 	if (!progress.error) return null;
-	const { card, isOld } = progress.error;
+	const { isOld } = progress.error;
 	const hasMarks = progress.having("open").length < course.steps.length;
 	const ownFold = (name, ...rest) => fold(`error-${name}`, ...rest);
 	return el(
@@ -77,17 +78,20 @@ export function drawError(page, fold) {
 		el("h2", {}, sign("failed", { isOld }), el("span", {}, say("compile-error"))),
 		(isOld || hasMarks) &&
 			el("p", { class: "since" }, say(isOld ? "old-verdict" : "marks-kept")),
-		drawCard(page, card, null, ownFold),
+		drawCard(page, progress.error, null, ownFold),
 	);
 }
 
+// A test has not ended yet, or it has stopped at a function that is not written.
+const hasNoOutcome = (result) => result === "not-run" || result === "missing";
+
 function testShape({ result }, isBegun) {
 	if (result === "passed") return "passed";
-	return result === "missing" || !isBegun ? "open" : "failed";
+	return hasNoOutcome(result) || !isBegun ? "open" : "failed";
 }
 
 function testDetail({ result, message, rule }) {
-	if (result === "missing") return ""; // the verdict names what is missing
+	if (hasNoOutcome(result)) return ""; // the verdict names what is missing
 	if (result !== "passed") return message;
 	return rule ? `${say("warned")}: ${rule}` : "";
 }
@@ -95,7 +99,8 @@ function testDetail({ result, message, rule }) {
 function testItem(test, isBegun, isOld) {
 	const { name, title } = test;
 	const kind = testShape(test, isBegun);
-	const spoken = say(kind === "open" ? "not-begun" : kind);
+	const openWord = test.result === "not-run" ? "not-run" : "not-begun";
+	const spoken = say(kind === "open" ? openWord : kind);
 	const detail = testDetail(test);
 
 	const text = el("div", {}, el("span", { class: "unseen" }, `${spoken}: `), title || name);
