@@ -188,8 +188,9 @@ class Page extends Player {
 	remarks() {
 		const { playback, time } = this;
 		const remarks = [];
-		if (playback.viewpoint && !this.lost)
+		if (playback.viewpoint && !this.lost) {
 			remarks.push(say("through", nameOf(playback.viewpoint)));
+		}
 		if (!this.playing) remarks.push(say("held", Math.round((this.now - time) / 1000)));
 		const more = playback.countMore(time);
 		if (more) remarks.push(say("more", more));

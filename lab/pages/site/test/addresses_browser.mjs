@@ -95,8 +95,9 @@ async function shows(page, hash) {
 	}
 	await runs(page);
 	await inner(page).locator(KINDS[hash]).waitFor();
-	if (!hash.startsWith("#ask"))
+	if (!hash.startsWith("#ask")) {
 		await inner(page).locator(".quiz[open]").waitFor({ state: "hidden" });
+	}
 }
 
 let entered = "#welcome";
