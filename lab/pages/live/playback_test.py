@@ -38,18 +38,18 @@ console.log(JSON.stringify(changes));
 @needs_node
 class Contact(unittest.TestCase):
     def test_a_silent_member_is_lost_at_the_time_of_its_own_clock(self):
-        self.assertEqual(evaluate(SCRIPT, [[4, "abc"], [4, "ab"]]), [["c", 4]])
+        self.assertEqual(evaluate("live", SCRIPT, [[4, "abc"], [4, "ab"]]), [["c", 4]])
 
     def test_contact_is_restored_when_the_next_line_arrives(self):
         periods = [[4, "abc"], [4, "ab"], [2, "abc"]]
-        self.assertEqual(evaluate(SCRIPT, periods), [["c", 4], ["c", 8]])
+        self.assertEqual(evaluate("live", SCRIPT, periods), [["c", 4], ["c", 8]])
 
     def test_a_silent_stream_says_nothing_about_the_other_members(self):
-        self.assertEqual(evaluate(SCRIPT, [[4, "abc"], [3, ""]]), [])
+        self.assertEqual(evaluate("live", SCRIPT, [[4, "abc"], [3, ""]]), [])
 
     def test_the_next_stream_loses_only_the_paused_member(self):
         periods = [[4, "abc"], [3, ""], [0, "new"], [1, "b"], [4, "bc"]]
-        self.assertEqual(evaluate(SCRIPT, periods), [["a", 4]])
+        self.assertEqual(evaluate("live", SCRIPT, periods), [["a", 4]])
 
 
 if __name__ == "__main__":

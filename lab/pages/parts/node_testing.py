@@ -14,15 +14,16 @@ PAGES = Path(__file__).parents[1]
 needs_node = unittest.skipUnless(shutil.which("node"), "node is not installed")
 
 
-def evaluate(script: str, given: object = None) -> Any:
-    """Runs a module that imports from "./live/", "./parts/" and the like. It finds its input in
-    `given`, and returns the JSON that it prints."""
+def evaluate(folder: str, script: str, given: object) -> Any:
+    """Runs a module that imports from a folder of lab/pages/, as in "./live/playback.js".
+
+    The module finds its input in `given`. Returns the JSON that it prints."""
     reading = 'import { readFileSync } from "node:fs";\n'
     reading += 'const given = JSON.parse(readFileSync(0, "utf8"));\n'
     with tempfile.TemporaryDirectory() as scratch:
         # Node.js 18 takes a file for a module only below such a package.json.
         Path(scratch, "package.json").write_text('{"type": "module"}', encoding="utf-8")
-        for source in PAGES.rglob("*.js"):
+        for source in [*PAGES.glob("parts/*.js"), *PAGES.glob(f"{folder}/*.js")]:
             copy = Path(scratch, source.relative_to(PAGES))
             copy.parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(source, copy)

@@ -33,7 +33,7 @@ class Votes(unittest.TestCase):
     def test_a_vote_lasts_until_the_next_term_or_a_crash(self):
         events = STARTS + [event for event, _ in EVENTS]
         run = {"format": 1, "tick": 10, "nodes": [1, 2], "events": events, "messages": MESSAGES}
-        self.assertEqual(evaluate(SCRIPT, run), [[0, 0]] + [votes for _, votes in EVENTS])
+        self.assertEqual(evaluate("viewer", SCRIPT, run), [[0, 0]] + [votes for _, votes in EVENTS])
 
 
 if __name__ == "__main__":

@@ -25,7 +25,9 @@ COMMENT = re.compile(r"/\*.*?\*/", re.S)
 
 
 def looked_up(files, names=(), code=""):
-    return evaluate(SCRIPT, {"names": sorted(names), "files": files, "code": code})
+    return evaluate(
+        "site/page/editor", SCRIPT, {"names": sorted(names), "files": files, "code": code}
+    )
 
 
 def texts_of(name):
