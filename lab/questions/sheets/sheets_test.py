@@ -9,6 +9,7 @@ import subprocess
 import unittest
 from collections import Counter
 from itertools import pairwise
+from pathlib import Path
 from xml.etree import ElementTree
 
 from lab.base import suite, testing
@@ -64,8 +65,25 @@ class Paper(Case):
         self.make("SEED=8", "REPLACE=1")
         self.assertFalse(set(asked(self.files()["all.html"])) & set(asked(first["all.html"])))
 
-    def test_the_default_seed_gets_a_warning(self):
-        self.assertIn("anybody can compute", self.make("SEED="))
+    def test_a_short_seed_gets_digits_that_the_folder_keeps(self):
+        self.digits.side_effect = ["111111111111", "222222222222"]
+        self.assertIn("Seed: 1111111111112027.", self.make("SEED=2027"))
+        self.enrol("Ada", "Bo", "Cy")
+        for seed in ("2027", "1111111111112027", ""):
+            self.assertIn("Seed: 1111111111112027.", self.make(f"SEED={seed}"))
+        self.assertIn("Seed: 2222222222221.", self.make("REPLACE=1"))
+        self.assertIn("Seed: 836192047511.", self.make("SEED=836192047511", "REPLACE=1"))
+
+    def test_no_quiz_goes_where_make_clean_deletes_it(self):
+        out = Path(testing.TOP, "build", self.top.name)
+        self.assertIn("make clean", self.make(f"OUT={out}", status=2))
+        self.assertFalse(out.exists())
+
+    def test_sheets_with_a_short_seed_get_a_warning(self):
+        self.digits.return_value = ""
+        self.make("SEED=7")
+        self.digits.return_value = "123456789123"
+        self.assertIn("anybody can compute", self.make())
         printed = self.make("SEED=7", "REPLACE=1")
         self.assertNotIn("warning", printed + self.make())
         self.assertIn("Questions: 16 of 16", printed)
@@ -257,7 +275,8 @@ class RealQuestions(Case):
         title = """Bo's "quiz", <5$ #1 `x` \\ 100% $(a"""
         inherited = ("PATH", "HOME", "TMPDIR")
         environ = {name: value for name, value in os.environ.items() if name in inherited}
-        first_settings = ["N=2", "SEED=7", "TOPICS=votes", f"TITLE={title}", "DATE=$(error no)"]
+        first_settings = ["N=2", "TOPICS=votes", f"TITLE={title}", "DATE=$(error no)"]
+        first_settings.append("SEED=700000000000")
 
         # The second run takes its settings from the folder.
         for settings in (first_settings, []):

@@ -7,9 +7,11 @@ import tempfile
 import unittest
 from itertools import product
 from pathlib import Path
+from unittest import mock
 
 from lab.base import testing
 from lab.questions.question import FollowUp, Log, Option, Question, Words
+from lab.questions.sheets import settings as quiz_settings
 from lab.questions.sheets.command import main
 from lab.questions.sheets.settings import Source
 
@@ -70,6 +72,8 @@ class Case(unittest.TestCase):
         self.top = Path(testing.enter(self, tempfile.TemporaryDirectory()))
         self.out = self.top / "out"
         self.enrol("Ada", "Bo")
+        fixed = mock.patch.object(quiz_settings, "random_digits", return_value="123456789123")
+        self.digits = testing.enter(self, fixed)
 
     def enrol(self, *names: str) -> None:
         (self.top / "names.txt").write_text("\n".join(names), encoding="utf-8")
