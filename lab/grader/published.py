@@ -4,17 +4,25 @@
 A handout of raft/ is a copy of the tree, and can leave out any file. The other handouts and the
 site can't, because their tests would not link."""
 
+import functools
+import glob
 import os
-from collections.abc import Iterable
+import re
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from lab.base import tree_files
 from lab.base.description import TOP, Description
-from lab.grader.handed_out import TEACHER, stays, teachers
+from lab.base.git import says
+from lab.grader.blanks import decode
+from lab.grader.handed_out import TEACHER, is_handout, stays, teachers
 
 OF_ALL = ("README*.md", "hints.*.md", "parts.tsv", "empty.c")
 OF_STANDALONE = ("*.h", "*.inc", "*.py", "hooks*.c", "reasons.*.md", "runs.txt")
 OUR_TESTS = ("_test.py", "_testing.py")
+# A test with such a name is hidden, even if the teacher has forgotten to list it.
+NAMED_HIDDEN = ["lab/courses/*/*hidden*.c", "lab/courses/*/*/*hidden*.c"]
+TEST_NAME = re.compile(r'(?:\bLAB_TEST\(|\{\s*(?:\.name\s*=\s*)?")\s*(\w+)')
 UNTRACKED = "students also get {}, which git does not track. If it is secret, move it and try again"
 
 
@@ -51,19 +59,66 @@ def in_site(course: Description) -> list[str]:
 def patterns_of(course: Description) -> list[str]:
     """The files that the teacher keeps back. `out *` only says that a handout has its own
     layout."""
-    return teachers() + [pattern for pattern in course.out if pattern != "*"]
+    return teachers() + NAMED_HIDDEN + [pattern for pattern in course.out if pattern != "*"]
+
+
+def kept_back(names: Iterable[str], course: Description) -> str:
+    """A message if students need a file that the teacher keeps back; "" otherwise."""
+    patterns = patterns_of(course)
+    kept = [name for name in names if stays(name, patterns)]
+    if not kept:
+        return ""
+    return (
+        f"students would get {', '.join(kept)}, which you keep back, by {TEACHER} or by the word "
+        f'"hidden" in its name. The course {course.name} can\'t leave such a file out here. Commit '
+        "your hidden tests on a git branch that you use only for grading, and type this command "
+        "on a branch without them"
+    )
 
 
 def check(names: Iterable[str], course: Description) -> None:
-    """Raises ValueError if the teacher has kept back one of these files."""
+    """Raises ValueError if the teacher has kept back one of these files, or may have meant to."""
+    if problems := list(filter(None, [kept_back(names, course), *idle_lines(course)])):
+        raise ValueError("\n".join(problems))
+
+
+def idle_lines(course: Description) -> Iterator[str]:
+    """A message for each line that should keep files back, but matches none. Its file may be on
+    another branch, or untracked."""
+    lines = dict.fromkeys(teachers(), TEACHER)
+    lines |= dict.fromkeys(course.out, f"{course.folder}/course.txt")
+    idle = [line for line in lines if not glob.glob(line, root_dir=TOP)]
+    for line in idle:
+        if not any(stays(name, [line]) for name in _known_files()):
+            yield (
+                f'the line "{line}" of {lines[line]} matches no file. Correct it, or delete it. A '
+                'line is a whole path from the top directory, and "*" stands for one name'
+            )
+
+
+@functools.cache
+def _known_files() -> set[str]:
+    """RaftLab's files, even if the teacher has deleted them, and the files of all branches."""
+    names = set(tree_files.listed())
+    if tree_files.tracked():
+        branches = says("for-each-ref", "--format=%(objectname)", "refs/heads", "refs/remotes")
+        for commit in set(branches.split()):
+            names.update(says("ls-tree", "-r", "-z", "--name-only", commit).split("\0"))
+    return names
+
+
+def hidden_files(course: Description) -> list[str]:
+    """The C files that this tree's grader has, and its handout lacks."""
+    if is_handout():
+        return []
     patterns = patterns_of(course)
-    if kept := [name for name in names if stays(name, patterns)]:
-        raise ValueError(
-            f"students would get {', '.join(kept)}, which you keep back (see {TEACHER}). "
-            f"The course {course.name} can't leave such a file out here. Commit your hidden tests "
-            "on a git branch that you use only for grading, and type this command on a branch "
-            "without them"
-        )
+    return [name for name in in_site(course) if name.endswith(".c") and stays(name, patterns)]
+
+
+def hidden_tests(course: Description) -> set[str]:
+    """The names of the tests in hidden_files()."""
+    texts = [decode(Path(TOP, name).read_bytes()) for name in hidden_files(course)]
+    return set(TEST_NAME.findall("\n".join(texts)))
 
 
 def untracked(names: Iterable[str]) -> list[str]:

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 
 from lab.base.description import Description
 from lab.base.words import say
-from lab.grader import tester
+from lab.grader import stamp, tester
 from lab.grader import verdict as v
 from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
@@ -112,8 +112,8 @@ def seconds_for(course: object, files: dict[str, str], seconds: float) -> float:
 def is_untouched(text: str, empty: str) -> bool:
     """Whether a text equals the file `empty`. The comment at the top does not count: it differs
     between releases."""
-    mine = TOP_COMMENT.sub("", text)
-    given = TOP_COMMENT.sub("", read_source(empty))
+    mine = TOP_COMMENT.sub("", stamp.removed(text))
+    given = TOP_COMMENT.sub("", stamp.removed(read_source(empty)))
     return mine.split() == given.split()
 
 

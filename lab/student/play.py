@@ -17,7 +17,7 @@ from lab.base.words import say
 from lab.grader.blanks import SourceError
 from lab.grader.build import BuildError
 from lab.grader.steps import TOP
-from lab.pages.playground.build import in_the_way, leave, make_page, show_error
+from lab.pages.playground.build import hides_source, in_the_way, leave, make_page, show_error
 from lab.student.saves import SavedFile
 
 PAGE = os.path.join("build", "playground.html")
@@ -106,7 +106,7 @@ def main(argv: list[str], lang: str, course: Any) -> int:
     if written:
         relative = os.path.relpath(out)
         shown = out if relative.startswith("..") else relative
-        screen.show(say(lang, "play-ready", file=shown))
+        screen.show(say(lang, "play-public" if hides_source(address) else "play-ready", file=shown))
         show(out)
 
     if watched:
