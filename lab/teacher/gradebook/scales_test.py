@@ -12,9 +12,9 @@ from lab.teacher.gradebook.gradebook_test import CODE, MOODLE, TIME, Class, code
 class Scales(Class):
     """The student has 90 of our 100 points."""
 
-    def hand_in(self, *names, lang="en"):
+    def hand_in(self, *names, lang="en", status=0):
         self.pack("code.zip", dict.fromkeys(names, code("e5")))
-        return self.grade("--class", "names.txt", "code.zip", lang=lang)
+        return self.grade("--class", "names.txt", "code.zip", lang=lang, status=status)
 
     def on_canvas(self, title, maximum, old="", lang="en"):
         self.enrol(
@@ -26,12 +26,12 @@ class Scales(Class):
         )
         return self.hand_in("leeann_41_901_raft.c", "studenttest_45_902_raft.c", lang=lang)
 
-    def on_blackboard(self, title, maximum, exam="", lang="en", schema="Score"):
+    def on_blackboard(self, title, maximum, exam="", lang="en", schema="Score", status=0):
         self.enrol(
             f"Last Name;First Name;Username;Exam [Pts: 9] |5;{title} [Pts: {maximum} {schema}] |6",
             f"Lee;Ann;alee;{exam};",
         )
-        return self.hand_in(f"Lab_alee{TIME}30-10-00-00_raft.c", lang=lang)
+        return self.hand_in(f"Lab_alee{TIME}30-10-00-00_raft.c", lang=lang, status=status)
 
     def last_column(self):
         return [row[-1] for row in self.rows()]
@@ -82,8 +82,14 @@ class Scales(Class):
             self.assertEqual(scales.of_column([], title).most, most, written)
             self.assertEqual(scales.other_schema(title), schema, written)
 
-    def test_a_column_that_shows_no_points_gets_a_warning(self):
-        self.assertRegex(self.on_blackboard(CODE, "20", schema="Percentage"), '! .*as "Percentage"')
+    def test_a_column_of_percentages_gets_no_points(self):
+        printed = self.on_blackboard(CODE, "20", schema="Percentage", status=1)
+        self.assertRegex(printed, '! .*as "Percentage"')
+        self.assertEqual([], self.rows()[1:])
+
+    def test_a_column_with_an_unknown_schema_gets_points_and_a_warning(self):
+        self.assertRegex(self.on_blackboard(CODE, "20", schema="Punten"), '! .*as "Punten"')
+        self.assertEqual("18", self.rows()[1][-1])
         self.assertNotIn("!", self.on_blackboard(CODE, "20").replace("! The export has times", ""))
 
     def test_the_maximum_is_printed(self):
