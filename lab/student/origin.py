@@ -23,10 +23,8 @@ from lab.grader.handed_out import field
 
 
 def is_teachers(folder: Path) -> bool:
-    """Whether a folder comes from `make handout`, and not from `start` or the package. In release
-    1.11.0, the package's folder looked like a teacher's unchanged handout."""
-    is_of_package = field("Origin", folder) == handout.PACKAGE or field("Adapted", folder) == "{}"
-    return not is_of_package and not field("Source", folder)
+    """Whether a folder comes from `make handout`, and not from `start` or the package."""
+    return field("Origin", folder) != handout.PACKAGE and not field("Source", folder)
 
 
 def is_own_handout(folder: Path) -> bool:
@@ -38,7 +36,9 @@ def refusal(folder: Path, new: Path, course: Description, lang: str, is_package:
     """The reason why the handout `new` must not replace the folder's; "" if it may.
 
     is_package: the command is that of the Debian package."""
-    if is_teachers(folder):
+    # The folder of release 1.11.0's package looks like a teacher's, and has this line.
+    is_packages_own = is_package and field("Adapted", folder) == "{}"
+    if is_teachers(folder) and not is_packages_own:
         if not is_teachers(new):
             return say(lang, "refused-teacher")
         if field("Made", new) < field("Made", folder):
