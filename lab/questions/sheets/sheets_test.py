@@ -101,9 +101,10 @@ class Paper(Case):
 
     def test_one_file_has_all_sheets_in_the_order_of_the_seats(self):
         self.enrol(*CLASS)
-        self.make("SEED=2027")
+        seed = 202720272027
+        self.make(f"SEED={seed}")
         files = self.files()
-        order = draw.seating([draw.sheet(BY_TOPIC, 8, 2027, student) for student in CLASS])
+        order = draw.seating([draw.sheet(BY_TOPIC, 8, seed, student) for student in CLASS])
         seated = [CLASS[at] for at in order]
 
         questions = []
