@@ -11,7 +11,7 @@ HERS = stamp.Stamp("figure2", 127, "0123abcd")
 
 class Stamps(unittest.TestCase):
     def test_our_own_tables_are_known(self):
-        """If RaftLab's points change, put the new digest into stamp.OURS."""
+        """New points of a release need their digest in stamp.OURS. Those of a class do not."""
         found = {name: stamp.of_table(courses.make(name)).digest for name in courses.ALL}
         self.assertEqual(found, stamp.OURS)
 
