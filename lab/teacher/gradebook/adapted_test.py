@@ -163,6 +163,10 @@ class Labs(Held):
         self.assertEqual("0", self.points(*self.assert_held("its handout has given")))
         self.assertIn("functions safety, with a maximum of 16", self.output)
 
+    def test_a_lab_whose_written_functions_equal_ours(self):
+        self.hand_in(["raft_log_maybe_commit"])
+        self.assertEqual(["--labs", "safety"], self.assert_held("its handout has given"))
+
     def test_the_wrong_lab(self):
         self.hand_in(functions_of(labs_named(["safety"])))
         advice = self.assert_held("its handout has given", "--labs", "ready")
@@ -170,7 +174,7 @@ class Labs(Held):
 
     def test_the_whole_course_needs_no_option(self):
         ids = [function.id for function in self.table]
-        for empty in (ids, ids[-20:], ["raft_log_maybe_commit"]):
+        for empty in (ids, ids[-20:], ["raft_tick_election"]):
             self.hand_in(empty)
             points = sum(function.points for function in self.table if function.id not in empty)
             self.assertEqual(str(points), self.points())
