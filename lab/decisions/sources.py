@@ -4,7 +4,7 @@ them. A handout has the results instead of this module (sealed.py)."""
 
 from collections.abc import Iterable
 
-from lab.base import tree_files
+from lab.base import tree_files, user_text
 from lab.decisions.hook import hooked
 from lab.decisions.rule_set import NAIVE, SHARED, TOP, RuleSet
 from lab.decisions.sealed import Files
@@ -35,7 +35,7 @@ def _hooked(rule_set: RuleSet, names: Iterable[str]) -> Files:
     """These files, and the course's headers."""
     own = [path.name for path in rule_set.path.iterdir() if path.suffix in (".h", ".inc")]
     names = [*names, *(f"{rule_set.folder}/{name}" for name in own)]
-    files = {name: (TOP / name).read_bytes() for name in names}
+    files = {name: user_text.clean_bytes(TOP / name) for name in names}
     files[RAFT_C] = Reference.load().solved().encode()
     texts = hooked(rule_set, {name: data.decode("latin-1") for name, data in files.items()})
     return {name: text.encode("latin-1") for name, text in texts.items()}

@@ -13,6 +13,7 @@ import zlib
 
 from lab.grader import blanks
 from lab.base.git import git
+from lab.base.user_text import plain
 from lab.grader.steps import FOLDER, TOP, read_steps
 
 SEALED = os.path.join("lab", "reference.sealed")
@@ -45,7 +46,7 @@ def unseal(sealed, file=SEALED):
 def at_head(path, top=TOP):
     """The text of a file as it was last committed, or None."""
     done = git("show", "HEAD:./" + path, folder=top)
-    return blanks.decode(done.stdout) if done.returncode == 0 else None
+    return plain(blanks.decode(done.stdout)) if done.returncode == 0 else None
 
 
 class Reference:
@@ -91,6 +92,6 @@ class Reference:
 
 def _read(path):
     try:
-        return blanks.read_source(path)
+        return plain(blanks.read_source(path))
     except blanks.SourceError as e:
         raise NoReference(str(e)) from None

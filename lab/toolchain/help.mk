@@ -16,7 +16,7 @@
 define LIST_COURSES
 @printf '\nCourses [COURSE=name]\n'
 @cd lab/courses && for file in */course.txt; do \
-	printf '  %-17s %s\n' "$${file%/*}" "$$(sed -n 's/^title //p' "$$file")"; \
+	printf '  %-17s %s\n' "$${file%/*}" "$$(sed -n 's/^\(\xef\xbb\xbf\)\?title //p' "$$file")"; \
 done
 endef
 
