@@ -20,7 +20,8 @@ from lab.decisions.rule_set import NAIVE, RuleSet
 from lab.decisions.sealed import Files
 from lab.decisions.table import Rule
 from lab.grader.steps import Step
-from lab.pages.site.courses import LANGS, as_json, beside, readme, step_of, to_html
+from lab.pages.site.courses import LANGS, as_json, beside, readme, step_of
+from lab.pages.site.markdown import to_html
 from lab.timeline.harm.history import Json
 from lab.toolchain.native import NotBuilt
 

@@ -5,7 +5,8 @@ import os
 from typing import Any
 
 from lab.courses.functions.source import PARTS, read_texts
-from lab.pages.site.courses import LANGS, begin_of, beside, step_of, to_html
+from lab.pages.site.courses import LANGS, begin_of, beside, step_of
+from lab.pages.site.markdown import to_html
 
 NAMES = {
     "2aa": ("Election", "选举"),
