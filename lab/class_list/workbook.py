@@ -18,10 +18,10 @@ UNREADABLE = (
     "this is no .xlsx workbook, or it is damaged; .ods, .numbers and Strict Open XML can't be read"
 )
 NEEDS_OPENPYXL = """\
-a workbook needs the package openpyxl, which {python} lacks.
-Save the file as "CSV UTF-8". Or install Debian's package, and use Debian's Python:
+this is a workbook; save it as "CSV UTF-8", or install openpyxl, which {python} lacks.
+To install it for Debian's Python, and use that Python:
     {build} --deps xlsx && export PATH=/usr/bin:$PATH
-Or, for a Python of your own:
+To install it for a Python of your own:
     {python} -m pip install openpyxl"""
 
 
