@@ -5,10 +5,10 @@
  */
 #include "tests_cases.h"
 
-static void try_overlaps(enum overlaps group)
+static void try_overlaps(unsigned groups)
 {
 	if (threads)
-		threads->try_overlaps(group);
+		threads->try_overlaps(groups);
 }
 
 /* ==== 3A =================================================================================== */
@@ -17,7 +17,7 @@ static void one_vote(void)
 {
 	cases_begin(WITH_TERMS);
 	enumerate_calls(REQUEST_VOTE);
-	try_overlaps(OVERLAP_VOTES);
+	try_overlaps(OVERLAP_CANDIDATES);
 }
 
 static void count_votes(void)
@@ -25,7 +25,7 @@ static void count_votes(void)
 	cases_begin(WITH_TERMS);
 	enumerate_elections();
 	enumerate_late_answers(REQUEST_VOTE);
-	try_overlaps(OVERLAP_ELECTIONS);
+	try_overlaps(OVERLAP_ALL & ~OVERLAP_CANDIDATES);
 }
 
 static void terms(void)
@@ -56,6 +56,7 @@ static void up_to_date(void)
 	cases_begin(WITH_LOGS);
 	enumerate_calls(REQUEST_VOTE);
 	check_long_voters();
+	try_overlaps(OVERLAP_CANDIDATES);
 }
 
 static void append_entries(void)
@@ -64,7 +65,7 @@ static void append_entries(void)
 	enumerate_calls(APPEND_ENTRIES);
 	follow_leaders();
 	check_long_repairs(APPEND_ENTRIES);
-	try_overlaps(OVERLAP_ENTRIES);
+	try_overlaps(OVERLAP_LEADERS);
 }
 
 static void start_command(void)
@@ -73,7 +74,7 @@ static void start_command(void)
 	enumerate_interruptions();
 	check_timers();
 	check_long_waits();
-	try_overlaps(OVERLAP_COMMANDS);
+	try_overlaps(OVERLAP_OWN_EVENTS);
 }
 
 static void commit(void)
@@ -104,7 +105,7 @@ static void save(void)
 	enumerate_calls(APPEND_ENTRIES);
 	enumerate_late_answers(REQUEST_VOTE);
 	enumerate_late_answers(APPEND_ENTRIES);
-	try_overlaps(OVERLAP_SAVES);
+	try_overlaps(OVERLAP_ALL);
 }
 
 static void make(void)
@@ -144,7 +145,7 @@ static void install_snapshot(void)
 	check_long_repairs(INSTALL_SNAPSHOT);
 	take_histories();
 	take_walks();
-	try_overlaps(OVERLAP_SNAPSHOTS);
+	try_overlaps(OVERLAP_ALL);
 }
 
 #define DIRECT_ABOUT(about, name, en, zh, function)                                                \

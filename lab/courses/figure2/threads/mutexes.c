@@ -218,6 +218,8 @@ int sim_pthread_mutex_unlock(struct mutex *m)
 	bool ends_section = m == this_node->mutex && !this_thread->held;
 
 	this_request.has_unlocked |= ends_section && this_thread == this_request.thread;
+	this_thread->has_left_section |= ends_section;
+	this_thread->has_waited = false;
 	this_thread->previous = this_thread->place;
 	return 0;
 }
