@@ -93,13 +93,18 @@ def is_python(text: str) -> bool:
 
 
 def has_threads(course: object, files: dict[str, str]) -> bool:
-    """Whether a submission for any course is written with threads."""
-    return isinstance(course, Tested) and any(map(course.tester.has_threads, files.values()))
+    """Whether a submission for any course has a file with threads."""
+    if not isinstance(course, Tested):
+        return False
+    of_raft = course.tester.below or course.tester
+    return any(map(of_raft.has_threads, files.values()))
 
 
 def solution_like(course: Course, files: dict[str, str]) -> str:
     """The name of our own file that has the form of this submission."""
-    return f"{course.name}_threads.c" if has_threads(course, files) else next(iter(files))
+    if course.threads and has_threads(course, files):
+        return f"{course.name}_threads.c"
+    return next(iter(files))
 
 
 def seconds_for(course: object, files: dict[str, str], seconds: float) -> float:
@@ -156,16 +161,15 @@ class Tested(Course):
         return not is_untouched(text, self.empty)
 
     def gather(self, text: str, others: Callable[[str], str]) -> dict[str, str]:
-        """A submission: its file, and that of the course below if the student has written one.
-        A file with threads runs only in the tester of its own course."""
+        """A submission: its file, and that of the course below if the student has written one."""
         if self._is_python(text):
             return {self.python: text}
         files = {self.files[0]: text}
         if self.tester.below:
             name = f"{self.tester.below.name}.c"
             own = others(name)
-            is_written = own and not is_untouched(own, str(self.tester.below.course / "empty.c"))
-            if is_written and not tester.called(self.below).has_threads(own):
+            skeletons = (self.tester.below.course / path for path in ("empty.c", "threads/empty.c"))
+            if own and not any(is_untouched(own, str(path)) for path in skeletons):
                 files[name] = own
         return files
 

@@ -7,6 +7,11 @@
 
 const struct binding *binding;
 
+bool binding_ends_in_threads(const struct verdict *v)
+{
+	return binding_has_threads() && (!course.file_below || v->is_about_file_below);
+}
+
 const char *binding_path(void)
 {
 	return binding ? binding->path : course.path;

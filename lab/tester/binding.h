@@ -63,6 +63,10 @@ static inline bool binding_has_threads(void)
 	return binding && binding->debugger;
 }
 
+/* Returns: whether this run ends in a file with threads. Otherwise the course's own file has none,
+ * but its file_below may have. */
+bool binding_ends_in_threads(const struct verdict *v);
+
 /* binding_path returns the path of the student's file, in any language. */
 const char *binding_path(void);
 

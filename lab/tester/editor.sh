@@ -41,7 +41,8 @@ file_named_in() {
 }
 
 mark_failure() {
-	file=$(file_named_in "$(remembered Cause)")
+	below=$(remembered Below)
+	file=${below:-$(file_named_in "$(remembered Cause)")}
 	line=$(lines_of_failure | head -n 1)
 	cause=$({ remembered Cause && remembered Earlier; } | tr '\n' ' ')
 	printf '%s\n' "$file:${line:-1}: $(remembered Severity): $cause($(remembered Test))"

@@ -5,7 +5,7 @@
 # The scripts need this folder, but the editor moves gdb into its own.
 load_scripts() {
 	script=lab/tester/values.gdb
-	[ "$form" != threads ] || script=threads/threads.gdb
+	[ "$form" != threads ] || script=$runtime/threads.gdb
 	printf '%s\n' "cd $PWD" "source $script" 'define hook-raftlab-struct' "cd $PWD" end
 }
 
@@ -39,7 +39,7 @@ enable_at_moment() {
 
 launch_failure() {
 	if [ "$form" = threads ]; then
-		sh threads/editor.sh "$file" "$(remembered Call)" $(remembered Command)
+		sh "$runtime/editor.sh" "$file" "$(remembered Call)" $(remembered Command)
 	else
 		echo 'raftlab-after debug_moment'
 		echo "raftlab-stop $(remembered Function)"

@@ -5,6 +5,10 @@
 set max-value-size unlimited
 set pagination off
 
+# This runs before `next` and `step`. threads.gdb replaces it.
+define raftlab-return
+end
+
 # raftlab-items POINTER LENGTH prints the last items of an array, as an expression that you can type.
 define raftlab-items
   if $arg1 > 16

@@ -86,7 +86,7 @@ _Noreturn void verdict_end(enum ending ending)
 		verdict_list_events();
 	if (ending != PASSED && binding_has_threads())
 		binding->on_failure();
-	else if (prints_are_captured)
+	if (prints_are_captured && (ending == PASSED || !binding_ends_in_threads(verdict)))
 		stall_find_call();
 	if (verdict->is_about_threads)
 		verdict->history[0] = '\0';

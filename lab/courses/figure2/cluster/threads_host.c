@@ -25,10 +25,15 @@ bool host_finds_races(void)
 void host_make_node(struct peers *peers, int me)
 {
 	(void)peers;
-	node_new(me, (unsigned long)getpid(), false);
+	node_new(me, me, (unsigned long)getpid(), false);
 }
 
 void host_note_step(void) {}
+
+void host_end_event(const struct request_io *request)
+{
+	(void)request;
+}
 
 bool host_stops_at(enum slip slip, const char *thread, struct place place, const char *other_thread,
 	struct place other_place)

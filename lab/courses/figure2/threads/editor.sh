@@ -8,7 +8,7 @@ file=$1 step=$2
 shift 2
 
 stack_at_step() {
-	gdb -batch -nh -x threads/threads.gdb -ex 'tbreak debug_moment' -ex run -ex 'backtrace 24' \
+	gdb -batch -nh -x "${0%/*}/threads.gdb" -ex 'tbreak debug_moment' -ex run -ex 'backtrace 24' \
 		-ex 'printf "thread=%s\n", ::this_thread->name' \
 		-ex 'printf "condition=this_thread->id == %d && this_node->id == %d\n", ::this_thread->id, ::this_node->id' \
 		-ex threads \

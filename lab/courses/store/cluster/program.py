@@ -2,6 +2,7 @@
 """The library with the student's store.c and figure2.c: how it is built, and how it is called."""
 
 import ctypes
+import re
 from collections.abc import Callable, Iterable
 from ctypes import c_char_p, c_size_t, c_void_p
 from pathlib import Path
@@ -22,17 +23,24 @@ TOP = compiler.COMPILE.parents[2]
 INCLUDES = [f"-I{COURSE}", f"-I{TOP}"]
 GIVEN_FILES = [COURSE / "cluster/adapter.c", COURSE / "tester/config.c"]
 HEADERS = "store.h figure2.h"
+PASSED_ON = re.compile(r"raft_(?!tick$|kill$|.*_answered$)")
+
+
+def compiled(source: str, code: str, exports: str) -> str:
+    """Compiles a file without threads to the object `code`, and returns that name."""
+    script = ["sh", str(compiler.COMPILE), source, code, HEADERS, exports]
+    compiler.run(source, *script, *compiler.cc(), *INCLUDES)
+    return code
 
 
 def build(library: str, store: str, raft: str) -> None:
     """As in the tests, both files may use the same name for different things."""
     store_exports = " ".join(name for name in PART_OF if not name.startswith("raft_"))
-    objects: list[str] = []
-    for source, exports in ((store, store_exports), (raft, "raft_*")):
-        code = f"{library}.{len(objects)}.o"
-        script = ["sh", str(compiler.COMPILE), source, code, HEADERS, exports]
-        compiler.run(source, *script, *compiler.cc(), *INCLUDES)
-        objects.append(code)
+    objects: list[str | Path] = [compiled(store, f"{library}.store.o", store_exports)]
+    if compiler.has_threads(raft):
+        objects += compiler.compile_with_threads(raft, f"{library}.raft.o", *INCLUDES)
+    else:
+        objects.append(compiled(raft, f"{library}.raft.o", "raft_*"))
     wrap = "-Wl,--wrap=raft_get_state,--wrap=raft_start,--wrap=raft_snapshot"
     # Only the student's code has lines, so a crash shows no frame of ours.
     compiler.link(store, library, "-g0", wrap, *INCLUDES, *objects, *GIVEN_FILES)
@@ -42,7 +50,9 @@ def first_missing(library: ctypes.CDLL, parts: Iterable[str]) -> tuple[str, ...]
     """The message about the first function of these parts that is not written, or else ()."""
     for part in parts:
         for name in FUNCTIONS[part].split():
-            if not hasattr(library, name):
+            # The runtime for threads has all of Raft's functions, and calls the student's.
+            is_passed_on = hasattr(library, "student_text") and PASSED_ON.match(name)
+            if not hasattr(library, f"student_{name}" if is_passed_on else name):
                 return "raft-lacks" if name.startswith("raft_") else "store-lacks", name, part
     return ()
 

@@ -112,6 +112,14 @@ static struct caller *add_bytes(int server, int size)
 	return caller;
 }
 
+/* A Raft with threads may start one for each call. Those of earlier requests get time to end. */
+static struct caller *add_to_crowd(int server)
+{
+	if (threads_are_many())
+		pass_time(TICK);
+	return add(server, 1);
+}
+
 static bool leads_in(struct server *s, int term)
 {
 	int now;
@@ -216,7 +224,7 @@ static void long_fault(enum fault fault, int n)
 	else
 		cut_one_way(leader, fault == CANNOT_RECEIVE);
 	for (int i = 0; i < n; i++) {
-		callers[i] = add(leader, 1);
+		callers[i] = add_to_crowd(leader);
 		check_not_refused(callers[i]);
 	}
 	if (fault == CANNOT_SEND)
@@ -505,7 +513,7 @@ static void concurrent(void)
 
 	narrate("%d requests arrive at once", "%d 个请求同时到来", n);
 	for (int i = 0; i < n; i++)
-		callers[i] = add(leader, 1);
+		callers[i] = add_to_crowd(leader);
 	all_end(callers, n, 10 * SECOND + n * TIME_PER_ENTRY);
 	for (int i = 0; i < n; i++)
 		if (callers[i]->end != ANSWERED)
