@@ -57,7 +57,7 @@ def _described(message: Message, fields: Sequence[str], lang: str) -> str:
     key = "message-to"
     if message["type"] in STORAGE:
         key = "message-to-storage"
-    elif message["to"] == message["from"]:
+    elif message["to"] == message["from"] and "from" not in fields:  # or else `from` is wrong
         key = "message-to-itself"
     text = say(lang, key, type=message["type"], to=message["to"])
     if not fields:

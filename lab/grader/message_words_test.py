@@ -31,6 +31,7 @@ class Sentences(unittest.TestCase):
             (message(term=4), "a MsgVoteResp to node 2 with term = 4; expected term = 5"),
             (message(reject=1), "with reject = true; expected reject = false"),
             (message(to=3), "to the node itself; expected a MsgVoteResp to node 1"),
+            (message(**{"from": 2}), "a MsgVoteResp to node 2 with from = 2; expected from = 3"),
             (message(contents=9), "with the wrong entries, payload or context"),
             (message(is_held=True), "until the disk write; it must leave at once"),
             (message(type="MsgVote"), "a MsgVote to node 2; expected a MsgVoteResp to node 2"),

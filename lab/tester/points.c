@@ -209,10 +209,10 @@ static void say_penalty(const struct score *unsafe)
 			may_be_second = true;
 	wrap_printf(
 		may_be_second
-			? WORDS("%s shows that data can be damaged: %s loses %d more points, unless an earlier part shows it, too.\n",
-				  "%s 表明数据可能损坏：如果更早的部分没有这种失败，%s 再扣 %d 分。\n")
-			: WORDS("%s shows that data can be damaged: %s loses %d more points.\n",
-				  "%s 表明数据可能损坏：%s 再扣 %d 分。\n"),
+			? WORDS("%s shows that data can be damaged: part %s loses %d more points, unless an earlier part shows it, too.\n",
+				  "%s 表明数据可能损坏：如果更早的部分没有这种失败，%s 部分再扣 %d 分。\n")
+			: WORDS("%s shows that data can be damaged: part %s loses %d more points.\n",
+				  "%s 表明数据可能损坏：%s 部分再扣 %d 分。\n"),
 		unsafe->unsafe_test, unsafe->part,
 		earned_by_tests(unsafe) - points_of_part(unsafe));
 }

@@ -140,7 +140,8 @@ static void describe_stall(const struct watch *w)
 		ADD(verdict->text[1], "。此时，");
 	}
 	if (w->awaits == LEADER) {
-		ADD(verdict->text[0], ", a connected majority has had no leader for %.1f s", seconds);
+		ADD(verdict->text[0], ", a connected majority has had no leader for %.1f s",
+			seconds);
 		ADD(verdict->text[1], "连通的多数服务器已有 %.1f 秒没有领导者", seconds);
 		return;
 	}

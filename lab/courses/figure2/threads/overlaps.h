@@ -43,7 +43,7 @@ struct leader {
 	int commit; /* OTHER_LEADER has sent this leaderCommit; or the server may have this one */
 	/* The server has acknowledged the entries up to here, or has counted its own copy of them. */
 	int promised;
-	int match[MODEL_SERVERS + 1];    /* is_server: its peers' acknowledgements */
+	int match[MODEL_SERVERS + 1];     /* is_server: its peers' acknowledgements */
 	struct request_vote_args request; /* is_server: the request that has won the last vote */
 };
 
@@ -55,7 +55,8 @@ extern struct leaders {
 	struct known_log committed;
 } leaders;
 
-#define leaders_for_each(l) for (struct leader *l = leaders.all; l < leaders.all + leaders.count; l++)
+#define leaders_for_each(l)                                                                        \
+	for (struct leader *l = leaders.all; l < leaders.all + leaders.count; l++)
 
 struct leader *leader_new(int term, bool is_server);
 struct leader *leader_of_term(int term); /* or NULL */
@@ -123,7 +124,7 @@ enum input {
 /* An event that has begun. */
 struct step {
 	enum input event;
-	struct request_io io; /* its kind is NO_REQUEST for a timeout, or for answers */
+	struct request_io io;  /* its kind is NO_REQUEST for a timeout, or for answers */
 	struct thread *thread; /* valid until the request returns */
 	union call_args args;
 	struct entry entries[MAX_LOG];

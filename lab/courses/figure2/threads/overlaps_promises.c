@@ -213,8 +213,8 @@ static void check_saved_snapshot(const struct persistent_state *disk)
 	if (index > 0 && !is_snapshot_of(disk->snapshot, index, disk->last_included_term))
 		DISK_PROBLEM(
 			"the server saves a snapshot that does not fit last_included_index %d and last_included_term %d",
-			"服务器保存的快照与 last_included_index %d、last_included_term %d 不符", index,
-			disk->last_included_term);
+			"服务器保存的快照与 last_included_index %d、last_included_term %d 不符",
+			index, disk->last_included_term);
 	shown.snapshot_index = index;
 }
 

@@ -4,8 +4,10 @@
 #include "unit.h"
 #include "faults.h"
 #include "history.h"
+#include "lab/labkit/language.h"
 #include "pending_reply.h"
 #include "requests.h"
+#include "shard_history.h"
 #include "specification.h"
 #include "raft/memory.h"
 #include "model.h"
@@ -99,6 +101,8 @@ void client_begins(struct client *client, const struct request *request)
 void client_ask(struct client *client, const struct request *request)
 {
 	client_begins(client, request);
+	if (log_is_wanted())
+		log_arguments("%s", full_request_text(request, client->shard_clerk));
 	if (client->shard_clerk)
 		CALL(client, shard_ask, client->shard_clerk, &client->request);
 	else
@@ -112,6 +116,8 @@ const struct reply *client_wait(struct client *client)
 	requests_focus(client);
 	if (client->waits)
 		client_fail_if_pending(client);
+	if (client->waits && client->shard_clerk)
+		shard_history_focus(&client->request);
 	if (client->waits)
 		stall_fail(NULL, "client %d has no reply to %s %s after one minute",
 			"客户端 %d 等待 %s %s，一分钟后仍没有应答", client->id,
@@ -358,6 +364,9 @@ static void goes_on(void *what)
 
 void client_ends(struct client *client, const struct reply *reply)
 {
+	if (log_is_wanted())
+		log_effect(
+			WORDS("returns %s", "返回 %s"), full_reply_text(&client->request, reply));
 	judge_reply_to(client, reply);
 	client->reply = *reply;
 	client->waits = false;

@@ -8,6 +8,7 @@
 
 #include "calls.h"
 #include "config.h"
+#include "log_lines.h"
 #include "sizes.h"
 #include "texts.h"
 
@@ -54,6 +55,7 @@ struct client {
 #define CALL(c, function, ...)                                                                     \
 	do {                                                                                       \
 		client_enter((c)->cluster, (c)->id, #function);                                    \
+		log_enter();                                                                       \
 		(c)->last = invocation_now();                                                      \
 		function(__VA_ARGS__);                                                             \
 		running_leave();                                                                   \

@@ -159,14 +159,26 @@ void client_cut(struct client *client, bool is_cut)
 
 struct data {
 	struct bytes bytes;
+	const struct data *older;
 };
+
+static const struct data *newest_data;
 
 const struct data *data_of(struct bytes bytes)
 {
 	struct data *data = raft_calloc(1, sizeof(*data));
 
-	data->bytes = keep(bytes);
+	*data = (struct data){keep(bytes), newest_data};
+	newest_data = data;
 	return data;
+}
+
+int data_size(const struct data *data)
+{
+	for (const struct data *known = newest_data; data && known; known = known->older)
+		if (known == data)
+			return data->bytes.size;
+	return -1;
 }
 
 struct bytes data_bytes(const struct data *data)
@@ -229,6 +241,7 @@ void controller_starts(struct client *client, struct config next)
 {
 	client->waits = true;
 	client->since = clock_now();
+	log_arguments("%s", config_text(&next));
 	CALL(client, controller_change, client->controller, &next);
 }
 

@@ -31,6 +31,9 @@ struct client *shard_client_new(void);
 /* client_cut disconnects a client from all servers, or reconnects it. */
 void client_cut(struct client *client, bool is_cut);
 
+/* Returns: the size of some data; -1 if data_of() has not made it. It searches a list. */
+int data_size(const struct data *data);
+
 /* ---- Configurations ---- */
 
 /* Returns: the posted configuration. */

@@ -3,6 +3,7 @@
 
 #include "groups.h"
 #include "raft/memory.h"
+#include "shard_history.h"
 #include "specification.h"
 #include "unit.h"
 
@@ -50,6 +51,13 @@ static const char *address_of(const struct txn_request *step)
 static const struct wrapped *wrapped_in(const struct request *request)
 {
 	return request->op == GET && request->data ? data_bytes(request->data).at : NULL;
+}
+
+const struct txn_request *step_in(const struct request *request)
+{
+	bool may_be_step = request->op == GET && data_size(request->data) == sizeof(struct wrapped);
+
+	return may_be_step ? &wrapped_in(request)->step : NULL;
 }
 
 const char *step_text(const struct txn_request *step)
@@ -478,6 +486,7 @@ void participants_judge(struct replica *r, struct model *values, const struct re
 	struct running student = function_of(r->server, "participant_do");
 
 	judges_copied_state = r->restores > 0 || (wrapped && needs_moved_records(&wrapped->step));
+	shard_history_focus(request);
 	/* gdb stops in the function that is running when a rule is broken. */
 	if (wrapped)
 		WITHIN(function_of(r->server, "participant_step"), judge_step(r, values, wrapped));
@@ -485,5 +494,6 @@ void participants_judge(struct replica *r, struct model *values, const struct re
 		WITHIN(student, judge_plain(r->number, values, request, &r->reply, ""));
 	else
 		WITHIN(student, judge_move(r, values, request));
+	shard_history_focus(NULL);
 	judges_copied_state = false;
 }

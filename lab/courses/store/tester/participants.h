@@ -27,6 +27,9 @@ extern const struct rule TRANSACTION_1[], PARTICIPANT_1[], PARTICIPANT_2[], PART
 struct request step_wrap(const struct txn_request *step);
 struct txn_reply step_unwrap(const struct reply *reply);
 
+/* Returns: the step that a request carries, or NULL. */
+const struct txn_request *step_in(const struct request *request);
+
 /* Texts such as "FINISH 7 a commit" and "TXN_YES". The next call of step_text overwrites its
  * result. */
 const char *step_text(const struct txn_request *step);

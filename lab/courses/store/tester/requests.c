@@ -3,6 +3,7 @@
 
 #include "lab/labkit/language.h"
 #include "participants.h"
+#include "shard_history.h"
 
 #include <string.h>
 
@@ -114,6 +115,8 @@ static void on_failure(void)
 	bool is_about_client = !has_earlier_rule && !is_in_server;
 	bool has_focus = focus && (focus->mock || focused_at == clock_now());
 
+	if (!has_earlier_rule)
+		shard_history_show();
 	if (is_about_client && running.function)
 		show_of(running.id, strstr(running.function, "clerk_") == running.function);
 	else if (has_focus && (is_about_client || focus->mock))
@@ -163,6 +166,8 @@ static void add(const struct client *client, const struct exchange *e)
 {
 	struct recent *recent = &(e->call > 0 ? of_clerks : of_others)[client->id % CLIENTS];
 
+	if (!wants_timeline)
+		return;
 	verdict_list_events = on_failure;
 	requests_focus(client->mock ? client : NULL);
 	if (recent->client != client)
@@ -185,12 +190,29 @@ static void copy(char to[TEXT_BYTES], const char *text)
 		strcpy(to + TEXT_BYTES - sizeof("..."), "...");
 }
 
+static void log_exchange(const struct exchange *e, const char *request, const char *reply)
+{
+	char peer[64] = "";
+
+	if (e->call > 0)
+		snprintf(peer, sizeof(peer), WORDS("server %d, call %d: ", "服务器 %d，调用 %d："),
+			e->to, e->call);
+	else if (e->to != NOBODY)
+		snprintf(peer, sizeof(peer), WORDS("group %d: ", "组 %d："), e->to);
+	if (reply)
+		log_arguments("%s%s -> %s", peer, request, reply);
+	else
+		log_effect(peer[0] ? WORDS("sends to %s%s", "发给%s%s")
+				   : WORDS("sends %s%s", "发出 %s%s"),
+			peer, request);
+}
+
 void requests_note(const struct client *client, int to, int call, const struct request *request,
 	const struct reply *reply)
 {
 	struct exchange e;
 
-	if (!wants_timeline)
+	if (!wants_timeline && !log_is_wanted())
 		return;
 	e = (struct exchange){.to = client->lock && call == 0 ? NOBODY : to, .call = call};
 	if (client->lock && call == 0 && request->op == PUT && !reply)
@@ -198,6 +220,8 @@ void requests_note(const struct client *client, int to, int call, const struct r
 	copy(e.request, request_text(request));
 	if (reply)
 		copy(e.reply, reply_text(request, reply));
+	log_exchange(&e, full_request_text(request, call == 0 && e.to > 0),
+		reply ? full_reply_text(request, reply) : NULL);
 	add(client, &e);
 }
 
@@ -206,11 +230,12 @@ void requests_note_step(
 {
 	struct exchange e;
 
-	if (!wants_timeline)
+	if (!wants_timeline && !log_is_wanted())
 		return;
 	e = (struct exchange){.to = NOBODY};
 	copy(e.request, step_text(step));
 	if (reply)
 		copy(e.reply, status_text(reply->status));
+	log_exchange(&e, e.request, reply ? e.reply : NULL);
 	add(client, &e);
 }

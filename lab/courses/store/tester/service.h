@@ -18,6 +18,10 @@ extern const struct application participant_on_rsm;
 /* Returns: the sum in a server's counter. */
 int counted_by(int server);
 
+/* Returns: the time so far in which no request has waited for a Raft with threads. Such a Raft may
+ * send its entries only with its heartbeats, and a test of speed is about store.c. */
+long clock_of_service(void);
+
 /* The sizes of the log and of the snapshot on a server's disk, in bytes (0: no snapshot). */
 int persister_size(const struct server *s);
 int snapshot_bytes(const struct server *s);

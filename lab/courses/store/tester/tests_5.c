@@ -6,6 +6,7 @@
 #include "faults.h"
 #include "groups.h"
 #include "history.h"
+#include "shard_history.h"
 #include "specification.h"
 #include "load.h"
 #include "service.h"
@@ -34,9 +35,11 @@ static void read_key(int i)
 {
 	int version = client_get(user, key(i))->version;
 
+	shard_history_focus(&user->request);
 	if (version < confirmed[i] || version > versions[i])
 		violates_safety(SHARD_1, "key %s was written %d times, but has version %d",
 			"键 %s 写入了 %d 次，而版本为 %d", key(i), versions[i], version);
+	shard_history_focus(NULL);
 	if (version < versions[i])
 		departs(CLERK_1, "a PUT of key %s ends with MAYBE, but no group has carried it out",
 			"键 %s 的 PUT 以 MAYBE 结束，但没有任何组执行过它", key(i));
@@ -305,7 +308,7 @@ static void progress_join(void)
 	struct client *controller, *client = shard_client_new();
 	struct config next;
 	int stays = 0, gets = 0;
-	long until;
+	long until, service_until;
 
 	begin(4);
 	write_keys();
@@ -321,10 +324,11 @@ static void progress_join(void)
 	controller_wait(controller);
 	controller_starts(controller, next);
 	until = clock_now() + 4 * SECOND;
+	service_until = clock_of_service() + 4 * SECOND;
 	while (next.group[shard_of(key(stays))] == 3 ||
 		next.group[shard_of(key(stays))] != config_now().group[shard_of(key(stays))])
 		stays++;
-	while (clock_now() < until) {
+	while (clock_now() < until || (gets < 100 && clock_of_service() < service_until)) {
 		client_get(client, key(stays));
 		gets++;
 	}

@@ -81,6 +81,8 @@ static void ask(struct client *client, struct request request)
 	client->mock->next = client->mock->count;
 	fixture.asked = 0;
 	mock_begin(client);
+	if (log_is_wanted())
+		log_arguments("%s", full_request_text(&lent, !client->clerk));
 	if (client->clerk)
 		CALL(client, clerk_ask, client->clerk, &lent);
 	else

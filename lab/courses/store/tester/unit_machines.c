@@ -3,7 +3,9 @@
  * Unit tests of the store and the group, with their snapshots.
  */
 #include "unit.h"
+#include "lab/labkit/language.h"
 #include "model.h"
+#include "shard_history.h"
 #include "specification.h"
 #include "raft/memory.h"
 
@@ -432,7 +434,8 @@ struct reply group_ask(struct group *group, struct request request)
 	struct reply reply = {0};
 
 	lent = request;
-	AT_SERVER("group_do", group_do(group, &lent, &reply));
+	AT_SERVER("group_do", group_do(group, &lent, &reply);
+		log_execution(&request, &reply, true));
 	lent = put_of(STALE, STALE, 0);
 	return reply;
 }
@@ -497,6 +500,7 @@ static void machines_free(void)
 void machines_begin(enum kind new_kind, enum copying new_copying)
 {
 	machines_free();
+	shard_history_forget();
 	kind = new_kind;
 	copying = new_copying;
 	has_restarted = false;
@@ -532,6 +536,17 @@ void machines_catch_up(void)
 	has_restarted = true;
 }
 
+static void ask_machine(int g, const struct request *request)
+{
+	struct reply *reply = &machines[g]->reply;
+
+	if (log_is_wanted())
+		transcript_arguments(WORDS("group %d", "组 %d"), g);
+	replica_ask(machines[g], &lent, reply);
+	log_execution(request, reply, true);
+	shard_history_note(g, 0, request, reply);
+}
+
 struct replica *machine_ask(int g, struct request request)
 {
 	if (copying != NO_COPY)
@@ -542,7 +557,7 @@ struct replica *machine_ask(int g, struct request request)
 	AT_SERVER(kind == GROUP                       ? "group_do"
 		  : request.op == GET && request.data ? "participant_step"
 						      : "participant_do",
-		replica_ask(machines[g], &lent, &machines[g]->reply));
+		ask_machine(g, &request));
 	lent = put_of(STALE, STALE, 0);
 	return machines[g];
 }
@@ -573,6 +588,7 @@ static struct reply expect(int g, struct request request, struct reply want)
 		running_judged = NULL;
 		return want;
 	}
+	shard_history_focus(&request);
 	/* A wrong refusal, or a wrong reply to a step of a move, has not shown a client wrong data. */
 	verdict->is_unsafe = (request.op == GET || request.op == PUT) && got.error != WRONG_GROUP;
 	if (copying != NO_COPY || has_restarted)
