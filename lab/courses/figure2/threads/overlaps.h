@@ -82,6 +82,8 @@ enum input {
 	/* A candidate has the server's log. */
 	ASKS_IN_LAST_TERM,
 	ASKS_IN_NEW_TERM,
+	ASKS_IN_OLD_TERM, /* the one before the last */
+	ASKS_AGAIN,       /* the last request arrives twice */
 
 	/* The last leader calls. If that is the student's server, a new one calls. */
 	SENDS_ENTRIES,
@@ -90,6 +92,8 @@ enum input {
 	SENDS_COMMIT,
 	SENDS_SNAPSHOT,       /* beyond all entries so far */
 	SENDS_SHORT_SNAPSHOT, /* of the first entry that was not committed */
+
+	OLD_LEADER_SENDS, /* it does not know that there is a later leader */
 
 	/* A new leader calls. One that replaces has only the committed entries, and its own. */
 	LEADS_LAST_TERM,
