@@ -102,7 +102,7 @@ def has_threads(course: object, files: dict[str, str]) -> bool:
 
 def solution_like(course: Course, files: dict[str, str]) -> str:
     """The name of our own file that has the form of this submission."""
-    if course.threads and has_threads(course, files):
+    if isinstance(course, Tested) and any(map(course.tester.has_threads, files.values())):
         return f"{course.name}_threads.c"
     return next(iter(files))
 

@@ -95,7 +95,7 @@ enum input {
 
 	OLD_LEADER_SENDS, /* it does not know that there is a later leader */
 
-	/* A new leader calls. One that replaces has only the committed entries, and its own. */
+	/* A new leader calls. In REPLACES, it has only the committed entries, and its own. */
 	LEADS_LAST_TERM,
 	LEADS_NEW_TERM,
 	REPLACES,
