@@ -43,6 +43,10 @@ class Program(OnThreads):
     def test_a_raft_that_sends_only_with_its_heartbeats(self):
         self.expect_clean(version("slow-polling"), "TestProgressJoin5A", "--seed", "2")
 
+    @suite.thorough("one more build")
+    def test_a_leader_that_loses_its_term_after_a_commit(self):
+        self.expect_clean(version("thread-for-each-peer"), "4A", "--seed", "3")
+
     def test_a_stall_of_raft_is_not_blamed_on_the_store(self):
         output = self.failure(version("no-signal"))
         self.assertRegex(output, f"Raft has not applied entry 1 .*{BLAME}.*applier.. waits")

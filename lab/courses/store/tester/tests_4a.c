@@ -76,14 +76,38 @@ static int count_one(void)
 		"十秒内没有服务器完成一次计数");
 }
 
+static bool raft_is_behind(int id)
+{
+	return cluster->server[id].service.last_applied < cluster->max_applied;
+}
+
+/* A leader may lose its term before its followers learn of a commit. The next leader commits that
+ * entry only together with one of its own. */
+static void add_zero(void)
+{
+	int term;
+
+	for (struct server *s = cluster->server + 1; s <= cluster->server + cluster->count; s++)
+		if (s->raft && server_get_state(s, &term))
+			add(s->id, 0);
+}
+
 /* check_all checks that all servers reach this sum. */
 static void check_all(int sum)
 {
-	long until = clock_now() + 5 * SECOND;
+	long begun = clock_now();
 
 	for (int id = 1; id <= cluster->count; id++) {
-		while (counted_by(id) != sum && clock_now() < until)
+		while (counted_by(id) != sum && clock_now() < begun + 5 * SECOND) {
 			pass_time(10 * MS);
+			if ((clock_now() - begun) % SECOND == 0 && raft_is_behind(id))
+				add_zero();
+		}
+		if (counted_by(id) != sum && threads && raft_is_behind(id))
+			stall_fail(NULL,
+				"after five seconds, server %d has counted only to %d, and not to %d",
+				"五秒之后，服务器 %d 只计到 %d，而不是 %d", id, counted_by(id),
+				sum);
 		if (counted_by(id) != sum)
 			violates_safety(RSM_1,
 				"server %d has counted to %d, but the sum should be %d",
