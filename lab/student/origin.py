@@ -72,5 +72,5 @@ def _steps_of(folder: Path, described: Description) -> set[str]:
         return set()
     course = courses.make(described.name)
     table = folder / stamp.table_of(course)
-    rows = course.layout.rows(table) if table.is_file() else []
+    rows = course.layout.rows(table, table.read_bytes()) if table.is_file() else []
     return {row.cells[course.layout.columns[0]] for row in rows}

@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
+from lab.base import user_text
 from lab.grader.steps import TOP
 
 INCLUDE = re.compile(r'^#include "(.+)"', re.M)
@@ -19,7 +20,7 @@ def further_headers(files: Iterable[str], shown: Iterable[str]) -> dict[str, str
     waiting = list(files)
     for path in waiting:
         if path not in texts and Path(TOP, path).exists():
-            texts[path] = Path(TOP, path).read_text(encoding="utf-8")
+            texts[path] = user_text.read(Path(TOP, path))
             waiting += INCLUDE.findall(texts[path])
 
     further = [path for path in texts if path.endswith(".h") and path not in shown]

@@ -88,8 +88,10 @@ def of_package(folder: str, names: list[str]) -> Iterator[str]:
 def licences(packages: str) -> bytes:
     """packages: the folder in which npm has put them. OSError names a text that is missing."""
     parts = [read(os.path.join(TOP, "NOTICE"))]
+    locked = json.loads(read(str(Path(__file__).with_name("package-lock.json"))))["packages"]
+    build_tools = tuple(path for path, package in locked.items() if package.get("dev"))
     for folder, _, names in sorted(os.walk(packages)):
-        is_build_tool = "esbuild" in folder or "@types" in folder
+        is_build_tool = folder.endswith(build_tools) or "@types" in folder
         if "package.json" in names and not is_build_tool:
             parts += of_package(folder, names)
     for name, pattern in NAMED.items():

@@ -205,6 +205,12 @@ class Typed(Case):
             self.assertEqual(self.read(in_same_cell, delimiter), right)
             self.assertEqual(self.read(unanswered, delimiter), {})
 
+    def test_a_code_page_is_refused(self):
+        rows = [["Student", "Letters"], ["张伟", "abca"]]
+        with self.assertRaisesRegex(ValueError, "letters.csv: .*line 2 .*CSV UTF-8"):
+            self.read(rows, encoding="gbk")
+        self.assertEqual(self.read(rows, encoding="utf-8-sig"), {"张伟": "ABCA"})
+
     def test_each_bad_cell_is_named(self):
         rows = [
             ["Student", "Letters"],

@@ -18,6 +18,11 @@ from .events import Fault, Settings
 from .student_cluster import StudentCluster, add_options, build_folder, end_with_parent
 from .words import WORDS
 
+try:
+    from ..python import annotations
+except ImportError:  # in a handout
+    from python import annotations  # type: ignore[no-redef]
+
 STATUS_TIMEOUT_SECONDS = 2
 
 
@@ -31,7 +36,7 @@ class KvCluster(StudentCluster):
         try:
             if source.endswith(".c"):
                 return self.compiler.library_of(source)
-            compile(Path(source).read_bytes(), source, "exec")
+            annotations.compiled(Path(source).read_bytes(), source)
         except (OSError, SyntaxError, ValueError) as error:
             reason = f"{error}\n{lookalikes.report(source, self.terminal.lang)}".rstrip()
             raise Fault("does-not-compile", source, reason) from None

@@ -6,6 +6,8 @@ versions raise a NameError. Here, an annotation that can't be evaluated becomes 
 `from __future__ import annotations` would do that to all of them, and break code that reads one."""
 
 import ast
+import importlib.util
+import re
 from collections.abc import Callable
 from types import CodeType
 
@@ -40,9 +42,20 @@ def _has_only_strings(tree: ast.Module) -> bool:
     return False
 
 
+def decodable(source: bytes) -> bytes:
+    """Python refuses a byte of a code page, even in a comment. Each such byte becomes the character
+    with its number, so strings that differ still do."""
+    try:
+        importlib.util.decode_source(source)
+    except (SyntaxError, UnicodeError):
+        text = source.decode(errors="surrogateescape")
+        return re.sub("[\udc80-\udcff]", lambda byte: chr(ord(byte[0]) - 0xDC00), text).encode()
+    return source
+
+
 def compiled(source: bytes, path: str) -> CodeType:
     """As compile(), with the same exceptions."""
-    tree = ast.parse(source, path)
+    tree = ast.parse(decodable(source), path)
     nodes = [] if _has_only_strings(tree) else list(ast.walk(tree))
     for node in nodes:
         for field in ("annotation", "returns"):

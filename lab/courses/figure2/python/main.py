@@ -69,7 +69,7 @@ def drop_logging() -> None:
 def warn_of_newer_features(source: bytes, path: str) -> None:
     ctypes.CDLL(None).fflush(None)  # the warnings come last, where they stay on the screen
     warnings.simplefilter("ignore")  # the parser has printed its own before
-    for finding in newer_features.find(source):
+    for finding in newer_features.find(annotations.decodable(source)):
         warning = words.say("warning", file=path, line=finding.line, text=finding.text())
         print(warning, file=sys.stderr)
 
