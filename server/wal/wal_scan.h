@@ -16,7 +16,8 @@ struct wal_scan {
 	raft_term applied_term;      /* of the entry `applied`; 0: that entry is missing */
 	struct raft_entries entries; /* the entries after `applied` */
 	raft_index last_index;
-	const char *torn; /* describes a torn last write; NULL: none */
+	const char *torn;  /* describes a torn last write; NULL: none */
+	bool lacks_newest; /* the newest segment is gone */
 
 	struct wal_segments segments; /* open, and locked if that was asked for */
 };

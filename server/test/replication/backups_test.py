@@ -18,8 +18,8 @@ JOBS_MAX = 64
 NO_LEADER = "its backup may lack acknowledged writes"
 
 
-def keys_in_backup(member):
-    data = Download(member.host.address, 60).ask(SNAPSHOT, {})["data"]
+def keys_in_backup(member, seconds=60):
+    data = Download(member.host.address, seconds).ask(SNAPSHOT, {})["data"]
     return sum(f"key{number}".encode() in data for number in range(10))
 
 
@@ -56,7 +56,7 @@ def test_the_survivor_of_a_lost_majority_gives_a_backup(role):
     put_keys(survivor, range(10))
     for member in members:
         member.kill()
-    equal(10, keys_in_backup(survivor))
+    equal(10, keys_in_backup(survivor, seconds=5))
     assert NO_LEADER in last_log(survivor)
 
 

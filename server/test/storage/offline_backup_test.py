@@ -95,7 +95,10 @@ def test_the_copy_includes_a_separate_wal():
         tempfile.TemporaryDirectory() as folder,
         Server(args=[NO_COMMITS, f"--wal-dir={folder}/wal"], data_dir=folder) as server,
     ):
-        write_and_kill(server)
+        server.put("k", "late")
+        server.kill()
+        forgotten = save(folder, f"{folder}/data")
+        assert forgotten.returncode != 0 and "--wal-dir says" in forgotten.stderr, forgotten.stderr
         refused = save(folder, f"{folder}/data", f"--wal-dir={folder}/wal")
         equal(0, save(folder, recover_in_a_copy(refused.stderr)).returncode)
         equal(["late"], values_in(f"{folder}/backup", "k"))

@@ -160,7 +160,24 @@ def test_the_newest_wal_file_is_deleted_after_a_kill():
 
         refusal = refusal_of(server)
         equal(refusal, refusal_of(server), "the second start")
+        status, _, error = ctl(
+            server, "snapshot", "save", f"{server.dir}/backup", f"--data-dir={server.dir}/data"
+        )
+        assert status != 0 and "newest file is gone" in error, error
         subprocess.run(advice_in(refusal, "truncate"), shell=True, check=True)
+        server.start()
+        equal(5, count_keys(server))
+
+
+def test_the_wal_is_gone_before_the_database_has_a_write():
+    with Server(args=["--backend-batch-interval=1h"]) as server:
+        wal, away = Path(server.dir, "data/member/wal"), Path(server.dir, "away")
+        put_keys(server, range(5))
+        server.kill()
+        wal.rename(away)
+        assert "put the WAL back" in refusal_of(server)
+
+        away.rename(wal)
         server.start()
         equal(5, count_keys(server))
 
