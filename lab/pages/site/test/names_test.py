@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """Each name of the given code that a task or a hint mentions can be looked up in the page."""
 
 import html
