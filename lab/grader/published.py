@@ -21,7 +21,11 @@ OF_ALL = ("README*.md", "hints.*.md", "parts.tsv", "empty.c")
 OF_STANDALONE = ("*.h", "*.inc", "*.py", "hooks*.c", "reasons.*.md", "runs.txt")
 OUR_TESTS = ("_test.py", "_testing.py")
 # A test with such a name is hidden, even if the teacher has forgotten to list it.
-NAMED_HIDDEN = ["lab/courses/*/*hidden*.c", "lab/courses/*/*/*hidden*.c"]
+NAMED_HIDDEN = [
+    "lab/courses/*/*[Hh]idden*.c",
+    "lab/courses/*/*/*[Hh]idden*.c",
+    "lab/courses/*/*[Hh]idden*/*.c",
+]
 TEST_NAME = re.compile(r'(?:\bLAB_TEST\(|\{\s*(?:\.name\s*=\s*)?")\s*(\w+)')
 UNTRACKED = "students also get {}, which git does not track. If it is secret, move it and try again"
 

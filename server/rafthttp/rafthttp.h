@@ -69,7 +69,7 @@ struct rafthttp_options {
 	/* Has member id been removed from the cluster? */
 	bool (*is_removed)(void *arg, raft_id id);
 	/* Is this the only member? It then accepts no message and no snapshot. It may be NULL. */
-	bool (*is_alone)(void *arg);
+	bool (*is_single)(void *arg);
 	/* `fingerprint` describes our log for other members; the result is freed. The second
 	 * function checks whether their fingerprint is compatible. If not, no messages are
 	 * exchanged. If both are NULL, there is no check. */

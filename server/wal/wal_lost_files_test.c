@@ -166,7 +166,7 @@ TEST(wal_goes_on_after_a_lost_segment)
 	env_free(&e);
 }
 
-TEST(wal_leaves_its_replacement_alone)
+TEST(wal_does_not_touch_its_replacement)
 {
 	struct env e = env_make();
 	struct wal_fault fault;

@@ -167,6 +167,13 @@ class Labs(Held):
         self.hand_in(["raft_log_maybe_commit"])
         self.assertEqual(["--labs", "safety"], self.assert_held("its handout has given"))
 
+    def test_the_one_file_of_a_lab(self):
+        for lab, name in ("ready", "raft/rawnode.c"), ("groups", "raft/extra/multi.c"):
+            empty = functions_of(labs_named([lab]))
+            files = self.course.handed_out([one for one in self.table if one.id in empty])
+            self.pack("code.zip", {f"Ann/{name}": files[name]})
+            self.assertEqual(["--labs", lab], self.assert_held("its handout has given"))
+
     def test_the_wrong_lab(self):
         self.hand_in(functions_of(labs_named(["safety"])))
         advice = self.assert_held("its handout has given", "--labs", "ready")

@@ -57,6 +57,11 @@ class Penalties(Class):
         found = self.run_with("90.00", "100.00", changed_at=TUESDAY)
         self.assertEqual(({"Bo": "100.00"}, {"Ann": "100.00"}), found)
 
+    def test_a_penalty_that_gives_the_grade_of_a_trial_run(self):
+        self.run_with("", "", ["e5"])
+        self.run_with("", "")
+        self.assertEqual(({"Bo": "100.00"}, {"Ann": "100.00"}), self.run_with("90.00", "100.00"))
+
     def test_without_a_record_each_other_grade_is_the_teachers(self):
         self.run_with("", "", ["e5"])
         Path("grades-written.json").write_text('{"cut off', encoding="utf-8")

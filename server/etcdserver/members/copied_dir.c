@@ -52,7 +52,7 @@ void copied_dir_refuse(const struct peers *p)
 	const Etcdserverpb__Member *own = NULL;
 	struct arena arena;
 
-	if (p->is_forced_alone) /* the other members are about to be removed */
+	if (p->is_forced) /* the other members are about to be removed */
 		return;
 	arena_init(&arena);
 	membership_list(p->members, &arena, &all);

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 # needs: simulation
-"""A member that has lost its data does not pass for a new one, and a new one joins (first_start.h)."""
+"""An emptied member does not pass for a new one, and a new one joins (first_start.h)."""
 
 import time
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Who gets into the peer port: no stranger at a single server, and a member although clients have
+"""The peer port admits no stranger at a single server. It admits a member even if clients have
 used up the file descriptors."""
 
 import contextlib
