@@ -33,7 +33,7 @@ OLD_GIVEN: dict[str, tuple[str, ...]] = {
     "raft_rawnode_propose_conf_change": ("a09998e0",),
     "raft_rawnode_propose_conf_change_v2": ("b8294340",),
     "raft_rawnode_read_index": ("7d6663d9",),
-    "raft_rawnode_ready": ("776e1017", "a701a591", "bde7cd95"),
+    "raft_rawnode_ready": ("776e1017", "9de7fb1f", "a701a591", "bde7cd95"),
     "raft_rawnode_step": ("9eea0e3d", "b40e0028", "c2bdafdb", "f2835409"),
     "raft_rawnode_tick": ("20beb013", "215a4faa", "43ef4aba", "c192f77e"),
     "raft_rawnode_tick_quiesced": ("70ce9353", "85867818"),
