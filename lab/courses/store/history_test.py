@@ -10,6 +10,9 @@ from lab.courses.store.store_test import Case
 FREEZES = "ask_group(controller->client, from[shard], &controller->move);"
 FREEZES_AT_1 = "ask_group(controller->client, 1, &controller->move);"
 
+DELETES = "ask_group(controller->client, from, move);"
+DELETES_AT_NEW = "ask_group(controller->client, to, move);"
+
 
 class History(Case):
     def test_a_freeze_at_the_wrong_group(self):
@@ -27,6 +30,13 @@ class History(Case):
             r"> shard_ask\(PUT k\d+=.* in shard \d+\)",
         ):
             self.assertRegex(log, line)
+
+    @suite.slow
+    def test_a_delete_at_the_new_group(self):
+        text = self.solution.replace(DELETES, DELETES_AT_NEW)
+        screen = self.says(text, "TestDeleteBasic5A", "--seed", "2")
+        self.assertIn("Shard 4", screen)
+        self.assertRegex(screen, r"at group 1: FREEZE .*\n.* 2: INSTALL .*\n.* 2: DELETE ")
 
 
 if __name__ == "__main__":

@@ -81,6 +81,10 @@ const struct rule SHARD_3[] = {{"Shard 3",
 	{"A request is LATE if the group knows a higher num for its shard. A request with a new num succeeds.",
 		"如果组已知该分片有更大的 num，就应答 LATE；带有新 num 的请求会成功。"}}};
 
+const struct rule SHARD_4[] = {{"Shard 4",
+	{"After a move, a group's snapshot has only the keys of its own shards, so the same keys need no more space.",
+		"迁移之后，组的快照只包含它自己的分片的键，因此同样的键不会占用更多空间。"}}};
+
 const struct rule CONTROLLER_2[] = {
 	{"Controller 2", {"Configurations are posted in order, and there is only one for each num.",
 				 "配置按顺序发布，每个 num 只有一个配置。"}}};

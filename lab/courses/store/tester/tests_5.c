@@ -192,6 +192,17 @@ static int all_snapshots(void)
 	return bytes;
 }
 
+/* Returns: the first shard that a group has now. */
+static int first_shard_of(int g)
+{
+	struct config now = config_now();
+	int shard = 0;
+
+	while (shard < SHARDS - 1 && now.group[shard] != g)
+		shard++;
+	return shard;
+}
+
 static void delete_basic(void)
 {
 	int before, after;
@@ -206,11 +217,15 @@ static void delete_basic(void)
 	write_keys();
 	pass_time(SECOND);
 	after = all_snapshots();
-	if (after > before + before / 3)
-		violates(SHARD_1,
-			"group 1 still has the shards that moved to group 2: snapshots have grown from %d bytes to %d",
-			"已迁移到组 2 的内容仍在组 1 中：快照从 %d 字节增长到 %d 字节", before,
-			after);
+	if (after <= before + before / 3)
+		return;
+	int of_2 = snapshot_bytes(&group[2]->server[1]);
+
+	shard_history_focus(&(struct request){.op = DELETE, .shard = first_shard_of(2)});
+	violates(SHARD_4,
+		"the snapshots had %d bytes before shards moved from group 1 to group 2. With the same keys, they now have %d in group 1 and %d in group 2",
+		"分片从组 1 迁移到组 2 之前，快照共有 %d 字节。键没有变，但现在组 1 的快照有 %d 字节，组 2 的有 %d 字节",
+		before, after - of_2, of_2);
 }
 
 static void join_leave_basic(void)
