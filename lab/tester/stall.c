@@ -18,6 +18,8 @@ static struct last_call {
 	long at;
 } last_calls[MAX_GROUPS][MAX_IDS];
 
+static struct last_call last_own_call; /* of any server or client */
+
 static int selected_group, selected_server;
 
 _Noreturn void stall_fail(const struct rule *rule, const char *en, const char *zh, ...)
@@ -78,9 +80,10 @@ void stall_note_call(void)
 	int group = course.ops && course.ops->group ? course.ops->group() : 0;
 	struct last_call *last;
 
-	if (running_case > 0 || is_below(running.function))
+	if (is_below(running.function))
 		return;
-	if (!running.server || !has_row(group, running.id))
+	last_own_call = (struct last_call){running.function, running.number, clock_now()};
+	if (running_case > 0 || !running.server || !has_row(group, running.id))
 		return;
 	last = &last_calls[group][running.id];
 	bool has_message =
@@ -88,6 +91,14 @@ void stall_note_call(void)
 
 	if (!has_message || !is_tick(running.function))
 		*last = (struct last_call){running.function, running.number, clock_now()};
+}
+
+void stall_debug_own_call(struct run_point *point)
+{
+	const char *function = last_own_call.function;
+
+	snprintf(point->function, sizeof(point->function), "%s", function ? function : "");
+	point->step = last_own_call.number;
 }
 
 void stall_find_call(void)

@@ -30,6 +30,10 @@ bool stall_has_ended(const struct verdict *v);
 /* stall_note_call notes the call that has just begun. Only runs for an explanation need it. */
 void stall_note_call(void);
 
+/* stall_debug_own_call makes the debugger stop at the last call of the course's own file. It is for
+ * a point whose function belongs to course.file_below. */
+void stall_debug_own_call(struct run_point *point);
+
 /* stall_find_call sets verdict->stall, if the selected server has run. */
 void stall_find_call(void);
 

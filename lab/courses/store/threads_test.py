@@ -5,10 +5,12 @@
 """Tests of the course store on a figure2.c with threads."""
 
 import json
+import re
 import shutil
 
 from lab.base import suite
 from lab.courses.figure2.threads_test import BANK, FOLDER, version
+from lab.courses.store.history_test import DELETES, DELETES_AT_NEW
 from lab.courses.store.store_test import TESTER, Case
 from lab.grader import tester
 from lab.toolchain import native
@@ -16,6 +18,8 @@ from lab.toolchain import native
 SCRIPT = native.TOP / "raftLab_test.sh"
 BLAME = "This is a fault of your figure2.c, and not of store.c"
 START = "	if (!raft_start(rsm->raft, command,"
+IN_STORE = r"\s+\([^)]*\)\s+at store.c:\d+\n"  # gdb may wrap the line of a frame
+COMPACTS = "begin_log_behind(r, index, entry_at(r, index)->term, snapshot);"
 
 
 class OnThreads(Case):
@@ -33,8 +37,8 @@ class OnThreads(Case):
         self.assertTrue(rows)
         self.assertEqual([], [row for row in rows if row.result != "passed" or row.rule])
 
-    def failure(self, raft, store=None):
-        output = native.run(self.build(raft, store), "TestBasic4A", "--seed", "2").stdout
+    def failure(self, raft, store=None, test="TestBasic4A"):
+        output = native.run(self.build(raft, store), test, "--seed", "2").stdout
         self.assertIn("FAILED", output)
         return " ".join(output.split())
 
@@ -50,6 +54,31 @@ class Program(OnThreads):
     def test_a_stall_of_raft_is_not_blamed_on_the_store(self):
         output = self.failure(version("no-signal"))
         self.assertRegex(output, f"Raft has not applied entry 1 .*{BLAME}.*applier.. waits")
+
+    @suite.slow
+    def test_a_wrong_result_of_raft_start(self):
+        raft = version().replace("*index = last_index(r);", "*index = last_index(r) + 1;")
+        self.assertRegex(self.failure(raft), f"returned index 2 .* at index 1, .*{BLAME}")
+
+    @suite.slow
+    def test_a_snapshot_that_raft_does_not_save(self):
+        output = self.failure(version().replace(COMPACTS, ";"), test="TestSnapshotSize4C")
+        self.assertRegex(output, rf"raft_snapshot\(\) was called for index .*{BLAME}")
+
+    @suite.thorough("one more build")
+    def test_a_snapshot_that_the_store_does_not_make(self):
+        store = self.solution.replace("raft_snapshot(rsm->raft,", "(void)(rsm->raft,")
+        output = self.failure(version().replace(COMPACTS, ";"), store, "TestSnapshotSize4C")
+        self.assertIn("a snapshot is due", output)
+        self.assertNotIn(BLAME, output)
+
+    @suite.slow
+    def test_a_failure_between_calls_is_debugged_in_the_store(self):
+        store = self.solution.replace(DELETES, DELETES_AT_NEW)
+        output = self.failure(version(), store, "TestDeleteBasic5A")
+        function = re.search("'tbreak (.*?)'", output)[1]
+        self.assertIn(f" {function}(", store)
+        self.assertNotIn("raft_", function)
 
     @suite.thorough("builds several files")
     def test_each_file_gets_its_own_faults(self):
@@ -99,7 +128,12 @@ class Folder(OnThreads):
         self.write(version(), self.solution.replace(START, "	abort();\n" + START))
         self.assertNotIn(BLAME, " ".join(self.script("TestBasic4A").split()))
         if shutil.which("gdb"):
-            self.assertRegex(self.script("gdb", stdin=""), r"rsm_submit \(.* at store.c:\d+\n")
+            self.assertRegex(self.script("gdb", stdin=""), "rsm_submit" + IN_STORE)
+
+        self.write(version(), self.solution.replace(DELETES, DELETES_AT_NEW))
+        self.assertIn("1 failed", self.script("TestDeleteBasic5A", "SEED=2"))
+        if shutil.which("gdb"):
+            self.assertRegex(self.script("gdb", stdin=""), r"breakpoint 2[.\d]*, \w+" + IN_STORE)
 
     def test_the_grader_takes_the_raft(self):
         self.write(version("start-calls-get-state"))

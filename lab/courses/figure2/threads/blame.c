@@ -4,6 +4,7 @@
  *
  * A test of the service also fails if Raft stalls, and no function of Raft is running then. So this
  * file watches whether each server that reaches a majority has a leader, and applies its entries.
+ * It also checks what figure2.h promises for raft_start() and raft_snapshot().
  */
 #include "tester_host.h"
 
@@ -17,6 +18,7 @@
 #define RELIABLE_STALL_US (900 * MS) /* the service's shortest deadline is one second */
 #define UNRELIABLE_STALL_US (5 * SECOND)
 #define ELECTION_US (5 * SECOND)
+#define SNAPSHOT_MS 100 /* by figure2.h */
 
 static struct watch {
 	const struct server *server;
@@ -25,6 +27,15 @@ static struct watch {
 	long since;
 	int applied; /* since then */
 } watches[MAX_NODES];
+
+/* A server's calls since its last restart. */
+static struct promises {
+	const struct server *server;
+	unsigned incarnation;
+	int checked;        /* the last applied entry that was compared with its raft_start() */
+	int snapshot_index; /* of the first raft_snapshot() that the disk may still lack */
+	long snapshot_ms;   /* the node's time at that call */
+} promises[MAX_NODES];
 
 static bool has_wrong_argument;
 
@@ -98,16 +109,90 @@ static void watch(const struct server *s)
 	*w = next;
 }
 
+static struct promises *promises_of(const struct server *s)
+{
+	struct promises *p = &promises[slot_of(s)];
+
+	if (p->server != s || p->incarnation != s->host->incarnation)
+		*p = (struct promises){.server = s, .incarnation = s->host->incarnation};
+	return p;
+}
+
+static void note_start(const struct request_io *request)
+{
+	struct command *command = (struct command *)request->args;
+
+	has_wrong_argument |= !command_exists(command);
+	if (has_wrong_argument || !request->leads)
+		return;
+	command->starts++;
+	command->index = request->index;
+	command->term = request->term;
+}
+
+/* Raft may append a command after raft_start() has returned. So this waits until it is applied. */
+static void check_start(const struct server *s, int index)
+{
+	const struct entry *entry = disk_log_entry(&s->disk.state, index);
+	const struct command *command = entry ? entry->command : NULL;
+
+	/* A service that starts a command twice gets two entries. */
+	if (!command || command->starts != 1)
+		return;
+	if (command->index == index && command->term == entry->term)
+		return;
+	if (!blame_raft())
+		return;
+	running_judged = "raft_start";
+	fail("raft_start() returned index %d and term %d for a command, but server %d has committed it at index %d, with term %d",
+		"raft_start() 为一条命令返回了索引 %d 和任期 %d，但服务器 %d 把它提交在索引 %d，任期为 %d",
+		command->index, command->term, s->id, index, entry->term);
+}
+
+static bool lacks_snapshot(const struct server *s)
+{
+	return s->disk.state.last_included_index < promises_of(s)->snapshot_index;
+}
+
+static void note_snapshot(const struct server *s, const struct request_io *request)
+{
+	const struct snapshot *snapshot = request->args;
+
+	has_wrong_argument |= !snapshot || snapshot->index != request->index;
+	if (lacks_snapshot(s))
+		return;
+	promises_of(s)->snapshot_index = request->index;
+	promises_of(s)->snapshot_ms = nodes[slot_of(s)]->now;
+}
+
+void blame_check_snapshot(const struct server *s)
+{
+	if (!s->raft || !lacks_snapshot(s))
+		return;
+	const struct promises *p = promises_of(s);
+	long ms = nodes[slot_of(s)]->now - p->snapshot_ms;
+
+	if (ms <= SNAPSHOT_MS || !blame_raft())
+		return;
+	running_judged = "raft_snapshot";
+	fail("the log of server %d is too long: raft_snapshot() was called for index %d, but %ld ms later the disk still lacks that snapshot. The limit is %d ms",
+		"服务器 %d 的日志过长：已为索引 %d 调用 raft_snapshot()，但 %ld 毫秒后磁盘上仍没有该快照。时限是 %d 毫秒",
+		s->id, p->snapshot_index, ms, SNAPSHOT_MS);
+}
+
 void blame_note_event(const struct request_io *request)
 {
-	const struct snapshot *snapshot = request ? request->args : NULL;
+	const struct server *s = running.server;
+	struct promises *p = promises_of(s);
 
 	if (!request)
-		watch(running.server);
+		watch(s);
 	else if (request->kind == START)
-		has_wrong_argument |= !command_exists(request->args);
+		note_start(request);
 	else if (request->kind == COMPACT)
-		has_wrong_argument |= !snapshot || snapshot->index != request->index;
+		note_snapshot(s, request);
+	while (p->checked < s->service.last_applied)
+		check_start(s, ++p->checked);
 }
 
 bool blame_raft(void)

@@ -30,4 +30,8 @@ int snapshot_bytes(const struct server *s);
  * it. */
 int applied_bytes(const struct server *s);
 
+/* check_raft_compacts fails if a Raft with threads has not saved the service's snapshot in time.
+ * Call it before you blame store.c for a long log. */
+void check_raft_compacts(const struct server *s);
+
 #endif

@@ -385,6 +385,7 @@ static int count_with_limit(int n)
 			if (persister_size(s) <= 2 * most)
 				continue;
 			server_select(s);
+			check_raft_compacts(s);
 			stall_fail(SNAPSHOT_2,
 				"the log of server %d has had %d bytes for a second, but most_log_bytes is %d",
 				"服务器 %d 的日志占 %d 字节已有一秒，而 most_log_bytes 为 %d", id,
@@ -435,11 +436,13 @@ static void busy_leader(int n)
 		overdue += TICK;
 		if (s->disk.state.last_included_index > compacted || applied_bytes(s) <= 2 * most)
 			overdue = 0;
-		if (overdue > SOON + 2 * TICK)
-			unmet(SNAPSHOT_2,
-				"server %d has made no snapshot for a second; its log has %d bytes, but most_log_bytes is %d",
-				"服务器 %d 已有一秒没有创建快照；它的日志占 %d 字节，而 most_log_bytes 为 %d",
-				s->id, persister_size(s), most);
+		if (overdue <= SOON + 2 * TICK)
+			continue;
+		check_raft_compacts(s);
+		unmet(SNAPSHOT_2,
+			"server %d has made no snapshot for a second; its log has %d bytes, but most_log_bytes is %d",
+			"服务器 %d 已有一秒没有创建快照；它的日志占 %d 字节，而 most_log_bytes 为 %d",
+			s->id, persister_size(s), most);
 	}
 	catch_up(n);
 }

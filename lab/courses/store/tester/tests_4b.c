@@ -59,6 +59,7 @@ static void judge_size(void)
 		if (applied_bytes(s) <= MAX_LOG_BYTES)
 			continue;
 		server_select(s);
+		check_raft_compacts(s);
 		stall_fail(SNAPSHOT_2,
 			"the log of server %d has %d bytes, but a snapshot is due at %d bytes",
 			"服务器 %d 的日志占 %d 字节，而达到 %d 字节就应创建快照", id,
