@@ -24,7 +24,7 @@ async function load(name) {
 
 const MarkdownIt = await load("markdown-it");
 const markdown = new MarkdownIt({ html: false, linkify: true });
-markdown.linkify.set({ fuzzyLink: false }); // figure2.py is no host
+markdown.linkify.set({ fuzzyLink: false }); // tester.py is no host
 markdown.use(await load("markdown-it-cjk-friendly")); // bold text may end with a Chinese full stop
 const { escapeHtml } = markdown.utils;
 
