@@ -31,6 +31,15 @@ struct config_urls {
 	char **texts; /* the same, as a list that ends in NULL; NULL when n is 0 */
 };
 
+/* config_secure_url returns the text of the first URL with TLS, or NULL. */
+static inline const char *config_secure_url(const struct config_urls *urls)
+{
+	for (size_t i = 0; i < urls->n; i++)
+		if (config_url_is_secure(&urls->v[i]))
+			return urls->texts[i];
+	return NULL;
+}
+
 /* config_urls_parse parses URLs separated by commas.
  *
  * Returns:    NULL; or the error in etcd's wording (types.NewURLs), in a buffer of the calling

@@ -346,7 +346,8 @@ class Student:
         now = self.now
         if now.role == "leader":
             return
-        now.term += 0 if self.believes("plus-0") else 2 if self.believes("plus-2") else 1
+        if not self.believes("plus-0"):
+            now.term += 2 if self.believes("plus-2") else 1
         now.role, now.vote = "candidate", self.id
         if not self.believes("election-unsaved"):
             self.save("term", "vote")
