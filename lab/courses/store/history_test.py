@@ -31,7 +31,6 @@ class History(Case):
         ):
             self.assertRegex(log, line)
 
-    @suite.slow
     def test_a_delete_at_the_new_group(self):
         text = self.solution.replace(DELETES, DELETES_AT_NEW)
         screen = self.says(text, "TestDeleteBasic5A", "--seed", "2")
