@@ -140,5 +140,27 @@ def test_only_a_clean_stop_excuses_writes_that_were_not_committed():
             assert "the WAL holds" in done.stderr, done.stderr
 
 
+@slow
+def test_a_member_of_a_cluster_that_lacks_its_newest_wal_file():
+    with Server(args=[NO_COMMITS, "--backend-batch-limit=1000000"]) as server:
+        learner = {"peerURLs": [f"http://127.0.0.1:{free_port()}"], "isLearner": True}
+        equal(200, server.post("/v3/cluster/member/add", learner)[0])
+        server.put("k", "early")
+        server.stop()
+        server.start()
+        wal = Path(server.dir, "data/member/wal")
+        while len(list(wal.glob("*.wal"))) < 2:
+            equal(200, server.put("filler", "x" * 1_000_000)[0])
+        server.put("k", "late")
+        server.kill()
+        max(wal.glob("*.wal")).unlink()
+
+        refused = save(server.dir, f"{server.dir}/data")
+        assert refused.returncode != 0 and "from another member" in refused.stderr, refused.stderr
+        done = save(server.dir, re.search("name the file (.+?) in place", refused.stderr)[1])
+        assert done.returncode == 0 and "newest file is gone" in done.stderr, done.stderr
+        equal(["early"], values_in(f"{server.dir}/backup", "k"))
+
+
 if __name__ == "__main__":
     main(globals())
