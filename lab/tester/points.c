@@ -207,6 +207,9 @@ static void say_penalty(const struct score *unsafe)
 	for (const struct score *earlier = scores; earlier < unsafe; earlier++)
 		if (earlier->tests_left > 0)
 			may_be_second = true;
+	wrap_printf(WORDS("The passed tests of part %s give %d points.\n",
+			    "%s 部分通过的测试得 %d 分。\n"),
+		unsafe->part, earned_by_tests(unsafe));
 	wrap_printf(
 		may_be_second
 			? WORDS("%s shows that data can be damaged: part %s loses %d more points, unless an earlier part shows it, too.\n",
