@@ -36,8 +36,8 @@ static void e1_ask(void)
 {
 	lab_think_about("heartbeat_elapsed election_timeout randomized_election_timeout",
 		SAY(
-			"Which field of struct raft is the timer, and which fields are its limits?",
-			"struct raft 的哪个字段是计时器？哪些字段是它的上限？"));
+			"What should one tick change, and by how much?",
+			"一个 tick 应该改变什么？改变多少？"));
 }
 
 LAB_TEST(e1_follower_counts_every_tick)
