@@ -20,7 +20,7 @@ import sys
 import tempfile
 from collections import defaultdict
 
-from runner import declared, environment, lists, summary
+from runner import declared, environment, lists, packages, summary
 from runner.history import History
 from runner.inputs import Inputs, Unknown
 from runner.output import Counts
@@ -109,6 +109,9 @@ def build_and_run(options: argparse.Namespace) -> bool:
 
     listed = listed_suites(options)
     suites = select(listed, options.part.split(), options.words)
+    # New packages outdate the remembered passes. So a run of whole parts gets those of all parts.
+    if options.installs and not packages.install(suites if options.words else listed):
+        raise Refused("the packages")
     history = open_history(options)
     if options.status:
         return summary.print_status(suites, history)
@@ -170,6 +173,9 @@ def parse() -> argparse.Namespace:
     )
     parser.add_argument(
         "--packages", default="", metavar="GROUPS", help="the groups of build.sh that suites use"
+    )
+    parser.add_argument(
+        "--install", dest="installs", action="store_true", help="install what the suites need"
     )
     parser.add_argument(
         "--downloads",

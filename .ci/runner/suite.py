@@ -17,6 +17,7 @@ class Suite:
     targets: tuple[str, ...] = ()  # make builds these first
     area: str = "tree"  # of areas.py: it gives the suite its inputs, and its budget
     reads: tuple[str, ...] = ()  # further inputs: areas, files, or folders with a final /
+    packages: tuple[str, ...] = ()  # groups of build.sh, besides those of its area (packages.py)
     part: str = ""  # of make test-all
     exclusive: bool = False  # no other suite runs meanwhile
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# packages: cmake
 """Builds the counter with the other build systems of libraft.md."""
 
 import re

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # exclusive: clock
+# packages: haproxy
 """bin/etcdctl behind HAProxy, which ends each stream that is silent for a second.
 
 python3 -B -m client.test.haproxy_test [-v] [PART]

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # exclusive: clusters
+# packages: patroni
 """Runs Patroni on our server. Two PostgreSQL nodes elect a leader through it, replicate, and
 recover when the leader's PostgreSQL, its whole node, or our server is killed.
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
+# packages: gdb
 """`make sim-server`: a few seeds pass and repeat, and a failure says all that is needed to
 understand it.
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # needs: bin/raftstore
+# packages: gdb
 """The servers in a plain gdb: Ctrl-C, Raft's commands, and the lines of the blanks.
 
 python3 -B -m server.test.teaching.debugger_test [NAME...]"""

@@ -2,6 +2,7 @@
 # make test-all
 # needs: bin/etcd
 # reads: tree
+# packages: clangd
 """clangd and VS Code in this course's handout."""
 
 from lab.base import suite

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # reads: tree
+# packages: clangd
 """clangd and VS Code in this course's handout."""
 
 from lab.base import suite

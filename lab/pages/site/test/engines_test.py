@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # exclusive: engines
+# packages: engines
 """Follows a student through the lab in Firefox and in WebKit, with the lab's page on nginx.
 
     [SITE=dir] [PICTURES=dir] python3 -m lab.pages.site.test.engines_test [Firefox] [WebKit]
