@@ -56,7 +56,7 @@ function drop(content) {
 	}, content);
 }
 
-// Runs in the page. Stores versions as an earlier release did.
+// Runs in the page. Stores versions that have no count of passed steps.
 function storeOldVersions(versions) {
 	return new Promise((resolve) => {
 		indexedDB.open("raftlab /", 1).onsuccess = ({ target }) => {
@@ -69,8 +69,7 @@ function storeOldVersions(versions) {
 
 // The names of the members that the editor offers after this code, joined by commas.
 async function membersOffered(code) {
-	const answer = await fetch(address + COURSES[FIRST].texts);
-	const { beside } = await answer.json();
+	const { beside } = await site.textsAt(address, COURSES[FIRST]);
 	const head = "void f(struct raft *r, const struct raft_message *m, struct raft_entry *es)";
 	const members = membersAfter(`${head}\n{\n\t${code}`, Object.values(beside))?.members ?? [];
 	return members.map((member) => member.name).join();
@@ -194,7 +193,7 @@ const TESTS = {
 		await press("Control+z");
 		match(await text(), /mine\(\);/);
 	},
-	"a version of an earlier release has a preview, and comes back": async (given) => {
+	"a version without a count has a preview, and comes back": async (given) => {
 		const old = filled(given, "<b>old</b>");
 		await page.evaluate(storeOldVersions, [
 			{ time: 1, text: old, why: "checked" },

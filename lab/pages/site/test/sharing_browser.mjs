@@ -18,15 +18,15 @@ import {
 	put as putText,
 	run,
 	textOf,
+	textsAt,
 	until,
 	withoutCompiler,
 } from "./testing_browser.mjs";
 
 const [address, solutions, ...words] = ARGUMENTS;
 const COURSES = await coursesAt(address);
-const fetched = async (name) => (await fetch(address + name)).json();
 const [FIRST] = Object.keys(COURSES);
-const COURSE = await fetched(COURSES[FIRST].texts);
+const COURSE = await textsAt(address, COURSES[FIRST]);
 const TWO_LEADERS = {
 	...JSON.parse(readFileSync(solutions)),
 	e3:
@@ -137,8 +137,8 @@ async function share(page) {
 
 const TESTS = {
 	"format: each course's code comes back, and the link has only letters and digits": async () => {
-		for (const [name, { texts }] of Object.entries(COURSES)) {
-			const course = await fetched(texts);
+		for (const name of Object.keys(COURSES)) {
+			const course = await textsAt(address, COURSES[name]);
 			const { id } = course.steps[0];
 			const mark = '中文("\\");';
 			const [file] = Object.keys(course.files);

@@ -6,6 +6,7 @@ import { equal, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { launch } from "../../browser/harness.mjs";
+import { unpacked } from "../page/check/packed.js";
 
 export const ARGUMENTS = process.argv.slice(4);
 export const browser = await launch(process.argv[2], process.argv[3]);
@@ -28,6 +29,12 @@ export async function coursesAt(address) {
 	const source = await answer.text();
 	const { COURSES } = await import(`data:text/javascript,${encodeURIComponent(source)}`);
 	return COURSES;
+}
+
+// The texts of one of these courses, loaded as the page loads them.
+export async function textsAt(address, course) {
+	const answer = await unpacked(address + course.texts);
+	return answer.json();
 }
 
 // A browser profile that has not seen the site. Animations and the service worker take much

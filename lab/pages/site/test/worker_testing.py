@@ -21,7 +21,7 @@ class InWorker(unittest.TestCase):
         scratch = tempfile.TemporaryDirectory(prefix="raftlab-site.")
         cls.addClassCleanup(scratch.cleanup)
         cls.site = shutil.copytree(built_site(), Path(scratch.name, "site"))
-        assert any(cls.site.glob("courses/*.json")), "the site has no course"
+        assert any(cls.site.glob("courses/*.json.packed")), "the site has no course"
         (cls.site / "package.json").write_text('{"type": "module"}', encoding="ascii")
         # Optimising clang's WebAssembly would take longer than these tests.
         command = ["node", "--liftoff-only", str(HERE / "solutions.mjs"), str(cls.site)]
