@@ -222,7 +222,7 @@ class Tested(Course):
             return v.all_alike(self.table, v.TAMPERED, reason=reason), ""
         except native.NotBuilt as error:
             diagnostics = str(error).replace(f"{folder}{os.sep}", "")
-            if isinstance(error, tester.NeedsFile):  # `make` accepted that up to release 1.2.0
+            if isinstance(error, tester.NeedsFile):  # it may compile in the student's folder
                 doubt = diagnostics.strip()
             elif in_python and not ALWAYS_WRONG.search(diagnostics):
                 doubt = python_doubt(diagnostics.partition("\n")[0], lang)

@@ -10,8 +10,8 @@ It has the student, the id if there is one, and a code of four parts:
     fingerprint, 4    names the seed
     guard, 4          not keyed; shows whether the line is damaged
 
-So the grader needs only the seed, and the line says nothing without it. Hunts of earlier releases
-have no seed, and their code ends after the checksum."""
+So the grader needs only the seed, and the line says nothing without it. A hunt may also have no
+seed. Then its code ends after the checksum."""
 
 import functools
 import hashlib
@@ -59,7 +59,7 @@ class Hunt:
     recorded: runs.Run
     id: str = ""
     seed: str = ""
-    limits: Limits | None = STUDENT  # None in the hunts of releases up to 1.1.0
+    limits: Limits | None = STUDENT  # None: the hunt was made without limits
 
     def keyed(self, text: str) -> str:
         message = f"{self.student} {self.id} {self.salt} {text}"

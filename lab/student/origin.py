@@ -36,7 +36,7 @@ def refusal(folder: Path, new: Path, course: Description, lang: str, is_package:
     """The reason why the handout `new` must not replace the folder's; "" if it may.
 
     is_package: the command is that of the Debian package."""
-    # The folder of release 1.11.0's package looks like a teacher's, and has this line.
+    # A package's folder may lack an origin, like a teacher's. Then it has this line.
     is_packages_own = is_package and field("Adapted", folder) == "{}"
     if is_teachers(folder) and not is_packages_own:
         if not is_teachers(new):

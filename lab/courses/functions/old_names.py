@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Translates the paths and names of earlier handouts into today's. Line numbers stay the same."""
+"""Translates other paths and names in students' stored files into ours. Line numbers stay."""
 
 import re
 
 from lab.grader import ctokens
 from lab.grader.cfile import QUIET, CFile
 
-# Earlier handouts have these files outside raft/extra/.
+# Stored work may have these files outside raft/extra/.
 MOVED = re.compile(r"\braft/(?=(?:app|multi)\.[ch]\b)")
-# Earlier handouts have other names in raft/extra/. These are visible in the whole file:
+# Those files may have other names. These are visible in the whole file:
 RENAMED = {
     "raft_letter": "raft_envelope",
     "raft_letters": "raft_envelopes",
@@ -31,13 +31,13 @@ def translate_submission(text: str) -> str:
 
 
 def _translate_strbuf(scope: re.Match[str]) -> str:
-    """In the first handouts, the field `data` of a strbuf was `s`."""
+    """Stored work may write `s` for the field `data` of a strbuf."""
     variable = scope[1]
     return re.sub(rf"\b({variable}(?:\.|->))s\b", r"\1data", scope[0])
 
 
 def translate_extra(text: str) -> str:
-    """Translates an app.c or multi.c, if it has the names of earlier handouts. The file may also
+    """Translates an app.c or multi.c, if it has the names of RENAMED. The file may also
     use new names, because the page shows today's hints beside saved work."""
     code = [token for token in ctokens.tokens(text) if token.kind not in QUIET]
     words = [token.text for token in code]

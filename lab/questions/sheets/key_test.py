@@ -15,8 +15,8 @@ from lab.questions.sheets.key import options, read_key
 from lab.questions.sheets.letters import read_letters
 from lab.questions.sheets.testing import Case, example
 
-# From the first release with `make questions`: N=2 SEED=2027 TOPICS="votes commit". Styles and
-# scripts are removed.
+# A folder without key.json, made with N=2 SEED=2027 TOPICS="votes commit". Styles and scripts are
+# removed.
 OLD = {path.name: path.read_bytes() for path in Path(__file__).with_name("old_folder").iterdir()}
 
 
@@ -104,7 +104,7 @@ class Keeping(Case):
             (self.out / name).unlink()
             self.assertIn(message, self.make(status=2))
 
-    def test_the_folder_of_an_earlier_release(self):
+    def test_a_folder_without_key_json(self):
         out_folder.write(self.out, "questions", OLD)
         sheets = {sheet.label: sheet for sheet in read_key(self.out)}
         key = OLD["key.html"].decode()

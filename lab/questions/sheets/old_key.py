@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Reads the questions from the HTML of a folder that has no key.json.
 
-Only earlier releases wrote such folders, so that markup no longer changes."""
+Teachers have stored such folders. Their markup is fixed: old_folder/ has an example."""
 
 import re
 import shlex

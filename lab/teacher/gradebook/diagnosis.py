@@ -72,7 +72,7 @@ class Diagnosis:
 
 
 def misconceptions_of(option: Option, is_old: bool, lang: str) -> list[str]:
-    """Sheets of earlier releases name no mistakes, so their options count by their reasons."""
+    """is_old: the stored sheet names no mistakes, so its options count by their reasons."""
     if option.is_right:
         return []
     if is_old:

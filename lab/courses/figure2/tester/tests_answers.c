@@ -243,7 +243,7 @@ static void try_loss(const struct state *s, int loss)
 void enumerate_losses(void)
 {
 	if (verdict_is_strict)
-		return; /* release 1.3.0 had no such cases */
+		return; /* --strict has no such cases */
 	for (struct state s = {0}; case_fits(&s.log, 1); case_next_state(&s))
 		for (int loss = NO_LOSS; loss < LOSSES; loss++)
 			if (last_term(&s.log) <= FIRST_TERM && case_is_affordable())

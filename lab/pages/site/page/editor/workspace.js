@@ -14,7 +14,7 @@ import { say } from "../../../parts/words.js";
 const SECTION = /^#line 1 "raft\/(\w+\.c)"\n/m;
 const REMARK_MS = 10000;
 
-// The comment at the top of a file differs between releases.
+// A saved file may have another comment at its top.
 const belowTop = (text) => text.replace(/^\s*(?:\/\*[^]*?\*\/|"""[^]*?""")/, "");
 
 export class Workspace {

@@ -54,7 +54,7 @@ function versionRow(course, version, isChosen, onchange) {
 	});
 	const row = el("label", {}, radio);
 
-	// Versions of earlier releases have no count.
+	// A stored version may have no count.
 	if (version.passed !== undefined) {
 		const word = course.tested ? "version-parts" : "version-steps";
 		row.append(el("b", {}, say(word, { n: version.passed, all: course.steps.length })));
