@@ -9,7 +9,7 @@
 set -u
 CDPATH= cd "$(dirname "$0")/../.."
 . .ci/machines/booted.sh
-released=c205191b # 1.0.0, from which people upgrade
+released=c205191b # the test upgrades from the packages of this commit
 needs debootstrap systemd-nspawn nsenter
 
 scratch=$(mktemp -d /var/tmp/raftlab-XXXXXX) # /tmp may be memory

@@ -25,7 +25,7 @@ PEER = "http://127.0.0.1:2380"
 PEER_FLAGS = ["--initial-cluster=default=" + PEER, "--initial-advertise-peer-urls=" + PEER]
 # A snapshot of an etcd 3.5.16 that was restored with --bump-revision=1000, and got one key more.
 BUMPED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "records", "3.5.16-bumped.db.xz")
-# The same data, after RaftLab 1.6.0 has restored and saved it.
+# The same data, restored and saved in format 1.
 BUMPED_IN_FORMAT_1 = os.path.join(os.path.dirname(BUMPED), "1.6.0-bumped.db.xz")
 
 
@@ -292,7 +292,7 @@ def test_a_bump_of_format_1_is_not_converted():
     with scratch() as tmp:
         restore_record(tmp, BUMPED_IN_FORMAT_1)
         with Server(OURS, data_dir=tmp("new")) as new:
-            equal(1679823552, new.post("/v3/maintenance/hashkv", {})[1]["hash"])  # as in 1.6.0
+            equal(1679823552, new.post("/v3/maintenance/hashkv", {})[1]["hash"])  # as recorded
             ctl(new, "put", "a", "b")
             equal(("", "PUT\n"), (watch(new, "a", 1012), watch(new, "a", 1013)))
             new.stop()

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* file_lock: opens a file or a directory, and takes its flock.
  *
- * Four locks protect a member's data. Each excludes a program that the others miss. Older releases
+ * Four locks protect a member's data. Each excludes a program that the others miss. Other releases
  * and etcd take them, too, so none may change its file or its kind.
  *
  *   on                   kind    excludes                                        see
  *   the data directory   flock   our programs, even before it has any files      here
  *   the database         flock   an etcd, while we read or take over its file    here
- *   the database         OFD     our programs from 1.7.0 on, even behind links   mvcc/backend_lock.h
+ *   the database         OFD     our programs, even behind links                 mvcc/backend_lock.h
  *   the WAL's segments   OFD     any server with the same --wal-dir              wal/segment.c */
 #ifndef SERVER_BASE_FILE_LOCK_H
 #define SERVER_BASE_FILE_LOCK_H

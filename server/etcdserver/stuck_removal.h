@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* stuck_removal: opens a data directory that is stuck between two voters and one.
  *
- * In etcd, and in RaftLab up to 1.2.0, a removed member exits without a confirmation
- * (own_removal.h). If the last voter lacks the commit index then, it can never be elected. So a
- * member that starts with the removal of the only other voter in its log commits that entry, if no
- * leader can replace it. Apart from --force-new-cluster, no other code commits without a leader.
+ * A removed member may have exited without a confirmation (own_removal.h), as etcd does. If the
+ * last voter lacks the commit index then, it can never be elected. So a member that starts with the
+ * removal of the only other voter in its log commits that entry, if no leader can replace it. Apart
+ * from --force-new-cluster, no other code commits without a leader.
  *
  * The decision needs the members as of the saved commit index, so it waits until that index is
  * applied. Raft gets no ticks and no messages of peers meanwhile. So the decision depends only on

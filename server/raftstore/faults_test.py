@@ -263,8 +263,8 @@ def test_one_node_of_an_earlier_cluster_cannot_remove_a_node():
 
 
 def unpack_format_1():
-    """The first release wrote key00 to key39 with --initial-ranges=2 --range-bytes=1024, and was
-    killed."""
+    """A directory of format 1. Its node wrote key00 to key39 with --initial-ranges=2
+    --range-bytes=1024, and was killed."""
     with tarfile.open(os.path.join(ROOT, "server/test/records/raftstore-format-1.tar.xz")) as tar:
         tar.extraction_filter = getattr(tarfile, "data_filter", None)
         tar.extractall("old")

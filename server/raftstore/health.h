@@ -5,7 +5,7 @@
  * A replica is up to date if it leads, or if it sleeps (raft/extra/multi.h). Other replicas can't
  * tell from raft's messages: a heartbeat never has a commit index beyond the follower's log. So a
  * follower that stays awake reads a key from its leader now and then, as a client would, and
- * compares the revisions. Leaders of all releases answer this probe. */
+ * compares the revisions. */
 #ifndef SERVER_RAFTSTORE_HEALTH_H
 #define SERVER_RAFTSTORE_HEALTH_H
 

@@ -187,7 +187,7 @@ TEST(identity_shuts_out_an_older_copy_of_a_directory)
 	cluster_free(c);
 }
 
-/* Releases that pass no ids on may leave a and b with different ids for a node that was wiped. */
+/* The stored tables of a and b may have different ids for a node that was wiped. */
 TEST(identity_lets_known_nodes_disagree_on_a_third)
 {
 	struct cluster *c = one_range();

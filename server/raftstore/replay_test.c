@@ -127,9 +127,9 @@ static void ignore(void *arg, uint64_t range, struct raft_message *m)
 	raft_message_free(m);
 }
 
-/* Before it failed with "state.commit is out of range", release 1.9.0 saved a record that restarts
- * the log at the database's last entry. */
-TEST(store_opens_what_1_9_0_has_made_of_a_torn_checkpoint)
+/* After a torn checkpoint, a stored log may have a record that restarts the log at the database's
+ * last entry. */
+TEST(store_skips_a_restart_record_after_a_torn_checkpoint)
 {
 	static _Atomic bool stopping;
 	struct shared_log log = {.stopping = &stopping};

@@ -2,8 +2,8 @@
 /* wal_match: detects a database and a WAL that come from different members, clusters or histories.
  *
  * IDs are not enough, because clusters that start with the same flags have the same IDs. So our
- * database records a checksum of an entry that it has applied (kvstore_last_entry). A database of
- * etcd or of an earlier release has none, and is compared by its members, its terms and its newest
+ * database records a checksum of an entry that it has applied (kvstore_last_entry). A database
+ * without that record, such as etcd's, is compared by its members, its terms and its newest
  * pair. These can be equal in the files of two members, of two restores, or of two clusters with
  * the same IDs. Such a mix may go unnoticed.
  *

@@ -146,7 +146,7 @@ static void note_delete(struct path *p, const Etcdserverpb__DeleteRangeRequest *
 }
 
 /* A put that needs the old value of a key finds none if an earlier operation has deleted it. Only
- * deletes without an end count here: etcd 3.4 and our early releases have let these into the log
+ * deletes without an end count here: a stored log, or that of etcd 3.4, may have these
  * before a put. (etcd does not check this, and panics when it comes to the put.) */
 static enum rpc_error check_put(struct applier *a, struct kvstore_read *tr,
 	const Etcdserverpb__PutRequest *r, const struct path *p)

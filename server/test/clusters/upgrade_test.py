@@ -18,7 +18,7 @@ from server.test.clusters.writing import Writers
 from server.test.releases import NO_REAL
 from server.test.testlib import BIN, equal, until
 
-# The data directory of this server's first release, killed after it had written.
+# A data directory of format 1. Its server was killed after it had written.
 EARLY = os.path.join(testlib.ROOT, "server/test/records/early-release.tar.xz")
 
 
@@ -175,8 +175,7 @@ def upgrade_restored():
 
 
 def grow():
-    """A lone member has run an early release of ours, and was killed. Its data opens, and others
-    join it."""
+    """The recorded data of a lone member opens, and others join it."""
     with Cluster(("ours",), begins=False) as c:
         lone = c.members[0]
         with tarfile.open(EARLY) as tar:

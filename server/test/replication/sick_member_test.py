@@ -9,7 +9,7 @@ one has only that member's endpoint, as kubeadm's apiserver has. A stall must no
     python3 -B -m server.test.replication.sick_member_test --table PROGRAM
 
 The second command prints the services that another build of build/points/bin/etcd loses in each
-case. A release before 1.4.0 needs today's server/base/crash_point.c for that.
+case.
 
 SEED=n in the environment"""
 

@@ -114,7 +114,7 @@ def erase_last_record(member):
 
 
 def forget_last_commit(member):
-    """Leaves the WAL as older releases did: without the commit of its last entry."""
+    """Leaves the WAL without the commit of its last entry."""
     while not uncommitted(member):
         erase_last_record(member)
 
