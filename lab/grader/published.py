@@ -26,6 +26,8 @@ NAMED_HIDDEN = [
     "lab/courses/*/*/*[Hh]idden*.c",
     "lab/courses/*/*[Hh]idden*/*.c",
 ]
+# A teacher may keep answers here. RaftLab lacks these folders, so lab/teacher.txt can't list them.
+OWN_ANSWERS = ["lab/bank", "lab/mistakes", "lab/alternatives", "lab/mutations"]
 TEST_NAME = re.compile(r'(?:\bLAB_TEST\(|\{\s*(?:\.name\s*=\s*)?")\s*(\w+)')
 UNTRACKED = "students also get {}, which git does not track. If it is secret, move it and try again"
 
@@ -63,7 +65,8 @@ def in_site(course: Description) -> list[str]:
 def patterns_of(course: Description) -> list[str]:
     """The files that the teacher keeps back. `out *` only says that a handout has its own
     layout."""
-    return teachers() + NAMED_HIDDEN + [pattern for pattern in course.out if pattern != "*"]
+    of_course = [pattern for pattern in course.out if pattern != "*"]
+    return teachers() + NAMED_HIDDEN + OWN_ANSWERS + of_course
 
 
 def kept_back(names: Iterable[str], course: Description) -> str:
