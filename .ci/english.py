@@ -12,7 +12,7 @@ from fnmatch import fnmatchcase
 import vocabulary
 
 KINDS = (".md", ".h", ".c", ".inc", ".py", ".js", ".mjs", ".html", ".sim", ".tsv", ".sh")
-CHECKED = ("*.md", "*.h", "lab/*", "raftLab_test.sh", "build.sh")
+CHECKED = ("*.md", "*.h", "lab/*", ".make/*", "raftLab_test.sh", "build.sh")
 ADVICE = (
     'name the person, the thing or the mechanism: "A student who ...", "Entries that ...", "RST"'
 )

@@ -47,7 +47,7 @@ ifneq ($(call goals,install install-libraft deb),)
 endif
 
 # The script answers in words of the form NAME=VALUE. $(call answer,NAME) is such a value.
-ANSWERS := $(shell $(WITH_EXPORTS) sh lab/requirements.sh --for-make $(REQUIRED))
+ANSWERS := $(shell $(WITH_EXPORTS) sh .make/requirements.sh --for-make $(REQUIRED))
 unescape = $(subst %25,%,$(subst %20,$(space),$(subst %09,$(tab),$(1))))
 answer   = $(call unescape,$(patsubst $(1)=%,%,$(filter $(1)=%,$(ANSWERS))))
 

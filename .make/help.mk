@@ -13,12 +13,14 @@
 ## Measure the course and its tests
 ## Measure speed
 
+ifneq ($(wildcard lab/courses),)
 define LIST_COURSES
 @printf '\nCourses [COURSE=name]\n'
 @cd lab/courses && for file in */course.txt; do \
 	printf '  %-17s %s\n' "$${file%/*}" "$$(sed -n 's/^\(\xef\xbb\xbf\)\?title //p' "$$file")"; \
 done
 endef
+endif
 
 # A handout has so few targets that `make help` shows them all.
 ifdef HANDOUT
@@ -49,8 +51,8 @@ ifndef HANDOUT
 	@echo "  ./raftLab_test.sh start   make a folder of your own, without the solutions"
 endif
 	@echo "  ./raftLab_test.sh         check your work; -h lists its other commands"
-	@awk -v handout=$(HANDOUT) -f lab/toolchain/help.awk \
-		lab/toolchain/help.mk $(filter-out %.d,$(MAKEFILE_LIST))
+	@awk -v handout=$(HANDOUT) -f .make/help.awk \
+		.make/help.mk $(filter-out %.d,$(MAKEFILE_LIST))
 ifndef HANDOUT
 	$(LIST_COURSES)
 endif

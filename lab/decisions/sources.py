@@ -27,7 +27,7 @@ HEADERS = (
     "lab/timeline/*.inc",
     f"{CHECKER}/*.h",
 )
-OF_SERVER = ("Makefile", "build.sh", "raft/", "server/", "client/", "lab/")
+OF_SERVER = ("Makefile", ".make/", "build.sh", "raft/", "server/", "client/", "lab/")
 NOT_OF_SERVER = ("raft/test/", "server/test/", "lab/courses/", "lab/runs/", "lab/sim/")
 
 

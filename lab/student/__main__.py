@@ -11,7 +11,7 @@ if sys.path[0] != TOP:
 
 # The script finds a newer Python, or says that there is none. Any Python 3 must parse this file.
 if (3, 0) <= sys.version_info < (3, 10):
-    REQUIREMENTS = os.path.join(TOP, "lab", "requirements.sh")
+    REQUIREMENTS = os.path.join(TOP, ".make", "requirements.sh")
     os.execvp("sh", ["sh", REQUIREMENTS, "--python", "-B"] + sys.argv)
 
 # A new handout must stay unchanged until its tests are built.

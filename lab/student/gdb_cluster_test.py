@@ -40,7 +40,7 @@ def make_tree(top, old, new):
     """A tree whose bin/etcd has a changed raft.c. Only that file is compiled."""
     for name in ("raft", "lab"):
         shutil.copytree(TOP / name, top / name)
-    for name in ("raftLab_test.sh", "server", "build"):
+    for name in ("raftLab_test.sh", ".make", "server", "build"):
         (top / name).symlink_to(TOP / name)
     (top / "Makefile").write_text("bin/etcd build/libsimulation.so:\n")
     (top / "bin").mkdir()

@@ -32,7 +32,7 @@ class Backwards(unittest.TestCase):
         self.addCleanup(shutil.rmtree, top)
         for name in ("raft", "lab"):
             shutil.copytree(TOP / name, top / name)
-        for name in ("Makefile", "raftLab_test.sh", "server"):
+        for name in ("Makefile", ".make", "raftLab_test.sh", "server"):
             (top / name).symlink_to(TOP / name)
 
         text = (TOP / "raft/raft.c").read_text()

@@ -22,7 +22,7 @@ from lab.grader import courses
 
 CACHE = os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache"
 FOLDER = Path(CACHE, "raftlab/toolchains")
-OLDEST_PYTHON = "python=3.10"  # as lab/requirements.sh says
+OLDEST_PYTHON = "python=3.10"  # as .make/requirements.sh says
 PACKAGES = {
     "newest": (OLDEST_PYTHON, "gcc", "clang", "sysroot_linux-64>=2.34"),
     "ubuntu-24.04": (OLDEST_PYTHON, "gcc=13", "sysroot_linux-64=2.39"),

@@ -5,7 +5,7 @@
 
 #include <stddef.h>
 
-/* The output of lab/version.sh, such as "1.2.3 (0123abcd)". In test programs it is "unknown", so
+/* The output of .make/version.sh, such as "1.2.3 (0123abcd)". In test programs it is "unknown", so
  * that a new commit does not link them again. */
 extern const char version_text[];
 

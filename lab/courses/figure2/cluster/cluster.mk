@@ -27,5 +27,5 @@ cluster: export RAFTLAB_ZEROED :=
 
 .PHONY: cluster
 cluster:
-	@sh lab/requirements.sh interpreter >&2
+	@sh .make/requirements.sh interpreter >&2
 	@PYTHONPATH=. exec python3 -B -S -X utf8 -m cluster.main $(FILE) --lang=$(CLUSTER_LANG) $(CLUSTER_OPTIONS)
