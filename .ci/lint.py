@@ -139,9 +139,6 @@ def git(*args: str) -> str:
 def check_list(tally: Tally, path: str, old: set[str]) -> None:
     """The list only shrinks. A file that moves may stand there under its new name, so it is
     the number of entries that must never be greater than in an earlier commit."""
-    if os.path.exists(HANDOUT):
-        print(f"skip {path}: students have not all of its files")
-        return
     gone = sorted(f for f in old if not os.path.isfile(f))
     tally.check(
         f"{path} has only files that are there", [f"take it out of the list: {f}" for f in gone]

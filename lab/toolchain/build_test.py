@@ -131,13 +131,13 @@ class Flags(Case):
             self.assertEqual([], unoptimised("bin/etcd", setting), setting)
 
     @suite.thorough("plans five whole builds")
-    def test_a_students_programs_are_not_optimised_unless_they_are_measured(self):
+    def test_a_students_programs_are_not_optimised_unless_that_is_asked_for(self):
         def unoptimised(goal):
             return unoptimised_sources(self.make("-n", goal, "HANDOUT=lab/HANDOUT"))
 
         for source in ("raft/log.c", "server/main.c", "client/main.c"):
             self.assertIn(source, unoptimised("programs"))
-        for goal in ("bench-server", f"{self.build}/libraft.a"):
+        for goal in (f"{self.build}/optimised/etcd", f"{self.build}/libraft.a"):
             self.assertEqual([], unoptimised(goal), goal)
 
     @suite.thorough("plans two whole builds")

@@ -59,13 +59,6 @@ export SIMULATION_BUILD := $(BUILD)
 
 HISTORY_TOOLS    := $(BUILD)/linearizable $(BUILD)/timeline-page
 SIMULATION_TOOLS := $(BUILD)/libsimulation.so $(HISTORY_TOOLS) $(call bin_of,$(BUILD))/etcdutl
-SIMULATION_C     := $(call files,server/simulation/%.c)
-
-# This library is preloaded into the servers and into Python, so it never has sanitizers.
-$(BUILD)/libsimulation.so: $(SIMULATION_C) $(wildcard server/simulation/*.h) raft/simulation/rng.h
-	@mkdir -p $(@D)
-	$(call say,CC)$(CC) -I. -D_GNU_SOURCE -U_FORTIFY_SOURCE -std=c11 -g -O2 $(WARN) \
-		-shared -fPIC -fvisibility=hidden -ftls-model=initial-exec -o $@ $(SIMULATION_C)
 
 # --- Commands -------------------------------------------------------------------------------------
 
