@@ -3,7 +3,7 @@
 
 They may be in UTF-8 or UTF-16, with or without a byte order mark, and have any line ends. A file
 in a code page is refused: it does not say which code page it has, and a wrong guess garbles names.
-A student's source is never refused, so lab/grader/blanks.py reads it."""
+A student's source is never refused, so lab/grader/source_text.py reads it."""
 
 import json
 import re

@@ -16,9 +16,9 @@ from lab.decisions.rule_set import NAIVE, RuleSet
 from lab.decisions.table import COMMENT, Rule
 from lab.grader import course
 from lab.grader import verdict as v
-from lab.grader.blanks import encode, read_source
-from lab.grader.build import BuildError
+from lab.grader.errors import BuildError
 from lab.grader.parts_table import read_rules
+from lab.grader.source_text import encode, read_source
 from lab.grader.steps import Step, required
 from lab.toolchain import native
 
@@ -33,7 +33,7 @@ def _code(text: str) -> list[str]:
 
 
 class Course(course.Course):
-    """It is its own lab (lab/grader/prepared.py)."""
+    """It is its own lab (lab/grader/preparation.py)."""
 
     def __init__(self, described: Description) -> None:
         super().__init__(described)

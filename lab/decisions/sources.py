@@ -10,7 +10,8 @@ from lab.decisions.rule_set import NAIVE, SHARED, TOP, RuleSet
 from lab.decisions.sealed import Files
 from lab.decisions.table import Rule
 from lab.grader.handed_out import stays, teachers
-from lab.grader.reference import RAFT_C, Reference
+from lab.grader.reference import Reference
+from lab.grader.steps import RAFT_C
 from lab.toolchain import components
 
 CHECKER = f"{SHARED}/checker"

@@ -11,7 +11,7 @@ import unittest
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 
 from lab.base import testing  # noqa: E402 (the path comes first)
-from lab.grader import blanks, ctokens  # noqa: E402 (the path comes first)
+from lab.grader import blanks, ctokens, source_text  # noqa: E402 (the path comes first)
 from lab.base.testing import TABLE, TEXT  # noqa: E402
 
 PRISTINE = blanks.Source(TEXT, TABLE)
@@ -108,9 +108,9 @@ class Harmless(unittest.TestCase):
 
     def test_byte_order_mark(self):
         self.same("\ufeff" + TEXT)
-        self.same(blanks.decode(b"\xef\xbb\xbf" + TEXT.encode()))
-        self.same(blanks.decode(TEXT.encode("utf-16")))
-        self.same(blanks.decode(b"\xfe\xff" + TEXT.encode("utf-16-be")))
+        self.same(source_text.decode(b"\xef\xbb\xbf" + TEXT.encode()))
+        self.same(source_text.decode(TEXT.encode("utf-16")))
+        self.same(source_text.decode(b"\xfe\xff" + TEXT.encode("utf-16-be")))
 
     def test_indentation(self):
         self.same(TEXT.expandtabs(4))
@@ -134,9 +134,9 @@ class Harmless(unittest.TestCase):
         self.assertEqual((6, 6, "x++;\n"), (b.first, b.last, b.body))
 
     def test_strange_bytes(self):
-        text = blanks.decode(TEXT.encode().replace(b"x++;", b"x++; /* \xb5\xff\x00 */"))
+        text = source_text.decode(TEXT.encode().replace(b"x++;", b"x++; /* \xb5\xff\x00 */"))
         s = self.same(text)
-        self.assertIn(b"\xb5\xff\x00", blanks.encode(s.text))
+        self.assertIn(b"\xb5\xff\x00", source_text.encode(s.text))
 
     def test_marker_text_elsewhere(self):
         for noise in ("\tputs(\"/* RaftLab Election Step2: */\");\n", "\t// /* RaftLab Election Step1 end */\n",
@@ -270,12 +270,12 @@ class Garbage(unittest.TestCase):
             for data in (b"", b"\xff\xfd\0" * 99, b"\xff\xfe\0", TEXT.encode()):
                 with open(path, "wb") as f:
                     f.write(data)
-                self.assertEqual(data, blanks.encode(blanks.read_source(path)))
+                self.assertEqual(data, source_text.encode(source_text.read_source(path)))
             with open(path, "wb") as f:
-                f.write(b"x" * (blanks.BIGGEST + 1))
+                f.write(b"x" * (source_text.BIGGEST + 1))
             for bad in (path, folder, path + "?"):
-                with self.assertRaises(blanks.SourceError):
-                    blanks.read_source(bad)
+                with self.assertRaises(source_text.SourceError):
+                    source_text.read_source(bad)
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@ import unittest
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 
 from lab.base import testing  # noqa: E402 (the path comes first)
-from lab.grader import blanks, rules  # noqa: E402 (the path comes first)
+from lab.grader import blanks, rules, source_text  # noqa: E402 (the path comes first)
 from lab.grader.dual import dual  # noqa: E402
 from lab.base.testing import TABLE, TEXT  # noqa: E402
 
@@ -41,7 +41,7 @@ def compiled(text, run=True):
         path = os.path.join(folder, "a")
         for name, content in (("a.c", text), ("b.c", MAIN)):
             with open(os.path.join(folder, name), "wb") as f:
-                f.write(blanks.encode(content))
+                f.write(source_text.encode(content))
         done = subprocess.run([*CC, "-std=c11", "-w", "-o", path, path + ".c", os.path.join(folder, "b.c")],
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         if done.returncode != 0 or not run:

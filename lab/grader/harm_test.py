@@ -11,8 +11,7 @@ from lab.base import suite
 from lab.base.layout import width
 from lab.grader import harm
 from lab.grader.prepared import Lab
-from lab.grader.reference import RAFT_C
-from lab.grader.steps import TOP
+from lab.grader.steps import RAFT_C, TOP
 from lab.mutants.answers import rounds
 from lab.mutants.blank_answers import read_blank_answers
 

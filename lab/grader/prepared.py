@@ -1,44 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """The lab for --grade and --watch: it is prepared once, and then gives verdicts on any text."""
 
-import contextlib
-import ctypes
-import errno
 import os
 
 from lab.base.words import say
 from lab.grader import courses, handed_out, harm
-from lab.grader.build import Build, BuildError
-from lab.grader.reference import RAFT_C, NoReference
-from lab.grader.steps import TOP
-from lab.grader.worker import ForPeople
-
-
-class LabError(ForPeople):
-    """A message that explains why nothing can be checked here."""
-
-
-PR_SET_SECCOMP = 22
-SECCOMP_MODE_FILTER = 2
-
-
-def filters_system_calls():
-    """Whether the kernel can filter the system calls of tests. We pass an invalid filter: a kernel that can filter
-    complains about the address, any other kernel about the call."""
-    libc = ctypes.CDLL(None, use_errno=True)
-    libc.prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, None, 0, 0)
-    return ctypes.get_errno() == errno.EFAULT
-
-
-@contextlib.contextmanager
-def _told(lang):
-    """Turns errors that a student can't fix into a LabError."""
-    try:
-        yield
-    except BuildError as error:
-        raise LabError(error.say(lang)) from error
-    except NoReference as error:
-        raise LabError(str(error)) from error
+from lab.grader.build import Build
+from lab.grader.errors import BuildError
+from lab.grader.steps import RAFT_C, TOP
+from lab.grader.preparation import LabError, told
 
 
 class Lab:
@@ -56,7 +26,7 @@ class Lab:
 
     def prepare(self, lang, waiting=lambda: None):
         """Builds the parts that all files share. waiting() is called if another run is building them."""
-        with _told(lang):
+        with told(lang):
             self.build.make_base(waiting)
             self.build.features()
             self.reference = self.course.reference(self.own)
@@ -69,7 +39,7 @@ class Lab:
         """The Verdict on a submission. Only its blanks count."""
         own = os.path.join(TOP, RAFT_C)
         is_own = os.path.exists(own) and os.path.exists(file) and os.path.samefile(file, own)
-        with _told(lang):
+        with told(lang):
             reference = self.course.reference(own=True) if is_own else self.reference
             try:
                 verdict = self.verdict(self.course.as_text(files), file, reference, lang)
@@ -83,7 +53,7 @@ class Lab:
     def judge_own(self, text, lang, only=None, parts=()):
         """The Verdict on a text of the tree's own raft.c, including the code outside its blanks. only: the ids of the
         steps to check."""
-        with _told(lang):
+        with told(lang):
             return self.verdict(text, RAFT_C, self.reference, lang, set(only) if only else None, True, parts)
 
     def harm_steps(self, verdict):
@@ -91,7 +61,7 @@ class Lab:
 
     def harm_own(self, text, lang, steps):
         """The Harm of failed steps in a text of the tree's own raft.c, or None."""
-        with _told(lang), self.course.case(text, RAFT_C, self.reference, lang, set(steps), self.build) as case:
+        with told(lang), self.course.case(text, RAFT_C, self.reference, lang, set(steps), self.build) as case:
             case.prepare()
             return harm.search(case, self.course, steps)
 
@@ -106,12 +76,3 @@ class Lab:
             elif self.course.harm_base == self.course.base:  # the search needs no further build
                 harm.add(case, self.course)
             return verdict
-
-
-def prepare(course, lang, waiting):
-    """The lab that judges submissions of a course, ready to do so."""
-    _ = course.table  # a faulty table must stop the command, not each worker
-    lab = course if hasattr(course, "judge") else Lab(course=course)
-    with _told(lang):
-        lab.prepare(lang, waiting)
-    return lab

@@ -14,8 +14,8 @@ from pathlib import Path
 from lab.base import tree_files
 from lab.base.description import TOP, Description
 from lab.base.git import says
-from lab.grader.blanks import decode
 from lab.grader.handed_out import TEACHER, is_handout, stays, teachers
+from lab.grader.source_text import decode
 
 OF_ALL = ("README*.md", "hints.*.md", "parts.tsv", "empty.c")
 OF_STANDALONE = ("*.h", "*.inc", "*.py", "hooks*.c", "reasons.*.md", "runs.txt")

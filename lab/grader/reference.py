@@ -11,25 +11,21 @@ import os
 import textwrap
 import zlib
 
-from lab.grader import blanks
+from lab.grader import blanks, source_text
 from lab.base.git import git
 from lab.base.user_text import plain
-from lab.grader.steps import FOLDER, TOP, read_steps
+from lab.grader.errors import NoReference
+from lab.grader.steps import FOLDER, RAFT_C, TOP, read_steps
 
 SEALED = os.path.join("lab", "reference.sealed")
-RAFT_C = os.path.join("raft", "raft.c")
 SEAL = """\
 # The reference that your steps are compared with. Reading it spoils the lab.
 """
 
 
-class NoReference(Exception):
-    """There is no reference to compare with; the text says why."""
-
-
 def seal(text):
     """Packs a text for lab/reference.sealed. The same text always gives the same file."""
-    packed = base64.b64encode(gzip.compress(blanks.encode(text), mtime=0)).decode("ascii")
+    packed = base64.b64encode(gzip.compress(source_text.encode(text), mtime=0)).decode("ascii")
     return SEAL + "\n".join(textwrap.wrap(packed, 100)) + "\n"
 
 
@@ -38,7 +34,7 @@ def unseal(sealed, file=SEALED):
         packed = "".join(line for line in sealed.splitlines() if not line.startswith("#"))
         if not packed:
             raise ValueError("empty")
-        return blanks.decode(gzip.decompress(base64.b64decode(packed, validate=True)))
+        return source_text.decode(gzip.decompress(base64.b64decode(packed, validate=True)))
     except (ValueError, binascii.Error, OSError, EOFError, zlib.error) as e:
         raise NoReference(f"{file} is damaged ({e}); git checkout {file} restores it") from None
 
@@ -46,7 +42,7 @@ def unseal(sealed, file=SEALED):
 def at_head(path, top=TOP):
     """The text of a file as it was last committed, or None."""
     done = git("show", "HEAD:./" + path, folder=top)
-    return plain(blanks.decode(done.stdout)) if done.returncode == 0 else None
+    return plain(source_text.decode(done.stdout)) if done.returncode == 0 else None
 
 
 class Reference:
@@ -92,6 +88,6 @@ class Reference:
 
 def _read(path):
     try:
-        return plain(blanks.read_source(path))
-    except blanks.SourceError as e:
+        return plain(source_text.read_source(path))
+    except source_text.SourceError as e:
         raise NoReference(str(e)) from None

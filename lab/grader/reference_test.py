@@ -9,13 +9,13 @@ import unittest
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
 
 from lab.base import testing  # noqa: E402 (the path comes first)
-from lab.grader import blanks, reference  # noqa: E402 (the path comes first)
+from lab.grader import reference, source_text  # noqa: E402 (the path comes first)
 from lab.base.testing import TEXT  # noqa: E402
 
 
 class Sealed(unittest.TestCase):
     def test_there_and_back(self):
-        text = blanks.decode(TEXT.encode() + b"\xff\x00")
+        text = source_text.decode(TEXT.encode() + b"\xff\x00")
         sealed = reference.seal(text)
         self.assertEqual((text, sealed), (reference.unseal(sealed), reference.seal(text)))
         self.assertTrue("spoils" in sealed and "RaftLab" not in sealed)

@@ -14,12 +14,12 @@ from lab.base.description import Description
 from lab.base.words import say
 from lab.grader import stamp, tester
 from lab.grader import verdict as v
-from lab.grader.blanks import encode, read_source
-from lab.grader.build import BuildError
 from lab.grader.course import Course, Sign
+from lab.grader.errors import BuildError
 from lab.grader.parts_table import parts_of_tester, read_parts
 from lab.grader.points import cost_of_slip, earned_by_tests, points_before_slips, points_by_part
 from lab.grader.replay import add_explanation
+from lab.grader.source_text import encode, read_source
 from lab.grader.steps import TOP, Step, required
 from lab.toolchain import native
 
@@ -123,7 +123,7 @@ def is_untouched(text: str, empty: str) -> bool:
 
 
 class Tested(Course):
-    """A course that has a tester of its own, and the lab (prepared.py) that judges it."""
+    """A course that has a tester of its own, and the lab (preparation.py) that judges it."""
 
     is_all_or_nothing = False  # --points parts: a part needs all tests, and each departure fails
 

@@ -10,7 +10,8 @@ import sys
 from pathlib import Path
 
 from lab.base.description import read_all
-from lab.grader.blanks import Source, SourceError, read_source
+from lab.grader.blanks import Source
+from lab.grader.source_text import SourceError, read_source
 from lab.grader.steps import TABLE, TOP, Step, read_steps
 
 

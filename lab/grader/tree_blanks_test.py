@@ -10,7 +10,8 @@ from unittest import mock
 
 from lab.base import suite, testing
 from lab.grader import tree_blanks
-from lab.grader.blanks import Source, read_source
+from lab.grader.blanks import Source
+from lab.grader.source_text import read_source
 from server import cluster
 
 SOLVED = Source(read_source(suite.TOP / "raft/raft.c"))

@@ -14,10 +14,12 @@ import os
 import sys
 
 from lab.grader import courses, rules
-from lab.grader.blanks import Source, SourceError, encode, read_source
+from lab.grader.blanks import Source
 from lab.grader.dual import both_texts, dual, ids_of
-from lab.grader.reference import RAFT_C, NoReference, Reference
-from lab.grader.steps import TOP
+from lab.grader.errors import NoReference
+from lab.grader.reference import Reference
+from lab.grader.source_text import SourceError, encode, read_source
+from lab.grader.steps import RAFT_C, TOP
 
 
 def both(path: str) -> str:

@@ -18,11 +18,11 @@ from lab.base.commands import UsageError
 from lab.base.layout import GLUE, Paint, columns_of, file_name, pad, table, width, wrap
 from lab.base.words import say
 from lab.grader import courses, handed_out, next_commands
-from lab.grader.blanks import SourceError
-from lab.grader.build import Build, BuildError
-from lab.grader.course import InRaft
-from lab.grader.reference import RAFT_C, NoReference
-from lab.grader.steps import TOP
+from lab.grader.base_course import InRaft
+from lab.grader.build import Build
+from lab.grader.errors import BuildError, NoReference
+from lab.grader.source_text import SourceError
+from lab.grader.steps import RAFT_C, TOP
 from lab.grader.verdict import PASSED
 from lab.questions import own_question
 from lab.questions.pool import pool

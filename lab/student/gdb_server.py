@@ -16,8 +16,9 @@ from typing import Any
 from lab.base import rerun, screen
 from lab.base.container import second_shell
 from lab.base.words import say
-from lab.grader.blanks import Blank, SourceError
+from lab.grader.blanks import Blank
 from lab.grader.build import FOREIGN
+from lab.grader.source_text import SourceError
 from lab.grader.steps import TOP
 from lab.student import debugger
 from lab.toolchain.native import environment_without

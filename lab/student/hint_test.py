@@ -15,7 +15,8 @@ TOP = os.path.abspath(__file__).rsplit("/", 3)[0]
 sys.path.insert(0, TOP)
 
 from lab.base import testing  # noqa: E402 (the path comes first)
-from lab.grader.blanks import Source, read_source  # noqa: E402
+from lab.grader.blanks import Source  # noqa: E402
+from lab.grader.source_text import read_source  # noqa: E402
 from lab.base.commands import UsageError  # noqa: E402
 from lab.student import hint, main  # noqa: E402
 from lab.grader.steps import read_steps  # noqa: E402

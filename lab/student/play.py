@@ -14,8 +14,8 @@ from typing import Any
 from lab.base import screen
 from lab.base.commands import UsageError
 from lab.base.words import say
-from lab.grader.blanks import SourceError
-from lab.grader.build import BuildError
+from lab.grader.errors import BuildError
+from lab.grader.source_text import SourceError
 from lab.grader.steps import TOP
 from lab.pages.playground.build import hides_source, in_the_way, leave, make_page, show_error
 from lab.student.saves import SavedFile

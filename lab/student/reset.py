@@ -10,9 +10,9 @@ from pathlib import Path
 from lab.base import screen
 from lab.base.words import join, say
 from lab.grader import next_commands
-from lab.grader.blanks import SourceError, encode
-from lab.grader.course import InRaft
-from lab.grader.reference import NoReference
+from lab.grader.base_course import InRaft
+from lab.grader.errors import NoReference
+from lab.grader.source_text import SourceError, encode
 from lab.grader.steps import TOP
 
 

@@ -5,7 +5,7 @@ moment."""
 import os
 import time
 
-from lab.grader.blanks import SourceError, read_source
+from lab.grader.source_text import SourceError, read_source
 
 INTERVAL = 0.05  # seconds between two looks
 

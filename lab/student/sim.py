@@ -10,8 +10,10 @@ import sys
 import tty
 
 from lab.base import screen
-from lab.grader.blanks import Source, SourceError, read_source
-from lab.grader.build import Build, BuildError, Compiled
+from lab.grader.blanks import Source
+from lab.grader.source_text import SourceError, read_source
+from lab.grader.build import Build, Compiled
+from lab.grader.errors import BuildError
 from lab.grader.steps import TOP
 from lab.base.words import say
 from lab.toolchain.native import jobs, run_limited

@@ -12,7 +12,8 @@ import tempfile
 
 from lab.grader import worker as workers
 from lab.grader.blanks import Source
-from lab.grader.prepared import Lab, LabError
+from lab.grader.prepared import Lab
+from lab.grader.preparation import LabError
 from lab.grader.steps import TOP
 from lab.student.saves import INTERVAL, SavedFile
 from lab.student.watch_report import WatchReport

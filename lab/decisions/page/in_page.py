@@ -20,7 +20,7 @@ from lab.decisions.page.stage import sentences_json
 from lab.decisions.program import Program
 from lab.decisions.table import Rule
 from lab.grader import verdict as v
-from lab.grader.blanks import encode
+from lab.grader.source_text import encode
 from lab.grader.steps import required
 from lab.pages.site import in_page, in_parts
 from lab.pages.site.cards import of_run
