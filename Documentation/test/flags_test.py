@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # needs: bin/etcd bin/etcdctl bin/etcdutl bin/raftstore
-"""Checks that the manual names all commands, flags and variables of bin/etcd, bin/etcdctl and
-bin/etcdutl, and no others. The programs' help texts are the reference."""
+"""Checks that the manual and the notes beside the code name all commands, flags and variables of
+bin/etcd, bin/etcdctl and bin/etcdutl, and no others. The programs' help texts are the reference."""
 
 import functools
 import os
@@ -14,13 +14,22 @@ from lab.base import suite
 from lab.base.suite import TOP
 
 BIN = TOP / os.environ.get("BIN_DIR", "bin")
+CLIENT_NOTE = "../client/README.md"
+SERVER_NOTE = "../server/config/README.md"
 PAGES = (
     "server.md",
     "operating.md",
     "cluster.md",
     "moving-data.md",
     "differences.md",
+    "speed.md",
     "etcdctl.md",
+    CLIENT_NOTE,
+    SERVER_NOTE,
+    "../server/etcdserver/README.md",
+    "../server/net/README.md",
+    "../server/takeover/README.md",
+    "../server/v3rpc/README.md",
 )
 FLAG = re.compile(r"(?<![\w-])--([a-z][a-z0-9-]+)")
 # Names of variables in the sources, and in the pages.
@@ -156,16 +165,16 @@ def variables_in_pages():
 
 
 class Flags(unittest.TestCase):
-    def test_etcdctl_md_lists_each_command_with_its_flags(self):
-        documented = dict(flag_rows("etcdctl.md"))
+    def test_each_command_is_listed_with_its_flags(self):
+        documented = dict(flag_rows(CLIENT_NOTE))
         self.assertEqual(set(flags_by_command()), set(documented))
         for name, flags in flags_by_command().items():
             with self.subTest(name):
                 self.assertEqual(flags, documented[name])
 
-    def test_operating_md_lists_the_flags_of_the_server(self):
+    def test_each_flag_of_the_server_is_listed(self):
         missing = flags_of(output_of("etcd", "--help"))
-        for _, flags in flag_rows("operating.md"):
+        for _, flags in flag_rows(SERVER_NOTE):
             missing -= flags
         self.assertEqual(set(), missing)
 

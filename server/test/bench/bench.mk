@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# The benchmarks of the servers and of libraft. Documentation/differences.md has their results.
+# The benchmarks of the servers and of libraft. Documentation/speed.md has their results.
 
 # --- Programs -------------------------------------------------------------------------------------
 
