@@ -274,7 +274,7 @@ static bool somebody_can_win(const struct sim *sim)
 }
 
 /* somebody_is_estranged tells whether a member, whose answer the leader may need, ignores the
- * leader forever (Documentation/simulator.md). */
+ * leader forever (lab/sim/README.md). */
 static bool somebody_is_estranged(const struct sim *sim, raft_id lead)
 {
 	for (raft_id id = 1; id <= sim->nodes; id++)
@@ -283,7 +283,7 @@ static bool somebody_is_estranged(const struct sim *sim, raft_id lead)
 	return false;
 }
 
-/* libraft promises no progress without pre-vote and check-quorum (lab/cluster/etcd_gaps/). */
+/* libraft promises no progress without pre-vote and check-quorum (lab/sim/README.md). */
 static bool progress_is_promised(const struct sim *sim)
 {
 	return sim->options.pre_vote && sim->options.check_quorum;
