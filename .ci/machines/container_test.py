@@ -101,7 +101,8 @@ class Student(unittest.TestCase):
             (self.container, f"{OWNER} /home/student\n"),
             (self.run_container(self.clone, of_root), "0:0 /root\n"),
         ):
-            for shell in (container.shell, self.second_shell(read(TOP / "README.md"), container)):
+            manual = read(TOP / "Documentation/machines.md")
+            for shell in (container.shell, self.second_shell(manual, container)):
                 self.assertEqual(expected, shell.type("touch ~/x && echo $(id -u):$(id -g) ~"))
 
     def test_the_folder_has_the_rules_of_windows(self):
