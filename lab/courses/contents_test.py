@@ -13,7 +13,7 @@ from lab.base import suite, tree_files
 from lab.base.suite import TOP
 from lab.courses import oversights
 from lab.grader import courses
-from lab.toolchain import native
+from lab.base.toolchain import native
 
 OF_TESTS = re.compile(r"^(\.ci|lab/tester)/|(^|/)test/|_(test|testing|fuzz|bench)\.")
 SCRIPT = "raftLab_test.sh"

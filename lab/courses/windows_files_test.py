@@ -14,8 +14,8 @@ from pathlib import Path
 
 from lab.base import suite, tree_files
 from lab.grader import courses
-from lab.toolchain.components import TOP
-from lab.toolchain.native import ENV
+from lab.base.toolchain.components import TOP
+from lab.base.toolchain.native import ENV
 
 # Prints a digest for each thing that students get. The page gets its Markdown as it is.
 SCRIPT = """

@@ -7,7 +7,7 @@ import re
 from lab.base import lookalikes
 from lab.base.editor_tasks import Mark
 from lab.base.words.causes import IN_C, WORDS
-from lab.timeline.harm.words import Words
+from lab.sim.timeline.harm.words import Words
 
 # The rules get numbers, and 0 stands for none.
 OTHER_LANGUAGES = IN_C | dict.fromkeys(("None", "nil", "null", "NULL"), "0")

@@ -16,7 +16,7 @@ from lab.decisions.program import Program
 from lab.decisions.rule_set import RuleSet
 from lab.decisions.table import Rule
 from lab.mutants.entries import read_folder
-from lab.toolchain import native
+from lab.base.toolchain import native
 
 INCLUDES = "#include <stdio.h>\n#include <stdlib.h>\n"
 

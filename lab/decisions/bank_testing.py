@@ -11,7 +11,7 @@ from lab.base.layout import width
 from lab.decisions.bank import Answer, Bank
 from lab.decisions.findings import Harm
 from lab.decisions.page import pictures_testing
-from lab.timeline.harm.explanation import LINES_MAX, SENTENCES_MAX
+from lab.sim.timeline.harm.explanation import LINES_MAX, SENTENCES_MAX
 
 
 def check_fits(harm: Harm) -> None:

@@ -11,15 +11,15 @@ from pathlib import Path
 
 from lab.decisions.rule_set import RuleSet
 from lab.decisions.sealed import Files, write_out
-from lab.toolchain import native
-from lab.toolchain.native import NotBuilt
+from lab.base.toolchain import native
+from lab.base.toolchain.native import NotBuilt
 
 # A search spends no time in these files, and they compile faster without optimization.
 RARELY_RUN = (
-    "lab/timeline/",
+    "lab/sim/timeline/",
     "lab/labkit/",
-    "lab/process/",
-    "lab/cluster/trace",
+    "lab/base/sandbox/",
+    "lab/sim/cluster/trace",
     "lab/sim/search/plan_",
 )
 COMPILE = native.TOP / "lab/tester/compile.sh"

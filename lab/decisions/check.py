@@ -11,9 +11,9 @@ from lab.decisions import findings
 from lab.decisions.decision import Decision, Finding
 from lab.decisions.program import Program
 from lab.decisions.table import Rule, as_c
-from lab.timeline.harm.history import Json
-from lab.timeline.harm.words import Words
-from lab.toolchain import native
+from lab.sim.timeline.harm.history import Json
+from lab.sim.timeline.harm.words import Words
+from lab.base.toolchain import native
 
 # The search ends after so many events, so a verdict does not depend on the machine.
 EVENTS = 100_000

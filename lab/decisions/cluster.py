@@ -15,8 +15,8 @@ from pathlib import Path
 
 from lab.decisions import build
 from lab.decisions.sealed import Files, write_out
-from lab.toolchain import native
-from lab.toolchain.native import NotBuilt
+from lab.base.toolchain import native
+from lab.base.toolchain.native import NotBuilt
 
 # Below build/, in the order of linking.
 PARTS = ("obj/server/main.o", "obj/version.o", "libserver.a")

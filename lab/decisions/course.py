@@ -20,7 +20,7 @@ from lab.grader.errors import BuildError
 from lab.grader.parts_table import read_rules
 from lab.grader.source_text import encode, read_source
 from lab.grader.steps import Step, required
-from lab.toolchain import native
+from lab.base.toolchain import native
 
 
 @dataclass(frozen=True)

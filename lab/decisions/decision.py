@@ -4,7 +4,7 @@
 from dataclasses import dataclass
 
 from lab.decisions.table import Rule
-from lab.timeline.harm.history import Json
+from lab.sim.timeline.harm.history import Json
 
 NO_HARM = "none"
 
@@ -42,10 +42,10 @@ class Finding:
 
     plan: str
     cost: int  # of the plan (lab/sim/search/plan_shrink.c)
-    harm: Json  # lab/judge/harm.h
+    harm: Json  # lab/sim/judge/harm.h
     recovery: int  # the event from which all messages arrive, or 0
     decisions: list[Decision]  # of a search: those that differ from ours
-    run: Json  # lab/timeline/format.md
+    run: Json  # lab/sim/timeline/format.md
 
     @classmethod
     def from_json(cls, found: Json, run: Json, rules: list[Rule]) -> "Finding":

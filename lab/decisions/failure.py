@@ -11,8 +11,8 @@ from lab.base.layout import columns_of, wrap
 from lab.decisions import report, tasks
 from lab.decisions.check import Result
 from lab.decisions.rule_set import RuleSet
-from lab.timeline.harm.drawing import COLUMNS
-from lab.timeline.harm.words import CHINESE_GAP
+from lab.sim.timeline.harm.drawing import COLUMNS
+from lab.sim.timeline.harm.words import CHINESE_GAP
 
 SCRIPT = "./raftLab_test.sh"
 

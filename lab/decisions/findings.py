@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from lab.decisions.decision import NO_HARM, Decision, Finding
 from lab.decisions.rule_set import RuleSet
 from lab.decisions.table import Rule
-from lab.timeline.harm.explanation import LINES_MAX, Explanation
-from lab.timeline.harm.history import History, Json
-from lab.timeline.harm.words import Words
+from lab.sim.timeline.harm.explanation import LINES_MAX, Explanation
+from lab.sim.timeline.harm.history import History, Json
+from lab.sim.timeline.harm.words import Words
 
 # These add to the cost of a plan (lab/sim/search/plan_shrink.c).
 STANDSTILL_COST = 300
@@ -25,7 +25,7 @@ class Harm:
     plan: str
     decision: Decision
     explanation: Explanation
-    run: Json  # lab/timeline/format.md
+    run: Json  # lab/sim/timeline/format.md
     nodes: list[int]  # at which the harm shows
     cost: int  # for a reader
 

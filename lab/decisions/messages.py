@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """The messages that the courses share, in English and Chinese. They add to
-lab/timeline/harm/words.py."""
+lab/sim/timeline/harm/words.py."""
 
 from collections.abc import Mapping
 
-from lab.timeline.harm.words import Words
+from lab.sim.timeline.harm.words import Words
 
 DECISIONS = {
     "your-answer": ("your {call}: {answer}", "你的 {call}：{answer}"),

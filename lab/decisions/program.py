@@ -9,8 +9,8 @@ from subprocess import CompletedProcess
 from lab.decisions import build, min_max, unset
 from lab.decisions.purity import symbols_in
 from lab.decisions.rule_set import RuleSet
-from lab.toolchain import native
-from lab.toolchain.native import NotBuilt
+from lab.base.toolchain import native
+from lab.base.toolchain.native import NotBuilt
 
 # checker/decide.c has the handlers, so this needs no library.
 CHECKS = "-fsanitize=bounds,integer-divide-by-zero"

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Callable
 
 from lab.decisions.findings import Harm
-from lab.timeline.harm.history import EMPTY, History, names_of
+from lab.sim.timeline.harm.history import EMPTY, History, names_of
 
 NAMES = r"((?:(?:(?:the repeated )?[A-Z]|an empty entry)(?:, | and )?\b)+)"
 REMARK = r" \((?!which deletes)[^)]*\)"

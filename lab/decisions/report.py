@@ -9,8 +9,8 @@ from lab.decisions.check import Result
 from lab.decisions.findings import Harm
 from lab.decisions.reasons import Reasons
 from lab.decisions.rule_set import RuleSet
-from lab.timeline.harm.drawing import COLUMNS
-from lab.timeline.harm.words import Words
+from lab.sim.timeline.harm.drawing import COLUMNS
+from lab.sim.timeline.harm.words import Words
 
 
 def heading(result: Result, words: Words) -> str:
@@ -49,7 +49,7 @@ def argument(reasons: Reasons) -> list[str]:
 
 
 def timeline_json(harm: Harm, rule_set: RuleSet, words: Words) -> str:
-    """The run for the viewer (lab/timeline/format.md), with the sentences of its explanation. They
+    """The run for the viewer (lab/sim/timeline/format.md), with the sentences of its explanation. They
     are in one language, and stand for both."""
 
     def both(value: object) -> dict[str, object]:

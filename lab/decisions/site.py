@@ -22,8 +22,8 @@ from lab.decisions.table import Rule
 from lab.grader.steps import Step
 from lab.pages.site.courses import LANGS, as_json, beside, readme, step_of
 from lab.pages.site.markdown import to_html
-from lab.timeline.harm.history import Json
-from lab.toolchain.native import NotBuilt
+from lab.sim.timeline.harm.history import Json
+from lab.base.toolchain.native import NotBuilt
 
 GRADER = "lab.decisions.page.in_page"
 OF_PAGE = (

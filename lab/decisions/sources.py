@@ -12,20 +12,20 @@ from lab.decisions.table import Rule
 from lab.grader.handed_out import stays, teachers
 from lab.grader.reference import Reference
 from lab.grader.steps import RAFT_C
-from lab.toolchain import components
+from lab.base.toolchain import components
 
 CHECKER = f"{SHARED}/checker"
 # The check needs only a part of libraft.
 UNUSED = ("raft/extra/", "raft/simulation/")
 HEADERS = (
     "raft/**/*.h",
-    "lab/cluster/*.h",
-    "lab/judge/*.h",
+    "lab/sim/cluster/*.h",
+    "lab/sim/judge/*.h",
     "lab/labkit/*.h",
-    "lab/process/*.h",
+    "lab/base/sandbox/*.h",
     "lab/sim/search/*.h",
-    "lab/timeline/*.h",
-    "lab/timeline/*.inc",
+    "lab/sim/timeline/*.h",
+    "lab/sim/timeline/*.inc",
     f"{CHECKER}/*.h",
 )
 OF_SERVER = ("Makefile", ".make/", "build.sh", "raft/", "server/", "client/", "lab/")
@@ -86,7 +86,7 @@ def of_nodes(rule_set: RuleSet, *more: str) -> Files:
 def of_checker(rule_set: RuleSet) -> Files:
     """Raises ValueError if a hook has lost its place."""
     guard = f"{CHECKER}/guard.c"
-    return of_nodes(rule_set, guard, "lab/process/subprocess.c", "lab/process/filter.c")
+    return of_nodes(rule_set, guard, "lab/base/sandbox/subprocess.c", "lab/base/sandbox/filter.c")
 
 
 def of_server(rule_set: RuleSet) -> Files:

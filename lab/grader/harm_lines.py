@@ -6,7 +6,7 @@ import re
 from lab.base.layout import GLUE, NARROWEST, pad, width, wrap
 from lab.grader.harm import Harm
 from lab.grader.harm_words import WORDS
-from lab.timeline.harm.words import Words
+from lab.sim.timeline.harm.words import Words
 
 
 def text_column(table: list[str], indent: str) -> int:

@@ -8,7 +8,7 @@ import tempfile
 from dataclasses import dataclass
 
 from lab.grader import exhaustion
-from lab.toolchain import cpu_limit
+from lab.base.toolchain import cpu_limit
 
 # Each test has a limit of processor time, so a busy machine does not change a verdict. A test that waits for ever is
 # stopped after this many wall-clock seconds.

@@ -6,7 +6,7 @@ import textwrap
 from pathlib import Path
 
 from lab.grader import verdict as v
-from lab.toolchain import native
+from lab.base.toolchain import native
 
 SECONDS_MAX = 20  # of processor time, for one run
 BEFORE_FIELDS = "\f\n"  # see lab/tester/fields.h

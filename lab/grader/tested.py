@@ -21,7 +21,7 @@ from lab.grader.points import cost_of_slip, earned_by_tests, points_before_slips
 from lab.grader.replay import add_explanation
 from lab.grader.source_text import encode, read_source
 from lab.grader.steps import TOP, Step, required
-from lab.toolchain import native
+from lab.base.toolchain import native
 
 # Maps the tester's word for a failed test to the result of a Failure.
 RESULTS = {

@@ -27,7 +27,7 @@ from lab.grader.verdict import PASSED
 from lab.questions import own_question
 from lab.questions.pool import pool
 from lab.questions.question import Log, Option, Question
-from lab.toolchain.native import run_limited
+from lab.base.toolchain.native import run_limited
 
 # This folder has the timelines, and the names of the questions that were asked.
 FOLDER = Path(TOP, "build", "ask")

@@ -21,7 +21,7 @@ from lab.grader.build import FOREIGN
 from lab.grader.source_text import SourceError
 from lab.grader.steps import TOP
 from lab.student import debugger
-from lab.toolchain.native import environment_without
+from lab.base.toolchain.native import environment_without
 
 PROGRAM = os.path.join("bin", "etcd")
 LIBRARY = os.path.join("build", "libsimulation.so")

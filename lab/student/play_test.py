@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 from lab.base import suite
-from lab.toolchain import webassembly
+from lab.base.toolchain import webassembly
 
 
 class Play(unittest.TestCase):

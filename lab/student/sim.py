@@ -16,7 +16,7 @@ from lab.grader.build import Build, Compiled
 from lab.grader.errors import BuildError
 from lab.grader.steps import TOP
 from lab.base.words import say
-from lab.toolchain.native import jobs, run_limited
+from lab.base.toolchain.native import jobs, run_limited
 
 PROGRAM = os.path.join("build", "sim")
 # make must not use the settings of another build.

@@ -18,7 +18,7 @@
  * student's rule. `ask` does the same for one call of the lowest rule.
  */
 #include "lab/decisions/checker/guard.h"
-#include "lab/timeline/trace_json.h"
+#include "lab/sim/timeline/trace_json.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/decisions/checker/guard.h"
-#include "lab/process/subprocess.h"
+#include "lab/base/sandbox/subprocess.h"
 
 #include <assert.h>
 #include <fcntl.h>

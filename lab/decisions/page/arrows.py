@@ -4,9 +4,9 @@
 from dataclasses import replace
 
 from lab.decisions.page.picture import Arrow, Label
-from lab.timeline.harm.explanation import Mark
-from lab.timeline.harm.facts import COMMIT_KINDS, Fact
-from lab.timeline.harm.history import EMPTY, History, Json, names_of
+from lab.sim.timeline.harm.explanation import Mark
+from lab.sim.timeline.harm.facts import COMMIT_KINDS, Fact
+from lab.sim.timeline.harm.history import EMPTY, History, Json, names_of
 
 LABELS = {
     "MsgVote": "asks-vote",

@@ -12,13 +12,13 @@ from pathlib import Path
 from lab.base.description import read_all
 from lab.decisions import build, sources
 from lab.decisions.rule_set import RuleSet
-from lab.toolchain import native
+from lab.base.toolchain import native
 
 # setjmp() is made of WebAssembly's exceptions.
 WITH_JUMPS = ("-mexception-handling", "-mllvm", "-wasm-enable-sjlj")
 FLAGS = {
     f"{sources.CHECKER}/checker_main.c": ("-Dmain=checker_main",),
-    "lab/cluster/escape.c": WITH_JUMPS,
+    "lab/sim/cluster/escape.c": WITH_JUMPS,
 }
 OF_SITE = "lab/pages/site/system/**/*.h"
 

@@ -7,8 +7,8 @@ from dataclasses import dataclass, field
 from lab.decisions.findings import Harm
 from lab.decisions.page.picture import GOOD, Label, Picture
 from lab.decisions.page.told import DOWN
-from lab.timeline.harm.history import History, Json, names_of
-from lab.timeline.harm.words import Words
+from lab.sim.timeline.harm.history import History, Json, names_of
+from lab.sim.timeline.harm.words import Words
 
 WORDS = {
     "loses": (

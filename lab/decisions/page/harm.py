@@ -7,8 +7,8 @@ from lab.decisions.findings import Harm
 from lab.decisions.page.picture import BAD
 from lab.decisions.page.stage import ABOUT_NODES, Stage
 from lab.decisions.page.told import DOWN, Told
-from lab.timeline.harm.explanation import Sentence
-from lab.timeline.harm.history import Json
+from lab.sim.timeline.harm.explanation import Sentence
+from lab.sim.timeline.harm.history import Json
 
 
 def _mark_nodes(stage: Stage, harm: Json) -> None:

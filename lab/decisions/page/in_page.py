@@ -26,7 +26,7 @@ from lab.pages.site import in_page, in_parts
 from lab.pages.site.cards import of_run
 from lab.pages.site.cards.card import Card, place_at, sentence
 from lab.pages.site.in_page import host
-from lab.toolchain.native import NotBuilt
+from lab.base.toolchain.native import NotBuilt
 
 RULE_SET = in_page.COURSE.rule_set  # the page has a Python for each course
 RULES = RULE_SET.rules

@@ -14,10 +14,10 @@ from lab.decisions.page.stage import ABOUT_NODES, Stage
 from lab.decisions.page.told import Told, campaign_of
 from lab.decisions.rule_set import RuleSet
 from lab.decisions.table import Rule, as_c
-from lab.timeline.harm.explanation import Explainer, Mark, Sentence
-from lab.timeline.harm.facts import Fact
-from lab.timeline.harm.history import History, Json
-from lab.timeline.harm.words import Words
+from lab.sim.timeline.harm.explanation import Explainer, Mark, Sentence
+from lab.sim.timeline.harm.facts import Fact
+from lab.sim.timeline.harm.history import History, Json
+from lab.sim.timeline.harm.words import Words
 
 # With the fixed rule, a client may still wait at the moment of such a harm.
 ANSWERED_TOO_EARLY = ("stale", "revived")

@@ -2,7 +2,7 @@
 """The rounds of heartbeats of one leader, for the pictures of a rule that decides on them."""
 
 from lab.decisions.page.picture import Answered, Arrow
-from lab.timeline.harm.history import History, Json
+from lab.sim.timeline.harm.history import History, Json
 
 BEAT = "MsgHeartbeat"
 ANSWER = "MsgHeartbeatResp"

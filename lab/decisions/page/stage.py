@@ -11,10 +11,10 @@ from lab.decisions.page.picture import BAD, GOOD, NEW, Arrow, Cell, Label, NodeP
 from lab.decisions.page.rounds import Rounds
 from lab.decisions.page.told import DOWN, Told, campaign_of
 from lab.decisions.table import as_c
-from lab.timeline.harm.explanation import Sentence
-from lab.timeline.harm.facts import Fact
-from lab.timeline.harm.history import EMPTY, History, Json, Node, label_of
-from lab.timeline.harm.lists import OF_NUMBERS, OF_PLACES
+from lab.sim.timeline.harm.explanation import Sentence
+from lab.sim.timeline.harm.facts import Fact
+from lab.sim.timeline.harm.history import EMPTY, History, Json, Node, label_of
+from lab.sim.timeline.harm.lists import OF_NUMBERS, OF_PLACES
 
 ABOUT_VOTES = ("two-leaders", "no-leader")  # these harms get a table of votes
 ABOUT_NODES = (*ABOUT_VOTES, "panic", "diverged")  # each other harm is about a request
@@ -68,7 +68,7 @@ class Stage:
         self.answer = as_c(decision.rule.result, decision.answer)
         self.kind = kind
         self.tone = tone
-        self.has_data = any("seq" in op for op in self.history.ops)  # lab/cluster/lists.h
+        self.has_data = any("seq" in op for op in self.history.ops)  # lab/sim/cluster/lists.h
         events = {fact.event for fact in told.untold} | {one.event for one in told.sentences}
         self.indexes = _indexes(self.history, events)
         self.notes: dict[int, tuple[Label, str]] = {}  # of the present sentence, by node

@@ -8,9 +8,9 @@ from collections import defaultdict
 from dataclasses import replace
 
 from lab.decisions.page.picture import Label, Request, Tally
-from lab.timeline.harm.explanation import Mark, Sentence
-from lab.timeline.harm.facts import Fact
-from lab.timeline.harm.history import Cluster, History, Json, Node
+from lab.sim.timeline.harm.explanation import Mark, Sentence
+from lab.sim.timeline.harm.facts import Fact
+from lab.sim.timeline.harm.history import Cluster, History, Json, Node
 
 TAKING = {"takes", "takes-again", "takes-late"}
 CHANGING_LOG = {"wins", "copies", "gets-late", "deletes", *TAKING}

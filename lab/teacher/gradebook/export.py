@@ -4,8 +4,8 @@ gradebook recognises Moodle's worksheet and Canvas's export by their first colum
 
 from dataclasses import replace
 
-from lab.class_list.names import Student, read_class
-from lab.class_list.titles import id_titles
+from lab.base.class_list.names import Student, read_class
+from lab.base.class_list.titles import id_titles
 from lab.teacher.gradebook.class_list import is_canvas, participant_number, title_of
 
 # The first title of Moodle's worksheet, in its languages.

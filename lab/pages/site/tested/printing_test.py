@@ -14,7 +14,7 @@ from lab.base import suite, testing
 from lab.grader import tester
 from lab.pages.site import courses
 from lab.pages.site.test.browser_testing import make
-from lab.toolchain import native
+from lab.base.toolchain import native
 
 COURSE = next(iter(courses.WITH_TESTERS.values()))
 OBJECTS = list(courses.objects(COURSE.name)["tests"].values())

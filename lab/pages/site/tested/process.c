@@ -7,7 +7,7 @@
  * module, copies this instance's memory into it as fork() does, and runs it to its end.
  */
 #include "lab/tester/process.h"
-#include "lab/timeline/page.h"
+#include "lab/sim/timeline/page.h"
 #include "lab/pages/site/tested/watch.h"
 #include "lab/pages/site/host.h"
 #include "raft/memory.h"
