@@ -39,7 +39,7 @@ def told(lang: str) -> Iterator[None]:
 
 def prepare(course: Any, lang: str, waiting: Callable[[], None]) -> Any:
     """The lab that judges submissions of a course, ready to do so."""
-    from lab.grader.prepared import Lab
+    from lab.grader.in_raft.prepared import Lab
 
     _ = course.table  # a faulty table must stop the command, not each worker
     lab = course if hasattr(course, "judge") else Lab(course=course)

@@ -13,7 +13,7 @@ import os
 import re
 from pathlib import Path
 
-from lab import handout
+from lab.handout import handout
 from lab.base import tree_files
 from lab.base.description import TOP, Description
 from lab.base.git import git, says

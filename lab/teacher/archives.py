@@ -23,7 +23,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import IO, Any
 
-from lab.grader.kinds import begins_as
+from lab.grader.file_types import begins_as
 
 MOST = 256 << 20  # bytes of an archive, and of its content if it is compressed as a whole
 MEMBERS = 100_000

@@ -12,7 +12,7 @@ from lab.base import suite
 from lab.courses.figure2.threads_test import BANK, FOLDER, version
 from lab.courses.store.history_test import DELETES, DELETES_AT_NEW
 from lab.courses.store.store_test import TESTER, Case
-from lab.grader import tester
+from lab.grader.whole_file import tester
 from lab.base.toolchain import native
 
 SCRIPT = native.TOP / "raftLab_test.sh"
