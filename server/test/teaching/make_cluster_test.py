@@ -26,7 +26,7 @@ STATUS_TABLE = re.compile(
 
 
 class Terminal:
-    """Runs server/cluster.py in a terminal of its own, and collects its output."""
+    """Runs lab/local_cluster/etcd/main.py in a terminal of its own, and collects its output."""
 
     def __init__(self, folder, lang="en"):
         self.port = free_ports()
@@ -35,7 +35,7 @@ class Terminal:
         flags = ["--data", folder + "/data", "--port", str(self.port)]
         with open(self.out, "wb") as out:
             self.proc = subprocess.Popen(
-                [sys.executable, "-B", ROOT + "/server/cluster.py", BIN, *flags],
+                [sys.executable, "-B", ROOT + "/lab/local_cluster/etcd/main.py", BIN, *flags],
                 stdin=terminal,
                 stdout=out,
                 stderr=out,

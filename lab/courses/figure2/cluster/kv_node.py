@@ -4,7 +4,7 @@
 from collections.abc import Callable
 from pathlib import Path
 
-from lab.console.member import NAMES
+from lab.local_cluster.member import NAMES
 
 from . import events
 from .interface import Missing, Raft

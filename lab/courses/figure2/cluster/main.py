@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`make cluster`: runs three servers on your Raft, with the prompt of lab/console/."""
+"""`make cluster`: runs three servers on your Raft, with the prompt of lab/local_cluster/."""
 
 import argparse
 import http.client
@@ -9,9 +9,9 @@ import sys
 from pathlib import Path
 
 from lab.base import lookalikes
-from lab.console import session
-from lab.console.member import Member
-from lab.console.terminal import Terminal
+from lab.local_cluster import session
+from lab.local_cluster.member import Member
+from lab.local_cluster.terminal import Terminal
 
 from .compiler import Compiler
 from .events import Fault, Settings

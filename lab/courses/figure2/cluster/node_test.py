@@ -12,7 +12,7 @@ from unittest import mock
 
 from lab.base import suite
 from lab.base.testing import enter
-from lab.console.terminal import Terminal
+from lab.local_cluster.terminal import Terminal
 
 from . import events, hints, records, store
 from .c_raft import CRaft

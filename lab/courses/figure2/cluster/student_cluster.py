@@ -15,9 +15,9 @@ import tempfile
 import time
 from pathlib import Path
 
-from lab.console.cluster import Cluster
-from lab.console.member import PR_SET_PDEATHSIG, Member
-from lab.console.terminal import Terminal
+from lab.local_cluster.cluster import Cluster
+from lab.local_cluster.member import PR_SET_PDEATHSIG, Member
+from lab.local_cluster.terminal import Terminal
 
 from .compiler import Compiler, place_of
 from .events import SETTINGS_VARIABLE, Fault, parse

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The messages that this cluster adds to those of lab/console/: key: (English, Chinese)."""
+"""The messages that this cluster adds to those of lab/local_cluster/: key: (English, Chinese)."""
 
-from lab.console import words
+from lab.local_cluster import words
 
 # These follow the name of a member.
 WARNINGS = {

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The commands that differ from those of lab/console/: put, get, join, leave and status."""
+"""The commands that differ from those of lab/local_cluster/: put, get, join, leave and status."""
 
 import os
 import re
@@ -8,9 +8,9 @@ import sys
 import time
 
 from lab.base.layout import pad
-from lab.console.kv_request import TIMEOUT_SECONDS
-from lab.console.member import Member
-from lab.console.prompt import Prompt
+from lab.local_cluster.kv_request import TIMEOUT_SECONDS
+from lab.local_cluster.member import Member
+from lab.local_cluster.prompt import Prompt
 
 from . import header
 from .header import GET, NO_KEY, OK, PUT, SHARDS, Config, Reply, Request

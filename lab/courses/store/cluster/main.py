@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`make cluster`: runs real servers on your store, with the prompt of lab/console/."""
+"""`make cluster`: runs real servers on your store, with the prompt of lab/local_cluster/."""
 
 import argparse
 import sys
 from pathlib import Path
 
-from lab.console import session
-from lab.console.terminal import Terminal
+from lab.local_cluster import session
+from lab.local_cluster.terminal import Terminal
 from lab.courses.figure2.cluster.compiler import Compiler
 from lab.courses.figure2.cluster.events import Fault
 from lab.courses.figure2.cluster.student_cluster import add_options, build_folder, end_with_parent

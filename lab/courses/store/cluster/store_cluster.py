@@ -8,8 +8,8 @@ import time
 from pathlib import Path
 from typing import Any
 
-from lab.console.member import NAMES, Member
-from lab.console.terminal import Terminal
+from lab.local_cluster.member import NAMES, Member
+from lab.local_cluster.terminal import Terminal
 from lab.courses.figure2.cluster import records
 from lab.courses.figure2.cluster.compiler import Compiler
 from lab.courses.figure2.cluster.events import Fault

@@ -14,7 +14,7 @@ import socket
 import threading
 from collections.abc import Coroutine
 
-from lab.console.member import Member
+from lab.local_cluster.member import Member
 
 MEMBER_HOST = "127.0.0.2"
 SENDER = re.compile(rb"^x-peerurls: *([^\r]*)", re.I | re.M)

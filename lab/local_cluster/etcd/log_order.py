@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from lab.console.member import Member
+from lab.local_cluster.member import Member
 
 SETTLE_SECONDS = 0.15
 # The length of 2026-01-31T12:00:00.000. A real etcd may give more digits.

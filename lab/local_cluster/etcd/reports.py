@@ -13,8 +13,8 @@ import threading
 import time
 from typing import Any
 
-from lab.console.etcd.proxy import MEMBER_HOST
-from lab.console.member import Member
+from lab.local_cluster.etcd.proxy import MEMBER_HOST
+from lab.local_cluster.member import Member
 
 Line = dict[str, Any]
 LINES_MAX = 2000  # of each member; as many as the member itself keeps

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The parts of `make cluster` that need bin/etcd. server/cluster.py starts them.
+"""The parts of `make cluster` that need bin/etcd. lab/local_cluster/etcd/main.py starts them.
 
 proxy.py        carries the connections between the members, and cuts them
 reports.py      reads what each member reports about its Raft

@@ -9,11 +9,11 @@ from unittest import mock
 
 from lab.base import suite, testing
 from lab.base.layout import width, wrap
-from lab.console.etcd import log_order
-from lab.console.etcd.replication import Put, Wording, log_table, replication_of
-from lab.console.etcd.reports import Report
-from lab.console.member import Member
-from lab.console.terminal import Terminal
+from lab.local_cluster.etcd import log_order
+from lab.local_cluster.etcd.replication import Put, Wording, log_table, replication_of
+from lab.local_cluster.etcd.reports import Report
+from lab.local_cluster.member import Member
+from lab.local_cluster.terminal import Terminal
 
 ENTRY = {"entry": 10, "term": 2, "does": "put", "key": "x", "value": "1"}
 SENT = {"sent": "MsgApp", "to": "1", "index": 9, "entries": 1, "commit": 9}

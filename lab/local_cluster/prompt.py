@@ -8,9 +8,9 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from lab.base.layout import pad, pad_left, visible
-from lab.console.cluster import GRACE_SECONDS, Cluster
-from lab.console.kv_request import TIMEOUT_SECONDS, Request
-from lab.console.member import Member
+from lab.local_cluster.cluster import GRACE_SECONDS, Cluster
+from lab.local_cluster.kv_request import TIMEOUT_SECONDS, Request
+from lab.local_cluster.member import Member
 
 ALIASES = {"continue": "resume", "start": "restart", "raft-cluster": "status"}
 CONTROLS = ("kill", "stop", "pause", "resume", "restart")

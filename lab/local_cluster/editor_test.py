@@ -7,8 +7,8 @@ import unittest
 from unittest import mock
 
 from lab.base import suite, testing
-from lab.console import editor
-from lab.console.terminal import ERASE_LINE, Terminal
+from lab.local_cluster import editor
+from lab.local_cluster.terminal import ERASE_LINE, Terminal
 
 
 class Editor(unittest.TestCase):

@@ -7,8 +7,8 @@ import subprocess
 import time
 from collections.abc import Sequence
 
-from lab.console.member import Member
-from lab.console.terminal import Terminal
+from lab.local_cluster.member import Member
+from lab.local_cluster.terminal import Terminal
 
 ENDS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 # The time that a member gets to shut down.

@@ -7,8 +7,8 @@ import itertools
 import os
 
 from lab.base.layout import GLUE, file_name, pad, width
-from lab.console.etcd.reports import Line, Report
-from lab.console.terminal import Terminal
+from lab.local_cluster.etcd.reports import Line, Report
+from lab.local_cluster.terminal import Terminal
 
 SHOWN_ENTRIES_MAX = 12
 SHOWN_TEXT_MAX = 12  # characters of a key or a value

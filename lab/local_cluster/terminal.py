@@ -5,7 +5,7 @@ import os
 import sys
 
 from lab.base.layout import columns_of, wrap
-from lab.console.words import TRANSLATIONS, WORDS
+from lab.local_cluster.words import TRANSLATIONS, WORDS
 
 COLOURS = {"a": "36", "b": "33", "c": "35", "warn": "31", "dim": "2", "bold": "1"}
 ERASE_LINE = "\r\x1b[K"

@@ -9,15 +9,15 @@ import time
 from functools import partial
 
 from lab.base.layout import columns_of, wrap
-from lab.console.cluster import Cluster
-from lab.console.etcd.log_order import SETTLE_SECONDS, LogMerger
-from lab.console.etcd.proxy import Proxy
-from lab.console.etcd.replication import Put, Replication, Wording, log_table, replication_of
-from lab.console.etcd.reports import Reports, now_us
-from lab.console.kv_request import TIMEOUT_SECONDS, Request
-from lab.console.member import Member
-from lab.console.prompt import Prompt
-from lab.console.terminal import Terminal
+from lab.local_cluster.cluster import Cluster
+from lab.local_cluster.etcd.log_order import SETTLE_SECONDS, LogMerger
+from lab.local_cluster.etcd.proxy import Proxy
+from lab.local_cluster.etcd.replication import Put, Replication, Wording, log_table, replication_of
+from lab.local_cluster.etcd.reports import Reports, now_us
+from lab.local_cluster.kv_request import TIMEOUT_SECONDS, Request
+from lab.local_cluster.member import Member
+from lab.local_cluster.prompt import Prompt
+from lab.local_cluster.terminal import Terminal
 
 REPORT_TIMEOUT_SECONDS = 3  # a member reports its state at least twice a second
 VERSION_TIMEOUT_SECONDS = 3  # the first leader appends the version after one second

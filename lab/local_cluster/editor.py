@@ -10,7 +10,7 @@ import sys
 import termios
 
 from lab.base.layout import columns_of, visible, width
-from lab.console.terminal import Terminal
+from lab.local_cluster.terminal import Terminal
 
 PROMPT = "raft> "
 # An escape sequence, or one character.

@@ -8,7 +8,7 @@ import socket
 import sys
 from collections.abc import Iterator
 
-from lab.console.terminal import Terminal
+from lab.local_cluster.terminal import Terminal
 
 DEFAULT_PORT = 2379
 

@@ -11,12 +11,12 @@ import tempfile
 from collections.abc import Iterator
 
 from lab.base.container import second_shell
-from lab.console.cluster import ENDS, Cluster
-from lab.console.editor import reader_for
-from lab.console.member import NAMES, Member
-from lab.console.ports import reserved_ports
-from lab.console.prompt import POLL_SECONDS, Prompt
-from lab.console.terminal import Terminal
+from lab.local_cluster.cluster import ENDS, Cluster
+from lab.local_cluster.editor import reader_for
+from lab.local_cluster.member import NAMES, Member
+from lab.local_cluster.ports import reserved_ports
+from lab.local_cluster.prompt import POLL_SECONDS, Prompt
+from lab.local_cluster.terminal import Terminal
 
 
 def interrupt(number: int, frame: object) -> None:
