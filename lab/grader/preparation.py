@@ -7,6 +7,7 @@ import errno
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from lab.grader import courses
 from lab.grader.errors import BuildError, NoReference
 from lab.grader.worker import ForPeople
 
@@ -39,10 +40,9 @@ def told(lang: str) -> Iterator[None]:
 
 def prepare(course: Any, lang: str, waiting: Callable[[], None]) -> Any:
     """The lab that judges submissions of a course, ready to do so."""
-    from lab.grader.in_raft.prepared import Lab
-
     _ = course.table  # a faulty table must stop the command, not each worker
-    lab = course if hasattr(course, "judge") else Lab(course=course)
+    described = courses.ALL[course.name]
+    lab = described.module("prepared").Lab(course=course) if described.is_in_raft else course
     with told(lang):
         lab.prepare(lang, waiting)
     return lab

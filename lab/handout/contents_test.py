@@ -11,9 +11,9 @@ from pathlib import Path
 
 from lab.base import suite, tree_files
 from lab.base.suite import TOP
-from lab.handout import oversights
-from lab.grader import courses
 from lab.base.toolchain import native
+from lab.grader import courses
+from lab.handout import oversights
 
 OF_TESTS = re.compile(r"^(\.ci|lab/tester)/|(^|/)test/|_(test|testing|fuzz|bench)\.")
 SCRIPT = "raftLab_test.sh"

@@ -13,9 +13,9 @@ import unittest
 from pathlib import Path
 
 from lab.base import suite, tree_files
-from lab.grader import courses
 from lab.base.toolchain.components import TOP
 from lab.base.toolchain.native import ENV
+from lab.grader import courses
 
 # Prints a digest for each thing that students get. The page gets its Markdown as it is.
 SCRIPT = """

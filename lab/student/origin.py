@@ -13,13 +13,13 @@ import os
 import re
 from pathlib import Path
 
-from lab.handout import handout
 from lab.base import tree_files
 from lab.base.description import TOP, Description
 from lab.base.git import git, says
 from lab.base.words import say
 from lab.grader import courses, handed_out, stamp
 from lab.grader.handed_out import field
+from lab.handout import handout
 
 
 def is_teachers(folder: Path) -> bool:

@@ -9,11 +9,11 @@ import re
 import shutil
 
 from lab.base import suite
+from lab.base.toolchain import native
 from lab.courses.figure2.threads_test import BANK, FOLDER, version
 from lab.courses.store.history_test import DELETES, DELETES_AT_NEW
 from lab.courses.store.store_test import TESTER, Case
 from lab.grader.whole_file import tester
-from lab.base.toolchain import native
 
 SCRIPT = native.TOP / "raftLab_test.sh"
 BLAME = "This is a fault of your figure2.c, and not of store.c"

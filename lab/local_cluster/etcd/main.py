@@ -4,7 +4,7 @@
 starts and stops. You can type commands that cut off, pause, kill and restart members. Ctrl-C, or
 closing the terminal, stops all members.
 
-This file knows the flags and the log of bin/etcd. lab/local_cluster/ has the prompt and the messages."""
+This file knows the flags and the log of bin/etcd. The folder above has the prompt and the messages."""
 
 import argparse
 import json
@@ -19,9 +19,12 @@ import time
 from typing import Any
 
 if not __package__:  # started by its path
-    sys.path[0] = str(pathlib.Path(__file__).resolve().parent.parent)
+    sys.path[0] = str(pathlib.Path(__file__).resolve().parents[3])
 
 from lab.base.words import choose_language
+from lab.grader import steps
+from lab.grader.in_raft import tree_blanks
+from lab.grader.source_text import SourceError
 from lab.local_cluster import session
 from lab.local_cluster.etcd.commands import EtcdPrompt, ReportingCluster
 from lab.local_cluster.etcd.log_order import LogMerger
@@ -29,9 +32,6 @@ from lab.local_cluster.etcd.proxy import MEMBER_HOST
 from lab.local_cluster.member import Member
 from lab.local_cluster.ports import DEFAULT_PORT
 from lab.local_cluster.terminal import Terminal
-from lab.grader import steps
-from lab.grader.in_raft import tree_blanks
-from lab.grader.source_text import SourceError
 
 ID = re.compile(r"\b[0-9a-f]{15,16}\b")
 # Our members serve the page /lab. The oldest supported etcd can be a member, now or later.

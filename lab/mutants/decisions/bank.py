@@ -10,13 +10,13 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from lab.base.toolchain import native
 from lab.grader.decisions import build, sources
 from lab.grader.decisions.check import Checker, Result
 from lab.grader.decisions.program import Program
 from lab.grader.decisions.rule_set import RuleSet
 from lab.grader.decisions.table import Rule
 from lab.mutants.entries import read_folder
-from lab.base.toolchain import native
 
 INCLUDES = "#include <stdio.h>\n#include <stdlib.h>\n"
 

@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterator, Sequence
 
 from lab.base import suite
 from lab.base.layout import width
-from lab.mutants.decisions.bank import Answer, Bank
 from lab.grader.decisions.findings import Harm
+from lab.mutants.decisions.bank import Answer, Bank
 from lab.pages.site.decisions import pictures_testing
 from lab.sim.timeline.harm.explanation import LINES_MAX, SENTENCES_MAX
 

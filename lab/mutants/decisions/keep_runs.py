@@ -12,8 +12,8 @@ import sys
 
 from lab.base.description import read_all
 from lab.grader.decisions import check
+from lab.grader.decisions.rule_set import KEPT_RUNS, RuleSet
 from lab.mutants.decisions.bank import Bank
-from lab.grader.decisions.rule_set import KEPT_RUNS, SHARED, RuleSet
 
 EFFORT = 10  # times that of a check
 HEAD = """\
@@ -31,7 +31,7 @@ def write(rule_set: RuleSet, runs: dict[str, str]) -> None:
 
 
 def main(arguments: list[str]) -> int:
-    courses = {name: course for name, course in read_all().items() if course.shares == SHARED}
+    courses = {name: course for name, course in read_all().items() if course.kind == "decisions"}
     parser = argparse.ArgumentParser(description="Makes the kept runs of a course.")
     parser.add_argument("course", choices=courses)
     parser.add_argument("names", nargs="*", metavar="NAME", help="of a wrong rule in answers/")

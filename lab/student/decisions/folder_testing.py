@@ -11,10 +11,10 @@ from unittest import mock
 
 from lab.base import suite
 from lab.grader.decisions import build, sealed
-from lab.student.decisions import cluster
-from lab.mutants.decisions.bank import Bank
 from lab.grader.decisions.rule_set import RuleSet
+from lab.mutants.decisions.bank import Bank
 from lab.quality import prebuilt
+from lab.student.decisions import cluster
 
 ENV = os.environ | {"RAFTLAB_LANG": "en", "LC_ALL": "C.UTF-8"}
 

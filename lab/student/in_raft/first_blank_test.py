@@ -12,16 +12,16 @@ from unittest import mock
 
 from lab.base import lookalikes, suite, testing
 from lab.base.description import read_all
+from lab.base.toolchain import native
 from lab.grader import courses
 from lab.grader import verdict as v
-from lab.grader.in_raft.blanks import Source
 from lab.grader.hints import read_task
+from lab.grader.in_raft.blanks import Source
 from lab.grader.in_raft.judge import Case
 from lab.grader.in_raft.notice import code_in_comment
 from lab.grader.in_raft.report import SCREEN_ROWS, Report
 from lab.grader.source_text import read_source
 from lab.grader.steps import FIRST
-from lab.base.toolchain import native
 
 SOLVED = Source(read_source(suite.TOP / "raft/raft.c"))
 EMPTY = Source(SOLVED.emptied())

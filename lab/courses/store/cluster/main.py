@@ -5,11 +5,11 @@ import argparse
 import sys
 from pathlib import Path
 
-from lab.local_cluster import session
-from lab.local_cluster.terminal import Terminal
 from lab.courses.figure2.cluster.compiler import Compiler
 from lab.courses.figure2.cluster.events import Fault
 from lab.courses.figure2.cluster.student_cluster import add_options, build_folder, end_with_parent
+from lab.local_cluster import session
+from lab.local_cluster.terminal import Terminal
 
 from .commands import StorePrompt
 from .program import build

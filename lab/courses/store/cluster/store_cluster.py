@@ -8,13 +8,13 @@ import time
 from pathlib import Path
 from typing import Any
 
-from lab.local_cluster.member import NAMES, Member
-from lab.local_cluster.terminal import Terminal
 from lab.courses.figure2.cluster import records
 from lab.courses.figure2.cluster.compiler import Compiler
 from lab.courses.figure2.cluster.events import Fault
 from lab.courses.figure2.cluster.student_cluster import StudentCluster
 from lab.courses.figure2.cluster.transport import HOST, greeting
+from lab.local_cluster.member import NAMES, Member
+from lab.local_cluster.terminal import Terminal
 
 from .header import BASIC_PARTS, SHARD_PARTS, SNAPSHOT_PARTS, Config
 from .program import first_missing

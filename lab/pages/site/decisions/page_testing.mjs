@@ -11,7 +11,7 @@ import {
 	ready,
 	run,
 	until,
-} from "../../pages/site/test/testing_browser.mjs";
+} from "../test/testing_browser.mjs";
 
 export const address = ARGUMENTS[0];
 export const given = JSON.parse(readFileSync(ARGUMENTS[1], "utf8"));

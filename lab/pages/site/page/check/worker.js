@@ -12,7 +12,7 @@
 //	compiler.js   builds that program from the student's file and the precompiled tests
 //	tests.js      runs each test in a separate instance (tester.js, if the course has a tester)
 //
-// A file in Python goes from grader.js to tested/in_python.py, and then to runners.js.
+// A file in Python goes from grader.js to whole_file/in_python.py, and then to runners.js.
 //
 // The thread has the name of the course. Once it has started (startup.js), it sends {ready}.
 // These are its requests and answers:

@@ -7,9 +7,9 @@ import { Output } from "../check/tester.js";
 import { capturePyodide, copyOf, Exit, Forbidden, Sandbox } from "./sandbox.js";
 
 const DECODER = new TextDecoder();
-const TIMELINE = 4; // the file that a recorded run writes (tested/process.c)
+const TIMELINE = 4; // the file that a recorded run writes (whole_file/process.c)
 const MOST_TIMELINE_BYTES = 128 << 20;
-const CRASHED = 256; // an exit status (tested/watch.h)
+const CRASHED = 256; // an exit status (whole_file/watch.h)
 const TICK_MS = 50;
 const EAGER_POLLS = 200;
 const LONGEST_TICK_MS = 1000; // after a longer one, the computer has probably slept
@@ -112,7 +112,7 @@ export class PythonTester {
 	}
 
 	/**
-	 * host_play() in tested/process.c.
+	 * host_play() in whole_file/process.c.
 	 * @param {number} play @param {number} verdictAt @param {number} verdictSize
 	 * @param {number} outputAt @param {number} outputSize
 	 */

@@ -1,6 +1,6 @@
 // @ts-check
 // SPDX-License-Identifier: Apache-2.0
-// Runs the tests of a file in Python in several threads, for tested/in_python.py. A test may take a
+// Runs the tests of a file in Python in several threads, for whole_file/in_python.py. A test may take a
 // minute. Meanwhile the grader's thread stays free, and can end the test at any time.
 import { PythonTester } from "./python_tester.js";
 
