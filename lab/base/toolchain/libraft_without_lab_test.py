@@ -15,7 +15,7 @@ from lab.base.toolchain import native
 NEEDED = ("Makefile", ".make", "raft")
 
 
-class Alone(unittest.TestCase):
+class WithoutLab(unittest.TestCase):
     def setUp(self):
         self.top = Path(testing.enter(self, tempfile.TemporaryDirectory()))
         self.add(*NEEDED)
