@@ -10,7 +10,7 @@ import {
 	runAndClose,
 	textOf,
 	withBody,
-} from "../../../decisions/page/page_testing.mjs";
+} from "../../../pages/site/decisions/page_testing.mjs";
 
 // The marked request with the naive rule, and with ours.
 const OUTCOMES = {

@@ -12,7 +12,7 @@ import {
 	runAndClose,
 	textOf,
 	withBody,
-} from "../../../decisions/page/page_testing.mjs";
+} from "../../../pages/site/decisions/page_testing.mjs";
 import { inNewTab, put, saved } from "../../../pages/site/test/testing_browser.mjs";
 
 const TESTS = {
