@@ -30,10 +30,10 @@ TESTS = {
         "check": "lab/courses/functions/commands_test.py Commands "
         "test_from_the_first_function_to_a_grade",
         "cluster": f"{BLANKS} test_cluster",
-        "gdb": "lab/student/in_raft/gdb_test.py Blank test_in_the_test_of_a_step",
-        "gdb-cluster": "lab/student/in_raft/gdb_cluster_test.py Commands "
+        "gdb": "lab/student/in_raft/gdb/gdb_test.py Blank test_in_the_test_of_a_step",
+        "gdb-cluster": "lab/student/in_raft/gdb/gdb_cluster_test.py Commands "
         "test_a_condition_holds_in_each_member",
-        "gdb-server": "lab/student/in_raft/gdb_test.py Blank test_in_the_real_server",
+        "gdb-server": "lab/student/in_raft/gdb/gdb_test.py Blank test_in_the_real_server",
         "grade": "lab/teacher/gradebook/gradebook_test.py Whole test_code_and_hunts",
         "hint": f"{BLANKS} test_hint",
         "play": f"{BLANKS} test_playground",

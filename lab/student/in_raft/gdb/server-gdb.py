@@ -11,7 +11,7 @@ from typing import Any
 import gdb
 
 from lab.local_cluster.kv_request import Request
-from lab.student.in_raft.in_gdb.common import (
+from lab.student.in_raft.gdb.in_gdb.common import (
     SETTINGS,
     Blank,
     Command,

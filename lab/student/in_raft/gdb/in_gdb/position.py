@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 import gdb
 
-from lab.student.in_raft.in_gdb.processes import Member, frames, source_of
+from lab.student.in_raft.gdb.in_gdb.processes import Member, frames, source_of
 
 PAGE_BYTES = 4096  # Linux moves code by whole pages
 MAX_FRAMES = 12  # whose variables are compared

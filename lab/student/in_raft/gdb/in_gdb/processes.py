@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The processes of `gdb cluster` as inferiors of gdb: a, b and c are 1, 2 and 3, and the driver is
-4. lab/student/in_raft/cluster_driver.py describes the driver's checkpoints, reports and actions."""
+4. lab/student/in_raft/gdb/cluster_driver.py describes the driver's checkpoints, reports and actions."""
 
 import contextlib
 import json
@@ -13,7 +13,7 @@ from typing import IO, Any
 
 import gdb
 
-from lab.student.in_raft.in_gdb.common import SETTINGS, Hook, say
+from lab.student.in_raft.gdb.in_gdb.common import SETTINGS, Hook, say
 from server.simulation.simulation import Observer
 
 NAMES = ("a", "b", "c")

@@ -11,9 +11,9 @@ from typing import Any
 
 import gdb
 
-from lab.student.in_raft.in_gdb.common import Hook, say
-from lab.student.in_raft.in_gdb.processes import Member, frame_of, frames, source_of
-from lab.student.in_raft.in_gdb.session import Session
+from lab.student.in_raft.gdb.in_gdb.common import Hook, say
+from lab.student.in_raft.gdb.in_gdb.processes import Member, frame_of, frames, source_of
+from lab.student.in_raft.gdb.in_gdb.session import Session
 
 RAFT_GDB: Any = sys.modules["__main__"]  # gdb has run raft/raft-gdb.py in this module
 LOST_SECONDS = 3

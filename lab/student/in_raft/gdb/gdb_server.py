@@ -21,7 +21,7 @@ from lab.grader.in_raft.blanks import Blank
 from lab.grader.in_raft.build import FOREIGN
 from lab.grader.source_text import SourceError
 from lab.grader.steps import TOP
-from lab.student.in_raft import debugger
+from lab.student.in_raft.gdb import debugger
 
 PROGRAM = os.path.join("bin", "etcd")
 LIBRARY = os.path.join("build", "libsimulation.so")
@@ -120,7 +120,7 @@ def load(script: str) -> list[str]:
     return [
         "python import os, sys; sys.dont_write_bytecode = True; sys.path.insert(0, os.getcwd())",
         f"source {debugger.RAFT_SCRIPT}",
-        f"source lab/student/in_raft/{script}",
+        f"source lab/student/in_raft/gdb/{script}",
     ]
 
 
@@ -156,7 +156,7 @@ def debug_cluster(lang: str, blanks: dict[str, Any]) -> None:
         sys.executable,
         "-B",
         "-m",
-        "lab.student.in_raft.cluster_driver",
+        "lab.student.in_raft.gdb.cluster_driver",
         os.path.join(TOP, PROGRAM),
     ]
     # The usage lists the commands after its first two paragraphs.

@@ -11,8 +11,8 @@ from typing import Any
 
 import gdb
 
-from lab.student.in_raft.in_gdb import follow, replay, watchdog
-from lab.student.in_raft.in_gdb.common import (
+from lab.student.in_raft.gdb.in_gdb import follow, replay, watchdog
+from lab.student.in_raft.gdb.in_gdb.common import (
     SETTINGS,
     Blank,
     Command,
@@ -21,9 +21,9 @@ from lab.student.in_raft.in_gdb.common import (
     listed,
     say,
 )
-from lab.student.in_raft.in_gdb.follow import RAFT_GDB
-from lab.student.in_raft.in_gdb.processes import NAMES, Member, link, select_main_thread
-from lab.student.in_raft.in_gdb.session import Session
+from lab.student.in_raft.gdb.in_gdb.follow import RAFT_GDB
+from lab.student.in_raft.gdb.in_gdb.processes import NAMES, Member, link, select_main_thread
+from lab.student.in_raft.gdb.in_gdb.session import Session
 
 RESUMES = ("c", "cont", "continue")  # the last of a breakpoint's `commands`
 

@@ -14,7 +14,7 @@ ETCD = os.path.join(os.environ.get("BIN_DIR", "bin"), "etcd")
 # ./raftLab_test.sh without its build of the server, which other suites are using.
 WITHOUT_BUILD = f"""
 import sys
-from lab.student.in_raft import gdb_server
+from lab.student.in_raft.gdb import gdb_server
 from lab.student import main
 gdb_server.PROGRAM = {ETCD!r}
 gdb_server.build = lambda lang: True

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver of the simulation for `gdb cluster`: it starts the members, is their client, and
-causes faults. gdb starts it as `python3 -m lab.student.in_raft.cluster_driver ETCD`, and attaches to it
+causes faults. gdb starts it as `python3 -m lab.student.in_raft.gdb.cluster_driver ETCD`, and attaches to it
 (in_gdb/processes.py).
 
 The driver passes a checkpoint every CHECKPOINT_NS, after actions, when an answer arrives, and when

@@ -15,13 +15,13 @@ from lab.base import editor_tasks, layout, rerun, screen, words
 from lab.grader.in_raft.explain import spelled
 from lab.grader.steps import RAFT_C
 from lab.grader.verdict import EMPTY
-from lab.student.in_raft import debugged
+from lab.student.in_raft.gdb import debugged
 
 # Scripts that teach gdb about raft, about failed expectations, and how to record a test.
 RAFT_SCRIPT = os.path.join("raft", "raft-gdb.py")
 FAILURE_SCRIPT = os.path.join("lab", "labkit", "lab-gdb.py")
-RECORD_SCRIPT = os.path.join("lab", "student", "in_raft", "record-gdb.py")
-HIDDEN_SCRIPT = os.path.join("lab", "student", "in_raft", "hidden-gdb.py")
+RECORD_SCRIPT = os.path.join("lab", "student", "in_raft", "gdb", "record-gdb.py")
+HIDDEN_SCRIPT = os.path.join("lab", "student", "in_raft", "gdb", "hidden-gdb.py")
 HIDDEN_LINES = 2000  # more than any piece of the reference has
 # gdb cannot record AVX instructions, nor the xsave of lazy binding. With these settings, glibc uses neither.
 RECORDABLE = {"LD_BIND_NOW": "1", "GLIBC_TUNABLES":

@@ -12,8 +12,8 @@ from typing import Any
 
 import gdb
 
-from lab.student.in_raft.in_gdb import watchdog
-from lab.student.in_raft.in_gdb.common import (
+from lab.student.in_raft.gdb.in_gdb import watchdog
+from lab.student.in_raft.gdb.in_gdb.common import (
     SETTINGS,
     Blank,
     Hook,
@@ -22,8 +22,8 @@ from lab.student.in_raft.in_gdb.common import (
     is_idle,
     say,
 )
-from lab.student.in_raft.in_gdb.position import Position, position_of
-from lab.student.in_raft.in_gdb.processes import Member, Processes, quietly, select_own_frame
+from lab.student.in_raft.gdb.in_gdb.position import Position, position_of
+from lab.student.in_raft.gdb.in_gdb.processes import Member, Processes, quietly, select_own_frame
 
 RUN_SECONDS = 10  # of simulated time for one command. A server answers each request within 7 s.
 # gdb's messages about threads and processes. The student deals with members.

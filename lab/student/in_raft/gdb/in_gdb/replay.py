@@ -9,10 +9,10 @@ from typing import Any
 
 import gdb
 
-from lab.student.in_raft.in_gdb.common import Hook, say
-from lab.student.in_raft.in_gdb.position import Position, base_of, stack, variables
-from lab.student.in_raft.in_gdb.processes import Member, select_main_thread
-from lab.student.in_raft.in_gdb.session import Session, Stop
+from lab.student.in_raft.gdb.in_gdb.common import Hook, say
+from lab.student.in_raft.gdb.in_gdb.position import Position, base_of, stack, variables
+from lab.student.in_raft.gdb.in_gdb.processes import Member, select_main_thread
+from lab.student.in_raft.gdb.in_gdb.session import Session, Stop
 
 MAX_ROUNDS = 300  # the search for a stop gives up after so many rounds of a loop
 NO_DEADLINE_NS = 1 << 63
