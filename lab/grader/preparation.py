@@ -41,8 +41,9 @@ def told(lang: str) -> Iterator[None]:
 def prepare(course: Any, lang: str, waiting: Callable[[], None]) -> Any:
     """The lab that judges submissions of a course, ready to do so."""
     _ = course.table  # a faulty table must stop the command, not each worker
-    described = courses.ALL[course.name]
-    lab = described.module("prepared").Lab(course=course) if described.is_in_raft else course
+    lab = course
+    if not hasattr(course, "judge"):  # its kind has the lab
+        lab = courses.ALL[course.name].module("prepared").Lab(course=course)
     with told(lang):
         lab.prepare(lang, waiting)
     return lab

@@ -4,7 +4,7 @@
 starts and stops. You can type commands that cut off, pause, kill and restart members. Ctrl-C, or
 closing the terminal, stops all members.
 
-This file knows the flags and the log of bin/etcd. The folder above has the prompt and the messages."""
+This file knows the flags and the log of bin/etcd. The folder above has the prompt and its words."""
 
 import argparse
 import json

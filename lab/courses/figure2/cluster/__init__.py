@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """`make cluster`: three real servers that run a student's Raft. You need not read this folder.
 
-main.py is the prompt, on lab/local_cluster/. It starts server.py three times. A request takes this path:
+main.py is the prompt, on lab/local_cluster/. It starts server.py three times. A request takes this
+path:
 
     gateway.py     HTTP, and etcd's JSON
     service.py     brings the request to the leader, and retries

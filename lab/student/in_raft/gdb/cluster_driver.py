@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver of the simulation for `gdb cluster`: it starts the members, is their client, and
-causes faults. gdb starts it as `python3 -m lab.student.in_raft.gdb.cluster_driver ETCD`, and attaches to it
-(in_gdb/processes.py).
+causes faults. gdb starts it as `python3 -m lab.student.in_raft.gdb.cluster_driver ETCD`, and
+attaches to it (in_gdb/processes.py).
 
 The driver passes a checkpoint every CHECKPOINT_NS, after actions, when an answer arrives, and when
 gdb interrupts it. At a checkpoint it writes a report to stdout, calls getsid(), in which gdb has a

@@ -1,7 +1,7 @@
 // @ts-check
 // SPDX-License-Identifier: Apache-2.0
-// Runs the tests of a file in Python in several threads, for whole_file/in_python.py. A test may take a
-// minute. Meanwhile the grader's thread stays free, and can end the test at any time.
+// Runs the tests of a file in Python in several threads, for whole_file/in_python.py. A test may
+// take a minute. Meanwhile the grader's thread stays free, and can end the test at any time.
 import { PythonTester } from "./python_tester.js";
 
 const MOST_THREADS = 4; // each needs about 150 MB

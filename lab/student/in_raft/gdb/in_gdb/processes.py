@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The processes of `gdb cluster` as inferiors of gdb: a, b and c are 1, 2 and 3, and the driver is
-4. lab/student/in_raft/gdb/cluster_driver.py describes the driver's checkpoints, reports and actions."""
+4. lab/student/in_raft/gdb/cluster_driver.py describes the driver's checkpoints, reports and
+actions."""
 
 import contextlib
 import json
