@@ -55,12 +55,10 @@ class Program(OnThreads):
         output = self.failure(version("no-signal"))
         self.assertRegex(output, f"Raft has not applied entry 1 .*{BLAME}.*applier.. waits")
 
-    @suite.slow
     def test_a_wrong_result_of_raft_start(self):
         raft = version().replace("*index = last_index(r);", "*index = last_index(r) + 1;")
         self.assertRegex(self.failure(raft), f"returned index 2 .* at index 1, .*{BLAME}")
 
-    @suite.slow
     def test_a_snapshot_that_raft_does_not_save(self):
         output = self.failure(version().replace(COMPACTS, ";"), test="TestSnapshotSize4C")
         self.assertRegex(output, rf"raft_snapshot\(\) was called for index .*{BLAME}")
@@ -72,7 +70,6 @@ class Program(OnThreads):
         self.assertIn("a snapshot is due", output)
         self.assertNotIn(BLAME, output)
 
-    @suite.slow
     def test_a_failure_between_calls_is_debugged_in_the_store(self):
         store = self.solution.replace(DELETES, DELETES_AT_NEW)
         output = self.failure(version(), store, "TestDeleteBasic5A")
