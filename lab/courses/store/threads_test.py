@@ -7,13 +7,16 @@
 import json
 import re
 import shutil
+import unittest
 
 from lab.base import suite
 from lab.base.toolchain import native
 from lab.courses.figure2.threads_test import BANK, FOLDER, version
 from lab.courses.store.history_test import DELETES, DELETES_AT_NEW
 from lab.courses.store.store_test import TESTER, Case
+from lab.grader import courses
 from lab.grader.whole_file import tester
+from lab.pages.site.courses import begin_of
 
 SCRIPT = native.TOP / "raftLab_test.sh"
 BLAME = "This is a fault of your figure2.c, and not of store.c"
@@ -136,6 +139,12 @@ class Folder(OnThreads):
         self.write(version("start-calls-get-state"))
         output = native.run(SCRIPT, "--grade", "--json", self.folder / "store.c").stdout
         self.assertIn(BLAME, json.dumps(json.loads(output)))
+
+
+class Page(unittest.TestCase):
+    def test_the_page_does_not_offer_threads(self):
+        for lang in ("en", "zh"):
+            self.assertNotRegex(begin_of(courses.make("store"), lang, "store.c"), "threads|线程")
 
 
 if __name__ == "__main__":
