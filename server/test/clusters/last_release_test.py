@@ -74,6 +74,20 @@ def test_members_are_killed_and_upgraded():
     upgrade(Member.kill)
 
 
+def test_the_release_runs_between_two_runs_of_this_build():
+    """Each version opens the files that the other has left, after a stop and after a kill."""
+    with released_cluster() as cluster:
+        with Writers(cluster, "load", CLIENTS) as writers:
+            for kind in "ours", OLD, "ours":
+                ends = Member.kill, Member.stop, Member.kill
+                for member, end in zip(cluster.members, ends, strict=True):
+                    end(member)
+                    member.start(kind=kind)
+                    cluster.make_lead(member)
+                    writers.go_on()
+        cluster.same()
+
+
 def test_each_version_installs_a_snapshot_of_the_other():
     with released_cluster() as cluster:
         old, new, _ = cluster.members
