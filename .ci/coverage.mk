@@ -9,7 +9,7 @@ COVERAGE_FLAGS := -O1 -DCRASH_POINTS -fprofile-instr-generate -fcoverage-mapping
 # The counters are in a mapped file (%c below), so they also count in a server that a test kills.
 COVERAGE_FLAGS += -mllvm -runtime-counter-relocation -Wno-unused-command-line-argument
 
-WITH_COVERAGE := BUILD=$(COVERAGE) CC=clang CFLAGS='$(COVERAGE_FLAGS)'
+WITH_COVERAGE := BUILD=$(COVERAGE) CC=clang-22 CFLAGS='$(COVERAGE_FLAGS)'
 # libraft.a makes its hidden symbols local. One of clang's is in a section group, which must go.
 WITH_COVERAGE += OBJCOPY='$(OBJCOPY) -R .group'
 

@@ -32,8 +32,8 @@ class Branch:
 def export(folder: Path, programs: list[str]) -> str:
     """llvm-cov's JSON for all programs together."""
     merged = folder / "merged.profdata"
-    subprocess.run(["llvm-profdata", "merge", "-o", merged, folder / "profiles"], check=True)
-    command = ["llvm-cov", "export", "-skip-expansions", f"-instr-profile={merged}", programs[0]]
+    subprocess.run(["llvm-profdata-22", "merge", "-o", merged, folder / "profiles"], check=True)
+    command = ["llvm-cov-22", "export", "-skip-expansions", f"-instr-profile={merged}", programs[0]]
     command += [f"-object={program}" for program in programs[1:]]
     return subprocess.check_output(command, text=True)
 

@@ -6,7 +6,7 @@
 set -u
 CDPATH= cd "$(dirname "$0")/../.."
 . .ci/machines/booted.sh
-needs qemu-system-aarch64 apt-get mke2fs cpio depmod xzcat clang ld.lld llvm-ar llvm-objcopy
+needs qemu-system-aarch64 apt-get mke2fs cpio depmod xzcat clang-22 ld.lld-22 llvm-ar-22 llvm-objcopy-22
 . .ci/machines/arm64_guest.sh
 
 release=arm64
@@ -17,8 +17,8 @@ trap 'exit 1' HUP INT TERM
 
 cross_compile() {
 	ln -sfn "$guest/root" $build/root &&
-		make -s -j"$(nproc)" BUILD=$build SAN= OPT=-O1 CFLAGS=-g0 CPPFLAGS= LDFLAGS= AR=llvm-ar OBJCOPY=llvm-objcopy \
-			CC="clang --target=aarch64-linux-gnu --sysroot=$build/root -fuse-ld=lld -Qunused-arguments" \
+		make -s -j"$(nproc)" BUILD=$build SAN= OPT=-O1 CFLAGS=-g0 CPPFLAGS= LDFLAGS= AR=llvm-ar-22 OBJCOPY=llvm-objcopy-22 \
+			CC="clang-22 --target=aarch64-linux-gnu --sysroot=$build/root -fuse-ld=lld -Qunused-arguments" \
 			programs $build/server_test $build/client_test
 }
 

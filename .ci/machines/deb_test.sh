@@ -194,7 +194,7 @@ beside_etcd() {
 		raftlab-etcdctl --endpoints=127.0.0.1:12379 put k ours'
 }
 
-[ $# -gt 0 ] || set -- bookworm trixie
+[ $# -gt 0 ] || set -- trixie
 for release; do
 	check "a root" debian "$release"
 	base=$(debian "$release")

@@ -1,10 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# no_root_test.sh [WORD...]: a user without root and without sudo types the README's commands in a minimal Debian 12
+# no_root_test.sh [WORD...]: a user without root and without sudo types the README's commands in a minimal Debian 13
 # that has only git and make. So the compiler, Python and gdb come from the user's cache, too.
 #
-# WORDs are those of ONLY, and RELEASE=trixie chooses Debian 13. Only the making of that Debian needs root.
+# WORDs are those of ONLY. Only the making of that Debian needs root.
 set -u
 CDPATH= cd "$(dirname "$0")/../.."
 . .ci/machines/booted.sh
@@ -12,7 +12,7 @@ needs debootstrap ip
 . .ci/machines/fresh_debian.sh
 . .ci/machines/readme.sh
 only=$*
-release=${RELEASE:-bookworm} user=student has_sudo=no
+release=trixie user=student has_sudo=no
 m=$scratch/$release
 
 # A tar that fails stands for a full disk, or for Ctrl-C.

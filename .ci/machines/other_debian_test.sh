@@ -3,7 +3,8 @@
 #
 # other_debian_test.sh [WORD...] types the README from its first line on in minimal Debians:
 #
-#	bookworm   Debian 12. A user has a sudo that asks for no password. The clone loses its .git, and so is like an archive.
+#	bookworm   Debian 12 with GCC 16, which needs micromamba. A user has a sudo that asks for no password. The clone
+#	           loses its .git, and so is like an archive.
 #	trixie     Debian 13, as root. The slow tests run, too.
 #
 # Only after that does it install more, to compile the lab for WebAssembly. At the end, root and the user each type
@@ -15,6 +16,7 @@ set -u
 CDPATH= cd "$(dirname "$0")/../.."
 . .ci/machines/booted.sh
 needs debootstrap ip
+case ${RELEASE:-bookworm} in *bookworm*) needs micromamba ;; esac
 . .ci/machines/fresh_debian.sh
 . .ci/machines/readme.sh
 only=$*
@@ -47,6 +49,7 @@ for release in ${RELEASE:-bookworm trixie}; do
 	m=$scratch/$release failed_before=$failed
 	check "a minimal Debian with this tree" tree
 	if [ $failed = $failed_before ]; then
+		[ "$release" != bookworm ] || check "GCC 16" add_gcc_16
 		[ $user = root ] || check "sudo asks nothing" allow_sudo ALL
 		type_the_readme
 		solve_courses

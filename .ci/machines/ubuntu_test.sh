@@ -27,7 +27,7 @@ become_ubuntu() {
 machine_22_04() {
 	tree bookworm &&
 		micromamba create -q -y -p "$m/root/opt/old" --relocate-prefix /opt/old -c conda-forge python=3.10 gdb=12 &&
-		become_ubuntu && allow_sudo /usr/bin/apt
+		become_ubuntu && add_gcc_16 && allow_sudo /usr/bin/apt
 }
 
 machine_26_04() {

@@ -29,7 +29,7 @@ TSC_FLAGS = (
     "--noEmit",
     "--strict",
     "--skipLibCheck",
-    *("--target", "es2023"),
+    *("--target", "es2025"),
     *("--module", "preserve"),
     *("--moduleDetection", "force"),
     *("--typeRoots", str(INSTALLED / "node_modules/@types")),
@@ -72,7 +72,7 @@ def install_packages() -> None:
 
 def install() -> None:
     if not shutil.which("node") or not shutil.which("npm"):
-        sys.exit("ESLint, Prettier, ruff and tsc need node and npm: ./build.sh --deps lint")
+        sys.exit("ESLint, Prettier, ruff and tsc need Node.js 26: ./build.sh --deps lint")
     INSTALLED.mkdir(parents=True, exist_ok=True)
     with open(INSTALLED / "lock", "wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # the tools start side by side

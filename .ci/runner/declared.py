@@ -26,6 +26,8 @@ FIELDS = (
 BASE = ("apt", "mawk")
 # `make test` installs none of these programs, but uses them if the user has them.
 OPTIONAL = ("gdb",)
+# The user's GCC may be newer than Debian's.
+COMPILERS = ("cc", "gcc", "c++", "g++", "gcov")
 
 
 @dataclass
@@ -137,7 +139,7 @@ def chosen_by_user(groups: list[str]) -> list[str]:
     words = []
     for variable in ("CC", "CXX", "AR", "OBJCOPY"):
         words += os.environ.get(variable, "").split()
-    if "lint" in groups:  # build.sh accepts any Node.js, so it lists no package once there is one
+    if "lint" in groups:  # Node.js comes from no package of Debian
         words += ["node", "npm"]
     return [word for word in words if "/" not in word]
 
@@ -146,19 +148,19 @@ def users_node() -> str:
     """The user's Node.js; "" if there is none that runs the pages' scripts."""
     if not shutil.which("node"):
         return ""
-    script = "parseInt(process.versions.node) >= 18 ? process.execPath : ''"
+    script = "parseInt(process.versions.node) >= 26 ? process.execPath : ''"
     ran = subprocess.run(["node", "-p", script], capture_output=True, check=False)
     return os.fsdecode(ran.stdout).strip() if ran.returncode == 0 else ""
 
 
 def has_debians_tools(groups: list[str]) -> bool:
-    """Whether dpkg has installed all of these groups, and no other toolchain hides it."""
+    """Whether dpkg has installed all of these groups, and no other environment hides them."""
     if not is_debian():
         return False
     wanted = output("sh", "build.sh", "--list", *groups).split()
     present = {name.partition(":")[0] for name in packages_of(*groups)}
-    tools = [os.path.realpath(shutil.which(name) or "") for name in ("cc", "protoc")]
-    return present.issuperset(wanted) and all(path.startswith("/usr/bin/") for path in tools)
+    protoc = os.path.realpath(shutil.which("protoc") or "")
+    return present.issuperset(wanted) and protoc.startswith("/usr/bin/")
 
 
 def make_path(folder: str, groups: list[str]) -> bool:
@@ -172,7 +174,7 @@ def make_path(folder: str, groups: list[str]) -> bool:
     node = users_node()  # optional: without it, tests of JavaScript are skipped
     if node:
         found["node"] = node
-    for name in [*OPTIONAL, *chosen_by_user(groups)]:
+    for name in [*COMPILERS, *OPTIONAL, *chosen_by_user(groups)]:
         path = shutil.which(name)
         if path:
             found[name] = os.path.abspath(path)

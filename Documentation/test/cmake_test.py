@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-# packages: cmake
 """Builds the counter with the other build systems of libraft.md."""
 
 import re
@@ -14,7 +13,7 @@ from lab.base import suite, testing
 
 PAGE = (suite.TOP / "Documentation/libraft.md").read_text(encoding="utf-8")
 PROJECT = """\
-cmake_minimum_required(VERSION 3.18)
+cmake_minimum_required(VERSION 4.4)
 project(counter C)
 {library}
 add_executable(counter raftlab/raft/example/counter_main.c)
@@ -46,7 +45,7 @@ class Builds(unittest.TestCase):
 
     def build_and_run(self, library, *options):
         if not shutil.which("cmake"):
-            suite.skip("there is no cmake")
+            suite.skip("there is no CMake 4.4: conda-forge and cmake.org have it")
         text = PROJECT.format(library=library, target=in_page("raft::"))
         (self.folder / "CMakeLists.txt").write_text(text, encoding="utf-8")
         self.output("cmake", "-B", "build", *options)

@@ -7,8 +7,8 @@
 #		build/fuzz/wal_fuzz.found server/wal/wal_fuzz.corpus
 
 FUZZ_SECONDS ?= 5
-FUZZ_CC      := clang
-FUZZ_FLAGS   := -std=c11 -O1 -gline-tables-only $(WARN) $(ASAN_FLAGS)
+FUZZ_CC      := clang-22
+FUZZ_FLAGS   := -O1 -gline-tables-only $(WARN) $(ASAN_FLAGS)
 FUZZ_DIR     := $(BUILD)/fuzz
 FUZZ_C       := $(call fuzz_files,$(RAFT_C) $(RAFT_TEST_C) $(SERVER_C) $(CLIENT_C) $(LAB_C))
 
@@ -30,7 +30,7 @@ $(call objects,$(FUZZ_C)): EXTRA = -include raft/test/replay.h \
 
 # --- The code under test --------------------------------------------------------------------------
 
-FUZZ_COMPILE = $(call say,FUZZ)$(FUZZ_CC) $(ALL_CPPFLAGS) $(FUZZ_FLAGS)
+FUZZ_COMPILE = $(call say,FUZZ)$(FUZZ_CC) $(STANDARD) $(ALL_CPPFLAGS) $(FUZZ_FLAGS)
 
 $(FUZZ_DIR)/obj/%.o: %.c | $(PROTO_H)
 	@mkdir -p $(@D)

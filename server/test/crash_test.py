@@ -316,7 +316,7 @@ def test_the_release_has_no_such_places():
 @thorough("it compiles a lot")
 def test_the_release_is_the_same_code_without_them():
     def compiled(text):
-        flags = ["-std=c11", "-O2", "-D_GNU_SOURCE", "-I.", "-Ibuild/gen", "-x", "c", "-c", "-o"]
+        flags = ["-std=c23", "-O2", "-D_GNU_SOURCE", "-I.", "-Ibuild/gen", "-x", "c", "-c", "-o"]
         subprocess.run(["cc", *flags, out.name, "-"], input=text, text=True, cwd=ROOT, check=True)
         with open(out.name, "rb") as f:
             return f.read()

@@ -21,8 +21,6 @@ def evaluate(folder: str, script: str, given: object) -> Any:
     reading = 'import { readFileSync } from "node:fs";\n'
     reading += 'const given = JSON.parse(readFileSync(0, "utf8"));\n'
     with tempfile.TemporaryDirectory() as scratch:
-        # Node.js 18 takes a file for a module only below such a package.json.
-        Path(scratch, "package.json").write_text('{"type": "module"}', encoding="utf-8")
         for source in [*PAGES.glob("parts/*.js"), *PAGES.glob(f"{folder}/*.js")]:
             copy = Path(scratch, source.relative_to(PAGES))
             copy.parent.mkdir(parents=True, exist_ok=True)

@@ -211,7 +211,7 @@ class Programs:
     def compile(self, file: str, text: str) -> str:
         """Returns: the path of the object."""
         path = f"{self.folder}/{file.replace('/', '-')}.o"
-        command = ["cc", "-std=c11", "-I.", f"-I{BUILD}/gen", "-D_GNU_SOURCE", "-DCRASH_POINTS"]
+        command = ["cc", "-std=c23", "-I.", f"-I{BUILD}/gen", "-D_GNU_SOURCE", "-DCRASH_POINTS"]
         command += [f'-DFLAGS_FILE="{self.flags}"', f"-DLEFT_OUT={LEFT_OUT}"]
         command += [f"-DREACHED={REACHED}", "-x", "c", "-c", "-o", path, "-"]
         subprocess.run(command, input=HEADER + text, text=True, cwd=ROOT, check=True)
