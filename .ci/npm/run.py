@@ -32,6 +32,7 @@ TSC_FLAGS = (
     *("--target", "es2025"),
     *("--module", "preserve"),
     *("--moduleDetection", "force"),
+    *("--types", "node"),
     *("--typeRoots", str(INSTALLED / "node_modules/@types")),
 )
 # These two scripts import packages, so they run from copies next to node_modules.
