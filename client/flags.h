@@ -11,7 +11,6 @@
 #ifndef CLIENT_FLAGS_H
 #define CLIENT_FLAGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

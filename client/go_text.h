@@ -6,7 +6,6 @@
 #ifndef CLIENT_GO_TEXT_H
 #define CLIENT_GO_TEXT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #include "client/http_proxy.h"
 
 #include <arpa/inet.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

@@ -6,8 +6,6 @@
 #ifndef CLIENT_INTERRUPT_H
 #define CLIENT_INTERRUPT_H
 
-#include <stdbool.h>
-
 /* interrupt_catch starts recording signals. Ignored signals stay ignored. */
 void interrupt_catch(void);
 

@@ -3,7 +3,6 @@
 #ifndef CLIENT_KEEPALIVE_PACE_H
 #define CLIENT_KEEPALIVE_PACE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KEEPALIVE_SECOND INT64_C(1000000000)

@@ -5,7 +5,6 @@
 #define CLIENT_PROBE_H
 
 #include <openssl/ssl.h>
-#include <stdbool.h>
 
 #include "client/http_proxy.h"
 

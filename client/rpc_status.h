@@ -3,7 +3,6 @@
 #define CLIENT_RPC_STATUS_H
 
 #include <grpc/status.h>
-#include <stdbool.h>
 
 #include "client/util.h"
 

@@ -2,8 +2,6 @@
 #ifndef CLIENT_COMMAND_CHECK_H
 #define CLIENT_COMMAND_CHECK_H
 
-#include <stdbool.h>
-
 #include "client/command.h"
 
 /* check_memory reads the memory use of an endpoint's process from its metrics.

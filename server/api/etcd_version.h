@@ -3,8 +3,6 @@
 #ifndef SERVER_API_ETCD_VERSION_H
 #define SERVER_API_ETCD_VERSION_H
 
-#include <stdbool.h>
-
 /* Raise it only after a run beside that etcd (server/test/README.md). It may be higher than the
  * version that this server announces. */
 #define ETCD_VERSION_NEWEST "3.7"

@@ -4,7 +4,6 @@
 #define SERVER_API_MESSAGE_FIELDS_H
 
 #include <protobuf-c/protobuf-c.h>
-#include <stdbool.h>
 
 struct message_field {
 	const ProtobufCFieldDescriptor *desc;

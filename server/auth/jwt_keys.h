@@ -4,7 +4,6 @@
 #define SERVER_AUTH_JWT_KEYS_H
 
 #include <openssl/evp.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "server/auth/jwt_method.h"

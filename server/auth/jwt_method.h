@@ -4,7 +4,6 @@
 #define SERVER_AUTH_JWT_METHOD_H
 
 #include <openssl/evp.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "server/base/util.h"

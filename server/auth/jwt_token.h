@@ -7,7 +7,6 @@
 #ifndef SERVER_AUTH_JWT_TOKEN_H
 #define SERVER_AUTH_JWT_TOKEN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

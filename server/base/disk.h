@@ -3,7 +3,6 @@
 #ifndef SERVER_BASE_DISK_H
 #define SERVER_BASE_DISK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

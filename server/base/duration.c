@@ -2,6 +2,7 @@
 #include "server/base/duration.h"
 
 #include <ctype.h>
+#include <stdckdint.h>
 #include <string.h>
 
 /* Returns the nanoseconds of a unit, or 0 if it is unknown. */
@@ -35,8 +36,7 @@ static bool read_number(const char **s, uint64_t *whole, double *fraction)
 
 	for (; isdigit((unsigned char)**s); (*s)++) {
 		has_digits = true;
-		if (__builtin_mul_overflow(*whole, 10, whole) ||
-			__builtin_add_overflow(*whole, **s - '0', whole))
+		if (ckd_mul(whole, *whole, 10) || ckd_add(whole, *whole, **s - '0'))
 			return false;
 	}
 	if (**s != '.')
@@ -69,9 +69,8 @@ static bool add_part(const char **s, uint64_t *sum, struct duration_error *error
 
 	/* Go rounds down. The small addend makes up for decimals that a double can't hold. */
 	uint64_t rest = (uint64_t)(fraction * (double)unit + 1e-3);
-	return !__builtin_mul_overflow(whole, unit, &whole) &&
-	       !__builtin_add_overflow(*sum, whole, sum) &&
-	       !__builtin_add_overflow(*sum, rest, sum);
+	return !ckd_mul(&whole, whole, unit) && !ckd_add(sum, *sum, whole) &&
+	       !ckd_add(sum, *sum, rest);
 }
 
 bool duration_parse(const char *text, int64_t *ns, struct duration_error *error)

@@ -4,7 +4,6 @@
 #ifndef SERVER_BASE_DURATION_H
 #define SERVER_BASE_DURATION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

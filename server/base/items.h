@@ -4,7 +4,6 @@
 #define SERVER_BASE_ITEMS_H
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 
 /* An item points into its text, and may be empty. */

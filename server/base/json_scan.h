@@ -7,7 +7,6 @@
 #ifndef SERVER_BASE_JSON_SCAN_H
 #define SERVER_BASE_JSON_SCAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "server/base/arena.h"

@@ -7,7 +7,6 @@
 #ifndef SERVER_BASE_LANGUAGE_H
 #define SERVER_BASE_LANGUAGE_H
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <strings.h>
 

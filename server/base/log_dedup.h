@@ -4,7 +4,6 @@
 #ifndef SERVER_BASE_LOG_DEDUP_H
 #define SERVER_BASE_LOG_DEDUP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { LOG_DEDUP_MAX = 64 }; /* different errors at a time */

@@ -4,7 +4,6 @@
 #ifndef SERVER_BASE_LOG_JOURNAL_H
 #define SERVER_BASE_LOG_JOURNAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "server/base/log.h"

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <netdb.h>
 #include <resolv.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

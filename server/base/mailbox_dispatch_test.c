@@ -26,7 +26,7 @@ static struct receiver {
 	struct mail more;
 } r;
 
-static _Thread_local int own_turns;
+static thread_local int own_turns;
 
 static void handle(struct mail *m)
 {

@@ -4,7 +4,6 @@
 #ifndef SERVER_BASE_NOTIFY_H
 #define SERVER_BASE_NOTIFY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* notify_send sends "READY=1" or "STOPPING=1". A failure is logged. */

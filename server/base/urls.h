@@ -3,7 +3,6 @@
 #ifndef SERVER_BASE_URLS_H
 #define SERVER_BASE_URLS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* config_url is one URL of a list, scheme://host:port. */

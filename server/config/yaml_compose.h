@@ -4,7 +4,6 @@
 #ifndef SERVER_CONFIG_YAML_COMPOSE_H
 #define SERVER_CONFIG_YAML_COMPOSE_H
 
-#include <stdbool.h>
 #include <yaml.h>
 
 /* config_yaml_compose is used like yaml_parser_load.

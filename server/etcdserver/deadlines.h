@@ -4,7 +4,6 @@
 #ifndef SERVER_ETCDSERVER_DEADLINES_H
 #define SERVER_ETCDSERVER_DEADLINES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct raft_thread;

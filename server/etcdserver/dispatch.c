@@ -10,8 +10,8 @@
 
 #include "server/etcdserver/internal.h"
 
-static _Thread_local bool corked;
-static _Thread_local bool raft_has_mail, apply_has_mail; /* since this thread last uncorked */
+static thread_local bool corked;
+static thread_local bool raft_has_mail, apply_has_mail; /* since this thread last uncorked */
 
 static void send_corked(struct mailbox *to, struct mail *m, bool *has_mail)
 {

@@ -7,7 +7,6 @@
 
 #include <pthread.h>
 #include <semaphore.h>
-#include <stdbool.h>
 
 #include "server/base/mailbox.h"
 #include "server/mvcc/backend.h"

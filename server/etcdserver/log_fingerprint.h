@@ -16,7 +16,6 @@
 #define SERVER_ETCDSERVER_LOG_FINGERPRINT_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "raft/raft.h"

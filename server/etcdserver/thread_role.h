@@ -14,6 +14,6 @@ enum thread_role {
 };
 
 /* Each thread sets it when it starts, and while it runs the turn of another (dispatch.c). */
-extern _Thread_local enum thread_role this_thread;
+extern thread_local enum thread_role this_thread;
 
 #endif

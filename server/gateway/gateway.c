@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The JSON gateway: POST of a JSON message to a method's path, its answer as JSON. */
 #include <errno.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,7 +25,7 @@ static bool parse_timeout(const char *s, int64_t *ns)
 	int64_t n = strtoll(s, NULL, 10);
 	if (errno)
 		return false;
-	if (__builtin_mul_overflow(n, factor, ns))
+	if (ckd_mul(ns, n, factor))
 		*ns = n < 0 ? INT64_MIN : INT64_MAX;
 	return true;
 }

@@ -9,7 +9,7 @@
 static const int faults[] = {SIGSEGV, SIGBUS, SIGFPE};
 enum { N_FAULTS = sizeof faults / sizeof *faults };
 
-static _Thread_local sigjmp_buf *guard;
+static thread_local sigjmp_buf *guard;
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* for the two below */
 static unsigned n_guards;

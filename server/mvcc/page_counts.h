@@ -7,7 +7,6 @@
 #define SERVER_MVCC_PAGE_COUNTS_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 #include <arpa/nameser.h>
 #include <netdb.h>
 #include <resolv.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -4,7 +4,6 @@
 #ifndef SERVER_NET_TLS_OWN_H
 #define SERVER_NET_TLS_OWN_H
 
-#include <stdbool.h>
 #include <time.h>
 
 #include "server/config/config.h"

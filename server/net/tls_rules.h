@@ -7,7 +7,6 @@
 #define SERVER_NET_TLS_RULES_H
 
 #include <openssl/x509v3.h>
-#include <stdbool.h>
 
 enum {
 	TLS_ERR_KEY = 1000, /* above OpenSSL's numbers */

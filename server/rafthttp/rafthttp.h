@@ -49,7 +49,7 @@ struct rafthttp_options {
 	 * because their payloads may belong to another thread. */
 	void (*done)(void *arg, struct raft_messages *ms);
 	/* A message for this member was dropped. */
-	void (*unreachable)(void *arg, raft_id id);
+	void (*report_unreachable)(void *arg, raft_id id);
 	/* A stream with this member has opened, in either direction. Messages on the previous
 	 * stream may be lost. If this is NULL, Raft finds that out by itself. */
 	void (*renewed)(void *arg, raft_id id);

@@ -5,8 +5,6 @@
 #ifndef SERVER_RAFTSTORE_BACKLOG_H
 #define SERVER_RAFTSTORE_BACKLOG_H
 
-#include <stdbool.h>
-
 struct shared_log;
 struct store;
 

@@ -9,7 +9,6 @@
 #ifndef SERVER_RAFTSTORE_HEALTH_H
 #define SERVER_RAFTSTORE_HEALTH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct replica;

@@ -193,7 +193,7 @@ TEST(shared_log_forgets_what_stands_before_a_checkpoint)
 }
 
 /* Exceeds the limit of the file size while a blocked signal is pending. */
-static _Noreturn void wait_in_vain(const char *dir)
+[[noreturn]] static void wait_in_vain(const char *dir)
 {
 	struct shared_log l = {.stopping = &stopping, .refusing = &refusing};
 	struct raft_buf *large = raft_buf_new(100000);

@@ -15,8 +15,8 @@ enum {
 };
 
 struct simulation *sim;
-_Thread_local struct thread *self;
-_Thread_local int scheduler_preemption_off;
+thread_local struct thread *self;
+thread_local int scheduler_preemption_off;
 
 struct thread *scheduler_add(int host)
 {

@@ -15,7 +15,6 @@
 
 #include <pthread.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 #include <time.h>
@@ -27,8 +26,8 @@
 /* REAL(f) is libc's f. */
 #define REAL(f)                                                                                    \
 	__extension__({                                                                            \
-		static __typeof__(f) *real;                                                        \
-		real ? real : (real = (__typeof__(f) *)process_find_real(#f));                     \
+		static typeof(f) *real;                                                            \
+		real ? real : (real = (typeof(f) *)process_find_real(#f));                         \
 	})
 
 #define NEVER UINT64_MAX
@@ -103,7 +102,7 @@ struct simulation {
 };
 
 extern struct simulation *sim;
-extern _Thread_local struct thread *self;
+extern thread_local struct thread *self;
 
 static inline struct faults *own_faults(void)
 {
@@ -146,7 +145,7 @@ void scheduler_wake(int host, uintptr_t channel, int most);
 
 /* scheduler_preempt lets other threads run, if the seed says so. */
 void scheduler_preempt(void);
-extern _Thread_local int scheduler_preemption_off;
+extern thread_local int scheduler_preemption_off;
 
 /* These are the parts of a switch. After scheduler_give_turn(), the caller must not touch *sim. */
 struct thread *scheduler_pick(void);
@@ -186,6 +185,6 @@ void debugger_stop_if_due(void);
 void *process_find_real(const char *name);
 
 /* process_fatal ends the whole run, because the simulation cannot go on. */
-_Noreturn void process_fatal(const char *reason);
+[[noreturn]] void process_fatal(const char *reason);
 
 #endif

@@ -8,7 +8,6 @@
 #ifndef SERVER_SIMULATION_TCP_H
 #define SERVER_SIMULATION_TCP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

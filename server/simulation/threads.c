@@ -20,7 +20,7 @@ static struct start {
 } starts[THREADS];
 
 static pthread_key_t exit_key;
-static _Thread_local int destructor_rounds;
+static thread_local int destructor_rounds;
 
 /* The destructors of thread-local data may take locks, so the thread keeps its turn until their
  * last round. */

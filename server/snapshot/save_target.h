@@ -10,7 +10,6 @@
 #ifndef SERVER_SNAPSHOT_SAVE_TARGET_H
 #define SERVER_SNAPSHOT_SAVE_TARGET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct save_target {

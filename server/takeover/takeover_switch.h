@@ -13,8 +13,6 @@
 #ifndef SERVER_TAKEOVER_TAKEOVER_SWITCH_H
 #define SERVER_TAKEOVER_TAKEOVER_SWITCH_H
 
-#include <stdbool.h>
-
 #include "server/base/data_paths.h"
 
 struct takeover_places {

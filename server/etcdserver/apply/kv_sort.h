@@ -3,7 +3,6 @@
 #ifndef SERVER_ETCDSERVER_KV_SORT_H
 #define SERVER_ETCDSERVER_KV_SORT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "server/api/etcdserverpb/rpc.pb-c.h"

@@ -9,7 +9,6 @@
 #define SERVER_ETCDSERVER_HASH_KV_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -13,7 +13,6 @@
 #define SERVER_ETCDSERVER_OLD_RELEASE_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct etcdserver;

@@ -3,8 +3,6 @@
 #ifndef SERVER_ETCDSERVER_STUDENT_FOLDER_H
 #define SERVER_ETCDSERVER_STUDENT_FOLDER_H
 
-#include <stdbool.h>
-
 #include "raft/strbuf.h"
 
 /* folder_find searches upwards from the program, so the folder may have moved since the build. */

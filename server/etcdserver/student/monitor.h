@@ -4,7 +4,6 @@
 #ifndef SERVER_ETCDSERVER_STUDENT_MONITOR_H
 #define SERVER_ETCDSERVER_STUDENT_MONITOR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* monitor_start installs signal handlers, and starts a thread that runs until the process ends.
