@@ -150,7 +150,7 @@ static const char *set_later(const struct config_flag *f, const char *value, boo
 		bool b;
 		uint64_t u;
 		int64_t i;
-	} given = {0}, preset = {0};
+	} given = {}, preset = {};
 
 	if (f->kind == FLAG_STRING) {
 		*is_default = strcmp(value, f->preset) == 0;
