@@ -207,7 +207,7 @@ void runner_trace_print(FILE *out, struct runner_slot *slot, char *places, size_
 		below = strcmp(func, "runner_child_run") == 0 ||
 			strcmp(func, "runner_inline_run") == 0 || strcmp(func, "child_body") == 0;
 		if (below || line <= 0 || strstr(file, "test/runner_child.c") ||
-			strstr(file, "test/runner_trace.c"))
+			strstr(file, "test/runner_trace.c") || strstr(file, "/libsanitizer/"))
 			continue;
 		fprintf(out, "    in %s, %s:%d\n", func, file, line);
 		if (used < size)

@@ -88,6 +88,11 @@ uint64_t clock_at(const struct timespec *time)
 
 EXPORT int clock_gettime(clockid_t clock, struct timespec *t)
 {
+	/* dlsym() may call ASan's free(), which reads the clock. A second dlsym() would free twice. */
+	if (process_is_looking_up) {
+		*t = (struct timespec){};
+		return 0;
+	}
 	if (!self)
 		return REAL(clock_gettime)(clock, t);
 	/* A loop that polls the clock must end. But how often Python reads it must not matter. */

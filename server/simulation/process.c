@@ -23,14 +23,20 @@
 
 enum { PROCESSORS = 2, SPIN_SECONDS = 5, NOT_STARTED = 127 };
 
+thread_local bool process_is_looking_up;
+
 void *process_find_real(const char *name)
 {
+	process_is_looking_up = true;
 	/* Before glibc 2.36, dlsym() finds the oldest version of pthread_cond_wait() and its kin.
 	 * A failed lookup calls malloc(), so other names must not try this version: ASan's malloc()
 	 * reads the clock while it holds its lock. */
 	void *found = strstr(name, "pthread_cond_") ? dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2") : NULL;
 
-	return found ? found : dlsym(RTLD_NEXT, name);
+	if (!found)
+		found = dlsym(RTLD_NEXT, name);
+	process_is_looking_up = false;
+	return found;
 }
 
 void process_fatal(const char *reason)

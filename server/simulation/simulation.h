@@ -183,6 +183,7 @@ void debugger_stop_if_due(void);
 /* --- process.c -------------------------------------------------------------------------------- */
 
 void *process_find_real(const char *name);
+extern thread_local bool process_is_looking_up; /* this thread is in process_find_real() */
 
 /* process_fatal ends the whole run, because the simulation cannot go on. */
 [[noreturn]] void process_fatal(const char *reason);
