@@ -109,8 +109,8 @@ void kvstore_put_origin(struct backend *b, int64_t rev);
 void kvstore_set_consistent_index(struct kvstore *s, uint64_t index, uint64_t term);
 
 /* The last applied entry that has a payload, and the member whose WAL holds it. It ties the
- * database to that WAL (takeover/wal_match.h). Releases up to 1.2.0 don't update it, so it may be
- * an earlier entry. */
+ * database to that WAL (takeover/wal_match.h). The format does not require it to be current, so it
+ * may be an earlier entry. */
 struct kvstore_last_entry {
 	uint64_t cluster_id, member_id;
 	uint64_t index; /* 0: unknown */
