@@ -135,7 +135,7 @@ install_and_remove() {
 	does "purge keeps the database" 'apt-get purge -y "raftlab-*" "libraftlab*" >/tmp/said; rests
 		grep "database stays in /var/lib/.*raftlab-etcd" /tmp/said; install $ours; runs; has v'
 	does "purge leaves nothing else" 'systemctl stop raftlab-etcd; rm -r /var/lib/raftlab-etcd/default
-		apt-get purge -y "raftlab-*" "libraftlab*"; rests; not getent passwd raftlab-etcd
+		apt-get purge -y "raftlab-*"; rests; not getent passwd raftlab-etcd
 		[ -z "$(find /etc /usr /var/lib -path /var/lib/dpkg -prune -o -path /var/lib/apt -prune -o -name "*raftlab*" -print)" ]'
 	does "make uninstall stops the service, and leaves only the data" 'find /usr/local /etc/systemd >/tmp/before
 		unpack; by_make /built/usr/lib/raftlab/bin; systemctl enable --now raftlab-etcd; etcdctl put k v
