@@ -146,11 +146,9 @@ def chosen_by_user(groups: list[str]) -> list[str]:
 
 def users_node() -> str:
     """The user's Node.js; "" if there is none that runs the pages' scripts."""
-    if not shutil.which("node"):
+    if output("sh", "build.sh", "--missing", "npm"):
         return ""
-    script = "parseInt(process.versions.node) >= 26 ? process.execPath : ''"
-    ran = subprocess.run(["node", "-p", script], capture_output=True, check=False)
-    return os.fsdecode(ran.stdout).strip() if ran.returncode == 0 else ""
+    return os.fsdecode(subprocess.check_output(["node", "-p", "process.execPath"])).strip()
 
 
 def has_debians_tools(groups: list[str]) -> bool:
