@@ -43,7 +43,7 @@ help:
 endif
 
 help-all:
-	@echo "make [target] [SAN=address|thread] [CC=gcc|clang] [BUILD=dir]"
+	@echo "make [target] [SAN=address|thread] [CC=clang-22] [BUILD=dir]"
 	@echo "     [CFLAGS= CPPFLAGS= LDFLAGS=]"
 	@echo
 	@echo "The lab"
