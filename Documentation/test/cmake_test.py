@@ -43,8 +43,14 @@ class Builds(unittest.TestCase):
         self.assertEqual(0, done.returncode, done.stdout + done.stderr)
         return done.stdout
 
-    def build_and_run(self, library, *options):
+    def cmake_version(self):
         if not shutil.which("cmake"):
+            return ()
+        found = re.search(r"(\d+)\.(\d+)", self.output("cmake", "--version"))
+        return int(found[1]), int(found[2])
+
+    def build_and_run(self, library, *options):
+        if self.cmake_version() < (4, 4):
             suite.skip("there is no CMake 4.4: conda-forge and cmake.org have it")
         text = PROJECT.format(library=library, target=in_page("raft::"))
         (self.folder / "CMakeLists.txt").write_text(text, encoding="utf-8")
