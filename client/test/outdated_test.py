@@ -60,6 +60,20 @@ def test_a_watch_resumes_if_the_backup_has_all_that_it_saw():
             equal(["PUT", "k", "2"], watch.lines(3))
 
 
+def test_a_mirror_ends_after_a_restore_and_keeps_the_lost_keys():
+    with Server() as source, Server() as to:
+        backup = source.dir + "/backup"
+        equal(0, source.ctl("snapshot", "save", backup, binary=CTL)[0])
+        with Running(source, "make-mirror", to.url, stderr=subprocess.STDOUT) as mirror:
+            for key in "copied", "watched":
+                source.put(key, "1")
+                until(lambda key=key: ctl(to, "get", key))
+            restore(source, backup)
+            status, output = mirror.finish()
+        assert status == 1 and RESTORED in output and "an empty destination" in output, output
+        equal("watched\n1\n", ctl(to, "get", "watched"))
+
+
 def compact(s):
     ctl(s, "compaction", s.put("clock", "1")[1]["header"]["revision"])
 
