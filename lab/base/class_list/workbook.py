@@ -19,8 +19,9 @@ UNREADABLE = (
 )
 NEEDS_OPENPYXL = """\
 this is a workbook; save it as "CSV UTF-8", or install openpyxl, which {python} lacks.
-To install it for Debian's Python, and use that Python:
-    {build} --deps xlsx && export PATH=/usr/bin:$PATH
+To install it for Debian's Python:
+    {build} --deps xlsx
+Then repeat your command, with this in front of it: PATH=/usr/bin:$PATH
 To install it for a Python of your own:
     {python} -m pip install openpyxl"""
 

@@ -143,7 +143,8 @@ class Workbooks(unittest.TestCase):
             read(packed(PARTS))
         advice = re.search(r".*--deps.*", str(refusal.exception))[0]
         listing = advice.replace("--deps", "--list")  # a test installs nothing
-        command = f"{listing} && python3 -c 'import openpyxl'"
+        prefix = re.search(r"in front of it: (.*)", str(refusal.exception))[1]
+        command = f"{listing} && {prefix} python3 -c 'import openpyxl'"
         self.assertEqual(b"python3-openpyxl\n", subprocess.check_output(command, shell=True))
 
 
