@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# needs: linearizable timeline-page
+# needs: simulation linearizable timeline-page
 # exclusive: clock
 """The tests of `make test-faults`: its schedules can be read, its judge detects each kind of broken
 promise, and it runs a real cluster.
