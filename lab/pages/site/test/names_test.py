@@ -5,13 +5,14 @@
 import html
 import json
 import re
+import subprocess
 import unittest
 from pathlib import Path
 
 from lab.base import suite
 from lab.grader.courses import ALL, make
 from lab.grader.steps import TOP
-from lab.pages.parts.node_testing import evaluate, needs_node
+from lab.pages.parts.node_testing import evaluate
 
 SCRIPT = """
 import { membersAfter } from "./site/page/editor/members.js";
@@ -23,6 +24,7 @@ console.log(JSON.stringify({ unknown, members: members.map(({ name }) => name) }
 """
 NAME = re.compile(r"\b(?:struct|enum) \w+|\b[A-Za-z]\w*_\w+")
 COMMENT = re.compile(r"/\*.*?\*/", re.S)
+MISSING = subprocess.check_output(["./build.sh", "--missing", "npm"], cwd=TOP).split()
 
 
 def looked_up(files, names=(), code=""):
@@ -54,7 +56,7 @@ def declared_names():
     return set(NAME.findall(re.sub(r"(?<=\w)\([^()]*\)", "", code)))
 
 
-@needs_node
+@unittest.skipIf(MISSING, "./build.sh --deps site")
 class Names(unittest.TestCase):
     def test_each_name_in_a_task_has_a_definition(self):
         for name in ("blanks", "functions"):
