@@ -129,7 +129,7 @@ const TESTS = {
 		}
 		match(await site.download(page, COURSE), /args\):\n {8}args\.entries/);
 
-		await site.openFile(page, '#include "figure2.h"\n', "figure2.c");
+		await site.openFile(page, "int main(void) {}\n", "other.c");
 		await shows(page, ".notice", /is not a file of this course \(figure2.py\)/);
 		await site.openFile(page, `\ufeff${SOLUTION.replaceAll("\n", "\r\n")}`, COURSE);
 		await site.until(async () => (await site.textOf(page)) === SOLUTION);
@@ -139,9 +139,17 @@ const TESTS = {
 			await site.choose(tab, "figure2");
 			equal(await site.textOf(tab), "int mine;");
 		});
+
+		// A file in the other language opens in its own editor, and replaces no work in Python.
+		const inC = '#include "figure2.h"\n';
+		await site.openFile(page, inC, "figure2.c");
+		await site.until(async () => (await site.textOf(page)) === inC);
+		await page.getByRole("link", { name: "Python", exact: true }).click();
+		await site.until(async () => (await site.textOf(page)) === SOLUTION);
+
 		await site.press(page, "Share");
 		const shared = await site.open(context, await page.inputValue(".share input"), false);
-		equal(await site.download(shared, COURSE), SOLUTION);
+		equal(await site.textOf(shared), SOLUTION);
 	},
 	"a file with threads is sent to the terminal": async (context, host) => {
 		const page = await site.open(context, `${host.address}#course=figure2`);
