@@ -28,8 +28,9 @@ class UnsetLocals(unittest.TestCase):
         probe = ["cc", "-ftrivial-auto-var-init=zero", "-E", "-x", "c", "/dev/null"]
         if subprocess.run(probe, capture_output=True, check=False).returncode:
             suite.skip("this compiler can't clear local variables")
-        # /tmp may forbid programs.
-        folder = Path(testing.enter(self, tempfile.TemporaryDirectory(dir=suite.TOP / "build")))
+        build = suite.TOP / "build"  # /tmp may forbid programs
+        build.mkdir(exist_ok=True)
+        folder = Path(testing.enter(self, tempfile.TemporaryDirectory(dir=build)))
         functions = [f"int unset_{name}(int x) {{ {body} }}\n" for name, body in BODIES.items()]
         (folder / "work.c").write_text("".join(functions), encoding="ascii")
 
