@@ -146,7 +146,8 @@ def chosen_by_user(groups: list[str]) -> list[str]:
 
 def users_node() -> str:
     """The user's Node.js; "" if there is none that runs the pages' scripts."""
-    if output("sh", "build.sh", "--missing", "npm"):
+    check = ["sh", ".make/requirements.sh", "node"]
+    if subprocess.run(check, cwd=TOP, stdout=subprocess.DEVNULL, check=False).returncode:
         return ""
     return os.fsdecode(subprocess.check_output(["node", "-p", "process.execPath"])).strip()
 
