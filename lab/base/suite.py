@@ -56,6 +56,11 @@ def skip(reason: str) -> NoReturn:
     raise unittest.SkipTest(reason)
 
 
+def has_packages(group: str) -> bool:
+    """Whether this machine has all that `./build.sh --deps GROUP` asks for."""
+    return not subprocess.check_output(["sh", "build.sh", "--missing", group], cwd=TOP).strip()
+
+
 def need_gdb() -> None:
     """Skips the test unless gdb can run a program, and our scripts."""
     if not shutil.which("gdb"):

@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from lab.base import suite
 from lab.grader.steps import TOP
 from lab.pages.browser.chromium import BUILT, CHROMIUM, Absent, locked, playwright
 from lab.pages.browser.testing import Event, events_of
@@ -49,11 +50,8 @@ def served(folder: str) -> Iterator[str]:
 @locked("site")
 def make(*goals: str) -> None:
     """Makes the site or parts of it. Raises Absent without its tools."""
-    missing = subprocess.check_output(
-        ["./build.sh", "--missing", "site"], cwd=TOP, text=True
-    ).split()
-    if missing:
-        raise Absent(f"there is no {missing[0]} (./build.sh --deps site)")
+    if not suite.has_packages("site"):
+        raise Absent("the site's tools are missing (./build.sh --deps site)")
 
     env = {name: value for name, value in os.environ.items() if not name.startswith("MAKE")}
     command = ["make", "-s", "-C", TOP, *goals]

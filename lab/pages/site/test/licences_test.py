@@ -3,18 +3,15 @@
 
 import json
 import pathlib
-import subprocess
 import tempfile
 import unittest
 
-from lab.base import suite, testing
+from lab.base import suite
 from lab.pages.site.licences import licences
-
-MISSING = subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).split()
 
 
 @suite.thorough("it needs the packages of the site")
-@unittest.skipIf(MISSING, "./build.sh --deps site")
+@unittest.skipUnless(suite.has_packages("site"), "./build.sh --deps site")
 class Licences(unittest.TestCase):
     def test_each_text_is_there(self):
         with tempfile.TemporaryDirectory() as packages:

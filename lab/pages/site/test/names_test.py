@@ -5,7 +5,6 @@
 import html
 import json
 import re
-import subprocess
 import unittest
 from pathlib import Path
 
@@ -24,7 +23,6 @@ console.log(JSON.stringify({ unknown, members: members.map(({ name }) => name) }
 """
 NAME = re.compile(r"\b(?:struct|enum) \w+|\b[A-Za-z]\w*_\w+")
 COMMENT = re.compile(r"/\*.*?\*/", re.S)
-MISSING = subprocess.check_output(["./build.sh", "--missing", "npm"], cwd=TOP).split()
 
 
 def looked_up(files, names=(), code=""):
@@ -56,7 +54,7 @@ def declared_names():
     return set(NAME.findall(re.sub(r"(?<=\w)\([^()]*\)", "", code)))
 
 
-@unittest.skipIf(MISSING, "./build.sh --deps site")
+@unittest.skipUnless(suite.has_packages("npm"), "./build.sh --deps site")
 class Names(unittest.TestCase):
     def test_each_name_in_a_task_has_a_definition(self):
         for name in ("blanks", "functions"):
