@@ -149,7 +149,7 @@ const TESTS = {
 
 		await site.press(page, "Share");
 		const shared = await site.open(context, await page.inputValue(".share input"), false);
-		equal(await site.textOf(shared), SOLUTION);
+		equal(await site.download(shared, `shared-${COURSE}`, "Save the shared code"), SOLUTION);
 	},
 	"a file with threads is sent to the terminal": async (context, host) => {
 		const page = await site.open(context, `${host.address}#course=figure2`);

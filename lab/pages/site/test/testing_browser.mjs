@@ -116,11 +116,8 @@ export async function choose(page, course) {
 }
 
 // The text of the file that the page saves.
-export async function download(page, name = "raft.c") {
-	const [file] = await Promise.all([
-		page.waitForEvent("download"),
-		inMenu(page, "Save to hand in"),
-	]);
+export async function download(page, name = "raft.c", entry = "Save to hand in") {
+	const [file] = await Promise.all([page.waitForEvent("download"), inMenu(page, entry)]);
 	equal(file.suggestedFilename(), name);
 	return readFileSync(await file.path(), "utf8");
 }
