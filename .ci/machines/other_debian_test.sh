@@ -29,6 +29,23 @@ webassembly() {
 	outside "$m" "$src/build.sh --deps playground" && as_user 'make site-parts' && as_user './raftLab_test.sh play'
 }
 
+# clang-22 is among Debian 12's security updates. An installed Debian has their source, but debootstrap omits it.
+add_security_updates() {
+	sed 's|/debian bookworm |/debian-security bookworm-security |' "$m/root/etc/apt/sources.list" \
+		>"$m/root/etc/apt/sources.list.d/security.list" && outside "$m" 'apt-get update -q'
+}
+
+# Without /usr/local/bin, the compiler is Debian 12's own.
+follow_the_advice_for_gcc_12() {
+	add_security_updates || return
+	folder=$home
+	type_line 'git clone -q file:///origin second && cd second' || return
+	demo='PATH=/usr/bin make demo'
+	! type_line "$demo" 3>/dev/null || return
+	advice=$(sed -n 's/.*On Debian 12: \(.*\), and \(export [^ .]*\).*/\1 \&\& \2/p' "$scratch/said")
+	[ -n "$advice" ] && type_line "$advice && $demo" 'y\n'
+}
+
 own=/home/student/.local
 
 install_and_delete_the_tree() {
@@ -54,6 +71,7 @@ for release in ${RELEASE:-bookworm trixie}; do
 		type_the_readme
 		solve_courses
 		check "the lab as WebAssembly" webassembly
+		[ "$release" != bookworm ] || check "the advice for gcc 12" follow_the_advice_for_gcc_12
 		check "make install" install_and_delete_the_tree
 		check "root's installation works" as student / "$use_installed /usr/local/bin"
 		check "make uninstall as root" uninstall_as_root

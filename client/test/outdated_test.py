@@ -73,6 +73,11 @@ def test_a_mirror_ends_after_a_restore_and_keeps_the_lost_keys():
         assert status == 1 and RESTORED in output and "an empty destination" in output, output
         equal("watched\n1\n", ctl(to, "get", "watched"))
 
+        source.put("new", "1")
+        with Server() as empty, Running(source, "make-mirror", empty.url):
+            until(lambda: ctl(empty, "get", "new"))
+            equal("new\n1\n", ctl(empty, "get", "", "--prefix"))
+
 
 def compact(s):
     ctl(s, "compaction", s.put("clock", "1")[1]["header"]["revision"])
