@@ -42,8 +42,10 @@ int64_t election_revision(const struct election *e);
 /* election_get reads that key. Returns: NULL and the answer, or the error. */
 const char *election_get(struct election *e, const Etcdserverpb__RangeResponse **r);
 
-/* election_wait waits for a signal. Returns: false if the lease was lost first. */
-bool election_wait(struct election *e);
+/* election_hold keeps the first place until a signal arrives, and then leaves.
+ * Returns: NULL; `lost` as soon as the key is deleted or its lease may have expired; or another
+ *          error. */
+const char *election_hold(struct election *e, const char *lost);
 
 /* election_guard arranges for another thread to call on_loss, once, if the key is deleted or its
  * lease may have expired. After success, the next call for e must be election_end_guard().

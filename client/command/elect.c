@@ -26,7 +26,7 @@ static const char *elect_campaign(struct ctl *ctl, struct election *e)
 		return ELECT_EXPIRED;
 	if (printer_reply(ctl, &r->base))
 		return "";
-	return election_wait(e) ? election_leave(e) : ELECT_EXPIRED;
+	return election_hold(e, ELECT_EXPIRED);
 }
 
 /* --- observing -------------------------------------------------------------------- */

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 # exclusive: clock
-"""A command under `etcdctl lock` ends if the lock is lost, and only then."""
+"""The holder of a lock and the winner of an election end if their key is lost, and only then."""
 
 import os
 import signal
@@ -15,6 +15,10 @@ from server.test.testlib import Server, equal, thorough, until
 
 STOPS = "The lock is lost, so the command gets SIGTERM.\n"
 LOST = "Error: the lock was lost before the command ended\n"
+HOLDERS = {
+    ("lock", "l", "--ttl=600"): "Error: session expired\n",
+    ("elect", "l", "me"): "Error: elect: session expired\n",
+}
 
 
 def job(s, script, *flags):
@@ -66,6 +70,28 @@ def test_a_restart_of_the_server_stops_no_command():
         s.start()
         os.mkdir(s.dir + "/end")
         equal(0, p.finish()[0])
+
+
+def test_a_holder_without_a_command_fails_if_its_key_is_deleted():
+    with Server() as s:
+        for command, error in HOLDERS.items():
+            with Running(s, *command, stderr=subprocess.STDOUT) as p:
+                key, _ = p.lines(2)
+                ctl(s, "del", key)
+                equal((1, error), p.finish())
+
+
+def test_a_holder_without_a_command_outlasts_a_restart_and_a_new_value():
+    with Server() as s:
+        for command in HOLDERS:
+            with Running(s, *command, "--dial-timeout=600s") as p:
+                key, _ = p.lines(2)
+                s.kill()
+                s.start()
+                ctl(s, "put", "--ignore-lease", key, "proclaimed")
+                p.proc.terminate()
+                equal((0, ""), p.finish())
+                equal([], lock_queue(s))
 
 
 @thorough("it waits for a lease to expire")
