@@ -3,6 +3,20 @@
 
 #include <string.h>
 
+void watch_history_note_change(struct watch_history *h, const Mvccpb__KeyValue *kv, bool is_put)
+{
+	if (kv->mod_revision < h->event_revision)
+		return;
+	if (kv->mod_revision > h->revision)
+		h->revision = kv->mod_revision;
+	h->event_revision = kv->mod_revision;
+	h->event_is_put = is_put;
+	strbuf_clear(&h->event_key);
+	strbuf_append(&h->event_key, kv->key.data, kv->key.len);
+	strbuf_clear(&h->event_value);
+	strbuf_append(&h->event_value, kv->value.data, kv->value.len);
+}
+
 void watch_history_note(struct watch_history *h, const Etcdserverpb__WatchResponse *r)
 {
 	const Mvccpb__Event *last = r->n_events ? r->events[r->n_events - 1] : NULL;
@@ -11,14 +25,9 @@ void watch_history_note(struct watch_history *h, const Etcdserverpb__WatchRespon
 		h->cluster = r->header->cluster_id;
 	if (r->header && r->header->revision > h->revision)
 		h->revision = r->header->revision;
-	if (!last || !last->kv || last->kv->mod_revision < h->event_revision)
-		return;
-	h->event_revision = last->kv->mod_revision;
-	h->event_is_put = last->type == MVCCPB__EVENT__EVENT_TYPE__PUT;
-	strbuf_clear(&h->event_key);
-	strbuf_append(&h->event_key, last->kv->key.data, last->kv->key.len);
-	strbuf_clear(&h->event_value);
-	strbuf_append(&h->event_value, last->kv->value.data, last->kv->value.len);
+	if (last && last->kv)
+		watch_history_note_change(
+			h, last->kv, last->type == MVCCPB__EVENT__EVENT_TYPE__PUT);
 }
 
 /* history_read makes a linearizable read. Returns: NULL if the server refuses it, as it does for a

@@ -22,6 +22,10 @@ struct watch_history {
 
 void watch_history_note(struct watch_history *h, const Etcdserverpb__WatchResponse *r);
 
+/* watch_history_note_change keeps this change as the last event, unless h has a later one. A pair
+ * from a range request counts as a put. */
+void watch_history_note_change(struct watch_history *h, const Mvccpb__KeyValue *kv, bool is_put);
+
 /* watch_history_is_lost reports whether the cluster lacks something that h has noted. `created` is
  * the first response of a new stream, and `key` a key that the user may read. It may ask the
  * cluster through r, and waits for the answer. */

@@ -10,6 +10,7 @@
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 
 struct watcher;
+struct watch_history;
 
 /* The error of watches that can't resume (watch_history.h). */
 #define WATCHER_RESTORED                                                                           \
@@ -36,6 +37,11 @@ struct watcher_event {
 /* watcher_open makes a watcher without watches. Don't use r for anything else.
  * Ownership: the caller ends it with watcher_close(), before rpc_close(). */
 struct watcher *watcher_open(struct rpc *r);
+
+/* watcher_open_after is like watcher_open, for a caller that has already read keys. The watches end
+ * if the cluster loses what `seen` has noted.
+ * Ownership: the watcher takes the contents of *seen, which becomes all zeros. */
+struct watcher *watcher_open_after(struct rpc *r, struct watch_history *seen);
 
 /* watcher_close ends all watches. NULL is allowed. */
 void watcher_close(struct watcher *w);

@@ -79,6 +79,31 @@ def test_a_mirror_ends_after_a_restore_and_keeps_the_lost_keys():
             equal("new\n1\n", ctl(empty, "get", "", "--prefix"))
 
 
+def test_a_mirror_without_events_compares_its_copy_with_a_restored_cluster():
+    """The cluster's ID stays, and its revision has caught up when the mirror reconnects."""
+    with Server() as source, Server() as to, Server() as other:
+        backup = source.dir + "/backup"
+        source.put("kept", "1")
+        equal(0, source.ctl("snapshot", "save", backup, binary=CTL)[0])
+        restore(source, backup)
+        source.put("lost", "1")
+        with Running(source, "make-mirror", to.url, stderr=subprocess.STDOUT) as mirror:
+            until(lambda: ctl(to, "get", "lost"))
+            mirror.proc.send_signal(signal.SIGSTOP)
+            restore(source, backup)
+            source.put("missed", "1")
+            mirror.proc.send_signal(signal.SIGCONT)
+            status, output = mirror.finish()
+        assert status == 1 and RESTORED in output, output
+
+        equal(0, source.ctl("snapshot", "save", backup + "2", binary=CTL)[0])
+        with Running(source, "make-mirror", other.url):
+            until(lambda: ctl(other, "get", "missed"))
+            restore(source, backup + "2")
+            source.put("new", "1")
+            until(lambda: ctl(other, "get", "new"))
+
+
 def compact(s):
     ctl(s, "compaction", s.put("clock", "1")[1]["header"]["revision"])
 
