@@ -189,7 +189,8 @@ static void route_client(struct web_request *rq)
 	else if (name_would_be_ignored(rq))
 		web_respond_text(rq, 400,
 			"CommonName of client sending a request against gateway will be ignored "
-			"and not used as expected",
+			"and not used as expected\n"
+			"Use a certificate without a common name, and log in with a password.",
 			NULL);
 	else if (strcmp(rq->x->method, "OPTIONS") == 0)
 		web_respond(rq, 200, NULL, NULL, 0);
