@@ -282,6 +282,27 @@ def test_mirror_below_another_prefix() -> None:
     mirrored(("--dest-prefix=b/",), lambda s: ctl(s, "del", "a/1"), "b/end\n\n")
 
 
+def test_mirror_of_a_user_who_may_read_only_its_prefix() -> None:
+    with Server(args=["--bcrypt-cost=4"]) as source, Server() as to:
+        for command in (
+            "put a/1 1",
+            "user add root:secret",
+            "role add root",
+            "user grant-role root root",
+            "user add reader:secret",
+            "role add a",
+            "role grant-permission a read a/ --prefix",
+            "user grant-role reader a",
+            "auth enable",
+        ):
+            ctl(source, *command.split())
+        flags = ["--user=reader:secret", "--prefix=a/", "--dial-timeout=600s"]
+        with Running(source, "make-mirror", *flags, to.url) as p:
+            ctl(source, "--user=root:secret", "put", "a/2", "2")
+            until(lambda: p.proc.poll() is not None or ctl(to, "get", "a/2"))
+        equal("a/1\n1\na/2\n2\n", ctl(to, "get", "a/", "--prefix"))
+
+
 # --- snapshots --------------------------------------------------------------------------
 
 
