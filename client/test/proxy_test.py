@@ -145,13 +145,13 @@ def turns():
         first.says(2)
         listener = start(proxied.proxy, "elect", "-l", "e")
         second = start(proxied.proxy, "elect", "e", "second")
-        proxied.streams(7)
+        proxied.streams(8)  # the same two for each of the four
 
         for ending in (reset(CANCEL), trailer(4, "upstream timed out"), end_of_data):
             asked = proxied.proxy.streams
             proxied.proxy.end(ending)
-            proxied.await_attempts(asked + 7)
-            proxied.streams(7)
+            proxied.await_attempts(asked + 8)
+            proxied.streams(8)
 
         for p in (holder, first):
             p.proc.terminate()
