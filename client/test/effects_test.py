@@ -200,7 +200,8 @@ def test_lock_compacted_while_waiting() -> None:
         with Running(s, "lock", "l", "--", "echo", "ran") as waiter:
             until(lambda: len(lock_queue(s)) == 2)
             compact_behind(s, waiter, "put", "a", "1")
-            until(lambda: http1.watchers(s.url))  # the waiter has reconnected
+            # The waiter has reconnected if it watches both keys. The holder watches its own.
+            until(lambda: http1.watchers(s.url) >= 3)
             equal(2, len(lock_queue(s)))
             holder.interrupt()
             equal((0, "ran\n"), waiter.finish())

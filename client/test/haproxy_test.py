@@ -40,7 +40,8 @@ def await_new_streams(server):
     def streams():
         return metric(server, r'grpc_server_started_total.*"etcdserverpb.Watch".*')
 
-    testlib.until(lambda: http1.watchers(server.url) >= 3, "they do not watch")
+    # The lock's holder has a watch, too, and its waiter has two.
+    testlib.until(lambda: http1.watchers(server.url) >= 5, "they do not watch")
     goal = streams() + 9
     testlib.until(lambda: streams() >= goal, "they open no new streams", pause=0.2)
 
