@@ -7,7 +7,7 @@ from lab.base.git import Repository, git
 RELEASES = (
     *("dd2dec9", "c205191b", "a64a98c7", "284f0893"),
     *("532208c0", "79de485f", "ade2e8b2", "bf7d0cc9", "cfabe9c7", "3bc64307", "35dab5b7"),
-    *("6d95a4c2", "692c1fbb", "339905d5", "2b6b3709"),
+    *("6d95a4c2", "692c1fbb", "339905d5", "2b6b3709", "e28cef9a"),
 )
 LAST_RELEASE = RELEASES[-1]
 
