@@ -10,7 +10,7 @@ import random
 import re
 from dataclasses import dataclass
 
-from lab.grader import ctokens
+from lab.base import ctokens
 from lab.grader.cfile import DEPTH
 
 # Other names for each variable. r, rn and m stay, because gdb's commands and the README use them.

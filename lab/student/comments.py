@@ -4,7 +4,8 @@
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
-from lab.grader import ctokens, stamp
+from lab.base import ctokens
+from lab.grader import stamp
 
 NO_WORDS = re.compile(r"[\s*/]+")  # an editor may fill a comment anew, or change its kind
 

@@ -3,7 +3,7 @@
 
 import re
 
-from lab.grader import ctokens
+from lab.base import ctokens
 from lab.grader.cfile import QUIET, CFile
 
 # Stored work may have these files outside raft/extra/.
