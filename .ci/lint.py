@@ -32,8 +32,8 @@ UNTYPED = ".ci/untyped.txt"
 TS_CHECK = "// @ts-check"
 HANDOUT = "lab/HANDOUT"  # stands in what students get
 
-CLANG_FORMAT = "clang-format-19"
-CLANG_TIDY = "clang-tidy-19"
+CLANG_FORMAT = "clang-format-22"
+CLANG_TIDY = "clang-tidy-22"
 MYPY = "mypy"
 TOOLS = (CLANG_FORMAT, CLANG_TIDY, MYPY)  # Debian's packages have the same names
 NPM = ".ci/npm/run.py"  # installs and runs the other four

@@ -26,7 +26,10 @@ WITH_EXPORTS = $(foreach name,$(EXPORTS),$(name)=$(call shell_word,$($(name))))
 
 # --- The tools ------------------------------------------------------------------------------------
 
-CC      ?= cc
+# Without a CC of the user's, requirements.sh finds a compiler.
+ifeq ($(origin CC),default)
+  CC :=
+endif
 OBJCOPY ?= objcopy
 
 # These targets work with any C library, and without Python.
@@ -36,7 +39,7 @@ REQUIRED :=
 ifneq ($(filter-out $(PORTABLE_GOALS),$(or $(MAKECMDGOALS),all)),)
   REQUIRED += c python
 endif
-ifneq ($(call goals,install),)
+ifneq ($(call goals,install deb),)
   REQUIRED += compiler
 endif
 
@@ -56,6 +59,8 @@ ifneq ($(call answer,refusal),)
 endif
 export PATH             := $(call answer,path)
 export RAFTLAB_PACKAGES := $(call answer,packages)
+override CC             := $(call answer,compiler)
+export CC
 
 # The root of the unpacked packages. It is empty if the system has a compiler and all libraries.
 UNPACKED := $(shell [ ! -f build.sh ] || \

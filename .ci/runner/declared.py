@@ -27,7 +27,7 @@ BASE = ("apt", "mawk")
 # `make test` installs none of these programs, but uses them if the user has them.
 OPTIONAL = ("gdb",)
 # The user's GCC may be newer than Debian's.
-COMPILERS = ("cc", "gcc", "c++", "g++", "gcov")
+COMPILERS = ("cc", "gcc", "gcc-16", "c++", "g++", "gcov")
 
 
 @dataclass
@@ -146,10 +146,9 @@ def chosen_by_user(groups: list[str]) -> list[str]:
 
 def users_node() -> str:
     """The user's Node.js; "" if there is none that runs the pages' scripts."""
-    check = ["sh", ".make/requirements.sh", "node"]
-    if subprocess.run(check, cwd=TOP, stdout=subprocess.DEVNULL, check=False).returncode:
-        return ""
-    return os.fsdecode(subprocess.check_output(["node", "-p", "process.execPath"])).strip()
+    command = ["sh", ".make/requirements.sh", "--node"]
+    found = subprocess.run(command, cwd=TOP, stdout=subprocess.PIPE, check=False)
+    return os.fsdecode(found.stdout).strip()
 
 
 def has_debians_tools(groups: list[str]) -> bool:

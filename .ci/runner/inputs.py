@@ -21,7 +21,18 @@ from runner.suite import Suite
 NO_SETTINGS = re.compile(r"PATH|MAKEFLAGS|MAKELEVEL|ONLY|PART|CONTINUE|V|(TEST_)?JOBS|TEST_TIMEOUT")
 ASSIGNMENT = re.compile(r"(?:\\.|\S)+")  # in MAKEFLAGS, where a backslash protects a space
 # The user's PATH may have other versions of these programs than Debian's.
-PROGRAMS = ("cc", "gcc", "clang", "make", "gdb", "node", "micromamba", "mamba", "conda")
+PROGRAMS = (
+    "cc",
+    "gcc",
+    "gcc-16",
+    "clang-22",
+    "make",
+    "gdb",
+    "node",
+    "micromamba",
+    "mamba",
+    "conda",
+)
 IMPORT = re.compile(rb"^\s*(?:from|import) .*_test\b.*", re.M)
 SUITE_MODULE = re.compile(rb"\w+_test\b")
 

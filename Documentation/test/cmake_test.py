@@ -10,6 +10,7 @@ import unittest
 from pathlib import Path
 
 from lab.base import suite, testing
+from lab.base.toolchain import native
 
 PAGE = (suite.TOP / "Documentation/libraft.md").read_text(encoding="utf-8")
 PROJECT = """\
@@ -73,7 +74,9 @@ class Builds(unittest.TestCase):
     def test_the_flags(self):
         shutil.rmtree(self.folder / "raftlab/raft/test")
         flags = [in_page("-std="), in_page("-D"), "-Werror=implicit-function-declaration"]
-        self.output("cc", *flags, "-fsyntax-only", "-Iraftlab", *self.folder.rglob("*.c"))
+        self.output(
+            *native.compiler(), *flags, "-fsyntax-only", "-Iraftlab", *self.folder.rglob("*.c")
+        )
 
 
 if __name__ == "__main__":

@@ -109,7 +109,7 @@ class _Connection:
                 # Headers update the HPACK table, so they are forwarded even on an ended stream.
                 has_headers = kind in (h2.HEADERS, h2.CONTINUATION)
                 if kind == h2.PING:  # answered here, since each side counts needless pings
-                    back.is_greeted.wait()  # SETTINGS must be first, but gRPC 1.30 pings at once
+                    back.is_greeted.wait()  # SETTINGS must be the first frame
                     back.send(h2.frame(h2.PING, h2.ACK, 0, payload))
                 elif has_headers or stream not in self.ended:
                     to.send(head + payload)

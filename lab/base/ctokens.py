@@ -12,12 +12,13 @@ TOKEN = re.compile(r"""
   | (?P<comment>/\*.*?\*/ | //(?:\\\r?\n|[^\n])*)
   | (?P<unclosed>/\*.*)
   | (?P<string>(?:u8|[uUL])?"(?:\\.|[^"\\\n])*")
-  | (?P<char>[uUL]?'(?:\\.|[^'\\\n])*')
+  | (?P<char>(?:u8|[uUL])?'(?:\\.|[^'\\\n])*')
   | (?P<quote>["'](?:\\\r?\n|[^\n])*)
   | (?P<word>[^\W\d](?:\w|\$)*|\$(?:\w|\$)*)
-  | (?P<number>\.?\d(?:[eEpP][+-]|[\w.])*)
+  | (?P<number>\.?\d(?:[eEpP][+-]|[\w.]|'\w)*)
   | (?P<punct><<=|>>=|\.\.\.|%:%:|->|\+\+|--|<<|>>|<=|>=|==|!=|&&|\|\||[-+*/%&^|]=|\#\#|<%|%>|<:|:>|%:|.)
 """, re.S | re.X)
+FREE_TEXT = ("comment", "unclosed", "string", "char")  # the kinds of tokens that may have any character
 DIGRAPHS = {"<%": "{", "%>": "}", "<:": "[", ":>": "]", "%:": "#", "%:%:": "##"}
 
 
@@ -38,6 +39,11 @@ def tokens(text, start=0):
 def code(text):
     """The tokens of a text, without comments and white space."""
     return [t.text for t in tokens(text) if t.kind not in ("space", "newline", "comment", "unclosed")]
+
+
+def without_text(text: str) -> str:
+    """The text with spaces in place of its comments, strings and characters. All else keeps its line and its offset."""
+    return TOKEN.sub(lambda found: re.sub(r"[^\n]", " ", found[0]) if found.lastgroup in FREE_TEXT else found[0], text)
 
 
 def directives(text):

@@ -61,6 +61,12 @@ def has_packages(group: str) -> bool:
     return not subprocess.check_output(["sh", "build.sh", "--missing", group], cwd=TOP).strip()
 
 
+def has_npm() -> bool:
+    """Whether this machine has npm, and a Node.js that is new enough."""
+    command = ["sh", ".make/requirements.sh", "npm"]
+    return subprocess.call(command, cwd=TOP, stdout=subprocess.DEVNULL) == 0
+
+
 def need_gdb() -> None:
     """Skips the test unless gdb can run a program, and our scripts."""
     if not shutil.which("gdb"):

@@ -10,6 +10,7 @@ import unittest
 from pathlib import Path
 
 from lab.base import suite, testing
+from lab.base.toolchain import native
 from lab.grader.whole_file import tester
 
 # For x = 0, each of these returns only unset variables.
@@ -25,9 +26,6 @@ BODIES = {
 
 class UnsetLocals(unittest.TestCase):
     def test_each_is_zero(self):
-        probe = ["cc", "-ftrivial-auto-var-init=zero", "-E", "-x", "c", "/dev/null"]
-        if subprocess.run(probe, capture_output=True, check=False).returncode:
-            suite.skip("this compiler can't clear local variables")
         build = suite.TOP / "build"  # /tmp may forbid programs
         build.mkdir(exist_ok=True)
         folder = Path(testing.enter(self, tempfile.TemporaryDirectory(dir=build)))
@@ -35,8 +33,12 @@ class UnsetLocals(unittest.TestCase):
         (folder / "work.c").write_text("".join(functions), encoding="ascii")
 
         script = ["sh", suite.TOP / tester.COMPILE, "work.c", "work.o", "", "unset_*"]
-        subprocess.run([*script, "cc", *tester.FLAGS, "-fPIC", "-w"], cwd=folder, check=True)
-        subprocess.run(["cc", "-shared", "-o", "work.so", "work.o"], cwd=folder, check=True)
+        subprocess.run(
+            [*script, *native.compiler(), *tester.FLAGS, "-fPIC", "-w"], cwd=folder, check=True
+        )
+        subprocess.run(
+            [*native.compiler(), "-shared", "-o", "work.so", "work.o"], cwd=folder, check=True
+        )
         library = ctypes.CDLL(str(folder / "work.so"))
         found = {name: library[f"unset_{name}"](0) for name in BODIES}
         self.assertEqual(dict.fromkeys(BODIES, 0), found)

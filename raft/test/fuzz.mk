@@ -45,7 +45,7 @@ $(FUZZ_DIR)/obj/gen/%.o: $(GEN)/%.c
 fuzz_objects = $(patsubst $(B)/%,$(FUZZ_DIR)/%,$(call library_objects,$(1)) $(2))
 
 FUZZ_RAFT_O   := $(call fuzz_objects,$(RAFT_C) $(filter-out %/runner.c,$(RAFT_TEST_C)))
-FUZZ_SERVER_O := $(call fuzz_objects,$(SERVER_C),$(PROTO_O) $(RAFTPB_O) $(EMBEDDED_O))
+FUZZ_SERVER_O := $(call fuzz_objects,$(SERVER_C),$(PROTO_O) $(RAFTPB_O) $(B)/$(BLANKS_O))
 FUZZ_CLIENT_O := $(call fuzz_objects,$(CLIENT_C),$(PROTO_O))
 
 $(FUZZ_DIR)/libserver.a: $(FUZZ_SERVER_O) $(FUZZ_RAFT_O)

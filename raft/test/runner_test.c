@@ -16,10 +16,6 @@
 
 #if defined(__SANITIZE_ADDRESS__)
 #define NAUGHTY_ASAN 1
-#elif defined(__has_feature)
-#if __has_feature(address_sanitizer)
-#define NAUGHTY_ASAN 1
-#endif
 #endif
 
 /* Sanitizers need much memory, and handle crashes themselves. */

@@ -8,9 +8,8 @@
 #include "server/base/version.h"
 #include "server/gateway/web_internal.h"
 
-/* lab_page_html.S */
-extern const char lab_page_html[], lab_page_html_end[];
-extern const char lab_page_policy[], lab_page_policy_end[];
+/* Two strings of lab_page_html.c. */
+extern const unsigned char lab_page_html[], lab_page_policy[];
 
 /* Refuses a URL that could inject other words or directives into the policy. */
 static bool is_plain(const char *url)
@@ -40,11 +39,11 @@ static void add_members(struct strbuf *policy, struct etcdserver *s)
 
 void web_page_lab(struct web_request *rq)
 {
-	char *page =
-		version_add_to_page(lab_page_html, (size_t)(lab_page_html_end - lab_page_html));
+	const char *html = (const char *)lab_page_html;
+	char *page = version_add_to_page(html, strlen(html));
 	struct strbuf policy = {0};
 
-	strbuf_append(&policy, lab_page_policy, (size_t)(lab_page_policy_end - lab_page_policy));
+	strbuf_puts(&policy, (const char *)lab_page_policy);
 	strbuf_puts(&policy, "; connect-src 'self'");
 	add_members(&policy, rq->c.frontend->server);
 	const struct http_field fields[] = {{"content-type", "text/html; charset=utf-8"},

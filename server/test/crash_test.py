@@ -18,6 +18,7 @@ import subprocess
 import tempfile
 import time
 
+from lab.base.toolchain import native
 from server.simulation import simulation
 from server.test import simulated, testlib
 from server.test.crash_points import PLACE, names
@@ -316,8 +317,20 @@ def test_the_release_has_no_such_places():
 @thorough("it compiles a lot")
 def test_the_release_is_the_same_code_without_them():
     def compiled(text):
-        flags = ["-std=c23", "-O2", "-D_GNU_SOURCE", "-I.", "-Ibuild/gen", "-x", "c", "-c", "-o"]
-        subprocess.run(["cc", *flags, out.name, "-"], input=text, text=True, cwd=ROOT, check=True)
+        flags = [
+            *native.DIALECT,
+            "-O2",
+            "-D_GNU_SOURCE",
+            "-I.",
+            "-Ibuild/gen",
+            "-x",
+            "c",
+            "-c",
+            "-o",
+        ]
+        subprocess.run(
+            [*native.compiler(), *flags, out.name, "-"], input=text, text=True, cwd=ROOT, check=True
+        )
         with open(out.name, "rb") as f:
             return f.read()
 

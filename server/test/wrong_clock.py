@@ -7,6 +7,8 @@ import os
 import struct
 import subprocess
 
+from lab.base.toolchain import native
+
 CLOCK = r"""
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -123,7 +125,7 @@ def build(library: str, fixed_seconds: int = 0) -> None:
     """Compiles the library. With a fixed offset, it needs no Clock."""
     flags = [f"-DFIXED_SECONDS={fixed_seconds}"] if fixed_seconds else []
     subprocess.run(
-        ["cc", "-shared", "-fPIC", "-O2", *flags, "-x", "c", "-o", library, "-"],
+        [*native.compiler(), "-shared", "-fPIC", "-O2", *flags, "-x", "c", "-o", library, "-"],
         input=CLOCK,
         text=True,
         check=True,

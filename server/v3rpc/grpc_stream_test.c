@@ -171,13 +171,9 @@ static void setup(void)
 	frontend_start(frontend, server);
 	EXPECT_EQ(0, socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, fds));
 	net_do(frontend->http.conns.net, accept_client, &fds[0]);
-#ifdef HAVE_GRPC_INSECURE_CHANNEL
-	channel = grpc_insecure_channel_create_from_fd("test", fds[1], NULL);
-#else
 	grpc_channel_credentials *creds = grpc_insecure_credentials_create();
 	channel = grpc_channel_create_from_fd("test", fds[1], creds, NULL);
 	grpc_channel_credentials_release(creds);
-#endif
 	cq = grpc_completion_queue_create_for_next(NULL);
 }
 

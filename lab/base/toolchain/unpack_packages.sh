@@ -157,7 +157,7 @@ repoint_linker_scripts() {
 	done
 }
 
-# Prints each argument on a line, as one word for gcc and for the shell.
+# Prints each argument on a line, as one word for the compiler and for the shell.
 quoted() {
 	printf '%s\n' "$@" | sed 's/[][[:space:]"#$&'\''()*;<>?\\`{|}~!]/\\&/g'
 }
@@ -183,15 +183,20 @@ write_launcher() { # write_launcher NAME PROGRAM [LINE...]
 	chmod +x "$launcher"
 }
 
+# Prints the line of a launcher that shows clang the C library, and GCC's start files if the system lacks them.
+clang_line() {
+	options="\"@\$unpacked/compile.flags\" \"-L\$unpacked/usr/lib/$triplet\""
+	for file in "$new/usr/lib/gcc/$triplet"/*/crtbegin.o; do
+		[ ! -f "$file" ] || options="$options \"--gcc-toolchain=\$unpacked/usr\""
+	done
+	echo "set -- --start-no-unused-arguments $options --end-no-unused-arguments \"\$@\""
+}
+
 write_launchers() {
 	mkdir "$new/launchers"
 	for name in $(ls "$new/usr/bin"); do
 		case $name in
-		gcc)
-			# The system may have a part of gcc: desktops install its preprocessor.
-			write_launcher gcc gcc 'set -- -B/usr/lib/gcc/ -B/usr/libexec/gcc/ "@$unpacked/compile.flags" "$@"' \
-				'case $* in *-fsanitize=*) set -- "@$unpacked/link.flags" "$@" ;; esac'
-			ln -s gcc "$new/launchers/cc" ;;
+		clang-22) write_launcher clang-22 clang-22 "$(clang_line)" ;;
 		openssl) write_launcher openssl openssl 'export OPENSSL_CONF="${OPENSSL_CONF:-$unpacked/etc/ssl/openssl.cnf}"' ;;
 		*) write_launcher "$name" "$name" ;;
 		esac

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A drawer with the compiled source. It opens at the line that logged, or at the function that
 // handled the event.
+import { cTokenPattern } from "../parts/c_tokens.js";
 import { el } from "../parts/dom.js";
 import { closeButton, copyButton } from "../parts/widgets.js";
 import { say } from "../parts/words.js";
@@ -86,14 +87,9 @@ function lineOf(lines, name) {
 
 const C_KEYWORDS =
 	"if|else|for|while|do|switch|case|default|break|continue|return|goto|static|const|struct|" +
-	"enum|union|void|bool|int|unsigned|long|char|sizeof|true|false|NULL";
+	"enum|union|void|bool|int|unsigned|long|char|sizeof|true|false|NULL|nullptr|auto|constexpr|typeof";
 const STRING_TOKEN = /(?<string>"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')/;
-const C_TOKENS = [
-	/(?<comment>\/\*.*?(?:\*\/|$)|\/\/.*$)/,
-	STRING_TOKEN,
-	new RegExp(`\\b(?:${C_KEYWORDS})\\b`),
-	/^#\w+/,
-];
+const C_TOKENS = [cTokenPattern(), new RegExp(`\\b(?:${C_KEYWORDS})\\b`), /^#\w+/];
 const PYTHON_KEYWORDS =
 	"if|elif|else|for|while|break|continue|return|def|class|import|from|as|in|is|not|and|or|" +
 	"assert|del|pass|raise|try|except|with|lambda|True|False|None";
@@ -129,6 +125,7 @@ function paint(text, beginsInComment, { pattern, opening, closing }) {
 	pattern.lastIndex = at;
 	for (let found = pattern.exec(text); found; found = pattern.exec(text)) {
 		const [token] = found;
+		if (found.groups.number) continue;
 		parts.push(text.slice(at, found.index));
 		parts.push(el(tokenTag(found.groups), {}, token));
 		open = token.startsWith(opening) && !token.slice(opening.length).endsWith(closing);

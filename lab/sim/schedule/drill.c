@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A drill plays the actions of a schedule from drills.S in order. At random, it inserts other
+ * A drill plays the actions of a schedule from drills.txt in order. At random, it inserts other
  * actions between them, or replaces some of them.
  */
 #include "lab/sim/schedule/drill.h"
@@ -12,7 +12,9 @@
 /* ---- How they begin ------------------------------------------------------------------------ */
 
 /* All files in a row, each after a line "= NAME". Comments other than titles are removed. */
-extern const char drill_texts[], drill_texts_end[];
+static const unsigned char drill_texts[] = {
+#embed "drills.txt" suffix(, )
+	0};
 
 #define BEGINNINGS 64
 
@@ -24,9 +26,9 @@ static size_t beginnings_len;
 
 static void read_beginnings(void)
 {
-	const char *text = drill_texts, *next;
+	const char *text = (const char *)drill_texts, *next;
 
-	for (; text < drill_texts_end; text = next) {
+	for (; *text; text = next) {
 		struct beginning *b = &beginnings[beginnings_len++];
 		char error[256];
 		FILE *in;
@@ -34,7 +36,7 @@ static void read_beginnings(void)
 		assert(beginnings_len <= BEGINNINGS);
 		b->text = strchr(text, '\n') + 1;
 		next = strstr(b->text, "\n= ");
-		next = next ? next + 1 : drill_texts_end;
+		next = next ? next + 1 : strchr(text, '\0');
 		in = fmemopen((char *)b->text, (size_t)(next - b->text), "r");
 		if (!in || !sim_schedule_read(in, "drill", &b->schedule, error, sizeof(error)))
 			beginnings_len--; /* lab/sim/test/drill_test.py reads them all */

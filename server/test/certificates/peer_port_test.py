@@ -6,7 +6,6 @@ import subprocess
 import tempfile
 
 from server.test import testlib
-from server.test.old_grpc import need_tls_in
 from server.test.testlib import Server, b64, equal, free_port, until
 
 ETCDCTL = os.path.join(testlib.BIN, "etcdctl")
@@ -86,7 +85,6 @@ def test_a_proxy_forwards_to_the_peer_port():
 
 
 def test_peers_need_tls():
-    need_tls_in(ETCDCTL)
     with Member("--peer-auto-tls", "--listen-peer-urls=https://127.0.0.1:{peer}") as member:
         output = member.call_peer_port("--insecure-skip-tls-verify", "get", "foo", scheme="https")
         assert "this is the peer port" in output, output

@@ -14,7 +14,6 @@ from server.test import http1
 from server.test.certificates.table import Case, chain, leaf
 from server.test.certificates.x509 import Cert, Files
 from server.test.command_line import etcd_flags
-from server.test.old_grpc import need_tls_in
 from server.test.ports import free_port
 from server.test.waiting import PATIENCE, until
 
@@ -70,7 +69,6 @@ class Programs:
 
     def etcdctl_command(self, url: str, trusted: list[Cert], own: Case = PLAIN) -> list[str]:
         etcdctl = os.path.join(os.path.dirname(self.etcd), "etcdctl")
-        need_tls_in(etcdctl)
         return [
             etcdctl,
             f"--endpoints={url}",

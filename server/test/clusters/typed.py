@@ -17,6 +17,7 @@ import textwrap
 from pathlib import Path
 from typing import Any, Sequence
 
+from lab.base.toolchain import native
 from server.test import dns
 from server.test.clusters.members import Cluster, Member
 from server.test.testlib import BIN, ROOT
@@ -189,7 +190,7 @@ class TypedCluster(Cluster):
     def let_disks_hang(self) -> None:
         """Members that start from now on obey the file `hangs` on their machine."""
         library = self.dir + "/hanging_disk.so"
-        command = ["cc", "-shared", "-fPIC", "-x", "c", "-o", library, "-"]
+        command = [*native.compiler(), "-shared", "-fPIC", "-x", "c", "-o", library, "-"]
         subprocess.run(command, input=HANGING_DISK, text=True, check=True)
         for member in self.members:
             assert isinstance(member, TypedMember)

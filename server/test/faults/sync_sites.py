@@ -13,6 +13,7 @@ import shlex
 import subprocess
 from typing import Iterator
 
+from lab.base.toolchain import native
 from server.simulation.simulation import BUILD, ROOT
 from server.test.faults.inject.recovery import ETCDUTL
 from server.test.simulated import POINTS_BIN
@@ -211,7 +212,14 @@ class Programs:
     def compile(self, file: str, text: str) -> str:
         """Returns: the path of the object."""
         path = f"{self.folder}/{file.replace('/', '-')}.o"
-        command = ["cc", "-std=c23", "-I.", f"-I{BUILD}/gen", "-D_GNU_SOURCE", "-DCRASH_POINTS"]
+        command = [
+            *native.compiler(),
+            *native.DIALECT,
+            "-I.",
+            f"-I{BUILD}/gen",
+            "-D_GNU_SOURCE",
+            "-DCRASH_POINTS",
+        ]
         command += [f'-DFLAGS_FILE="{self.flags}"', f"-DLEFT_OUT={LEFT_OUT}"]
         command += [f"-DREACHED={REACHED}", "-x", "c", "-c", "-o", path, "-"]
         subprocess.run(command, input=HEADER + text, text=True, cwd=ROOT, check=True)

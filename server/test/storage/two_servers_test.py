@@ -13,6 +13,7 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
+from lab.base.toolchain import native
 from server.raftstore import raftstore_test
 from server.test import testlib
 from server.test.crash_points import HANG, CrashPoints
@@ -111,7 +112,7 @@ def test_one_wal_dir_during_a_cut():
 def test_one_wal_dir_without_ofd_locks():
     with scratch() as (folder, _):
         library = f"{folder}/mock.so"
-        command = ["cc", "-shared", "-fPIC", "-o", library, "-xc", "-"]
+        command = [*native.compiler(), "-shared", "-fPIC", "-o", library, "-xc", "-"]
         subprocess.run(command, input=NO_OFD_LOCKS, text=True, check=True)
         options = {"args": [f"--wal-dir={folder}/wal"], "env": {"LD_PRELOAD": library}}
         with Server(**options) as first:

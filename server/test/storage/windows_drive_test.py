@@ -11,6 +11,7 @@ import tempfile
 from pathlib import Path
 from unittest import mock
 
+from lab.base.toolchain import native
 from server.raftstore import raftstore_test
 from server.test import testlib
 from server.test.clusters.members import BEHIND, Cluster
@@ -30,7 +31,10 @@ def windows_drive():
     """For the programs that start meanwhile, all temporary folders are on the drive."""
     with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
         library = f"{folder}/drive.so"
-        subprocess.run(["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, MOCK], check=True)
+        subprocess.run(
+            [*native.compiler(), "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, MOCK],
+            check=True,
+        )
         drive = os.path.realpath(tempfile.gettempdir())
         with mock.patch.dict(os.environ, LD_PRELOAD=library, WINDOWS_DRIVE=drive):
             yield Path(folder)

@@ -156,8 +156,8 @@ def forbidden_code() -> list[Case]:
         misbehaves(
             "a constructor",
             "r4",
-            "void early(void) __attribute__((constructor));\nraft_maybe_commit(r);",
-            "constructor",
+            "[[gnu::constructor]] void raft_become_leader(struct raft *);\nraft_maybe_commit(r);",
+            "before or after the tests",
             kind="tampered",
         ),
         misbehaves(

@@ -14,6 +14,7 @@ from unittest import mock
 
 from lab.base import suite
 from lab.base.testing import enter, until
+from lab.base.toolchain import native
 from lab.courses.figure2.cluster import testing as below
 
 from .testing import SOLUTION, start
@@ -26,7 +27,8 @@ class OnWindowsDrive(unittest.TestCase):
         self.folder = enter(self, below.scratch()).resolve()
         self.library = str(self.folder / "drive.so")
         subprocess.run(
-            ["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", self.library, MOCK], check=True
+            [*native.compiler(), "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", self.library, MOCK],
+            check=True,
         )
         variables = {"LD_PRELOAD": self.library, "WINDOWS_DRIVE": str(self.folder)}
         enter(self, mock.patch.dict(os.environ, variables))

@@ -83,7 +83,7 @@ static int extreme(const struct config *config, int not, int sign)
 	int found = 0;
 
 	for (int g = 1; g <= MAX_GROUPS; g++)
-		if (g != not&&config_has(config, g) &&
+		if (g != not && config_has(config, g) &&
 			(!found || sign * (shards_of(config, g) - shards_of(config, found)) > 0))
 			found = g;
 	return found;

@@ -54,7 +54,7 @@ def declared_names():
     return set(NAME.findall(re.sub(r"(?<=\w)\([^()]*\)", "", code)))
 
 
-@unittest.skipUnless(suite.has_packages("npm"), "./build.sh --deps site")
+@unittest.skipUnless(suite.has_npm(), "needs Node.js and npm")
 class Names(unittest.TestCase):
     def test_each_name_in_a_task_has_a_definition(self):
         for name in ("blanks", "functions"):

@@ -38,6 +38,7 @@ LAYOUTS = (
     "_Bool\nvote (\n\tint a /* ; */\n)\n{ return a;}",
     "bool vote(int a) {\nif (a) {\nreturn 1;\n}\nelse if (a) {\n}\nreturn 0;\n}",
     'bool vote(int a) { puts("}\\"{{"); // {\n return \'{\'; /* {\n} { */ }',
+    "bool vote(int a) { if (a > 1'000) { a = u8'}'; } return a; }",
     "bool vote(int a) { int abs(int b); return a * sizeof(struct s); }",
     "bool vote(int a)\n{\n\tif (a) {\n\treturn a;\n}",  # a brace is missing
     "bool vote(int a)\n{\n\tif (a) a++; }\n\treturn a;\n}",  # a brace too many

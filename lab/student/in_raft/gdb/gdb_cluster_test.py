@@ -14,6 +14,7 @@ import tempfile
 from pathlib import Path
 
 from lab.base import layout, suite, testing
+from lab.base.toolchain import native
 from lab.student.gdb_testing import SECONDS, InTerminal
 
 TOP = Path(testing.TOP)
@@ -53,7 +54,7 @@ def make_tree(top, old, new):
     libraries = re.search(r"^SERVER_LIBS := (.*)", makefile, re.M)[1].split()
     flags = ["-g", "-w", "-I.", "-D_GNU_SOURCE", "-Wl,--allow-multiple-definition"]
     objects = ["build/obj/server/main.o", "build/libraft_debug.o", "build/libserver.a"]
-    command = ["cc", *flags, "-o", "bin/etcd", "raft/raft.c", *objects, *libraries]
+    command = [*native.compiler(), *flags, "-o", "bin/etcd", "raft/raft.c", *objects, *libraries]
     subprocess.run(command, cwd=top, check=True)
 
 
