@@ -7,7 +7,7 @@
 #	run_guest KERNEL SHARE   boots it, and runs the script SHARE/KERNEL.sh as a user. The guest sees SHARE as /share.
 #	                         The kernel arm64 has pages of 4 KiB, and arm64-16k of 16 KiB. Both may run at once.
 
-guest_packages="$(sh build.sh --list build gdb) mawk busybox-static"
+guest_packages="$(CC=clang-22 sh build.sh --list build gdb) mawk busybox-static"
 guests=$CACHE/arm64
 guest=$guests/$(echo "$guest_packages" | cat - .ci/machines/arm64_guest.sh | cksum | tr ' ' -)
 
@@ -32,7 +32,6 @@ make_disk() (
 		dpkg-deb -x "$archive" "$guest/root"
 	done
 	cd "$guest/root"
-	ln -s gcc usr/bin/cc
 	ln -s mawk usr/bin/awk
 	mkdir -p share home/student
 	chown -R 1000:1000 home/student usr/lib/python3.* # Python keeps its bytecode there

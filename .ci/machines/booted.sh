@@ -10,6 +10,7 @@
 #	$use_installed BIN         a command for a machine in which add_checks DIR has put installed.sh
 #	$courses, $unwritten       the names of the courses, and a pattern for the verdict in a new folder of each
 #	root=$(debian RELEASE)     a root, kept in $CACHE; with the word `minimal` after it, a root without systemd
+#	layer=$(gcc_16)            a layer for a root, kept in $CACHE: GCC 16 as cc and gcc. It needs micromamba.
 #	machine DIR ROOT[:ROOT...] a machine in DIR/root that starts as these are, or as it was left
 #	boot DIR, halt DIR         switch it on, and off; reboot DIR
 #	inside DIR SCRIPT          a shell in it while it runs
@@ -77,6 +78,20 @@ debian() {
 				mv "$CACHE/$1/new" "$kept"
 		}
 	) 9>"$CACHE/$1/lock" && echo "$kept"
+}
+
+# This GCC comes from conda-forge, but uses the system's libraries.
+gcc_16() {
+	kept=$CACHE/gcc-16
+	mkdir -p "$CACHE" && (
+		flock 9
+		[ ! -x "$kept/usr/local/bin/gcc" ] || exit 0
+		rm -rf "$kept" && mkdir -p "$kept/usr/local/bin" &&
+			micromamba create -q -y -p "$kept/opt/gcc" --relocate-prefix /opt/gcc -c conda-forge gcc_impl_linux-64=16 >&2 &&
+			cd "$kept/usr/local/bin" &&
+			printf '%s\n' '#!/bin/sh' 'exec /opt/gcc/bin/x86_64-conda-linux-gnu-gcc --sysroot=/ "$@"' >cc &&
+			chmod 755 cc && ln -s cc gcc
+	) 9>"$kept.lock" && echo "$kept"
 }
 
 machine() {

@@ -37,6 +37,7 @@ def read(path):
 
 @unittest.skipUnless(os.geteuid() == 0, "a system can only be made by root")
 @unittest.skipUnless(shutil.which("debootstrap"), "debootstrap is not installed")
+@unittest.skipUnless(shutil.which("micromamba"), "micromamba is not installed")
 class Student(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -5,12 +5,13 @@
 # upgrades, removes and purges them where that release's systemd is booted (booted.sh). What is
 # fetched for that, and the packages of the last release, stay in ~/.cache/raftlab.
 # DEBS=dir: it installs the packages that stand in dir/RELEASE, and builds none.
-# It needs root, debootstrap and systemd-nspawn, and says so where they are missing.
+# It builds with GCC 16. It needs root, debootstrap, micromamba and systemd-nspawn,
+# and says so where they are missing.
 set -u
 CDPATH= cd "$(dirname "$0")/../.."
 . .ci/machines/booted.sh
 released=c205191b # the test upgrades from the packages of this commit
-needs debootstrap systemd-nspawn nsenter
+needs debootstrap micromamba systemd-nspawn nsenter
 
 scratch=$(mktemp -d /var/tmp/raftlab-XXXXXX) # /tmp may be memory
 m=$scratch/raftlab # the machine
@@ -203,7 +204,8 @@ for release; do
 	else
 		exec 8>"$CACHE/$release/build.lock" && flock 8
 		builder=$CACHE/$release/build
-		check "a root to build in" machine "$builder" "$base"
+		check "GCC 16" gcc_16
+		check "a root to build in" machine "$builder" "$(gcc_16):$base"
 		check "make deb" build_this
 		check "lintian" quiet
 		check "packages of the release before" build_released

@@ -17,7 +17,9 @@ import time
 from pathlib import Path
 
 TOP = Path(__file__).resolve().parents[2]
-RELEASES = {"docker.io/library/debian:13": "trixie"}
+# We imitate this image with Debian 13, and the GCC of conda-forge.
+IMAGE = "docker.io/library/gcc:16"
+IMITATION = 'root=$(debian trixie minimal) && gcc=$(gcc_16) && printf "%s\\n" "$gcc" "$root"'
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 ADDRESS = "192.0.2.2"  # a published port would lead to it
 TIMEOUT_SECONDS = 1800  # ends only a test that hangs
@@ -62,8 +64,10 @@ class Image:
 
     def _obey(self, keyword: str, rest: str, context: Path) -> None:
         if keyword == "FROM":
-            script = f". .ci/machines/booted.sh; debian {RELEASES[rest]} minimal"
-            self.layers = [subprocess.check_output(script, shell=True, cwd=TOP, text=True).strip()]
+            assert rest == IMAGE, rest
+            script = f". .ci/machines/booted.sh; {IMITATION}"
+            folders = subprocess.check_output(script, shell=True, cwd=TOP, text=True)
+            self.layers = folders.splitlines()
         elif keyword == "RUN":
             self.add_layer(rest)
         elif keyword == "COPY":

@@ -16,6 +16,7 @@ from pathlib import Path
 sys.path.insert(0, os.path.abspath(f"{__file__}/../../.."))  # .ci is no name of a package
 
 from lab.base import suite, tree_files
+from lab.base.toolchain import native
 
 SOURCE = Path(__file__).with_name("slow_timers.c")
 FACTOR = 30  # of that file
@@ -39,7 +40,7 @@ class FastMachine(unittest.TestCase):
 
         library = f"{scratch.name}/slow_timers.so"
         flags = ["-D_GNU_SOURCE", "-shared", "-fPIC", "-O2"]
-        subprocess.run(["cc", *flags, "-o", library, SOURCE], check=True)
+        subprocess.run([*native.compiler(), *flags, "-o", library, SOURCE], check=True)
         cls.env = {name: text for name, text in os.environ.items() if name not in OF_THE_OUTER_MAKE}
         cls.env.update(TEST_PRELOAD=library, TEST_TIMEOUT=str(SUITE_TIMEOUT_SECONDS))
 

@@ -20,15 +20,6 @@ tree() { # tree [DEBIAN]
 	) && outside "$m" "useradd --create-home student; chown -R $user /origin"
 }
 
-# For a system whose own gcc knows no C23. This GCC comes from conda-forge, but uses the system's libraries.
-add_gcc_16() {
-	micromamba create -q -y -p "$m/root/opt/gcc" --relocate-prefix /opt/gcc -c conda-forge gcc_impl_linux-64=16 || return
-	for name in cc gcc; do
-		printf '%s\n' '#!/bin/sh' 'exec /opt/gcc/bin/x86_64-conda-linux-gnu-gcc --sysroot=/ "$@"' \
-			>"$m/root/usr/local/bin/$name" && chmod 755 "$m/root/usr/local/bin/$name" || return
-	done
-}
-
 allow_sudo() { # allow_sudo COMMANDS: these need no password
 	outside "$m" "command -v sudo || { apt-get update -q; apt-get install -y -q sudo; }
 		echo '$user ALL=NOPASSWD: $1' >/etc/sudoers.d/$user"

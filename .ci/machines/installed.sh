@@ -35,9 +35,10 @@ wait $server
 serve second
 [ "$("$bin/etcdctl" get greeting --print-value-only)" = hello ]
 
-cc -o shared "$example" $(pkg-config --cflags --libs raft)
+cc=$(command -v cc || command -v clang-22)
+$cc -o shared "$example" $(pkg-config --cflags --libs raft)
 ldd shared | grep -F "=> " | grep libraft.so
-cc -static -o static "$example" $(pkg-config --static --cflags --libs raft)
+$cc -static -o static "$example" $(pkg-config --static --cflags --libs raft)
 for program in shared static; do
 	./$program >output
 	[ "$(tail -n 1 output)" = "all agree" ]

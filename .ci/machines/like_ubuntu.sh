@@ -1,17 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# like_ubuntu.sh 22.04|26.04 turns the minimal Debian in which it runs into a look-alike of that Ubuntu. ubuntu_test.sh
-# starts it in a machine of its own. It installs no compiler: apt gets Ubuntu's version when a user asks for gcc.
-#
-#	22.04   Debian 12 with gcc 11, the server's libraries of Debian 11, and the Python and gdb in /opt/old
-#	26.04   Debian sid with gcc 15, sudo-rs and uutils. cp, mv and rm stay GNU's, as on Ubuntu.
+# like_ubuntu.sh turns the minimal Debian sid in which it runs into a look-alike of Ubuntu 26.04: it gets sudo-rs and
+# uutils. cp, mv and rm stay GNU's, as on Ubuntu. ubuntu_test.sh starts it in a machine of its own.
 set -eu
 [ -e /opt/this-is-a-test-machine ] || {
 	echo "like_ubuntu.sh replaces packages of the system. Run ubuntu_test.sh instead." >&2
 	exit 1
 }
-version=$1
 archive=/srv/own
 package=/tmp/package
 
@@ -26,72 +22,8 @@ pack() { # pack NAME VERSION [FIELD...]
 	mkdir -p $package/DEBIAN $archive
 	printf '%s\n' "Package: $name" "Version: $package_version" 'Architecture: amd64' \
 		'Maintainer: nobody <nobody@example.org>' "$@" 'Description: a stand-in' >$package/DEBIAN/control
-	deb=$archive/$name.deb
-	dpkg-deb -Zgzip -z1 --build $package "$deb"
-	{
-		cat $package/DEBIAN/control
-		echo "Filename: $name.deb"
-		echo "Size: $(wc -c <"$deb")"
-		echo "SHA256: $(sha256sum <"$deb" | cut -d ' ' -f 1)"
-		echo
-	} >>$archive/Packages
+	dpkg-deb -Zgzip -z1 --build $package "$archive/$name.deb"
 	rm -r $package
-}
-
-link() { # link TARGET PROGRAM
-	mkdir -p $package/usr/bin
-	ln -s "$1" "$package/usr/bin/$2"
-}
-
-debians_specs() ( # debians_specs GCC_VERSION
-	cd "$(mktemp -d)"
-	# In newer Debians, the second package has the program.
-	apt-get download -qq "gcc-$1" $(apt-cache pkgnames | grep -x "gcc-$1-x86-64-linux-gnu")
-	for deb in *.deb; do
-		dpkg -x "$deb" .
-	done
-	"usr/bin/x86_64-linux-gnu-gcc-$1" -dumpspecs
-)
-
-# Ubuntu's gcc hardens programs by default.
-ubuntus_specs() { # ubuntus_specs GCC_VERSION FORTIFY_LEVEL [FLAG]
-	flags='%{!fno-stack-protector:%{!fstack-protector*:%{!nostdlib:%{!ffreestanding:-fstack-protector-strong}}}}'
-	flags="$flags %{!fno-stack-clash-protection:-fstack-clash-protection} %{!fcf-protection*:-fcf-protection}"
-	flags="$flags %{!Wformat*:%{!Wall:-Wformat}} %{!Wno-format*:-Wformat-security} ${3:-}"
-	fortify="%{!O0:%{O*:%{!D_FORTIFY_SOURCE*:%{!U_FORTIFY_SOURCE:-D_FORTIFY_SOURCE=$2}}}}"
-	bind_now='%{!static:%{!shared:%{!no-pie:%{!r:-z now}}}}'
-	debians_specs "$1" >/tmp/specs
-	sed -e "/^\*distro_defaults:/{n;s/\$/ $flags/}" -e "/^\*cpp:/{n;s/\$/ $fortify/}" \
-		-e "/^\*link:/{n;s/\$/ $bind_now/}" /tmp/specs
-}
-
-offer_gcc() { # offer_gcc VERSION FORTIFY_LEVEL [FLAG]
-	for tool in gcc gcov gcc-ar gcc-nm gcc-ranlib; do
-		link "$tool-$1" $tool
-	done
-	link gcc cc
-	folder=$package/usr/lib/gcc/x86_64-linux-gnu/$1
-	mkdir -p "$folder"
-	ubuntus_specs "$@" >"$folder/specs"
-	pack gcc "9:$1" "Depends: gcc-$1" 'Recommends: libc6-dev'
-	link "g++-$1" g++
-	pack g++ "9:$1" "Depends: gcc, g++-$1"
-}
-
-offer_old_libraries() {
-	sed -n 's/ bookworm / bullseye /p' /etc/apt/sources.list >/etc/apt/sources.list.d/old.list
-	cat >/etc/apt/preferences.d/old <<-END
-		Package: src:grpc src:protobuf src:protobuf-c src:nghttp2 src:lmdb src:libisal src:libyaml src:pkg-config src:curl
-		Pin: release n=bullseye
-		Pin-Priority: 1001
-	END
-}
-
-offer_old_python_and_gdb() {
-	link /opt/old/bin/python3.10 python3
-	pack python3 9:3.10
-	link /opt/old/bin/gdb gdb
-	pack gdb 9:12
 }
 
 # As on Ubuntu, the essential package coreutils is empty, and another package has links to uutils.
@@ -130,26 +62,11 @@ install_sudo_rs() {
 	mkdir -p /etc/sudoers.d
 }
 
-# Debian 11 is old, and the lists of sid expire within days on a mirror that lags. apt still checks their signatures.
+# The lists of sid expire within days on a mirror that lags. apt still checks their signatures.
 echo 'Acquire::Check-Valid-Until "false";' >/etc/apt/apt.conf.d/old-lists
 apt-get update -qq
-case $version in
-22.04)
-	codename=jammy
-	add sudo
-	offer_gcc 11 2
-	offer_old_libraries
-	offer_old_python_and_gdb
-	;;
-26.04)
-	codename=resolute
-	offer_gcc 15 3 -fzero-init-padding-bits=all
-	install_uutils
-	install_sudo_rs
-	;;
-esac
-echo "deb [trusted=yes] file:$archive ./" >/etc/apt/sources.list.d/own.list
-apt-get update -qq
+install_uutils
+install_sudo_rs
 add python3 curl less procps ca-certificates # every Ubuntu has these
-printf '%s\n' "PRETTY_NAME=\"like Ubuntu $version\"" ID=ubuntu ID_LIKE=debian "VERSION_ID=\"$version\"" \
-	"VERSION_CODENAME=$codename" >/usr/lib/os-release
+printf '%s\n' 'PRETTY_NAME="like Ubuntu 26.04"' ID=ubuntu ID_LIKE=debian 'VERSION_ID="26.04"' \
+	VERSION_CODENAME=resolute >/usr/lib/os-release

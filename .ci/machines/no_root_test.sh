@@ -45,11 +45,10 @@ install_refuses_the_cache() {
 
 before_typing() {
 	case $1 in
-	*' start') # needs Python, which `make demo` must be able to get by itself
+	'./build.sh --deps '*) # `make demo` must be able to get the compiler and Python by itself
 		check "a failure leaves nothing half made" fails_while_unpacking
 		check "make demo gets the compiler and Python" typed 'make demo'
 		;;
-	*' gdb '*) check "gdb is unpacked" typed './build.sh --deps lab gdb' ;;
 	esac
 }
 

@@ -3,9 +3,10 @@
 #
 # other_debian_test.sh [WORD...] types the README from its first line on in minimal Debians:
 #
-#	bookworm   Debian 12 with GCC 16, which needs micromamba. A user has a sudo that asks for no password. The clone
-#	           loses its .git, and so is like an archive.
+#	bookworm   Debian 12. A user has a sudo that asks for no password. The clone loses its .git, and so is like an archive.
 #	trixie     Debian 13, as root. The slow tests run, too.
+#
+# Neither has GCC 16, so clang 22 compiles everything.
 #
 # Only after that does it install more, to compile the lab for WebAssembly. At the end, root and the user each type
 # `make install`, use the result without the tree, and type `make uninstall`.
@@ -16,7 +17,6 @@ set -u
 CDPATH= cd "$(dirname "$0")/../.."
 . .ci/machines/booted.sh
 needs debootstrap ip
-case ${RELEASE:-bookworm} in *bookworm*) needs micromamba ;; esac
 . .ci/machines/fresh_debian.sh
 . .ci/machines/readme.sh
 only=$*
@@ -33,17 +33,6 @@ webassembly() {
 add_security_updates() {
 	sed 's|/debian bookworm |/debian-security bookworm-security |' "$m/root/etc/apt/sources.list" \
 		>"$m/root/etc/apt/sources.list.d/security.list" && outside "$m" 'apt-get update -q'
-}
-
-# Without /usr/local/bin, the compiler is Debian 12's own.
-follow_the_advice_for_gcc_12() {
-	add_security_updates || return
-	folder=$home
-	type_line 'git clone -q file:///origin second && cd second' || return
-	demo='PATH=/usr/bin make demo'
-	! type_line "$demo" 3>/dev/null || return
-	advice=$(sed -n 's/.*On Debian 12: \(.*\), and \(export [^ .]*\).*/\1 \&\& \2/p' "$scratch/said")
-	[ -n "$advice" ] && type_line "$advice && $demo" 'y\n'
 }
 
 own=/home/student/.local
@@ -66,12 +55,11 @@ for release in ${RELEASE:-bookworm trixie}; do
 	m=$scratch/$release failed_before=$failed
 	check "a minimal Debian with this tree" tree
 	if [ $failed = $failed_before ]; then
-		[ "$release" != bookworm ] || check "GCC 16" add_gcc_16
+		[ "$release" != bookworm ] || check "the security updates" add_security_updates
 		[ $user = root ] || check "sudo asks nothing" allow_sudo ALL
 		type_the_readme
 		solve_courses
 		check "the lab as WebAssembly" webassembly
-		[ "$release" != bookworm ] || check "the advice for gcc 12" follow_the_advice_for_gcc_12
 		check "make install" install_and_delete_the_tree
 		check "root's installation works" as student / "$use_installed /usr/local/bin"
 		check "make uninstall as root" uninstall_as_root
