@@ -3,7 +3,7 @@
 #
 # version.sh prints RaftLab's version, and the commit if it is known: "1.2.3 (0123abcd)". Programs, handouts, hunts,
 # sheets and pages all get it from here. A new number also needs an entry in server/debian/changelog.
-number=2.0.0
+number=3.0.0
 commit='$Format:%H$' # `git archive` fills this in (.gitattributes), and so does server/deb.sh
 
 top=$(dirname "$0")/..
