@@ -16,7 +16,6 @@ from lab.courses.functions.source import bundle, unbundle
 from lab.grader import courses
 from lab.grader.cfile import CFile
 from lab.grader.decisions.table import only_code
-from lab.grader.in_raft.prepared import Lab
 from lab.grader.steps import RAFT_C
 from lab.grader.verdict import PASSED, TAMPERED
 
@@ -111,7 +110,7 @@ class EarlyCode(unittest.TestCase):
         return verdict
 
     def test_a_blank_cannot_name_a_constructor(self):
-        reference = Lab().reference
+        reference = courses.make("blanks").reference()
         for attribute in ("[[gnu::constructor]]", "__attribute__((destructor))"):
             text = f"{attribute} void raft_become_leader(struct raft *);\n" + reference.texts["e1"]
             source = reference.source.graft(reference.texts | {"e1": text})
