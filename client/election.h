@@ -13,9 +13,9 @@
 /* A place in the queue, and the lease that keeps it. */
 struct election;
 
-/* election_open connects, gets a lease of ttl seconds, keeps it alive, and takes over SIGINT and
- * SIGTERM. Before that, these signals end the program. A second signal always does, unless
- * a program has only repeated the first one within a second.
+/* election_open connects, gets a lease of ttl seconds, keeps it alive, and takes over the signals
+ * of job_signals(). Before that, these signals end the program. A second signal always does, unless
+ * it is for a job, or a program has only repeated the first one within a second.
  * Requires:  session_open(). No other thread runs.
  * Ownership: the caller ends *out with election_close().
  * Returns:   CTL_OK; or the exit code, after printing the error. */

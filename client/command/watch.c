@@ -83,8 +83,12 @@ static int watch_run_program(
 			printer_enum(&mvccpb__event__event_type__descriptor, (int)e->type));
 		extra[2] = watch_variable(ctl->pool, "ETCD_WATCH_KEY=", e->kv->key);
 		extra[3] = watch_variable(ctl->pool, "ETCD_WATCH_VALUE=", e->kv->value);
-		bad = subprocess_run(
-			ctl, args->exec, extra, ARRAY_SIZE(extra), SUBPROCESS_OVERRIDE, &status);
+
+		const struct subprocess program = {.argv = args->exec,
+			.extra = extra,
+			.n_extra = ARRAY_SIZE(extra),
+			.overrides = true};
+		bad = subprocess_run(ctl, &program, &status);
 		if (bad) {
 			fprintf(ctl->err, "command %s error (%s)\n", watch_command(ctl, args), bad);
 			return CTL_ERROR;

@@ -79,18 +79,18 @@ def test_a_repeated_signal_releases_the_key():
 
 def test_a_repeated_signal_after_the_end_of_a_command_releases_the_lock():
     """The command survives a first SIGTERM. Only the later pair of signals ends it."""
-    script = "trap 'trap - TERM; echo told' TERM; echo runs; while :; do sleep 0.01; done"
+    script = "trap 'trap - TERM; echo told' TERM; echo runs; echo $$; while :; do sleep 0.01; done"
     with Server() as s, holding(s, ["lock", "l", "--", "sh", "-c", script]) as (holder, _):
+        command = Path(f"/proc/{int(holder.stdout.readline())}")
         terminate(holder)
         terminate(holder)
         equal(b"told\n", holder.stdout.readline())
         time.sleep(1.1)
-        children = Path(f"/proc/{holder.pid}/task/{holder.pid}/children")
-        assert children.read_text(encoding="ascii"), "the repeat has reached the command"
+        assert command.exists(), "the repeat has reached the command"
 
         with paused(s):
             terminate(holder)
-            until(lambda: not children.read_text(encoding="ascii"))
+            until(lambda: not command.exists())
             terminate(holder)
         equal(128 + signal.SIGTERM, holder.wait(PATIENCE))
         equal("", ctl(s, "get", "--prefix", ""))
