@@ -17,13 +17,13 @@ from server.test.testlib import Server, equal, thorough, until
 RESTORED = "the cluster was restored from a backup"
 
 
-def restore(s, backup):
+def restore(s, backup, *more):
     """Each restore gets the same cluster ID, which differs from that of a new server."""
     s.kill()
     shutil.rmtree(s.dir + "/data")
     flags = [f"--data-dir={s.dir}/data", f"--initial-cluster=default={s.peer_url}"]
     flags += [f"--initial-advertise-peer-urls={s.peer_url}", "--initial-cluster-token=same"]
-    equal(0, s.ctl("snapshot", "restore", backup, *flags, binary=CTL)[0])
+    equal(0, s.ctl("snapshot", "restore", backup, *flags, *more, binary=CTL)[0])
     s.start()
 
 
@@ -120,11 +120,11 @@ def check_mirror_stops(program):
         ctl(source, "del", "late")
         status, _, error = source.ctl("make-mirror", to.url, binary=CTL)
         equal((1, ['"early"']), (status, re.findall("only at the destination: (.*)", error)))
-        equal("", ctl(to, "get", "late"))
+        equal("late\n1\n", ctl(to, "get", "late"))
 
         with Running(source, "make-mirror", *re.findall(r"add (--\S+)", error), to.url):
             source.put("new", "1")
-            until(lambda: ctl(to, "get", "new"))
+            until(lambda: ctl(to, "get", "new") and not ctl(to, "get", "late"))
         equal("early\n1\n", ctl(to, "get", "early"))
 
 
