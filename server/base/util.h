@@ -65,6 +65,9 @@ char *xasprintf(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 uint64_t util_mono_ns(void);
 uint64_t util_real_ns(void);
 
+/* util_random returns a number that differs from run to run. It is not for secrets. */
+uint64_t util_random(void);
+
 /* util_file_limit is how many file descriptors this process may have. */
 int util_file_limit(void);
 

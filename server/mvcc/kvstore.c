@@ -210,6 +210,16 @@ void kvstore_put_origin(struct backend *b, int64_t rev)
 	backend_put_number(b, BACKEND_META, KVSTORE_ORIGIN, (uint64_t)rev);
 }
 
+uint64_t kvstore_forced_start(struct kvstore *s)
+{
+	return backend_get_number(s->b, BACKEND_META, KVSTORE_FORCED_START);
+}
+
+void kvstore_put_forced_start(struct backend *b, uint64_t id)
+{
+	backend_put_number(b, BACKEND_META, KVSTORE_FORCED_START, id);
+}
+
 void kvstore_set_consistent_index(struct kvstore *s, uint64_t index, uint64_t term)
 {
 	assert(index >= s->consistent_index); /* what is applied stays so */

@@ -103,6 +103,10 @@ int64_t kvstore_compact_rev(const struct kvstore *s);
 int64_t kvstore_origin(struct kvstore *s);
 void kvstore_put_origin(struct backend *b, int64_t rev);
 
+/* The id of the last forced start of this data (etcdserver/forced_record.h); 0: none. */
+uint64_t kvstore_forced_start(struct kvstore *s);
+void kvstore_put_forced_start(struct backend *b, uint64_t id);
+
 /* kvstore_set_consistent_index records that all raft entries up to and including {index, term} are
  * applied. The index is written with the next batch, in the same transaction as the effects of
  * these entries. Call it between transactions. [write] */

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 # needs: simulation
-"""--force-new-cluster stays in the settings after a recovery (force_new_cluster.h)."""
+"""--force-new-cluster stays in the settings after a recovery (forced_record.h)."""
 
 import json
 import os
