@@ -229,6 +229,18 @@ static const char *save_offline(struct save *s)
 
 /* --- the command -------------------------------------------------------------------- */
 
+/* Adds the way to a backup to the error of a member that has no leader. */
+static const char *save_explain(struct save *s, const char *error)
+{
+	if (!strstr(error, "etcdserver: no leader"))
+		return error;
+	return pool_printf(s->ctl->pool,
+		"%s. This member can't know whether it lacks writes. Try again, or ask another "
+		"member. If the majority is lost, stop this member, and run on its machine: "
+		"`etcdctl snapshot save FILE --data-dir=DIR`, with its data directory as DIR",
+		error);
+}
+
 static int save_online(struct save *s)
 {
 	struct ctl *ctl = s->ctl;
@@ -249,7 +261,7 @@ static int save_online(struct save *s)
 	EVP_DigestInit_ex(s->sha, EVP_sha256(), NULL);
 	error = save_connected(s);
 	EVP_MD_CTX_free(s->sha);
-	return error ? ctl_fail(ctl, CTL_INTERRUPTED, "%s", error) : CTL_OK;
+	return error ? ctl_fail(ctl, CTL_INTERRUPTED, "%s", save_explain(s, error)) : CTL_OK;
 }
 
 /* save_report prints the success message, on stderr if the snapshot goes to stdout. */

@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from server.test.testlib import BIN, PATIENCE, Server, equal, free_port, main, slow, until
+from server.test.testlib import BIN, PATIENCE, TICKS, Server, equal, free_port, main, slow, until
 
 NO_COMMITS = "--backend-batch-interval=1h"
 ENV = dict(os.environ, PATH=f"{BIN}:{os.environ['PATH']}")
@@ -104,11 +104,56 @@ def test_the_copy_includes_a_separate_wal():
         equal(["late"], values_in(f"{folder}/backup", "k"))
 
 
-def leave_uncommitted_write(server):
-    """Adds a voter that never starts, and then sends a write, which can't be committed."""
-    server.put("k", "acknowledged")
+@slow
+def test_a_kill_before_the_first_commit_excuses_no_missing_wal():
+    """The database still says that its last writer has stopped cleanly."""
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        Server(args=[NO_COMMITS, f"--wal-dir={folder}/wal"], data_dir=folder) as server,
+    ):
+        write_and_kill(server)
+        for refused in (
+            save(folder, f"{folder}/data"),
+            ctl("snapshot", "restore", f"{folder}/data", f"--data-dir={folder}/new"),
+        ):
+            assert refused.returncode != 0 and "--wal-dir says" in refused.stderr, refused.stderr
+        assert not Path(folder, "backup").exists()
+
+        done = save(folder, re.search("name the file (.+?) in place", refused.stderr)[1])
+        assert done.returncode == 0 and "may be missing" in done.stderr, done.stderr
+        equal(["early"], values_in(f"{folder}/backup", "k"))
+
+
+def add_silent_voter(server):
+    """The voter never starts, so the cluster loses its majority."""
     peer = f"http://127.0.0.1:{free_port()}"
     equal(200, server.post("/v3/cluster/member/add", {"peerURLs": [peer]})[0])
+
+
+@slow
+def test_a_member_without_a_leader_names_the_way_to_a_backup():
+    with Server(args=["--strict-reconfig-check=false", *TICKS]) as server:
+        server.put("k", "acknowledged")
+        add_silent_voter(server)
+        until(lambda: "leader" not in server.post("/v3/maintenance/status", {})[1])
+        backup = f"{server.dir}/backup"
+        flags = [f"--endpoints={server.url}", "--dial-timeout=100s"]
+        refused = ctl(*flags, "snapshot", "save", backup)
+        assert refused.returncode == 5 and "Error: etcdserver: no leader" in refused.stderr, refused
+
+        assert "stop this member" in refused.stderr, refused.stderr
+        server.stop()
+        advised = re.search("`etcdctl (.+?)`", refused.stderr)[1].split()
+        names = {"FILE": backup, "DIR": f"{server.dir}/data"}
+        done = ctl(*(re.sub("FILE|DIR", lambda m: names[m[0]], word) for word in advised))
+        equal(0, done.returncode, done.stderr)
+        equal(["acknowledged"], values_in(backup, "k"))
+
+
+def leave_uncommitted_write(server):
+    """Sends a write that can't be committed."""
+    server.put("k", "acknowledged")
+    add_silent_voter(server)
     [segment] = Path(server.dir).glob("data/member/wal/*.wal")
 
     def has_write():
