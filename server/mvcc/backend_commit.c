@@ -111,9 +111,11 @@ int backend_write_now(struct backend *b, const struct batch *batch)
 
 void backend_mark_closed(struct backend *b)
 {
+	const struct backend *outer = backend_enter(b);
 	MDB_txn *txn;
 
 	b->sums.unclosed = 0;
 	if (mdb_txn_begin(b->env, NULL, 0, &txn) == 0)
 		backend_sums_commit(txn, &b->sums);
+	backend_leave(outer);
 }

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Bytes of the file change, before backend_open or afterwards. */
 #include <fcntl.h>
+#include <signal.h>
 #include <sys/param.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -320,6 +322,88 @@ TEST(backend_damage_ends_the_process_at_each_use)
 	}
 	EXPECT_EQ(1, status_after("key007", "key00/", get_key));
 	EXPECT_EQ(1, status_after("key007", "kez007", get_key));
+}
+
+/* Returns: the status, from waitpid(), of a process that calls use() after spoil(). */
+static int end_after(void (*spoil)(const char *path), void (*use)(struct backend *b))
+{
+	struct testdb db = filled();
+	pid_t child = fork();
+	int status;
+
+	if (child == 0) {
+		setrlimit(RLIMIT_CORE, &(struct rlimit){});
+		signal(SIGSEGV, SIG_DFL); /* and not the handler of the runner, or a sanitizer's */
+		testdb_open(&db, 0);
+		spoil(db.path);
+		use(db.b);
+		_exit(0);
+	}
+	EXPECT_EQ(child, waitpid(child, &status, 0));
+	remove_files(&db);
+	return status;
+}
+
+static void cut_all_pages(const char *path)
+{
+	EXPECT_EQ(0, truncate(path, 0));
+}
+
+static void cut_after_meta_pages(const char *path)
+{
+	EXPECT_EQ(0, truncate(path, 2 * (off_t)backend_page_bytes()));
+}
+
+/* The 4 bytes that begin 8 bytes before a key are the size of its value. */
+static void enlarge_value(const char *path)
+{
+	size_t len;
+	char *bytes = testdir_read(path, &len);
+	size_t at = (size_t)((char *)memmem(bytes, len, "key007value", 11) - bytes);
+
+	write_at(path, at - 8, "\x7f\x7f\x7f\x7f", 4);
+	free(bytes);
+}
+
+TEST(backend_damage_that_crashes_a_read_is_reported)
+{
+	void (*spoils[])(const char *) = {cut_all_pages, cut_after_meta_pages, enlarge_value};
+	void (*uses[])(struct backend *) = {
+		get_key, walk_bucket, copy_view, defragment, delete_key};
+
+	for (size_t i = 0; i < sizeof spoils / sizeof *spoils; i++)
+		for (size_t j = 0; j < sizeof uses / sizeof *uses; j++)
+			EXPECT_EQ(W_EXITCODE(1, 0), end_after(spoils[i], uses[j]));
+}
+
+static void keep_whole(const char *path)
+{
+	(void)path;
+}
+
+static bool crash(void *arg, struct backend_value key, struct backend_value value)
+{
+	(void)arg;
+	(void)value;
+	*(volatile char *)(uintptr_t)key.data = 0; /* the map is read-only */
+	return true;
+}
+
+static void crash_in_walk(struct backend *b)
+{
+	backend_for_each(b, BUCKET, crash, nullptr);
+}
+
+static void get_signal(struct backend *b)
+{
+	(void)b;
+	raise(SIGSEGV);
+}
+
+TEST(backend_damage_is_not_blamed_for_another_crash)
+{
+	EXPECT_EQ(SIGSEGV, WTERMSIG(end_after(keep_whole, crash_in_walk)));
+	EXPECT_EQ(SIGSEGV, WTERMSIG(end_after(keep_whole, get_signal)));
 }
 
 TEST(backend_damage_is_not_seen_by_a_reader_of_an_old_state)

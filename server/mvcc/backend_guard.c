@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* LMDB trusts its file. It follows a damaged offset to any address, and divides by a damaged page
- * size. A guard turns such a crash into an error, so that the user gets advice. */
+ * size. A guard turns such a crash into an error, so that the user gets advice. A running server
+ * can't go on after such a crash, so it only gives that advice, and exits. */
 #include <setjmp.h>
 #include <signal.h>
 
@@ -10,9 +11,10 @@ static const int faults[] = {SIGSEGV, SIGBUS, SIGFPE};
 enum { N_FAULTS = sizeof faults / sizeof *faults };
 
 static thread_local sigjmp_buf *guard;
+static thread_local const struct backend *volatile entered;
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* for the two below */
-static unsigned n_guards;
+static unsigned n_users;
 static struct sigaction usual[N_FAULTS];
 
 void backend_guard_escape(void)
@@ -27,29 +29,51 @@ static void restore_handlers(void)
 		sigaction(faults[i], &usual[i], NULL);
 }
 
-static void on_fault(int sig)
+const struct backend *backend_enter(const struct backend *b)
 {
-	(void)sig;
-	backend_guard_escape();
-	restore_handlers(); /* this thread has no guard; its fault comes again */
+	const struct backend *outer = entered;
+
+	entered = b;
+	return outer;
 }
 
-static void add_guard(void)
+void backend_leave(const struct backend *outer)
 {
-	const struct sigaction ours = {.sa_handler = on_fault};
+	entered = outer;
+}
+
+static void on_fault(int sig, siginfo_t *info, void *context)
+{
+	bool was_sent = info->si_code <= 0; /* by kill(), and not by the processor */
+
+	(void)context;
+	if (!was_sent)
+		backend_guard_escape();
+	if (!was_sent && entered)
+		backend_crashed(entered, sig);
+	restore_handlers(); /* the database is not the cause; a fault comes again by itself */
+	if (was_sent)
+		raise(sig);
+}
+
+void backend_catch_faults(void)
+{
+	/* SA_ONSTACK: the fault may be the overflow of a stack, which the usual handler reports. */
+	const struct sigaction ours = {
+		.sa_sigaction = on_fault, .sa_flags = SA_SIGINFO | SA_ONSTACK};
 
 	pthread_mutex_lock(&lock);
-	for (int i = 0; n_guards == 0 && i < N_FAULTS; i++)
+	for (int i = 0; n_users == 0 && i < N_FAULTS; i++)
 		sigaction(faults[i], &ours, &usual[i]);
-	n_guards++;
+	n_users++;
 	pthread_mutex_unlock(&lock);
 }
 
-static void drop_guard(void)
+void backend_release_faults(void)
 {
 	pthread_mutex_lock(&lock);
-	n_guards--;
-	if (n_guards == 0)
+	n_users--;
+	if (n_users == 0)
 		restore_handlers();
 	pthread_mutex_unlock(&lock);
 }
@@ -60,13 +84,13 @@ int backend_guard(int (*fn)(void *arg), void *arg)
 	volatile int rc = MDB_CORRUPTED;
 	sigjmp_buf back;
 
-	add_guard();
+	backend_catch_faults();
 	if (sigsetjmp(back, true) == 0) {
 		guard = &back;
 		rc = fn(arg);
 	}
 	guard = outer;
-	drop_guard();
+	backend_release_faults();
 	return rc;
 }
 

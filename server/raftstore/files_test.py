@@ -11,6 +11,7 @@ import subprocess
 from pathlib import Path
 
 from server.raftstore.raftstore_test import Cluster, page, status_of
+from server.test.storage.damage_test import ctl_in_background, enlarge_value
 from server.test.testlib import equal, main, slow, until
 
 DISPLACED = "files were deleted or moved"
@@ -48,6 +49,25 @@ def test_a_damaged_value_is_named_and_the_rest_is_rescued():
         follow_advice(text)
         cluster.start("a")
         equal("whole", value(cluster, "other"))
+
+
+@slow
+def test_a_crash_on_a_damaged_page_is_explained():
+    with single() as cluster:
+        cluster.must("a", "put", "account", "balance=100")
+        cluster.end("a")
+        cluster.start("a")
+        equal("balance=100", value(cluster, "account"))
+        enlarge_value(Path(cluster.dir, "a/db"), b"balance=100")
+        with ctl_in_background(cluster.url("a"), "get", "account") as client:
+            equal(1, cluster.wait_for_exit("a"))
+            client.kill()
+        last = cluster.log("a").splitlines()[-1]
+        assert "is damaged" in last and "(SIG" in last and "--restore" in last, last
+
+        follow_advice(last)
+        cluster.start("a")
+        cluster.must("a", "put", "account", "balance=100")
 
 
 def test_a_node_without_its_log_starts_only_on_request():

@@ -3,7 +3,9 @@
 """A byte of bin/etcd's database changes. No answer and no copy gets the wrong value.
 mvcc/backend_damage_test.c has more kinds of damage."""
 
+import mmap
 import re
+import struct
 import subprocess
 from pathlib import Path
 
@@ -89,7 +91,7 @@ def test_a_running_server_exits_and_gives_no_wrong_answer():
             server.start()
             equal(b64("balance=100"), server.range("account")[1]["kvs"][0]["value"])
             damage(server)
-            with ctl_in_background(server, *request) as client:
+            with ctl_in_background(server.url, *request) as client:
                 equal(1, server.proc.wait(PATIENCE))
                 client.kill()
                 assert "900" not in client.stdout.read()
@@ -97,8 +99,41 @@ def test_a_running_server_exits_and_gives_no_wrong_answer():
             assert "is damaged" in last["msg"] and last["path"] == str(database(server)), last
 
 
-def ctl_in_background(server, *args):
-    command = [f"{BIN}/etcdctl", f"--endpoints={server.url}", "--dial-timeout=100s"]
+def enlarge_value(path, value):
+    """LMDB then reads beyond the file. A leaf has the size of a value, 2 bytes of flags, the size
+    of the key, the key, and the value."""
+    with path.open("r+b") as file:
+        data = file.read()
+        for found in re.finditer(value, data):
+            page = found.start() // mmap.PAGESIZE * mmap.PAGESIZE
+            (end_of_offsets,) = struct.unpack_from("H", data, page + 12)
+            offsets = struct.unpack_from(f"{(end_of_offsets - 16) // 2}H", data, page + 16)
+            for offset in offsets:
+                size, _, key_size = struct.unpack_from("IHH", data, page + offset)
+                if 0 <= found.start() - (page + offset) < 8 + key_size + size:
+                    file.seek(page + offset)
+                    file.write(b"\x7f" * 4)
+
+
+@slow
+def test_a_crash_on_a_damaged_page_is_explained():
+    with Server() as server:
+        fill(server)
+        server.start()
+        enlarge_value(database(server), b"balance=100")
+        with ctl_in_background(server.url, "get", "account") as client:
+            equal(1, server.proc.wait(PATIENCE))
+            client.kill()
+        last = server.log_lines()[-1]
+        assert "is damaged" in last["msg"] and "(SIG" in last["error"], last
+
+        follow_advice(last["hint"])
+        server.start()
+        equal(b64("whole"), server.range("other")[1]["kvs"][0]["value"])
+
+
+def ctl_in_background(url, *args):
+    command = [f"{BIN}/etcdctl", f"--endpoints={url}", "--dial-timeout=100s"]
     return subprocess.Popen(
         [*command, "--command-timeout=100s", *args],
         stdout=subprocess.PIPE,
