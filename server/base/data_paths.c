@@ -23,6 +23,7 @@ struct data_paths data_paths_in(const char *member, const char *wal_dir)
 	p.db = xasprintf("%s/db", p.snap);
 	p.wal = wal_dir && *wal_dir ? xstrdup(wal_dir) : xasprintf("%s/wal", p.member);
 	p.restoring = xasprintf("%s/restoring", p.member);
+	p.forced = xasprintf("%s/forced", p.member);
 	return p;
 }
 
@@ -33,6 +34,7 @@ void data_paths_free(struct data_paths *p)
 	free(p->db);
 	free(p->wal);
 	free(p->restoring);
+	free(p->forced);
 }
 
 bool data_paths_has_log(const char *data_dir, const char *wal_dir)

@@ -11,6 +11,7 @@ struct data_paths {
 	char *db;        /* member/snap/db, the database */
 	char *wal;       /* a directory; member/wal by default */
 	char *restoring; /* member/restoring, a file that marks an unfinished restore */
+	char *forced;    /* member/forced, the record of a start with --force-new-cluster */
 };
 
 /* data_paths_of returns the paths in data_dir. wal_dir is a separate WAL directory, or NULL or

@@ -23,11 +23,6 @@ struct record {
 	char *urls;  /* nullptr: unknown */
 };
 
-static char *record_path(const char *member_dir)
-{
-	return xasprintf("%s/forced", member_dir);
-}
-
 /* Ownership: the caller frees the URLs. */
 static struct record read_record(const char *path)
 {
@@ -90,13 +85,11 @@ static char *refuse_moved(const char *path, struct record r)
 	return refusal;
 }
 
-char *forced_record_judge(
-	struct etcdserver *s, const char *member_dir, const struct wal_contents *c)
+char *forced_record_judge(struct etcdserver *s, const char *path, const struct wal_contents *c)
 {
 	if (!s->cfg->force_new_cluster)
 		return nullptr;
 
-	char *path = record_path(member_dir);
 	char *refusal = nullptr;
 	struct record r = read_record(path);
 	bool counts = dirs_exists(path) && (!r.id || r.id == kvstore_forced_start(s->kv));
@@ -113,7 +106,6 @@ char *forced_record_judge(
 			"start again",
 			LOG_STR("path", path));
 	free(r.urls);
-	free(path);
 	return refusal;
 }
 
@@ -145,9 +137,8 @@ static uint64_t save_id(struct etcdserver *s, const char *path)
 	return backend_sync(s->backend) ? id : 0;
 }
 
-bool forced_record_update(struct etcdserver *s, const char *member_dir)
+bool forced_record_update(struct etcdserver *s, const char *path)
 {
-	char *path = record_path(member_dir);
 	bool ok = true;
 
 	if (s->cfg->force_new_cluster) {
@@ -159,6 +150,5 @@ bool forced_record_update(struct etcdserver *s, const char *member_dir)
 	} else if (dirs_exists(path)) {
 		ok = unlink(path) == 0 && dirs_sync_name(path);
 	}
-	free(path);
 	return ok;
 }

@@ -14,14 +14,14 @@
 
 struct etcdserver;
 
-/* forced_record_judge sets s->peers.is_forced: whether the flag acts at this start. c is the log.
+/* forced_record_judge sets s->peers.is_forced: whether the flag acts at this start. path is the
+ * record's, and c is the log.
  * Returns: nullptr; or why the server must not start, which the caller frees. */
-char *forced_record_judge(
-	struct etcdserver *s, const char *member_dir, const struct wal_contents *c);
+char *forced_record_judge(struct etcdserver *s, const char *path, const struct wal_contents *c);
 
 /* forced_record_update writes the record, or removes it if this start lacks the flag. Call it after
  * force_new_cluster, and before the member serves. After a crash between the two, the flag acts
  * again, and nobody has joined. Returns: false, and errno. */
-[[nodiscard]] bool forced_record_update(struct etcdserver *s, const char *member_dir);
+[[nodiscard]] bool forced_record_update(struct etcdserver *s, const char *path);
 
 #endif

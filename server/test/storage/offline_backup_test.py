@@ -131,6 +131,19 @@ def add_silent_voter(server):
 
 
 @slow
+def test_expelled_members_excuse_no_missing_wal():
+    with Server(args=[NO_COMMITS, "--strict-reconfig-check=false"]) as server:
+        add_silent_voter(server)
+        server.stop()
+        server.args.append("--force-new-cluster")
+        server.start()
+        server.put("k", "late")
+        server.kill()
+        refused = save(server.dir, f"{server.dir}/data", f"--wal-dir={server.dir}/wrong")
+        assert refused.returncode != 0 and "--wal-dir says" in refused.stderr, refused.stderr
+
+
+@slow
 def test_a_member_without_a_leader_names_the_way_to_a_backup():
     with Server(args=["--strict-reconfig-check=false", *TICKS]) as server:
         server.put("k", "acknowledged")
