@@ -10,6 +10,7 @@ struct commit {
 	const struct batch *batch;
 	MDB_txn *txn;
 	MDB_cursor *append; /* in the bucket KEY */
+	MDB_cursor *remove; /* there, too; a compaction's next key is mostly on the same page */
 	struct backend_sums sums;
 	struct known_pairs *known;
 };
@@ -24,18 +25,23 @@ static void count_put(struct commit *c, const struct batch_op *op)
 	known_pairs_add(c->known, crc);
 }
 
-/* Takes the present pair of a key out of the sums. Returns: MDB_NOTFOUND if there is none. */
-static int count_removal(struct commit *c, enum backend_bucket bucket, MDB_val key)
+static void count_removal(struct commit *c, enum backend_bucket bucket, MDB_val key, MDB_val old)
 {
-	MDB_val old;
-	int rc = mdb_get(c->txn, c->b->dbi[bucket], &key, &old);
-
-	if (rc)
-		return rc;
 	struct pair_crc crc = backend_verify(c->txn, key, old);
+
 	bucket_sum_remove(&c->sums.of[bucket], crc);
 	known_pairs_retire(c->known, crc);
-	return 0;
+}
+
+static int remove_key(struct commit *c, MDB_val key)
+{
+	MDB_val old;
+	int rc = mdb_cursor_get(c->remove, &key, &old, MDB_SET);
+
+	if (rc)
+		return rc == MDB_NOTFOUND ? 0 : rc;
+	count_removal(c, BACKEND_KEY, key, old);
+	return mdb_cursor_del(c->remove, 0);
 }
 
 static int write_op(struct commit *c, const struct batch_op *op)
@@ -43,8 +49,11 @@ static int write_op(struct commit *c, const struct batch_op *op)
 	MDB_val key = {op->key_len, (void *)(uintptr_t)op->key};
 	MDB_val value = {op->value_len, (void *)(uintptr_t)op->value};
 	MDB_dbi dbi = c->b->dbi[op->bucket];
+	MDB_val old;
 	int rc;
 
+	if (!op->value && op->bucket == BACKEND_KEY)
+		return remove_key(c, key);
 	/* Revisions arrive in ascending order. MDB_APPEND fills pages completely, while a normal
 	 * insert splits them and leaves them half empty. */
 	if (op->value && op->bucket == BACKEND_KEY) {
@@ -57,9 +66,11 @@ static int write_op(struct commit *c, const struct batch_op *op)
 	/* Only the last op on a key is written. Many equal CRCs would slow the known pairs down. */
 	if (batch_find(c->batch, op->bucket, op->key, op->key_len) != op)
 		return 0;
-	rc = count_removal(c, op->bucket, key);
+	rc = mdb_get(c->txn, dbi, &key, &old);
 	if (rc && rc != MDB_NOTFOUND)
 		return rc;
+	if (!rc)
+		count_removal(c, op->bucket, key, old);
 	if (!op->value)
 		return rc ? 0 : mdb_del(c->txn, dbi, &key, NULL);
 	count_put(c, op);
@@ -70,6 +81,8 @@ static int write_all(struct commit *c)
 {
 	int rc = mdb_cursor_open(c->txn, c->b->dbi[BACKEND_KEY], &c->append);
 
+	if (!rc)
+		rc = mdb_cursor_open(c->txn, c->b->dbi[BACKEND_KEY], &c->remove);
 	for (size_t i = 0; !rc && i < c->batch->n; i++)
 		rc = write_op(c, &c->batch->ops[i]);
 	if (rc) {
@@ -77,7 +90,7 @@ static int write_all(struct commit *c)
 		return rc;
 	}
 	/* The commit point: LMDB writes the data pages, syncs, and then writes the meta page. The
-	 * commit also frees the cursor. */
+	 * commit also frees the cursors. */
 	uint64_t begin_ns = util_mono_ns();
 	CRASH_POINT(before_commit);
 	rc = backend_sums_commit(c->txn, &c->sums);

@@ -271,6 +271,13 @@ static void walk_bucket(struct backend *b)
 	backend_for_each(b, BUCKET, go_on, NULL);
 }
 
+static void read_each(struct backend *b)
+{
+	struct backend_read r = {.b = b};
+
+	backend_read_each(&r, BUCKET, go_on, nullptr);
+}
+
 static void copy_view(struct backend *b)
 {
 	struct backend_view v = {.ready = on_ready};
@@ -314,7 +321,7 @@ static int status_after(const char *old, const char *new, void (*use)(struct bac
 TEST(backend_damage_ends_the_process_at_each_use)
 {
 	void (*uses[])(struct backend *) = {
-		get_key, walk_bucket, copy_view, defragment, delete_key};
+		get_key, walk_bucket, read_each, copy_view, defragment, delete_key};
 
 	for (size_t i = 0; i < sizeof uses / sizeof *uses; i++) {
 		EXPECT_EQ(0, status_after("value007", "value007", uses[i]));
@@ -369,7 +376,7 @@ TEST(backend_damage_that_crashes_a_read_is_reported)
 {
 	void (*spoils[])(const char *) = {cut_all_pages, cut_after_meta_pages, enlarge_value};
 	void (*uses[])(struct backend *) = {
-		get_key, walk_bucket, copy_view, defragment, delete_key};
+		get_key, walk_bucket, read_each, copy_view, defragment, delete_key};
 
 	for (size_t i = 0; i < sizeof spoils / sizeof *spoils; i++)
 		for (size_t j = 0; j < sizeof uses / sizeof *uses; j++)

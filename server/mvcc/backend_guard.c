@@ -132,7 +132,10 @@ static int walk_now(void *arg)
 
 	while (!rc) {
 		rc = mdb_cursor_get(w->cursor, &key, &value, w->step);
-		if (!rc && !w->fn(w->arg, backend_value_of(key), backend_value_of(value)))
+		if (rc)
+			break;
+		backend_prefetch_after(key, value);
+		if (!w->fn(w->arg, backend_value_of(key), backend_value_of(value)))
 			break;
 	}
 	return rc;
