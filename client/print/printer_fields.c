@@ -32,8 +32,13 @@ static void fields_value(struct ctl *ctl, const char *prefix, const char *name,
 {
 	const char *const *string = v;
 	const ProtobufCBinaryData *bytes = v;
-	struct strbuf *t = pool_text(ctl->pool);
+	struct strbuf line = {};
+	struct strbuf *t = &line;
 
+	strbuf_putc(t, '"');
+	strbuf_puts(t, prefix);
+	strbuf_puts(t, name);
+	strbuf_puts(t, "\" : ");
 	if (f->descriptor == &authpb__permission__type__descriptor)
 		strbuf_putc(t, ' '); /* etcdctl prints an extra space here */
 	if (f->type == PROTOBUF_C_TYPE_ENUM)
@@ -47,7 +52,9 @@ static void fields_value(struct ctl *ctl, const char *prefix, const char *name,
 			*(const unsigned long long *)v);
 	else
 		json_value(t, f->type, v, false);
-	fprintf(ctl->out, "\"%s%s\" : %s\n", prefix, name, t->data);
+	strbuf_putc(t, '\n');
+	fwrite(t->data, 1, t->len, ctl->out);
+	strbuf_free(t);
 }
 
 void printer_print_fields(

@@ -95,6 +95,27 @@ TEST(strbuf_quote)
 	}
 }
 
+/* The longest escape crosses the end of strbuf_quote's buffer at each offset. */
+TEST(strbuf_quote_long)
+{
+	for (int offset = 0; offset < 10; offset++) {
+		struct strbuf text = {0}, want = {0}, got = {0};
+
+		strbuf_printf(&text, "%*s", offset, "");
+		strbuf_printf(&want, "\"%*s", offset, "");
+		for (int i = 0; i < 200; i++) {
+			strbuf_puts(&text, "\xf4\x8f\xbf\xbf");
+			strbuf_puts(&want, "\\U0010ffff");
+		}
+		strbuf_putc(&want, '"');
+		strbuf_quote(&got, text.data, text.len);
+		EXPECT_STR_EQ(want.data, got.data);
+		strbuf_free(&text);
+		strbuf_free(&want);
+		strbuf_free(&got);
+	}
+}
+
 TEST(strbuf_quote_null)
 {
 	struct strbuf b = {0};
