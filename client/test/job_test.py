@@ -156,7 +156,7 @@ def test_a_signal_to_the_group_hides_no_later_one():
         equal((0, []), job.end_recorder())
 
 
-def test_no_child_looks_like_etcdctl():
+def test_no_child_runs_the_program_etcdctl():
     """Otherwise `kill $(pidof etcdctl)` would look like a signal to the group."""
     with Server() as s, Job(s, *RECORD) as job:
         job.line()
@@ -290,7 +290,7 @@ def test_a_lost_lock_is_noticed_after_a_signal():
         equal((1, []), job.end_recorder())
 
 
-def test_a_child_from_before_the_job_is_left_alone():
+def test_a_child_from_before_the_job_gets_no_signal():
     shell = ["sh", "-c", f'setsid {RECORD_IN_SHELL} & exec "$@"', "sh"]
     with Server() as s, Job(s, "sh", "-c", "echo runs; sleep 600", before=shell) as job:
         pid = job.pid_among(2)
