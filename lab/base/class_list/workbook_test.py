@@ -94,6 +94,22 @@ class Workbooks(unittest.TestCase):
         self.assertRegex(printed, '"Notes" is left out; only "Class".*\n.*csv:9: .*rounded')
         self.assertNotIn("Old", printed)
 
+    def test_styles_that_openpyxl_rejects_are_no_damage(self):
+        styles = PARTS["xl/styles.xml"].replace("</fills>", "<fill/></fills>")
+        with self.assertRaisesRegex(ValueError, r"read this workbook's styles \(.*Fill.*save it"):
+            read(packed(PARTS | {"xl/styles.xml": styles}))
+
+    def test_a_formula_without_a_value(self):
+        def with_formula(cell, formula="><f>X1</f><v/>"):
+            self.assertIn(cell, PARTS[CLASS])
+            return packed(PARTS | {CLASS: PARTS[CLASS].replace(cell, formula)})
+
+        for cell in (' t="str"><v>Cy</v>', "><v>202712345678901000</v>"):
+            with self.assertRaisesRegex(ValueError, ":9: a name or an id is a formula.*save it"):
+                read(with_formula(cell))
+        self.assertEqual(NAMES, read(with_formula("><v>46417.25</v>")))
+        self.assertEqual(NAMES, read(with_formula("><v>1.2E7</v>", ' t="str"><f>X1</f><v/>')))
+
     def test_other_formats_are_refused(self):
         strict = {}
         for name, text in PARTS.items():
