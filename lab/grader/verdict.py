@@ -2,6 +2,7 @@
 """The grader's findings about one raft.c. judge.py makes these values, and all reports (terminal, JSON, JUnit,
 Gradescope, CSV) are made from them."""
 
+from collections.abc import Collection
 from dataclasses import dataclass, field, replace
 
 from lab.grader.steps import FIRST, required
@@ -115,6 +116,11 @@ class Verdict:
     def _counted(self) -> list[StepVerdict]:
         excused = {step.id for step in self.excused}
         return [s for s in self.steps.values() if s.id not in excused]
+
+    def of_steps(self, ids: Collection[str]) -> "Verdict":
+        """The verdict on only these steps."""
+        table = [step for step in self.table if step.id in ids]
+        return replace(self, table=table, steps={step.id: self.steps[step.id] for step in table})
 
     def without_excuses(self) -> "Verdict":
         """The verdict if all steps were required, for the checks of a course's tests."""
