@@ -28,6 +28,8 @@ NAMED_HIDDEN = [
 ]
 # A teacher may keep answers here. RaftLab lacks these folders, so lab/teacher.txt can't list them.
 OWN_ANSWERS = ["lab/bank", "lab/mistakes", "lab/alternatives", "lab/mutations"]
+# The endings of the gradebook's files that outlast a run (lab/teacher/gradebook/outputs.py).
+RECORDS = ("-assignments.json", "-by-hand.csv", "-written.json", "-unmatched.csv")
 TEST_NAME = re.compile(r'(?:\bLAB_TEST\(|\{\s*(?:\.name\s*=\s*)?")\s*(\w+)')
 UNTRACKED = "students also get {}, which git does not track. If it is secret, move it and try again"
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The date of the work in a git clone. It shows the teacher a clone that is out of date. A student
-can choose the date of a commit, so it never decides lateness.
+"""The date of the work in a git clone, and work that is not checked out. They show the teacher a
+clone that is out of date. A student can choose the date of a commit, so it never decides lateness.
 
 A .git that a student has made can name programs for git to run: hooks, filters, a monitor, or a
 remote that supplies missing objects. So git never opens it as a repository. It runs in an empty one
@@ -23,6 +23,7 @@ COMMIT_ID = "[0-9a-f]{40}"
 BRANCH = re.compile(r"ref: (refs/heads(?:/\w[\w.+-]*)+)")
 COMMITTED = re.compile(r"^committer .*> (\d{1,11}) [-+]\d{4}$", re.M)
 GIT_MAX_SECONDS = 60  # an object may be a pipe that never ends
+MOST_BRANCHES = 100  # that are searched for work
 SHORT_ID = 8  # digits
 
 
@@ -96,6 +97,43 @@ def commit_time(clone: Path, commit: str, files: list[File]) -> int:
     if not found:
         raise Doubt
     return int(found[1])
+
+
+def branches_of(clone: Path) -> dict[str, str]:
+    """The local and the fetched branches: a name for each of their commits."""
+    row = rf"^({COMMIT_ID}) refs/((?:heads|remotes)/\S+)$"
+    packed = re.findall(row, text_of(clone / ".git/packed-refs"), re.M)
+    commits = {name: commit for commit, name in packed}
+    refs = clone / ".git/refs"
+    for kind in ("heads", "remotes"):
+        for folder, _, names in os.walk(refs / kind):
+            for name in names:
+                path = Path(folder, name)
+                commits[str(path.relative_to(refs))] = text_of(path)
+    return {
+        commit: name.partition("/")[2]
+        for name, commit in sorted(commits.items(), reverse=True)
+        if re.fullmatch(COMMIT_ID, commit)
+    }
+
+
+def branch_with_work(submission: Submission) -> str:
+    """A branch of the student's clone with other work than the judged files; else ""."""
+    clone = clone_of(submission)
+    if not clone:
+        return ""
+    course = submission.course
+    judged = {os.path.relpath(file.path, clone): file.text for file in submission.judged}
+    if getattr(course, "python", ""):  # the student may have changed the language
+        judged = dict.fromkeys((course.files[0], course.python), "") | judged
+
+    for commit, name in list(branches_of(clone).items())[:MOST_BRANCHES]:
+        for path, checked_out in judged.items():
+            with contextlib.suppress(Doubt):
+                text = read_object(clone, "blob", f"{commit}:{path}")
+                if text.split() != checked_out.split() and course.worked(text):
+                    return name
+    return ""
 
 
 def file_time(file: File) -> float:

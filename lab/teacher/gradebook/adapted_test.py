@@ -7,16 +7,18 @@ import os
 import re
 import shlex
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from unittest import mock
 
 from lab.base import suite, testing, tree_files
+from lab.base.git import Repository, says
 from lab.courses.functions.labs import functions_of, labs_named
 from lab.courses.functions.source import Functions
 from lab.grader import courses, given, published, stamp, steps
 from lab.grader import verdict as v
 from lab.hunts import seeds
-from lab.teacher import grade, students
+from lab.teacher import grade, other_tree, students
 from lab.teacher.gradebook.gradebook_test import CODE, Class, answer, code, fake_verdict
 
 TABLE = Path(steps.TABLE).read_text(encoding="utf-8")
@@ -115,6 +117,35 @@ class OtherTree(Held):
         self.assertEqual("1", self.points())
         seeds.store("a seed of this teacher")
         self.assertEqual("1", self.points(*self.assert_held("may be forged")))
+
+    def test_hidden_tests_on_another_branch(self):
+        tree = self.top / "tree"
+        tree.mkdir()
+        repository = Repository(tree)
+        repository.run("init", "-q")
+        repository.run("commit", "--allow-empty", "-m", "The class")
+        added = {"ours": "e1/more_test.c", "grading": "e1/hidden_test.c"}
+        testing.enter(self, mock.patch.object(other_tree, "TOP", tree))
+        testing.enter(self, mock.patch.object(other_tree, "says", partial(says, folder=tree)))
+        testing.enter(self, mock.patch.object(tree_files, "has_repository", return_value=True))
+        self.addCleanup(other_tree.hidden_elsewhere.cache_clear)
+        self.pack("code.zip", {"Ann/raft.c": code()})
+
+        for branch, name in added.items():
+            other_tree.hidden_elsewhere.cache_clear()
+            self.assertEqual("100", self.points())
+            repository.run("switch", "-c", branch)
+            path = tree / steps.FOLDER / name
+            path.parent.mkdir(parents=True)
+            path.write_text("LAB_TEST(e1_more)", encoding="utf-8")
+            repository.run("add", ".")
+            repository.run("commit", "-m", "A test")
+            repository.run("switch", "main")
+        other_tree.hidden_elsewhere.cache_clear()
+        self.assertEqual("100", self.points(*self.assert_held("grading has hidden tests")))
+        repository.run("switch", re.search(r"branch (\w+)", self.grade("code.zip", status=2))[1])
+        other_tree.hidden_elsewhere.cache_clear()
+        self.assertEqual("100", self.points())
 
     def test_a_machine_without_the_sandbox(self):
         grade.filters_system_calls.return_value = False

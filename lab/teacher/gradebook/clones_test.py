@@ -12,6 +12,7 @@ from pathlib import Path
 from unittest import mock
 
 from lab.base import suite, testing
+from lab.grader.steps import read_steps
 from lab.teacher.gradebook.gradebook_test import CODE, Class, code
 
 FILE_SECONDS = 1_800_000_000
@@ -56,6 +57,26 @@ class Clones(Class):
         self.grade("--class", "names.txt", *(arguments or ["clones"]))
         rows = Path("grades.html").read_text(encoding="utf-8").split("<tr>")[-2:]
         return ["".join(re.findall(r"commit [^<]* \+0000", row)) for row in rows]
+
+    def test_work_that_is_not_checked_out_is_no_zero(self):
+        nothing = code(*(step.id for step in read_steps()))
+        commit("clones/ada", nothing, "2027-01-11 09:30")
+        git("clones/ada", "branch", "same")
+        git("clones/bo", "branch", "old")
+        commit("clones/bo", code("e1"), "2027-02-21 18:00")
+        self.grade("--class", "names.txt", "clones")
+        self.assertEqual({"Ada": "0", "Bo": "95"}, self.imported(CODE, "name"))
+
+        git("clones/ada", "switch", "-c", "solution")
+        commit("clones/ada", (suite.TOP / "raft/raft.c").read_text(), "2027-01-12 09:30")
+        git("clones/ada", "switch", "same")
+        for _ in ("loose", "packed"):
+            printed = self.grade("--class", "names.txt", "clones", status=1)
+            self.assertEqual({"Ada": "", "Bo": "95"}, self.imported(CODE, "name"))
+            git("clones/ada", "pack-refs", "--all")
+        self.assertRegex(self.grade("clones"), "(?s)not judged.*the branch solution")
+        git("clones/ada", "switch", re.search(r"the branch (\w+) has", printed)[1])
+        self.grade("--class", "names.txt", "clones")
 
     def test_each_student_has_the_date_of_the_own_commit(self):
         self.assertEqual(self.dates(), [self.of_ada, self.of_bo])
