@@ -17,10 +17,12 @@ from_manual() { # from_manual NAME
 	sed -n "/^\*\*\`$1\`\*\*/,/^\`\`\`\$/p" Documentation/grading.md | sed '1,2d; $d'
 }
 
+# The machine trusts the same authorities as this one, which may be behind a proxy.
 upload() {
 	tree && mkdir -p "$m/root/autograder/source" "$m/root/autograder/results" &&
 		cp -r "$m/root/origin" "$m/root/autograder/source/raftlab" &&
 		cp "$(command -v micromamba)" "$m/root/usr/local/bin" &&
+		cp -r /usr/local/share/ca-certificates "$m/root/usr/local/share" &&
 		from_manual setup.sh | grep -v '^curl .*micromamba' >"$m/root/opt/setup.sh"
 }
 
