@@ -38,7 +38,7 @@ const char *disk_read(const char *path, size_t max, struct strbuf *text);
 
 /* disk_allocate makes the file at least `end` bytes long, and reserves the space for [from, end).
  * Signals do not interrupt it. Returns: 0, or an error number. */
-int disk_allocate(int fd, off_t from, off_t end);
+[[nodiscard]] int disk_allocate(int fd, off_t from, off_t end);
 
 /* disk_forget_failures ensures that future writes to a file reach the disk, even in blocks where a
  * write has failed. ext4 marks new blocks as unwritten until their first write. If that write

@@ -129,6 +129,6 @@ void backend_mark_closed(struct backend *b)
 
 	b->sums.unclosed = 0;
 	if (mdb_txn_begin(b->env, NULL, 0, &txn) == 0)
-		backend_sums_commit(txn, &b->sums);
+		(void)backend_sums_commit(txn, &b->sums); /* or else it looks like a crash */
 	backend_leave(outer);
 }

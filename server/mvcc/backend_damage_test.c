@@ -290,13 +290,13 @@ static void defragment(struct backend *b)
 {
 	char *error;
 
-	backend_defragment(b, &error);
+	(void)backend_defragment(b, &error);
 }
 
 static void delete_key(struct backend *b)
 {
 	backend_delete(b, BUCKET, "key007", KEY_BYTES);
-	backend_sync(b);
+	(void)backend_sync(b);
 }
 
 /* Returns: the exit status of a process that calls use() after the change. */

@@ -60,6 +60,6 @@ static inline bool bucket_sum_equals(struct bucket_sum a, struct bucket_sum b)
 int backend_sums_get(MDB_txn *txn, size_t id, struct backend_sums *sums);
 
 /* backend_sums_commit stores the sums, and commits txn. Ownership: txn is freed, also on error. */
-int backend_sums_commit(MDB_txn *txn, const struct backend_sums *sums);
+[[nodiscard]] int backend_sums_commit(MDB_txn *txn, const struct backend_sums *sums);
 
 #endif

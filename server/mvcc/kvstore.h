@@ -147,7 +147,7 @@ void kvstore_tick(struct kvstore *s, uint64_t now_ns);
 /* kvstore_sync makes everything applied so far durable, and waits for that. It takes kvstore_lock,
  * but does not hold it while it waits. Call it in the thread that writes.
  * Returns: false if writing to the disk fails; see backend_failing. */
-bool kvstore_sync(struct kvstore *s);
+[[nodiscard]] bool kvstore_sync(struct kvstore *s);
 
 /* kvstore_when_durable is kvstore_sync without waiting; see backend_when_durable. A snapshot record
  * may be saved in the WAL only after fn is called. [write] */

@@ -12,6 +12,7 @@
 /* restore fills o->dir, which must be empty, for the node o->name of the nodes o->names.
  * Returns: NULL when all is durable. Otherwise an error message, which the caller frees; the
  *          directory is then as empty as it was, or has a mark that makes a store refuse it. */
-char *restore(const struct store_options *o, FILE *backup, struct backup_summary *summary);
+[[nodiscard]] char *restore(
+	const struct store_options *o, FILE *backup, struct backup_summary *summary);
 
 #endif

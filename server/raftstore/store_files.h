@@ -17,7 +17,7 @@ char *store_files_open_database(struct store *s);
 char *store_files_open_log(struct store *s, shared_log_saved *saved);
 
 /* store_files_end_start withdraws that acceptance, so it holds for only one start. */
-char *store_files_end_start(struct store *s);
+[[nodiscard]] char *store_files_end_start(struct store *s);
 
 /* store_files_are_in_place reports whether the next start would find the open database and log. If
  * not, somebody has deleted, moved or replaced them, and the node must acknowledge no write. It still

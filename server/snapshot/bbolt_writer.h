@@ -55,6 +55,6 @@ bool bbolt_writer_failed(const struct bbolt_writer *w);
 /* bbolt_writer_end writes the remaining pages, and frees w. The caller appends the hash.
  * Returns: false if emit returned false, or if the layout differs from that of the first pass.
  *          *layout is always set. */
-bool bbolt_writer_end(struct bbolt_writer *w, struct bbolt_layout *layout);
+[[nodiscard]] bool bbolt_writer_end(struct bbolt_writer *w, struct bbolt_layout *layout);
 
 #endif

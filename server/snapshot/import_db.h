@@ -22,7 +22,7 @@ struct import_db {
 
 /* import_db_run runs the import. The writes are not durable yet.
  * Returns: NULL, or an error message, which the caller frees. */
-char *import_db_run(const struct import_db *i);
+[[nodiscard]] char *import_db_run(const struct import_db *i);
 
 /* import_db_check_quota checks data that took `before` bytes in etcd's format, and takes `after`
  * bytes in ours. It must leave 5% of the quota free, or half of what was free before.

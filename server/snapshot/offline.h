@@ -22,7 +22,7 @@ struct offline_save {
 /* offline_save writes a snapshot of the database in a data directory. It fails if only the WAL has
  * some acknowledged writes. *missing describes other changes that may be missing, or is NULL.
  * Returns: NULL, or an error message. The caller frees both texts. */
-char *offline_save(const struct offline_save *s, char **missing);
+[[nodiscard]] char *offline_save(const struct offline_save *s, char **missing);
 
 struct offline_restore {
 	/* a file as `snapshot save` makes it, a copied member/snap/db, or the data directory
@@ -66,7 +66,7 @@ char *offline_restore_check(const struct offline_restore *r);
  * Requires:  offline_restore_check returned NULL.
  * Ownership: free `made` with offline_restored_free.
  * Returns:   as above. */
-char *offline_restore(const struct offline_restore *r, struct offline_restored *made);
+[[nodiscard]] char *offline_restore(const struct offline_restore *r, struct offline_restored *made);
 void offline_restored_free(struct offline_restored *made);
 
 /* offline_is_ours reports whether a file is a database of this server. offline_status is
@@ -98,7 +98,7 @@ char *offline_content(const char *file, struct offline_content *c);
 /* offline_defragment defragments the database of a data directory. If a server uses the database,
  * it calls waiting(arg, path of the database) and waits until the server stops. It logs the sizes
  * before and after. Returns: NULL, or an error message, which the caller frees. */
-char *offline_defragment(
+[[nodiscard]] char *offline_defragment(
 	const char *data_dir, void (*waiting)(void *arg, const char *db), void *arg);
 
 #endif

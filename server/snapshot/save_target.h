@@ -23,10 +23,10 @@ struct save_target {
  * Returns:   NULL, or an error message, which the caller frees. So do the functions below. */
 char *save_target_open(struct save_target *t, const char *name);
 
-char *save_target_write(struct save_target *t, const void *data, size_t len);
+[[nodiscard]] char *save_target_write(struct save_target *t, const void *data, size_t len);
 
 /* save_target_finish makes the written data durable, and gives the file its final name. */
-char *save_target_finish(struct save_target *t);
+[[nodiscard]] char *save_target_finish(struct save_target *t);
 
 /* save_target_close removes a file that was not finished. */
 void save_target_close(struct save_target *t);

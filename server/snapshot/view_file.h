@@ -28,6 +28,6 @@ struct view_file {
 
 /* view_file_write writes the file. Returns: false if it was stopped, the view was lost, or the
  * database is damaged. */
-bool view_file_write(const struct view_file *f);
+[[nodiscard]] bool view_file_write(const struct view_file *f);
 
 #endif

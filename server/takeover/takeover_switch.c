@@ -136,11 +136,11 @@ static void undo(const struct takeover_places *p, const char *member, const char
 	if (wal) {
 		rename(p->old.wal, p->made.wal); /* fails harmlessly if step 3 was not made */
 		rename(wal, p->old.wal);
-		dirs_sync_name(p->old.wal);
+		(void)dirs_sync_name(p->old.wal);
 	}
 	if (member)
 		rename(member, p->old.member);
-	dirs_sync_name(p->old.member); /* the caller already has an error to report */
+	(void)dirs_sync_name(p->old.member); /* the caller already has an error to report */
 }
 
 char *takeover_switch(const struct takeover_places *p, char **way_back)

@@ -24,7 +24,7 @@ static struct arena requests, replies;
 static void clean_up(void)
 {
 	kvstore_close(kv);
-	backend_close(backend);
+	(void)backend_close(backend);
 	testdir_remove(dir);
 	arena_free(&requests);
 	arena_free(&replies);

@@ -275,7 +275,7 @@ TEST_TIMEOUT(watch_stream_slow_clients, 120)
 	EXPECT_EQ(0, watch_hub_watchers(hub));
 	watch_hub_stop(hub);
 	kvstore_close(kv);
-	backend_close(b);
+	EXPECT(backend_close(b));
 	testdir_remove(root);
 	free(path);
 	free(value);
@@ -326,7 +326,7 @@ TEST_TIMEOUT(watch_stream_resumes_all_stalled_watches, 60)
 	watch_hub_stop(hub);
 	EXPECT(!take(&c));
 	kvstore_close(kv);
-	backend_close(b);
+	EXPECT(backend_close(b));
 	testdir_remove(root);
 	free(path);
 }
@@ -422,7 +422,7 @@ TEST_TIMEOUT(watch_stream_lagging_watches_take_turns, 60)
 	watch_stream_ended(&c.st);
 	watch_hub_stop(hub);
 	kvstore_close(kv);
-	backend_close(b);
+	EXPECT(backend_close(b));
 	testdir_remove(root);
 	free(path);
 }

@@ -45,7 +45,7 @@ static void open_twice(const char *dir)
 	if (c.entries.len != e.index || c.repair)
 		abort();
 	wal_contents_free(&c);
-	wal_close(w, &fault);
+	(void)wal_close(w, &fault);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

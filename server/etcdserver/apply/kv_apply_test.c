@@ -33,7 +33,7 @@ static void setup(void)
 static void teardown(void)
 {
 	kvstore_close(kv);
-	backend_close(backend);
+	EXPECT(backend_close(backend));
 	arena_free(&requests);
 	arena_free(&replies);
 	testdir_remove(dir);
