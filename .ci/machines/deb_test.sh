@@ -28,9 +28,9 @@ trap 'exit 1' HUP INT TERM
 # --- building --------------------------------------------------------------------------------
 
 # Builds the packages of a tree that comes from standard input. If `make deb` prints a command, this types it.
-build() { # build DIR [DEB_BUILD_OPTIONS]
+build() { # build DIR [DEB_BUILD_OPTIONS COMPILER]
 	rm -rf "$builder/root/src" && mkdir "$builder/root/src" && tar -x -C "$builder/root/src" &&
-		outside "$builder" "export DEB_BUILD_OPTIONS='${2:-}'"'
+		outside "$builder" "export DEB_BUILD_OPTIONS='${2:-}' ${3:+CC=$3}"'
 			apt-get update -q; apt-get install -y -q --no-install-recommends make; cd /src
 			make deb || {
 				make deb 2>&1 | sed -n "s/^    //p; s/^deb: .* sudo apt-get/apt-get -y/p" >/tmp/needed
@@ -46,7 +46,7 @@ build_this() {
 
 build_released() {
 	[ -e "$CACHE/$release/$released" ] ||
-		{ git archive $released | build "$CACHE/$release/old" 'noopt nocheck noautodbgsym' &&
+		{ git archive $released | build "$CACHE/$release/old" 'noopt nocheck noautodbgsym' /usr/bin/gcc &&
 			touch "$CACHE/$release/$released"; }
 }
 

@@ -61,6 +61,18 @@ def has_packages(group: str) -> bool:
     return not subprocess.check_output(["sh", "build.sh", "--missing", group], cwd=TOP).strip()
 
 
+def is_recent(compiler: str) -> bool:
+    """Whether this machine has the compiler, in a version that the lab accepts."""
+    command = ["sh", ".make/requirements.sh", "compiler"]
+    env = os.environ | {"CC": compiler}
+    return subprocess.call(command, cwd=TOP, env=env, stdout=subprocess.DEVNULL) == 0
+
+
+def compilers() -> list[str]:
+    """For tests that must pass with gcc and with clang. A machine may have only one of them."""
+    return [name for name in ("gcc", "gcc-16", "clang-22") if is_recent(name)] or ["cc"]
+
+
 def has_npm() -> bool:
     """Whether this machine has npm, and a Node.js that is new enough."""
     command = ["sh", ".make/requirements.sh", "npm"]

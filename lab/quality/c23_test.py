@@ -21,7 +21,7 @@ from lab.grader.verdict import PASSED, TAMPERED
 
 DECLARATION = re.compile(
     r"^(\t+)(bool |int |int64_t |size_t |raft_(?:id|term|index) |struct \w+ \*)"
-    r"(\w+) = ([^,;{\n]*);",
+    r"(\w+) = (?![^;]*\b\3\b)([^,;{\n]*);",  # with auto, a value can't mention its variable
     re.M,
 )
 # A quote and a brace follow the separator, in its line.

@@ -114,7 +114,7 @@ TEST_SLOW(full_ready_survives_each_power_cut_in_the_example, 3600)
 	static const struct testready_server example = {
 		.self = SELF,
 		.peer = PEER,
-		.log = {".", "log", record_size},
+		.log = {".", "log", record_size, false},
 		.open = open_server,
 		.work = work,
 		.compact = compact_log,
