@@ -15,7 +15,10 @@
 {
 	char byte;
 
-	dup2(input, STDIN_FILENO);
+	/* Our own standard files may be closed, so the pipe may have one of their numbers. */
+	int copy = fcntl(input, F_DUPFD, STDERR_FILENO + 1);
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+		dup2(copy, fd);
 	closefrom(STDERR_FILENO + 1);
 	execle("/bin/cat", "cat", nullptr, (char *[]){nullptr});
 	_exit(read(STDIN_FILENO, &byte, 1) != 0);
