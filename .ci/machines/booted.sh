@@ -80,7 +80,8 @@ debian() {
 	) 9>"$CACHE/$1/lock" && echo "$kept"
 }
 
-# This GCC comes from conda-forge, but uses the system's libraries.
+# This GCC comes from conda-forge, but uses the system's libraries. Like a GCC that was built from its source, it writes
+# no path of its own into programs, and the loader finds its libraries after the system's.
 gcc_16() {
 	kept=$CACHE/gcc-16
 	mkdir -p "$CACHE" && (
@@ -88,6 +89,8 @@ gcc_16() {
 		[ ! -x "$kept/usr/local/bin/gcc" ] || exit 0
 		rm -rf "$kept" && mkdir -p "$kept/usr/local/bin" &&
 			micromamba create -q -y -p "$kept/opt/gcc" --relocate-prefix /opt/gcc -c conda-forge gcc_impl_linux-64=16 >&2 &&
+			sed -i 's|%{!static:-rpath /opt/gcc/lib}||' "$kept"/opt/gcc/lib/gcc/*/*/specs &&
+			mkdir -p "$kept/etc/ld.so.conf.d" && echo /opt/gcc/lib >"$kept/etc/ld.so.conf.d/zz-gcc.conf" &&
 			cd "$kept/usr/local/bin" &&
 			printf '%s\n' '#!/bin/sh' 'exec /opt/gcc/bin/x86_64-conda-linux-gnu-gcc --sysroot=/ "$@"' >cc &&
 			chmod 755 cc && ln -s cc gcc
