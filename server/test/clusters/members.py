@@ -43,7 +43,8 @@ SHORT_LOGS = {
 # A member that misses this many entries needs a snapshot, by the kind of the leader.
 BEHIND = {"ours": 1300, "3.4": 5300, "3.5": 300, "3.6": 300, "3.7": 300}
 
-LOAD = os.path.join(testlib.ROOT, "build", "load")
+# A sanitized build has its programs in a folder of its own, such as build/address/bin.
+LOAD = os.path.join(os.path.dirname(BIN) if testlib.SANITIZED else f"{testlib.ROOT}/build", "load")
 
 # A request is retried after these errors, which occur while the leader changes.
 PASSING = re.compile(
@@ -444,7 +445,9 @@ class Cluster:
         leader = self.leader()
         command = [LOAD, "json-put", "--clients", "32", "--requests", str(BEHIND[leader.kind])]
         command += ["--keys", "500", "--value", "100", leader.address]
-        subprocess.run(command, check=True, capture_output=True)
+        # The load generator leaves its connections to its exit. The members keep their leak check.
+        env = os.environ | {"LSAN_OPTIONS": "detect_leaks=0"}
+        subprocess.run(command, check=True, capture_output=True, env=env)
 
     # --- membership ---
 
