@@ -7,7 +7,7 @@
 #include "server/base/language.h"
 #include "server/base/util.h"
 
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static pthread_mutex_t advice_lock = PTHREAD_MUTEX_INITIALIZER;
 static char *line; /* NULL: none */
 
 static char *line_for(enum advice advice, const char *endpoints)
@@ -41,16 +41,16 @@ static char *line_for(enum advice advice, const char *endpoints)
 
 void advice_set(enum advice advice, const char *endpoints)
 {
-	pthread_mutex_lock(&lock);
+	pthread_mutex_lock(&advice_lock);
 	free(line);
 	line = line_for(advice, endpoints);
-	pthread_mutex_unlock(&lock);
+	pthread_mutex_unlock(&advice_lock);
 }
 
 void advice_print(void)
 {
-	pthread_mutex_lock(&lock);
+	pthread_mutex_lock(&advice_lock);
 	if (line)
 		fprintf(stderr, "%s\n", line);
-	pthread_mutex_unlock(&lock);
+	pthread_mutex_unlock(&advice_lock);
 }

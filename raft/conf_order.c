@@ -6,7 +6,7 @@
  */
 #include "raft/raft_internal.h"
 
-enum { PAGE_BYTES = 1 << 20 };
+enum { ORDER_PAGE_BYTES = 1 << 20 };
 
 static bool note_changes(void *arg, const struct raft_entry *ents, size_t n)
 {
@@ -27,7 +27,8 @@ struct raft_conf_changes raft_conf_changes_in(struct raft_log *l, raft_index aft
 	struct raft_conf_changes changes = {0};
 	raft_index first = RAFT_MAX(after + 1, raft_log_first_index(l));
 
-	enum raft_error err = raft_log_scan(l, first, last + 1, PAGE_BYTES, note_changes, &changes);
+	enum raft_error err =
+		raft_log_scan(l, first, last + 1, ORDER_PAGE_BYTES, note_changes, &changes);
 	if (err)
 		raft_panicf(l->logger, "error scanning entries [%llu, %llu]: %s", first, last,
 			raft_strerror(err));

@@ -3,7 +3,7 @@
  * prints an error. */
 #include "client/command/commands.h"
 
-static int migrate_run(struct ctl *ctl)
+static int migrate_v2_run(struct ctl *ctl)
 {
 	return ctl_fail(ctl, CTL_BAD_FEATURE, "etcdctl migrate is not supported");
 }
@@ -16,5 +16,5 @@ const struct command command_migrate = {
 		{"transformer", 0, FLAG_STRING, "",
 			"Path to the user-provided transformer program"},
 		{"wal-dir", 0, FLAG_STRING, "", "Path to the WAL directory"}),
-	.run = migrate_run,
+	.run = migrate_v2_run,
 };

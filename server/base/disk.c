@@ -19,7 +19,7 @@
 #include "server/base/dirs.h"
 #include "server/base/util.h"
 
-enum { SMALL_PIECE = 1 << 20, EXTENTS = 256, PROBE_BYTES = 4096 };
+enum { SMALL_RESERVATION = 1 << 20, EXTENTS = 256, PROBE_BYTES = 4096 };
 
 bool disk_full(int err)
 {
@@ -159,7 +159,7 @@ int disk_allocate(int fd, off_t from, off_t end)
 			from += piece;
 		else if (errno != EINTR)
 			return errno;
-		else if (piece > SMALL_PIECE) /* an interrupted fallocate() may roll back */
+		else if (piece > SMALL_RESERVATION) /* an interrupted fallocate() may roll back */
 			piece /= 2;
 	}
 	return 0;

@@ -172,7 +172,7 @@ static bool number_continues(const struct json_scan *s, char c)
 }
 
 /* Consumes c. Returns: false on a syntax error. */
-static bool take(struct json_scan *s, char c)
+static bool consume(struct json_scan *s, char c)
 {
 	if (s->next >= JSON_SCAN_MINUS)
 		return in_number(s, c);
@@ -226,7 +226,7 @@ enum json_scan_result json_scan(struct json_scan *s, const char *text, size_t le
 			return s->next == JSON_SCAN_VALUE && !s->depth ? JSON_SCAN_EMPTY
 								       : JSON_SCAN_MORE;
 		int here = s->next;
-		if (!take(s, text[s->at])) {
+		if (!consume(s, text[s->at])) {
 			s->next = here;
 			return fail(s, text[s->at]);
 		}
@@ -253,7 +253,7 @@ bool json_scan_whole(struct json_scan *s, const char *text, size_t len)
 	json_scan_begin(s);
 	enum json_scan_result found = json_scan(s, text, len);
 	for (; found == JSON_SCAN_OK && s->at < len; s->at++)
-		if (!take(s, text[s->at]))
+		if (!consume(s, text[s->at]))
 			found = fail(s, text[s->at]);
 	if (found >= JSON_SCAN_OK)
 		return found == JSON_SCAN_OK;

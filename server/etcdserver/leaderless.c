@@ -45,7 +45,7 @@ static void note_lost(struct raft_thread *t, raft_id leader, raft_term term)
 
 /* No proposal goes to a silent leader (leadership_accepts_proposals), so the list of lost calls
  * stays complete. */
-static void check_leader(struct raft_thread *t, const struct raft_basic_status *st)
+static void follow_leader_changes(struct raft_thread *t, const struct raft_basic_status *st)
 {
 	struct leaderless *l = &t->leaderless;
 	raft_id lead = st->soft_state.lead;
@@ -100,7 +100,7 @@ static bool is_on(const struct raft_thread *t)
 }
 
 /* `lost` is the former leader, or RAFT_NONE if this member was the leader. */
-static void begin(struct raft_thread *t, raft_id lost)
+static void begin_early_election(struct raft_thread *t, raft_id lost)
 {
 	const struct config *cfg = etcdserver_config(t->server);
 	uint64_t turn = cfg->heartbeat_ms * 1000000ull + SYNC_NS + 2 * t->peers->round_trip_ns;
@@ -116,7 +116,7 @@ static void forget(struct raft_thread *t, const struct raft_basic_status *st)
 {
 	raft_rawnode_forget_leader(t->node);
 	note_lost(t, st->soft_state.lead, st->hard_state.term);
-	begin(t, st->soft_state.lead);
+	begin_early_election(t, st->soft_state.lead);
 }
 
 void leaderless_ended(struct raft_thread *t, raft_id id)
@@ -163,8 +163,8 @@ void leaderless_check(struct raft_thread *t, uint64_t now_ns)
 
 	assert(this_thread == THREAD_RAFT);
 	if (early_election_deposes(&l->election, &st) && is_on(t))
-		begin(t, RAFT_NONE);
+		begin_early_election(t, RAFT_NONE);
 	if (early_election_asks(&l->election, &st, now_ns))
 		raft_rawnode_campaign(t->node);
-	check_leader(t, &st);
+	follow_leader_changes(t, &st);
 }

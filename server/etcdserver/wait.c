@@ -20,7 +20,7 @@ void wait_destroy(struct wait *w)
 }
 
 /* Returns the link to the call with this id, or the NULL link at the end of its bucket. */
-static struct rpc_call **find(struct wait *w, uint64_t id)
+static struct rpc_call **find_link(struct wait *w, uint64_t id)
 {
 	struct rpc_call **p = &w->buckets[id % WAIT_BUCKETS];
 
@@ -47,7 +47,7 @@ static void note_next(struct wait *w)
 void wait_register(struct wait *w, struct rpc_call *call)
 {
 	pthread_mutex_lock(&w->lock);
-	struct rpc_call **end = find(w, call->id);
+	struct rpc_call **end = find_link(w, call->id);
 	assert(!*end && !call->wait_due.at); /* a call is here once, and so is an id */
 	call->wait_hash_next = NULL;
 	*end = call;
@@ -65,7 +65,7 @@ void wait_register(struct wait *w, struct rpc_call *call)
 
 static void take_out(struct wait *w, struct rpc_call *call)
 {
-	struct rpc_call **p = find(w, call->id);
+	struct rpc_call **p = find_link(w, call->id);
 
 	assert(*p == call && call->wait_due.at);
 	/* no call whose deadline has passed is still in the table */
@@ -80,7 +80,7 @@ static void take_out(struct wait *w, struct rpc_call *call)
 struct rpc_call *wait_take(struct wait *w, uint64_t id)
 {
 	pthread_mutex_lock(&w->lock);
-	struct rpc_call *call = *find(w, id);
+	struct rpc_call *call = *find_link(w, id);
 	if (call)
 		take_out(w, call);
 	pthread_mutex_unlock(&w->lock);
@@ -90,7 +90,7 @@ struct rpc_call *wait_take(struct wait *w, uint64_t id)
 bool wait_has(struct wait *w, uint64_t id)
 {
 	pthread_mutex_lock(&w->lock);
-	bool has = *find(w, id) != NULL;
+	bool has = *find_link(w, id) != NULL;
 	pthread_mutex_unlock(&w->lock);
 	return has;
 }

@@ -310,7 +310,7 @@ static void turn(struct net_timer *timer)
 	net_timer_set(w->net, timer, now + TURN_NS);
 }
 
-static void on_closed(struct http_exchange *x)
+static void on_watcher_closed(struct http_exchange *x)
 {
 	struct watcher *w = x->state;
 
@@ -326,7 +326,7 @@ static void on_closed(struct http_exchange *x)
 
 void web_lab_events(struct web_request *rq)
 {
-	static const struct http_handler handler = {.closed = on_closed, .lasts = true};
+	static const struct http_handler handler = {.closed = on_watcher_closed, .lasts = true};
 	bool require_leader;
 	char *token;
 

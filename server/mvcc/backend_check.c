@@ -38,7 +38,7 @@ static bool fail(struct checking *c, const char *fault)
 	return false;
 }
 
-static void walk(struct checking *c, backend_pair_fn *fn, void *arg)
+static void walk_bucket(struct checking *c, backend_pair_fn *fn, void *arg)
 {
 	int rc = backend_guard_walk(c->txn, c->dbi, MDB_NEXT, fn, arg);
 
@@ -112,9 +112,9 @@ static void check_free_pages(struct checking *c)
 {
 	c->name = "the list of free pages";
 	c->dbi = BACKEND_FREE_DBI;
-	walk(c, take_pair, c);
+	walk_bucket(c, take_pair, c);
 	if (!c->check->damage)
-		walk(c, take_free_pages, c);
+		walk_bucket(c, take_free_pages, c);
 }
 
 /* --- trees --------------------------------------------------------------------------- */
@@ -172,7 +172,7 @@ static void check_tree(struct checking *c, backend_pair_fn *fn)
 	if (mdb_dbi_flags(c->txn, c->dbi, &flags) || flags || mdb_stat(c->txn, c->dbi, &stat))
 		fail(c, "the tree has a wrong header");
 	else
-		walk(c, fn, c);
+		walk_bucket(c, fn, c);
 	if (c->n_pairs != stat.ms_entries)
 		fail(c, "the number of pairs is wrong");
 }
@@ -204,7 +204,7 @@ static void report_wrong_sum(struct checking *c, enum backend_bucket bucket)
 		.error = {c->sum.plain - stored.plain, c->sum.weighted - stored.weighted}};
 	struct strbuf text = {0};
 
-	walk(c, find_culprit, &culprit);
+	walk_bucket(c, find_culprit, &culprit);
 	strbuf_puts(&text, "a checksum is wrong");
 	if (culprit.n == 1) {
 		strbuf_puts(&text, " for ");
@@ -246,7 +246,7 @@ static size_t check_main_database(struct checking *c)
 	c->name = "the list of buckets";
 	mdb_dbi_open(c->txn, NULL, 0, &c->dbi); /* sets the order of its keys */
 	if (c->taken)
-		walk(c, find_map, c);
+		walk_bucket(c, find_map, c);
 	check_tree(c, check_place);
 	int rc = backend_guard(read_sums, c);
 	if (rc && rc != MDB_NOTFOUND)

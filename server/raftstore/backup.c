@@ -35,7 +35,7 @@ static void write_record(struct backup *b, Raftstore__BackupRecord *record, stru
 	strbuf_append(&b->out, &number, sizeof number);
 }
 
-static void write_range(struct scan *scan, const struct subrequest *range)
+static void write_range_record(struct scan *scan, const struct subrequest *range)
 {
 	Raftstore__BackupRecord record = RAFTSTORE__BACKUP_RECORD__INIT;
 
@@ -63,7 +63,7 @@ static void write_summary(struct backup *b)
 	write_record(b, &record, (struct strbuf){0});
 }
 
-static void end_piece(struct scan *scan)
+static void complete_piece(struct scan *scan)
 {
 	struct backup *b = (struct backup *)scan;
 
@@ -82,7 +82,8 @@ void backup_begin(struct backup *b, void (*paused)(struct backup *b))
 		PROTOBUF_C_MESSAGE_INIT(&etcdserverpb__range_request__descriptor), .key = {1, nul},
 		.range_end = {1, nul}};
 
-	*b = (struct backup){.scan = {.asked = &all_keys, .take = write_range, .paused = end_piece},
+	*b = (struct backup){
+		.scan = {.asked = &all_keys, .take = write_range_record, .paused = complete_piece},
 		.began_ns = util_real_ns(),
 		.paused = paused};
 	strbuf_puts(&b->out, FIRST_LINE);

@@ -55,7 +55,7 @@ static void write_all(struct store *s)
 }
 
 /* The entries may leave the log only after their effects are durable in the database. */
-static void begin(struct store *s)
+static void begin_checkpoint(struct store *s)
 {
 	for (size_t i = 0; i < s->n_replicas; i++)
 		s->replicas[i]->durable = s->replicas[i]->applied;
@@ -67,5 +67,5 @@ void checkpoint_consider(struct store *s)
 	if (s->checkpoint && s->checkpoint <= s->durable)
 		write_all(s);
 	else if (!s->checkpoint && s->log.written > s->o->log_bytes)
-		begin(s);
+		begin_checkpoint(s);
 }

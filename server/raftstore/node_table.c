@@ -67,7 +67,7 @@ bool node_table_can_append(const struct node_table *r, const Raftstore__Node *no
 	return r->n < NODE_ID_MAX && node->replaces <= r->n && !r->v[node->replaces].successor;
 }
 
-static void add(struct store *s, const Raftstore__Node *node)
+static void add_node(struct store *s, const Raftstore__Node *node)
 {
 	struct node_table *r = &s->table;
 	raft_id id = r->n + 1;
@@ -95,7 +95,7 @@ void node_table_begin(struct store *s)
 	assert(s->table.n == 0);
 	for (size_t i = 0; i < s->o->n_names; i++) {
 		node.name = (char *)(uintptr_t)s->o->names[i];
-		add(s, &node);
+		add_node(s, &node);
 	}
 }
 
@@ -115,7 +115,7 @@ static void on_nodes_added(struct store *s, size_t known)
 
 void node_table_append(struct store *s, const Raftstore__Node *node)
 {
-	add(s, node);
+	add_node(s, node);
 	on_nodes_added(s, s->table.n - 1);
 }
 
@@ -157,7 +157,7 @@ bool node_table_read(struct store *s, const void *data, size_t len)
 		  (first || theirs->cluster == s->cluster);
 
 	while (ok && r->n < theirs->n_nodes && (ok = node_table_can_append(r, theirs->nodes[r->n])))
-		add(s, theirs->nodes[r->n]);
+		add_node(s, theirs->nodes[r->n]);
 	/* Only an empty table takes `settled` from the encoding. Later, this node decides that from
 	 * its own replicas, which may still need a node that others have removed. */
 	if (ok && first) {

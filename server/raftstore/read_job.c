@@ -5,7 +5,7 @@
 
 #include "server/raftstore/store_internal.h"
 
-static void notify_store(struct read_job *job, bool ok)
+static void report_done(struct read_job *job, bool ok)
 {
 	job->ok = ok;
 	job->mail.kind = STORE_READ_DONE;
@@ -18,7 +18,7 @@ static void read_view(struct work_pool_job *work)
 	bool ok = job->read(job);
 
 	backend_view_release(&job->view);
-	notify_store(job, ok);
+	report_done(job, ok);
 }
 
 /* Runs in any thread, and passes the view to the pool. */
@@ -31,7 +31,7 @@ static void on_view(struct backend_view *view)
 		return;
 	if (view->ok)
 		backend_view_release(view);
-	notify_store(job, false);
+	report_done(job, false);
 }
 
 void read_job_begin(struct store *s, struct read_job *job)

@@ -6,7 +6,7 @@
 
 #include "server/raftstore/scan.h"
 
-enum { MESSAGE_BYTES = 1 << 20, NO_COMMON_REVISION = -1 };
+enum { RESPONSE_BYTES = 1 << 20, NO_COMMON_REVISION = -1 };
 
 struct store_handle *stream_store;
 
@@ -16,7 +16,7 @@ struct stream {
 	Etcdserverpb__RangeRequest *asked;
 	Etcdserverpb__ResponseHeader header;
 	struct rpc_stream *st;
-	bool ended; /* the call ended while the job was in flight; on_job_done frees the stream */
+	bool ended; /* the call ended while the job was in flight; on_stream_job_done frees the stream */
 };
 
 static void reply(struct rpc_stream *st, Etcdserverpb__RangeResponse *part)
@@ -41,7 +41,7 @@ static void send_range(struct scan *scan, const struct subrequest *range)
 		part.n_kvs = 0;
 		for (size_t bytes = 0; i < all->n_kvs; i++, part.n_kvs++) {
 			bytes += mvccpb__key_value__get_packed_size(all->kvs[i]);
-			if (bytes > MESSAGE_BYTES && part.n_kvs > 0)
+			if (bytes > RESPONSE_BYTES && part.n_kvs > 0)
 				break;
 		}
 		reply(stream->st, &part);
@@ -60,7 +60,7 @@ static void read_piece(struct store_task *task, struct store *s)
 	scan_continue(s, &stream->scan);
 }
 
-static void end_piece(struct scan *scan)
+static void complete_stream_job(struct scan *scan)
 {
 	store_job_complete(&container_of(scan, struct stream, scan)->job);
 }
@@ -96,7 +96,7 @@ static void finish(struct stream *stream)
 }
 
 /* Backpressure: reads the next piece only when the client has received the last one. */
-static void on_drained(struct rpc_stream *st)
+static void on_stream_drained(struct rpc_stream *st)
 {
 	struct stream *stream = st->state;
 
@@ -106,7 +106,7 @@ static void on_drained(struct rpc_stream *st)
 	store_job_submit(&stream->job);
 }
 
-static void on_job_done(struct store_job *job)
+static void on_stream_job_done(struct store_job *job)
 {
 	struct stream *stream = (struct stream *)job;
 
@@ -115,7 +115,7 @@ static void on_job_done(struct store_job *job)
 	else if (stream->scan.phase == SCAN_ENDED)
 		finish(stream);
 	else
-		on_drained(stream->st);
+		on_stream_drained(stream->st);
 }
 
 static void on_message(struct rpc_stream *st, const uint8_t *data, size_t len)
@@ -130,17 +130,17 @@ static void on_message(struct rpc_stream *st, const uint8_t *data, size_t len)
 	}
 	struct stream *stream = xmalloc(sizeof *stream);
 	*stream = (struct stream){
-		.job = {.task.run = read_piece, .done = on_job_done, .handle = stream_store},
-		.scan = {.asked = asked, .take = send_range, .paused = end_piece},
+		.job = {.task.run = read_piece, .done = on_stream_job_done, .handle = stream_store},
+		.scan = {.asked = asked, .take = send_range, .paused = complete_stream_job},
 		.asked = asked,
 		.header = ETCDSERVERPB__RESPONSE_HEADER__INIT,
 		.st = st};
 	rpc_stream_ref(st);
 	st->state = stream;
-	on_drained(st);
+	on_stream_drained(st);
 }
 
-static void on_ended(struct rpc_stream *st)
+static void on_stream_ended(struct rpc_stream *st)
 {
 	struct stream *stream = st->state;
 
@@ -151,4 +151,4 @@ static void on_ended(struct rpc_stream *st)
 }
 
 const struct rpc_stream_handler stream_handler = {
-	.message = on_message, .drained = on_drained, .ended = on_ended};
+	.message = on_message, .drained = on_stream_drained, .ended = on_stream_ended};

@@ -16,7 +16,7 @@ struct parsed {
 };
 
 /* An InternalRaftRequest has a header and one request; a v2 request has neither. */
-static bool parse(const struct raft_entry *e, struct parsed *p)
+static bool parse_request(const struct raft_entry *e, struct parsed *p)
 {
 	struct pb_reader r = pb_read_from(e->data, e->len);
 	struct pb_field f;
@@ -40,7 +40,7 @@ char *etcd_request_version(const struct raft_entry *e)
 	struct parsed p;
 	struct pb_field version;
 
-	if (e->type != RAFT_ENTRY_NORMAL || !e->len || !parse(e, &p))
+	if (e->type != RAFT_ENTRY_NORMAL || !e->len || !parse_request(e, &p))
 		return NULL;
 	if (pb_number(&p.request) != RAFT_REQUEST_CLUSTER_VERSION_SET)
 		return NULL;
@@ -138,7 +138,7 @@ bool etcd_request_writes_v2_key(const struct raft_entry *e)
 {
 	struct parsed p;
 
-	if (e->type != RAFT_ENTRY_NORMAL || !e->len || parse(e, &p))
+	if (e->type != RAFT_ENTRY_NORMAL || !e->len || parse_request(e, &p))
 		return false;
 	Etcdserverpb__Request *r = etcdserverpb__request__unpack(NULL, e->len, e->data);
 	bool is_user_key = r && strlen(r->path) > 2 && strncmp(r->path, "/1", 2) == 0;
@@ -156,7 +156,7 @@ enum etcd_request etcd_request_translate(struct raft_entry *e, unsigned cost)
 
 	if (e->len == 0)
 		return ETCD_REQUEST_TAKEN;
-	if (!parse(e, &p)) {
+	if (!parse_request(e, &p)) {
 		replace(e, NULL, 0);
 		return ETCD_REQUEST_TAKEN;
 	}

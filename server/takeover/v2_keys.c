@@ -10,14 +10,14 @@
 /* With this value of --v2-deprecation, etcd drops the keys, too. */
 #define DROP_DATA "write-only-drop-data"
 
-struct search {
+struct key_search {
 	raft_index snapshot; /* the entries up to here are in the .snap file */
 	uint64_t writes;
 };
 
 static enum wal_error count_write(void *arg, const struct wal_record *rec, struct wal_fault *fault)
 {
-	struct search *s = arg;
+	struct key_search *s = arg;
 	struct raft_entry e;
 
 	(void)fault;
@@ -32,7 +32,7 @@ static enum wal_error count_write(void *arg, const struct wal_record *rec, struc
 char *v2_keys_check(
 	const struct config *cfg, const struct etcd_snap *snap, const struct wal_scan *log)
 {
-	struct search s = {.snapshot = snap->index};
+	struct key_search s = {.snapshot = snap->index};
 	size_t saved_keys = json_object_size(snap->user_keys);
 	struct wal_decoder decoder;
 	struct wal_fault fault;

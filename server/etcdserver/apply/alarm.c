@@ -31,7 +31,7 @@ static int alarm_compare(struct alarm a, struct alarm b)
 }
 
 /* Finds alarm, or the place where it would be. */
-static bool find(const struct alarms *a, struct alarm alarm, size_t *at)
+static bool find_alarm(const struct alarms *a, struct alarm alarm, size_t *at)
 {
 	int order = -1;
 
@@ -46,7 +46,7 @@ static bool add(struct alarms *a, struct alarm alarm)
 {
 	size_t at;
 
-	if (find(a, alarm, &at))
+	if (find_alarm(a, alarm, &at))
 		return false;
 	a->v = xreallocarray(a->v, a->n + 1, sizeof *a->v);
 	memmove(&a->v[at + 1], &a->v[at], (a->n++ - at) * sizeof *a->v);
@@ -131,7 +131,7 @@ bool alarms_clear(struct alarms *a, struct backend *b, struct alarm alarm)
 
 	pthread_mutex_lock(&a->lock);
 	size_t at, len = encode(alarm, key);
-	bool was = find(a, alarm, &at);
+	bool was = find_alarm(a, alarm, &at);
 	if (was) {
 		memmove(&a->v[at], &a->v[at + 1], (a->n - at - 1) * sizeof *a->v);
 		a->n--;

@@ -7,7 +7,7 @@
 
 #include "server/etcdserver/members/peers.h"
 
-enum { ANSWER_MAX_BYTES = 4096 };
+enum { BROADCAST_ANSWER_MAX_BYTES = 4096 };
 
 /* The request to one member. */
 struct subrequest {
@@ -23,7 +23,7 @@ static void end_one(struct broadcast *b)
 		b->done(b);
 }
 
-static void on_answer(struct rafthttp_request *req)
+static void on_member_answer(struct rafthttp_request *req)
 {
 	struct subrequest *subrequest = container_of(req, struct subrequest, req);
 	struct broadcast *b = subrequest->broadcast;
@@ -33,7 +33,7 @@ static void on_answer(struct rafthttp_request *req)
 	end_one(b);
 }
 
-static void send_one(void *arg, const Etcdserverpb__Member *m)
+static void send_to_member(void *arg, const Etcdserverpb__Member *m)
 {
 	struct broadcast *b = arg;
 	struct subrequest *subrequest = xmalloc(sizeof *subrequest);
@@ -42,13 +42,13 @@ static void send_one(void *arg, const Etcdserverpb__Member *m)
 	*subrequest = (struct subrequest){{.path = b->path,
 						  .body = (const uint8_t *)b->body,
 						  .len = b->body ? strlen(b->body) : 0,
-						  .max = ANSWER_MAX_BYTES,
+						  .max = BROADCAST_ANSWER_MAX_BYTES,
 						  .timeout_ns = b->timeout_ns,
-						  .answered = on_answer},
+						  .answered = on_member_answer},
 		b, m->id};
 	b->waiting++;
 	if (!b->peers->t || !rafthttp_request_send(b->peers->t, m->id, &subrequest->req))
-		on_answer(&subrequest->req);
+		on_member_answer(&subrequest->req);
 }
 
 void broadcast_send(void *broadcast)
@@ -58,6 +58,6 @@ void broadcast_send(void *broadcast)
 	assert(!b->waiting);
 	b->begin_ns = util_mono_ns();
 	b->waiting = 1; /* keeps done() back until all members are asked */
-	peers_each(b->peers, send_one, b);
+	peers_each(b->peers, send_to_member, b);
 	end_one(b);
 }
