@@ -32,7 +32,7 @@ $(call objects,$(FUZZ_C)): EXTRA = -include raft/test/replay.h \
 
 FUZZ_COMPILE = $(call say,FUZZ)$(FUZZ_CC) $(STANDARD) $(ALL_CPPFLAGS) $(FUZZ_FLAGS)
 
-$(FUZZ_DIR)/obj/%.o: %.c | $(PROTO_H)
+$(FUZZ_DIR)/obj/%.o: %.c | $(PROTO_H) $(RAFTSTORE_PROTO_H)
 	@mkdir -p $(@D)
 	$(FUZZ_COMPILE) $(EXTRA) -fsanitize=fuzzer-no-link -MMD -MP -c -o $@ $<
 
@@ -45,7 +45,8 @@ $(FUZZ_DIR)/obj/gen/%.o: $(GEN)/%.c
 fuzz_objects = $(patsubst $(B)/%,$(FUZZ_DIR)/%,$(call library_objects,$(1)) $(2))
 
 FUZZ_RAFT_O   := $(call fuzz_objects,$(RAFT_C) $(filter-out %/runner.c,$(RAFT_TEST_C)))
-FUZZ_SERVER_O := $(call fuzz_objects,$(SERVER_C),$(PROTO_O) $(RAFTPB_O) $(B)/$(BLANKS_O))
+FUZZ_SERVER_O := $(call fuzz_objects,$(SERVER_C),\
+	$(PROTO_O) $(RAFTSTORE_PROTO_O) $(RAFTPB_O) $(B)/$(BLANKS_O))
 FUZZ_CLIENT_O := $(call fuzz_objects,$(CLIENT_C),$(PROTO_O))
 
 $(FUZZ_DIR)/libserver.a: $(FUZZ_SERVER_O) $(FUZZ_RAFT_O)

@@ -38,7 +38,8 @@ def _write_out_with_objects(files: sealed.Files, tree: Path) -> None:
     """Adds this tree's objects of the server and the client, although their flags differ."""
     sealed.write_out(files, tree)
     prebuilt.copy_objects(tree)
-    shutil.rmtree(tree / "build/obj/raft")
+    for path in cluster.raft_objects(tree):
+        path.unlink()
     cluster.run_make(tree, "build/flags")
     os.utime(tree / "build/flags", (0, 0))
 

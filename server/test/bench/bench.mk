@@ -6,6 +6,7 @@
 
 LOAD_O      := $(call objects,$(call files,server/test/bench/%.c,%/limit_main.c))
 LOAD_BASE_O := $(addprefix $(OBJ)/server/base/,util.o arena.o json_text.o base64.o)
+TEXT_O      := $(call objects,$(TEXT_C))
 
 $(LOAD_O): | $(PROTO_H)
 

@@ -4,16 +4,28 @@
 
 # --- Servers with crash points --------------------------------------------------------------------
 
-# A test can kill these servers at any CRASH_POINT (server/base/crash_point.h). Only the files that
+# A test can kill these servers at any CRASH_POINT (server/base/crash_point.h). Only the units that
 # have such a point are compiled again. A sanitized build has its crash points anyway.
 POINTS     := $(BUILD)/points
 POINTS_BIN := $(if $(SAN),$(BIN),$(POINTS)/bin)
 POINTS_C   := $(shell grep -rl '^[^*]*CRASH_POINT' server --include='*.c')
-POINTS_O   := $(POINTS_C:%.c=$(POINTS)/obj/%.o)
 
-$(POINTS)/obj/%.o: %.c $(B)/flags | $(PROTO_H)
+# $(call with_points,OBJECTS): the same objects, but a copy with crash points of each that has one.
+with_points = $(foreach object,$(1),\
+	$(if $(filter $(POINTS_C),$(call sources_of,$(object))),\
+		$(call copy_below,$(POINTS)/obj,$(object)),$(object)))
+
+POINTS_ETCD_O      := $(call with_points,$(OBJ)/server/main.o)
+POINTS_SERVER_O    := $(filter $(POINTS)/%,$(call with_points,$(SERVER_O)))
+POINTS_RAFTSTORE_O := $(call with_points,$(RAFTSTORE_O))
+POINTS_O := $(filter $(POINTS)/%,$(POINTS_ETCD_O) $(POINTS_SERVER_O) $(POINTS_RAFTSTORE_O))
+
+$(POINTS_O): ALL_CFLAGS += -DCRASH_POINTS
+$(POINTS_O): | $(PROTO_H) $(RAFTSTORE_PROTO_H)
+
+$(POINTS)/obj/%.o: %.c $(B)/flags
 	@mkdir -p $(@D)
-	$(COMPILE) -DCRASH_POINTS $(ALL_CFLAGS) $(EXTRA) -MMD -MP -c -o $@ $<
+	$(COMPILE) $(ALL_CFLAGS) $(EXTRA) -MMD -MP -c -o $@ $<
 
 # These servers also record their calls of libraft. The linker wraps only calls between objects, so
 # they link libraft's objects one by one.
@@ -22,19 +34,14 @@ RECORDER_WRAPS  = $(shell sed -n 's/^WRAPPER(\(.*\));/\1/p' $(RECORDER)/recorder
 RECORDER_FLAGS  = -fno-lto $(RECORDER_WRAPS:%=-Wl,--wrap=%)
 recorded_raft   = $(call objects,$(RECORDER)/recorder.c $(RECORDER)/$(1).c) $(LIBRAFT_O)
 
-$(call objects,$(call files,server/test/faults/%.c)): | $(PROTO_H)
+$(call objects,$(call files,server/test/faults/%.c)): | $(PROTO_H) $(RAFTSTORE_PROTO_H)
 
-$(POINTS)/bin/etcd: $(filter-out $(POINTS)/obj/server/raftstore/%,$(POINTS_O)) \
-		$(call recorded_raft,etcd) \
-		$(B)/libserver.a
+$(POINTS)/bin/etcd: $(POINTS_ETCD_O) $(POINTS_SERVER_O) $(call recorded_raft,etcd) $(B)/libserver.a
 	@mkdir -p $(@D)
 	$(LINK) $(RECORDER_FLAGS) -o $@ $^ $(SERVER_LIBS)
 
 $(POINTS)/bin/raftstore: $(OBJ)/server/raftstore/raftstore_main.o \
-		$(filter-out %/server/main.o,$(POINTS_O)) \
-		$(call recorded_raft,raftstore) \
-		$(filter-out $(call objects,$(POINTS_C)),$(RAFTSTORE_ONLY_O)) \
-		$(B)/libserver.a
+		$(POINTS_RAFTSTORE_O) $(POINTS_SERVER_O) $(call recorded_raft,raftstore) $(B)/libserver.a
 	@mkdir -p $(@D)
 	$(LINK) $(RECORDER_FLAGS) -o $@ $^ $(SERVER_LIBS)
 

@@ -169,6 +169,19 @@ def instrument(file: str, text: str, sites: list[Call]) -> str:
     return f'#line 1 "{file}"\n{text}'
 
 
+def objects_of(files: set[str]) -> dict[str, list[str]]:
+    """The objects that contain these files, such as units/server/wal, each with all its files."""
+    rule = "show: ; @$(foreach o,$(SERVER_O) $(RAFTSTORE_O),echo $(o) $(call sources_of,$(o));)"
+    command = ["make", "-s", "BUILD=build", "SAN=", "--eval", rule, "show"]
+    objects = {}
+    for line in subprocess.check_output(command, cwd=ROOT, text=True).splitlines():
+        path, *sources = line.split()
+        if not files.isdisjoint(sources):
+            objects[path.removeprefix("build/obj/").removesuffix(".o")] = sources
+    assert files <= {file for sources in objects.values() for file in sources}
+    return objects
+
+
 def link_command(program: str) -> list[str]:
     """The Makefile's."""
     target = os.path.relpath(program, ROOT)
@@ -201,12 +214,13 @@ class Programs:
     def build(self) -> None:
         runtime = self.compile("runtime.c", RUNTIME)
         objects = {}
-        for file in sorted({site.file for site in self.sites}):
-            objects[file] = self.compile(file, instrument(file, self.sources[file], self.sites))
-        shared = {file: path for file, path in objects.items() if "/raftstore/" not in file}
+        for name, files in objects_of({site.file for site in self.sites}).items():
+            texts = [instrument(file, self.sources[file], self.sites) for file in files]
+            objects[name] = self.compile(name, "\n".join(texts))
+        shared = {name: path for name, path in objects.items() if "/raftstore" not in name}
         self.link(f"{POINTS_BIN}/raftstore", runtime, objects)
         self.link(f"{POINTS_BIN}/etcd", runtime, shared)
-        offline = {file: path for file, path in shared.items() if "/etcdserver/" not in file}
+        offline = {name: path for name, path in shared.items() if "/etcdserver" not in name}
         self.link(ETCDUTL, runtime, offline)
 
     def compile(self, file: str, text: str) -> str:
@@ -215,6 +229,7 @@ class Programs:
         command = [
             *native.compiler(),
             *native.DIALECT,
+            "-Og",
             "-I.",
             f"-I{BUILD}/gen",
             "-D_GNU_SOURCE",
@@ -226,8 +241,8 @@ class Programs:
         return path
 
     def link(self, program: str, runtime: str, objects: dict[str, str]) -> None:
-        """objects: by their source files. They replace the program's own."""
-        replaced = tuple(file.removesuffix(".c") + ".o" for file in objects)
+        """objects: by their names in objects_of(). They replace the program's own."""
+        replaced = tuple(f"/{name}.o" for name in objects)
         command = [word for word in link_command(program) if not word.endswith(replaced)]
         output = command.index("-o") + 1
         path = f"{self.folder}/{os.path.basename(program)}"
