@@ -32,14 +32,29 @@ class Change:
         return self.line + len(self.was)
 
 
+def same_at_start(lines: list[str], others: list[str]) -> int:
+    """The number of lines with which both begin."""
+    count = 0
+    while count < min(len(lines), len(others)) and lines[count] == others[count]:
+        count += 1
+    return count
+
+
 @functools.cache
 def changes(source: str, wrong: str) -> list[Change]:
     """The differences between source and wrong, in order."""
     was = source.splitlines()
     becomes = wrong.splitlines()
+
+    # difflib takes quadratic time, so it gets only the part that differs.
+    before = same_at_start(was, becomes)
+    after = same_at_start(was[before:][::-1], becomes[before:][::-1])
+    was = was[before : len(was) - after]
+    becomes = becomes[before : len(becomes) - after]
+
     found = difflib.SequenceMatcher(None, was, becomes, autojunk=False).get_opcodes()
     return [
-        Change(line=begin + 1, was=was[begin:end], becomes=becomes[other:other_end])
+        Change(line=before + begin + 1, was=was[begin:end], becomes=becomes[other:other_end])
         for what, begin, end, other, other_end in found
         if what != "equal"
     ]
