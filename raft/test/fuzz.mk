@@ -44,10 +44,11 @@ $(FUZZ_DIR)/obj/gen/%.o: $(GEN)/%.c
 # further objects of the ordinary build.
 fuzz_objects = $(patsubst $(B)/%,$(FUZZ_DIR)/%,$(call library_objects,$(1)) $(2))
 
+FUZZ_PROTO_O  := $(PROTO_C:$(GEN)/%.c=$(OBJ)/gen/%.o)
 FUZZ_RAFT_O   := $(call fuzz_objects,$(RAFT_C) $(filter-out %/runner.c,$(RAFT_TEST_C)))
 FUZZ_SERVER_O := $(call fuzz_objects,$(SERVER_C),\
-	$(PROTO_O) $(RAFTSTORE_PROTO_O) $(RAFTPB_O) $(B)/$(BLANKS_O))
-FUZZ_CLIENT_O := $(call fuzz_objects,$(CLIENT_C),$(PROTO_O))
+	$(FUZZ_PROTO_O) $(RAFTSTORE_PROTO_O) $(RAFTPB_O) $(B)/$(BLANKS_O))
+FUZZ_CLIENT_O := $(call fuzz_objects,$(CLIENT_C),$(FUZZ_PROTO_O))
 
 $(FUZZ_DIR)/libserver.a: $(FUZZ_SERVER_O) $(FUZZ_RAFT_O)
 	$(ARCHIVE)
