@@ -44,12 +44,7 @@ install_refuses_the_cache() {
 }
 
 before_typing() {
-	case $1 in
-	'./build.sh --deps '*) # `make demo` must be able to get the compiler and Python by itself
-		check "a failure leaves nothing half made" fails_while_unpacking
-		check "make demo gets the compiler and Python" typed 'make demo'
-		;;
-	esac
+	[ "$1" != 'make demo' ] || check "a failure leaves nothing half made" fails_while_unpacking
 }
 
 check "a minimal Debian with this tree" tree

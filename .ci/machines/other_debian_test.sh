@@ -22,7 +22,7 @@ needs debootstrap ip
 only=$*
 
 before_typing() {
-	[ "$release: $1" != 'bookworm: ./raftLab_test.sh start' ] || rm -rf "$m/root$src/.git"
+	[ "$release: $1" != 'bookworm: make demo' ] || rm -rf "$m/root$src/.git"
 }
 
 webassembly() {
