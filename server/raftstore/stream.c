@@ -16,7 +16,7 @@ struct stream {
 	Etcdserverpb__RangeRequest *asked;
 	Etcdserverpb__ResponseHeader header;
 	struct rpc_stream *st;
-	bool ended; /* the call ended while the job was in flight; on_stream_job_done frees the stream */
+	bool ended; /* the call ended with the job in flight, so the job's end frees the stream */
 };
 
 static void reply(struct rpc_stream *st, Etcdserverpb__RangeResponse *part)

@@ -64,7 +64,7 @@ class SmallTree(unittest.TestCase):
 
         (self.top / "raft/a.c").unlink()
         self.assertEqual((unit, ["in_second", "in_third"]), self.build())
-        self.assertEqual([*unit, "raft/c.o"], self.build("APART=raft/c.c")[0])
+        self.assertEqual([*unit, "raft/c.o"], self.build("SINGLE=raft/c.c")[0])
 
     def test_a_clash_is_an_error_that_names_it(self):
         function = "static int twin(void) { return 1; }\nint (*%s)(void) = twin;\n"

@@ -41,7 +41,8 @@ $(POINTS)/bin/etcd: $(POINTS_ETCD_O) $(POINTS_SERVER_O) $(call recorded_raft,etc
 	$(LINK) $(RECORDER_FLAGS) -o $@ $^ $(SERVER_LIBS)
 
 $(POINTS)/bin/raftstore: $(OBJ)/server/raftstore/raftstore_main.o \
-		$(POINTS_RAFTSTORE_O) $(POINTS_SERVER_O) $(call recorded_raft,raftstore) $(B)/libserver.a
+		$(POINTS_RAFTSTORE_O) $(POINTS_SERVER_O) $(call recorded_raft,raftstore) \
+		$(B)/libserver.a
 	@mkdir -p $(@D)
 	$(LINK) $(RECORDER_FLAGS) -o $@ $^ $(SERVER_LIBS)
 
