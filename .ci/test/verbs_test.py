@@ -25,7 +25,7 @@ START = "lab/student/start_test.py Start"
 OTHERS = "lab/student/other_verbs_test.py"
 # By kind and verb: the file, the class if there is one, and the test.
 TESTS = {
-    "raft": {
+    "in_raft": {
         "ask": f"{BLANKS} test_ask",
         "check": "lab/courses/functions/commands_test.py Commands "
         "test_from_the_first_function_to_a_grade",
@@ -45,7 +45,7 @@ TESTS = {
         "version": "lab/version_test.py Places test_programs",
         "watch": f"{BLANKS} test_watch",
     },
-    "standalone": {
+    "decisions": {
         "check": f"{RULES} test_the_first_harm_is_the_readmes_and_the_solution_passes",
         "cluster": "lab/courses/rules/finale_test.py Finale "
         "test_the_naive_vote_makes_two_servers_disagree",
@@ -57,7 +57,7 @@ TESTS = {
         "version": f"{OTHERS} Standalone test_version",
         "watch": f"{RULES} test_watch_checks_again_after_a_save",
     },
-    "tester": {
+    "whole_file": {
         "check": "lab/courses/store/commands_test.py Commands test_from_the_empty_file_to_a_pass",
         "cluster": "lab/courses/store/cluster/cluster_test.py Handout "
         "test_the_finale_and_a_second_start_in_chinese",
@@ -71,12 +71,12 @@ TESTS = {
         "watch": f"{OTHERS} WithTester test_watch",
     },
 }
-# The further kinds that verbs.tsv gives to a tester's folder.
-FORMS = ("c", "python", "servers", "mixed", "threads")
+# The traits that verbs.tsv knows in a folder of whole_file.
+TRAITS = ("c", "python", "servers", "mixed", "threads")
 
 
 def verbs_of(kind):
-    kinds = (kind, *FORMS) if kind == "tester" else (kind,)
+    kinds = (kind, *TRAITS) if kind == "whole_file" else (kind,)
     return {verb for one in kinds for verb in Table("en", one).verbs}
 
 
