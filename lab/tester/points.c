@@ -12,7 +12,10 @@
 
 #define MAX_PARTS 16
 #define SLIP_ONE_IN 10 /* of all points */
-#define TABLE "parts.tsv"
+/* The path of the table, from the folder of the student's file. */
+#ifndef COURSE_TABLE
+#define COURSE_TABLE "parts.tsv"
+#endif
 
 /* The results of all lists of tests that have this name. */
 static struct score {
@@ -93,14 +96,14 @@ static void read_row(const char *row)
 		}
 }
 
-/* The table is beside the student's file. Returns: whether it could be opened. */
+/* Returns: whether the table could be opened. */
 static bool read_table(void)
 {
 	int folder_bytes = (int)strlen(course.path) - (int)strlen(course.file);
 	char path[1024], row[1024];
 	FILE *table;
 
-	snprintf(path, sizeof(path), "%.*s" TABLE, folder_bytes, course.path);
+	snprintf(path, sizeof(path), "%.*s" COURSE_TABLE, folder_bytes, course.path);
 	table = process_file(path, "r");
 	if (!table)
 		return false;
@@ -283,6 +286,6 @@ void points_print(void)
 		say_points();
 	else
 		wrap_printf(
-			"%s\n", WORDS("The points are unknown: " TABLE " is not in this folder.",
-					"得分未知：这个目录中没有 " TABLE "。"));
+			"%s\n", WORDS("The points are unknown: " COURSE_TABLE " is not in this folder.",
+					"得分未知：这个目录中没有 " COURSE_TABLE "。"));
 }

@@ -11,5 +11,4 @@ path:
     transport.py   the other servers, which receive with listener.py
     kv_node.py     applies the committed request to store.py
 
-A course that builds on this one has its own service: subclasses of Node and of StudentCluster.
-Imports within this folder are relative, because a handout has it at its root."""
+A course that builds on this one has its own service: subclasses of Node and of StudentCluster."""

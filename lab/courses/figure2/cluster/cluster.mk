@@ -28,4 +28,5 @@ cluster: export RAFTLAB_ZEROED :=
 .PHONY: cluster
 cluster:
 	@sh .make/requirements.sh interpreter >&2
-	@PYTHONPATH=. exec python3 -B -S -X utf8 -m cluster.main $(FILE) --lang=$(CLUSTER_LANG) $(CLUSTER_OPTIONS)
+	@PYTHONPATH=. exec python3 -B -S -X utf8 -m $(subst /,.,$(COURSE_DIR)).cluster.main \
+		$(FILE) --lang=$(CLUSTER_LANG) $(CLUSTER_OPTIONS)

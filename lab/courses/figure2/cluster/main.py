@@ -13,15 +13,11 @@ from lab.local_cluster import session
 from lab.local_cluster.member import Member
 from lab.local_cluster.terminal import Terminal
 
+from ..python import annotations
 from .compiler import Compiler
 from .events import Fault, Settings
 from .student_cluster import StudentCluster, add_options, build_folder, end_with_parent
 from .words import WORDS
-
-try:
-    from ..python import annotations
-except ImportError:  # in a handout
-    from python import annotations  # type: ignore[no-redef]
 
 STATUS_TIMEOUT_SECONDS = 2
 

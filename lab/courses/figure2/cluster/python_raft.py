@@ -11,6 +11,8 @@ import types
 from collections.abc import Iterable, Iterator
 from typing import Any, NoReturn
 
+from .. import raftlab
+from ..python import annotations
 from . import events
 from .events import Fault
 from .interface import (
@@ -24,13 +26,6 @@ from .interface import (
     random_between,
     watchdog,
 )
-
-try:
-    from .. import raftlab
-    from ..python import annotations
-except ImportError:  # in a handout
-    import raftlab  # type: ignore[no-redef]
-    from python import annotations  # type: ignore[no-redef]
 
 Stack = Iterable[tuple[types.FrameType, int | None]]  # with lines; the innermost frame is first
 

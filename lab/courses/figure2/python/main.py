@@ -49,15 +49,11 @@ def report_not_compiled(path: str, error: BaseException) -> str:
 
 
 def report_lookalikes(path: str) -> str:
-    """The lab is not on sys.path, and a handout has it in another place than a clone."""
-    import runpy  # only here, so that runs don't load these modules
-    from pathlib import Path
+    """The lab is not on sys.path."""
+    import runpy  # only here, so that runs don't load this module
 
-    for folder in Path(__file__).resolve().parents:
-        module = folder / "lab/base/lookalikes.py"
-        if module.exists():
-            return str(runpy.run_path(str(module))["report"](path, words.language()))
-    return ""
+    module = os.path.join(os.path.dirname(__file__), "../../../base/lookalikes.py")
+    return str(runpy.run_path(module)["report"](path, words.language()))
 
 
 def drop_logging() -> None:

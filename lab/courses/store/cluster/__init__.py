@@ -10,6 +10,4 @@ second half of store.h. main.py is the prompt, and starts member.py once for eac
     controller   makes one change of the configuration, and ends: controller.py, on clerks.py
 
 Without part 5A, there are only group 1 and the clerk. Each member loads the student's files with
-program.py and adapter.c. data.py explains how a pointer to data works in all of them.
-
-Imports within this folder are relative, because a handout has it at its root."""
+program.py and adapter.c. data.py explains how a pointer to data works in all of them."""
