@@ -2,15 +2,18 @@
 """Makes gdb's `run` use the student's latest code. lab/rerun.sh does the work, and explains it."""
 
 import os
+import signal
 import subprocess
 import sys
 import tempfile
 from collections.abc import Callable, Sequence
+from pathlib import Path
 
 from lab.base.description import TOP
 
 FOLDER = "RAFTLAB_RERUN"
 NOTE = "RAFTLAB_RERUN_NOTE"  # a variable of gdb's environment: what else a restart drops
+BEFORE_STEP = "RAFTLAB_RERUN_BEFORE_STEP"  # may name a command that `next` and `step` need
 
 
 def gdb_options() -> list[str]:
@@ -18,6 +21,15 @@ def gdb_options() -> list[str]:
     if FOLDER not in os.environ:
         return []
     return ["-x", os.path.join(os.environ[FOLDER], "gdb")]
+
+
+def call_debugger(command: Sequence[str], folder: str | Path = TOP) -> int:
+    """Returns: its exit status."""
+    env = os.environ | {"SHELL": "/bin/sh", "DEBUGINFOD_URLS": ""}
+    before = signal.signal(signal.SIGINT, lambda *_: None)  # Ctrl-C is for the debugger
+    done = subprocess.run(command, cwd=folder, env=env, check=False)
+    signal.signal(signal.SIGINT, before)
+    return done.returncode
 
 
 def _succeeds(lang: str, function: str, *arguments: str) -> bool:

@@ -6,8 +6,7 @@ import sys
 
 # When Python runs a directory, it looks for modules there, and not at the top of the tree.
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-if sys.path[0] != TOP:
-    sys.path[0] = TOP
+sys.path[:] = sys.path[1:] + [TOP]  # last, because a student may keep a random.py there
 
 # The script finds a newer Python, or says that there is none. Any Python 3 must parse this file.
 if (3, 0) <= sys.version_info < (3, 10):

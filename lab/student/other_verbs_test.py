@@ -3,7 +3,9 @@
 # reads: tree
 """The verbs that no course's own tests type in .ci/run. .ci/test/verbs_test.py has the list."""
 
+import os
 import subprocess
+from pathlib import Path
 
 from lab.base import suite
 from lab.base.version import version
@@ -41,6 +43,25 @@ class WithTester(InCourse):
 
     def test_start(self):
         expect_next_course(self)
+
+    def test_without_python_the_script_names_make(self):
+        tools = self.folder.with_name("tools")
+        tools.mkdir()
+        for folder in reversed(ENV["PATH"].split(os.pathsep)):
+            for path in Path(folder).glob("*"):
+                if not path.name.startswith("python"):
+                    (tools / path.name).unlink(missing_ok=True)
+                    (tools / path.name).symlink_to(path)
+        setting = f"PATH='{tools}' RAFTLAB_PACKAGES="
+
+        self.write("store.c", "int number = first_error;")
+        advice = type_in(self.folder, f"{setting} ./raftLab_test.sh", 2).rpartition("type: ")[2]
+        self.expect(f"{setting} {advice}", "store.c:1:.* error: .*first_error", status=2)
+
+    def test_a_students_module_hides_none_of_ours(self):
+        self.write("difflib.py", "raise SystemExit(3)")
+        self.addCleanup((self.folder / "difflib.py").unlink)
+        self.expect("./raftLab_test.sh hnit", "Did you mean hint", status=2)
 
     def test_watch(self):
         """The macro shows that the check gets the arguments."""

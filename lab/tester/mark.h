@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A verdict as one line in the student's editor. editor.sh turns a function into its line.
+ * A verdict as one line in the student's editor. lab/student/whole_file/marks.py turns a function
+ * into its line.
  *
  * No mark is better than one on innocent code. So a mark needs one of these observations:
  *

@@ -285,7 +285,7 @@ void points_print(void)
 	if (read_table())
 		say_points();
 	else
-		wrap_printf(
-			"%s\n", WORDS("The points are unknown: " COURSE_TABLE " is not in this folder.",
-					"得分未知：这个目录中没有 " COURSE_TABLE "。"));
+		wrap_printf("%s\n",
+			WORDS("The points are unknown: " COURSE_TABLE " is not in this folder.",
+				"得分未知：这个目录中没有 " COURSE_TABLE "。"));
 }

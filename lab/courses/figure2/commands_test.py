@@ -29,7 +29,7 @@ class InC(InCourse):
         page = output.rpartition("browser: ")[2].strip()
         self.assertIn("TestInitialElection3A", self.read(page))
         suite.need_gdb()
-        self.expect("./raftLab_test.sh gdb", r" at figure2\.c:\d+.*\(gdb\)", typed="quit\n")
+        self.expect("./raftLab_test.sh gdb", r"( at figure2\.c:\d+.*?\(gdb\).*){2}", typed="run\n")
 
     def test_a_failure(self):
         self.write_with("figure2.c", "r->role = LEADER;")

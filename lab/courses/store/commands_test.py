@@ -20,6 +20,7 @@ class Commands(InCourse):
     def test_from_the_empty_file_to_a_pass(self):
         self.expect(CHECK, r"store\.c has no \w+\(\) yet", status=1)
         self.expect_hints("./raftLab_test.sh hint 4B", "4B")
+        self.expect(CHECK.replace("Clerk", "Clrek"), r"Did you mean TestClerk\?", status=2)
         shutil.copy(Path(__file__).with_name("store.c"), self.folder)
         self.expect(CHECK, "1 passed, 0 failed")
 
