@@ -14,7 +14,7 @@ from lab.student.whole_file import make
 
 # gdb needs minutes to test a condition at each call of a long run. If it has Python, the last
 # breakpoint stays disabled until the moment.
-ENABLE_AT_MOMENT = """\
+ENABLE_LATE = """\
 python
 in_function = gdb.breakpoints()[-1]
 in_function.enabled = False
@@ -65,7 +65,7 @@ class Debugger:
         else:
             stops = ["raftlab-after debug_moment", f"raftlab-stop {failure['Function']}"]
             if _output_of("gdb", "-batch", "-nh", "-ex", "python print(1)"):
-                stops.append(ENABLE_AT_MOMENT)
+                stops.append(ENABLE_LATE)
         return self._prepare(stops, *program)
 
     def prepare_pass(self, test: str, seed: str) -> int:

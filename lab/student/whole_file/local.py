@@ -176,16 +176,12 @@ class Local(Commands):
         status = self._find_failure(request, read_fields() or self.first_failure)
         failure = read_fields()
         debugger = self._debugger(failure["Below"])
+        shows_pass = editor_tasks.wants_launch() and request.ids and self.form != "python"
+        if not failure["Test"] and not status and shows_pass:
+            values = dict(word.split("=", 1) for word in self.assignments)
+            return debugger.prepare_pass(request.ids[0], values.get("SEED") or "1")
         if not failure["Test"]:
-            if (
-                status
-                or not editor_tasks.wants_launch()
-                or not request.ids
-                or self.form == "python"
-            ):
-                return self._has_no_failure(status)
-            seeds = [word[len("SEED=") :] for word in request.settings if word.startswith("SEED=")]
-            return debugger.prepare_pass(request.ids[0], seeds[-1] if seeds else "1")
+            return self._has_no_failure(status)
         if not failure["Function"]:
             self.say("no-call")
             return 1
