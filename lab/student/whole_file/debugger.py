@@ -45,18 +45,20 @@ class Debugger:
 
     def show_failure(self, failure: Mapping[str, str], program: Sequence[str]) -> int:
         """The first breakpoint stays, so each `run` stops at the failure."""
-        lines = ["set confirm off", "break debug_moment", "commands"]
         if self.runtime:
-            lines += ["threads", "raftlab-struct"]
+            # The first run may crash before the breakpoint, and then shows its threads, too.
+            first = ["break debug_moment", "run", "threads", "raftlab-struct"]
+            lines = ["commands 1", "threads", "raftlab-struct", "end"]
         else:
-            lines.insert(0, "skip -rfunction ^__mem")  # a local array is filled by memset()
-            lines += ["silent", f"tbreak {failure['Function']}"]
-            lines += ["commands", "raftlab-struct", "end", "continue"]
-        Path(TOP, "build/stop.gdb").write_text("\n".join([*lines, "end", ""]), encoding="utf-8")
+            first = ["set confirm off", "skip -rfunction ^__mem", "break debug_moment"]
+            lines = ["commands 1", "silent", f"tbreak {failure['Function']}"]
+            lines += ["commands", "raftlab-struct", "end", "continue", "end", "run"]
+        Path(TOP, "build/stop.gdb").write_text("\n".join([*lines, ""]), encoding="utf-8")
 
         Path(TOP, program[0]).touch()  # or gdb would warn about a file that was saved unchanged
-        scripts = ["-x", self.script, "-x", "build/stop.gdb", "-ex", "run", *rerun.gdb_options()]
-        return rerun.call_debugger(["gdb", "-q", "-nh", *scripts, "--args", *program])
+        command = ["gdb", "-q", "-nh", "-x", self.script, *(f"-ex={line}" for line in first)]
+        command += ["-x", "build/stop.gdb", *rerun.gdb_options(), "--args", *program]
+        return rerun.call_debugger(command)
 
     def prepare_failure(self, failure: Mapping[str, str], program: Sequence[str]) -> int:
         if self.runtime:
