@@ -61,6 +61,8 @@ static const char usage[] =
 
 bool options_want(const struct part *part, const struct test *test)
 {
+	if (!course_has_test(test))
+		return false;
 	for (int i = 0; i < options.n_wanted; i++)
 		if (strcasecmp(options.wanted[i], part->name) == 0 ||
 			strcasecmp(options.wanted[i], test->name) == 0)
@@ -72,6 +74,8 @@ static int list(void)
 {
 	for (const struct part *p = course.parts; p->name; p++)
 		for (const struct test *t = p->tests; t->name; t++) {
+			if (!course_has_test(t))
+				continue;
 			if (options.points)
 				printf("%d\t", points_of_test(t));
 			printf("%s\t%s\t%s\n", p->name, t->name, test_title(t));
@@ -107,7 +111,9 @@ static void check_wanted(void)
 		for (const struct part *p = course.parts; p->name; p++) {
 			found = found || strcasecmp(options.wanted[i], p->name) == 0;
 			for (const struct test *t = p->tests; t->name; t++)
-				found = found || strcasecmp(options.wanted[i], t->name) == 0;
+				if (course_has_test(t) &&
+					strcasecmp(options.wanted[i], t->name) == 0)
+					found = true;
 		}
 		if (!found)
 			options_refuse(

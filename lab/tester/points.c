@@ -52,6 +52,8 @@ static void list_parts(void)
 		return;
 	for (const struct part *p = course.parts; p->name; p++)
 		for (const struct test *t = p->tests; t->name; t++) {
+			if (!course_has_test(t))
+				continue;
 			score_of(p)->weight += points_of_test(t);
 			score_of(p)->tests_left++;
 		}

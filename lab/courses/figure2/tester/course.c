@@ -5,13 +5,14 @@
 extern const struct test tests_3a[], tests_3b[], tests_3c[], tests_3d[];
 extern const struct test direct_3a[], direct_3b[], direct_3c[], direct_3d[];
 extern const struct test long_3a[], long_3b[], long_3c[], long_3d[];
+extern const struct test late_threads_3a[], late_threads_3b[], late_threads_3c[], late_threads_3d[];
 
 /* clang-format off */
 static const struct part parts[] = {
-	{"3A", tests_3a}, {"3A", direct_3a}, {"3A", long_3a},
-	{"3B", tests_3b}, {"3B", direct_3b}, {"3B", long_3b},
-	{"3C", tests_3c}, {"3C", direct_3c}, {"3C", long_3c},
-	{"3D", tests_3d}, {"3D", direct_3d}, {"3D", long_3d},
+	{"3A", tests_3a}, {"3A", direct_3a}, {"3A", long_3a}, {"3A", late_threads_3a},
+	{"3B", tests_3b}, {"3B", direct_3b}, {"3B", long_3b}, {"3B", late_threads_3b},
+	{"3C", tests_3c}, {"3C", direct_3c}, {"3C", long_3c}, {"3C", late_threads_3c},
+	{"3D", tests_3d}, {"3D", direct_3d}, {"3D", long_3d}, {"3D", late_threads_3d},
 	{0},
 };
 /* clang-format on */
@@ -48,7 +49,13 @@ static const struct weight weights[] = {
 	{0},
 };
 
+static bool has_test(const struct test *test)
+{
+	return threads || !test->setting->late_threads;
+}
+
 /* In 3D, only a few runs make a wrong server read below its snapshot. */
 const struct course course = {"figure2.c", COURSE_C, parts,
 	{"the first rule that this run breaks", "此运行最先违反的规则"}, .ops = &cluster_tester_ops,
-	.weights = weights, .memory_part = "3D", .is_late_effect = cause_is_late_effect};
+	.weights = weights, .memory_part = "3D", .is_late_effect = cause_is_late_effect,
+	.has_test = has_test};
