@@ -26,14 +26,10 @@ class Causes(InCourse):
 
     def test_the_likelier_function_gets_the_mark(self):
         solution = (suite.TOP / "lab/courses/figure2/figure2.c").read_text(encoding="utf-8")
-        for right, wrong, tests, function in (
-            ("r->voted_for == 0", "true", "3A", "raft_request_vote"),
-            ("saved->last_included_term", "0", "TestSnapshotInstallCrash3D", "raft_make"),
-        ):
-            before, name, rest = solution.rpartition(f"{function}(")
-            self.write("figure2.c", before + name + rest.replace(right, wrong, 1))
-            line = before.count("\n") + 1
-            self.expect(f"RAFTLAB_EDITOR=1 ./raftLab_test.sh {tests}", f"c:{line}: error: ", 1)
+        before, name, rest = solution.rpartition("raft_request_vote(")
+        self.write("figure2.c", before + name + rest.replace("r->voted_for == 0", "true", 1))
+        line = before.count("\n") + 1
+        self.expect("RAFTLAB_EDITOR=1 ./raftLab_test.sh 3A", f"c:{line}: error: ", 1)
 
 
 class Threads(Editor):

@@ -29,6 +29,10 @@ const struct rule CLERK_4[] = {
 	{"Clerk 4", {"A clerk passes on whole requests and whole replies, with their `data`.",
 			    "clerk 转交完整的请求和完整的应答，包括其中的 `data`。"}}};
 
+const struct rule CLERK_5[] = {{"Clerk 5",
+	{"A shard clerk retries until the group that serves the key has replied, and passes only that reply on. The latest configuration names this group.",
+		"分片 clerk 会一直重试，直到负责该键的组给出应答，并且只转交这个应答。最新的配置指明了这个组。"}}};
+
 const struct rule DONE_2[] = {{"Done 2", {"The ..._make() and ..._free() functions send nothing.",
 						 "..._make() 和 ..._free() 函数不发送任何请求。"}}};
 

@@ -200,7 +200,7 @@ int mock_sends(struct client *client, int to, const struct request *request)
 	if (client->clerk)
 		requests_note(client, to, mock->count + 1, request, NULL);
 	if (mock->count - mock->first == MAX_SENT)
-		unmet(CLERK_3, "your code has sent %d requests, and does not stop",
+		unmet_in_time(NULL, "your code has sent %d requests, and does not stop",
 			"你的代码已发出 %d 个请求，仍未停止", MAX_SENT);
 	if (client->lock && mock->count > 0 && !mock->sent[mock->count - 1].is_over)
 		unmet(LOCK_3, "the lock sends %s before its previous request has a reply",

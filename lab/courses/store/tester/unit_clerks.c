@@ -90,6 +90,11 @@ static void ask(struct client *client, struct request request)
 	lent = put_of(STALE, STALE, 0);
 }
 
+static const struct rule *rule_of_retries(const struct client *client)
+{
+	return client->shard_clerk ? CLERK_5 : CLERK_3;
+}
+
 static void still_waits(const struct client *client, const struct rule *rule)
 {
 	if (!client->waits)
@@ -106,14 +111,14 @@ static void in_vain(struct client *client, long time)
 	for (long t = 0; t < LONGEST_WAIT && client->waits && fixture.asked == 0; t += TICK)
 		mock_for(client, replies, TICK);
 	mock_for(client, replies, time);
-	still_waits(client, CLERK_3);
+	still_waits(client, rule_of_retries(client));
 }
 
 static void finish(struct client *client, int in_charge, struct reply reply)
 {
 	fixture.in_charge = in_charge;
 	fixture.reply = reply;
-	mock_to_end(client, replies, CLERK_3);
+	mock_to_end(client, replies, rule_of_retries(client));
 }
 
 static void receives(const struct client *client, struct reply want)
@@ -404,7 +409,7 @@ static void any_requests(int servers)
 /* ends_in_doubt replies WRONG_VERSION to a PUT that has had earlier tries. */
 static void ends_in_doubt(struct client *client)
 {
-	still_waits(client, CLERK_3);
+	still_waits(client, rule_of_retries(client));
 	if (client->shard_clerk) /* the clerk of a group retries, so no request is lost */
 		client->mock->next = client->mock->first;
 	finish(client, target, wrong_version);
@@ -444,7 +449,7 @@ static void long_outage(struct client *client, enum outage outage, long time, bo
 		ends_in_doubt(client);
 		return;
 	}
-	still_waits(client, CLERK_3);
+	still_waits(client, rule_of_retries(client));
 	if (client->shard_clerk)
 		client->mock->next = client->mock->first;
 	finish(client, target, found);
