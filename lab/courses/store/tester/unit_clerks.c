@@ -95,13 +95,17 @@ static const struct rule *rule_of_retries(const struct client *client)
 	return client->shard_clerk ? CLERK_5 : CLERK_3;
 }
 
+/* No server has executed the request yet. So any result is outdated, or made up. */
 static void still_waits(const struct client *client, const struct rule *rule)
 {
-	if (!client->waits)
-		unmet(rule, "the client receives %s for its %s, but should still wait",
-			"客户端收到 %s（请求为 %s），但它应当继续等待",
-			reply_text(&client->request, &client->reply),
-			request_text(&client->request));
+	enum error error = client->reply.error;
+
+	if (client->waits)
+		return;
+	verdict->is_unsafe = error == OK || error == NO_KEY || error == WRONG_VERSION;
+	unmet(rule, "the client receives %s for its %s, but should still wait",
+		"客户端收到 %s（请求为 %s），但它应当继续等待",
+		reply_text(&client->request, &client->reply), request_text(&client->request));
 }
 
 /* in_vain lets nobody be in charge, until the request has been sent and this time has passed. */
