@@ -39,8 +39,8 @@ static const struct weight weights[] = {
 
 static bool is_late_effect(const struct rule *rule)
 {
-	bool is_about_machine =
-		rule == STORE_1 || rule == STORE_2 || rule == STORE_3 || rule == SHARD_1;
+	bool is_about_machine = rule == STORE_1 || rule == STORE_2 || rule == STORE_3 ||
+				rule == SHARD_1 || rule == SHARD_2;
 
 	if (!running.function)
 		return false;

@@ -141,6 +141,9 @@ void shard_done(struct client *client, const struct reply *reply)
 {
 	if (client->mock)
 		mock_ends(client, "shard_done", reply);
+	else if (reply->error == WRONG_GROUP)
+		violates(CLERK_5, "the shard clerk passes WRONG_GROUP on to client %d",
+			"分片 clerk 把 WRONG_GROUP 转交给了客户端 %d", client->id);
 	else
 		client_ends(client, reply);
 }

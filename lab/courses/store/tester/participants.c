@@ -16,8 +16,8 @@ const struct rule TRANSACTION_1[] = {
 				  "事务要么全部生效，要么完全不生效。"}}};
 
 const struct rule PARTICIPANT_1[] = {{"Participant 1",
-	{"A key is locked from a TXN_YES until the FINISH of the same transaction, also across restarts and moves.",
-		"从投出 TXN_YES 到同一事务的 FINISH，键一直被锁定，重启和迁移之后也是如此。"}}};
+	{"A key is locked from a TXN_YES until the FINISH of the same transaction, and only then, also across restarts and moves. TXN_LOCKED names that transaction and its home.",
+		"从投出 TXN_YES 到同一事务的 FINISH，键一直被锁定，且仅在此期间被锁定，重启和迁移之后也是如此。TXN_LOCKED 给出该事务及其 home。"}}};
 
 const struct rule PARTICIPANT_2[] = {{"Participant 2",
 	{"A PREPARE gets TXN_YES if the key is free and the access can take place. A GET then returns the key's value.",

@@ -74,7 +74,7 @@ void client_fail_if_pending(const struct client *client)
 	if (!client->controller || has_asked(client))
 		return;
 	running_judged = client->last.function;
-	stall_fail(CONTROLLER_1,
+	stall_fail(DONE_1,
 		"%s() of client %d returned at %.3f s without a new request and without controller_done(), so nothing happens any more",
 		"客户端 %2$d 的 %1$s() 在 %3$.3f 秒时返回，既没有发出新请求，也没有调用 controller_done()，因此不会再有任何进展",
 		client->last.function, client->id, seconds(client->last.at));

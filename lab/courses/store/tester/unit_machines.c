@@ -597,7 +597,7 @@ static struct reply expect(int g, struct request request, struct reply want)
 			"经过 %s_snapshot() 和 %s_restore()，组 %d 对 %s 的应答为 %s，应为 %s",
 			name, name, g, request_text(&request), reply_text(&request, &got),
 			reply_text(&request, &want));
-	unmet(request.op == GET || request.op == PUT ? SHARD_1 : SHARD_3,
+	unmet(request.op == GET || request.op == PUT ? rule_of_wrong_reply(&got) : SHARD_3,
 		"%s_do() of group %d replies to %s with %s, but should reply %s",
 		"组 %2$d 的 %1$s_do() 对 %3$s 的应答为 %4$s，应为 %5$s", name, g,
 		request_text(&request), reply_text(&request, &got), reply_text(&request, &want));
