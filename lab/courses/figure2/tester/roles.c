@@ -147,7 +147,8 @@ static void say_earlier_term(const struct server *s, const struct role_change *r
 	bool has_won =
 		role->kind == CAMPAIGNS && 2 * safety_votes(s, role->term) > s->cluster->count;
 
-	if (has_won)
+	/* Late threads that continue together can pass a whole term within the current event. */
+	if (has_won && !s->cluster->is.late_threads)
 		verdict_add_history(WORDS(" Now it has a majority.", "现在它获得了过半数选票。"));
 	if ((role->kind == LEADS || has_won) && role->led_in > 0)
 		verdict_add_history(
