@@ -28,7 +28,7 @@ _Noreturn void caller_fail_pending(const struct caller *caller)
 	}
 	if (caller->term != 0 && (!leads || term != caller->term)) {
 		debug_in(s->replica->ticked);
-		stall_fail(RSM_3,
+		stall_fail(RSM_4,
 			"server %d took a request at %.3f s as the leader of term %d, which is over, but neither rsm_apply() nor rsm_tick() has refused the caller",
 			"服务器 %d 在 %.3f 秒时作为任期 %d 的领导者接受了请求；该任期已结束，但 rsm_apply() 和 rsm_tick() 都没有拒绝调用者",
 			s->id, at, caller->term);
@@ -74,7 +74,7 @@ void client_fail_if_pending(const struct client *client)
 	if (!client->controller || has_asked(client))
 		return;
 	running_judged = client->last.function;
-	stall_fail(CONTROLLER_1,
+	stall_fail(DONE_1,
 		"%s() of client %d returned at %.3f s without a new request and without controller_done(), so nothing happens any more",
 		"客户端 %2$d 的 %1$s() 在 %3$.3f 秒时返回，既没有发出新请求，也没有调用 controller_done()，因此不会再有任何进展",
 		client->last.function, client->id, seconds(client->last.at));

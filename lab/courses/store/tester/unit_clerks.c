@@ -90,13 +90,22 @@ static void ask(struct client *client, struct request request)
 	lent = put_of(STALE, STALE, 0);
 }
 
+static const struct rule *rule_of_retries(const struct client *client)
+{
+	return client->shard_clerk ? CLERK_5 : CLERK_3;
+}
+
+/* No server has executed the request yet. So any result is outdated, or made up. */
 static void still_waits(const struct client *client, const struct rule *rule)
 {
-	if (!client->waits)
-		unmet(rule, "the client receives %s for its %s, but should still wait",
-			"客户端收到 %s（请求为 %s），但它应当继续等待",
-			reply_text(&client->request, &client->reply),
-			request_text(&client->request));
+	enum error error = client->reply.error;
+
+	if (client->waits)
+		return;
+	verdict->is_unsafe = error == OK || error == NO_KEY || error == WRONG_VERSION;
+	unmet(rule, "the client receives %s for its %s, but should still wait",
+		"客户端收到 %s（请求为 %s），但它应当继续等待",
+		reply_text(&client->request, &client->reply), request_text(&client->request));
 }
 
 /* in_vain lets nobody be in charge, until the request has been sent and this time has passed. */
@@ -106,14 +115,14 @@ static void in_vain(struct client *client, long time)
 	for (long t = 0; t < LONGEST_WAIT && client->waits && fixture.asked == 0; t += TICK)
 		mock_for(client, replies, TICK);
 	mock_for(client, replies, time);
-	still_waits(client, CLERK_3);
+	still_waits(client, rule_of_retries(client));
 }
 
 static void finish(struct client *client, int in_charge, struct reply reply)
 {
 	fixture.in_charge = in_charge;
 	fixture.reply = reply;
-	mock_to_end(client, replies, CLERK_3);
+	mock_to_end(client, replies, rule_of_retries(client));
 }
 
 static void receives(const struct client *client, struct reply want)
@@ -404,7 +413,7 @@ static void any_requests(int servers)
 /* ends_in_doubt replies WRONG_VERSION to a PUT that has had earlier tries. */
 static void ends_in_doubt(struct client *client)
 {
-	still_waits(client, CLERK_3);
+	still_waits(client, rule_of_retries(client));
 	if (client->shard_clerk) /* the clerk of a group retries, so no request is lost */
 		client->mock->next = client->mock->first;
 	finish(client, target, wrong_version);
@@ -444,7 +453,7 @@ static void long_outage(struct client *client, enum outage outage, long time, bo
 		ends_in_doubt(client);
 		return;
 	}
-	still_waits(client, CLERK_3);
+	still_waits(client, rule_of_retries(client));
 	if (client->shard_clerk)
 		client->mock->next = client->mock->first;
 	finish(client, target, found);
