@@ -87,6 +87,7 @@ def old_entry(scene: Scene) -> list[Part]:
     node = scene.views[0].nodes[leader]
     last_old_index = node.log.index(node.term)
     index = scene.one(range(node.commit + 1, last_old_index + 1))
+    scene.asked_entry = index
     return [parts.commits(leader, index)]
 
 
