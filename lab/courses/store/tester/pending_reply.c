@@ -28,7 +28,7 @@ _Noreturn void caller_fail_pending(const struct caller *caller)
 	}
 	if (caller->term != 0 && (!leads || term != caller->term)) {
 		debug_in(s->replica->ticked);
-		stall_fail(RSM_3,
+		stall_fail(RSM_5,
 			"server %d took a request at %.3f s as the leader of term %d, which is over, but neither rsm_apply() nor rsm_tick() has refused the caller",
 			"服务器 %d 在 %.3f 秒时作为任期 %d 的领导者接受了请求；该任期已结束，但 rsm_apply() 和 rsm_tick() 都没有拒绝调用者",
 			s->id, at, caller->term);

@@ -61,6 +61,10 @@ const struct rule RSM_3[] = {
 const struct rule RSM_4[] = {{"Rsm 4", {"Each caller is answered or refused exactly once.",
 					       "每个调用者恰好得到一次应答或拒绝。"}}};
 
+const struct rule RSM_5[] = {{"Rsm 5",
+	{"When a leader's term has ended, its waiting callers are refused within a second.",
+		"领导者的任期结束后，一秒之内拒绝仍在等待的调用者。"}}};
+
 const struct rule SNAPSHOT_1[] = {{"Snapshot 1",
 	{"A restored state machine has the same state as when the snapshot was taken.",
 		"恢复后的状态机与创建快照时完全相同。"}}};

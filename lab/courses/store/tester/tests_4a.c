@@ -241,8 +241,8 @@ static void long_fault(enum fault fault, int n)
 	int leader = check_one_leader();
 	long limit = 10 * SECOND + (n + others) * TIME_PER_ENTRY;
 
-	scene("server %d can't commit the requests of %d callers",
-		"服务器 %d 无法提交 %d 个调用者的请求", leader, n);
+	scene("server %d can't commit the requests of %d caller%s",
+		"服务器 %d 无法提交 %d 个调用者的请求%.0s", leader, n, n == 1 ? "" : "s");
 	if (fault == CUT_OFF)
 		cluster_disconnect(leader);
 	else
@@ -342,9 +342,9 @@ static void deposed(int n, int requests)
 	struct caller *callers[3] = {0};
 	int leader = check_one_leader();
 
-	scene("server %d is cut off with %d callers, and the next leader commits %d requests",
-		"服务器 %d 带着 %d 个调用者被隔离，下一任领导者提交了 %d 个请求", leader, n,
-		requests);
+	scene("server %d is cut off with %d caller%s, and the next leader commits %d request%s",
+		"服务器 %d 带着 %d 个调用者被隔离%.0s，下一任领导者提交了 %d 个请求%.0s", leader, n,
+		n == 1 ? "" : "s", requests, requests == 1 ? "" : "s");
 	cluster_disconnect(leader);
 	for (int i = 0; i < n; i++)
 		callers[i] = add(leader, 1);
@@ -424,7 +424,8 @@ static void busy_leader(int n)
 	int most = cluster->is.most_log_bytes;
 	long overdue = 0;
 
-	scene("%d callers keep the leader busy", "%d 个调用者让领导者一直忙碌", n);
+	scene("the leader is kept busy by %d caller%s", "%d 个调用者让领导者一直忙碌%.0s", n,
+		n == 1 ? "" : "s");
 	pass_time(TICK - clock_now() % TICK - 1); /* just before a tick */
 	for (long t = 0; t < 2 * SECOND && can_go_on(); t += TICK) {
 		int compacted = s->disk.state.last_included_index;
