@@ -84,11 +84,6 @@ export class RuleScene extends Scene {
 		return undefined;
 	}
 
-	// These logs have no snapshot at index 1.
-	countEntries({ view }) {
-		return { all: view.last, committed: view.commit };
-	}
-
 	isTroubled(place) {
 		return Boolean(this.harm?.nodes.includes(this.run.ids[place]));
 	}

@@ -215,10 +215,13 @@ test("the legend explains a learner's entry", async (player) => {
 	await player.shows(".log-legend", /~6Node 6 becomes a learner/);
 });
 
-test("a log of one entry is described in the singular", async (player) => {
+test("a node's label has the indexes of the table of logs", async (player) => {
 	await player.open("right", { running: true, details: false });
 	await player.click("#write");
-	await player.page.locator('[data-place][aria-label*=" 1 entry, "]').first().waitFor();
+	const labelled = (words) => player.page.locator(`[data-place][aria-label*="${words}"]`).first();
+	await labelled("last index 1, commit index 1").waitFor();
+	await player.click("#details");
+	await labelled("last index 3, commit index 3").waitFor();
 });
 
 await runPlayerTests();

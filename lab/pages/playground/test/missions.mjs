@@ -53,6 +53,7 @@ const OTHER_WAYS = {
 	],
 	"old-news": ["hints 4; 1 Resume it; until has stepped down.*Undo; Undo; hints 5-"],
 	"figure-8": [
+		"hints 5; Write; hints 5-",
 		"hints 11; Continue; until lost too soon.*Undo; Undo; hints 11-",
 		"hints 21; Continue; until can't get lost any more.*Undo; 1 Stop it; Undo; hints 21-",
 	],
@@ -68,7 +69,7 @@ const LAST_PICTURES = {
 	"lost-write": /^Node 1 loses a=1/,
 	"longer-log": /is “no”.*Node 1: follower/s,
 	"old-news": /^A client has read a=1, which is stale.*holds a=2.*^a=1 ✓/ms,
-	"figure-8": /it is lost.*Node 5: leader, term \d+, 3 entries, 3 committed/s,
+	"figure-8": /it is lost.*Node 5: leader, term \d+, last index 4, commit index 4/s,
 	"bug-1": /voted twice.*overwrite/,
 	"bug-3": /an entry that it lacks/,
 	"bug-5": /older term.*overwrite/,

@@ -3,6 +3,7 @@
 // A moment whose logs are those of the paper's figure 6: they begin at index 1, and hold only the
 // writes of clients. The run itself has etcd's logs, which the playground shows with its details.
 import { indexesFrom } from "../../../parts/log_table.js";
+import { say } from "../../../parts/words.js";
 import { Scene } from "../../../stage/scene.js";
 
 const LEAST_WRITE_COLUMNS = 2; // an empty log shows where its entries will go
@@ -31,10 +32,10 @@ export class WritesScene extends Scene {
 	}
 
 	/** @param {any} node */
-	countEntries(node) {
+	describeLog(node) {
 		const writes = this.#writesOf(node);
 		const committed = writes.filter((entry) => entry.isCommitted || entry.isCompacted);
-		return { all: writes.length, committed: committed.length };
+		return say("log-says", writes.length, committed.length);
 	}
 
 	logRange() {
