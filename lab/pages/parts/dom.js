@@ -60,6 +60,7 @@ const ICONS = {
 	down: "m6 9 6 6 6-6",
 	power: "M12 3v9M6.3 6.8a8 8 0 1 0 11.4 0",
 	pen: "m4 20 1-5L16 4l4 4L9 19z",
+	share: "M12 15V4M8 8l4-4 4 4M5 13v7h14v-7",
 	open: "M14 4h6v6M20 4l-9 9M10 5H4v15h15v-6",
 };
 const FILLED = new Set(["back", "next", "play", "theme"]);

@@ -63,8 +63,12 @@ export class ClusterPlayer extends Player {
 	#reachNextEvent(from) {
 		const recorded = this.recording.run.times.find((time) => time > from);
 		if (recorded !== undefined) return recorded;
-		this.cluster.step();
+		this.runNextEvent();
 		return this.now;
+	}
+
+	runNextEvent() {
+		this.cluster.step();
 	}
 
 	#previousEventTime(from) {

@@ -90,6 +90,87 @@ test("Figure 8 at one key", async (player) => {
 	}
 });
 
+// Plays Figure 8 from one of its stages to a later one.
+async function playTo(player, stages) {
+	for (const stage of stages) {
+		if (stage !== "a") await player.press("Space");
+		await player.says(new RegExp(`\\(${stage}\\)`));
+	}
+}
+
+const FIGURE_8 = { hash: "#lecture&show=figure-8", running: true, elected: false, details: false };
+
+test("a word that appears below a resting mouse does not hold Figure 8", async (player) => {
+	const { page } = player;
+	await player.open("right", FIGURE_8);
+	await playTo(player, "ab");
+	const { x, y, width, height } = await page.locator("#headline .word").first().boundingBox();
+	await player.open("right", FIGURE_8);
+	await playTo(player, "a");
+	await page.mouse.move(x + width / 2, y + height / 2);
+	await playTo(player, "bc");
+
+	// Space also ends the reading of a word that the lecturer has pointed at.
+	await page.locator("#headline .word").first().hover();
+	await page.waitForSelector("#word-tip");
+	await playTo(player, "d");
+});
+
+test(
+	"a caption of Figure 8 belongs to one moment",
+	async (player) => {
+		const stage = async () => /\(([a-d])\)/.exec(await player.text("#headline"))?.[1] ?? "";
+		await player.open("right", FIGURE_8);
+		await playTo(player, "ab");
+		await player.press("ArrowLeft");
+		equal(await stage(), "", "after a step back");
+		await player.press("End");
+		equal(await stage(), "b", "at its moment again");
+
+		// Single steps reach the next stage, too.
+		await player.press("ArrowRight");
+		equal(await stage(), "", "after a step forward");
+		for (let steps = 0; steps < 300 && !(await stage()); steps++)
+			await player.press("ArrowRight");
+		equal(await stage(), "c", "the next stage");
+	},
+	{ reducedMotion: "reduce" },
+);
+
+test("a lecture's link shows the same logs and caption", async (player) => {
+	const picture = () => player.page.locator("#headline, [data-log]").allTextContents();
+	await player.open("right", FIGURE_8);
+	await playTo(player, "abc");
+	const seen = await picture();
+	await player.click("#lecture-share");
+	const { hash } = new URL(await player.text("#link"));
+	await player.press("Escape");
+	await playTo(player, "d");
+
+	await player.open("right", { hash, elected: false, details: false });
+	equal(await picture(), seen, "the student's picture");
+});
+
+test("in a lecture, the key I asks the follow-up, and then answers it", async (player) => {
+	await player.open("right", { hash: "#lecture&ask=votes", running: true, elected: false });
+	for (let tries = 0; tries < 30; tries++) {
+		await player.press("a");
+		if (await player.page.isVisible("#quiz[data-phase=plays]")) await player.press("Enter");
+		if (await player.page.isVisible("#ask-more")) break;
+		await player.press("n");
+	}
+	await player.press("i", "I");
+	equal(await player.page.getAttribute("#quiz", "data-more"), "answered", "the follow-up");
+});
+
+test("a mission's hints stay open after a reload", async (player) => {
+	await player.open("right", { hash: "#mission=standstill", elected: false });
+	await player.click("#tip");
+	await player.page.reload();
+	await player.page.waitForSelector(".page:not([inert]) #tip");
+	equal(await player.page.locator(".tip-text").count(), 1, "hints");
+});
+
 // Runs in the page. Returns the main parts that are not wholly inside the window.
 function partsOutside() {
 	const selectors = [

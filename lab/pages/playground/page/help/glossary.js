@@ -99,8 +99,11 @@ export class Glossary {
 		);
 		this.observer.observe(root, { childList: true, subtree: true });
 
-		root.addEventListener("pointerover", (event) => {
-			if (event.pointerType === "mouse") this.point(event.target.closest(".word"));
+		// A word that appears below a resting mouse is not pointed at.
+		root.addEventListener("pointermove", (event) => {
+			if (event.pointerType === "mouse" && this.#hasMoved(event)) {
+				this.point(event.target.closest(".word"));
+			}
 		});
 		root.addEventListener("focusin", ({ target }) => {
 			if (target.matches(".word")) this.show(target);
@@ -114,6 +117,13 @@ export class Glossary {
 		};
 		addEventListener("keydown", onKeyDown, true);
 		addEventListener("scroll", () => this.close(), true);
+	}
+
+	// Some browsers report a move when only the page has changed.
+	#hasMoved({ clientX, clientY }) {
+		const before = this.mouse;
+		this.mouse = `${clientX} ${clientY}`;
+		return this.mouse !== before;
 	}
 
 	mark(nodes) {

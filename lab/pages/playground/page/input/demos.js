@@ -16,6 +16,8 @@ const FIGURE_8 = [
 	"",
 ].join("\n");
 
+const CAPTION = /^figure-8-[a-d]$/;
+
 const links = (word, a, others) => others.flatMap((b) => bothWays(word, a, b));
 
 const PRE_VOTE_ROUNDS = 4; // of immediate deliveries, which end the pre-votes of a split vote
@@ -141,7 +143,7 @@ export class Demos {
 		this.game = game;
 		this.name = "";
 		this.script = null;
-		this.caption = "";
+		this.captions = new Map(); // by the moment of their stage
 		this.acts = false;
 	}
 
@@ -152,6 +154,7 @@ export class Demos {
 		if (!demo) return false;
 
 		this.name = name;
+		this.captions.clear();
 		const { cluster } = game;
 		const before = { text: cluster.engine.text(), time: game.now, engine: cluster.engine };
 		if (demo.text) {
@@ -163,7 +166,7 @@ export class Demos {
 		const { length } = cluster.done;
 		this.script = demo.script(() => new Scene(game.recording, game.time));
 		game.playing = true;
-		game.hasDemo = true;
+		game.keepsWholeLogs = true;
 		if (document.hasFocus()) game.focusPicture(); // there, space goes on to the next stage
 		this.turn();
 		cluster.done.splice(length + 1); // one undo reverts the whole demonstration
@@ -174,7 +177,28 @@ export class Demos {
 	stop() {
 		if (this.acts) return;
 		this.script = null;
-		this.caption = "";
+		this.captions.clear();
+	}
+
+	// Gives the run's latest moment a caption. It may come from a link, so it must be one of ours.
+	explain(caption) {
+		if (CAPTION.test(caption)) this.captions.set(this.game.now, caption);
+	}
+
+	// A caption is true only of its own moment. Returns "" for any other.
+	captionAt(time) {
+		return this.captions.get(Math.floor(time)) ?? "";
+	}
+
+	// Runs the cluster and the script until something has happened. The moment in view stays.
+	runNextEvent() {
+		const { game } = this;
+		const { time, cluster } = game;
+		const { count } = game.recording.run;
+		while (this.script && !cluster.broken && game.recording.run.count === count) {
+			this.advance(cluster.now + SLICE);
+		}
+		game.time = time;
 	}
 
 	// Runs the cluster until that moment, or until there is something to explain. Returns the
@@ -196,12 +220,11 @@ export class Demos {
 	// Runs the script until it has to wait.
 	turn() {
 		const { game } = this;
-		this.caption = "";
 		while (this.script) {
 			const { value, done } = this.script.next();
 			if (done) this.script = null;
 			if (typeof value === "string") {
-				this.caption = value;
+				this.explain(value);
 				game.pause();
 			}
 			if (!Array.isArray(value)) return;

@@ -48,10 +48,10 @@ function quizEventLine(text) {
 }
 
 // Whether a key of one character is meant for the question. That has the focus on its title, on its
-// verdict, or on one of its options. Language and colours need the focus in the picture.
+// verdict, on its follow-up or on an option. Language and colours need the focus in the picture.
 function isForQuestion({ key, target }) {
 	if (key === "l" || key === "t") return false;
-	return Boolean(target.closest?.('.quiz-words [tabindex="-1"], .quiz-options'));
+	return Boolean(target.closest?.('.quiz-words [tabindex="-1"], .quiz-options, .quiz-more'));
 }
 
 export class Quiz {
@@ -241,6 +241,7 @@ export class Quiz {
 			ArrowRight: goOn,
 			ArrowLeft: () => this.watchAgain(),
 			i: () => this.followUp(),
+			I: () => this.followUp(),
 			n: () => this.next(),
 			s: () => this.next(this.question.kind),
 			L: () => this.switchLecture(),

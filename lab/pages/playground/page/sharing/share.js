@@ -9,6 +9,7 @@ import { stoppedAt } from "../../../stage/recording.js";
 import { outerSite, writeAddress } from "./address.js";
 import { Dialog } from "../dialog.js";
 import { linkReaches, linkTo, packText, pageWith } from "./link.js";
+import { withView } from "./run_view.js";
 
 const FILE = "run.sim";
 const PAGE_FILE = "raft-run.html";
@@ -33,9 +34,20 @@ export class ShareDialog extends Dialog {
 	}
 
 	// A shared run ends at the moment in view.
-	#sharedText() {
+	#textInView() {
 		const { isPast, time } = this.game;
 		return isPast ? stoppedAt(this.#runText(), Math.floor(time)) : this.#runText();
+	}
+
+	#sharedText() {
+		return withView(this.#textInView(), this.game.viewAt(this.game.time));
+	}
+
+	// The reader's own address needs a view only if the run has brought one.
+	#rememberedText() {
+		const { game } = this;
+		const text = this.#runText();
+		return game.keepsWholeLogs ? withView(text, game.viewAt(game.now)) : text;
 	}
 
 	// A value with a title, and a button that copies it.
@@ -65,7 +77,7 @@ export class ShareDialog extends Dialog {
 	async open() {
 		const reaches = linkReaches();
 		this.game.hold(this.element.id, true); // while the link is made
-		const { link, about, remarks } = await this.link(reaches, this.#sharedText());
+		const { link, about, remarks } = await this.link(reaches);
 		if (this.game.isPast) remarks.unshift(say("share-past"));
 		this.show(
 			"share",
@@ -80,16 +92,16 @@ export class ShareDialog extends Dialog {
 
 	// Returns { link, about, remarks }. If a student's raft.c runs in the lab's site, the link must
 	// contain that code.
-	async link(reaches, text) {
+	async link(reaches) {
 		if (outerSite?.share && this.game.rafts.name === "raft") {
 			return outerSite.share({
 				text: outerSite.text,
 				empty: blanks.empty,
-				run: { text, time: this.game.time },
+				run: { text: this.#textInView(), time: this.game.time },
 			});
 		}
 		return {
-			link: reaches === "nobody" ? "" : await linkTo(text),
+			link: reaches === "nobody" ? "" : await linkTo(this.#sharedText()),
 			about: say("share-why"),
 			remarks: reaches === "all" ? [] : [say(`link-reaches-${reaches}`)],
 		};
@@ -115,7 +127,7 @@ export class ShareDialog extends Dialog {
 		clearTimeout(this.later);
 		document.documentElement.dataset.address = "behind";
 		const timer = setTimeout(async () => {
-			const packed = await packText(this.#runText());
+			const packed = await packText(this.#rememberedText());
 			if (timer !== this.later) return; // the player acted again during the packing
 			writeAddress(`r=${packed}`);
 			delete document.documentElement.dataset.address;

@@ -73,7 +73,7 @@ export const TOUR_WORDS = {
 	"tour-next-leader": ["Node {0} has a=1: it wins, and copies a=1", "节点 {0} 有 a=1：它当选，并复制 a=1"],
 	"tour-next-leader-why": ["Three nodes had a=1, and nobody can win without one of their votes. So each new leader has it.", "有三个节点存了 a=1，得不到其中任何一票就无法当选。所以每个新领导者也一定有它。"],
 	"tour-returns": ["The old leader returns, but its term is over", "旧领导者回来了，但它的任期已经结束"],
-	"tour-returns-why": ["Each election has a number, the term (T). Node {0} won term {1}. It will follow node {2}, which won term {3}.", "每次选举都有编号，叫作任期（T）。节点 {0} 赢得的是任期 {1}。它将跟随赢得任期 {3} 的节点 {2}。"],
+	"tour-returns-why": ["Each election has a number, the term. Node {0} won term {1}. It will follow node {2}, which won term {3}.", "每次选举都有编号，叫作任期。节点 {0} 赢得的是任期 {1}。它将跟随赢得任期 {3} 的节点 {2}。"],
 	"tour-split": ["The network splits into two nodes and three", "网络分区了：一边两个节点，另一边三个"],
 	"tour-split-why": ["No node reaches the other side. The leader, node {0}, is on the smaller side.", "两边的节点互相联系不上。领导者节点 {0} 在较小的一边。"],
 	"tour-minority": ["Two of five are too few to commit a=2", "五个中只有两个，不够提交 a=2"],
