@@ -27,6 +27,7 @@ learnWords({
 	"lost-why": ["The page continues as soon as a member answers. If not, open it at another member: ", "一旦有成员应答，页面就会继续。否则请在另一成员处打开："],
 	"leads": ["{0} leads", "{0} 是领导者"],
 	"leads-all": ["All members follow it, and are up to date.", "所有成员都跟随，日志没有落后。"],
+	"leads-not-all": ["{0} not following it yet.", "{0} 还没有跟随它。"],
 	"leads-alone": ["It is the only member.", "它是唯一的成员。"],
 	"leads-without": ["No contact with {0}. {1} of {2} members are enough to continue.", "与 {0} 失联。{2} 个成员中有 {1} 个，足以继续。"],
 	"leads-behind": ["{0} behind. {1} sends the missing entries.", "{0} 落后。{1} 正在发送所缺的日志条目。"],

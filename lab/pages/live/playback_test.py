@@ -52,5 +52,33 @@ class Contact(unittest.TestCase):
         self.assertEqual(evaluate("live", SCRIPT, periods), [["a", 4]])
 
 
+# given is the role and the term of the members a, b and c.
+SUMMARY = """
+globalThis.navigator ??= { language: "en" };
+globalThis.Node = class {
+    append() {}
+};
+globalThis.document = {
+    createElement: () => new Node(),
+    getElementById: () => ({ textContent: '{"empty": []}' }),
+};
+const { summarize } = await import("./live/summary.js");
+const members = given.map(([role, term], i) => ({
+    id: "abc"[i],
+    name: "abc"[i],
+    at: () => ({ role, term, last: 5, commit: 5 }),
+}));
+const { text } = summarize({ list: () => members, messages: [] }, 0);
+console.log(JSON.stringify(text.filter((part) => typeof part === "string").join("")));
+"""
+
+
+@needs_node
+class Headline(unittest.TestCase):
+    def test_an_old_leader_does_not_count_as_a_follower(self):
+        self.assertIn("All members", evaluate("live", SUMMARY, [["L", 3], ["F", 3], ["F", 3]]))
+        self.assertIn("not following", evaluate("live", SUMMARY, [["L", 3], ["F", 3], ["L", 2]]))
+
+
 if __name__ == "__main__":
     suite.main()

@@ -58,8 +58,13 @@ function describeLeader(cluster) {
 	const behind = there
 		.filter(({ state }) => leader.state.last - state.last > FAR_BEHIND)
 		.map(({ member }) => member);
+	const isAstray = ({ state }) => state.role !== "F" || state.term !== leader.state.term;
+	const astray = there
+		.filter((one) => one !== leader && isAstray(one))
+		.map(({ member }) => member);
 	const are = (members) => sayWith(members.length > 1 ? "are" : "is", namedAll(members));
 
+	if (astray.length) return sayWith("leads-not-all", are(astray));
 	if (behind.length) return sayWith("leads-behind", are(behind), named(leader.member));
 	if (missing.length) return sayWith("leads-without", namedAll(missing), votersThere, voters);
 	return sayWith(all.length > 1 ? "leads-all" : "leads-alone");

@@ -9,6 +9,8 @@ import unittest
 from pathlib import Path
 from typing import Any
 
+from lab.pages import bundle
+
 PAGES = Path(__file__).parents[1]
 
 needs_node = unittest.skipUnless(shutil.which("node"), "node is not installed")
@@ -25,6 +27,9 @@ def evaluate(folder: str, script: str, given: object) -> Any:
             copy = Path(scratch, source.relative_to(PAGES))
             copy.parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(source, copy)
+        Path(scratch, "parts", bundle.STEP_TABLE).write_text(
+            bundle.read(bundle.STEP_TABLE), "utf-8"
+        )
         Path(scratch, "script.js").write_text(reading + script, encoding="utf-8")
         output = subprocess.check_output(
             ["node", "script.js"], cwd=scratch, input=json.dumps(given), encoding="utf-8"

@@ -88,7 +88,7 @@ function leftCard(app) {
 
 function explanationItem(app, line, number) {
 	const { run } = app;
-	const time = run.times[line.event] ?? 0;
+	const time = line.time ?? run.times[line.event] ?? 0;
 	const title = say(timeWord(run, "tick-at"), timeText(run, time));
 	const button = el(
 		"button",

@@ -41,9 +41,10 @@ function drawTicks(pen, { run, lanes, axis, view }, x) {
 export function drawVotes(pen, app, x) {
 	const { colours, lanes, run } = app;
 	const stroke = colours["kind-vote"];
-	eachMark(app, run.votes, x, ({ place, vote }, at, space) => {
-		const y = lanes.y[place] + UNDER;
-		const width = pen.widthOf(run.nameOf(vote)) + 20;
+	eachMark(app, run.votes, x, (vote, at, space) => {
+		const y = lanes.y[vote.place] + UNDER;
+		const label = run.votesUpTo(vote).join(", ");
+		const width = pen.widthOf(label) + 20;
 		if (space <= width + 2 || app.crowded) {
 			pen.box(at - 1, y, 2, 5, { fill: stroke });
 			return;
@@ -60,7 +61,7 @@ export function drawVotes(pen, app, x) {
 			[at + 4, y + 4.5],
 		];
 		pen.line(checkMark, { stroke, width: 1.8 });
-		write(pen, run.nameOf(vote), at + 7, y + 11.5, stroke);
+		write(pen, label, at + 7, y + 11.5, stroke);
 	});
 }
 

@@ -12,6 +12,11 @@ const run = new Run(given);
 const votesAfter = (event, e) => run.ids.map((id, place) => run.voteAt(place, e));
 console.log(JSON.stringify(run.events.map(votesAfter)));
 """
+MARKS = """
+import { Run } from "./viewer/run.js";
+const run = new Run(given);
+console.log(JSON.stringify(run.votes.map((vote) => run.votesUpTo(vote).map(String))));
+"""
 STARTS = [{"t": 0, "n": node, "k": "start", "s": {"role": "F", "term": 0}} for node in (1, 2)]
 # Each event, and the votes of servers 1 and 2 after it.
 EVENTS = [
@@ -34,6 +39,15 @@ class Votes(unittest.TestCase):
         events = STARTS + [event for event, _ in EVENTS]
         run = {"format": 1, "tick": 10, "nodes": [1, 2], "events": events, "messages": MESSAGES}
         self.assertEqual(evaluate("viewer", SCRIPT, run), [[0, 0]] + [votes for _, votes in EVENTS])
+
+    def test_the_mark_of_a_second_vote_has_the_first_one(self):
+        events = STARTS + [event for event, _ in EVENTS[:2]]
+        request = {"y": "RequestVote", "m": 1, "a": 0, "se": 2, "f": 1, "o": 2}
+        answer = {"y": "RequestVoteResp", "m": 1, "a": 0, "se": 4, "f": 1, "o": 2}
+        events.append({"n": 1, "k": "deliver", "s": {"term": 1}})
+        messages = [request, request, answer]
+        run = {"format": 1, "tick": 10, "nodes": [1, 2], "events": events, "messages": messages}
+        self.assertEqual(evaluate("viewer", MARKS, run), [["1"], ["1", "2"]])
 
 
 if __name__ == "__main__":
