@@ -14,12 +14,26 @@ from lab.grader.steps import TOP
 from lab.pages.parts.node_testing import evaluate
 
 SCRIPT = """
-import { membersAfter } from "./site/page/editor/members.js";
+import { membersAfter, ownersOf } from "./site/page/editor/members.js";
 import { definitionOf } from "./site/page/editor/places.js";
 const { names, files, code } = given;
-const unknown = names.filter((name) => !definitionOf(name, Object.entries(files)));
+const all = Object.entries(files);
+const isMember = (name) => ownersOf(name, "", Object.values(files)).length > 0;
+const unknown = names.filter((name) => !definitionOf(name, all) && !isMember(name));
 const members = membersAfter(code, Object.values(files))?.members ?? [];
 console.log(JSON.stringify({ unknown, members: members.map(({ name }) => name) }));
+"""
+# Prints the struct and the line to which each [before, name] leads.
+MEMBERS = """
+import { definitionOf } from "./site/page/editor/places.js";
+function target([before, name]) {
+    const place = definitionOf(name, Object.entries(given.files), before);
+    if (!place) return null;
+    const text = given.files[place.file];
+    const [, struct] = [...text.slice(0, place.at).matchAll(/^struct (\\w+) {/gm)].at(-1);
+    return [struct, text.slice(place.at).split("\\n")[0].includes(name)];
+}
+console.log(JSON.stringify(given.uses.map(target)));
 """
 NAME = re.compile(r"\b(?:struct|enum) \w+|\b[A-Za-z]\w*_\w+")
 COMMENT = re.compile(r"/\*.*?\*/", re.S)
@@ -63,6 +77,20 @@ class Names(unittest.TestCase):
                 names = names_in(texts) & declared_names()
                 self.assertGreater(len(names), len(texts["steps"]))
                 self.assertEqual(looked_up(files_of(name, texts), names)["unknown"], [])
+
+    def test_a_member_leads_to_the_struct_of_its_expression(self):
+        structs = {
+            ("Set pr->", "recent_active"): ["progress", True],
+            ("pr->", "is_learner"): ["progress", True],
+            ("r->", "lead_transferee"): ["raft", True],
+            ("r->", "read_states_len"): ["raft", True],
+            ("rd->", "read_states_len"): ["raft_ready", True],
+            ("", "election_elapsed"): ["raft", True],
+            ("", "is_learner"): None,  # several structs have it
+            ("", "allow_unstable"): None,  # a parameter
+        }
+        given = {"files": files_of("functions", texts_of("functions")), "uses": list(structs)}
+        self.assertEqual(evaluate("site/page/editor", MEMBERS, given), list(structs.values()))
 
     def test_the_members_of_a_progress_are_completed(self):
         files = files_of("functions", texts_of("functions"))

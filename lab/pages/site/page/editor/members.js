@@ -2,6 +2,8 @@
 // Completes the members of a struct after "->" and ".", from the files that the page has.
 
 const COMMENT = /\/\*[^]*?\*\/|\/\/.*/g;
+const STRUCT = /^(?:typedef )?struct (\w+)\s*\{[^]*?^\}/gm;
+const LONGEST_CHAIN = 80; // characters
 const INDEX = String.raw`\[[^[\]]*\]`;
 // A member that is being typed, with the expression before it: r->raft_log.com
 const CHAIN = new RegExp(String.raw`(\w+(?:(?:->|\.)\w+|${INDEX})*)\s*(->|\.)(\w*)$`);
@@ -102,6 +104,22 @@ export function membersAfter(before, texts) {
 	const members = membersOf(structOf(outer), texts);
 	if (!members.length) return null;
 	return { typed, operator, wanted: outer.depth > 0 ? "->" : ".", members };
+}
+
+// The structs that a text may mean by a member's name: the type of the expression before the name,
+// as in pr->match, or else all structs with such a member. texts are the files of the course.
+export function ownersOf(name, before, texts) {
+	const definitions = texts.flatMap((text) => [...text.matchAll(STRUCT)]);
+	const owners = definitions
+		.filter(([definition]) => definition.includes(name))
+		.map(([, struct]) => struct)
+		.filter((struct) => membersOf(struct, texts).some((one) => one.name === name));
+	const [, chain] = CHAIN.exec(before.slice(-LONGEST_CHAIN)) ?? [];
+	if (owners.length < 2 || !chain) return owners;
+
+	// The last declaration of a variable counts, and the student's files come first.
+	const type = typeOf(chain, texts.toReversed().join("\n").replace(COMMENT, " "), texts);
+	return type && owners.includes(structOf(type)) ? [structOf(type)] : owners;
 }
 
 // A source of completions for CodeMirror. It corrects the operator, too. texts() returns the files.

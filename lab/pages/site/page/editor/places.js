@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds steps and names in the text of a source file. All positions are offsets into that text.
+import { withoutCText } from "../../../parts/c_tokens.js";
 import { markerPair, markersIn, openingMarker, withoutMarkers } from "../../../parts/markers.js";
 import { definitionsIn } from "./functions.js";
+import { ownersOf } from "./members.js";
 
 const lineStart = (text, at) => text.lastIndexOf("\n", at - 1) + 1;
 const lineEnd = (text, at) => (text.includes("\n", at) ? text.indexOf("\n", at) : text.length);
@@ -129,11 +131,10 @@ export function functionIn(text, name) {
 // The ways to find a word's definition, the best first: [pattern, files to search]
 function searchesFor(word, files) {
 	const isStructOrEnum = word.includes(" ");
-	if (isStructOrEnum) return [[new RegExp(`^${word} \\{`, "m"), files]];
+	if (isStructOrEnum) return [[new RegExp(`^(?:typedef )?${word}\\s*\\{`, "m"), files]];
 
 	const declaration = `^(?:\\w[\\w *]*\\b${word}\\(|#define ${word}\\b|typedef .* ${word};)`;
-	const fieldOrConstant = `^\\t(?:X\\()?(?:[a-z][\\w ,*]*[ *])?${word}(?:\\[.*\\])?(?:[;,]| =)`;
-	const callback = `^\\t\\w[\\w *]*\\(\\*${word}\\)\\(`;
+	const constant = `^\\t(?:X\\()?${word}(?:,| =)`;
 	const headers = files.filter(([file]) => file.endsWith(".h"));
 	const inPython = files.filter(([file]) => file.endsWith(".py"));
 	if (inPython.length) {
@@ -143,15 +144,27 @@ function searchesFor(word, files) {
 	return [
 		[definition(word), files],
 		[new RegExp(declaration, "m"), files],
-		[new RegExp(fieldOrConstant, "m"), headers],
-		[new RegExp(callback, "m"), headers],
+		[new RegExp(constant, "m"), headers],
 	];
 }
 
+// The declaration of a member, or null if it is not clear which struct is meant.
+function memberDefinition(name, files, before) {
+	const texts = files.map(([, text]) => text);
+	const owners = ownersOf(name, before, texts);
+	if (owners.length !== 1) return null;
+
+	const { file, at } = definitionOf(`struct ${owners[0]}`, files);
+	const [, text] = files.find(([other]) => other === file);
+	const declaration = new RegExp(`^[ \\t]+\\w.*\\b${name}\\b`, "m");
+	const offset = withoutCText(text).slice(at).search(declaration);
+	return { file, at: at + Math.max(0, offset) };
+}
+
 // Finds where a name such as "raft_hup()", "struct raft" or "raft/raft.h" is defined. files is
-// [[name, text], ...].
+// [[name, text], ...]. before is the text before the name: "pr->" tells whose member it is.
 // Returns: {file, at}, or null.
-export function definitionOf(name, files) {
+export function definitionOf(name, files, before = "") {
 	if (/\.(?:[ch]|py)$/.test(name)) {
 		const file = name.split("/").pop();
 		return files.some(([other]) => other === file) ? { file, at: null } : null;
@@ -163,5 +176,5 @@ export function definitionOf(name, files) {
 			if (at >= 0) return { file, at };
 		}
 	}
-	return null;
+	return word.includes(" ") ? null : memberDefinition(word, files, before);
 }
