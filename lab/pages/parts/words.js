@@ -141,6 +141,7 @@ const WORDS = {
 const LANGUAGES = ["en", "zh"];
 const TAGS = ["en", "zh-CN"];
 let language = /^zh\b/i.test(outerRoot?.lang || navigator.language || "") ? 1 : 0;
+let preferred = {};
 let areNodesServers = false;
 
 export function languageName() {
@@ -162,6 +163,11 @@ export function learnWords(more) {
 	Object.assign(WORDS, more);
 }
 
+// Puts these words before the usual ones, until the next call.
+export function preferWords(words) {
+	preferred = words;
+}
+
 // Makes all texts say "server" for "node", or ends that.
 export function callNodesServers(does) {
 	areNodesServers = does;
@@ -177,7 +183,7 @@ function withWordForNode(text) {
 
 // The text of a key. Pass the values in order, or by name in one object.
 export function say(key, ...values) {
-	const words = WORDS[key];
+	const words = preferred[key] ?? WORDS[key];
 	const [first] = values;
 	const named = first?.constructor === Object ? first : values;
 	if (!words) return key;

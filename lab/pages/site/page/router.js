@@ -235,7 +235,8 @@ export class Site {
 		});
 	}
 
-	// Starts the compiler for a page. It needs much memory, so it runs for one course at a time.
+	// Starts the compiler for a page. It needs much memory, so that of the last page ends, when its
+	// check has ended.
 	async #compile(page) {
 		await this.#stored;
 		if (page === this.#compiling) return;

@@ -3,9 +3,12 @@
 // of JSON for each test: {name, wrong}.
 //
 //	node engines_browser.mjs FOLDER SCRATCH TEXTS.json ENGINE...
+//
+// If TESTS is set in the environment, only the walks whose names match it run.
 import { equal, match } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { Browser, nginx } from "./drivers_browser.mjs";
+import { SWITCHES } from "./switches.mjs";
 
 const [, , folder, scratch, listed, ...engines] = process.argv;
 const TEXTS = JSON.parse(readFileSync(listed, "utf8"));
@@ -206,10 +209,10 @@ async function failureOf(test, page, server) {
 }
 
 // The first failure ends the walk, because the next test would wait in vain.
-async function walk(engine) {
+async function walk(engine, tests) {
 	const server = await nginx(folder, scratch);
 	const page = await Browser.open(engine, scratch);
-	for (const [name, test] of Object.entries(TESTS)) {
+	for (const [name, test] of Object.entries(tests)) {
 		console.log(JSON.stringify({ running: `${engine}: ${name}` }));
 		const failure = await failureOf(test, page, server);
 		console.log(JSON.stringify({ name: `${engine}: ${name}`, wrong: failure }));
@@ -222,4 +225,7 @@ async function walk(engine) {
 	await Promise.all([page.end(), server.end()]);
 }
 
-for (const engine of engines) await walk(engine);
+for (const [name, tests] of Object.entries({ lab: TESTS, switches: SWITCHES })) {
+	if (!new RegExp(process.env.TESTS ?? "").test(name)) continue;
+	for (const engine of engines) await walk(engine, tests);
+}

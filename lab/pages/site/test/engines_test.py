@@ -6,7 +6,8 @@
 
     [SITE=dir] [PICTURES=dir] python3 -m lab.pages.site.test.engines_test [Firefox] [WebKit]
 
-SITE is a site that is already built. PICTURES gets a screenshot after each test."""
+SITE is a site that is already built. PICTURES gets a screenshot after each test.
+TESTS=switches runs only the tests of switches.mjs, and TESTS=lab only the others."""
 
 import os
 import shutil

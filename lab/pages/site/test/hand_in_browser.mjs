@@ -11,6 +11,7 @@ import {
 	ARGUMENTS,
 	browser,
 	coursesAt,
+	download,
 	inMenu,
 	newContext,
 	open,
@@ -107,6 +108,16 @@ const TESTS = {
 			equal(new URLSearchParams(new URL(page.url()).hash.slice(1)).get("course"), course);
 			equal(await textOf(page), text);
 		}
+	},
+	"a file in GBK keeps its comments, and a phone's Task pane tells of it": async () => {
+		const context = await newContext({ viewport: { width: 390, height: 844 } });
+		const page = await open(context, `${address}#course=figure2`, false);
+		const code = '#include "figure2.h"\n// ';
+		const inGbk = Buffer.concat([Buffer.from(code), Buffer.from("c8cec6da", "hex")]);
+		await choose(page, [["figure2.c", inGbk]]);
+		await page.getByText("figure2.c is not in UTF-8, so it was read as GBK").waitFor();
+		equal(await download(page, "figure2.c"), `${code}任期`);
+		await page.getByText("It has all your work").waitFor();
 	},
 	"the content decides which file is replaced, and not the name": async () => {
 		const page = await openCourse(SEVERAL.course);

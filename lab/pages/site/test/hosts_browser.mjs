@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the lab's page on realistic hosts and in two tabs, for hosts_test.py. It prints a line of
+// Tests the lab's page on realistic hosts, for hosts_test.py. It prints a line of
 // JSON for each test: {name, wrong}. wrong is "" or the failure.
 //
 //	node hosts_browser.mjs PLAYWRIGHT CHROMIUM FOLDER POLICY [WORDS of a name]
@@ -9,13 +9,10 @@ import {
 	ARGUMENTS,
 	browser,
 	choose,
-	inMenu,
 	newContext,
 	open as openAt,
-	press,
 	ready,
 	run,
-	saved,
 	until,
 } from "./testing_browser.mjs";
 
@@ -74,20 +71,6 @@ async function toldOfUpdate(page, host, reload = () => page.reload()) {
 		.catch(() => {});
 	await reload();
 	await page.getByText(NEWER).waitFor();
-}
-
-async function write(page, text) {
-	await page.click(".cm-line");
-	await page.keyboard.type(text);
-	await saved(page);
-}
-
-async function versions(page) {
-	await inMenu(page, "Earlier versions");
-	await page.waitForSelector("dialog label");
-	const names = await page.locator("dialog label").allTextContents();
-	await press(page, "Close");
-	return names;
 }
 
 const TESTS = {
@@ -275,16 +258,6 @@ const TESTS = {
 		const page = await context.newPage();
 		await page.goto(host.address);
 		await page.getByText("one of its files did not arrive").waitFor();
-	},
-	"the texts of two tabs are both kept": async (context, host) => {
-		const first = await openLight(context, host);
-		const second = await open(context, host.address);
-		await write(first, "/* the first tab, */"); // becomes a version at once
-		await write(first, "/* and more of it */");
-		await write(second, "/* the second tab */");
-		const names = await versions(second);
-		const isKept = names.some((name) => name.endsWith("written in another tab"));
-		truth(isKept, "there is no version of the first tab's text");
 	},
 };
 

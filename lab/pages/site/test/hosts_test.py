@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # exclusive: site
-"""Tests the lab's page in two tabs, and on realistic hosts: with a strict policy, long caching, a
+"""Tests the lab's page on realistic hosts: with a strict policy, long caching, a
 slow line, a login, redirects, changed files, or a missing file.
 
     [SITE=dir] python3 -m lab.pages.site.test.hosts_test [NAME...]

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # exclusive: site
-"""Tests a course in two tabs: an older tab takes away neither code nor progress."""
+"""Tests a course in two tabs: an older tab takes away neither code nor progress.
+
+In the environment, SEED has the seeds of the random steps, such as "4 5"."""
 
 import sys
 

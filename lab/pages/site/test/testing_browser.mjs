@@ -77,7 +77,7 @@ export async function open(context, address, hasCompiler = true) {
 	const page = await context.newPage();
 	if (!hasCompiler) await withoutCompiler(page);
 	await page.goto(address);
-	await page.waitForSelector(".cm-content");
+	await page.waitForSelector(".cm-content", { state: "attached" }); // a phone shows the task first
 	return page;
 }
 
@@ -147,6 +147,16 @@ export function put(page, text) {
 		view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } });
 	};
 	return inEditor(page, replaceAll, text);
+}
+
+// Pastes at the editor's selection.
+export function paste(page, text) {
+	const dispatch = (view, pasted) => {
+		const clipboardData = new DataTransfer();
+		clipboardData.setData("text/plain", pasted);
+		view.contentDOM.dispatchEvent(new ClipboardEvent("paste", { clipboardData }));
+	};
+	return inEditor(page, dispatch, text);
 }
 
 // Runs in the page. Whether this is the saved text of any course.

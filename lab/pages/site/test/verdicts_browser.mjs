@@ -36,7 +36,7 @@ async function makeJudge(silenceMs) {
 			current = { course, part, resolve, reject };
 		});
 		if (isOtherCourse) {
-			lab?.leave();
+			lab?.end();
 			lab = new Lab(course, receive);
 			lab.begin();
 		}

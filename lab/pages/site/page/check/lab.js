@@ -12,6 +12,7 @@ export class Lab {
 	#wanted = null;
 	#hear;
 	#ended = false;
+	#isLeft = false; // whether the student has gone to another course
 	#checked = null; // the text of the check that has not ended
 	#serial = 0; // the number of that check
 	#fullText = null;
@@ -38,7 +39,18 @@ export class Lab {
 		return this.#wanted !== null;
 	}
 
+	// Whether a check runs, or the playground is being built.
+	get isWorking() {
+		return this.busy || this.rest !== null;
+	}
+
+	// Starts the thread, unless it runs.
 	begin() {
+		this.#isLeft = false;
+		if (!this.#worker) this.#start();
+	}
+
+	#start() {
 		this.#ended = false;
 		this.#worker = new Worker("worker.js", {
 			type: "module",
@@ -69,8 +81,9 @@ export class Lab {
 		if (data.staged?.text === this.#unstaged) this.#unstaged = null;
 		this.#asking.get(data.ticket)?.resolve(data.questions);
 		this.#asking.delete(data.ticket);
-		if (data.broken) this.#end(); // after any such error, Python may be damaged
+		if (data.broken) this.end(); // after any such error, Python may be damaged
 		this.#hear(data);
+		if (this.#isLeft) this.leave();
 	}
 
 	#followCheck({ verdict, interim, rest, stopped, played, broken }) {
@@ -112,7 +125,7 @@ export class Lab {
 
 	// Resolves to the questions about a step of this text, or to null if the thread ends first.
 	ask(text, id) {
-		if (this.#ended) this.begin();
+		if (this.#ended) this.#start();
 		return new Promise((resolve) => {
 			this.#tickets++;
 			const request = { about: text, id, ticket: this.#tickets };
@@ -128,22 +141,34 @@ export class Lab {
 
 	#want(wanted) {
 		this.#wanted = wanted;
-		if (this.#ended) this.begin();
+		if (this.#ended) this.#start();
 		else this.#worker?.postMessage(wanted);
 	}
 
-	#end() {
-		this.#worker.terminate();
-		this.#asking.forEach(({ resolve }) => resolve(null));
-		this.#asking.clear();
-		this.#ended = true;
+	// Chromium can crash the tab if terminate() hits a thread that is loading (packed.js). A thread
+	// that is not ready runs no student's code, so it can be trusted to close itself.
+	#terminate() {
+		if (!this.#worker) return;
+		this.#worker.onmessage = null;
+		this.#worker.onerror = null;
+		if (this.ready) this.#worker.terminate();
+		else this.#worker.postMessage({ close: true });
+		this.#worker = null;
 		this.ready = false;
 	}
 
+	// Ends the thread at once. The next request starts another one.
+	end() {
+		this.#terminate();
+		this.#asking.forEach(({ resolve }) => resolve(null));
+		this.#asking.clear();
+		this.#ended = true;
+	}
+
+	// Ends the thread as soon as it has done what the student has asked for.
 	leave() {
-		this.rest = null;
-		this.ready = false;
-		this.#worker?.terminate();
+		this.#isLeft = true;
+		if (!this.isWorking && !this.#asking.size) this.end();
 	}
 
 	// Call this when a newer service worker has taken over. In Chromium, a thread that starts
@@ -151,8 +176,8 @@ export class Lab {
 	// loading would also mix the files of two versions.
 	loadAgain() {
 		if (this.ready) return;
-		this.leave();
-		this.begin();
+		this.#terminate();
+		this.#start();
 	}
 
 	// After a check's first result, the thread is known to answer soon, so it keeps its compiler.
@@ -166,8 +191,8 @@ export class Lab {
 		if (answersSoon) {
 			this.#worker?.postMessage({ stop: true });
 		} else if (this.#worker) {
-			this.#end();
-			this.begin();
+			this.end();
+			this.#start();
 		}
 	}
 }

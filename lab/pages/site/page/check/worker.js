@@ -22,6 +22,7 @@
 //	{written, lang}       {prepared} with the first error, when typing pauses; speeds up a check
 //	{stage, traced}       {staged}, when the thread is idle (nodes.js)
 //	{about, id, ticket}   {questions, ticket} (own_question.js)
+//	{close}               none; it ends the thread, even while that starts
 //
 // A large course is checked in parts (../../in_parts.py), beginning with the request's step
 // `first`. Then {interim} and {rest} come before the verdict, and an edit or {stop} ends the check
@@ -178,7 +179,8 @@ const started = startGrader(course, isAgain);
 started.then(reportReady).catch(reportBroken);
 
 addEventListener("message", async ({ data }) => {
-	if (data.modules) return; // that message is for startGrader()
+	if (data.close) globalThis.close();
+	if (data.close || data.modules) return; // startGrader() takes the modules
 	try {
 		handleRequest(await started, data);
 	} catch (error) {

@@ -31,6 +31,7 @@ function progressText({ runs, done, all, seconds }) {
 
 export class Bar {
 	#page;
+	#clicked = null; // the task of the latest click
 	#label = el("span");
 	#state = el("span", { class: "state", role: "status" });
 	#runs = el("span"); // outside the status, because screen readers would read each number
@@ -40,14 +41,14 @@ export class Bar {
 		{
 			class: "text-button main-key",
 			"aria-keyshortcuts": "Control+Enter",
-			onclick: () => this.#next.action(),
+			onclick: (event) => this.#click(event, this.#next),
 		},
 		this.#label,
 		el("kbd", { "aria-hidden": "true" }, "Ctrl ↵"),
 	);
 	#secondKey = el("button", {
 		class: "text-button quiet second-key",
-		onclick: () => this.#second.action(),
+		onclick: (event) => this.#click(event, this.#second),
 	});
 	// On a phone, this button leads to the code.
 	#lead = el("button", { class: "text-button main lead", onclick: () => this.#page.write() });
@@ -119,6 +120,14 @@ export class Bar {
 		if (!task && document.activeElement === this.#secondKey) this.#key.focus();
 		setText(this.#secondKey, task ? say(task.word) : "");
 		this.#secondKey.title = task === this.#fullCheck ? say("check-full-title") : "";
+	}
+
+	// The second click of a double click must not stop a check that the first has begun, or begin
+	// one that the first has stopped.
+	#click({ detail: clicks }, task) {
+		if (clicks > 1 && [task, this.#clicked].includes(this.#stop)) return;
+		this.#clicked = task;
+		task.action();
 	}
 
 	// Ctrl+Enter presses the button, but never stops a check.

@@ -1,17 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Knows how far a student is: the verdict on each step, whether it still applies, and which step
 // comes next.
+import { digest } from "../saving/digest.js";
 import { keep, kept } from "../../../parts/dom.js";
-
-const FNV_OFFSET = 0x811c9dc5;
-const FNV_PRIME = 0x01000193;
-
-// A short number that changes with the text (FNV-1a).
-function digest(text) {
-	let hash = FNV_OFFSET;
-	for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), FNV_PRIME);
-	return hash;
-}
 
 const OPEN = ["so-far", "not-checked", "not-filled", "not-begun"];
 
@@ -19,6 +10,17 @@ const OPEN = ["so-far", "not-checked", "not-filled", "not-begun"];
 export function shapeOf(status) {
 	if (status === "passed") return status;
 	return OPEN.includes(status) ? "open" : "failed";
+}
+
+// Whether a status tells only of some of a step's tests.
+const isPartial = (status) => status === "so-far";
+
+// A result without its partial word on these steps, and on the tests of their parts.
+function withoutSteps(result, steps) {
+	const isOther = ({ id }) => !steps.some((step) => step.id === id);
+	const isOfOthers = ([part]) => !steps.some((step) => step.part === part);
+	const tests = Object.fromEntries(Object.entries(result.tests ?? {}).filter(isOfOthers));
+	return { ...result, steps: result.steps.filter(isOther), tests };
 }
 
 // A result of the grader, completed by the steps and tests that only an earlier result has.
@@ -77,6 +79,16 @@ export class Progress {
 		this.step = this.find(this.#kept.step) ?? course.steps[0];
 	}
 
+	// Takes the stored results, if they are of the editor's text and this tab's are not. Returns
+	// whether it has done so.
+	restore() {
+		const stored = storedProgress(this.#name);
+		if (this.isChecked || stored.whole !== digest(this.#workspace.text)) return false;
+		Object.assign(this.#kept, stored);
+		this.verdict = null;
+		return true;
+	}
+
 	// Changes some fields of the stored record. Another tab may have written the others.
 	#keep(fields) {
 		if (!this.#name) return;
@@ -88,14 +100,18 @@ export class Progress {
 	#keepVerdict(before) {
 		const stored = { steps: {}, begun: [], ...storedProgress(this.#name) };
 		const { whole, isPass, uncompilable } = this.#kept;
-		const isOfOtherTab = ([id, [, code]]) => code !== before.steps[id]?.[1];
+		const isOfOtherTab = ([id, [, code]]) => {
+			const [ownStatus, ownCode] = before.steps[id] ?? [];
+			return code !== ownCode || isPartial(ownStatus);
+		};
 		const hasPassed = ([, [status]]) => status === "passed";
 		const steps = Object.fromEntries([
 			...Object.entries(stored.steps).filter(isOfOtherTab),
 			...Object.entries(this.#kept.steps).filter(hasPassed),
 		]);
 		const begun = [...new Set([...stored.begun, ...this.#kept.begun])];
-		const isFinishedElsewhere = stored.isPass && stored.whole !== before.whole && !isPass;
+		const isOwnRecord = stored.whole === before.whole && before.isPass;
+		const isFinishedElsewhere = stored.isPass && !isOwnRecord && !isPass;
 		this.#keep({ steps, begun, uncompilable, ...(!isFinishedElsewhere && { whole, isPass }) });
 	}
 
@@ -127,6 +143,10 @@ export class Progress {
 		this.#hasResult = false;
 		this.#markBegun([this.step.id]);
 		this.#early.clear();
+	}
+
+	get askedText() {
+		return this.#asked.text;
 	}
 
 	// Records a step's result while tests still run.
@@ -170,12 +190,14 @@ export class Progress {
 	}
 
 	// Records the grader's verdict, or an interim result on some steps. Returns: the ids of the
-	// steps that did not pass before.
-	take(result) {
+	// steps that did not pass before. A tab that is out of date stores nothing, because the stored
+	// results are those of the stored text.
+	take(reported, isOutdated = false) {
 		const before = { ...this.#kept };
+		const isSame = this.#kept.whole === this.#asked.whole;
+		const result = isSame ? withoutSteps(reported, this.#knownBetter(reported)) : reported;
 		const passed = result.steps.filter(({ status }) => status === "passed").map(({ id }) => id);
 		const isWhole = "verdict" in result;
-		const isSame = this.#kept.whole === this.#asked.whole;
 		const hadFailed = this.having("failed").length > 0;
 
 		const earlier = isSame && !isWhole ? this.verdict : null;
@@ -187,7 +209,8 @@ export class Progress {
 		for (const { id, status } of result.steps) steps[id] = [status, this.#asked.steps[id]];
 		this.#kept.steps = steps;
 		this.#kept.whole = this.#asked.whole;
-		this.#kept.isPass = result.verdict === "pass";
+		const staysPassed = isSame && before.isPass && passed.length === result.steps.length;
+		this.#kept.isPass = result.verdict === "pass" || staysPassed;
 		if (isWhole && this.#kept.uncompilable === this.#asked.whole) this.#kept.uncompilable = 0;
 		this.#markBegun(passed);
 
@@ -195,8 +218,18 @@ export class Progress {
 		const hasStayed = this.step === this.checkedStep;
 		this.needsAttention = !this.#hasResult || (isFirstFailure && hasStayed);
 		this.#hasResult = true;
-		this.#keepVerdict(before);
+		if (!isOutdated) this.#keepVerdict(before);
 		return passed.filter((id) => before.steps[id]?.[0] !== "passed");
+	}
+
+	// The steps for which a result is partial, while an earlier one for the same code is complete.
+	#knownBetter(result) {
+		const isComplete = (id) => {
+			const [status, code] = this.#kept.steps[id] ?? [];
+			return code === this.#asked.steps[id] && !isPartial(status);
+		};
+		const steps = result.steps.filter(({ id, status }) => isPartial(status) && isComplete(id));
+		return steps.map(({ id }) => this.find(id));
 	}
 
 	// The statuses that apply until a check reaches their steps. If the text has changed, passed

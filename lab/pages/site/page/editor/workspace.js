@@ -20,6 +20,7 @@ const belowTop = (text) => text.replace(/^\s*(?:\/\*[^]*?\*\/|"""[^]*?""")/, "")
 export class Workspace {
 	#course;
 	#press;
+	#replacing;
 	#given;
 	#editors = new Map(); // by name: {element, writing}; a header gets its editor on first use
 	#visible; // the name of the visible file
@@ -34,7 +35,6 @@ export class Workspace {
 	#keyHelp = el("p", { class: "key-help", id: "key-help" });
 	saved = el("span", { class: "kept" });
 	languages = el("nav", { class: "code-languages" }); // header.js fills it
-	keysWord = "editor-keys"; // the help below the editor
 	lockKey = null; // the menu's button, if the course has blanks
 	element = el(
 		"section",
@@ -44,10 +44,12 @@ export class Workspace {
 		this.#keyHelp,
 	);
 
-	// text is the stored work, if there is any. The callbacks are the same as for Writing.
-	constructor(course, text, { changed, press }) {
+	// text is the stored work, if there is any. replacing(old) is called before the text is replaced.
+	// The other callbacks are the same as for Writing.
+	constructor(course, text, { changed, replacing, press }) {
 		this.#course = course;
 		this.#press = press;
+		this.#replacing = replacing;
 		this.#given = joined(course.files);
 		this.names = Object.keys(course.files);
 		[this.#shown] = this.names;
@@ -78,7 +80,8 @@ export class Workspace {
 		const texts = () => this.files.map(([, one]) => one);
 		const given = this.#course.files[name] ?? text;
 		this.#remark.before(element);
-		const options = { name, changed, press: this.#press, given, texts, lock };
+		const replace = (change) => this.#replaceBy(change);
+		const options = { name, changed, replace, press: this.#press, given, texts, lock };
 		this.#editors.set(name, { element, writing: new Writing(element, text, options) });
 	}
 
@@ -126,7 +129,7 @@ export class Workspace {
 
 	speak() {
 		this.#tabs.ariaLabel = say("files");
-		this.#keyHelp.textContent = say(this.keysWord);
+		this.#keyHelp.textContent = say("editor-keys");
 		this.#drawLock();
 		const word = this.#visible === this.#shown ? "editor" : "header";
 		this.#of(this.#visible).label(say(word, { file: this.#visible }));
@@ -154,10 +157,19 @@ export class Workspace {
 		return joined(Object.fromEntries(this.names.map((name) => [name, this.textOf(name)])));
 	}
 
-	set text(text) {
-		for (const [name, part] of Object.entries(this.split(indented(text)))) {
-			if (this.textOf(name) !== part) this.#of(name).text = part;
-		}
+	// Each replacement of the student's text passes here, so the old text is always kept: a paste,
+	// a file, a link, a reset, a version, or the text of another tab.
+	#replaceBy(change) {
+		this.#replacing(this.text);
+		change();
+	}
+
+	replace(text) {
+		this.#replaceBy(() => {
+			for (const [name, part] of Object.entries(this.split(indented(text)))) {
+				if (this.textOf(name) !== part) this.#of(name).text = part;
+			}
+		});
 	}
 
 	get isUntouched() {

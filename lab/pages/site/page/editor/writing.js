@@ -17,6 +17,7 @@ import {
 	python,
 	syntaxHighlighting,
 	tags,
+	Transaction,
 	ViewPlugin,
 } from "./editor.js";
 import { completeAttributes } from "./attributes.js";
@@ -42,6 +43,8 @@ const COLOURS = HighlightStyle.define([
 const USUAL_MARGIN_PX = 200;
 const USUAL_MARGIN_SHARE = 0.4;
 const LARGEST_MARGIN_SHARE = 0.7;
+
+const MANY_LINES = 10;
 
 // CodeMirror lets Tab leave the editor for only two seconds after Esc. Any other key ends this.
 const TAB_LEAVES_MS = 3600000;
@@ -83,6 +86,19 @@ const wholeArrows = ViewPlugin.define(
 
 const isTyped = (edit) => edit.isUserEvent("input") || edit.isUserEvent("delete");
 
+// Whether the student removes the whole text at once, or many lines of it.
+function isReplacement(edit) {
+	if (!edit.annotation(Transaction.userEvent)) return false;
+	const { doc } = edit.startState;
+	let removedLines = 0;
+	let removedCharacters = 0;
+	edit.changes.iterChangedRanges((from, to) => {
+		removedLines += doc.lineAt(to).number - doc.lineAt(from).number;
+		removedCharacters += to - from;
+	});
+	return removedLines >= MANY_LINES || (doc.length > 0 && removedCharacters === doc.length);
+}
+
 function editorKeys(press, isWritable) {
 	const run = () => {
 		press();
@@ -113,8 +129,9 @@ export class Writing {
 
 	// changed(isTyped) is called after each edit. Without it, the file is read-only. Ctrl+Enter
 	// calls press(). given is the file as it was handed out. texts() returns all files, for
-	// completion. lock is a Lock, if the file has one.
-	constructor(parent, text, { name, changed, press, given, texts, lock }) {
+	// completion. lock is a Lock, if the file has one. replace(change) must make a change that
+	// removes much text.
+	constructor(parent, text, { name, changed, replace, press, given, texts, lock }) {
 		this.#lock = lock;
 		const listener = EditorView.updateListener.of(({ docChanged, transactions }) => {
 			if (!docChanged) return;
@@ -139,7 +156,11 @@ export class Writing {
 			lock?.extension ?? [], // the last filter runs first
 		];
 		const state = EditorState.create({ doc: text, extensions });
-		this.#view = new EditorView({ parent, state });
+		const dispatchTransactions = (edits, view) => {
+			if (edits.some(isReplacement)) replace(() => view.update(edits));
+			else view.update(edits);
+		};
+		this.#view = new EditorView({ parent, state, dispatchTransactions });
 		if (changed) hearPlayground(this);
 	}
 

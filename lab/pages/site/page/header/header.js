@@ -2,7 +2,7 @@
 // The header of a course: the choice of the course, the row of its steps, and the menu File.
 import { COURSES } from "../courses.js";
 import { editKeys } from "../saving/files.js";
-import { download, downloadWord, openFile } from "../saving/hand_in.js";
+import { download, openFile } from "../saving/hand_in.js";
 import { askVersions } from "../saving/versions.js";
 import { redraw } from "../redraw.js";
 import { openShare } from "../sharing/sharing.js";
@@ -48,7 +48,7 @@ export class Header {
 			"file",
 			inMenu && course && [course, el("hr")],
 			inMenu && share,
-			key(downloadWord(page), () => download(page), { "aria-keyshortcuts": "Control+S" }),
+			key("download", () => download(page), { "aria-keyshortcuts": "Control+S" }),
 			this.saved,
 			!page.shared && key("open-file", () => openFile(page)),
 			!page.shared && key("versions", () => askVersions(page)),

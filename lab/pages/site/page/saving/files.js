@@ -9,8 +9,7 @@ export function replaceWithRemark(page, text) {
 	const old = page.workspace.text;
 	page.replace(text);
 	page.write();
-	const word = page.shared ? "shared-replaced" : "old-text-kept";
-	page.workspace.remark(say(word), say("undo"), () => {
+	page.workspace.remark(say("old-text-kept"), say("undo"), () => {
 		page.replace(old);
 		page.write();
 	});

@@ -4,13 +4,17 @@
 // recognised by its content, because browsers and platforms rename files.
 import { el, saveFile } from "../../../parts/dom.js";
 import { say } from "../../../parts/words.js";
+import { openingMarker } from "../../../parts/markers.js";
 import { COURSES } from "../courses.js";
+import { definitionsIn } from "../editor/functions.js";
 import { functionIn } from "../editor/places.js";
 import { isJoined, joined } from "../editor/workspace.js";
 import { isZip, unzipped, zipped } from "./zip.js";
 
 /** @typedef {any} Page The Page of course/page.js. */
-/** @typedef {{name: string, text: string}} Opened */
+/** @typedef {{name: string, text: string, guess: string}} Opened See decoded(). */
+
+const QUOTED_CODE = /^```[^]*?^```/gm; // in Markdown
 
 // Its message says why nothing was opened.
 class Unopened extends Error {}
@@ -20,15 +24,19 @@ export function nameToHandIn({ name, workspace }) {
 	return workspace.names.length > 1 ? `raftlab-${name}.zip` : workspace.names[0];
 }
 
-/** @param {Page} page */
-export const downloadWord = ({ shared }) => (shared ? "shared-download" : "download");
-
 /**
  * Shared code gets another name, so that nobody hands it in by mistake.
  * A zip has the paths of a handout, so it can be unpacked over one.
+ * A tab that is out of date saves no file.
  * @param {Page} page
  */
-export function download(page) {
+export async function download(page) {
+	if ((await page.autosave.sync()) !== null) {
+		/** @type {HTMLDialogElement | null} */ (document.querySelector("dialog[open]"))?.close();
+		page.notify(say("outdated-download"));
+		return;
+	}
+
 	const { workspace } = page;
 	const { paths } = /** @type {any} */ (COURSES)[page.name];
 	const name = page.shared ? `shared-${nameToHandIn(page)}` : nameToHandIn(page);
@@ -44,7 +52,7 @@ export function download(page) {
 		return;
 	}
 	page.downloaded = workspace.text;
-	workspace.remarkUntilEdit(say("downloaded", { name }));
+	page.tell(say("downloaded", { name }));
 	warnOfDownload(page);
 }
 
@@ -55,31 +63,63 @@ export function download(page) {
 export function warnOfDownload(page) {
 	const { workspace, downloaded, progress } = page;
 	if (workspace.text !== downloaded || !progress.isUncompilable) return;
-	const warning = say("downloaded-broken", { name: nameToHandIn(page) });
-	if (workspace.element.offsetParent) workspace.remarkUntilEdit(warning);
-	else page.notify(warning);
+	page.tell(say("downloaded-broken", { name: nameToHandIn(page) }));
 }
 
 /**
- * Whether a text has the sign of a course's file (lab/grader/course.py).
+ * Whether a text has the sign of a course's file (lab/grader/course.py), and does not only quote it.
  * @param {{pattern: string, enough: number, unless: string}} sign
  * @param {string} text
  */
 function has({ pattern, enough, unless }, text) {
-	const matches = [...text.matchAll(new RegExp(pattern, "gm"))];
+	const matches = [...text.replace(QUOTED_CODE, "").matchAll(new RegExp(pattern, "gm"))];
 	const found = new Set(matches.map((match) => match.at(-1)));
 	return found.size >= enough && !new RegExp(unless).test(text);
 }
 
 /**
- * Windows editors may save UTF-16, and end lines with CR LF.
- * @param {Uint8Array} bytes
+ * Whether a text is a whole file with blanks, and no excerpt: it has most of the blanks, or most of
+ * the given functions.
+ * @param {any} course
+ * @param {string} file
+ * @param {string} text
  */
-function decodedText(bytes) {
-	let encoding = "utf-8";
+function isWhole({ steps, files }, file, text) {
+	const given = definitionsIn(files[file]);
+	const defined = new Set(definitionsIn(text).map(({ name }) => name));
+	const functions = given.filter(({ name }) => defined.has(name));
+	const blanks = steps.filter((/** @type {any} */ step) => openingMarker(text, step.marker));
+	return blanks.length > steps.length / 2 || functions.length > given.length / 2;
+}
+
+/**
+ * @param {Uint8Array} bytes
+ * @param {string} encoding
+ */
+function isValid(bytes, encoding) {
+	try {
+		new TextDecoder(encoding, { fatal: true }).decode(bytes);
+		return true;
+	} catch {
+		return false;
+	}
+}
+
+/**
+ * Windows editors may save UTF-16 or the system's own encoding, and end lines with CR LF.
+ * @param {Uint8Array} bytes
+ * @returns {{text: string, guess: string}} guess is the encoding, if the bytes don't tell it.
+ */
+function decoded(bytes) {
+	let encoding = "";
 	if (bytes[0] === 0xff && bytes[1] === 0xfe) encoding = "utf-16le";
-	if (bytes[0] === 0xfe && bytes[1] === 0xff) encoding = "utf-16be";
-	return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
+	else if (bytes[0] === 0xfe && bytes[1] === 0xff) encoding = "utf-16be";
+	else if (isValid(bytes, "utf-8")) encoding = "utf-8";
+
+	let guess = "";
+	if (!encoding) guess = isValid(bytes, "GBK") ? "GBK" : "Windows-1252";
+	const text = new TextDecoder(encoding || guess).decode(bytes);
+	return { text: text.replace(/\r\n?/g, "\n"), guess };
 }
 
 /**
@@ -90,7 +130,11 @@ function decodedText(bytes) {
  */
 function recognised({ name, workspace, course }, { name: path, text }) {
 	const { sign, paths } = /** @type {any} */ (COURSES)[name];
-	if (workspace.names.length === 1) return has(sign, text) ? { [workspace.names[0]]: text } : {};
+	if (workspace.names.length === 1) {
+		const [file] = workspace.names;
+		const isOwn = has(sign, text) && (!workspace.lockKey || isWhole(course, file, text));
+		return isOwn ? { [file]: text } : {};
+	}
 	if (new RegExp(sign.unless).test(text)) return {};
 	if (isJoined(text)) return workspace.split(text);
 
@@ -130,22 +174,24 @@ async function pageFor(page, texts) {
 async function textsIn(file) {
 	try {
 		const buffer = await file.arrayBuffer();
-		if (!isZip(buffer)) return [{ name: file.name, text: decodedText(new Uint8Array(buffer)) }];
+		if (!isZip(buffer)) return [{ name: file.name, ...decoded(new Uint8Array(buffer)) }];
 		const sources = await unzipped(buffer, (path) => /\.(?:c|py)$/.test(path));
-		return sources.map(({ path, bytes }) => ({ name: path, text: decodedText(bytes) }));
+		return sources.map(({ path, bytes }) => ({ name: path, ...decoded(bytes) }));
 	} catch {
 		throw new Unopened(say("unreadable-file", { name: file.name }));
 	}
 }
 
 /**
- * The student's files among those that were chosen, as {name: text}. Throws Unopened.
+ * The student's files among those that were chosen, as {name: text}, and the remarks on their
+ * encodings. Throws Unopened.
  * @param {Page} page
  * @param {File[]} files
  */
 async function workIn(page, files) {
 	/** @type {Record<string, string>} */
 	const work = {};
+	const remarks = [];
 	for (const file of files) {
 		const texts = await textsIn(file);
 		const own = texts.flatMap((opened) => Object.entries(recognised(page, opened)));
@@ -159,8 +205,12 @@ async function workIn(page, files) {
 			if ((work[name] ?? text) !== text) throw new Unopened(say("two-versions", { name }));
 			work[name] = text;
 		}
+		for (const { name, text, guess } of texts) {
+			const isUsed = own.some(([, one]) => one === text);
+			if (guess && isUsed) remarks.push(say("guessed-encoding", { name, guess }));
+		}
 	}
-	return work;
+	return { work, remarks };
 }
 
 /**
@@ -172,12 +222,11 @@ async function openAll(shown, files) {
 	try {
 		const page = await pageFor(shown, await textsIn(files[0]));
 		const { workspace } = page;
-		const work = await workIn(page, files);
+		const { work, remarks } = await workIn(page, files);
 		const names = Object.keys(work);
-		page.notify();
 		page.replace(joined({ ...workspace.split(workspace.text), ...work }));
 		if (!names.includes(workspace.shown)) workspace.show(names[0]);
-		workspace.remark(say("opened", { names: names.join(", ") }));
+		page.tell([say("opened", { names: names.join(", ") }), ...remarks].join(" "));
 		if (page !== shown) location.hash = `course=${page.name}`;
 	} catch (error) {
 		if (!(error instanceof Unopened)) throw error;

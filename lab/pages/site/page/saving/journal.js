@@ -4,7 +4,13 @@
 // closed or reloaded, but localStorage is written at once. Each tab has at most one record.
 import { keep, kept } from "../../../parts/dom.js";
 
-/** @typedef {{key: string, time: number, text: string}} JournalRecord */
+/**
+ * @typedef {object} JournalRecord
+ * @property {string} key names the tab
+ * @property {number} time
+ * @property {string} text
+ * @property {number[]} [bases] the digests of the stored texts that it may replace; without them, any
+ */
 
 export class Journal {
 	#prefix;
@@ -18,10 +24,11 @@ export class Journal {
 
 	/**
 	 * @param {string} text
+	 * @param {number[]} bases
 	 * @returns {JournalRecord}
 	 */
-	write(text) {
-		const record = { key: this.#key, time: Date.now(), text };
+	write(text, bases) {
+		const record = { key: this.#key, time: Date.now(), text, bases };
 		keep(record.key, JSON.stringify(record));
 		return record;
 	}
@@ -34,13 +41,13 @@ export class Journal {
 		if (kept(record.key) === JSON.stringify(record)) localStorage.removeItem(record.key);
 	}
 
-	/** @returns {JournalRecord[]} those of all tabs, the oldest first */
+	/** @returns {JournalRecord[]} those of the other tabs, the oldest first */
 	records() {
 		try {
-			const own = Object.entries(localStorage).filter(([key]) =>
-				key.startsWith(this.#prefix),
+			const others = Object.entries(localStorage).filter(
+				([key]) => key.startsWith(this.#prefix) && key !== this.#key,
 			);
-			return own.map(([, json]) => JSON.parse(json)).sort((a, b) => a.time - b.time);
+			return others.map(([, json]) => JSON.parse(json)).sort((a, b) => a.time - b.time);
 		} catch {
 			return []; // the page has no localStorage
 		}

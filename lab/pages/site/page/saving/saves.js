@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores a student's code for a course in the browser: the current text, and earlier versions.
+//
+// All tabs share the current text. A tab may replace it only if the tab's own text comes from it.
+// Otherwise the tab is out of date, and its edits go to one version, its draft.
 import { COURSES } from "../courses.js";
+import { digest } from "./digest.js";
 import { Journal } from "./journal.js";
 
 const FOLDER = new URL(".", location.href);
@@ -23,20 +27,32 @@ function written(transaction) {
 	});
 }
 
-// Adds a version, unless it equals the latest one. passed is the number of steps that have passed,
-// if it is known.
-async function add(versions, text, reason, passed) {
+// Adds a version, {text, why, draftOf}, unless it equals the latest one. draftOf names a tab, if
+// the version is that tab's draft.
+async function add(versions, version) {
+	const { text, draftOf } = version;
 	const all = await done(versions.getAll());
 	const latest = all.at(-1);
-	if (latest?.text === text) return;
+	if (latest?.text === text && !latest.draftOf) return;
 
 	// The time is the key, and two tabs may add a version within one millisecond.
 	const time = Math.max(Date.now(), (latest?.time ?? 0) + 1);
-	await done(versions.put({ time, text, why: reason, passed }));
+	const passed = all.findLast((old) => old.text === text)?.passed;
+	await done(versions.put({ ...version, time, passed }));
 
-	const excess = Math.max(0, all.length + 1 - MOST_VERSIONS);
-	for (const oldest of all.slice(0, excess)) await done(versions.delete(oldest.time));
+	// A draft gives way to the tab's next draft, or to a lasting version of its text.
+	const isSuperseded = (old) => (draftOf ? old.draftOf === draftOf : old.text === text);
+	const drafts = all.filter((old) => old.draftOf && isSuperseded(old));
+	const excess = Math.max(0, all.length - drafts.length + 1 - MOST_VERSIONS);
+	for (const old of [...drafts, ...all.slice(0, excess)]) await done(versions.delete(old.time));
 }
+
+function mayReplace({ bases, text }, stored) {
+	if (stored === undefined || stored === text) return true;
+	return bases?.includes(digest(stored)) ?? true;
+}
+
+const draftFrom = ({ key, text }) => ({ text, why: "outdated-tab-wrote", draftOf: key });
 
 async function putCurrent(now, { text, time }) {
 	await done(now.put(text, "raft.c"));
@@ -53,13 +69,14 @@ async function freeSpace() {
 }
 
 export class Saves {
-	#base;
+	#database;
 	#last = 0; // when this tab added its latest version
 	#channel;
 	#journal;
-	#own; // the text that this tab has read or written last
+	#base = null; // the digest of the stored text that this tab's text comes from
+	#writing = new Set(); // the digests of its texts that are on their way to the store
 
-	// changed(text) is called when another tab has written.
+	// changed() is called when another tab has written.
 	static async open(course, changed) {
 		const saves = new Saves();
 		const name = COURSES[course].first ? NAME : `${NAME} ${course}`;
@@ -70,80 +87,105 @@ export class Saves {
 			request.result.createObjectStore("now");
 			request.result.createObjectStore("versions", { keyPath: "time" });
 		};
-		saves.#base = await done(request);
-		saves.#channel.onmessage = ({ data }) => changed(data);
+		saves.#database = await done(request);
+		saves.#channel.onmessage = () => changed();
 		return saves;
 	}
 
 	// Runs apply(now, versions), which changes both stores or neither. Rejects if the storage is
-	// full.
+	// full. Resolves to the result of apply().
 	async #change(apply) {
 		const once = async () => {
-			const transaction = this.#base.transaction(["now", "versions"], "readwrite");
+			const transaction = this.#database.transaction(["now", "versions"], "readwrite");
 			const stored = written(transaction);
 			const now = transaction.objectStore("now");
 			const versions = transaction.objectStore("versions");
 			const [end, work] = await Promise.allSettled([stored, apply(now, versions)]);
 			const error = end.reason ?? work.reason;
 			if (error) throw error;
+			return work.value;
 		};
 
 		try {
-			await once();
+			return await once();
 		} catch (error) {
 			if (error?.name !== "QuotaExceededError") throw error;
 			await freeSpace();
-			await once();
+			return once();
 		}
 	}
 
-	// Stores a text that a closed tab has left in the journal. If another tab has written since
-	// then, the text becomes a version.
+	// Stores a text that a closed tab has left in the journal.
 	async #recover(record) {
 		await this.#change(async (now, versions) => {
 			const stored = await done(now.get("raft.c"));
 			const storedAt = (await done(now.get("time"))) ?? 0;
 			if (stored === record.text) return;
-			if (storedAt > record.time) {
-				await add(versions, record.text, "other-tab-wrote");
+			if (storedAt > record.time || !mayReplace(record, stored)) {
+				await add(versions, draftFrom(record));
 				return;
 			}
-			if (stored !== undefined) await add(versions, stored, "edited");
+			if (stored !== undefined) await add(versions, { text: stored, why: "edited" });
 			await putCurrent(now, record);
 		});
 		this.#journal.remove(record);
 	}
 
+	// Resolves to the current text, if there is one.
 	async now() {
-		// If the storage is full, a record stays for the next visit.
+		// If the storage is full, a record stays for the next time.
 		for (const record of this.#journal.records()) await this.#recover(record).catch(() => {});
-		this.#own = await done(this.#base.transaction("now").objectStore("now").get("raft.c"));
-		return this.#own;
+		return done(this.#database.transaction("now").objectStore("now").get("raft.c"));
 	}
 
-	// Stores the text, and now and then a version of it. A text that another tab has written
-	// meanwhile becomes a version, too. Rejects if the storage is full.
-	async keep(text, passed) {
-		const record = this.#journal.write(text);
-		await this.#change(async (now, versions) => {
-			const other = await done(now.get("raft.c"));
-			const isOfOtherTab = other !== undefined && other !== this.#own;
-			if (isOfOtherTab && other !== text) await add(versions, other, "other-tab-wrote");
-			await putCurrent(now, record);
-		});
+	// Records that this tab's text comes from that stored text, and so may replace it.
+	accept(stored) {
+		this.#base = digest(stored);
+	}
+
+	get #bases() {
+		return [this.#base, ...this.#writing];
+	}
+
+	// Resolves to the stored text if a tab that shows this text is out of date, or else to null.
+	async newerThan(text) {
+		const stored = await this.now();
+		if (stored === text) this.accept(stored);
+		return mayReplace({ bases: this.#bases, text }, stored) ? null : stored;
+	}
+
+	// Stores the text, and now and then a version of it. Resolves to false if it became only a
+	// draft. Rejects if the storage is full.
+	async keep(text) {
+		const record = this.#journal.write(text, this.#bases);
+		const written = digest(text);
+		this.#writing.add(written);
+		const isCurrent = await this.#put(record).finally(() => this.#writing.delete(written));
 		this.#journal.remove(record);
-		this.#own = text;
+		if (!isCurrent) return false;
+
+		this.accept(text);
 		this.#channel.postMessage(text);
 		if (Date.now() - this.#last > VERSION_INTERVAL_MS) {
 			// This may fail, because the text itself is safe.
-			await this.version(text, "edited", passed).catch(() => {});
+			await this.version(text, "edited").catch(() => {});
 		}
+		return true;
 	}
 
-	// Keeps a version; reason: "checked", "edited" or "replaced".
-	async version(text, reason, passed) {
+	#put(record) {
+		return this.#change(async (now, versions) => {
+			const isCurrent = mayReplace(record, await done(now.get("raft.c")));
+			if (isCurrent) await putCurrent(now, record);
+			else await add(versions, draftFrom(record));
+			return isCurrent;
+		});
+	}
+
+	// Keeps a version. why is "checked", "edited", "replaced" or "other-tab-wrote".
+	async version(text, why) {
 		this.#last = Date.now();
-		await this.#change((_, versions) => add(versions, text, reason, passed));
+		await this.#change((_, versions) => add(versions, { text, why }));
 	}
 
 	// Records how many steps a check has passed, in the versions with that text.
@@ -157,7 +199,7 @@ export class Saves {
 
 	// The latest first.
 	async versions() {
-		const versions = this.#base.transaction("versions").objectStore("versions");
+		const versions = this.#database.transaction("versions").objectStore("versions");
 		const all = await done(versions.getAll());
 		return all.reverse();
 	}

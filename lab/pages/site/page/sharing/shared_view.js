@@ -10,12 +10,12 @@ import { Autosave } from "../saving/autosave.js";
 import { COURSES } from "../courses.js";
 import { Page } from "../course/page.js";
 import { filesWith, LinkError, unpackShared } from "./shared_link.js";
-import "./shared_words.js";
+import { ABOUT_SHARED_CODE } from "./shared_words.js";
 import { home } from "../header/site_header.js";
 import { joined } from "../editor/workspace.js";
 import { el } from "../../../parts/dom.js";
 import { textButton } from "../../../parts/widgets.js";
-import { say } from "../../../parts/words.js";
+import { preferWords, say } from "../../../parts/words.js";
 
 const backLink = (kind) =>
 	el("a", { class: `text-button ${kind}`, href: "#start" }, say("shared-back"));
@@ -23,7 +23,10 @@ const backLink = (kind) =>
 // An autosave without a storage does nothing.
 class NoAutosave extends Autosave {
 	constructor(text) {
-		super(() => {});
+		super(
+			() => {},
+			() => text,
+		);
 		this.open = () => text;
 	}
 }
@@ -39,7 +42,6 @@ class SharedPage extends Page {
 	// A check must not replace the link's run by the celebration of a passed step.
 	async begin() {
 		await super.begin();
-		this.workspace.keysWord = "shared-editor-keys";
 		if (this.nodes) this.nodes.passed = () => {};
 	}
 
@@ -76,6 +78,7 @@ class SharedView {
 	}
 
 	speak() {
+		preferWords(ABOUT_SHARED_CODE);
 		this.#bar.ariaLabel = this.title;
 		this.#bar.replaceChildren(
 			el("p", {}, el("b", {}, say("shared-title")), " ", say("shared-about")),
@@ -99,9 +102,9 @@ class SharedView {
 				return;
 			}
 		}
-		own.workspace.text = workspace.text;
-		await own.autosave.flush();
-		if (hasWork) own.notifyUntilEdit(say("shared-copied"));
+		own.workspace.replace(workspace.text);
+		await own.autosave.sync();
+		if (hasWork) own.tell(say("shared-copied"));
 		location.hash = `course=${name}&step=${progress.step.id}`;
 	}
 
@@ -111,8 +114,9 @@ class SharedView {
 
 	// The view is not used again, so no thread may go on with its code.
 	leave() {
+		preferWords({});
 		this.#page.leave();
-		this.lab.leave();
+		this.lab.end();
 		this.#page.nodes?.end();
 	}
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog Share of a course: it puts the code, the step and the run into a link. shared_view.js
 // opens such links.
-import { download, downloadWord } from "../saving/hand_in.js";
+import { download } from "../saving/hand_in.js";
 import {
 	codeOf,
 	isShortRun,
@@ -19,16 +19,12 @@ const LOCAL = /^(localhost|127\.[\d.]+|\[::1\])$/;
 // in_page.py lends the solution of this step to the five nodes, but not to the playground.
 const LENT = "Replication Step1";
 
-function contentsWord(page, run) {
-	if (page.shared) return "shared-share-code";
-	return run ? "share-with-run" : "share-code";
-}
-
 // Returns {link, about, remarks}. Without a link, about gives the reason. played is the
 // playground's raft.c and run, {text, run}; by default, the link has the editor's files and the run
 // of the five nodes.
 export async function sharedLink(page, played) {
 	const { workspace, course, nodes } = page;
+	const isOutdated = (await page.autosave.sync()) !== null;
 	const wanted = played?.run ?? nodes?.run;
 	const run = wanted && isShortRun(wanted) ? wanted : null;
 	const files = {};
@@ -39,7 +35,7 @@ export async function sharedLink(page, played) {
 		const step = page.progress.step.id;
 		const packed = await packShared({ course: page.name, step, code, run });
 
-		const remarks = [];
+		const remarks = isOutdated ? [say("outdated-share")] : [];
 		if (nodes && !run) {
 			remarks.push(wanted ? say("share-long-run", LONGEST_RUN / 1000) : say("share-no-run"));
 		}
@@ -47,7 +43,7 @@ export async function sharedLink(page, played) {
 		if (played?.empty.includes(LENT)) remarks.push(say("share-lent"));
 		if (LOCAL.test(location.hostname)) remarks.push(say("share-local"));
 
-		const contents = say(contentsWord(page, run));
+		const contents = say(run && !page.shared ? "share-with-run" : "share-code");
 		return {
 			link: `${location.origin}${location.pathname}#shared=${packed}`,
 			remarks,
@@ -76,15 +72,14 @@ function shareFooter(page, field) {
 	const main = { class: "text-button main", autofocus: true };
 	const status = el("span", { role: "status" });
 	const save = () => download(page);
-	const saveWord = downloadWord(page);
-	if (!field.value) return el("footer", {}, textButton(saveWord, save, main), status);
+	if (!field.value) return el("footer", {}, textButton("download", save, main), status);
 
 	const copy = async () => {
 		const isCopied = await copyLinkField(field);
 		status.textContent = say(isCopied ? "copied" : "not-copied");
 	};
 	const copyButton = textButton("share-copy", copy, main);
-	const saveButton = textButton(saveWord, save, { class: "text-button quiet" });
+	const saveButton = textButton("download", save, { class: "text-button quiet" });
 	return el("footer", {}, copyButton, saveButton, status);
 }
 
@@ -109,11 +104,7 @@ export async function openShare(page) {
 		"aria-label": say("share-link"),
 		onfocus: () => field.select(),
 	});
-	const title = el(
-		"h2",
-		{ id: "share-title" },
-		say(page.shared ? "shared-share-title" : "share-title"),
-	);
+	const title = el("h2", { id: "share-title" }, say("share-title"));
 	const close = closeButton(() => dialog.close());
 	const content = [
 		el("header", {}, title, close),

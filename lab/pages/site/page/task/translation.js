@@ -45,6 +45,13 @@ export class Translation {
 		this.#judged = { ...this.#asked, verdict, other: verdict, tried: new Set() };
 	}
 
+	// Call this if the progress has dropped its verdict.
+	forget() {
+		if (this.#part) this.#page.lab.stop();
+		this.#part = null;
+		this.#judged = null;
+	}
+
 	// Puts the verdict into the page's language as far as its words are known, and asks for those
 	// that are missing. Returns whether the verdict has changed.
 	update() {
@@ -68,16 +75,13 @@ export class Translation {
 		return Boolean(progress.foundOf(step).card);
 	}
 
+	// A running check goes on in its language. The page is drawn again when it has ended.
 	#requestWords(step) {
 		const { lab } = this.#page;
-		if (lab.rest && !this.#part) {
-			// The student's check has not ended, so it begins again.
-			this.#page.check();
-		} else if (!lab.busy && !lab.rest) {
-			this.#part = step.part;
-			this.#judged.tried.add(step.part);
-			lab.check(this.#judged.text, languageName(), step.id);
-		}
+		if (lab.isWorking) return;
+		this.#part = step.part;
+		this.#judged.tried.add(step.part);
+		lab.check(this.#judged.text, languageName(), step.id);
 	}
 
 	// Returns whether a message of worker.js belongs to a request for words.

@@ -16,7 +16,7 @@ export function drawRaw({ raw }, fold, name = "more") {
 // text is the code that was checked.
 function drawCard(page, { card, text }, stepThrough, fold) {
 	const { question, timeline } = card;
-	const showTimeline = () => page.showTimeline(timeline);
+	const showTimeline = () => page.showTimeline();
 	const button = timeline
 		? quietButton("timeline", say("run-timeline"), showTimeline)
 		: stepThrough;
