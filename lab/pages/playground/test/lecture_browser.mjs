@@ -130,8 +130,9 @@ test(
 		// Single steps reach the next stage, too.
 		await player.press("ArrowRight");
 		equal(await stage(), "", "after a step forward");
-		for (let steps = 0; steps < 300 && !(await stage()); steps++)
+		for (let steps = 0; steps < 300 && !(await stage()); steps++) {
 			await player.press("ArrowRight");
+		}
 		equal(await stage(), "c", "the next stage");
 	},
 	{ reducedMotion: "reduce" },
