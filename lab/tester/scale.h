@@ -37,4 +37,9 @@ void scale_shrink(struct play *play);
 /* scale_describe adds to the message of a failed run how large the run has to be. */
 void scale_describe(struct play *play);
 
+struct verdict;
+
+/* Returns: whether scale_describe() names the least number of this scale that fails. */
+bool scale_is_named(const struct verdict *v, enum scale scale);
+
 #endif

@@ -278,6 +278,7 @@ void endangers(bool fails, const struct rule *rule, const char *en, const char *
 
 	va_start(ap, zh);
 	if (fails) {
+		verdict->topic = rule->place;
 		make_texts(verdict->text, en, zh, ap);
 		verdict->is_unsafe = true;
 		verdict_end(FAILED);

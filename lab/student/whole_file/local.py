@@ -16,6 +16,7 @@ from lab.base.spreadsheet import read_rows
 from lab.student.command_line import Table
 from lab.student.whole_file import make, marks
 from lab.student.whole_file.debugger import Debugger
+from lab.student.whole_file.hint import Hints
 from lab.student.whole_file.make import LAST_FAILURE, read_fields
 
 FOLDER = Path(TOP)
@@ -35,6 +36,7 @@ class Local(Commands):
 
         # Without arguments, these verbs are about the file of the last failure.
         is_about_last = list(args) in (["hint"], ["gdb"], ["timeline"])
+        is_about_last |= "hint" in args and not self.assignments
         words = read_fields()["Make"].split() if is_about_last else self.assignments
         self.file_option = [word for word in words if word.startswith("FILE=")][-1:]
         self.file = "".join(self.file_option).removeprefix("FILE=") or self._usual_file()
@@ -130,11 +132,12 @@ class Local(Commands):
             return 0
 
         parts = {self.part_of[name] for name in request.ids} or {failure["Part"]}
-        hints = FOLDER / f"lab/tester/hints.{self.form}.{self.lang}.txt"
-        for line in hints.read_text(encoding="utf-8").splitlines():
-            its_parts, _, text = line.partition("|")
-            if parts.intersection(its_parts.split()):
-                print(text)
+        hints = Hints(FOLDER / f"lab/tester/hints.{self.form}.{self.lang}.json", self.words)
+        word = "".join(request.words).lower()
+        if "Function" in failure and word in ("", failure["Part"].lower(), failure["Test"].lower()):
+            hints.show_level(failure, request.level)
+        else:
+            hints.show_list(parts)
         return 0
 
     def _find_failure(self, request: Request, last: dict[str, str]) -> int:

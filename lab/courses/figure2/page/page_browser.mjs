@@ -101,6 +101,27 @@ const TESTS = {
 		await page.click("[data-name=timeline]");
 		await page.locator(".run-timeline .scroller").waitFor();
 	},
+	"the hints follow the failure, level by level": async (context, host) => {
+		const page = await open(context, host);
+		await site.ready(page);
+		const wrong = SOLUTION.replace("self.voted_for in (None, args.candidate_id)", "True");
+		match(await check(page, wrong), /RequestVote 2/);
+		await page.click("summary[data-name=hints]");
+		match(await page.innerText(".hint"), /the condition for a vote in request_vote\(\)/);
+		for (const level of [/Is your vote of this term still free/, /Grant the vote if/]) {
+			doesNotMatch(await page.textContent(".side"), level);
+			await page.click("[data-name=more-hints]");
+			match(await page.locator(".hint").last().innerText(), level);
+		}
+		await page.click("summary[data-name=symptoms]");
+		await shows(page, ".side li", /a term has two leaders/);
+
+		// Another failure begins with its own first hint.
+		await site.put(page, inTick("1 / 0"));
+		await page.click(".main-key");
+		await shows(page, ".hint", /traceback/);
+		equal(await page.locator(".hint").count(), 1);
+	},
 	"each language has its own work, and its own editor": async (context, host) => {
 		const page = await site.open(context, `${host.address}#course=figure2`, false);
 		await site.put(page, "int mine;");

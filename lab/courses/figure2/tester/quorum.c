@@ -125,21 +125,25 @@ static void check_votes(const struct server *s, int term)
 
 	for (int id = 1; id <= s->cluster->count; id++)
 		votes += support->has_voted[id];
-	if (2 * votes <= s->cluster->count)
+	if (2 * votes <= s->cluster->count) {
+		verdict->topic = "two leaders";
 		fail_safety("server %d calls as the leader of term %d, with %d of %d votes",
 			"服务器 %d 以任期 %d 的领导者身份发出调用，却只有 %d 票（共 %d 个服务器）",
 			s->id, term, votes, s->cluster->count);
+	}
 }
 
 void quorum_check_commit(const struct server *s, int index)
 {
 	const struct cluster *c = s->cluster;
 
-	if (index > c->quorum->committed && cluster_is_about(c, ABOUT_COMMITS))
+	if (index > c->quorum->committed && cluster_is_about(c, ABOUT_COMMITS)) {
+		verdict->topic = "wrong commit";
 		fail_safety(
 			"server %d treats entry %d as committed, but the answers to all leaders so far commit only %d entries",
 			"服务器 %d 把条目 %d 视为已提交，但至今所有领导者收到的应答只能提交 %d 个条目",
 			s->id, index, c->quorum->committed);
+	}
 }
 
 /* Returns: NULL if no call has carried this entry. */

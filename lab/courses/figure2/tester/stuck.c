@@ -92,6 +92,7 @@ void stuck_check_retry(struct call *call, const struct call *answered)
 	call->refusals = answered->refusals + 1;
 	if (call->refusals != MAX_REFUSALS)
 		return;
+	verdict->topic = "refusals";
 	stall_fail(NULL,
 		"server %d has refused prev_log_index %d, %d times in a row, and leader %d sends it again",
 		"服务器 %d 已连续拒绝 prev_log_index %d 达 %d 次，领导者 %d 仍再次发送",
@@ -107,12 +108,14 @@ void stuck_check_refusal(const struct call *call)
 
 	if (call->refusals + 1 < MAX_REFUSALS || call->reply.append_entries.success)
 		return;
-	if (is_same_term && r->accepted > 0 && r->accepted >= args->prev_log_index)
+	if (is_same_term && r->accepted > 0 && r->accepted >= args->prev_log_index) {
+		verdict->topic = "refusals";
 		stall_fail(NULL,
 			"server %d acknowledged entry %ld at %.3f s, but has now refused prev_log_index %d, %d times in a row",
 			"服务器 %d 曾确认条目 %ld（%.3f 秒），现在却连续拒绝 prev_log_index %d 达 %d 次",
 			call->to->id, r->accepted, (double)r->accepted_at / SECOND,
 			args->prev_log_index, MAX_REFUSALS);
+	}
 }
 
 /* ---- After a failure ---- */

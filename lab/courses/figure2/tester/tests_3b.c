@@ -45,10 +45,12 @@ static void rpc_bytes(void)
 	for (int i = 0; i < commands; i++)
 		expect_index(agree_once(command_new(100 + i, size), cluster->count), 2 + i);
 	bytes = cluster->bytes - before;
-	if (bytes > most)
+	if (bytes > most) {
+		verdict->topic = "many calls";
 		fail("%d commands of %d bytes took %ld bytes of calls, more than %ld",
 			"%d 条 %d 字节的命令用了 %ld 字节的调用，超过了 %ld", commands, size, bytes,
 			most);
+	}
 }
 
 static void follower_failure(void)
@@ -533,9 +535,11 @@ static bool count_once(void)
 	calls = cluster->calls - before;
 	if (!settled(term))
 		return false;
-	if (calls > most)
+	if (calls > most) {
+		verdict->topic = "many calls";
 		fail("agreement on %d entries took %ld calls, more than %ld",
 			"对 %d 项达成一致用了 %ld 次调用，超过了 %ld", COMMANDS, calls, most);
+	}
 	return true;
 }
 
@@ -552,9 +556,11 @@ static void count(void)
 	calls = cluster->calls;
 	pass_time(ELECTION_TIMEOUT);
 	calls = cluster->calls - calls;
-	if (calls > 3L * 20)
+	if (calls > 3L * 20) {
+		verdict->topic = "many calls";
 		fail("an idle second took %ld calls, more than %d",
 			"空闲的一秒内有 %ld 次调用，超过了 %d", calls, 3 * 20);
+	}
 }
 
 const struct test tests_3b[] = {

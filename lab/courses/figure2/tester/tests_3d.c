@@ -27,6 +27,7 @@ static void check_log_sizes(void)
 		if (bytes < MAX_LOG_BYTES)
 			continue;
 		notes_on_snapshots(&cluster->server[id]);
+		verdict->topic = "long log";
 		fail("a log takes %ld bytes, though there is a snapshot every %d entries",
 			"日志占用 %ld 字节，而每 %d 项就有一个快照", bytes, SNAPSHOT_INTERVAL);
 	}

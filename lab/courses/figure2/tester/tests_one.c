@@ -112,6 +112,7 @@ void one_replicate(int peer)
 
 _Noreturn void one_fail_lacking(int peer, int index)
 {
+	verdict->topic = "no agreement";
 	trace_stall(NULL,
 		"server %d has answered %d calls of the leader, but has not acknowledged entry %d",
 		"服务器 %d 已应答领导者的 %d 次调用，却仍没有确认条目 %d", peer,

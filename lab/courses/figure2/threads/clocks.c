@@ -15,11 +15,13 @@ void clock_wait(enum thread_state state, void *awaited, long wake_at)
 	struct thread *t = this_thread;
 
 	t->expired_waits = wake_at <= this_node->now ? t->expired_waits + 1 : 0;
-	if (t->expired_waits > MAX_EXPIRED_WAITS)
+	if (t->expired_waits > MAX_EXPIRED_WAITS) {
+		failure_topic = "busy loop";
 		thread_fail(
 			"busy loop: %s() waits at %s again and again, but for a time that has already passed",
 			"忙循环：%s() 反复在%s等待，但所等的时刻已经过去", t->name,
 			place_text(t->place));
+	}
 	thread_wait(state, awaited, t->expired_waits > 0 ? this_node->now + 1 : wake_at);
 }
 

@@ -30,16 +30,20 @@ static void report_held(const struct mutex *m, enum thread_state state)
 		action = TEXT("sleeps", "休眠");
 	if (state == RUNNABLE)
 		action = TEXT("waits for the service", "等待服务");
-	if (t->locked_waits > MAX_LOCKED_WAITS)
+	if (t->locked_waits > MAX_LOCKED_WAITS) {
+		failure_topic = "deadlock";
 		thread_fail(
 			"deadlock: %s() %s at %s again and again, and never unlocks the mutex that it has locked at %s",
 			"死锁：%1$s() 反复在%3$s%2$s，却从不释放它在%4$s锁住的互斥锁", t->name,
 			action, place_text(t->place), place_text(m->locked_at));
-	if (must_return || host_stops_at(HELD, t->name, t->place, t->name, t->place))
+	}
+	if (must_return || host_stops_at(HELD, t->name, t->place, t->name, t->place)) {
+		failure_topic = "held mutex";
 		thread_fail(
 			"mutex held too long: %s() %s at %s, but still holds the mutex that it has locked at %s. The whole server must wait meanwhile. Unlock the mutex first",
 			"持锁过久：%1$s() 在%3$s%2$s，但仍持有它在%4$s锁住的互斥锁。在此期间整个服务器都只能等待。请先解锁",
 			t->name, action, place_text(t->place), place_text(m->locked_at));
+	}
 }
 
 void mutex_begin_wait(enum thread_state state)
@@ -113,6 +117,7 @@ static void wait_for_owner(struct mutex *m)
 
 	if (last == this_thread) {
 		failure_line = place_calling_line(last->place);
+		failure_topic = "deadlock";
 		thread_fail(
 			"deadlock: %s() locks a mutex at %s, but has already locked it at %s. The thread would wait for itself. Is an unlock missing?",
 			"死锁：%s() 在%s锁互斥锁，但它已在%s锁住了它。该线程会等待自己。是否缺少解锁？",

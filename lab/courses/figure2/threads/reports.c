@@ -13,6 +13,7 @@
 
 char place_quotes[];
 int failure_line;
+const char *failure_topic;
 
 int place_line(uint32_t offset)
 {
@@ -128,12 +129,17 @@ _Noreturn void thread_fail_blocked(const struct thread *first)
 				m->owner->name, place_text(m->locked_at));
 		t = t->state == LOCKING ? m->owner : t->awaited;
 	}
-	if (t->state == LOCKING || t->state == JOINING || this_node->is_dying)
+	if (t->state == LOCKING || t->state == JOINING || this_node->is_dying) {
+		failure_topic = "deadlock";
 		thread_fail(
 			"deadlock: %sThis wait never ends", "死锁：%s这一等待永远不会结束", chain);
-	if (first->state == LOCKING)
+	}
+	if (first->state == LOCKING) {
+		failure_topic = "held mutex";
 		thread_fail("mutex held too long: %sUnlock the mutex before that wait",
 			"持锁过久：%s请在等待之前解锁", chain);
+	}
+	failure_topic = "waiting handler";
 	thread_fail(
 		"%sBut %s() must return at once. Leave the waiting to a thread of your own. If it waits for a lock that you have built, a thread holds that lock during a sleep or a call, or has not released it",
 		"%s但 %s() 必须立即返回。请把等待交给你自己的线程。如果它等待的是你自己实现的锁，那么有线程在休眠或调用期间持有该锁，或者没有释放它",

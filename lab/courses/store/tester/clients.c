@@ -118,10 +118,12 @@ const struct reply *client_wait(struct client *client)
 		client_fail_if_pending(client);
 	if (client->waits && client->shard_clerk)
 		shard_history_focus(&client->request);
-	if (client->waits)
+	if (client->waits) {
+		verdict->topic = "no reply";
 		stall_fail(NULL, "client %d has no reply to %s %s after one minute",
 			"客户端 %d 等待 %s %s，一分钟后仍没有应答", client->id,
 			client->request.op == GET ? "GET" : "PUT", client->request.key);
+	}
 	return &client->reply;
 }
 

@@ -283,11 +283,13 @@ void controller_wait(struct client *client)
 	requests_focus(client);
 	if (client->waits)
 		client_fail_if_pending(client);
-	if (client->waits)
+	if (client->waits) {
+		verdict->topic = "unfinished change";
 		stall_fail(NULL,
 			"client %d has not finished its change within the limit of %ld seconds",
 			"客户端 %d 没有在 %ld 秒的时限内完成变更", client->id,
 			LONGEST_CHANGE / SECOND);
+	}
 }
 
 /* restart_at_each_request holds each request that the controller sends to a group. */

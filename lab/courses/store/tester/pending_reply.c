@@ -40,6 +40,7 @@ _Noreturn void caller_fail_pending(const struct caller *caller)
 			"rsm_submit() of server %d got a request at %.3f s; the server was not the leader, but the caller still waits for refuse()",
 			"服务器 %d 的 rsm_submit() 在 %.3f 秒时收到请求；它不是领导者，但调用者仍在等待 refuse()",
 			s->id, at);
+	verdict->topic = "not executed";
 	stall_fail(NULL,
 		"rsm_submit() of server %d got a request at %.3f s; the server is the leader, but has not executed the request, and its caller still waits",
 		"服务器 %d 的 rsm_submit() 在 %.3f 秒时收到请求；它是领导者，但没有执行该请求，调用者仍在等待",

@@ -159,9 +159,11 @@ static void unreliable_net(void)
 				"GET 得到 \"%s\"，而最后写入的是 \"%s\"", client->reply.value,
 				value);
 	}
-	if (history_maybes() == 0)
+	if (history_maybes() == 0) {
+		verdict->topic = "no MAYBE";
 		fail("replies were lost, but no client received MAYBE",
 			"应答丢失过，却没有客户端收到 MAYBE");
+	}
 	narrate("The calls of a PUT arrive, but all replies are lost for some time",
 		"PUT 的调用都能到达，但应答在一段时间内全部丢失");
 	client->loses_replies = true;

@@ -72,6 +72,7 @@ static int count_one(void)
 		pass_time(50 * MS);
 	}
 	cluster_select_connected(cluster);
+	verdict->topic = "not executed";
 	stall_fail(NULL, "no server completed an increment within ten seconds",
 		"十秒内没有服务器完成一次计数");
 }
@@ -103,11 +104,13 @@ static void check_all(int sum)
 			if ((clock_now() - begun) % SECOND == 0 && raft_is_behind(id))
 				add_zero();
 		}
-		if (counted_by(id) != sum && threads && raft_is_behind(id))
+		if (counted_by(id) != sum && threads && raft_is_behind(id)) {
+			verdict->topic = "not executed";
 			stall_fail(NULL,
 				"after five seconds, server %d has counted only to %d, and not to %d",
 				"五秒之后，服务器 %d 只计到 %d，而不是 %d", id, counted_by(id),
 				sum);
+		}
 		if (counted_by(id) != sum)
 			violates_safety(RSM_1,
 				"server %d has counted to %d, but the sum should be %d",

@@ -146,10 +146,12 @@ static void speed(void)
 	begun = clock_of_service();
 	for (int i = 0; i < PUTS; i++)
 		client_put(client, "k", "v", i);
-	if (clock_of_service() - begun > PUTS * MS_EACH * MS)
+	if (clock_of_service() - begun > PUTS * MS_EACH * MS) {
+		verdict->topic = "slow";
 		fail("%d PUTs took %ld ms, but the limit is %d ms each on average",
 			"%d 次 PUT 用了 %ld 毫秒，平均超过 %d 毫秒", PUTS,
 			(clock_of_service() - begun) / MS, MS_EACH);
+	}
 	judge_size();
 	history_judge();
 }

@@ -48,7 +48,7 @@ export class Side {
 	#page;
 	#question;
 	#shown = "";
-	#hints = new Map(); // by step: the number of hints that are visible
+	#hints = new Map(); // by step and topics: the number of hints that are visible
 	#folds = new Map(); // the folds that the student has opened or closed
 	element = el("article", { class: "side", tabindex: -1, onclick: openBeside });
 
@@ -163,10 +163,10 @@ export class Side {
 		const reading = folds.map(([name, text], i) =>
 			this.#fold(`fold${i}`, name, prose("", text), i === 0 && opensFirst),
 		);
-		if (kind !== "failed") return [...reading, this.#hint(step)];
+		if (kind !== "failed") return [...reading, ...this.#hintFolds(step)];
 
 		if (intro) reading.unshift(this.#fold("intro", say("background"), prose("", intro)));
-		return [this.#hint(step), ...reading];
+		return [...this.#hintFolds(step), ...reading];
 	}
 
 	#howToBegin(isBeginning) {
@@ -223,9 +223,26 @@ export class Side {
 		return cards.length ? el("div", { class: "outside" }, content) : null;
 	}
 
+	// In a course with a tester, the topics of a failure choose its hints. The step has only the list
+	// of symptoms.
+	#hintFolds(step) {
+		const { course, progress } = this.#page;
+		const ofStep = inLanguage(step.hints);
+		const isBegun = progress.shapeOf(step) !== "open";
+		const topics = (isBegun && progress.foundOf(step).card?.topics) || [];
+		const byTopic = course.topics ? inLanguage(course.topics) : {};
+		if (!byTopic[topics[0]]) return [this.#hint(step.id, ofStep)];
+
+		const found = topics.map((topic) => byTopic[topic]).filter(Boolean);
+		const levels = found[0].map((_, level) => found.map((texts) => texts[level]).join(""));
+		return [
+			this.#hint(`${step.id} ${topics}`, levels),
+			this.#fold("symptoms", say("hints"), prose("", ofStep[0])),
+		];
+	}
+
 	// Each hint says more than the last, so the student asks for them one by one.
-	#hint({ id, hints }) {
-		const all = inLanguage(hints);
+	#hint(id, all) {
 		if (!all.length) return null;
 
 		const count = this.#hints.get(id) ?? 1;
