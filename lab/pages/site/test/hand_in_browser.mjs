@@ -23,6 +23,9 @@ import {
 const [address, listed] = ARGUMENTS;
 const WORKS = JSON.parse(readFileSync(listed, "utf8"));
 const SEVERAL = WORKS.find(({ files }) => Object.keys(files).length > 1);
+// The same course in both of its languages.
+const IN_PYTHON = WORKS.find(({ course }) => course.endsWith(".py"));
+const IN_C = WORKS.find(({ course }) => `${course}.py` === IN_PYTHON.course);
 
 const openCourse = async (name) => open(await newContext(), `${address}#course=${name}`, false);
 const opened = (page, names) => page.getByText(`Opened as ${names}.`).waitFor();
@@ -98,10 +101,8 @@ const TESTS = {
 		deepEqual(await textsOf(page), files);
 	},
 	"a file in the course's other language switches to that language": async () => {
-		const inPython = WORKS.find(({ course }) => course.endsWith(".py"));
-		const inC = WORKS.find(({ course }) => `${course}.py` === inPython.course);
-		const page = await openCourse(inC.course);
-		for (const { course, files } of [inPython, inC]) {
+		const page = await openCourse(IN_C.course);
+		for (const { course, files } of [IN_PYTHON, IN_C]) {
 			const [[name, text]] = Object.entries(files);
 			await openFile(page, text, "work.txt");
 			await opened(page, name);
@@ -111,12 +112,13 @@ const TESTS = {
 	},
 	"a file in GBK keeps its comments, and a phone's Task pane tells of it": async () => {
 		const context = await newContext({ viewport: { width: 390, height: 844 } });
-		const page = await open(context, `${address}#course=figure2`, false);
-		const code = '#include "figure2.h"\n// ';
+		const page = await open(context, `${address}#course=${IN_C.course}`, false);
+		const [[name, text]] = Object.entries(IN_C.files);
+		const code = `${text.replace(/\P{ASCII}/gu, "")}// `;
 		const inGbk = Buffer.concat([Buffer.from(code), Buffer.from("c8cec6da", "hex")]);
-		await choose(page, [["figure2.c", inGbk]]);
-		await page.getByText("figure2.c is not in UTF-8, so it was read as GBK").waitFor();
-		equal(await download(page, "figure2.c"), `${code}任期`);
+		await choose(page, [[name, inGbk]]);
+		await page.getByText(`${name} is not in UTF-8, so it was read as GBK`).waitFor();
+		equal(await download(page, name), `${code}任期`);
 		await page.getByText("It has all your work").waitFor();
 	},
 	"the content decides which file is replaced, and not the name": async () => {

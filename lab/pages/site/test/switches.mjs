@@ -5,7 +5,7 @@
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 
-const COURSE = "figure2.py";
+export const COURSE = "figure2.py";
 const SOLUTION = readFileSync(
 	new URL(`../../../courses/figure2/${COURSE}`, import.meta.url),
 	"utf8",

@@ -3,7 +3,7 @@
 //
 //	node switches_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/
 import { equal } from "node:assert/strict";
-import { SWITCHES } from "./switches.mjs";
+import { COURSE, SWITCHES } from "./switches.mjs";
 import { ARGUMENTS, browser, newContext, open, run, until } from "./testing_browser.mjs";
 
 const [address] = ARGUMENTS;
@@ -25,7 +25,7 @@ await run(SWITCHES, (body) => body(page, { address }));
 await tab.close();
 await run({
 	"a double click begins a check, and does not stop it": async () => {
-		const other = await open(context, `${address}#course=figure2`, false);
+		const other = await open(context, `${address}#course=${COURSE}`, false);
 		await other.dblclick(".main-key");
 		equal(await other.locator(".next-bar.busy").count(), 1);
 	},
