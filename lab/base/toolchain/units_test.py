@@ -78,6 +78,16 @@ class SmallTree(unittest.TestCase):
         self.write("b.c", (with_value % "in_second").replace("twin", "renamed"))
         self.assertEqual(["in_first", "in_second"], self.build()[1])
 
+    def test_a_file_that_a_user_adds_is_compiled_alone(self):
+        (self.top / "lab").mkdir()
+        for name in ("a", "own"):
+            self.write(f"{name}.c", f"static int twin;\nint *in_{name} = &twin;\n")
+        for name in ("files.txt", "HANDOUT.sources"):
+            listed = self.top / "lab" / name
+            listed.write_bytes(b"raft/a.c\r\nraft/b.c\r\n")
+            self.assertEqual(["units/raft.o", "raft/own.o"], self.build("--always-make")[0])
+            listed.unlink()
+
     def test_another_error_is_not_called_a_clash(self):
         self.write("b.c", "this is not C\n")
         errors = self.refusal()
