@@ -82,7 +82,7 @@ const TESTS = {
 		await inMenu(second, "Save to hand in");
 		await second.getByText("No file was saved").waitFor();
 		await press(second, "Share");
-		await second.getByText("but another tab has stored newer code").waitFor();
+		await second.getByText("but another tab has stored other code").waitFor();
 		await press(second, "Close");
 
 		await offer(second).click();
@@ -101,6 +101,36 @@ const TESTS = {
 		await inMenu(second, "Earlier versions");
 		await press(second, "Restore this version");
 		match(await textOf(second), /the first tab/);
+	},
+	"edits of an outdated tab are offered after its reload": async (first, second) => {
+		await write(first, "/* a slip */");
+		await first.close();
+		await offer(second).waitFor();
+		await put(second, "/* an hour of work */");
+		await second.reload();
+		await second.getByText("has edits that this code lacks").waitFor();
+		await inMenu(second, "Save to hand in");
+		await second.getByText("No file was saved").waitFor();
+		await press(second, "Show that tab’s code");
+		await second.locator(".outdated:empty").waitFor({ state: "attached" });
+		equal(await download(second, "figure2.c"), "/* an hour of work */");
+	},
+	"an undo in the other tab does not make a draft the stored text": async (first, second) => {
+		await write(first, "/* both */");
+		await offer(second).click();
+		await offer(second).waitFor({ state: "detached" });
+		await download(second, "figure2.c");
+		await write(first, "/* both */ x");
+		await offer(second).waitFor();
+		equal(await second.getByText("It has all your work").count(), 0);
+		await put(second, "/* junk */");
+		await first.getByText("has edits that this code lacks").waitFor();
+		await write(first, "/* both */");
+		await press(first, "Keep this tab’s code");
+		await first.locator(".outdated:empty").waitFor({ state: "attached" });
+		await inMenu(second, "Save to hand in");
+		await second.getByText("No file was saved").waitFor();
+		equal(await download(first, "figure2.c"), "/* both */");
 	},
 	"a paste over everything keeps the old text, without another text's result": async (page) => {
 		await write(page, "/* first */"); // this one becomes a version by itself

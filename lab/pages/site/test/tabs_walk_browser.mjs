@@ -28,7 +28,8 @@ function deafen() {
 	};
 }
 
-// Runs in the page. Returns { current, all }: a course's stored text, and it with its versions.
+// Runs in the page. Returns { current, draft, all }: a course's stored text, its open draft, and
+// the text with its versions.
 async function storeOf(course) {
 	const done = (request) =>
 		new Promise((resolve) => {
@@ -37,15 +38,17 @@ async function storeOf(course) {
 	const database = await done(indexedDB.open(`raftlab / ${course}`));
 	const transaction = database.transaction(["now", "versions"]);
 	const current = await done(transaction.objectStore("now").get("raft.c"));
+	const draft = await done(transaction.objectStore("now").get("draft"));
 	const versions = await done(transaction.objectStore("versions").getAll());
-	return { current, all: [current, ...versions.map(({ text }) => text)] };
+	return { current, draft: draft?.text, all: [current, ...versions.map(({ text }) => text)] };
 }
 
 class Tab {
 	course = "figure2";
 	bases = {}; // by course: the stored text that the editor's text comes from
+	#visit = Symbol(); // changes with a reload
 
-	// model is by course: { newest, kept }. Each text of `kept` must begin a stored text.
+	// model is by course: { newest, draft, kept }. Each text of `kept` must begin a stored text.
 	constructor(page, model) {
 		this.page = page;
 		this.model = model;
@@ -58,6 +61,11 @@ class Tab {
 
 	get #isOutdated() {
 		return this.bases[this.course] !== this.#work.newest;
+	}
+
+	// A draft of this tab itself exists only while the tab is out of date.
+	get #mustChoose() {
+		return this.#isOutdated || Boolean(this.#work.draft);
 	}
 
 	#store() {
@@ -73,12 +81,19 @@ class Tab {
 		const text = await site.textOf(this.page);
 		if (isReplacement) kept.add(old);
 		kept.add(text);
-		if (!this.#isOutdated) this.#makeNewest(text);
+		if (this.#isOutdated) {
+			this.#work.draft = { visit: this.#visit, text };
+			this.bases[this.course] = null;
+		} else {
+			this.#makeNewest(text);
+		}
 	}
 
 	#makeNewest(text) {
 		this.#work.newest = text;
 		this.bases[this.course] = text;
+		const { draft } = this.#work;
+		if (draft?.visit === this.#visit || draft?.text === text) this.#work.draft = undefined;
 	}
 
 	async #focusAt(key) {
@@ -130,6 +145,7 @@ class Tab {
 		await this.page.waitForSelector(".cm-content");
 		const { newest } = this.#work;
 		this.bases = { [this.course]: newest };
+		this.#visit = Symbol();
 		if (newest) equal(await site.textOf(this.page), newest, "the text after a reload");
 	}
 
@@ -139,51 +155,56 @@ class Tab {
 		page.once("download", (file) => downloads.push(file));
 		await site.inMenu(page, "Save to hand in");
 		const refusal = page.getByText("No file was saved");
-		await site.until(async () => downloads.length || (this.#isOutdated && refusal.isVisible()));
+		await site.until(async () => downloads.length || (this.#mustChoose && refusal.isVisible()));
 		page.removeAllListeners("download");
-		equal(downloads.length, this.#isOutdated ? 0 : 1, "the saved files");
-		if (this.#isOutdated) return;
+		equal(downloads.length, this.#mustChoose ? 0 : 1, "the saved files");
+		if (this.#mustChoose) return;
 
 		const text = readFileSync(await downloads[0].path(), "utf8");
 		equal(text, this.#work.newest ?? (await site.textOf(page)), "all your work");
 	}
 
-	async #answer(name) {
+	async takeOther() {
 		await this.save();
-		if (!this.#isOutdated) return;
+		if (!this.#mustChoose) return;
+		const { newest, draft, kept } = this.#work;
+		const other = this.#isOutdated ? newest : draft.text;
+		kept.add(newest).add(await site.textOf(this.page));
+		const button = this.#isOutdated ? "Show the newer code" : "Show that tab’s code";
+		await site.press(this.page, button);
+		await site.until(async () => (await site.textOf(this.page)) === other);
+		this.#makeNewest(other);
+	}
+
+	async keepOwn() {
+		await this.save();
+		if (!this.#mustChoose) return;
 		this.#work.kept.add(this.#work.newest);
-		await site.press(this.page, name);
-		await this.page.locator(".outdated:empty").waitFor({ state: "attached" });
-		this.#makeNewest(await site.textOf(this.page));
-	}
-
-	async takeNewer() {
-		const { newest } = this.#work;
-		await this.#answer("Show the newer code");
-		equal(this.#work.newest, newest, "the newest text");
-	}
-
-	keepOwn() {
-		return this.#answer("Keep this tab’s code");
+		await site.press(this.page, "Keep this tab’s code");
+		if (this.#isOutdated) this.#makeNewest(await site.textOf(this.page));
+		else this.#work.draft = undefined;
 	}
 
 	// Waits until the editor's text is stored, if it was edited, and checks the store.
 	async verify() {
-		const { newest, kept } = this.#work;
+		const { newest, draft, kept } = this.#work;
 		const text = await site.textOf(this.page);
 		const isStored = async (one) => {
 			const { all } = await this.#store();
 			return all.some((stored) => stored?.startsWith(one));
 		};
 		if (kept.has(text)) await site.until(() => isStored(text));
-		equal((await this.#store()).current, newest, "the stored text");
+		await site.until(async () => {
+			const store = await this.#store();
+			return store.current === newest && store.draft === draft?.text;
+		});
 		for (const one of kept) ok(await isStored(one), `lost: ...${one.slice(-40)}`);
 	}
 }
 
 const MOVES = [
 	...["type", "type", "typeAndReload", "paste", "open", "check", "save"],
-	...["switchCourse", "switchLanguage", "reload", "takeNewer", "keepOwn"],
+	...["switchCourse", "switchLanguage", "reload", "takeOther", "keepOwn"],
 ];
 
 export async function randomWalk(address, seed) {

@@ -115,6 +115,11 @@ export class Progress {
 		this.#keep({ steps, begun, uncompilable, ...(!isFinishedElsewhere && { whole, isPass }) });
 	}
 
+	// Stores the results of a tab that was out of date, and whose text the student has chosen.
+	keepResults() {
+		if (this.isChecked) this.#keepVerdict({ steps: {} });
+	}
+
 	#markBegun(ids) {
 		this.#kept.begun = [...new Set([...this.#kept.begun, ...ids])];
 	}

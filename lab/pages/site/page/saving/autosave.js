@@ -7,12 +7,12 @@ const PAUSE = 400; // milliseconds without typing
 export class Autosave {
 	#saves = null;
 	#later = 0;
-	#unkept = null; // the editor's text, from an edit until it is the stored text
+	#unkept = null; // the editor's text, from an edit until it is stored
 	#changed;
 	#shown;
 	isKept = true; // whether the editor's text is stored
 	isLasting = null; // whether the browser promises to keep it; null until a text has been stored
-	isOutdated = false; // as the latest sync() has found
+	conflict = null; // as the latest sync() has found: see Saves.conflictWith()
 
 	// changed() is called when one of the three fields has changed. shown() returns the editor's
 	// text, or undefined before there is an editor.
@@ -40,17 +40,26 @@ export class Autosave {
 		this.#later = setTimeout(() => this.sync(), PAUSE);
 	}
 
-	// Stores the latest edit at once, and compares the editor with the store. Resolves to the stored
-	// text if this tab is out of date, or else to null.
+	// Stores the latest edit at once, and compares the editor with the store. Resolves to the
+	// conflict, or to null.
 	async sync() {
 		if (!this.#saves || this.#shown() === undefined) return null;
 		if (this.#unkept !== null) await this.#keep(this.#unkept);
 
-		const newer = await this.#saves.newerThan(this.#shown()).catch(() => null);
-		const wasOutdated = this.isOutdated;
-		this.isOutdated = newer !== null;
-		if (this.isOutdated !== wasOutdated) this.#changed();
-		return newer;
+		const conflict = await this.#saves.conflictWith(this.#shown()).catch(() => null);
+		const isChange = conflict?.isDraft !== this.conflict?.isDraft;
+		this.conflict = conflict;
+		if (isChange) this.#changed();
+		return conflict;
+	}
+
+	get isOutdated() {
+		return this.conflict?.isDraft === false;
+	}
+
+	// If that fails, the student is asked again.
+	closeDraft() {
+		return this.#saves.closeDraft().catch(() => {});
 	}
 
 	// Lets the editor's text replace this stored text.
@@ -61,8 +70,8 @@ export class Autosave {
 	async #keep(text) {
 		const wasKept = this.isKept;
 		try {
-			const isCurrent = await this.#saves.keep(text);
-			if (isCurrent && this.#unkept === text) this.#unkept = null;
+			await this.#saves.keep(text);
+			if (this.#unkept === text) this.#unkept = null;
 			this.isKept = true;
 		} catch {
 			this.isKept = false;
@@ -85,9 +94,9 @@ export class Autosave {
 		this.#saves?.version(text, reason).catch(() => {});
 	}
 
-	// Records how many steps a whole check of this text has passed.
-	judged(text, passed) {
-		this.#saves?.judged(text, passed).catch(() => {});
+	// Records how many steps a check of this text has passed.
+	judged(text, passed, isWhole = true) {
+		this.#saves?.judged(text, passed, isWhole).catch(() => {});
 	}
 
 	async versions() {

@@ -27,7 +27,7 @@ export function nameToHandIn({ name, workspace }) {
 /**
  * Shared code gets another name, so that nobody hands it in by mistake.
  * A zip has the paths of a handout, so it can be unpacked over one.
- * A tab that is out of date saves no file.
+ * If another tab has stored other code, the student has to choose first.
  * @param {Page} page
  */
 export async function download(page) {

@@ -2,7 +2,8 @@
 // Stores a student's code for a course in the browser: the current text, and earlier versions.
 //
 // All tabs share the current text. A tab may replace it only if the tab's own text comes from it.
-// Otherwise the tab is out of date, and its edits go to one version, its draft.
+// Otherwise the tab is out of date, and its edits go to one version, its draft. The latest draft
+// stays open until the student chooses between it and the current text, in any tab.
 import { COURSES } from "../courses.js";
 import { digest } from "./digest.js";
 import { Journal } from "./journal.js";
@@ -54,9 +55,16 @@ function mayReplace({ bases, text }, stored) {
 
 const draftFrom = ({ key, text }) => ({ text, why: "outdated-tab-wrote", draftOf: key });
 
-async function putCurrent(now, { text, time }) {
+async function putDraft(now, versions, { key, text }) {
+	await add(versions, draftFrom({ key, text }));
+	await done(now.put({ key, text }, "draft"));
+}
+
+async function putCurrent(now, { key, text, time }) {
 	await done(now.put(text, "raft.c"));
 	await done(now.put(time, "time"));
+	const draft = await done(now.get("draft"));
+	if (draft && (draft.key === key || draft.text === text)) await done(now.delete("draft"));
 }
 
 // The compiler takes most of the room, and can be fetched again (sw.js).
@@ -121,12 +129,14 @@ export class Saves {
 			const stored = await done(now.get("raft.c"));
 			const storedAt = (await done(now.get("time"))) ?? 0;
 			if (stored === record.text) return;
-			if (storedAt > record.time || !mayReplace(record, stored)) {
+			if (storedAt > record.time) {
 				await add(versions, draftFrom(record));
-				return;
+			} else if (!mayReplace(record, stored)) {
+				await putDraft(now, versions, record);
+			} else {
+				if (stored !== undefined) await add(versions, { text: stored, why: "edited" });
+				await putCurrent(now, record);
 			}
-			if (stored !== undefined) await add(versions, { text: stored, why: "edited" });
-			await putCurrent(now, record);
 		});
 		this.#journal.remove(record);
 	}
@@ -135,7 +145,11 @@ export class Saves {
 	async now() {
 		// If the storage is full, a record stays for the next time.
 		for (const record of this.#journal.records()) await this.#recover(record).catch(() => {});
-		return done(this.#database.transaction("now").objectStore("now").get("raft.c"));
+		return this.#read("raft.c");
+	}
+
+	#read(key) {
+		return done(this.#database.transaction("now").objectStore("now").get(key));
 	}
 
 	// Records that this tab's text comes from that stored text, and so may replace it.
@@ -147,37 +161,50 @@ export class Saves {
 		return [this.#base, ...this.#writing];
 	}
 
-	// Resolves to the stored text if a tab that shows this text is out of date, or else to null.
-	async newerThan(text) {
+	// Resolves to the text that conflicts with this tab's, as {text, isDraft}, or to null. If it is
+	// no draft, it is the current text, and this tab is out of date.
+	async conflictWith(text) {
 		const stored = await this.now();
 		if (stored === text) this.accept(stored);
-		return mayReplace({ bases: this.#bases, text }, stored) ? null : stored;
+		if (!mayReplace({ bases: this.#bases, text }, stored)) {
+			return { text: stored, isDraft: false };
+		}
+		const draft = await this.#read("draft");
+		return draft && draft.text !== text ? { text: draft.text, isDraft: true } : null;
 	}
 
-	// Stores the text, and now and then a version of it. Resolves to false if it became only a
-	// draft. Rejects if the storage is full.
+	// Its version stays.
+	async closeDraft() {
+		await this.#change((now) => done(now.delete("draft")));
+		this.#channel.postMessage("");
+	}
+
+	// Stores the text, as the current one or as a draft, and now and then a version of it. Rejects
+	// if the storage is full.
 	async keep(text) {
 		const record = this.#journal.write(text, this.#bases);
 		const written = digest(text);
 		this.#writing.add(written);
 		const isCurrent = await this.#put(record).finally(() => this.#writing.delete(written));
 		this.#journal.remove(record);
-		if (!isCurrent) return false;
+		this.#channel.postMessage("");
+		if (!isCurrent) {
+			this.#base = null; // even if the other tab undoes its edits, the student has to choose
+			return;
+		}
 
 		this.accept(text);
-		this.#channel.postMessage(text);
 		if (Date.now() - this.#last > VERSION_INTERVAL_MS) {
 			// This may fail, because the text itself is safe.
 			await this.version(text, "edited").catch(() => {});
 		}
-		return true;
 	}
 
 	#put(record) {
 		return this.#change(async (now, versions) => {
 			const isCurrent = mayReplace(record, await done(now.get("raft.c")));
 			if (isCurrent) await putCurrent(now, record);
-			else await add(versions, draftFrom(record));
+			else await putDraft(now, versions, record);
 			return isCurrent;
 		});
 	}
@@ -188,11 +215,14 @@ export class Saves {
 		await this.#change((_, versions) => add(versions, { text, why }));
 	}
 
-	// Records how many steps a check has passed, in the versions with that text.
-	async judged(text, passed) {
+	// Records how many steps a check has passed, in the versions with that text. The count of
+	// a check that has not ended lowers no other.
+	async judged(text, count, isWhole) {
 		await this.#change(async (_, versions) => {
 			for (const version of await done(versions.getAll())) {
-				if (version.text === text) await done(versions.put({ ...version, passed }));
+				if (version.text !== text) continue;
+				const passed = isWhole ? count : Math.max(count, version.passed ?? 0);
+				await done(versions.put({ ...version, passed }));
 			}
 		});
 	}

@@ -24,7 +24,7 @@ const LENT = "Replication Step1";
 // of the five nodes.
 export async function sharedLink(page, played) {
 	const { workspace, course, nodes } = page;
-	const isOutdated = (await page.autosave.sync()) !== null;
+	const conflict = await page.autosave.sync();
 	const wanted = played?.run ?? nodes?.run;
 	const run = wanted && isShortRun(wanted) ? wanted : null;
 	const files = {};
@@ -35,7 +35,7 @@ export async function sharedLink(page, played) {
 		const step = page.progress.step.id;
 		const packed = await packShared({ course: page.name, step, code, run });
 
-		const remarks = isOutdated ? [say("outdated-share")] : [];
+		const remarks = conflict ? [say("outdated-share")] : [];
 		if (nodes && !run) {
 			remarks.push(wanted ? say("share-long-run", LONGEST_RUN / 1000) : say("share-no-run"));
 		}
