@@ -50,6 +50,7 @@ function runUntil(playback, members, now) {
 		bands: members.map(({ bands }) => bands.filter(({ from }) => from <= now)),
 		votes: votes.sort((a, b) => a.event - b.event),
 		nameOf: (id) => nameOf(playback.member(id)),
+		votesUpTo: ({ vote }) => [nameOf(playback.member(vote))], // a member votes once in a term
 		cuts: [],
 		place: [],
 	};

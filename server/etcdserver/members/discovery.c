@@ -98,7 +98,7 @@ static char *add_member(const struct config *c, const struct address *own, const
 	return NULL;
 }
 
-static void look_up_service(
+static void query_service(
 	const struct config *c, const struct address *own, const char *service, struct service *s)
 {
 	struct srv_records found;
@@ -153,8 +153,8 @@ static char *ask_both(const struct config *c, const struct address *own, char **
 	char *texts[2], *error = NULL;
 	size_t n = 0;
 
-	look_up_service(c, own, "etcd-server-ssl", &s[0]);
-	look_up_service(c, own, "etcd-server", &s[1]);
+	query_service(c, own, "etcd-server-ssl", &s[0]);
+	query_service(c, own, "etcd-server", &s[1]);
 	for (int i = 0; i < 2; i++)
 		if (s[i].members)
 			texts[n++] = s[i].members;
