@@ -78,7 +78,7 @@ class SmallTree(unittest.TestCase):
         self.write("b.c", (with_value % "in_second").replace("twin", "renamed"))
         self.assertEqual(["in_first", "in_second"], self.build()[1])
 
-    def test_a_file_that_a_user_adds_is_compiled_alone(self):
+    def test_a_file_that_a_user_adds_is_in_no_unit(self):
         (self.top / "lab").mkdir()
         for name in ("a", "own"):
             self.write(f"{name}.c", f"static int twin;\nint *in_{name} = &twin;\n")

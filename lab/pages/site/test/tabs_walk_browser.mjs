@@ -46,7 +46,7 @@ async function storeOf(course) {
 class Tab {
 	course = "figure2";
 	bases = {}; // by course: the stored text that the editor's text comes from
-	#visit = Symbol(); // changes with a reload
+	#session = Symbol(); // changes with a reload
 
 	// model is by course: { newest, draft, kept }. Each text of `kept` must begin a stored text.
 	constructor(page, model) {
@@ -82,7 +82,7 @@ class Tab {
 		if (isReplacement) kept.add(old);
 		kept.add(text);
 		if (this.#isOutdated) {
-			this.#work.draft = { visit: this.#visit, text };
+			this.#work.draft = { session: this.#session, text };
 			this.bases[this.course] = null;
 		} else {
 			this.#makeNewest(text);
@@ -93,7 +93,7 @@ class Tab {
 		this.#work.newest = text;
 		this.bases[this.course] = text;
 		const { draft } = this.#work;
-		if (draft?.visit === this.#visit || draft?.text === text) this.#work.draft = undefined;
+		if (draft?.session === this.#session || draft?.text === text) this.#work.draft = undefined;
 	}
 
 	async #focusAt(key) {
@@ -145,7 +145,7 @@ class Tab {
 		await this.page.waitForSelector(".cm-content");
 		const { newest } = this.#work;
 		this.bases = { [this.course]: newest };
-		this.#visit = Symbol();
+		this.#session = Symbol();
 		if (newest) equal(await site.textOf(this.page), newest, "the text after a reload");
 	}
 
