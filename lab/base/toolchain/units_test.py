@@ -66,6 +66,21 @@ class SmallTree(unittest.TestCase):
         self.assertEqual((unit, ["in_second", "in_third"]), self.build())
         self.assertEqual([*unit, "raft/c.o"], self.build("SINGLE=raft/c.c")[0])
 
+    def test_a_unit_follows_its_headers_and_flags(self):
+        self.write("a.c", '#include "raft/a.h"\n')
+        self.write("a.h", "int in_old;\n")
+        self.build()
+
+        # All other files get one earlier date, because a clock may be too coarse to order them.
+        for path in [*self.top.glob("build/**/*"), *self.top.glob("raft/*.c")]:
+            os.utime(path, (1, 1))
+        self.write("a.h", "int in_new;\n")
+        self.assertEqual(["in_new", "in_second"], self.build()[1])
+
+        for path in [*self.top.glob("build/**/*"), *self.top.glob("raft/*")]:
+            os.utime(path, (1, 1))
+        self.assertEqual(["in_flag", "in_second"], self.build("CPPFLAGS=-Din_new=in_flag")[1])
+
     def test_a_clash_is_an_error_that_names_it(self):
         function = "static int twin(void) { return 1; }\nint (*%s)(void) = twin;\n"
         variable = "static int other = 1, twin;\nint *%s[] = {&twin, &other};\n"

@@ -33,6 +33,7 @@ def topics_of(name: str, answer: Answer) -> list[str]:
 def check_bank(case: unittest.TestCase, name: str, answers: Sequence[Answer]) -> set[str]:
     """Each topic has its three hints, and at most one answer in ten gets only the list.
     Returns: the topics."""
+    case.assertTrue(answers, "the bank has no wrong answers")
     native.make(name)
     with ThreadPoolExecutor(2) as pool:
         found = list(pool.map(lambda answer: topics_of(name, answer), answers))
