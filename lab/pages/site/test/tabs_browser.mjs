@@ -56,7 +56,40 @@ async function passedAfter(moves) {
 	return new Progress("course", course, workspace).having("passed").map(({ id }) => id);
 }
 
+// Runs in the page. While localStorage.isFull is set, the database refuses each write.
+function imitateFullStorage() {
+	const { DOMException, IDBObjectStore } = globalThis;
+	const { put } = IDBObjectStore.prototype;
+	IDBObjectStore.prototype.put = function (...values) {
+		if (!localStorage.isFull) return put.apply(this, values);
+		this.transaction.abort();
+		throw new DOMException("full", "QuotaExceededError");
+	};
+}
+
 const TESTS = {
+	"edits that a full storage has refused are there after a reload": async (page, other) => {
+		const warning = page.getByText("This browser can’t store your work");
+		page.on("dialog", (dialog) => dialog.accept());
+		await other.close();
+		await write(page, "/* stored */");
+		await page.addInitScript(imitateFullStorage);
+		await page.evaluate(imitateFullStorage);
+		await page.evaluate(() => localStorage.setItem("isFull", "yes"));
+		for (const text of ["/* refused */", "/* refused again */"]) {
+			await put(page, text);
+			await warning.waitFor();
+			await page.reload();
+			await warning.waitFor();
+			equal(await download(page, "figure2.c"), text);
+		}
+
+		await page.evaluate(() => localStorage.removeItem("isFull"));
+		equal(await download(page, "figure2.c"), "/* refused again */");
+		await saved(page);
+		await page.reload();
+		equal(await download(page, "figure2.c"), "/* refused again */");
+	},
 	"an offer ends when the other tab has the same text again": async (first, second) => {
 		await write(first, "/* the newest code */");
 		await offer(second).click();

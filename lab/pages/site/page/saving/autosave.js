@@ -21,13 +21,13 @@ export class Autosave {
 		this.#shown = shown;
 	}
 
-	// Resolves to the stored text of a course, if there is one.
+	// Resolves to the student's text in a course, if there is one.
 	async open(course) {
 		try {
 			this.#saves = await Saves.open(course, () => this.sync());
-			const stored = await this.#saves.now();
-			if (stored !== undefined) this.accept(stored);
-			return stored;
+			const { text, isStored } = await this.#saves.begin();
+			if (!isStored) this.#unkept = text;
+			return text;
 		} catch {
 			this.isKept = false;
 			return undefined;

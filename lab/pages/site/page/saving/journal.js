@@ -41,6 +41,15 @@ export class Journal {
 		if (kept(record.key) === JSON.stringify(record)) localStorage.removeItem(record.key);
 	}
 
+	/**
+	 * Makes another tab's record this tab's, unless there is no room for a copy.
+	 * @param {JournalRecord} record
+	 */
+	takeOver(record) {
+		keep(this.#key, JSON.stringify({ ...record, key: this.#key }));
+		if (kept(this.#key)) this.remove(record);
+	}
+
 	/** @returns {JournalRecord[]} those of the other tabs, the oldest first */
 	records() {
 		try {

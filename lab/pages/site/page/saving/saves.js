@@ -141,11 +141,27 @@ export class Saves {
 		this.#journal.remove(record);
 	}
 
-	// Resolves to the current text, if there is one.
-	async now() {
-		// If the storage is full, a record stays for the next time.
-		for (const record of this.#journal.records()) await this.#recover(record).catch(() => {});
-		return this.#read("raft.c");
+	// Resolves to the records that stay in the journal, because the storage is full.
+	async #recoverAll() {
+		const left = [];
+		for (const record of this.#journal.records()) {
+			await this.#recover(record).catch(() => left.push(record));
+		}
+		return left;
+	}
+
+	// Resolves to the text that this tab begins with, as {text, isStored}; a new course has no text.
+	// If a full storage has refused the latest edits of a closed tab, this tab takes them over.
+	async begin() {
+		const left = await this.#recoverAll();
+		const stored = await this.#read("raft.c");
+		const storedAt = (await this.#read("time")) ?? 0;
+		if (stored !== undefined) this.accept(stored);
+
+		const latest = left.findLast((one) => one.time >= storedAt && mayReplace(one, stored));
+		if (!latest) return { text: stored, isStored: true };
+		this.#journal.takeOver(latest);
+		return { text: latest.text, isStored: false };
 	}
 
 	#read(key) {
@@ -164,7 +180,8 @@ export class Saves {
 	// Resolves to the text that conflicts with this tab's, as {text, isDraft}, or to null. If it is
 	// no draft, it is the current text, and this tab is out of date.
 	async conflictWith(text) {
-		const stored = await this.now();
+		await this.#recoverAll();
+		const stored = await this.#read("raft.c");
 		if (stored === text) this.accept(stored);
 		if (!mayReplace({ bases: this.#bases, text }, stored)) {
 			return { text: stored, isDraft: false };
