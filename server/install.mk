@@ -87,6 +87,8 @@ uninstall:
 		2>/dev/null || true
 	-@$(RUN_LDCONFIG)
 
+# Build-Depends can't name the compiler, because a GCC 16 need not come from Debian.
 ### deb: Debian packages of all of it: build/deb/*.deb
 deb:
+	@sh build.sh --deps lab
 	@sh server/deb.sh $(BUILD)/deb

@@ -5,8 +5,8 @@
 # upgrades, removes and purges them where that release's systemd is booted (booted.sh). What is
 # fetched for that, and the packages of the last release, stay in ~/.cache/raftlab.
 # DEBS=dir: it installs the packages that stand in dir/RELEASE, and builds none.
-# It builds with GCC 16. It needs root, debootstrap, micromamba and systemd-nspawn,
-# and says so where they are missing.
+# It installs what GCC 16 has built, and also builds without that compiler.
+# It needs root, debootstrap, micromamba and systemd-nspawn, and says so where they are missing.
 set -u
 CDPATH= cd "$(dirname "$0")/../.."
 . .ci/machines/booted.sh
@@ -42,6 +42,10 @@ build() { # build DIR [DEB_BUILD_OPTIONS COMPILER]
 
 build_this() {
 	this_tree | build "$scratch/new"
+}
+
+build_without_gcc_16() {
+	this_tree | build "$scratch/by-clang" noautodbgsym
 }
 
 build_released() {
@@ -209,6 +213,10 @@ for release; do
 		check "make deb" build_this
 		check "lintian" quiet
 		check "packages of the release before" build_released
+		leave "$builder"
+		builder=$scratch/plain
+		check "a root without GCC 16" machine "$builder" "$base"
+		check "make deb gets clang 22" build_without_gcc_16
 		leave "$builder"
 		builder=$scratch/none
 	fi
