@@ -219,7 +219,7 @@ static void play_figure_8(int id)
 
 	elect(id, everybody());
 	divide(minority);
-	submit(id, MANY_COMMANDS);
+	submit(id, any(2) == 0 ? FEW_COMMANDS : MANY_COMMANDS);
 
 	elect(rival, everybody() & ~minority);
 	divide(only(rival));
@@ -230,7 +230,7 @@ static void play_figure_8(int id)
 
 	elect(rival, everybody());
 	divide(only(rival) | only(id));
-	submit(rival, FEW_COMMANDS);
+	submit(rival, MANY_COMMANDS);
 }
 
 static void play_episode(void)
