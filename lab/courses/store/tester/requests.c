@@ -4,6 +4,7 @@
 #include "lab/labkit/language.h"
 #include "participants.h"
 #include "shard_history.h"
+#include "unit.h"
 
 #include <string.h>
 
@@ -115,6 +116,8 @@ static void on_failure(void)
 	bool is_about_client = !has_earlier_rule && !is_in_server;
 	bool has_focus = focus && (focus->mock || focused_at == clock_now());
 
+	if (verdict->ending == CRASHED || verdict->ending == HANGS)
+		scene_show();
 	if (!has_earlier_rule)
 		shard_history_show();
 	if (is_about_client && running.function)
@@ -126,6 +129,11 @@ static void on_failure(void)
 }
 
 /* ---- During the run ---- */
+
+void requests_show_on_failure(void)
+{
+	verdict_list_events = on_failure;
+}
 
 void requests_focus(const struct client *client)
 {
@@ -168,7 +176,7 @@ static void add(const struct client *client, const struct exchange *e)
 
 	if (!wants_timeline)
 		return;
-	verdict_list_events = on_failure;
+	requests_show_on_failure();
 	requests_focus(client->mock ? client : NULL);
 	if (recent->client != client)
 		recent->count = 0;

@@ -17,6 +17,10 @@ void requests_note(const struct client *client, int to, int call, const struct r
 void requests_note_step(
 	const struct client *client, const struct txn_request *step, const struct txn_reply *reply);
 
+/* requests_show_on_failure makes a failure show the last requests, and a crash its scene. A noted
+ * request does so, too. */
+void requests_show_on_failure(void);
+
 /* requests_focus names the client whose work the test checks next; NULL: none. Unless the client
  * has a mock, this ends when time passes. */
 void requests_focus(const struct client *client);

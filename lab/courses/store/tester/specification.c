@@ -21,9 +21,9 @@ const struct rule CLERK_2[] = {
 	{"Clerk 2", {"A client receives the reply that a server sent for this request.",
 			    "客户端收到的必须是服务器对这个请求的应答。"}}};
 
-const struct rule CLERK_3[] = {
-	{"Clerk 3", {"A clerk retries until it gets a reply, and passes that reply on.",
-			    "clerk 会一直重试，直到得到应答，并转交该应答。"}}};
+const struct rule CLERK_3[] = {{"Clerk 3",
+	{"A clerk keeps trying each server until one replies with something other than WRONG_LEADER, and passes only that reply on.",
+		"clerk 会不断尝试每个服务器，直到某个服务器给出 WRONG_LEADER 以外的应答，并且只转交这个应答。"}}};
 
 const struct rule CLERK_4[] = {
 	{"Clerk 4", {"A clerk passes on whole requests and whole replies, with their `data`.",

@@ -35,6 +35,7 @@ void scene(const char *en, const char *zh, ...)
 	format(scene_text, en, zh, ap);
 	va_end(ap);
 	requests_focus(NULL);
+	requests_show_on_failure();
 	running_judged = NULL;
 	narrate("%s%.0s", "%.0s%s", scene_text[0], scene_text[1]);
 }
@@ -43,6 +44,13 @@ void scene_note(const char *en, const char *zh)
 {
 	note[0] = en;
 	note[1] = zh;
+}
+
+void scene_show(void)
+{
+	if (scene_text[0][0])
+		verdict_add_note("The situation: %s%s%.0s%.0s", "当时的情形：%.0s%.0s%s%s",
+			scene_text[0], note[0], scene_text[1], note[1]);
 }
 
 /* in_scene makes a message of a finding and its scene. The scene may be long, so it comes last. */

@@ -35,6 +35,9 @@ _Noreturn void unmet_in_time(const struct rule *rule, const char *en, const char
 /* scene_note adds these words to all later scenes. */
 void scene_note(const char *en, const char *zh);
 
+/* scene_show names the scene, if there is one, in a failure that no check has found: a crash. */
+void scene_show(void);
+
 /* AT_SERVER runs a statement that calls this function of the student's store or group. */
 #define AT_SERVER(function, ...)                                                                   \
 	do {                                                                                       \
