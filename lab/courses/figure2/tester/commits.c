@@ -236,7 +236,15 @@ void commits_call(const struct server *s, const struct call *call)
 			"Server %d has applied entries up to %d, but sends leaderCommit %d.",
 			"服务器 %d 已应用到条目 %d，发出的 leaderCommit 却是 %d。", s->id,
 			k->applied, args->leader_commit);
-	if (args->leader_commit > k->committed && args->leader_commit > on_majority(s))
+	/* No count of copies can lead to an entry that the leader has not sent yet. */
+	if (args->leader_commit > max(k->committed, k->last_sent))
+		breaks(LEADER_COMMIT,
+			"Server %d, leader of term %d, sends leaderCommit %d. It can know only "
+			"that the entries up to %d are committed.",
+			"服务器 %d（任期 %d 的领导者）发出的 leaderCommit 是 %d，"
+			"而它能确定已提交的条目只到 %d。",
+			s->id, args->term, args->leader_commit, k->committed);
+	else if (args->leader_commit > k->committed && args->leader_commit > on_majority(s))
 		judge_too_early(s, args->leader_commit, args->term, NULL);
 	else if (args->leader_commit > k->committed)
 		judge_old_entry(s, args->leader_commit, args->term);

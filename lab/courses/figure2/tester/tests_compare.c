@@ -58,8 +58,21 @@ static enum harm harm_of_last_term(const struct model *m, int term)
 	return m->log.length == 0 ? HARMLESS : BLOCKS;
 }
 
+/* A request that fits the saved log reports that log correctly, even if the log is wrong. */
+static const struct rule *rule_for_last_entry(const struct request_vote_args *args, int id)
+{
+	const struct persistent_state *disk = &cluster->server[id].disk.state;
+	int last = disk_log_last(disk);
+	bool fits_disk = last > 0 && args->last_log_index == last &&
+			 args->last_log_term == disk_log_term(disk, last);
+
+	return fits_disk ? NULL : ARGUMENTS;
+}
+
 static void compare_request(struct model *m, const struct request_vote_args *args, int id)
 {
+	const struct rule *rule = rule_for_last_entry(args, id);
+
 	expect_int(BLOCKS, ARGUMENTS, "call_request_vote(term)", m->term, args->term);
 	expect_int(BLOCKS, ARGUMENTS, "call_request_vote(candidate_id)", id, args->candidate_id);
 	if (!m->now.has_campaigned)
@@ -69,11 +82,11 @@ static void compare_request(struct model *m, const struct request_vote_args *arg
 	if (features == WITH_TERMS || m->now.role != CANDIDATE)
 		return;
 	/* A candidate that claims too much can win without the committed entries. */
-	expect_range(args->last_log_index > m->log.length ? UNSAFE : BLOCKS, ARGUMENTS,
+	expect_range(args->last_log_index > m->log.length ? UNSAFE : BLOCKS, rule,
 		"call_request_vote(last_log_index)", m->kept, m->log.length, args->last_log_index);
 	m->log.length = args->last_log_index;
 	m->kept = args->last_log_index;
-	expect_int(harm_of_last_term(m, args->last_log_term), ARGUMENTS,
+	expect_int(harm_of_last_term(m, args->last_log_term), rule,
 		"call_request_vote(last_log_term)", last_term(&m->log), args->last_log_term);
 }
 
@@ -133,7 +146,7 @@ static void compare_snapshot(
 	int index = args->last_included_index;
 
 	if (m->snapshot_max == 0)
-		trace_fail(LEADERS_3, "the server sends a snapshot, but has none",
+		trace_fail(NULL, "the server sends a snapshot, but has none",
 			"服务器发送了快照，但它没有快照");
 	expect_range(UNSAFE, SNAPSHOTS, "call_install_snapshot(last_included_index)",
 		threads ? m->installed : m->snapshot_min, m->snapshot_max, index);

@@ -4,6 +4,7 @@
 #include "cause.h"
 #include "disk_log.h"
 #include "lab/labkit/language.h"
+#include "lab/tester/mark.h"
 #include "notes.h"
 #include "roles.h"
 
@@ -253,13 +254,23 @@ static const struct call *wrong_answer(void)
 	return current_note->event.call;
 }
 
+static bool has_lost_entries(void)
+{
+	return has_focus() && current.saved_last < min(focus.saved_last, current.before.kept);
+}
+
+/* After the event in focus, a function may only show what that event has left. */
+static void unmark_witness(struct run_point *point)
+{
+	if (has_focus() && running.last && strcmp(point->marked_function, running.last) == 0)
+		mark_function(point, NULL);
+}
+
 /* The message describes the server before the event in focus. A wrong answer may be right for the
  * log that is left after that event, and a long run is not bisected. */
 static void note_lost_entries(void)
 {
-	int kept = min(focus.saved_last, current.before.kept);
-
-	if (has_focus() && wrong_answer() && current.saved_last < kept)
+	if (wrong_answer() && has_lost_entries())
 		verdict_add_note("Before that last call, its saved log had already lost entry %d.",
 			"在最后这次调用之前，它保存的日志已经丢失了条目 %d。",
 			current.saved_last + 1);
@@ -276,6 +287,8 @@ static void add_notes(void)
 				verdict->rule == APPEND_ENTRIES_5;
 
 	cause_describe(s, wrong_answer(), current.before.vote != 0 ? current.before.term : 0);
+	if (verdict->ending == FAILED)
+		unmark_witness(verdict->rule ? &verdict->broke : &verdict->end);
 	roles_describe(s);
 	note_lost_entries();
 	if (is_made_up && is_late(n, &current.before))
@@ -327,19 +340,31 @@ static void describe(struct text texts[2], const char *en, const char *zh, va_li
 	}
 }
 
+static bool is_about_answer(const struct rule *rule)
+{
+	return rule == REQUEST_VOTE_2 || rule == APPEND_ENTRIES_2;
+}
+
 static void report(
 	enum harm harm, const struct rule *rule, const char *en, const char *zh, va_list ap)
 {
 	struct text texts[2] = {{""}, {""}};
 
 	describe(texts, en, zh, ap);
-	if (blamed)
+	if (blamed && rule == APPEND_ENTRIES_2)
 		rule = blamed;
+	if (is_about_answer(rule) && has_lost_entries())
+		rule = SAME_ENTRY;
 	if (harm == HARMLESS) {
 		departs(rule, "%s%.0s", "%.0s%s", texts[0].bytes, texts[1].bytes);
+		unmark_witness(&verdict->broke);
+		if (is_about_answer(rule)) /* only a failure is bisected */
+			mark_function(&verdict->broke, NULL);
 		return;
 	}
 	verdict->is_unsafe = harm == UNSAFE;
+	if (!rule)
+		fail("%s%.0s", "%.0s%s", texts[0].bytes, texts[1].bytes);
 	violates(rule, "%s%.0s", "%.0s%s", texts[0].bytes, texts[1].bytes);
 }
 

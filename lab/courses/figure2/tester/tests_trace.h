@@ -35,7 +35,7 @@ const struct model *trace_before(void);
  * effects, so a failure names both. */
 void trace_focus(void);
 
-/* trace_blame names the rule for all failures from now on. NULL ends that. */
+/* trace_blame names the rule for each wrong reply->success from now on. NULL ends that. */
 void trace_blame(const struct rule *rule);
 
 /* The harm of a departure from the model. */
@@ -51,7 +51,8 @@ static inline enum harm harm_of_wasted_vote(void)
 	return cluster_is_about(cluster, ABOUT_VOTES) ? BLOCKS : HARMLESS;
 }
 
-/* trace_report reports a departure. The texts say what went wrong, and are formats as in fail(). */
+/* trace_report reports a departure. The texts say what went wrong, and are formats as in fail().
+ * If the departure does harm, but the run can't tell which rule is broken, `rule` is NULL. */
 void trace_report(enum harm harm, const struct rule *rule, const char *en, const char *zh, ...)
 	__attribute__((format(printf, 3, 5), format(printf, 4, 5)));
 
