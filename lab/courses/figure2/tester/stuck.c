@@ -203,6 +203,7 @@ static struct replication highest_commit(const struct submission *last)
 /* A leader that has not applied an entry may have committed it. Only its calls show that. */
 static void describe_commit(const struct submission *last, struct missed_step *step)
 {
+	step->topic = COMMITTING->place;
 	WRITE(step,
 		"A majority has acknowledged entry %d, but leader %d has not applied it, "
 		"and sends leaderCommit %d.",
@@ -301,6 +302,7 @@ void stuck_describe(
 	struct server *leader = last->leader;
 	int term = 0;
 
+	step->topic = "no agreement";
 	if (leader)
 		server_select(leader);
 	if (!leader)
@@ -326,6 +328,7 @@ void stuck_describe_entry(struct server *leader, int index, struct missed_step *
 {
 	struct submission entry = {.leader = leader, .index = index};
 
+	step->topic = "no agreement";
 	if (leader)
 		server_select(leader);
 	if (leader && server_get_state(leader, &entry.term))

@@ -29,6 +29,7 @@ void stuck_check_refusal(const struct call *call);
 struct missed_step {
 	char text[2][VERDICT_TEXT_BYTES]; /* in English and Chinese */
 	const struct rule *rule;          /* that this observation proves broken; or NULL */
+	const char *topic;                /* of the hints */
 };
 
 /* stuck_describe fills in a step that is all zeros, and selects the server that has missed it. */

@@ -145,9 +145,12 @@ static void compare_snapshot(
 {
 	int index = args->last_included_index;
 
-	if (m->snapshot_max == 0)
+	if (m->snapshot_max == 0) {
+		verdict->topic =
+			LEADERS_3->place; /* its hints say when a leader sends a snapshot */
 		trace_fail(NULL, "the server sends a snapshot, but has none",
 			"服务器发送了快照，但它没有快照");
+	}
 	expect_range(UNSAFE, SNAPSHOTS, "call_install_snapshot(last_included_index)",
 		threads ? m->installed : m->snapshot_min, m->snapshot_max, index);
 	expect_int(UNSAFE, SNAPSHOTS, "call_install_snapshot(last_included_term)",
