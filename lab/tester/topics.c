@@ -7,6 +7,8 @@
 /* Returns: the fault of the program itself, such as a crash; or NULL. */
 static const char *fault_topic(const struct verdict *v)
 {
+	if (v->is_out_of_memory)
+		return "out of memory";
 	if (v->memory_error[lab_chinese()][0])
 		return "memory error";
 	if (v->ending == CRASHED)
