@@ -185,7 +185,7 @@ static void add_state(struct text *text, const struct point *point, bool zh)
 	add(text, zh ? "。" : ". ");
 	if (features == WITH_TERMS)
 		return;
-	add(text, zh ? "它接受过" : "It had accepted ");
+	add(text, zh ? "它得到过" : "It had been given ");
 	if (m->snapshot_min > 0)
 		add(text,
 			zh ? "止于条目 %d（任期 %d）的快照，以及其后"

@@ -49,7 +49,7 @@ void scene_note(const char *en, const char *zh)
 void scene_show(void)
 {
 	if (scene_text[0][0])
-		verdict_add_note("The situation: %s%s%.0s%.0s", "当时的情形：%.0s%.0s%s%s",
+		verdict_add_note("The situation: %s%s.%.0s%.0s", "当时的情形：%.0s%.0s%s%s。",
 			scene_text[0], note[0], scene_text[1], note[1]);
 }
 
