@@ -11,6 +11,7 @@ struct support {
 	int server, term;
 	bool has_voted[MAX_SERVERS + 1];
 	int acknowledged[MAX_SERVERS + 1]; /* only by calls that end in an entry of this term */
+	int matched[MAX_SERVERS + 1];      /* by any call */
 	struct support *older;
 };
 
@@ -29,7 +30,7 @@ struct last_term {
 struct quorum {
 	struct last_term last_term[MAX_SERVERS + 1];
 	struct support *supports;
-	int committed; /* the last index that a majority has acknowledged to any leader */
+	int committed;                      /* the last index that any leader may commit */
 	struct sent *sent[LONGEST_LOG + 1]; /* by index */
 };
 
@@ -64,6 +65,17 @@ static int holders(const struct support *support, int index)
 	return count;
 }
 
+/* Section 5.4.2: an entry of an earlier term is safe, too, if every server has it. */
+static int matched_by_all(const struct support *support, int servers)
+{
+	int index = LONGEST_LOG;
+
+	for (int id = 1; id <= servers; id++)
+		if (id != support->server)
+			index = min(index, support->matched[id]);
+	return index;
+}
+
 /* Requires: the index is prevLogIndex, or that of an entry of the call. */
 static int term_at(const struct append_entries_args *args, int index)
 {
@@ -78,8 +90,11 @@ static void note_success(const struct call *call)
 	const struct cluster *c = call->from->cluster;
 	struct support *support = support_of(call->from, args->term);
 	int *acknowledged = &support->acknowledged[call->to->id];
+	int *matched = &support->matched[call->to->id];
 	int last = args->prev_log_index + args->n_entries;
 
+	*matched = max(*matched, last);
+	c->quorum->committed = max(c->quorum->committed, matched_by_all(support, c->count));
 	if (term_at(args, last) != args->term)
 		return;
 	*acknowledged = max(*acknowledged, last);

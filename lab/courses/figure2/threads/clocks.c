@@ -9,12 +9,20 @@
 #define NS_PER_MS 1000000L
 #define MAX_EXPIRED_WAITS 200
 
-/* A loop may wait until the time is past its deadline. So even an expired wait takes a moment. */
+/* A loop may wait until the time is past its deadline. So even an expired wait takes a moment.
+ * A loop with a fixed rate is not busy if it catches up after a pause. */
 void clock_wait(enum thread_state state, void *awaited, long wake_at)
 {
 	struct thread *t = this_thread;
+	long lag = this_node->now - wake_at;
 
-	t->expired_waits = wake_at <= this_node->now ? t->expired_waits + 1 : 0;
+	if (lag < 0)
+		t->expired_waits = 0;
+	else if (lag < t->lag)
+		t->expired_waits = 1;
+	else
+		t->expired_waits++;
+	t->lag = lag;
 	if (t->expired_waits > MAX_EXPIRED_WAITS) {
 		failure_topic = "busy loop";
 		thread_fail(
