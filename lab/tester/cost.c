@@ -7,9 +7,9 @@
 #include <string.h>
 
 constexpr double LARGE_EXCESS = 5; /* times the solution's calls or bytes */
-constexpr double MB = 1e6;
 
 static struct cost yours, ours; /* the sums */
+static int n_tests;
 
 static struct {
 	double factor;
@@ -18,9 +18,7 @@ static struct {
 
 static const struct cost *cost_of_solution(const struct play *play)
 {
-	const int *limit = play->verdict->limit;
-
-	if (play->seed != 1 || limit[SCALE_SIZE] || limit[SCALE_SECONDS])
+	if (play->seed != 1 || play->verdict->is_cut)
 		return nullptr;
 	for (const struct cost *cost = course.costs; cost && cost->test; cost++)
 		if (strcmp(cost->test, play->test->name) == 0)
@@ -39,6 +37,7 @@ void cost_add(const struct play *play)
 	double of_bytes = (double)run.bytes / (double)solution->bytes;
 	double factor = of_calls > of_bytes ? of_calls : of_bytes;
 
+	n_tests++;
 	yours.calls += run.calls;
 	yours.bytes += run.bytes;
 	ours.calls += solution->calls;
@@ -52,17 +51,17 @@ void cost_add(const struct play *play)
 
 void cost_print(void)
 {
-	if (ours.calls == 0)
+	if (n_tests == 0)
 		return;
 	wrap_printf(
-		WORDS("Traffic with seed 1: %ld calls, %.1f MB. The solution: %ld calls, %.1f MB.\n",
-			"种子 1 的流量：%ld 次调用，%.1f MB。参考实现：%ld 次调用，%.1f MB。\n"),
-		yours.calls, (double)yours.bytes / MB, ours.calls, (double)ours.bytes / MB);
+		WORDS("Traffic in %d of the tests: %ld calls, %lld bytes. The solution: %ld and %lld.\n",
+			"其中 %d 个测试的流量：%ld 次调用，%lld 字节。参考实现：%ld 次，%lld 字节。\n"),
+		n_tests, yours.calls, yours.bytes, ours.calls, ours.bytes);
 	if (worst.factor < LARGE_EXCESS)
 		return;
 	wrap_printf(
-		WORDS("  The largest excess is in %s: %ld calls and %lld bytes, instead of %ld and %lld. It costs no points.\n",
-			"  超出最多的是 %s：%ld 次调用、%lld 字节，而参考实现为 %ld 次、%lld 字节。这不扣分。\n"),
+		WORDS("  The highest ratio is in %s: %ld calls and %lld bytes, instead of %ld and %lld. It costs no points.\n",
+			"  倍数最高的是 %s：%ld 次调用、%lld 字节，而参考实现为 %ld 次、%lld 字节。这不扣分。\n"),
 		worst.yours.test, worst.yours.calls, worst.yours.bytes, worst.ours.calls,
 		worst.ours.bytes);
 }

@@ -11,8 +11,8 @@
 /* cost_add counts a passed run, if course.costs has the solution's numbers for the same run. */
 void cost_add(const struct play *play);
 
-/* cost_print prints the sums, unless no run was counted. It names the test with the largest excess,
- * if that is large. */
+/* cost_print prints the sums, unless no run was counted. It names the test with the highest ratio,
+ * if that is high. */
 void cost_print(void);
 
 #endif
