@@ -29,6 +29,16 @@ bool disk_log_has(const struct persistent_state *disk, int index, int term)
 	return index < disk->last_included_index || disk_log_term(disk, index) == term;
 }
 
+bool disk_log_is_ahead(const struct persistent_state *disk, int last_index, int last_term)
+{
+	int own_index = disk_log_last(disk);
+	int own_term = disk_log_term(disk, own_index);
+
+	if (own_term != last_term)
+		return own_term > last_term;
+	return own_index > last_index;
+}
+
 int disk_log_change(const struct persistent_state *disk, const struct persistent_state *later)
 {
 	int begin = disk->last_included_index, index = later->last_included_index;

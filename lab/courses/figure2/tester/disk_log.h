@@ -20,6 +20,10 @@ int disk_log_term(const struct persistent_state *disk, int index);
  * they are committed. */
 bool disk_log_has(const struct persistent_state *disk, int index, int term);
 
+/* disk_log_is_ahead reports whether the log is more up to date than one that ends with this entry
+ * (section 5.4.1 of the paper). */
+bool disk_log_is_ahead(const struct persistent_state *disk, int last_index, int last_term);
+
 /* Returns: the first index after both snapshots at which the two logs differ, or one log ends. */
 int disk_log_change(const struct persistent_state *disk, const struct persistent_state *later);
 

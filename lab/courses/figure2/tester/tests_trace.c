@@ -340,11 +340,6 @@ static void describe(struct text texts[2], const char *en, const char *zh, va_li
 	}
 }
 
-static bool is_about_answer(const struct rule *rule)
-{
-	return rule == REQUEST_VOTE_2 || rule == APPEND_ENTRIES_2;
-}
-
 static void report(
 	enum harm harm, const struct rule *rule, const char *en, const char *zh, va_list ap)
 {
