@@ -39,7 +39,7 @@ REQUIRED :=
 ifneq ($(filter-out $(PORTABLE_GOALS),$(or $(MAKECMDGOALS),all)),)
   REQUIRED += c python
 endif
-ifneq ($(call goals,install deb),)
+ifneq ($(call goals,install),)
   REQUIRED += compiler
 endif
 
