@@ -38,7 +38,7 @@ class Explanations(unittest.TestCase):
         self.assertIn("Raft says 0, and you say 1", text)
 
     def test_a_rule_that_cannot_run(self):
-        text = self.feedback("rules.c", "return best;", "return least(best, best);")
+        text = self.feedback("rules.c", "return best;", "int least(void);\nreturn least();")
         self.assertRegex(text, r"rules.c:\d+: `least` is unknown")
 
     def test_the_broken_rule_of_figure_2(self):
