@@ -14,7 +14,7 @@
 #define MAX_DISTANCE 64    /* entries after a log's end; a farther address is not about the log */
 #define MAX_CHECK_BYTES 64 /* of the code that a sanitizer adds before an access */
 #define PLACE_BYTES 200
-#define OPTIONS "redzone=512:handle_abort=1:handle_sigill=1:handle_sigtrap=1:allow_addr2line=1"
+#define OPTIONS "redzone=512:handle_abort=1:handle_sigill=1:handle_sigtrap=1"
 
 /* The interface of the sanitizers. Only a program with sanitizers has these functions. */
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
@@ -35,8 +35,7 @@ __attribute__((used, visibility("default"))) const char *__asan_default_options(
 __attribute__((used, visibility("default"))) void __asan_on_error(void);
 
 /* An index below a snapshot may be far before the array, so each block gets a wide margin.
- * clang may lack llvm-symbolizer, but addr2line comes with the linker. By default, junk would not
- * reach a field behind a large array. */
+ * By default, junk would not reach a field behind a large array. */
 const char *__asan_default_options(void)
 {
 	return &sanitizer_has_many_frees ? OPTIONS ":quarantine_size_mb=1"
