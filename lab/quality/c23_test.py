@@ -112,7 +112,9 @@ class EarlyCode(unittest.TestCase):
     def test_a_blank_cannot_name_a_constructor(self):
         reference = courses.make("blanks").reference()
         for attribute in ("[[gnu::constructor]]", "__attribute__((destructor))"):
-            text = f"{attribute} void raft_become_leader(struct raft *);\n" + reference.texts["e1"]
+            # clang ignores the attribute if the function's definition has come before.
+            text = f"{attribute} void raft_abort_leader_transfer(struct raft *);\n"
+            text += reference.texts["e1"]
             source = reference.source.graft(reference.texts | {"e1": text})
             verdict = judged("blanks", source, {"e1", "e2"})
             self.assertEqual(TAMPERED, verdict.steps["e1"].status)
