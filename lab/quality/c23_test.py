@@ -12,6 +12,7 @@ from pathlib import Path
 
 from lab.base import ctokens, lookalikes, suite, testing
 from lab.base.suite import TOP
+from lab.base.toolchain import native
 from lab.courses.functions.source import bundle, unbundle
 from lab.grader import courses
 from lab.grader.cfile import CFile
@@ -111,14 +112,16 @@ class EarlyCode(unittest.TestCase):
 
     def test_a_blank_cannot_name_a_constructor(self):
         reference = courses.make("blanks").reference()
+        is_clang = "__clang__" in native.cc("-dM", "-E", "-x", "c", "/dev/null")
         for attribute in ("[[gnu::constructor]]", "__attribute__((destructor))"):
-            # clang ignores the attribute if the function's definition has come before.
-            text = f"{attribute} void raft_abort_leader_transfer(struct raft *);\n"
-            text += reference.texts["e1"]
+            text = f"{attribute} void raft_become_leader(struct raft *);\n" + reference.texts["e1"]
             source = reference.source.graft(reference.texts | {"e1": text})
             verdict = judged("blanks", source, {"e1", "e2"})
-            self.assertEqual(TAMPERED, verdict.steps["e1"].status)
-            self.assertIn("before or after the tests", verdict.steps["e1"].reason)
+            if is_clang:  # it ignores these attributes inside a function
+                self.assertEqual(PASSED, verdict.steps["e1"].status)
+            else:
+                self.assertEqual(TAMPERED, verdict.steps["e1"].status)
+                self.assertIn("before or after the tests", verdict.steps["e1"].reason)
             self.assertEqual(PASSED, verdict.steps["e2"].status)
 
     def test_a_helper_is_no_constructor(self):
