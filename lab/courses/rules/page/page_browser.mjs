@@ -13,7 +13,14 @@ import {
 	textOf,
 	withBody,
 } from "../../../pages/site/decisions/page_testing.mjs";
-import { inNewTab, put, saved } from "../../../pages/site/test/testing_browser.mjs";
+import { inNewTab, put, saved, until } from "../../../pages/site/test/testing_browser.mjs";
+
+// The page answers only after it has read the stored work.
+async function remarkAfterSave(tab) {
+	await tab.keyboard.press("Control+s");
+	await until(() => tab.textContent(".editor-remark"));
+	return tab.textContent(".editor-remark");
+}
 
 const TESTS = {
 	"without the compiler, each rule opens with its harm": () =>
@@ -110,18 +117,15 @@ const TESTS = {
 			equal(await page.locator(".way .sign.passed.old").count(), 7);
 			equal(await textOf(".harm-sentences"), sentences);
 			match(await textOf(".harm-controls"), /last check/);
-			await page.keyboard.press("Control+s");
-			match(await textOf(".editor-remark"), /does not compile/);
+			match(await remarkAfterSave(page), /does not compile/);
 			await saved(page);
 			await inNewTab(page, async (tab) => {
-				await tab.keyboard.press("Control+s");
-				match(await tab.textContent(".editor-remark"), /does not compile/);
+				match(await remarkAfterSave(tab), /does not compile/);
 			});
 
 			await put(page, wrong);
 			equal(await page.locator(".sign.old, .uncompiled").count(), 0);
-			await page.keyboard.press("Control+s");
-			match(await textOf(".editor-remark"), /all your work/);
+			match(await remarkAfterSave(page), /all your work/);
 			await put(page, given.naive);
 			equal(await textOf(".editor-remark"), "");
 		},
