@@ -16,8 +16,9 @@ wasi.start(await WebAssembly.instantiate(program, { wasi_snapshot_preview1: wasi
 END
 
 library=$(find raft -name '*.c' ! -path 'raft/test/*' ! -name '*_test.c' ! -name '*_main.c' ! -name '*_fuzz.c' ! -name '*_bench.c')
+# Debian 12's wasi-libc knows only the target's old name.
 # shellcheck disable=SC2086 # one word for each file
-clang-22 --target=wasm32-wasi -std=c23 -O1 -Wall -Wextra -Werror -D_GNU_SOURCE -I. \
+clang-22 --target=wasm32-wasi -Wno-deprecated -std=c23 -O1 -Wall -Wextra -Werror -D_GNU_SOURCE -I. \
 	-o "$scratch/api.wasm" raft/test/install/api_main.c $library
 said=$(node --no-warnings "$scratch/run.mjs" "$scratch/api.wasm")
 [ "$said" = ok ] || { echo "$said"; exit 1; }
