@@ -16,7 +16,7 @@ from server.simulation.power_cut import SYNC, Record
 from server.test.faults.storage import wal
 
 SEGMENT = re.compile(r".*\.wal|0\.tmp")
-DATABASE = re.compile(r"(.*\.)?db(\.\w+)?")
+DATABASE = re.compile(r"(.*\.)?db(\.\w+)*")  # also db.rescued.new
 BATCH = b"\x08\x13\x10\x00\x18\x00"  # a MsgStorageAppend without receiver and sender
 
 # LMDB's format. A write to one of the first two pages commits a transaction.
