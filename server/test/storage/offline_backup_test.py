@@ -4,6 +4,7 @@
 
 import os
 import re
+import shlex
 import signal
 import subprocess
 import tempfile
@@ -98,7 +99,9 @@ def test_the_copy_includes_a_separate_wal():
         server.put("k", "late")
         server.kill()
         forgotten = save(folder, f"{folder}/data")
-        assert forgotten.returncode != 0 and "--wal-dir says" in forgotten.stderr, forgotten.stderr
+        assert forgotten.returncode != 0 and "Put the WAL back" in forgotten.stderr, (
+            forgotten.stderr
+        )
         refused = save(folder, f"{folder}/data", f"--wal-dir={folder}/wal")
         equal(0, save(folder, recover_in_a_copy(refused.stderr)).returncode)
         equal(["late"], values_in(f"{folder}/backup", "k"))
@@ -116,12 +119,30 @@ def test_a_kill_before_the_first_commit_excuses_no_missing_wal():
             save(folder, f"{folder}/data"),
             ctl("snapshot", "restore", f"{folder}/data", f"--data-dir={folder}/new"),
         ):
-            assert refused.returncode != 0 and "--wal-dir says" in refused.stderr, refused.stderr
+            assert refused.returncode != 0 and "Put the WAL back" in refused.stderr, refused.stderr
         assert not Path(folder, "backup").exists()
 
         done = save(folder, re.search("name the file (.+?) in place", refused.stderr)[1])
         assert done.returncode == 0 and "may be missing" in done.stderr, done.stderr
         equal(["early"], values_in(f"{folder}/backup", "k"))
+
+
+@slow
+def test_a_restore_names_the_way_to_a_separate_wal():
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        Server(args=[f"--wal-dir={folder}/wal"], data_dir=folder) as server,
+    ):
+        server.put("k", "acknowledged")
+        server.stop()
+        refused = ctl("snapshot", "restore", f"{folder}/data", f"--data-dir={folder}/new")
+        assert refused.returncode != 0, refused.stderr
+
+        advised = shlex.split(re.search("`etcdctl (.+?)`", refused.stderr)[1])
+        names = {"FILE": f"{folder}/backup", "--wal-dir=DIR": f"--wal-dir={folder}/wal"}
+        done = ctl(*(names.get(word, word) for word in advised))
+        equal(0, done.returncode, done.stderr)
+        equal(["acknowledged"], values_in(f"{folder}/backup", "k"))
 
 
 def add_silent_voter(server):
@@ -140,7 +161,7 @@ def test_expelled_members_excuse_no_missing_wal():
         server.put("k", "late")
         server.kill()
         refused = save(server.dir, f"{server.dir}/data", f"--wal-dir={server.dir}/wrong")
-        assert refused.returncode != 0 and "--wal-dir says" in refused.stderr, refused.stderr
+        assert refused.returncode != 0 and "Put the WAL back" in refused.stderr, refused.stderr
 
 
 @slow
