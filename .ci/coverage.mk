@@ -10,6 +10,8 @@ COVERAGE_FLAGS := -O1 -DCRASH_POINTS -fprofile-instr-generate -fcoverage-mapping
 COVERAGE_FLAGS += -mllvm -runtime-counter-relocation -Wno-unused-command-line-argument
 
 WITH_COVERAGE := BUILD=$(COVERAGE) CC=clang-22 CFLAGS='$(COVERAGE_FLAGS)'
+# A static function's counters are named after its source file, but all units come from stdin.
+WITH_COVERAGE += SINGLE=%
 # libraft.a makes its hidden symbols local. One of clang's is in a section group, which must go.
 WITH_COVERAGE += OBJCOPY='$(OBJCOPY) -R .group'
 

@@ -74,6 +74,12 @@ def read_probes(path: Path) -> dict[str, Branch]:
     return probes
 
 
+def require_counters(probes: dict[str, Branch], counts: Counter[Branch]) -> None:
+    """A probe without a counter must not look like one that no run has reached."""
+    if uncounted := [event for event, branch in probes.items() if branch not in counts]:
+        sys.exit(f"llvm-cov knows no branch at these probes: {'; '.join(uncounted)}")
+
+
 def print_probes(probes: dict[str, Branch], counts: Counter[Branch]) -> None:
     for event, branch in probes.items():
         print(f"{counts[branch]:8} times: {event}")
@@ -105,8 +111,10 @@ def write_report(folder: Path, counts: Counter[Branch]) -> None:
 
 def main(folder: Path, programs: list[str]) -> None:
     counts = branches(export(folder, programs))
-    print_probes(read_probes(LIMITS), counts)
     write_report(folder, counts)
+    limits = read_probes(LIMITS)
+    require_counters(limits, counts)
+    print_probes(limits, counts)
 
 
 if __name__ == "__main__":

@@ -44,6 +44,7 @@ def main() -> int:
     for start in range(0, len(seeds), BATCH_SEEDS):
         passed &= run_seeds(args.folder, seeds[start : start + BATCH_SEEDS])
         counts = coverage.branches(coverage.export(args.folder, [f"{args.folder}/bin/etcd"]))
+        coverage.require_counters(probes, counts)
         missed = [event for event, branch in probes.items() if not counts[branch]]
         if args.check and not missed:
             break

@@ -9,6 +9,7 @@ import os
 import sys
 import tempfile
 import unittest
+from collections import Counter
 from pathlib import Path
 
 sys.path.insert(0, os.path.abspath(f"{__file__}/../.."))
@@ -26,6 +27,14 @@ class Probes(unittest.TestCase):
 
     def test_each_limit_has_one_branch(self):
         self.assertTrue(coverage.read_probes(coverage.LIMITS))
+
+    def test_a_probe_without_a_counter_is_no_missed_event(self):
+        probes = coverage.read_probes(sim_coverage.PROBES)
+        counts = Counter(dict.fromkeys(probes.values(), 0))
+        coverage.require_counters(probes, counts)
+        del counts[probes["a learner is promoted"]]
+        with self.assertRaisesRegex(SystemExit, ": a learner is promoted$"):
+            coverage.require_counters(probes, counts)
 
     def test_a_misspelt_outcome_is_refused(self):
         with tempfile.TemporaryDirectory() as folder:
