@@ -24,6 +24,11 @@ def save(folder, source, *flags):
     return ctl("snapshot", "save", f"{folder}/backup", f"--data-dir={source}", *flags)
 
 
+def assert_asks_for_the_wal(refused):
+    assert refused.returncode != 0, refused.stderr
+    assert re.search("Put the WAL back.* --wal-dir=DIR", refused.stderr), refused.stderr
+
+
 def values_in(backup, key):
     with tempfile.TemporaryDirectory() as folder:
         done = ctl("snapshot", "restore", backup, f"--data-dir={folder}/data")
@@ -98,10 +103,7 @@ def test_the_copy_includes_a_separate_wal():
     ):
         server.put("k", "late")
         server.kill()
-        forgotten = save(folder, f"{folder}/data")
-        assert forgotten.returncode != 0 and "Put the WAL back" in forgotten.stderr, (
-            forgotten.stderr
-        )
+        assert_asks_for_the_wal(save(folder, f"{folder}/data"))
         refused = save(folder, f"{folder}/data", f"--wal-dir={folder}/wal")
         equal(0, save(folder, recover_in_a_copy(refused.stderr)).returncode)
         equal(["late"], values_in(f"{folder}/backup", "k"))
@@ -119,7 +121,7 @@ def test_a_kill_before_the_first_commit_excuses_no_missing_wal():
             save(folder, f"{folder}/data"),
             ctl("snapshot", "restore", f"{folder}/data", f"--data-dir={folder}/new"),
         ):
-            assert refused.returncode != 0 and "Put the WAL back" in refused.stderr, refused.stderr
+            assert_asks_for_the_wal(refused)
         assert not Path(folder, "backup").exists()
 
         done = save(folder, re.search("name the file (.+?) in place", refused.stderr)[1])
@@ -136,7 +138,7 @@ def test_a_restore_names_the_way_to_a_separate_wal():
         server.put("k", "acknowledged")
         server.stop()
         refused = ctl("snapshot", "restore", f"{folder}/data", f"--data-dir={folder}/new")
-        assert refused.returncode != 0, refused.stderr
+        assert_asks_for_the_wal(refused)
 
         advised = shlex.split(re.search("`etcdctl (.+?)`", refused.stderr)[1])
         names = {"FILE": f"{folder}/backup", "--wal-dir=DIR": f"--wal-dir={folder}/wal"}
@@ -161,7 +163,7 @@ def test_expelled_members_excuse_no_missing_wal():
         server.put("k", "late")
         server.kill()
         refused = save(server.dir, f"{server.dir}/data", f"--wal-dir={server.dir}/wrong")
-        assert refused.returncode != 0 and "Put the WAL back" in refused.stderr, refused.stderr
+        assert_asks_for_the_wal(refused)
 
 
 @slow
