@@ -51,11 +51,14 @@ class Watch:
         beside.compare(self.name, *results, ports=self.p.ports)
 
     def told(self):
-        """Whether as much has been said as is on record, or all have ended."""
-        _, out, err = beside.RECORDS.known.get("%s: %s" % (beside.running, self.name), (0, "", ""))
+        """Whether as much has been said as is on record, or all have ended. A watch that ends by itself
+        must have ended, because the signal could still hit it after its last line."""
+        code, out, err = beside.RECORDS.known.get("%s: %s" % (beside.running, self.name), (-signal.SIGINT, "", ""))
         if self.lines: # the last error comes at their end
             err = "".join(err.splitlines(keepends=True)[:-1])
         asked = self.started[-1:] if beside.RECORDS.asks != records.VERSION else self.started
+        if not self.lines and code != -signal.SIGINT:
+            return all(s.proc.poll() is not None for s in asked)
         return all(s.proc.poll() is not None or all(
             len(records.plain(beside.normalize(s.printed(stream), ports, False))) >= len(known)
             for stream, known in ((1, out), (2, err))) for s, ports in zip(asked, self.p.ports[-len(asked):]))
